@@ -26,8 +26,8 @@ import { type FrameErrorCode, frameErrors } from './frame-errors.ts'
 
 export const protocolVersion = 1
 
-/** A `reader` reads what its subject may read, and does nothing. */
-export const roles = ['bidder', 'seller', 'operator', 'reader'] as const
+/** A `reader` reads what its subject may read, an `auditor` the whole journal. Neither changes anything. */
+export const roles = ['bidder', 'seller', 'operator', 'reader', 'auditor'] as const
 export type Role = (typeof roles)[number]
 
 /** What becomes of a deposit. */

@@ -3,7 +3,7 @@
  *
  * Each group of the house has a part of a stream. The routes and `ws/stream-readers.ts` send the pages.
  * Invariant: a reader that continues from the cursor of each page gets every event of the stream once, those of a group in
- * their order, but for what is removed by age, which the page says; nobody reads the account of another, and only operators read sales and acts.
+ * their order, but for what is removed by age, which the page says; nobody reads the account of another, and only operators and auditors read sales and acts.
  * Source: docs/protocol.md, "Streams"; docs/spec.md STREAM4, STREAM5.
  */
 import type { AuctionId, GroupId, SaleId } from '../../protocol/ids.ts'
@@ -32,7 +32,7 @@ export function streamOf(
     return { kind, key: id ?? '', groups: [cluster.groupOf(id as AuctionId)] }
   if (reader === undefined) return 'role_missing'
   const isOwn = kind === 'account' && (id === undefined || id === reader.subject)
-  if (!isOwn && !hasRole(reader, 'operator')) return 'role_missing'
+  if (!isOwn && !hasRole(reader, 'operator') && !hasRole(reader, 'auditor')) return 'role_missing'
   return { kind, key: kind === 'account' ? (id ?? reader.subject) : '', groups: cluster.groups }
 }
 
