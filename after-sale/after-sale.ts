@@ -1,5 +1,5 @@
 /**
- * Puts the services after the sale together, in one process.
+ * Starts the after-sale services: all of them in one process, or only some.
  *
  * Each has its own database; between them there are only events.
  * Invariant: any of them can be away, and its work waits. One that stops hands nothing over half.
@@ -9,28 +9,49 @@ import type { Clock } from '../runtime/clock.ts'
 import type { Logger } from '../runtime/logger.ts'
 import type { Metrics } from '../runtime/metrics.ts'
 import type { StartService } from '../runtime/services.ts'
-import type { Bus } from './bus/bus.ts'
+import type { Bus, Subscriptions } from './bus/bus.ts'
 import { directBus } from './bus/direct.ts'
 import { delivery } from './delivery/machine.ts'
 import { distribution } from './distribution/machine.ts'
 import { Ledger } from './kit/ledger.ts'
+import { Loop } from './kit/loop.ts'
 import type { Machine } from './kit/machine.ts'
 import type { Party, Reply, Request } from './kit/party.ts'
 import { Service } from './kit/service.ts'
+import { batchedOutbox, serviceTables, stagedTable } from './kit/tables.ts'
 import { bridgeTables, type SalesSource, sellerColumn, startBridge } from './orders/bridge.ts'
 import { orders } from './orders/machine.ts'
+import { recordUnpaid, type UnpaidPolicy, unpaidTable } from './orders/unpaid.ts'
 import { payments } from './payments/machine.ts'
-import type { ServiceName } from './schema/events.ts'
+import { Reporting } from './reporting/reporting.ts'
+import { eventTypes, fullType, type ServiceName } from './schema/events.ts'
 
-export const machines: readonly Machine[] = [orders, payments, distribution, delivery]
+const machines: readonly Machine[] = [orders, payments, distribution, delivery]
 export const serviceNames = machines.map(({ name }) => name)
 
+export const consumerNames = [...serviceNames, 'reporting'] as const
+export type ConsumerName = (typeof consumerNames)[number]
+
+export const subscriptions: Subscriptions = {
+  ...Object.fromEntries(
+    machines.map(({ hears, name }) => [name, eventTypes.filter((type) => type in hears).map(fullType)]),
+  ),
+  reporting: eventTypes.map(fullType),
+}
+
 /** Of the services, and the books of the parties of our own. */
-export const databaseNames = [...serviceNames, 'ledger'] as const
+export const databaseNames = [...consumerNames, 'ledger'] as const
 export type DatabaseName = (typeof databaseNames)[number]
 
 export interface AfterSaleOptions {
-  readonly source: SalesSource
+  /** The services that run in this process. Default: all. */
+  readonly names?: readonly ConsumerName[]
+  /** Needed where orders runs. */
+  readonly source?: SalesSource | undefined
+  /** What happens to a lot whose payment is refused. Default: nothing. */
+  readonly unpaid?: UnpaidPolicy | undefined
+  /** If set, relays use change data capture, and may lag by this many bytes. */
+  readonly cdcLagBytesMax?: number | undefined
   readonly urlOf: (database: DatabaseName) => string
   readonly clock: Clock
   readonly random: () => number
@@ -48,68 +69,103 @@ export interface AfterSaleOptions {
 
 const deadlines = { startDeadlineMs: 60_000, stopDeadlineMs: 30_000 }
 
-/** Starts all of it with `start`, which also stops it. Resolves with the services by name. */
-export async function startAfterSale(
+export type Running = { [Name in ServiceName]?: Service } & { reporting?: Reporting }
+
+const ordersMigrations = [serviceTables, bridgeTables, sellerColumn, batchedOutbox, stagedTable, unpaidTable]
+
+/** Starts a part that has a `stop` method. */
+function run<Part extends { stop(): Promise<void> }>(
   start: StartService,
-  options: AfterSaleOptions,
-): Promise<Readonly<Record<ServiceName, Service>>> {
-  const {
-    askMs,
-    bus = directBus(serviceNames),
-    clock,
-    decide = allDone,
-    logger,
-    metrics,
-    parties = {},
-    random,
-    source,
-    urlOf,
-  } = options
-  const ledger = await start({
+  name: string,
+  make: () => Part | Promise<Part>,
+): Promise<Part> {
+  return start({ ...deadlines, name, start: async () => await make(), stop: (part) => part.stop() })
+}
+
+/** Starts the services with `start`, which also stops them. Resolves with them by name. */
+export async function startAfterSale(start: StartService, options: AfterSaleOptions): Promise<Running> {
+  const { askMs, cdcLagBytesMax, clock, logger, metrics, random, source, urlOf } = options
+  const { names = consumerNames, bus = directBus(names), parties = {}, unpaid = { offerMs: 0 } } = options
+  const countOf = counters(metrics)
+  const running: Running = {}
+  if (names.includes('reporting'))
+    running.reporting = await run(start, 'reporting', () => Reporting.start(urlOf('reporting'), bus))
+  for (const machine of machines.filter(({ name }) => names.includes(name))) {
+    const { name } = machine
+    const own =
+      name === 'orders'
+        ? { migrations: ordersMigrations, onPublish: recordUnpaid }
+        : { party: parties[name] ?? (await startLedger(start, options)) }
+    running[name] = await run(start, name, () =>
+      Service.start({
+        machine,
+        url: urlOf(name),
+        bus,
+        clock,
+        random,
+        logger,
+        cdcLagBytesMax,
+        count: countOf(name),
+        ...own,
+        ...(askMs !== undefined && { askMs }),
+      }),
+    )
+  }
+  const { orders } = running
+  const faultOf = (part: string) => (error: unknown) => logger.warn('after_sale_waits', { part, error })
+  if (orders !== undefined && source !== undefined)
+    await run(start, 'bridge', () =>
+      startBridge({ source, orders, unpaid, clock, random, onFault: faultOf('sales') }),
+    )
+  const turn = backlogGauges(metrics, running)
+  await run(
+    start,
+    'backlog',
+    () => new Loop({ clock, random, idleMs: 2_000, turn, onFault: faultOf('metrics') }),
+  )
+  return running
+}
+
+function startLedger(
+  start: StartService,
+  { clock, decide = allDone, urlOf }: AfterSaleOptions,
+): Promise<Party> {
+  return start({
     ...deadlines,
     name: 'ledger',
     start: async () => new Ledger({ url: urlOf('ledger'), clock, decide }),
     stop: (ledger) => ledger.close(),
   })
-  const countOf = counters(metrics)
-  const running: Partial<Record<ServiceName, Service>> = {}
-  for (const machine of machines) {
-    const { name } = machine
-    const party = name === 'orders' ? undefined : (parties[name] ?? ledger)
-    running[name] = await start({
-      ...deadlines,
-      name,
-      start: () =>
-        Service.start({
-          machine,
-          url: urlOf(name),
-          bus,
-          clock,
-          random,
-          logger,
-          count: countOf(name),
-          ...(party && { party }),
-          ...(askMs !== undefined && { askMs }),
-          ...(name === 'orders' && { migrations: [bridgeTables, sellerColumn] }),
-        }),
-      stop: (service) => service.stop(),
-    })
-  }
-  const services = running as Record<ServiceName, Service>
-  await start({
-    ...deadlines,
-    name: 'bridge',
-    start: async () =>
-      startBridge({
-        source,
-        orders: services.orders,
-        clock,
-        random,
-        onFault: (error) => logger.warn('after_sale_waits', { part: 'sales', error }),
-      }),
-    stop: (bridge) => bridge.stop(),
+}
+
+/** Returns the function that refreshes them. */
+function backlogGauges(metrics: Metrics, running: Running): () => Promise<boolean> {
+  const labels = { service: serviceNames }
+  const age = metrics.gauge({
+    name: 'martillo_after_sale_queue_age_seconds',
+    help: 'Age of the oldest unpublished event or overdue task.',
+    labels,
   })
-  return services
+  const streaming = metrics.gauge({
+    name: 'martillo_after_sale_cdc_streaming_ratio',
+    help: '1 while the relay reads the write-ahead log, 0 while it polls.',
+    labels,
+  })
+  const lag = metrics.gauge({
+    name: 'martillo_after_sale_slot_lag_bytes',
+    help: 'Write-ahead log that change data capture has not read yet.',
+    labels,
+  })
+  return async () => {
+    for (const service of serviceNames) {
+      if (running[service]?.isWriter !== true) continue
+      const { ageMs, isStreaming, lagBytes } = await running[service].backlog()
+      age.set(ageMs / 1_000, { service })
+      streaming.set(Number(isStreaming), { service })
+      lag.set(lagBytes, { service })
+    }
+    return false
+  }
 }
 
 type Count = (committed: number, parked: number) => void

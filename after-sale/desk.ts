@@ -1,105 +1,66 @@
 /**
- * Answers what people ask about orders, and has parked ones tried again.
+ * Answers the API's questions about orders, from services in this process or in others.
  *
- * Reads the databases of the services beside their transactions.
- * Invariant: it changes nothing by itself; a retry goes through the inbox of the service that has the order.
+ * Invariant: it has no database of its own, and never calls a payment provider, a warehouse or a carrier.
  */
-import type { OrderRetriedBody, ParkedOrdersBody, SaleOrderBody } from '../protocol/after-sale.ts'
-import type { Service } from './kit/service.ts'
-import { type OrderRow, readOrders, readStuck } from './kit/tables.ts'
-import type { ServiceName } from './schema/events.ts'
+import type { Clock } from '../runtime/clock.ts'
+import { type ConsumerName, type Running, serviceNames } from './after-sale.ts'
+import { CallError, type HttpClient } from './kit/http-client.ts'
+import { queries } from './queries.ts'
 
-export interface WantedOrders {
-  readonly limit: number
-  readonly buyer?: string
-  readonly seller?: string
-  readonly auction?: string
-}
+type Query = keyof typeof queries
+type ArgsOf<Name extends Query> = Parameters<(typeof queries)[Name]>[1]
+/** Resolves with undefined if the deployment does not have the service. */
+type Transport = (service: ConsumerName, query: Query, args: unknown) => Promise<unknown>
 
-export class Desk {
-  readonly #services: Readonly<Record<ServiceName, Service>>
+export type Desk = ReturnType<typeof deskOn>
 
-  constructor(services: Readonly<Record<ServiceName, Service>>) {
-    this.#services = services
-  }
-
-  async order(id: string): Promise<SaleOrderBody | undefined> {
-    const [row] = await readOrders(this.#services.orders.reader, [id])
-    return row && bodyOf(row)
-  }
-
-  /** The latest of a buyer, of a seller, of an auction; without any, of all. */
-  async orders({ auction, buyer, limit, seller }: WantedOrders): Promise<readonly SaleOrderBody[]> {
-    const { reader } = this.#services.orders
-    const wanted = (
-      [
-        ['buyer_id', buyer],
-        ['seller_id', seller],
-        ['auction_id', auction],
-      ] as const
-    ).filter(([, id]) => id !== undefined)
-    const of = wanted.map(([column], at) => `${column} = $${at + 2}`).join(' and ')
-    const ids = await reader.rows<{ readonly id: string }>(
-      `select order_id as id from purchases where ${of || 'true'} order by number desc limit $1`,
-      [limit, ...wanted.map(([, id]) => id)],
-    )
-    const rows = new Map(
-      (
-        await readOrders(
-          reader,
-          ids.map(({ id }) => id),
-        )
-      ).map((row) => [row.orderId, row]),
-    )
-    return ids.flatMap(({ id }) => {
-      const row = rows.get(id)
-      return (row && bodyOf(row)) ?? []
-    })
-  }
-
-  async parked(limit: number): Promise<ParkedOrdersBody['parked']> {
-    const found = await Promise.all(
-      Object.entries(this.#services).map(async ([service, { reader }]) =>
-        (await readStuck(reader, limit)).map(({ changedMs, orderId, parked, state }) => ({
-          id: orderId,
-          service,
-          state,
-          ...(parked !== null && { reason: parked }),
-          since: changedMs,
-        })),
-      ),
-    )
-    return found
-      .flat()
-      .sort((a, b) => a.since - b.since)
-      .slice(0, limit)
-  }
-
-  /** `undefined`: it is parked nowhere. */
-  async retry(id: string): Promise<OrderRetriedBody | undefined> {
-    const services: string[] = []
-    for (const [name, service] of Object.entries(this.#services)) {
-      const [row] = await readOrders(service.reader, [id])
-      if (row === undefined || row.parked === null) continue
-      await service.retry(id)
-      services.push(name)
-    }
-    return services.length === 0 ? undefined : { id, services }
-  }
-}
-
-/** `undefined`: an order that is parked before it has facts. */
-function bodyOf({ facts, orderId, path, state }: OrderRow): SaleOrderBody | undefined {
-  const { order, reason, trackingNumber } = facts
-  if (order === undefined) return undefined
-  const { hammer, soldAtMs: _, ...rest } = order
+function deskOn(transport: Transport) {
+  const ask = <Name extends Query>(service: ConsumerName, query: Name, args: ArgsOf<Name>) =>
+    transport(service, query, args) as ReturnType<(typeof queries)[Name]>
   return {
-    id: orderId,
-    state,
-    ...rest,
-    hammerPrice: hammer,
-    ...(trackingNumber !== undefined && { trackingNumber }),
-    ...(reason !== undefined && { reason }),
-    path: path.map(([from, , event, at]) => ({ event, from, at })),
+    order: (id: string) => ask('orders', 'order', id),
+    orders: (wanted: ArgsOf<'orders'>) => ask('orders', 'orders', wanted),
+    offers: (wanted: ArgsOf<'offers'>) => ask('orders', 'offers', wanted),
+    answerOffer: (answer: ArgsOf<'answerOffer'>) => ask('orders', 'answerOffer', answer),
+    saga: (id: string) => ask('reporting', 'saga', id),
+    totals: (range: ArgsOf<'totals'>) => ask('reporting', 'totals', range),
+    async parked(limit: number) {
+      const found = await Promise.all(
+        serviceNames.map(async (service) =>
+          (await ask(service, 'parked', limit)).map((one) => ({ ...one, service })),
+        ),
+      )
+      return found
+        .flat()
+        .sort((a, b) => a.since - b.since)
+        .slice(0, limit)
+    },
+    /** Resolves with undefined if the order is not parked anywhere. */
+    async retry(id: string) {
+      const retried = await Promise.all(serviceNames.map((service) => ask(service, 'retry', id)))
+      const services = serviceNames.filter((_, at) => retried[at])
+      return services.length === 0 ? undefined : { id, services }
+    },
   }
+}
+
+export function localDesk(running: Running, clock: Clock): Desk {
+  return deskOn(
+    async (service, query, args) =>
+      running[service] && (await queries[query]({ running, service, nowMs: clock.nowMs() }, args as never)),
+  )
+}
+
+/** `peers` has a client for each service, by name. */
+export function remoteDesk(peers: ReadonlyMap<string, HttpClient>): Desk {
+  return deskOn(async (service, query, args) => {
+    const result = await peers
+      .get(service)
+      ?.call({ method: 'POST', path: `/${service}/${query}`, body: JSON.stringify(args) })
+    if (result === undefined) return undefined
+    if (result.status !== 200)
+      throw new CallError(`${service} answered ${result.status}: ${result.text.slice(0, 200)}`)
+    return (JSON.parse(result.text) as { readonly answer?: unknown }).answer
+  })
 }

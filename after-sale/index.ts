@@ -5,11 +5,27 @@
  */
 export {
   type AfterSaleOptions,
+  type ConsumerName,
+  consumerNames,
   type DatabaseName,
   databaseNames,
+  type Running,
   startAfterSale,
+  subscriptions,
 } from './after-sale.ts'
-export { Desk } from './desk.ts'
+export type { Bus } from './bus/bus.ts'
+export { directBus } from './bus/direct.ts'
+export { HttpBus } from './bus/http.ts'
+export { listenForCarrier } from './delivery/webhook.ts'
+export { type Desk, localDesk, remoteDesk } from './desk.ts'
 export { startEmbedded } from './kit/embedded.ts'
+export { HttpClient, type HttpClientOptions } from './kit/http-client.ts'
 export { httpParty } from './kit/http-party.ts'
 export type { Sale, SalesSource } from './orders/bridge.ts'
+export type { UnpaidPolicy } from './orders/unpaid.ts'
+export { stripeParty } from './payments/stripe.ts'
+export type { Order } from './schema/events.ts'
+export { openServicePort } from './service-port.ts'
+
+/** Loads the RabbitMQ client only where it is used. */
+export const loadAmqpBus = async () => (await import('./bus/amqp.ts')).AmqpBus

@@ -21,6 +21,9 @@ export interface Consumer {
   receive(events: readonly Envelope[]): Promise<void>
 }
 
+/** The full event types that each consumer needs, by consumer name. */
+export type Subscriptions = Readonly<Record<string, readonly string[]>>
+
 export interface Bus {
   readonly channels: readonly Channel[]
   /** Until the returned function is called. */

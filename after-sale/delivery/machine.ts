@@ -23,6 +23,7 @@ export const delivery = defineMachine({
       failed: 'ignored',
     },
   },
+  settled: ['delivered', 'failed'],
   tasks: {
     delivering: {
       done: { to: 'delivered', says: 'OrderDelivered' },

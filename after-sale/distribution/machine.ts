@@ -29,6 +29,7 @@ export const distribution = defineMachine({
     },
     DeliveryFailed: { new: 'early', preparing: 'early', prepared: { to: 'unpreparing' } },
   },
+  settled: ['prepared', 'failed', 'unprepared'],
   tasks: {
     preparing: {
       done: { to: 'prepared', says: 'OrderPrepared' },

@@ -6,11 +6,11 @@
  * reason, and keeps the events of that order in their order; the others go on.
  */
 import {
-  decodeFacts,
   type Envelope,
   type EventType,
   encodeFacts,
   type Facts,
+  factsIn,
   fullType,
   shortType,
   UnreadableEvent,
@@ -24,14 +24,13 @@ import {
   type Step,
   unknownOrder,
 } from './machine.ts'
+import type { OrderStore } from './order-store.ts'
 import type { Session } from './session.ts'
 import {
   type OrderRow,
-  type PlacedEvent,
-  readOrders,
+  type OutboxRow,
   readWaiting,
   removeWaiting,
-  writeOrders,
   writeOutbox,
   writeWaiting,
 } from './tables.ts'
@@ -49,38 +48,9 @@ export interface AnsweredTask {
 
 const isOwnType = (type: string): type is OwnType => type === 'SaleMade' || type === 'SaleUndone'
 
-/**
- * Orders that a service wrote last, so that it need not read them again. Sound because nobody else writes, as long as the
- * connection that holds the lock is the same one.
- */
-export class RecentOrders {
-  #rows = new Map<string, OrderRow>()
-  #connection: object | undefined
-
-  of({ id }: Session): Map<string, OrderRow> {
-    if (id !== this.#connection) this.forget()
-    this.#connection = id
-    return this.#rows
-  }
-
-  /** After a transaction that failed, they are not what the database has. */
-  forget(): void {
-    this.#rows = new Map()
-  }
-
-  /** Keeps the last ones. */
-  trim(): void {
-    for (const orderId of this.#rows.keys()) {
-      if (this.#rows.size <= recentMax) return
-      this.#rows.delete(orderId)
-    }
-  }
-}
-
-const recentMax = 20_000
-
 export interface Saved {
-  readonly said: readonly PlacedEvent[]
+  readonly said: readonly Envelope[]
+  readonly outbox: OutboxRow | undefined
   /** Orders in which something is to be done now. */
   readonly due: readonly OrderRow[]
   /** Orders that were parked. */
@@ -92,6 +62,7 @@ export class Batch {
   readonly #nowMs: number
   readonly #rows: Map<string, OrderRow>
   readonly #changed = new Set<OrderRow>()
+  readonly #created = new Set<OrderRow>()
   readonly #waiting = new Map<string, Envelope[]>()
   readonly #arrived = new Set<Envelope>()
   readonly #handled = new Set<Envelope>()
@@ -104,16 +75,14 @@ export class Batch {
     this.#rows = rows
   }
 
-  /** Of these orders. `recent` is of this service. */
+  /** Of these orders. `store` is of this service. */
   static async load(
     session: Session,
     ids: ReadonlySet<string>,
-    parts: { readonly machine: Machine; readonly nowMs: number; readonly recent: RecentOrders },
+    parts: { readonly machine: Machine; readonly nowMs: number; readonly store: OrderStore },
   ): Promise<Batch> {
-    const rows = parts.recent.of(session)
+    const rows = await parts.store.load(session, ids, parts.nowMs)
     const batch = new Batch(parts.machine, parts.nowMs, rows)
-    const unread = [...ids].filter((id) => !rows.has(id))
-    if (unread.length > 0) for (const row of await readOrders(session, unread)) rows.set(row.orderId, row)
     const late = [...ids].filter((id) => (rows.get(id)?.waiting ?? 0) > 0)
     if (late.length > 0) for (const event of await readWaiting(session, late)) batch.#wait(event)
     return batch
@@ -122,8 +91,8 @@ export class Batch {
   /** An event that arrived. */
   hear(event: Envelope): void {
     const row = this.#rowOf(event.subject)
-    const isSame = (one: Envelope): boolean => one.source === event.source && one.number === event.number
-    if (this.#waitingOf(event.subject).some(isSame)) return
+    const waiting = this.#waiting.get(event.subject)
+    if (waiting?.some(({ number, source }) => source === event.source && number === event.number)) return
     if (this.#handle(row, event)) this.#release(row)
     else this.#keep(row, event)
   }
@@ -136,8 +105,8 @@ export class Batch {
   }
 
   answer({ againMs, answer, facts = {}, orderId, state }: AnsweredTask): void {
-    const row = this.#rowOf(orderId)
-    if (row.state !== state || row.parked !== null) return
+    const row = this.#rows.get(orderId)
+    if (row?.state !== state || row.parked !== null) return
     if (answer === 'unknown') {
       this.#change(row, { attempts: row.attempts + 1, dueMs: againMs ?? null })
       if (againMs === undefined) this.#park(row, `no answer after ${row.attempts} attempts in state ${state}`)
@@ -161,19 +130,19 @@ export class Batch {
     this.#release(row)
   }
 
-  async save(session: Session): Promise<Saved> {
+  async save(session: Session, store: OrderStore): Promise<Saved> {
     const isKept = (event: Envelope): boolean => this.#waitingOf(event.subject).includes(event)
     const changed = [...this.#changed]
     for (const row of changed) row.waiting = this.#waitingOf(row.orderId).length
-    await writeOrders(session, changed, this.#nowMs)
-    const said = await writeOutbox(session, this.#said)
+    await store.save(session, changed, this.#created, this.#nowMs)
+    const outbox = await writeOutbox(session, this.#said)
     await writeWaiting(session, [...this.#arrived].filter(isKept))
     await removeWaiting(
       session,
       [...this.#handled].filter((event) => !this.#arrived.has(event)),
     )
     const due = changed.filter(({ dueMs }) => dueMs !== null && dueMs <= this.#nowMs)
-    return { said, due: due.map((row) => ({ ...row })), parked: this.#parked }
+    return { said: this.#said, outbox, due: due.map((row) => ({ ...row })), parked: this.#parked }
   }
 
   #rowOf(orderId: string): OrderRow {
@@ -189,8 +158,10 @@ export class Batch {
       dueMs: null,
       parked: null,
       waiting: 0,
+      orderJson: undefined,
     }
     this.#rows.set(orderId, row)
+    this.#created.add(row)
     return row
   }
 
@@ -233,7 +204,8 @@ export class Batch {
       if (cell === undefined) throw new UnreadableEvent(`${type} is not lawful in state ${row.state}`)
       if (cell === 'early') return false
       if (cell !== 'ignored') this.#step(row, cell, facts)
-      this.#change(row, { path: [...row.path, [source, number, type, atMs]] })
+      row.path = [...row.path, [source, number, type, atMs]]
+      this.#changed.add(row)
       return true
     } catch (error) {
       if (!(error instanceof UnreadableEvent)) throw error
@@ -243,7 +215,10 @@ export class Batch {
   }
 
   #step(row: OrderRow, { says, to }: Step<string>, news: Facts): void {
-    const facts = { ...row.facts, ...news }
+    // Several times faster than two spreads on Node 20.
+    const facts: { -readonly [Name in keyof Facts]: Facts[Name] } = Object.assign({}, row.facts, news)
+    // The terms of an order never change.
+    if (row.facts.order !== undefined) facts.order = row.facts.order
     const hasTask = this.#machine.tasks[to] !== undefined
     const number = row.said + 1
     if (says !== undefined)
@@ -254,9 +229,14 @@ export class Batch {
         type: fullType(says),
         atMs: this.#nowMs,
         data: encodeFacts(says, facts),
+        decoded: undefined,
       })
-    const said = says === undefined ? row.said : number
-    this.#change(row, { state: to, facts, said, attempts: 0, dueMs: hasTask ? this.#nowMs : null })
+    if (says !== undefined) row.said = number
+    row.state = to
+    row.facts = facts
+    row.attempts = 0
+    row.dueMs = hasTask ? this.#nowMs : null
+    this.#changed.add(row)
   }
 
   #park(row: OrderRow, reason: string): void {
@@ -271,9 +251,10 @@ export class Batch {
 }
 
 /** Throws UnreadableEvent. */
-function contentOf({ data, type }: Envelope): { readonly type: EventType | OwnType; readonly facts: Facts } {
-  if (isOwnType(type)) return { type, facts: JSON.parse(Buffer.from(data).toString()) as Facts }
+function contentOf(event: Envelope): { readonly type: EventType | OwnType; readonly facts: Facts } {
+  const { data, decoded, type } = event
+  if (isOwnType(type)) return { type, facts: decoded ?? (JSON.parse(Buffer.from(data).toString()) as Facts) }
   const known = shortType(type)
   if (known === undefined) throw new UnreadableEvent(`this version knows no event ${type.slice(0, 100)}`)
-  return { type: known, facts: decodeFacts(known, data) }
+  return { type: known, facts: factsIn(known, event) }
 }

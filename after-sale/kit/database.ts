@@ -33,6 +33,15 @@ const connectMs = 5_000
 const statementMs = 60_000
 /** Of all sessions that hold a service; each database has its own. */
 const soleLock = 4_711
+const uniqueViolation = '23505'
+/** Statements that may wait for a server that hangs. */
+const waitingMax = 1_000
+/**
+ * The keepalives free the lock of a writer whose machine vanished. The writer finds rows by key only, and the statistics of a
+ * fast-growing table would make the planner scan it.
+ */
+const writerSettings = `set tcp_keepalives_idle = 10; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 3;
+  set tcp_user_timeout = 25000; set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off; set jit = off`
 
 /** By type number of PostgreSQL: 20 is int8, 1700 what a sum of them is. */
 const types: pg.CustomTypesConfig = {
@@ -45,9 +54,14 @@ export class Database {
   #client: pg.Client | undefined
   #last: Promise<unknown> = Promise.resolve()
   #isClosed = false
+  #waiting = 0
 
   constructor(options: DatabaseOptions) {
     this.#options = options
+  }
+
+  get isConnected(): boolean {
+    return this.#client !== undefined
   }
 
   /** Runs `work` after what was asked for before, in one transaction. Rejects with DatabaseError, or what `work` threw. */
@@ -70,6 +84,19 @@ export class Database {
     return await this.#next((session) => session.rows<Row>(text, values))
   }
 
+  /** Runs an insert and skips rows whose key exists. Resolves with false if there were any. */
+  async insertOnce(text: string, values: readonly unknown[]): Promise<boolean> {
+    try {
+      // Duplicates are rare, and `on conflict` searches the index twice for every row.
+      await this.rows(text, values)
+      return true
+    } catch (error) {
+      if (!(error instanceof pg.DatabaseError) || error.code !== uniqueViolation) throw error
+      await this.rows(`${text} on conflict do nothing`, values)
+      return false
+    }
+  }
+
   /** After the work that was begun. */
   async close(): Promise<void> {
     this.#isClosed = true
@@ -79,8 +106,11 @@ export class Database {
   }
 
   #next<Value>(work: (session: Session) => Promise<Value>): Promise<Value> {
+    if (this.#waiting >= waitingMax)
+      return Promise.reject(new DatabaseError('database_away', `${shown(this.#options.url)} is overloaded`))
+    this.#waiting++
     const done = this.#last.then(async () => await work(await this.#session()))
-    this.#last = done.catch(() => undefined)
+    this.#last = done.catch(() => undefined).then(() => this.#waiting--)
     return done
   }
 
@@ -134,6 +164,7 @@ export class Database {
       const session = this.#on(client)
       if (isSole === true) await lock(session, url)
       if (migrations !== undefined) await migrate(session, migrations)
+      if (isSole === true) await session.rows(writerSettings)
     } catch (error) {
       this.#drop(client)
       const isKnown = error instanceof DatabaseError || error instanceof DatabaseVersionError
@@ -162,11 +193,10 @@ async function lock(session: Session, url: string): Promise<void> {
 
 /**
  * Of the classes of SQLSTATE these are about the server and not about a statement: 08 connection, 53 resources (a full
- * disk), 57 an operator's intervention, 58 and XX faults of the system.
+ * disk), 57 an operator's intervention, 58 and XX faults of the system, 40 a deadlock, 25006 a server that became read-only.
  */
 function isOfStatement(error: unknown): boolean {
-  const { code } = error as { readonly code?: unknown }
-  return typeof code === 'string' && /^[0-9A-Z]{5}$/.test(code) && !/^(08|53|57|58|XX)/.test(code)
+  return error instanceof pg.DatabaseError && !/^(08|25006|40|53|57|58|XX)/.test(error.code ?? '')
 }
 
 /** Without its password. */

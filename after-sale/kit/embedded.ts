@@ -59,7 +59,10 @@ const startTriesMs = 60_000
 const settings = [
   'listen_addresses=127.0.0.1',
   'unix_socket_directories=',
-  'shared_buffers=128MB',
+  'shared_buffers=512MB',
+  // For change data capture; the second setting bounds the log that any slot can hold back.
+  'wal_level=logical',
+  'max_slot_wal_keep_size=1GB',
   'max_wal_size=2GB',
   'max_connections=50',
 ]

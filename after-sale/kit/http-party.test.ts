@@ -2,6 +2,7 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
+import { HttpClient } from './http-client.ts'
 import { httpParty } from './http-party.ts'
 
 interface Heard {
@@ -38,7 +39,7 @@ test('AFTER13 a provider over HTTP is asked with a key, and only a clear answer 
   onTestFinished(() => void server.close())
   const { port } = server.address() as AddressInfo
   const ask = (names: readonly string[], at = port) =>
-    httpParty(`http://127.0.0.1:${at}/`, 'secret').ask(
+    httpParty(new HttpClient({ url: `http://127.0.0.1:${at}/`, token: 'secret' })).ask(
       names.map((orderId) => ({ key: `${orderId}/taking`, orderId, state: 'taking', facts: {} })),
     )
   expect(await ask(Object.keys(answers))).toEqual([
@@ -57,5 +58,5 @@ test('AFTER13 a provider over HTTP is asked with a key, and only a clear answer 
     token: 'Bearer secret',
     body: { want: 'taking', orderId: 'done' },
   })
-  expect(await ask(['done'], 1)).toEqual([{ answer: 'unknown' }])
+  await expect(ask(['done'], 1)).rejects.toThrow('ECONNREFUSED')
 })

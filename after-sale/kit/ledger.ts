@@ -5,6 +5,7 @@
  * parcels. Invariant: the first answer to a key is kept, and every repeat gets it.
  */
 import type { Clock } from '../../runtime/clock.ts'
+import { bigints, jsons, texts } from './columns.ts'
 import { Database } from './database.ts'
 import type { Migration } from './migrations.ts'
 import type { Party, Reply, Request } from './party.ts'
@@ -37,19 +38,22 @@ export class Ledger implements Party {
   async ask(requests: readonly Request[]): Promise<readonly Reply[]> {
     const { clock, decide } = this.#options
     const replies = requests.map(decide)
-    const acts = requests.flatMap(({ facts, key, orderId, state }, at) => {
-      const reply = replies[at] as Reply
-      return reply.answer === 'unknown'
-        ? []
-        : [{ key, orderId, state, reply, amount: facts.order?.total ?? 0 }]
-    })
-    const made = await this.#database.rows(
-      `insert into acts select key, "orderId", state, reply, amount, $2
-       from json_to_recordset($1) as row (key text, "orderId" text, state text, reply json, amount bigint)
-       on conflict do nothing returning 1 as one`,
-      [JSON.stringify(acts), clock.nowMs()],
+    const acts = requests
+      .map((request, at) => ({ request, reply: replies[at] as Reply }))
+      .filter(({ reply }) => reply.answer !== 'unknown')
+    const areNew = await this.#database.insertOnce(
+      `insert into acts select unnest($1::text[]), unnest($2::text[]), unnest($3::text[]), unnest($4::json[]),
+         unnest($5::bigint[]), $6`,
+      [
+        texts(acts, ({ request }) => request.key),
+        texts(acts, ({ request }) => request.orderId),
+        texts(acts, ({ request }) => request.state),
+        jsons(acts, ({ reply }) => JSON.stringify(reply)),
+        bigints(acts, ({ request }) => request.facts.order?.total ?? 0),
+        clock.nowMs(),
+      ],
     )
-    if (made.length === acts.length) return replies
+    if (areNew) return replies
     const keys = requests.map(({ key }) => key)
     const kept = await this.#database.rows<{ readonly key: string; readonly reply: Reply }>(
       'select key, reply from acts where key = any($1)',

@@ -34,6 +34,7 @@ export class Loop {
 
   /** There is work. */
   wake(): void {
+    if (this.#isAwake) return
     this.#isAwake = true
     this.#waking.abort()
   }

@@ -38,6 +38,8 @@ export interface Machine<State extends string = string> {
       readonly [Now in State | typeof unknownOrder]?: Cell<State>
     }
   }
+  /** States in which no further event is expected, so the order need not stay in memory. */
+  readonly settled: readonly NoInfer<State>[]
   readonly tasks: { readonly [Now in State]?: Task<State> }
 }
 

@@ -20,8 +20,16 @@ export class DatabaseVersionError extends Error {
   }
 }
 
-/** Throws DatabaseVersionError. */
+const migrationLock = 4_712
+
+/** Throws DatabaseVersionError. After any error the caller must close the connection, which releases the lock. */
 export async function migrate(session: Session, migrations: readonly Migration[]): Promise<void> {
+  await session.rows('select pg_advisory_lock($1)', [migrationLock])
+  await apply(session, migrations)
+  await session.rows('select pg_advisory_unlock($1)', [migrationLock])
+}
+
+async function apply(session: Session, migrations: readonly Migration[]): Promise<void> {
   await session.rows('create table if not exists version (number int not null)')
   const [row] = await session.rows<{ readonly number: number }>('select number from version')
   const found = row?.number ?? 0

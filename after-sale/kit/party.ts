@@ -21,6 +21,19 @@ export type Reply =
   /** Not known yet: ask again. */
   | { readonly answer: 'unknown' }
 
+/** A party that handles each request by itself. If all requests of a call fail, the call rejects with the first error. */
+export function partyOf(requestsMax: number, ask: (request: Request) => Promise<Reply>): Party {
+  return {
+    requestsMax,
+    async ask(requests) {
+      const results = await Promise.allSettled(requests.map(ask))
+      if (results.length > 0 && results.every((result) => result.status === 'rejected'))
+        throw results[0]?.reason
+      return results.map((result) => (result.status === 'fulfilled' ? result.value : { answer: 'unknown' }))
+    },
+  }
+}
+
 export interface Party {
   /** In one call; absent: as many as a transaction has. */
   readonly requestsMax?: number

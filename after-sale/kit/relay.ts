@@ -1,27 +1,26 @@
 /**
- * Carries events from the outbox of a service to the others.
+ * Publishes a service's outbox on the bus.
  *
- * Every channel has its own place in the outbox, in memory: after a start all that is left there is carried again, and
- * consumers drop what they know. Invariant: an event leaves the outbox once every channel has carried it. One that is away
- * delays its own events only, and the outbox keeps them on the disk.
+ * New rows are offered by the writer or by change data capture (cdc.ts). Anything not offered is polled from the table.
+ * Each channel keeps its position in memory, so a restart publishes the remaining rows again and consumers drop duplicates.
+ * Invariant: a row is deleted only after every channel has carried it. A channel that is down delays only itself.
  */
 import type { Clock } from '../../runtime/clock.ts'
 import type { Bus, Channel } from '../bus/bus.ts'
 import type { ServiceName } from '../schema/events.ts'
 import type { Database } from './database.ts'
 import { Loop } from './loop.ts'
-import { clearOutbox, type PlacedEvent, readOutbox } from './tables.ts'
+import { clearOutbox, type OutboxRow, readOutbox } from './tables.ts'
 
 const eventsPerBatch = 2_000
-/** Events kept in memory, so that channels need not read them. */
-const recentMax = 20_000
-/** A wake-up within the process comes at once; this finds what another one left. */
-const idleMs = 1_000
+/** Rows kept in memory for channels that lag. */
+const offeredMax = 32
+const pollMs = 1_000
 
 export interface RelayOptions {
   readonly source: ServiceName
   readonly bus: Bus
-  /** Beside the connection that writes the orders. */
+  /** Not the connection that writes the orders. */
   readonly database: Database
   readonly clock: Clock
   readonly random: () => number
@@ -30,13 +29,11 @@ export interface RelayOptions {
 
 export class Relay {
   readonly #options: RelayOptions
-  /** The position of the last event that each channel has carried. */
+  /** The position of the last row that each channel has carried. */
   readonly #carried = new Map<Channel, number>()
   readonly #loops: readonly Loop[]
-  /** The end of the outbox, as it was committed: all events after `#recentFrom`. */
-  #recent: PlacedEvent[] = []
-  #recentFrom = Number.POSITIVE_INFINITY
-  #connection: object | undefined
+  readonly #offered = new Map<number, OutboxRow>()
+  #lastOffered = 0
   #cleared = 0
 
   constructor(options: RelayOptions) {
@@ -48,26 +45,18 @@ export class Relay {
         new Loop({
           clock,
           random,
-          idleMs,
+          idleMs: pollMs,
           turn: () => this.#carry(channel),
           onFault: (error) => onFault(channel.name, error),
         }),
     )
   }
 
-  /**
-   * Events that were committed, every one of this connection and in their order. Before another connection there may be some
-   * that only the outbox has: of a commit whose answer was lost, or of another process.
-   */
-  offer(events: readonly PlacedEvent[], connection: object): void {
-    const [first] = events
-    if (first === undefined) return
-    if (connection !== this.#connection) this.#recent = []
-    this.#connection = connection
-    if (this.#recent.length === 0) this.#recentFrom = first.position - 1
-    this.#recent.push(...events)
-    const spare = this.#recent.length - recentMax
-    if (spare > 0) this.#recentFrom = this.#recent.splice(0, spare).at(-1)?.position ?? this.#recentFrom
+  /** Hands over a committed row. Gaps and duplicates are harmless. */
+  offer(row: OutboxRow): void {
+    this.#offered.set(row.position, row)
+    this.#lastOffered = row.position
+    this.#forget(row.position - offeredMax)
     for (const loop of this.#loops) loop.wake()
   }
 
@@ -75,29 +64,35 @@ export class Relay {
     await Promise.all(this.#loops.map((loop) => loop.stop()))
   }
 
-  async #carry(channel: Channel): Promise<boolean> {
-    const { database, source } = this.#options
-    const placed = await this.#after(this.#carried.get(channel) ?? 0)
-    const last = placed.at(-1)
-    if (last === undefined) return false
-    await channel.carry(placed.map((event) => ({ ...event, source })))
-    this.#carried.set(channel, last.position)
-    const byAll = Math.min(...this.#carried.values())
-    if (byAll > this.#cleared) {
-      this.#cleared = byAll
-      await clearOutbox(database, byAll)
-    }
-    return true
+  #forget(upTo: number): void {
+    for (const position of this.#offered.keys()) if (position <= upTo) this.#offered.delete(position)
   }
 
-  async #after(position: number): Promise<readonly PlacedEvent[]> {
-    if (position < this.#recentFrom) return await readOutbox(this.#options.database, position, eventsPerBatch)
-    let from = 0
-    for (let to = this.#recent.length; from < to; ) {
-      const middle = (from + to) >> 1
-      if ((this.#recent[middle] as PlacedEvent).position > position) to = middle
-      else from = middle + 1
+  async #carry(channel: Channel): Promise<boolean> {
+    const rows = await this.#after(this.#carried.get(channel) ?? 0)
+    const last = rows.at(-1)
+    if (last !== undefined) {
+      await channel.carry(rows.length === 1 ? last.events : rows.flatMap(({ events }) => events))
+      this.#carried.set(channel, last.position)
     }
-    return this.#recent.slice(from, from + eventsPerBatch)
+    const byAll = Math.min(...this.#carried.values())
+    if (byAll > this.#cleared) {
+      this.#forget(byAll)
+      await clearOutbox(this.#options.database, this.#cleared, byAll)
+      this.#cleared = byAll
+    }
+    return last !== undefined && last.position !== this.#lastOffered
+  }
+
+  async #after(position: number): Promise<readonly OutboxRow[]> {
+    const { database, source } = this.#options
+    const rows: OutboxRow[] = []
+    for (let count = 0; count < eventsPerBatch; ) {
+      const row = this.#offered.get(position + rows.length + 1)
+      if (row === undefined) break
+      rows.push(row)
+      count += row.events.length
+    }
+    return rows.length > 0 ? rows : await readOutbox(database, source, position, eventsPerBatch)
   }
 }

@@ -187,7 +187,7 @@ describe.skipIf(!hasPostgres)('a service', () => {
     onTestFinished(() => database.close())
     await database.rows('create table version (number int not null)')
     await database.rows('insert into version values (99)')
-    await expect(open({ url })).rejects.toThrow('the database has version 99, this build knows 1')
+    await expect(open({ url })).rejects.toThrow('the database has version 99, this build knows 3')
     expect(await database.rows('select number from version')).toEqual([{ number: 99 }])
   })
 })

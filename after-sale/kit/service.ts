@@ -11,15 +11,17 @@ import type { Logger } from '../../runtime/logger.ts'
 import { withDeadline } from '../../runtime/services.ts'
 import { type Bus, ConsumerAway } from '../bus/bus.ts'
 import { type Envelope, shortType } from '../schema/events.ts'
-import { type AnsweredTask, Batch, RecentOrders } from './batch.ts'
+import { type AnsweredTask, Batch } from './batch.ts'
+import type { Capture } from './cdc.ts'
 import { Database, DatabaseError } from './database.ts'
 import { Loop } from './loop.ts'
 import type { Machine } from './machine.ts'
 import type { Migration } from './migrations.ts'
+import { OrderStore } from './order-store.ts'
 import type { Party, Reply, Request } from './party.ts'
 import { Relay } from './relay.ts'
 import type { Session } from './session.ts'
-import { type OrderRow, readDue, serviceTables } from './tables.ts'
+import { batchedOutbox, type OrderRow, readDue, readOldestMs, serviceTables, stagedTable } from './tables.ts'
 
 export interface ServiceOptions {
   readonly machine: Machine
@@ -27,7 +29,11 @@ export interface ServiceOptions {
   readonly bus: Bus
   /** Who does what the tasks of the machine need. */
   readonly party?: Party
-  /** Tables of this service alone, after those of every service. */
+  /** If set, the relay reads the write-ahead log, and may lag by this many bytes. */
+  readonly cdcLagBytesMax?: number | undefined
+  /** Writes more in the transaction that publishes these events. */
+  readonly onPublish?: (session: Session, events: readonly Envelope[]) => Promise<void>
+  /** All migrations, for a service that has tables of its own. */
   readonly migrations?: readonly Migration[]
   readonly clock: Clock
   readonly random: () => number
@@ -36,6 +42,14 @@ export interface ServiceOptions {
   readonly count?: (committed: number, parked: number) => void
   /** How long the other side may take; default 10 s. */
   readonly askMs?: number
+}
+
+export interface Backlog {
+  /** Of the oldest unpublished event or overdue task. */
+  readonly ageMs: number
+  /** Whether change data capture is running, and how far its slot lags. */
+  readonly isStreaming: boolean
+  readonly lagBytes: number
 }
 
 /** What is committed together. */
@@ -55,8 +69,10 @@ interface Job extends Omit<Work, 'aside'> {
   reject(error: unknown): void
 }
 
-/** Orders in one transaction, and requests in one call. */
+/** Requests in one call. */
 const itemsMax = 2_000
+/** Several senders share a transaction, so an order that two of them touch is written once. */
+const itemsPerTransaction = 4 * itemsMax
 const idleMs = 500
 const askAgain = { baseMs: 1_000, maxMs: 5 * 60_000 }
 /** Three days of them. */
@@ -68,11 +84,12 @@ export class Service {
   /** For what only reads, and for the outbox. */
   readonly #reader: Database
   #relay: Relay | undefined
+  #capture: Capture | undefined
   #loops: readonly Loop[] = []
   #leave: () => void = () => undefined
   /** Tries to open the database, where that was away at the start. */
   #opening: Loop | undefined
-  readonly #recent = new RecentOrders()
+  readonly #store: OrderStore
   #jobs: Job[] = []
   /** To be done now, as far as it is known without asking the database. */
   #due: OrderRow[] = []
@@ -82,8 +99,9 @@ export class Service {
 
   private constructor(options: ServiceOptions) {
     this.#options = options
-    const { migrations = [], url } = options
-    this.#writer = new Database({ url, isSole: true, migrations: [serviceTables, ...migrations] })
+    this.#store = new OrderStore(options.machine.settled)
+    const { migrations = [serviceTables, batchedOutbox, stagedTable], url } = options
+    this.#writer = new Database({ url, isSole: true, migrations })
     this.#reader = new Database({ url })
   }
 
@@ -114,6 +132,7 @@ export class Service {
   /** Begins to work, with the lock of the database. */
   async #open(): Promise<void> {
     await this.#writer.rows('select 1')
+    this.#capture = await this.#startCapture()
     const { bus, clock, logger, machine, party, random } = this.#options
     this.#relay = new Relay({
       source: machine.name,
@@ -140,6 +159,21 @@ export class Service {
     logger.info('after_sale_service_started', { service: machine.name })
   }
 
+  async #startCapture(): Promise<Capture | undefined> {
+    const { cdcLagBytesMax: lagBytesMax, clock, random, url } = this.#options
+    if (lagBytesMax === undefined) return undefined
+    const { Capture } = await import('./cdc.ts')
+    return new Capture({
+      url,
+      database: this.#reader,
+      lagBytesMax,
+      clock,
+      random,
+      onRow: (row) => this.#relay?.offer(row),
+      onFault: (error) => this.#fault('cdc', error),
+    })
+  }
+
   #fault(part: string, error: unknown): void {
     const { logger, machine } = this.#options
     const facts = { service: machine.name, part, error }
@@ -159,6 +193,27 @@ export class Service {
     this.#options.logger.info('after_sale_retried', { service: this.#options.machine.name, orderId })
   }
 
+  /** Commits an answer that a party sent by itself. It also resumes an order that was parked for lack of one. */
+  async answer(answer: AnsweredTask): Promise<void> {
+    await this.#submit({ retries: [answer.orderId], answers: [answer] })
+  }
+
+  /** Whether this process holds the database's lock. */
+  get isWriter(): boolean {
+    return this.#relay !== undefined && this.#writer.isConnected
+  }
+
+  /** Recently changed orders that have not settled. */
+  get ordersInFlight(): number {
+    return this.#store.size
+  }
+
+  async backlog(): Promise<Backlog> {
+    const oldestMs = await readOldestMs(this.#reader)
+    const ageMs = oldestMs === null ? 0 : Math.max(0, this.#options.clock.nowMs() - oldestMs)
+    return { ageMs, isStreaming: this.#capture?.isStreaming ?? false, lagBytes: this.#capture?.lagBytes ?? 0 }
+  }
+
   /** Reads beside the transactions. */
   get reader(): Pick<Database, 'rows'> {
     return this.#reader
@@ -168,7 +223,11 @@ export class Service {
     await this.#opening?.stop()
     this.#leave()
     // The inbox ends last, for those who wait for their commit.
-    await Promise.all([this.#relay?.stop(), ...this.#loops.slice(1).map((loop) => loop.stop())])
+    await Promise.all([
+      this.#capture?.stop(),
+      this.#relay?.stop(),
+      ...this.#loops.slice(1).map((loop) => loop.stop()),
+    ])
     await this.#loops[0]?.stop()
     this.#hasStopped = true
     for (const job of this.#jobs.splice(0)) job.reject(new ConsumerAway(this.#options.machine.name))
@@ -187,7 +246,10 @@ export class Service {
   /** One transaction of what is there. */
   async #write(): Promise<boolean> {
     const jobs = this.#take()
-    if (jobs.length === 0) return false
+    if (jobs.length === 0) {
+      if (this.#store.needsFlush || !this.#writer.isConnected) await this.#commit({})
+      return false
+    }
     try {
       await this.#commit({
         events: jobs.flatMap(({ events = [] }) => events),
@@ -211,26 +273,27 @@ export class Service {
 
   async #commit({ also, answers = [], aside = [], events = [], retries = [] }: Work): Promise<void> {
     const { clock, machine } = this.#options
-    const { connection, due, parked, said } = await this.#writer
+    const { due, outbox, parked } = await this.#writer
       .transaction(async (session) => {
         const ids = [...events, ...aside.map(({ event }) => event)].map(({ subject }) => subject)
         const all = new Set([...ids, ...answers.map(({ orderId }) => orderId), ...retries])
-        const batch = await Batch.load(session, all, { machine, nowMs: clock.nowMs(), recent: this.#recent })
+        const batch = await Batch.load(session, all, { machine, nowMs: clock.nowMs(), store: this.#store })
         for (const orderId of retries) batch.retry(orderId)
         for (const answer of answers) batch.answer(answer)
         for (const event of events) batch.hear(event)
         for (const { event, reason } of aside) batch.setAside(event, reason)
         await also?.(session)
-        return { ...(await batch.save(session)), connection: session.id }
+        const saved = await batch.save(session, this.#store)
+        await this.#options.onPublish?.(session, saved.said)
+        return saved
       })
       .catch((error: unknown) => {
-        this.#recent.forget()
+        this.#store.forget()
         throw error
       })
-    this.#recent.trim()
     this.#options.count?.(events.length + answers.length, parked)
-    if (said.length > 0) this.#relay?.offer(said, connection)
-    if (due.length > 0 && this.#due.length < itemsMax * 5) this.#due.push(...due)
+    if (outbox !== undefined && this.#capture?.isStreaming !== true) this.#relay?.offer(outbox)
+    if (due.length > 0 && this.#due.length < itemsMax * 10) for (const row of due) this.#due.push(row)
     if (due.length > 0) this.#loops[1]?.wake()
   }
 
@@ -254,7 +317,7 @@ export class Service {
     let items = 0
     const end = this.#jobs.findIndex(({ answers = [], events = [] }, at) => {
       items += answers.length + events.length
-      return at > 0 && items > itemsMax
+      return at > 0 && items > itemsPerTransaction
     })
     return this.#jobs.splice(0, end < 0 ? this.#jobs.length : end)
   }
@@ -262,18 +325,9 @@ export class Service {
   /** Asks for what is due. One call at a time, so that a party that hangs costs one, and is tried with one. */
   async #ask(party: Party): Promise<boolean> {
     const { askMs = 10_000, clock } = this.#options
-    const { requestsMax = itemsMax } = party
-    // Under steady load there are always new ones: those that are asked again have their turn too.
-    const nowMs = clock.monotonicMs()
-    const isTimeToLook = nowMs > this.#lookedMs + idleMs
-    const known = isTimeToLook ? [] : this.#due.splice(0, requestsMax)
-    if (known.length === 0) this.#lookedMs = nowMs
-    const rows = known.length > 0 ? known : await readDue(this.#reader, clock.nowMs(), requestsMax)
+    if (!this.isWriter) return false
+    const rows = await this.#nextDue(party.requestsMax ?? itemsMax)
     if (rows.length === 0) return false
-    if (known.length === 0) {
-      const asked = new Set(rows.map(({ orderId }) => orderId))
-      this.#due = this.#due.filter(({ orderId }) => !asked.has(orderId))
-    }
     const requests = rows.map(
       ({ facts, orderId, state }): Request => ({ key: `${orderId}/${state}`, orderId, state, facts }),
     )
@@ -287,6 +341,21 @@ export class Service {
     await this.#submit({ answers: rows.map((row, at) => this.#answered(row, replies[at])) })
     if (fault !== undefined) throw fault
     return true
+  }
+
+  /** The oldest first. Retries, and tasks from before a restart, are only in the database. */
+  async #nextDue(limit: number): Promise<readonly OrderRow[]> {
+    const { clock } = this.#options
+    if (clock.monotonicMs() >= this.#lookedMs + idleMs / 2) {
+      const rows = await readDue(this.#reader, (this.#due[0]?.dueMs ?? clock.nowMs()) - 1, limit)
+      if (rows.length < limit) this.#lookedMs = clock.monotonicMs()
+      if (rows.length > 0) {
+        const asked = new Set(rows.map(({ orderId }) => orderId))
+        this.#due = this.#due.filter(({ orderId }) => !asked.has(orderId))
+        return rows
+      }
+    }
+    return this.#due.splice(0, limit)
   }
 
   #answered(row: OrderRow, reply: Reply = { answer: 'unknown' }): AnsweredTask {

@@ -2,12 +2,14 @@
  * The tables of a service, and how batches are read and written.
  *
  *   orders    one row an order: state, facts, path (the events heard of it), `due_ms` of what the service must do next
- *   outbox    events that somebody may not have yet, in the order of `position`
+ *   staged    new orders of a burst that have no row in `orders` yet (order-store.ts)
+ *   outbox    unpublished events in the order of `position`, one row for each transaction
  *   waiting   events that cannot be handled yet: an earlier one is on its way, or the order is parked
  *
  * Invariant: one process writes (`Database`, `isSole`), so positions are committed in their order.
  */
-import type { Envelope, Facts } from '../schema/events.ts'
+import { decodeBatch, type Envelope, encodeBatch, type Facts, type ServiceName } from '../schema/events.ts'
+import { bigints, jsons, texts } from './columns.ts'
 import type { Migration } from './migrations.ts'
 import type { Session } from './session.ts'
 
@@ -45,6 +47,15 @@ export const serviceTables: Migration = `
     primary key (order_id, source, number)
   )`
 
+/** A row without `order_id` holds an EventBatch of `events` events. Rows from before this migration hold one event. */
+export const batchedOutbox: Migration = `
+  alter table outbox add column events int not null default 1, alter order_id drop not null,
+    alter number drop not null, alter type drop not null, alter data set storage external`
+
+export const stagedTable: Migration = `
+  create table staged (position bigint primary key, orders text not null);
+  alter table staged alter orders set storage external`
+
 /** An event that was heard: its source and number there, its type, and when it happened. */
 export type Heard = readonly [source: string, number: number, type: string, atMs: number]
 
@@ -62,6 +73,8 @@ export interface OrderRow {
   /** Why nothing goes on; a person looks at it. */
   parked: string | null
   waiting: number
+  /** Caches `facts.order` as JSON. */
+  orderJson?: string | undefined
 }
 
 const columns = `order_id as "orderId", state, facts, path, said, attempts, due_ms as "dueMs", parked, waiting`
@@ -69,7 +82,9 @@ const columns = `order_id as "orderId", state, facts, path, said, attempts, due_
 type Rows = Pick<Session, 'rows'>
 
 export async function readOrders(session: Rows, ids: readonly string[]): Promise<readonly OrderRow[]> {
-  return await session.rows(`select ${columns} from orders where order_id = any($1)`, [ids])
+  return await session.rows(`select ${columns} from orders where order_id = any($1::text[])`, [
+    texts(ids, String),
+  ])
 }
 
 export async function readDue(session: Rows, nowMs: number, limit: number): Promise<readonly OrderRow[]> {
@@ -92,18 +107,84 @@ export async function readStuck(session: Rows, limit: number): Promise<readonly 
   )
 }
 
-export async function writeOrders(session: Session, rows: readonly OrderRow[], nowMs: number): Promise<void> {
+const givenOrders = `select unnest($1::text[]) as id, unnest($2::text[]) as state, unnest($3::json[]) as facts,
+  unnest($4::json[]) as path, unnest($5::bigint[]) as said, unnest($6::bigint[]) as attempts,
+  unnest($7::bigint[]) as due_ms, unnest($8::text[]) as parked, unnest($9::bigint[]) as waiting, $10::bigint as changed_ms`
+
+const orderWrites = {
+  insert: `insert into orders ${givenOrders}`,
+  insertMissing: `insert into orders ${givenOrders} on conflict do nothing`,
+  update: `update orders set state = given.state, facts = given.facts, path = given.path, said = given.said,
+    attempts = given.attempts, due_ms = given.due_ms, parked = given.parked, waiting = given.waiting,
+    changed_ms = given.changed_ms from (${givenOrders}) given where order_id = given.id`,
+}
+
+/** The sole writer knows which rows exist, and an upsert would cost the server more. */
+export async function writeOrders(
+  session: Session,
+  how: keyof typeof orderWrites,
+  rows: readonly OrderRow[],
+  nowMs: number,
+): Promise<void> {
   if (rows.length === 0) return
-  await session.rows(
-    `insert into orders
-     select "orderId", state, facts, path, said, attempts, "dueMs", parked, waiting, $2
-     from json_to_recordset($1) as row ("orderId" text, state text, facts json, path json, said int, attempts int,
-       "dueMs" bigint, parked text, waiting int)
-     on conflict (order_id) do update set state = excluded.state, facts = excluded.facts, path = excluded.path,
-       said = excluded.said, attempts = excluded.attempts, due_ms = excluded.due_ms, parked = excluded.parked,
-       waiting = excluded.waiting, changed_ms = excluded.changed_ms`,
-    [JSON.stringify(rows), nowMs],
+  await session.rows(orderWrites[how], [
+    texts(rows, (row) => row.orderId),
+    texts(rows, (row) => row.state),
+    jsons(rows, factsJson),
+    jsons(rows, pathJson),
+    bigints(rows, (row) => row.said),
+    bigints(rows, (row) => row.attempts),
+    bigints(rows, (row) => row.dueMs),
+    texts(rows, (row) => row.parked),
+    bigints(rows, (row) => row.waiting),
+    nowMs,
+  ])
+}
+
+function factsJson(row: OrderRow): string {
+  const { facts } = row
+  if (facts.order === undefined) return JSON.stringify(facts)
+  row.orderJson ??= JSON.stringify(facts.order)
+  let text = `{"order":${row.orderJson}`
+  for (const name in facts)
+    if (name !== 'order') text += `,"${name}":${JSON.stringify(facts[name as keyof Facts])}`
+  return `${text}}`
+}
+
+/** Sources and types in a path are known names, which need no escaping. */
+function pathJson({ path }: OrderRow): string {
+  let text = ''
+  for (const step of path) text += `${text && ','}["${step[0]}",${step[1]},"${step[2]}",${step[3]}]`
+  return `[${text}]`
+}
+
+/** Staged orders are never parked and have no failed attempts. */
+export async function writeStaged(
+  session: Session,
+  position: number,
+  rows: readonly OrderRow[],
+): Promise<void> {
+  const lines = rows.map(
+    (row) =>
+      `[${JSON.stringify(row.orderId)},"${row.state}",${factsJson(row)},${pathJson(row)},${row.said},${row.dueMs},${row.waiting}]`,
   )
+  await session.rows('insert into staged values ($1, $2)', [position, Buffer.from(`[${lines.join(',')}]`)])
+}
+
+export async function clearStaged(session: Session, upTo: number): Promise<void> {
+  await session.rows('delete from staged where position <= $1', [upTo])
+}
+
+/** Inserts the latest version of every staged order that has no row. */
+export async function recoverStaged(session: Session, nowMs: number): Promise<void> {
+  const batches = await session.rows<{ readonly orders: string }>(
+    'with taken as (delete from staged returning *) select orders from taken order by position',
+  )
+  const rows = new Map<string, OrderRow>()
+  for (const { orders } of batches)
+    for (const [orderId, state, facts, path, said, dueMs, waiting] of JSON.parse(orders))
+      rows.set(orderId, { orderId, state, facts, path, said, attempts: 0, dueMs, parked: null, waiting })
+  await writeOrders(session, 'insertMissing', [...rows.values()], nowMs)
 }
 
 const eventColumns = `order_id as subject, number, type, at_ms as "atMs", data`
@@ -111,39 +192,60 @@ const eventRecord = 'subject text, number int, type text, "atMs" bigint, data te
 
 const asJson = (events: readonly Envelope[]): string =>
   JSON.stringify(
-    events.map((event, at) => ({ ...event, at, data: Buffer.from(event.data).toString('base64') })),
+    events.map((event) => ({
+      ...event,
+      decoded: undefined,
+      data: Buffer.from(event.data).toString('base64'),
+    })),
   )
 
-/** Resolves with the events and their places. */
+export interface OutboxRow {
+  readonly position: number
+  readonly events: readonly Envelope[]
+}
+
 export async function writeOutbox(
   session: Session,
   events: readonly Envelope[],
-): Promise<readonly PlacedEvent[]> {
-  if (events.length === 0) return []
-  const places = await session.rows<{ readonly position: number }>(
-    `insert into outbox (order_id, number, type, at_ms, data)
-     select subject, number, type, "atMs", decode(data, 'base64')
-     from json_to_recordset($1) as row (at int, ${eventRecord}) order by at returning position`,
-    [asJson(events)],
+): Promise<OutboxRow | undefined> {
+  if (events[0] === undefined) return undefined
+  const [row] = await session.rows<{ readonly position: number }>(
+    'insert into outbox (events, at_ms, data) values ($1, $2, $3) returning position',
+    [events.length, events[0].atMs, encodeBatch(events)],
   )
-  return events.map((event, at) => ({ ...event, position: places[at]?.position as number }))
+  return row && { position: row.position, events }
 }
 
-export type PlacedEvent = Omit<Envelope, 'source'> & { readonly position: number }
-
+/** The rows after a position, up to the one that reaches `eventsMax` events. */
 export async function readOutbox(
   session: Rows,
+  source: ServiceName,
   after: number,
-  limit: number,
-): Promise<readonly PlacedEvent[]> {
-  return await session.rows(
-    `select position, ${eventColumns} from outbox where position > $1 order by position limit $2`,
-    [after, limit],
+  eventsMax: number,
+): Promise<readonly OutboxRow[]> {
+  const rows = await session.rows<Omit<Envelope, 'source'> & { position: number; isBatch: boolean }>(
+    `select position, order_id is null as "isBatch", ${eventColumns} from (
+       select *, sum(events) over (order by position) - events as before
+       from outbox where position > $1 order by position limit $2
+     ) page where before < $2 order by position`,
+    [after, eventsMax],
   )
+  return rows.map(({ isBatch, position, ...event }) => ({
+    position,
+    events: isBatch ? decodeBatch(event.data) : [{ ...event, source }],
+  }))
 }
 
-export async function clearOutbox(session: Rows, upTo: number): Promise<void> {
-  await session.rows('delete from outbox where position <= $1', [upTo])
+export async function clearOutbox(session: Rows, after: number, upTo: number): Promise<void> {
+  await session.rows('delete from outbox where position > $1 and position <= $2', [after, upTo])
+}
+
+/** When the oldest unpublished event happened or the earliest task is due; null if there is neither. */
+export async function readOldestMs(session: Rows): Promise<number | null> {
+  const [row] = await session.rows<{ readonly ms: number | null }>(
+    'select least((select at_ms from outbox order by position limit 1), (select min(due_ms) from orders)) as ms',
+  )
+  return row?.ms ?? null
 }
 
 export async function readWaiting(session: Session, ids: readonly string[]): Promise<readonly Envelope[]> {

@@ -8,12 +8,14 @@
  */
 import { createHash } from 'node:crypto'
 import { billOf, type Charges } from '../../protocol/charges.ts'
-import type { Clock } from '../../runtime/clock.ts'
+import { type Clock, sleep } from '../../runtime/clock.ts'
+import { texts } from '../kit/columns.ts'
 import { Loop } from '../kit/loop.ts'
 import type { Migration } from '../kit/migrations.ts'
 import type { Service } from '../kit/service.ts'
 import type { Session } from '../kit/session.ts'
 import type { Envelope, Facts, Order } from '../schema/events.ts'
+import { advanceUnpaid, type UnpaidPolicy, withdrawOffers } from './unpaid.ts'
 
 export interface Sale {
   /** `undone`: the last one of this lot to this buyer does not count. */
@@ -57,23 +59,39 @@ export const sellerColumn: Migration = `
   create index purchases_of_seller on purchases (seller_id, number)`
 
 const idleMs = 250
+/** While it catches up, the bridge waits briefly for the other services, so that orders finish while they are in memory. */
+const pacing = { pageMin: 500, inFlightMax: 4_000, waitMs: 10, waitsMax: 100 }
 
 export function startBridge(options: {
   readonly source: SalesSource
-  readonly orders: Pick<Service, 'receive' | 'reader'>
+  readonly orders: Pick<Service, 'receive' | 'reader' | 'ordersInFlight' | 'isWriter'>
+  readonly unpaid: UnpaidPolicy
   readonly clock: Clock
   readonly random: () => number
   readonly onFault: (error: unknown) => void
 }): Loop {
-  const { clock, onFault, orders, random, source } = options
-  const turn = async (): Promise<boolean> => {
+  const { clock, onFault, orders, random, source, unpaid } = options
+  const readSales = async (): Promise<boolean> => {
     const [place] = await orders.reader.rows<{ readonly cursor: string }>('select cursor from bridge')
     const { cursor, sales } = await source.read(place?.cursor)
     if (cursor === place?.cursor) return false
     const known = await ordersOf(orders.reader, sales)
     const events = sales.flatMap((sale) => eventOf(sale, known))
-    await orders.receive(events, (session) => keep(session, { cursor, sales }))
+    await orders.receive([...events, ...(await withdrawOffers(orders, events))], async (session) => {
+      await session.rows('delete from bridge')
+      await session.rows('insert into bridge values ($1)', [cursor])
+      await writePurchases(session, sales, known)
+    })
+    if (sales.length >= pacing.pageMin)
+      for (let waits = 0; waits < pacing.waitsMax && orders.ordersInFlight > pacing.inFlightMax; waits++)
+        await sleep(clock, pacing.waitMs)
     return sales.length > 0
+  }
+  // One loop for both, so that an offer cannot become an order while its sale is being undone.
+  const turn = async (): Promise<boolean> => {
+    if (!orders.isWriter) return false
+    const hasSales = await readSales()
+    return (await advanceUnpaid(orders, unpaid, clock)) || hasSales
   }
   return new Loop({ clock, random, idleMs, turn, onFault })
 }
@@ -112,6 +130,7 @@ function eventOf(sale: Sale, known: Map<string, string>): readonly Envelope[] {
       type: isMade ? 'SaleMade' : 'SaleUndone',
       atMs: sale.atMs,
       data: Buffer.from(JSON.stringify(facts)),
+      decoded: facts,
     },
   ]
 }
@@ -128,23 +147,39 @@ function orderOf({
   sellerId,
 }: Sale): Order | undefined {
   const bill = billOf(charges, hammer)
-  return bill && { auctionId, sellerId, buyerId, currency, ...bill, quantity, soldAtMs: atMs }
+  if (bill === undefined) return undefined
+  const { fee, premium, tax, total } = bill
+  return {
+    auctionId,
+    sellerId,
+    buyerId,
+    currency,
+    hammer,
+    premium,
+    tax,
+    fee,
+    total,
+    quantity,
+    soldAtMs: atMs,
+  }
 }
 
-async function keep(
+async function writePurchases(
   session: Session,
-  page: { readonly cursor: string; readonly sales: readonly Sale[] },
+  sales: readonly Sale[],
+  orderIds: ReadonlyMap<string, string>,
 ): Promise<void> {
-  await session.rows('delete from bridge')
-  await session.rows('insert into bridge values ($1)', [page.cursor])
-  const made = new Map(page.sales.filter(({ kind }) => kind === 'made').map((sale) => [lotOf(sale), sale]))
-  if (made.size === 0) return
-  const rows = [...made.values()].map((sale) => ({ ...sale, orderId: orderIdOf(sale) }))
+  const made = [...new Map(sales.filter(({ kind }) => kind === 'made').map((sale) => [lotOf(sale), sale]))]
+  if (made.length === 0) return
   await session.rows(
     `insert into purchases (buyer_id, seller_id, auction_id, order_id)
-     select "buyerId", "sellerId", "auctionId", "orderId"
-     from json_to_recordset($1) as row ("buyerId" text, "sellerId" text, "auctionId" text, "orderId" text)
+     select unnest($1::text[]), unnest($2::text[]), unnest($3::text[]), unnest($4::text[])
      on conflict (auction_id, buyer_id) do update set order_id = excluded.order_id`,
-    [JSON.stringify(rows)],
+    [
+      texts(made, ([, sale]) => sale.buyerId),
+      texts(made, ([, sale]) => sale.sellerId),
+      texts(made, ([, sale]) => sale.auctionId),
+      texts(made, ([lot]) => orderIds.get(lot) ?? null),
+    ],
   )
 }

@@ -46,5 +46,6 @@ export const orders = defineMachine({
       returning: { to: 'cancelled', says: 'OrderCancelled' },
     },
   },
+  settled: ['delivered', 'cancelled'],
   tasks: {},
 })

@@ -21,6 +21,7 @@ export const payments = defineMachine({
     PreparationFailed: refund,
     OrderUnprepared: refund,
   },
+  settled: ['taken', 'refused', 'refunded'],
   tasks: {
     taking: {
       done: { to: 'taken', says: 'PaymentTaken' },

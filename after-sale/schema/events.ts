@@ -6,7 +6,8 @@
  * version are passed over. Money stays an exact integer.
  * Source: schema/martillo/aftersale/v1/events.proto.
  */
-import { create, type DescMessage, fromBinary, type Message, ScalarType, toBinary } from '@bufbuild/protobuf'
+import type { DescMessage } from '@bufbuild/protobuf'
+import { Codec } from './codec.ts'
 import * as v1 from './martillo/aftersale/v1/events_pb.ts'
 
 export type ServiceName = 'orders' | 'payments' | 'distribution' | 'delivery'
@@ -64,6 +65,8 @@ export interface Envelope {
   readonly type: string
   readonly atMs: number
   readonly data: Uint8Array
+  /** `data` as decoded by the first consumer in this process. */
+  decoded?: Facts | undefined
 }
 
 export class UnreadableEvent extends Error {
@@ -75,69 +78,57 @@ export class UnreadableEvent extends Error {
   }
 }
 
-const versioned = 'martillo.aftersale.v1.'
+export const eventTypes = Object.keys(messages) as readonly EventType[]
+const shortTypes = new Map<string, EventType>(eventTypes.map((type) => [messages[type].typeName, type]))
+const codecs = Object.fromEntries(eventTypes.map((type) => [type, new Codec(messages[type])])) as Record<
+  EventType,
+  Codec
+>
+const batchCodec = new Codec(v1.EventBatchSchema)
 
 /** `martillo.aftersale.v1.OrderCreated` */
-export const fullType = (type: EventType): string => `${versioned}${type}`
+export const fullType = (type: EventType): string => messages[type].typeName
 
 /** The type without its version; `undefined`: this build does not know it. */
-export function shortType(full: string): EventType | undefined {
-  const type = full.startsWith(versioned) ? full.slice(versioned.length) : ''
-  return Object.hasOwn(messages, type) ? (type as EventType) : undefined
-}
+export const shortType = (full: string): EventType | undefined => shortTypes.get(full)
 
-export function encodeFacts(type: EventType, facts: Facts): Uint8Array {
-  const schema: DescMessage = messages[type]
-  return toBinary(schema, toMessage(schema, facts as Readonly<Record<string, unknown>>))
-}
+export const encodeFacts = (type: EventType, facts: Facts): Uint8Array => codecs[type].encode(facts)
 
 /** The facts in the bytes of an event. Throws UnreadableEvent. */
-export function decodeFacts(type: EventType, data: Uint8Array): Facts {
-  const schema: DescMessage = messages[type]
+export const decodeFacts = (type: EventType, data: Uint8Array): Facts => decode(codecs[type], type, data)
+
+/** Like `decodeFacts`, but decodes an event only once for all consumers in this process. */
+export function factsIn(type: EventType, event: Envelope): Facts {
+  event.decoded ??= decodeFacts(type, event.data)
+  return event.decoded
+}
+
+export const encodeBatch = (events: readonly Envelope[]): Buffer => batchCodec.encode({ events })
+
+/** `sales` is not among them: only the bridge may create an order. */
+const publishers: readonly string[] = ['orders', 'payments', 'distribution', 'delivery']
+
+/** Checks each event's attributes, but not its data. Throws UnreadableEvent. */
+export function decodeBatch(bytes: Uint8Array): readonly Envelope[] {
+  const { events } = decode(batchCodec, 'EventBatch', bytes) as { readonly events: readonly Envelope[] }
+  for (const { data, number, source, subject, type } of events) {
+    if (!publishers.includes(source))
+      throw new UnreadableEvent(`source must be one of ${publishers.join(', ')}`)
+    if (subject === '' || subject.length > 128)
+      throw new UnreadableEvent('subject must have 1 to 128 characters')
+    if (number < 1 || number > 1_000) throw new UnreadableEvent('number must be from 1 to 1000')
+    if (!type.includes('.') || type.length > 200)
+      throw new UnreadableEvent('type must be a full message name')
+    if (data.length > 65_536) throw new UnreadableEvent('data must have at most 65536 bytes')
+  }
+  return events
+}
+
+function decode(codec: Codec, name: string, data: Uint8Array): object {
   try {
-    return toFacts(schema, fromBinary(schema, data)) as Facts
+    return codec.decode(data)
   } catch (error) {
-    if (error instanceof UnreadableEvent) throw error
-    throw new UnreadableEvent(`the bytes are no ${type}`, error)
+    if (!(error instanceof RangeError)) throw error
+    throw new UnreadableEvent(`the bytes are no ${name}: ${error.message}`, error)
   }
-}
-
-function toMessage(schema: DescMessage, facts: Readonly<Record<string, unknown>>): Message {
-  const fields: Record<string, unknown> = {}
-  for (const field of schema.fields) {
-    const value = facts[field.localName]
-    if (value === undefined) {
-      if (field.fieldKind === 'message') throw new Error(`${schema.name} needs its ${field.name}`)
-      continue
-    }
-    if (field.fieldKind === 'message')
-      fields[field.localName] = toMessage(field.message, value as Readonly<Record<string, unknown>>)
-    else fields[field.localName] = field.scalar === ScalarType.INT64 ? BigInt(value as number) : value
-  }
-  return create(schema, fields)
-}
-
-function toFacts(schema: DescMessage, message: Message): Record<string, unknown> {
-  const facts: Record<string, unknown> = {}
-  for (const field of schema.fields) {
-    const value = (message as unknown as Readonly<Record<string, unknown>>)[field.localName]
-    if (field.fieldKind === 'message') {
-      if (value === undefined) throw new UnreadableEvent(`${schema.name} without its ${field.name}`)
-      facts[field.localName] = toFacts(field.message, value as Message)
-    } else facts[field.localName] = typeof value === 'bigint' ? exact(value, field.name) : readable(value)
-  }
-  return facts
-}
-
-function exact(value: bigint, name: string): number {
-  const number = Number(value)
-  if (!Number.isSafeInteger(number)) throw new UnreadableEvent(`${name} is beyond 2^53`)
-  return number
-}
-
-/** PostgreSQL has no text with a zero character: found here, it concerns one event and not a whole batch. */
-function readable(value: unknown): unknown {
-  if (typeof value === 'string' && value.includes('\0'))
-    throw new UnreadableEvent('a text has a zero character')
-  return value
 }

@@ -73,9 +73,10 @@ export async function runAfterSale(
   options: Pick<AfterSaleOptions, 'source'> & Partial<AfterSaleOptions>,
 ) {
   const common = { clock: systemClock, logger: silentLogger, metrics: createMetrics({ withProcess: false }) }
-  const { started, stop } = await startServices(common, (start) =>
+  const { started: running, stop } = await startServices(common, (start) =>
     startAfterSale(start, { ...common, urlOf: (name) => urls[name], random: Math.random, ...options }),
   )
+  const started = running as Required<typeof running>
   onTestFinished(async () => {
     await stop()
   })

@@ -16,7 +16,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file martillo/aftersale/v1/events.proto.
  */
 export const file_martillo_aftersale_v1_events: GenFile = /*@__PURE__*/
-  fileDesc("CiJtYXJ0aWxsby9hZnRlcnNhbGUvdjEvZXZlbnRzLnByb3RvEhVtYXJ0aWxsby5hZnRlcnNhbGUudjEiwgEKBU9yZGVyEhIKCmF1Y3Rpb25faWQYASABKAkSEQoJc2VsbGVyX2lkGAIgASgJEhAKCGJ1eWVyX2lkGAMgASgJEhAKCGN1cnJlbmN5GAQgASgJEg4KBmhhbW1lchgFIAEoAxIPCgdwcmVtaXVtGAYgASgDEgsKA3RheBgHIAEoAxILCgNmZWUYCCABKAMSDQoFdG90YWwYCSABKAMSEAoIcXVhbnRpdHkYCiABKAMSEgoKc29sZF9hdF9tcxgLIAEoAyI7CgxPcmRlckNyZWF0ZWQSKwoFb3JkZXIYASABKAsyHC5tYXJ0aWxsby5hZnRlcnNhbGUudjEuT3JkZXIiIAoOT3JkZXJXaXRoZHJhd24SDgoGcmVhc29uGAEgASgJIiAKDk9yZGVyQ2FuY2VsbGVkEg4KBnJlYXNvbhgBIAEoCSJPCgxQYXltZW50VGFrZW4SKwoFb3JkZXIYASABKAsyHC5tYXJ0aWxsby5hZnRlcnNhbGUudjEuT3JkZXISEgoKcGF5bWVudF9pZBgCIAEoCSIgCg5QYXltZW50UmVmdXNlZBIOCgZyZWFzb24YASABKAkiJAoPUGF5bWVudFJlZnVuZGVkEhEKCXJlZnVuZF9pZBgBIAEoCSJRCg1PcmRlclByZXBhcmVkEisKBW9yZGVyGAEgASgLMhwubWFydGlsbG8uYWZ0ZXJzYWxlLnYxLk9yZGVyEhMKC3N0b2NrX3BsYWNlGAIgASgJIiMKEVByZXBhcmF0aW9uRmFpbGVkEg4KBnJlYXNvbhgBIAEoCSIhCg9PcmRlclVucHJlcGFyZWQSDgoGcmVhc29uGAEgASgJIikKDk9yZGVyRGVsaXZlcmVkEhcKD3RyYWNraW5nX251bWJlchgBIAEoCSIgCg5EZWxpdmVyeUZhaWxlZBIOCgZyZWFzb24YASABKAliBnByb3RvMw");
+  fileDesc("CiJtYXJ0aWxsby9hZnRlcnNhbGUvdjEvZXZlbnRzLnByb3RvEhVtYXJ0aWxsby5hZnRlcnNhbGUudjEiwgEKBU9yZGVyEhIKCmF1Y3Rpb25faWQYASABKAkSEQoJc2VsbGVyX2lkGAIgASgJEhAKCGJ1eWVyX2lkGAMgASgJEhAKCGN1cnJlbmN5GAQgASgJEg4KBmhhbW1lchgFIAEoAxIPCgdwcmVtaXVtGAYgASgDEgsKA3RheBgHIAEoAxILCgNmZWUYCCABKAMSDQoFdG90YWwYCSABKAMSEAoIcXVhbnRpdHkYCiABKAMSEgoKc29sZF9hdF9tcxgLIAEoAyI7CgxPcmRlckNyZWF0ZWQSKwoFb3JkZXIYASABKAsyHC5tYXJ0aWxsby5hZnRlcnNhbGUudjEuT3JkZXIiIAoOT3JkZXJXaXRoZHJhd24SDgoGcmVhc29uGAEgASgJIiAKDk9yZGVyQ2FuY2VsbGVkEg4KBnJlYXNvbhgBIAEoCSJPCgxQYXltZW50VGFrZW4SKwoFb3JkZXIYASABKAsyHC5tYXJ0aWxsby5hZnRlcnNhbGUudjEuT3JkZXISEgoKcGF5bWVudF9pZBgCIAEoCSIgCg5QYXltZW50UmVmdXNlZBIOCgZyZWFzb24YASABKAkiJAoPUGF5bWVudFJlZnVuZGVkEhEKCXJlZnVuZF9pZBgBIAEoCSJRCg1PcmRlclByZXBhcmVkEisKBW9yZGVyGAEgASgLMhwubWFydGlsbG8uYWZ0ZXJzYWxlLnYxLk9yZGVyEhMKC3N0b2NrX3BsYWNlGAIgASgJIiMKEVByZXBhcmF0aW9uRmFpbGVkEg4KBnJlYXNvbhgBIAEoCSIhCg9PcmRlclVucHJlcGFyZWQSDgoGcmVhc29uGAEgASgJIikKDk9yZGVyRGVsaXZlcmVkEhcKD3RyYWNraW5nX251bWJlchgBIAEoCSIgCg5EZWxpdmVyeUZhaWxlZBIOCgZyZWFzb24YASABKAkiYwoFRXZlbnQSDgoGc291cmNlGAEgASgJEg8KB3N1YmplY3QYAiABKAkSDgoGbnVtYmVyGAMgASgDEgwKBHR5cGUYBCABKAkSDQoFYXRfbXMYBSABKAMSDAoEZGF0YRgGIAEoDCI6CgpFdmVudEJhdGNoEiwKBmV2ZW50cxgBIAMoCzIcLm1hcnRpbGxvLmFmdGVyc2FsZS52MS5FdmVudGIGcHJvdG8z");
 
 /**
  * What was sold, to whom, and what it costs the buyer. Never changes after OrderCreated.
@@ -311,4 +311,75 @@ export type DeliveryFailed = Message<"martillo.aftersale.v1.DeliveryFailed"> & {
  */
 export const DeliveryFailedSchema: GenMessage<DeliveryFailed> = /*@__PURE__*/
   messageDesc(file_martillo_aftersale_v1_events, 11);
+
+/**
+ * One event with its CloudEvents attributes. Source, subject and number together are its id.
+ *
+ * @generated from message martillo.aftersale.v1.Event
+ */
+export type Event = Message<"martillo.aftersale.v1.Event"> & {
+  /**
+   * The service that published it.
+   *
+   * @generated from field: string source = 1;
+   */
+  source: string;
+
+  /**
+   * The order id.
+   *
+   * @generated from field: string subject = 2;
+   */
+  subject: string;
+
+  /**
+   * 1 for the first event of this source about this order.
+   *
+   * @generated from field: int64 number = 3;
+   */
+  number: bigint;
+
+  /**
+   * The full name of the message in `data`, such as martillo.aftersale.v1.OrderCreated.
+   *
+   * @generated from field: string type = 4;
+   */
+  type: string;
+
+  /**
+   * @generated from field: int64 at_ms = 5;
+   */
+  atMs: bigint;
+
+  /**
+   * @generated from field: bytes data = 6;
+   */
+  data: Uint8Array;
+};
+
+/**
+ * Describes the message martillo.aftersale.v1.Event.
+ * Use `create(EventSchema)` to create a new message.
+ */
+export const EventSchema: GenMessage<Event> = /*@__PURE__*/
+  messageDesc(file_martillo_aftersale_v1_events, 12);
+
+/**
+ * The body of every message on the bus.
+ *
+ * @generated from message martillo.aftersale.v1.EventBatch
+ */
+export type EventBatch = Message<"martillo.aftersale.v1.EventBatch"> & {
+  /**
+   * @generated from field: repeated martillo.aftersale.v1.Event events = 1;
+   */
+  events: Event[];
+};
+
+/**
+ * Describes the message martillo.aftersale.v1.EventBatch.
+ * Use `create(EventBatchSchema)` to create a new message.
+ */
+export const EventBatchSchema: GenMessage<EventBatch> = /*@__PURE__*/
+  messageDesc(file_martillo_aftersale_v1_events, 13);
 
