@@ -53,3 +53,53 @@ export const orderRetriedBody = z.strictObject({
   services: list(z.string()).describe('The services that try again'),
 })
 export type OrderRetriedBody = z.infer<typeof orderRetriedBody>
+
+/** 200 of GET /after-sale/orders/:id/saga. */
+export const orderSagaBody = z.strictObject({
+  id: z.string(),
+  status: z.enum(['running', 'completed', 'compensating', 'compensated']),
+  waitsFor: z.string().exactOptional().describe('The service that must act next'),
+  steps: list(
+    z.strictObject({
+      event: z.string(),
+      from: z.string(),
+      at: instantMs,
+      detail: z
+        .string()
+        .exactOptional()
+        .describe('A payment id, refund id, stock place, tracking number or reason'),
+    }),
+  ),
+})
+export type OrderSagaBody = z.infer<typeof orderSagaBody>
+
+/** 200 of GET /after-sale/totals. */
+export const orderTotalsBody = z.strictObject({
+  from: instantMs,
+  to: instantMs,
+  totals: list(
+    z.strictObject({
+      currency: z.string(),
+      event: z.string(),
+      orders: count.describe('Orders created in the period that have had this event'),
+      total: z.string().describe('Their value in minor units, as decimal digits: a sum may exceed 2^53'),
+    }),
+  ),
+})
+export type OrderTotalsBody = z.infer<typeof orderTotalsBody>
+
+/** 200 of POST /after-sale/offers/:id/answer. */
+export const offerBody = z.strictObject({
+  id: z.string().describe('Also the id of the order, once the offer is accepted'),
+  status: z.enum(['open', 'accepted', 'declined', 'expired']),
+  auctionId: z.string(),
+  currency: z.string(),
+  hammerPrice: count,
+  total: count,
+  expiresAt: instantMs,
+})
+export type OfferBody = z.infer<typeof offerBody>
+
+/** 200 of GET /after-sale/offers: the latest first. */
+export const offersBody = z.strictObject({ offers: list(offerBody) })
+export type OffersBody = z.infer<typeof offersBody>

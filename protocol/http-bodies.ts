@@ -175,6 +175,7 @@ export const httpBodies = {
   /** POST /sales/:id/paddle */
   enterSale: z.object({}),
   retryOrder: z.object({}),
+  answerOffer: z.object({ accept: z.boolean() }),
   /** POST /sales/:id/paddles */
   admitBidder: z.object({
     bidderId: subjectId,

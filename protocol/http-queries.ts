@@ -97,6 +97,11 @@ export const httpQueries = {
       .describe('Those of this auction alone'),
     limit,
   }),
+  offers: z.object({ limit }),
+  orderTotals: z.object({
+    from: moment.exactOptional().describe('Start of the period (epoch ms); default: 24 hours before its end'),
+    to: moment.exactOptional().describe('End of the period, not included; default: now'),
+  }),
   parkedOrders: z.object({ limit }),
 } as const
 

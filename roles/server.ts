@@ -19,6 +19,8 @@ import { type CountLink, connectCluster } from '../state-cluster/index.ts'
 import type { Address } from '../wire/stream.ts'
 import { type TcpOptions, tcpDial } from '../wire/tcp.ts'
 import { systemTiming } from '../wire/timing.ts'
+import { openRemoteDesk } from './after-sale.ts'
+import { servicesSection } from './after-sale-settings.ts'
 import { followClusterKeys, keysService } from './cluster-keys.ts'
 import { type Health, openHealth } from './health.ts'
 import { defineRole, type RoleOptions } from './role.ts'
@@ -48,6 +50,7 @@ const sections = {
   traces: tracesSection,
   secret: secretSection,
   tls: tlsSection,
+  services: servicesSection,
 }
 
 type Options = RoleOptions<LoadedConfig<typeof sections>>
@@ -133,12 +136,16 @@ async function startParts(
     },
     stop: async (sink) => await sink?.close(),
   })
+  const desk = await openRemoteDesk(start, config.services, logger)
   const { server } = await start({
     name: 'server',
     startDeadlineMs: deadlines.startDeadlineMs,
     stopDeadlineMs: deadlines.stopDeadlineMs + config.server.drainGraceMs,
     async start() {
-      const server = await startServer(serverOptions(options, { cluster, sink, traces }))
+      const server = await startServer({
+        ...serverOptions(options, { cluster, sink, traces }),
+        ...(desk && { orderDesk: () => desk }),
+      })
       const heartbeats = startHeartbeats({
         monitors: addressesOf(config.watch.monitors),
         serverId: config.server.serverId as ServerId,

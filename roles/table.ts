@@ -3,6 +3,7 @@
  * Invariant: reading this table loads no role. A client verb therefore starts fast and needs no native package.
  * Left to others: what a role does (the file that it loads). Source: docs/protocol.md, "Command line".
  */
+import type { ConsumerName } from '../after-sale/index.ts'
 import { variablesOf } from '../runtime/config.ts'
 import type { Role } from './role.ts'
 
@@ -165,7 +166,33 @@ const fix: RoleEntry = {
   load: async () => (await import('./fix.ts')).fixRole,
 }
 
-export const roles = { start, state, server, monitor, notifier, fix }
+function orderService(name: ConsumerName, description: string, ...more: readonly RoleOption[]): RoleEntry {
+  return {
+    description,
+    options: [
+      data,
+      json,
+      host,
+      { ...port, doc: 'port to listen on, 0 for a free one (default: 7200)' },
+      ...more,
+    ],
+    load: async () => (await import('./order-service.ts')).orderServiceRole(name),
+  }
+}
+
+export const roles = {
+  start,
+  state,
+  server,
+  monitor,
+  notifier,
+  fix,
+  orders: orderService('orders', 'create and track an order for each sale', stateNodes),
+  payments: orderService('payments', 'take and refund the payments of orders'),
+  distribution: orderService('distribution', 'have paid orders packed'),
+  delivery: orderService('delivery', 'hand packed orders to a carrier'),
+  reporting: orderService('reporting', 'record the events of orders for reports'),
+}
 export type RoleName = keyof typeof roles
 export const roleNames = Object.keys(roles) as readonly RoleName[]
 

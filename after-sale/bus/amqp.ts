@@ -24,6 +24,8 @@ export interface AmqpOptions {
   readonly logger: Logger
 }
 
+/** Messages handled at once, so that a backlog of small ones shares transactions. */
+const prefetchCount = 32
 const confirmMs = 15_000
 const quorum = { 'x-queue-type': 'quorum' } as const
 
@@ -53,8 +55,18 @@ export class AmqpBus implements Bus {
     // A broker that is short of disk blocks connections that publish. Consumers must keep draining it, so they have their own.
     const connection = this.#connect(service).on('error', report)
     const queueOptions = this.#queueOf(service)
+    const { queue } = queueOptions
+    const exchange = this.#exchange
+    const topology = {
+      exchanges: [{ exchange, type: 'topic', durable: true }],
+      queueBindings: (this.#options.subscriptions[service] ?? []).map((routingKey) => ({
+        exchange,
+        queue,
+        routingKey,
+      })),
+    }
     const reader = connection.createConsumer(
-      { queue: queueOptions.queue, queueOptions, concurrency: 1, qos: { prefetchCount: 8 }, requeue: true },
+      { queue, queueOptions, ...topology, qos: { prefetchCount }, requeue: true },
       ({ body }) => this.#deliver(consumer, body, stopping.signal),
     )
     reader.on('error', report)
@@ -138,7 +150,7 @@ export class AmqpBus implements Bus {
     }
   }
 
-  /** Retries in place: a requeue would reorder events and count against the queue's delivery limit. */
+  /** Retries in place: a requeue would count against the queue's delivery limit. */
   async #deliver(consumer: Consumer, body: unknown, signal: AbortSignal): Promise<ConsumerStatus> {
     const { clock, logger, random } = this.#options
     const backoff = new Backoff({ baseMs: 50, maxMs: 2_000 }, random)

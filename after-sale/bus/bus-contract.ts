@@ -4,10 +4,15 @@
  * Invariant: an implementation of the port (`bus.ts`) passes all of them.
  */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import type { Envelope } from '../schema/events.ts'
+import { type Envelope, fullType } from '../schema/events.ts'
 import type { Bus, Consumer } from './bus.ts'
 
-const eventOf = (number: number, type = 'OrderCreated'): Envelope => ({
+const created = fullType('OrderCreated')
+const prepared = fullType('OrderPrepared')
+export const testSubscriptions = { payments: [created], delivery: [created, prepared] }
+export const patience = { timeout: 100_000 }
+
+export const eventOf = (number: number, type = created): Envelope => ({
   source: 'orders',
   subject: 'order',
   number,
@@ -24,7 +29,7 @@ export function busContract(name: string, make: () => Promise<Bus>): void {
     }
     function consumer(bus: Bus, own: Partial<Consumer> = {}): Envelope[] {
       const got: Envelope[] = []
-      const hears = (type: string): boolean => type === 'OrderCreated'
+      const hears = (type: string): boolean => type === created
       const receive = async (events: readonly Envelope[]): Promise<void> => void got.push(...events)
       onTestFinished(bus.consume({ name: 'payments', hears, receive, ...own }))
       return got
@@ -33,11 +38,19 @@ export function busContract(name: string, make: () => Promise<Bus>): void {
     test('BUS1 a consumer gets the types that it hears, whole and in their order', async () => {
       const bus = await make()
       const got = consumer(bus)
-      const others = consumer(bus, { name: 'delivery', hears: (type) => type === 'OrderPrepared' })
-      await carryAll(bus, [eventOf(1), eventOf(2, 'OrderPrepared'), eventOf(3)])
-      await vi.waitFor(() => expect(got.map(({ number }) => number)).toEqual([1, 3]))
-      await vi.waitFor(() => expect(others).toHaveLength(1))
+      const others = consumer(bus, { name: 'delivery', hears: (type) => type === prepared })
+      await carryAll(bus, [eventOf(1), eventOf(2, prepared), eventOf(3)])
+      await vi.waitFor(() => expect(got.map(({ number }) => number)).toEqual([1, 3]), patience)
+      await vi.waitFor(() => expect(others).toHaveLength(1), patience)
       expect({ ...got[1], data: [...(got[1]?.data ?? [])] }).toEqual({ ...eventOf(3), data: [3, 0, 255] })
+    })
+
+    test("BUS1 an order's events keep their order across types", async () => {
+      const bus = await make()
+      consumer(bus)
+      const got = consumer(bus, { name: 'delivery', hears: () => true })
+      await carryAll(bus, [eventOf(1), eventOf(2, prepared), eventOf(3)])
+      await vi.waitFor(() => expect(got.map(({ number }) => number)).toEqual([1, 2, 3]), patience)
     })
 
     test('BUS2 what a consumer did not commit comes again', async () => {
@@ -53,8 +66,8 @@ export function busContract(name: string, make: () => Promise<Bus>): void {
       })
       const send = async () => await carryAll(bus, [eventOf(1), eventOf(2)])
       // The sender repeats until it is safe.
-      await vi.waitFor(send, { timeout: 20_000 })
-      await vi.waitFor(() => expect(new Set(got)).toEqual(new Set([1, 2])))
+      await vi.waitFor(send, patience)
+      await vi.waitFor(() => expect(new Set(got)).toEqual(new Set([1, 2])), patience)
     })
 
     test('BUS3 what comes while a consumer is away is there when it is back', async () => {
@@ -66,7 +79,7 @@ export function busContract(name: string, make: () => Promise<Bus>): void {
       )
       const got = consumer(bus)
       if (!isSafe) await carryAll(bus, [eventOf(1)])
-      await vi.waitFor(() => expect(got).toHaveLength(1))
+      await vi.waitFor(() => expect(got).toHaveLength(1), patience)
     })
   })
 }

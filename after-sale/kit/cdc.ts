@@ -27,6 +27,7 @@ export interface CaptureOptions {
 const publication = 'martillo_outbox'
 const startMs = 10_000
 const checkMs = 500
+const slotLag = 'pg_current_wal_lsn() - confirmed_flush_lsn'
 /** Includes slots of an earlier process whose connection the server still holds. */
 const ownSlots = `pg_replication_slots where database = current_database() and temporary and slot_name like 'martillo\\_%'`
 
@@ -63,7 +64,10 @@ export class Capture {
       return false
     } catch (cause) {
       await this.#close()
-      await this.#options.database.rows(`select pg_terminate_backend(active_pid) from ${ownSlots}`)
+      await this.#options.database.rows(
+        `select pg_terminate_backend(active_pid) from ${ownSlots} and (slot_name = $1 or ${slotLag} > $2)`,
+        [this.#slot, this.#options.lagBytesMax],
+      )
       const advice = 'It needs wal_level=logical and a role with REPLICATION'
       throw new Error(
         `change data capture is down, so the relay polls: ${(cause as Error).message}. ${advice}`,
@@ -74,7 +78,7 @@ export class Capture {
   async #check(): Promise<void> {
     const { database, lagBytesMax } = this.#options
     const slots = await database.rows<{ readonly name: string; readonly lag: number | null }>(
-      `select slot_name as name, pg_current_wal_lsn() - confirmed_flush_lsn as lag from ${ownSlots}`,
+      `select slot_name as name, ${slotLag} as lag from ${ownSlots}`,
     )
     this.lagBytes = Math.max(0, ...slots.map(({ lag }) => lag ?? 0))
     if (this.lagBytes > lagBytesMax) throw new Error(`its slot is ${this.lagBytes} bytes behind`)

@@ -5,12 +5,13 @@ import { silentLogger } from '../../runtime/logger.ts'
 import { allDone } from '../after-sale.ts'
 import type { Bus } from '../bus/bus.ts'
 import { payments } from '../payments/machine.ts'
-import { type Envelope, encodeFacts, fullType, type Order, shortType } from '../schema/events.ts'
+import { type Envelope, encodeBatch, encodeFacts, fullType, type Order, shortType } from '../schema/events.ts'
 import { hasPostgres, testPostgres } from '../testing/postgres.ts'
 import { Database } from './database.ts'
 import type { Party } from './party.ts'
 import { Service, type ServiceOptions } from './service.ts'
-import { readStuck } from './tables.ts'
+import { tcpProxy } from '../../tests/tcp-proxy.ts'
+import { readStuck, serviceTables } from './tables.ts'
 
 const patience = { timeout: 100_000, interval: 50 }
 const order: Order = {
@@ -179,6 +180,92 @@ describe.skipIf(!hasPostgres)('a service', () => {
     await vi.waitFor(() => service.receive([created('after')]), patience)
     await vi.waitFor(() => expect(said).toContain('after PaymentTaken'), patience)
     expect(said).toEqual(['before PaymentTaken', 'unheard PaymentTaken', 'after PaymentTaken'])
+  })
+
+  test('AFTER7 a process that has lost its database to another consumes nothing until it has it back', async () => {
+    let consumers = 0
+    const consume = () => {
+      consumers++
+      return () => void consumers--
+    }
+    const { url } = await open({ bus: { channels: [], consume } })
+    const rival = new Database({ url })
+    await rival.rows(
+      `select pg_terminate_backend(pid), pg_advisory_lock(objid::bigint) from pg_locks where locktype = 'advisory'
+       and database = (select oid from pg_database where datname = current_database())`,
+    )
+    await vi.waitFor(() => expect(consumers).toBe(0), patience)
+    await rival.close()
+    await vi.waitFor(() => expect(consumers).toBe(1), patience)
+  })
+
+  test('AFTER16 staged orders survive their process, and never replace a later state', async () => {
+    const ids = Array.from({ length: 200 }, (_, at) => `order "${at}" é`)
+    // With a clock that stands still, nothing leaves the stage by age.
+    const clock = { ...systemClock, nowMs: () => 1_000 }
+    const first = await open({ clock, party: { ask: async () => [], requestsMax: 0 } })
+    await first.service.receive(ids.map((id) => created(id)))
+    await first.service.answer({ orderId: ids[0] as string, state: 'taking', answer: 'refused' })
+    expect(await first.service.reader.rows('select state from orders')).toEqual([{ state: 'refused' }])
+    await first.service.stop()
+    const { reader } = (await open({ url: first.url })).service
+    const states = () => reader.rows('select state, count(*) from orders group by 1 order by 1')
+    await vi.waitFor(
+      async () =>
+        expect(await states()).toEqual([
+          { state: 'refused', count: 1 },
+          { state: 'taken', count: 199 },
+        ]),
+      patience,
+    )
+    expect(await reader.rows('select position from staged')).toEqual([])
+  })
+
+  test('AFTER18 a cdc relay that is cut off loses its slot, polls, and streams again', async () => {
+    const proxy = await tcpProxy(await server.urlOf('cdc'), (first) => first.includes('replication'))
+    onTestFinished(() => proxy.close())
+    const { said, service } = await open({ url: proxy.url, cdcLagBytesMax: 2 ** 20 })
+    const untilStreaming = () => vi.waitUntil(async () => (await service.backlog()).isStreaming, patience)
+    await untilStreaming()
+    proxy.cut()
+    await service.receive([created('unread')])
+    await service.reader.rows(`select pg_logical_emit_message(true, 'test', repeat('x', 2000000))`)
+    // Sooner than the server's own timeout of 60 s would end the slot.
+    await vi.waitFor(
+      async () => expect(await service.reader.rows('select 1 from pg_replication_slots')).toEqual([]),
+      { timeout: 45_000 },
+    )
+    await vi.waitFor(() => expect(said).toEqual(['unread PaymentTaken']), patience)
+    proxy.heal()
+    await untilStreaming()
+    // Polling cannot see a row that is deleted in the transaction that inserts it.
+    const hex = encodeBatch([created('streamed')]).toString('hex')
+    await service.reader.rows(
+      `insert into outbox (at_ms, data) values (1, decode('${hex}', 'hex')); delete from outbox`,
+    )
+    await vi.waitFor(() => expect(said).toContain('streamed OrderCreated'), patience)
+  })
+
+  test('AFTER9 a database of the first version is migrated, and its outbox is published', async () => {
+    const url = await server.urlOf('older')
+    const database = new Database({ url, migrations: [serviceTables] })
+    await database.rows(`insert into outbox values (default, 'old', 1, $1, 1, '')`, [
+      fullType('PaymentRefused'),
+    ])
+    await database.close()
+    const { said, service } = await open({ url })
+    await service.receive([created('new')])
+    await vi.waitFor(() => expect(said).toEqual(['old PaymentRefused', 'new PaymentTaken']), patience)
+  })
+
+  test('AFTER2 a second reason to refund does not refund again', async () => {
+    const { said, service, stuck } = await open()
+    await service.receive([created('a'), failed('a'), failed('a')])
+    await vi.waitFor(() => expect(said).toEqual(['a PaymentTaken', 'a PaymentRefunded']), patience)
+    await service.receive([failed('a', { number: 2 })])
+    expect(await stuck()).toMatchObject([
+      { state: 'refunded', parked: expect.stringContaining('not lawful') },
+    ])
   })
 
   test('AFTER9 a database of a newer version is refused, and left as it is', async () => {

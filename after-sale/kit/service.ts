@@ -86,7 +86,8 @@ export class Service {
   #relay: Relay | undefined
   #capture: Capture | undefined
   #loops: readonly Loop[] = []
-  #leave: () => void = () => undefined
+  #leave: (() => void) | undefined
+  #isStopping = false
   /** Tries to open the database, where that was away at the start. */
   #opening: Loop | undefined
   readonly #store: OrderStore
@@ -148,7 +149,14 @@ export class Service {
       loop('inbox', () => this.#write()),
       ...(party ? [loop('tasks', () => this.#ask(party))] : []),
     ]
-    this.#leave = bus.consume({
+    this.#join()
+    logger.info('after_sale_service_started', { service: machine.name })
+  }
+
+  #join(): void {
+    const { bus, machine } = this.#options
+    if (this.#isStopping) return
+    this.#leave ??= bus.consume({
       name: machine.name,
       hears(type) {
         const known = shortType(type)
@@ -156,7 +164,6 @@ export class Service {
       },
       receive: (events) => this.receive(events),
     })
-    logger.info('after_sale_service_started', { service: machine.name })
   }
 
   async #startCapture(): Promise<Capture | undefined> {
@@ -220,8 +227,9 @@ export class Service {
   }
 
   async stop(): Promise<void> {
+    this.#isStopping = true
     await this.#opening?.stop()
-    this.#leave()
+    this.#leave?.()
     // The inbox ends last, for those who wait for their commit.
     await Promise.all([
       this.#capture?.stop(),
@@ -289,8 +297,14 @@ export class Service {
       })
       .catch((error: unknown) => {
         this.#store.forget()
+        if (error instanceof DatabaseError && error.code === 'database_in_use') {
+          // A standby took over. A broker would go on giving this process a share of the messages.
+          this.#leave?.()
+          this.#leave = undefined
+        }
         throw error
       })
+    this.#join()
     this.#options.count?.(events.length + answers.length, parked)
     if (outbox !== undefined && this.#capture?.isStreaming !== true) this.#relay?.offer(outbox)
     if (due.length > 0 && this.#due.length < itemsMax * 10) for (const row of due) this.#due.push(row)

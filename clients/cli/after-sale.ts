@@ -38,6 +38,12 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
   withTargetOptions(verb.command('parked').description('list the orders that do not go on, with the reason'))
     .addHelpText('after', '\nExample:\n  $ martillo after-sale parked')
     .action((options: TargetOptions) => listParked(new Target(options, io), io))
+  withTargetOptions(verb.command('saga <id>').description("show an order's events in all services"))
+    .addHelpText('after', '\nExample:\n  $ martillo after-sale saga 73a6e3640744e0bb07fcc5d2')
+    .action((id: string, options: TargetOptions) => showSaga(new Target(options, io), id, io))
+  withTargetOptions(verb.command('totals').description('sum up the orders of the last 24 hours'))
+    .addHelpText('after', '\nExample:\n  $ martillo after-sale totals')
+    .action((options: TargetOptions) => showTotals(new Target(options, io), io))
   withTargetOptions(verb.command('retry <id>').description('try a parked order again'))
     .addHelpText('after', '\nExample:\n  $ martillo after-sale retry 73a6e3640744e0bb07fcc5d2')
     .action(async (id: string, options: TargetOptions) => {
@@ -98,4 +104,32 @@ async function listParked(target: Target, io: Io): Promise<void> {
     plain(reason),
   ])
   printLine(io, rows.length === 0 ? 'every order goes on' : table(columns, rows))
+}
+
+async function showSaga(target: Target, id: string, io: Io): Promise<void> {
+  const saga = await target.http(await target.requireManagingToken()).orderSaga(id)
+  if (target.isJson) return printJson(io, saga)
+  const columns = ['time', 'service', 'event', 'detail'].map((title) => ({ title }))
+  const rows = saga.steps.map(({ at, detail = '', event, from }) => [
+    momentText(at),
+    from,
+    plain(event),
+    plain(detail),
+  ])
+  printLine(io, table(columns, rows))
+  printLine(io, saga.waitsFor === undefined ? saga.status : `${saga.status}, waiting for ${saga.waitsFor}`)
+}
+
+async function showTotals(target: Target, io: Io): Promise<void> {
+  const report = await target.http(await target.requireManagingToken()).orderTotals()
+  if (target.isJson) return printJson(io, report)
+  const columns = ['event', 'orders', 'total'].map((title) => ({ title }))
+  const rows = report.totals.map(({ currency, event, orders, total }) => [
+    plain(event),
+    String(orders),
+    Number.isSafeInteger(Number(total))
+      ? formatAmount(Number(total), currency)
+      : `${total} minor units of ${currency}`,
+  ])
+  printLine(io, rows.length === 0 ? 'no orders in the last 24 hours' : table(columns, rows))
 }

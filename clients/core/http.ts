@@ -5,7 +5,11 @@
  * 503 with Retry-After) are repeated a few times. Source: docs/protocol.md, "HTTP".
  */
 import type {
+  OfferBody,
+  OffersBody,
   OrderRetriedBody,
+  OrderSagaBody,
+  OrderTotalsBody,
   ParkedOrdersBody,
   SaleOrderBody,
   SaleOrdersBody,
@@ -369,6 +373,24 @@ export class HouseHttp {
 
   parkedOrders(limit?: number): Promise<ParkedOrdersBody> {
     return this.#call('GET', `/after-sale/parked${queryText({ limit })}`)
+  }
+
+  orderSaga(id: string): Promise<OrderSagaBody> {
+    return this.#call('GET', `/after-sale/orders/${encodeURIComponent(id)}/saga`)
+  }
+
+  orderTotals(range: { readonly from?: number; readonly to?: number } = {}): Promise<OrderTotalsBody> {
+    return this.#call('GET', `/after-sale/totals${queryText({ ...range })}`)
+  }
+
+  /** The caller's second-chance offers. */
+  offers(limit?: number): Promise<OffersBody> {
+    return this.#call('GET', `/after-sale/offers${queryText({ limit })}`)
+  }
+
+  /** Check `status` in the result: an offer that is no longer open does not change. */
+  answerOffer(id: string, accept: boolean): Promise<OfferBody> {
+    return this.#make(`/after-sale/offers/${encodeURIComponent(id)}/answer`, { accept })
   }
 
   retryOrder(id: string): Promise<OrderRetriedBody> {

@@ -3,7 +3,16 @@
  *
  * Invariant: a house that runs without them answers each as not found. Source: docs/after-sale.md; docs/spec.md AFTER11, HTTP30.
  */
-import { orderRetriedBody, parkedOrdersBody, saleOrderBody, saleOrdersBody } from '../after-sale.ts'
+import {
+  offerBody,
+  offersBody,
+  orderRetriedBody,
+  orderSagaBody,
+  orderTotalsBody,
+  parkedOrdersBody,
+  saleOrderBody,
+  saleOrdersBody,
+} from '../after-sale.ts'
 import type { Operation } from './operation.ts'
 
 const everybody = ['bidder', 'seller', 'operator'] as const
@@ -46,5 +55,42 @@ export const afterSaleOperations = {
     body: 'retryOrder',
     status: 200,
     answer: orderRetriedBody,
+  },
+  showOrderSaga: {
+    method: 'GET',
+    path: '/after-sale/orders/:id/saga',
+    summary: "An order's events in all services, and which service must act next",
+    allow: ['operator'],
+    status: 200,
+    answer: orderSagaBody,
+  },
+  showOrderTotals: {
+    method: 'GET',
+    path: '/after-sale/totals',
+    summary: 'Number and value of the orders of a period, by currency and event',
+    allow: ['operator'],
+    query: 'orderTotals',
+    status: 200,
+    answer: orderTotalsBody,
+    refusals: ['not_found'],
+  },
+  listOffers: {
+    method: 'GET',
+    path: '/after-sale/offers',
+    summary: "The caller's second-chance offers, the latest first",
+    allow: ['bidder'],
+    query: 'offers',
+    status: 200,
+    answer: offersBody,
+    refusals: ['not_found'],
+  },
+  answerOffer: {
+    method: 'POST',
+    path: '/after-sale/offers/:id/answer',
+    summary: 'Accepts or declines an open offer. Any other offer is returned unchanged, so check `status`',
+    allow: ['bidder'],
+    body: 'answerOffer',
+    status: 200,
+    answer: offerBody,
   },
 } as const satisfies Readonly<Record<string, Operation>>

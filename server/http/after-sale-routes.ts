@@ -6,7 +6,10 @@
  * Source: docs/after-sale.md; docs/spec.md AFTER11.
  */
 import type {
+  OfferBody,
   OrderRetriedBody,
+  OrderSagaBody,
+  OrderTotalsBody,
   ParkedOrdersBody,
   SaleOrderBody,
   SaleOrdersBody,
@@ -31,6 +34,14 @@ export interface OrderDesk {
   order(id: string): Promise<SaleOrderBody | undefined>
   orders(wanted: WantedOrders): Promise<readonly SaleOrderBody[]>
   parked(limit: number): Promise<ParkedOrdersBody['parked']>
+  saga(id: string): Promise<OrderSagaBody | undefined>
+  totals(range: { readonly from?: number; readonly to?: number }): Promise<OrderTotalsBody | undefined>
+  offers(wanted: { readonly bidder: string; readonly limit: number }): Promise<readonly OfferBody[]>
+  answerOffer(answer: {
+    readonly id: string
+    readonly bidder: string
+    readonly accept: boolean
+  }): Promise<OfferBody | undefined>
   retry(id: string): Promise<OrderRetriedBody | undefined>
 }
 
@@ -50,6 +61,14 @@ export function afterSaleHandlers(
       detail: 'the orders cannot be read now; the auctions are not concerned',
     })
   }
+  const byId = (
+    id: string | undefined,
+    missing: string,
+    ask: (desk: OrderDesk, id: string) => Promise<object | undefined>,
+  ) =>
+    asked(async (found) =>
+      okOr(missing, id !== undefined && orderIdShape.test(id) ? await ask(found, id) : undefined),
+    )
   return {
     listSaleOrders: (call) => {
       const reader = identityOf(call)
@@ -61,26 +80,38 @@ export function afterSaleHandlers(
       )
     },
     showSaleOrder: (call) =>
-      asked(async (found) => {
-        const order = await found.order(call.params['id'] as string)
+      byId(call.params['id'], 'there is no such order', async (found, id) => {
+        const order = await found.order(id)
         const reader = identityOf(call)
-        const isShown =
-          order !== undefined &&
-          (order.buyerId === reader.subject ||
-            order.sellerId === reader.subject ||
-            hasRole(reader, 'operator'))
-        return isShown ? jsonAnswer(200, order) : noOrder('there is no such order')
+        const isParty = order?.buyerId === reader.subject || order?.sellerId === reader.subject
+        return isParty || hasRole(reader, 'operator') ? order : undefined
       }),
     listParkedOrders: ({ query }) =>
       asked(async (found) =>
         jsonAnswer(200, { parked: await found.parked(query.limit) } satisfies ParkedOrdersBody),
       ),
     retryOrder: ({ params }) =>
-      asked(async (found) => {
-        const retried = await found.retry(params['id'] as string)
-        return retried === undefined ? noOrder('no order with this id is parked') : jsonAnswer(200, retried)
-      }),
+      byId(params['id'], 'no order with this id is parked', (found, id) => found.retry(id)),
+    showOrderSaga: ({ params }) =>
+      byId(params['id'], 'reporting has no events of this order', (found, id) => found.saga(id)),
+    showOrderTotals: ({ query }) =>
+      asked(async (found) =>
+        okOr('this house runs without reporting: see docs/after-sale.md', await found.totals(query)),
+      ),
+    listOffers: (call) =>
+      asked(async (found) =>
+        jsonAnswer(200, { offers: await found.offers({ ...call.query, bidder: identityOf(call).subject }) }),
+      ),
+    answerOffer: (call, { accept }) =>
+      byId(call.params['id'], 'you have no such offer', (found, id) =>
+        found.answerOffer({ id, accept, bidder: identityOf(call).subject }),
+      ),
   }
 }
+
+const orderIdShape = /^[ -~]{1,128}$/
+
+const okOr = (missing: string, body: object | undefined): HttpAnswer =>
+  body === undefined ? noOrder(missing) : jsonAnswer(200, body)
 
 const noOrder = (detail: string): HttpAnswer => problemAnswer('not_found', { detail })
