@@ -43,6 +43,7 @@ const variants: readonly (readonly [overlay: string, more: readonly string[], le
   ['prd', ['begun'], []],
   ['prd', ['cluster-tls'], []],
   ['prd', ['monitoring'], []],
+  ['prd', ['after-sale', 'cluster-tls', 'monitoring'], []],
   ['prd', ['notifier-by-queue'], []],
   ['prd', ['servers-by-sockets'], []],
   ['prd', ['gateway'], ['ingress', 'ingress-tls']],

@@ -96,13 +96,15 @@ function dialledBy({ role, container, config, env }: Process): readonly { host: 
   const listed = (key: string): readonly string[] => (config[key] as readonly string[] | undefined) ?? []
   const [verb, ...args] = container.args ?? []
   const isCommand = role === undefined && verb !== 'create-queues'
-  const overHttp = (isCommand ? args : [env['AWS_ENDPOINT_URL_SQS'] ?? ''])
+  const services = listed('afterSaleServices').map((entry) => entry.replace(/^\w+=/, ''))
+  const queue = services.length > 0 && role !== 'server' ? '' : (env['AWS_ENDPOINT_URL_SQS'] ?? '')
+  const overHttp = (isCommand ? args : [queue, ...services])
     .filter((text) => text.startsWith('http://'))
     .map((url) => new URL(url))
     .map(({ hostname, port }) => ({ host: hostname, port: Number(port) }))
   if (role === 'state') return listed('members').map((member) => parseAddress(member.replace(/^\d+=/, '')))
   if (role === 'monitor') return listed('stateNodes').map(parseAddress)
-  if (role === 'server')
+  if (role === 'server' || role === 'orders')
     return [...[...listed('stateNodes'), ...listed('monitors')].map(parseAddress), ...overHttp]
   return overHttp
 }

@@ -19,6 +19,22 @@ import {
 /** Made by a person, where an overlay does not make it. */
 export const secretOfHouse = { name: 'martillo-secrets', keys: ['cluster-secret', 'jwt-secret'] }
 
+/** The same for the component after-sale, with an example of each value. */
+export const secretOfAfterSale = {
+  name: 'martillo-after-sale',
+  samples: {
+    token: 't'.repeat(32),
+    'parties-token': 'token',
+    'amqp-url': 'amqp://host',
+    ...Object.fromEntries(
+      ['orders', 'payments', 'distribution', 'delivery', 'reporting'].map((name) => [
+        `${name}-database-url`,
+        `postgres://host/${name}`,
+      ]),
+    ),
+  },
+}
+
 export function referenceFaults(objects: readonly K8sObject[]): readonly string[] {
   const workloads = workloadsOf(objects)
   return [
@@ -43,6 +59,7 @@ export function keysOf(kind: 'ConfigMap' | 'Secret', name: string, objects: read
     (object) => object.kind === 'Certificate' && (object.spec as { secretName: string }).secretName === name,
   )
   if (isOfCertificate) return ['tls.crt', 'tls.key', 'ca.crt']
+  if (name === secretOfAfterSale.name) return Object.keys(secretOfAfterSale.samples)
   return name === secretOfHouse.name ? secretOfHouse.keys : undefined
 }
 

@@ -18,7 +18,7 @@ import {
 } from '../../runtime/config.ts'
 import { isLoopback } from '../../runtime/networks.ts'
 import type { Container, EnvVariable, K8sObject, Workload } from './objects.ts'
-import { keysOf, portOf, secretOfHouse } from './references.ts'
+import { keysOf, portOf, secretOfAfterSale, secretOfHouse } from './references.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -48,9 +48,10 @@ function environmentOfImage(): Readonly<Record<string, string>> {
 }
 
 /** Stand in for what a person makes and no manifest has. */
-const sampleSecrets: Readonly<Record<string, string>> = Object.fromEntries(
-  secretOfHouse.keys.map((key) => [key, Buffer.alloc(32, key).toString('base64url')]),
-)
+const sampleSecrets: Readonly<Record<string, string>> = {
+  ...secretOfAfterSale.samples,
+  ...Object.fromEntries(secretOfHouse.keys.map((key) => [key, Buffer.alloc(32, key).toString('base64url')])),
+}
 
 /** One pod of a workload: its name, and its number where pods have one. */
 export interface PodName {
@@ -148,6 +149,11 @@ const needed: Readonly<Partial<Record<RoleName, readonly string[]>>> = {
   server: ['stateNodes', 'monitors', 'jwtSecret', 'sqsQueueUrl'],
   monitor: ['stateNodes'],
   notifier: ['sqsQueueUrl', 'jwtSecret'],
+  orders: ['afterSaleServices', 'ordersDatabaseUrl', 'stateNodes'],
+  payments: ['afterSaleServices', 'paymentsDatabaseUrl'],
+  distribution: ['afterSaleServices', 'distributionDatabaseUrl'],
+  delivery: ['afterSaleServices', 'deliveryDatabaseUrl'],
+  reporting: ['afterSaleServices', 'reportingDatabaseUrl'],
 }
 
 /** Roles that write to their data folder. */
@@ -177,10 +183,7 @@ function portFaults({ container, role, config }: Process): readonly string[] {
     if (isLoopback(String(host))) faults.push(`port ${name} is on ${host}, which no other pod reaches`)
   }
   listens('health', config['healthPort'], config['healthHost'])
-  const client = { state: 'state', monitor: 'monitor', server: 'http', notifier: '', start: 'http', fix: '' }[
-    role ?? 'notifier'
-  ]
-  if (client !== '') listens(client, config['port'], config['host'])
+  for (const name of ['state', 'monitor', 'http', 'service']) listens(name, config['port'], config['host'])
   if (role === 'fix') listens('fix', config['fixPort'], config['fixHost'])
   return faults
 }

@@ -50,7 +50,7 @@ patches:
           readOnly: true
   - target:
       kind: Deployment
-      name: martillo-server
+      name: martillo-(server|orders)
     patch: |-
       - op: add
         path: /spec/template/spec/volumes/-

@@ -148,6 +148,15 @@ spec:
           annotations:
             summary: "Many notifications could not be delivered."
             runbook: docs/running.md#martillodeadletters
+        - alert: MartilloOrdersWaiting
+          expr: |-
+            max by (namespace, service) (martillo_after_sale_queue_age_seconds) > 120
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "An after-sale service has work that is more than two minutes old."
+            runbook: docs/running.md#martilloorderswaiting
         - alert: MartilloBackupMissing
           expr: |-
             time() - kube_cronjob_status_last_successful_time{cronjob="martillo-backup"} > 93600
