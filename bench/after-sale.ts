@@ -1,103 +1,91 @@
 /**
- * How many orders get to their delivery in a second.
+ * Measures the throughput and latency of orders, from the sale to the delivery.
  *
- * They go over the direct bus and a PostgreSQL of the house, and come as fast as they are taken. Everything is on this machine: the services in this process, the server beside it.
- * Invariant: every sale has ended delivered when the clock stops, and the figure is that of all of them.
+ * Services, PostgreSQL and RabbitMQ all run on this machine, with fsync on.
+ * Invariant: the clock stops when every order is delivered and reported, and a run passes only with a clean audit.
  */
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { loadavg } from 'node:os'
 import { join } from 'node:path'
-import {
-  databaseNames,
-  type Sale,
-  type SalesSource,
-  startAfterSale,
-  startEmbedded,
-} from '../after-sale/index.ts'
-import { noCharges } from '../protocol/charges.ts'
-import { systemClock as clock, sleep } from '../runtime/clock.ts'
-import { createLogger } from '../runtime/logger.ts'
-import { createMetrics } from '../runtime/metrics.ts'
-import { startServices } from '../runtime/services.ts'
-import type { BenchOptions } from './report.ts'
+import { loadAmqpBus, subscriptions } from '../after-sale/index.ts'
+import { cpuMicrosOfTree } from '../tests/process-tree.ts'
+import { hasRabbitMq, noRabbitMq, RabbitMq } from '../tests/rabbitmq.ts'
+import { parts, type Rig, salesOf, untilDelivered, withRig } from './order-rig.ts'
+import { type BenchOptions, spreadOf } from './report.ts'
 
-/** What the brief of the house asks for in a day. */
-const ordersDefault = 328_000
-const salesPerPage = 2_000
+const ordersPerDay = 328_000
+const secondsPerDayMax = { direct: 60, amqp: 120 }
+const { clock } = parts
 
-export async function afterSale({ auctions: orderCount = ordersDefault }: BenchOptions) {
-  const folder = mkdtempSync(join(tmpdir(), 'martillo-bench-'))
-  // The server may run as another user.
-  chmodSync(folder, 0o755)
-  const logger = createLogger({ level: 'warn', role: 'bench' })
-  try {
-    const { started, stop } = await startServices({ clock, logger }, async (start) => {
-      const server = await start({
-        name: 'postgres',
-        startDeadlineMs: 300_000,
-        stopDeadlineMs: 60_000,
-        start: () => startEmbedded(join(folder, 'after-sale'), clock),
-        stop: (server) => server.stop(),
-      })
-      const urls = new Map<string, string>()
-      for (const name of databaseNames) urls.set(name, await server.urlOf(name))
-      const urlOf = (name: string): string => urls.get(name) as string
-      const beganMs = clock.monotonicMs()
-      const cpu = process.cpuUsage()
-      const { orders } = await startAfterSale(start, {
-        source: sales(orderCount),
-        urlOf,
-        clock,
-        random: Math.random,
-        logger,
-        metrics: createMetrics({ withProcess: false }),
-      })
-      const count = async (where: string): Promise<number> => {
-        const rows = await orders.reader.rows<{ readonly count: number }>(
-          `select count(*) as count from orders where ${where}`,
-        )
-        return rows[0]?.count ?? 0
-      }
-      while ((await count(`state = 'delivered'`)) < orderCount) {
-        if ((await count('parked is not null')) > 0) throw new Error('orders were parked')
-        await sleep(clock, 500)
-      }
-      const seconds = (clock.monotonicMs() - beganMs) / 1_000
-      return { seconds, cpuMicros: process.cpuUsage(cpu).user }
-    })
-    const faults = await stop()
-    if (faults.length > 0) throw new AggregateError(faults, 'the services did not stop')
-    return {
-      bus: 'direct',
-      orders: orderCount,
-      seconds: Math.round(started.seconds * 10) / 10,
-      ordersPerSecond: Math.round(orderCount / started.seconds),
-      cpuMicrosPerOrder: Math.round(started.cpuMicros / orderCount),
-    }
-  } finally {
-    rmSync(folder, { recursive: true, force: true })
+export async function afterSale({ auctions: count = ordersPerDay, bus: only }: BenchOptions) {
+  const runs = []
+  for (const bus of only === undefined ? (['direct', 'amqp'] as const) : [only])
+    if (bus === 'amqp' && !hasRabbitMq()) runs.push({ bus, passed: false, leftOut: noRabbitMq })
+    else runs.push(await withRig((rig) => burst(rig, bus, count)))
+  return { orders: count, runs, passed: runs.every(({ passed }) => passed) }
+}
+
+async function burst(rig: Rig, name: 'direct' | 'amqp', count: number) {
+  const broker =
+    name === 'amqp' ? await rig.own(await RabbitMq.open(join(rig.folder, 'rabbitmq'))) : undefined
+  const AmqpBus = await loadAmqpBus()
+  const bus = broker && (await rig.own(new AmqpBus({ ...parts, url: broker.url, subscriptions })))
+  const cpuMicros = () => ({
+    services: process.cpuUsage().user + process.cpuUsage().system,
+    postgres: cpuMicrosOfTree(rig.postgresPid),
+    broker: broker?.pid === undefined ? 0 : cpuMicrosOfTree(broker.pid),
+  })
+  const before = cpuMicros()
+  const beganMs = clock.nowMs()
+  const source = salesOf(count, 1, () => beganMs)
+  await untilDelivered(await rig.start({ source, ...(bus && { bus }) }), source)
+  const seconds = (clock.nowMs() - beganMs) / 1_000
+  const after = cpuMicros()
+  const loadAverage = loadavg()[0]
+  const perOrder = (of: keyof typeof after): number => Math.round((after[of] - before[of]) / count)
+  const secondsMax = (secondsPerDayMax[name] * count) / ordersPerDay
+  const faults = await rig.audit(count)
+  return {
+    bus: name,
+    seconds,
+    secondsMax,
+    ordersPerSecond: Math.round(count / seconds),
+    cpuMicrosPerOrder: {
+      services: perOrder('services'),
+      postgres: perOrder('postgres'),
+      broker: perOrder('broker'),
+    },
+    loadAverage,
+    faults,
+    passed: seconds <= secondsMax && faults.length === 0,
   }
 }
 
-function sales(count: number): SalesSource {
-  const saleOf = (number: number): Sale => ({
-    kind: 'made',
-    auctionId: `auction-${number}`,
-    seq: 7,
-    epoch: 1,
-    atMs: clock.nowMs(),
-    sellerId: `seller-${number % 100}`,
-    buyerId: `buyer-${number % 10_000}`,
-    currency: 'EUR',
-    hammer: 1_000 + number,
-    quantity: 1,
-    charges: noCharges,
+export async function steadyOrders({ seconds = 600 }: BenchOptions) {
+  const count = Math.round((seconds * 1_000) / 60)
+  const p99RatioMax = 1.2
+  return await withRig(async (rig) => {
+    let beganMs = Number.POSITIVE_INFINITY
+    const source = salesOf(count, seconds * 1_000, () => beganMs)
+    const running = await rig.start({ source })
+    // Start-up time in the first minute would flatter the ratio.
+    beganMs = clock.nowMs()
+    await untilDelivered(running, source)
+    const rows = await running.orders.reader.rows<{ readonly ms: number }>(
+      `select changed_ms - sold_ms as ms from orders, cast(facts->'order'->>'soldAtMs' as bigint) sold_ms order by sold_ms`,
+    )
+    const ms = rows.map((row) => row.ms)
+    const [first, last] = [spreadOf(ms.slice(0, count / 10)), spreadOf(ms.slice(-count / 10))]
+    const p99Ratio = Math.round((1_000 * last.p99Ms) / first.p99Ms) / 1_000
+    const faults = await rig.audit(count)
+    return {
+      orders: count,
+      seconds,
+      first,
+      last,
+      p99Ratio,
+      p99RatioMax,
+      faults,
+      passed: p99Ratio <= p99RatioMax && faults.length === 0,
+    }
   })
-  return {
-    async read(cursor = '0') {
-      const from = Number(cursor)
-      const length = Math.min(salesPerPage, count - from)
-      return { sales: Array.from({ length }, (_, at) => saleOf(from + at)), cursor: String(from + length) }
-    },
-  }
 }

@@ -95,8 +95,25 @@ const benches: readonly Bench[] = [
   },
   {
     name: 'after-sale',
-    description: 'sold lots (--auctions, 328,000) to their delivery, through all services and a PostgreSQL',
+    description:
+      'sold lots (--auctions, 328,000) to their delivery: in 60 s on the direct bus, in 120 s on RabbitMQ',
     run: async (options) => (await import('./after-sale.ts')).afterSale(options),
+  },
+  {
+    name: 'steady-orders',
+    description: '1,000 orders a minute for ten minutes (--seconds): p99 of the last tenth against the first',
+    run: async (options) => (await import('./after-sale.ts')).steadyOrders(options),
+  },
+  {
+    name: 'relay-outage',
+    description:
+      "an hour's orders in 60 s (--seconds) while the relay is dead: log held back, time to catch up",
+    run: async (options) => (await import('./relay-outage.ts')).relayOutage(options),
+  },
+  {
+    name: 'outside-calls',
+    description: 'a million HTTP calls in sequence and 10,000 at once through bulkhead and circuit breaker',
+    run: async () => (await import('./outside-calls.ts')).outsideCalls(),
   },
   {
     name: 'scale',
@@ -153,6 +170,7 @@ Options:
   --rounds N     for commit and fanout: how often each is measured; 5 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --against DIR  for machine: bids and orders alone, beside another checkout of the project that has its packages
+  --bus NAME     for after-sale: only direct, or only amqp
   --record       for guard: later runs are compared with this one (bench/guard.json)
   --help         this text
 
@@ -173,6 +191,7 @@ async function main(): Promise<number> {
         seconds: { type: 'string' },
         rounds: { type: 'string' },
         peers: { type: 'string' },
+        bus: { type: 'string' },
         against: { type: 'string' },
         record: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
@@ -195,6 +214,7 @@ async function main(): Promise<number> {
       ...smallOf('seconds', values.seconds),
       ...smallOf('rounds', values.rounds),
       ...peersOf(values.peers, chosen),
+      ...busOf(values.bus),
       record: values.record,
       ...(values.against !== undefined && { against: values.against }),
     }
@@ -221,6 +241,12 @@ function smallOf(name: 'seconds' | 'rounds', text: string | undefined): BenchOpt
   if (text === undefined) return {}
   if (!/^[1-9]\d{0,4}$/.test(text)) throw new Error(`--${name} takes a number from 1 on`)
   return { [name]: Number(text) }
+}
+
+function busOf(bus: string | undefined): BenchOptions {
+  if (bus === undefined) return {}
+  if (bus !== 'direct' && bus !== 'amqp') throw new Error('--bus takes direct or amqp')
+  return { bus }
 }
 
 function peersOf(text: string | undefined, chosen: readonly Bench[]): BenchOptions {

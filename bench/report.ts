@@ -20,6 +20,8 @@ export interface BenchOptions {
   readonly rounds?: number
   /** What else is measured beside the house, by name. */
   readonly peers?: readonly string[]
+  /** Only this after-sale bus. */
+  readonly bus?: 'direct' | 'amqp'
   /** Later runs are compared with this one. */
   readonly record?: boolean
   /** Another checkout to compare with. */

@@ -1,7 +1,7 @@
 /**
  * A house with `--after-sale`: from the hammer to the delivery, across kills, and without it.
  */
-import { chmodSync } from 'node:fs'
+import { chmodSync, readFileSync } from 'node:fs'
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest'
 import { hasPostgres } from '../after-sale/testing/postgres.ts'
 import {
@@ -123,6 +123,7 @@ test('AFTER12 a house without --after-sale has no orders, and loads nothing for 
   const token = house.operatorToken()
   expect(await call(house.url, 'GET', '/after-sale/orders', { token })).toMatchObject({ status: 404 })
   const { stderr } = await house.stop()
-  expect(stderr).toMatch(/dist\/all-in-one-[\w-]+\.js/)
-  expect(stderr).not.toMatch(/dist\/after-sale-[\w-]+\.js/)
+  expect(stderr).toMatch(/file:\S+\/dist\/all-in-one-[\w-]+\.js/)
+  for (const url of new Set(stderr.match(/file:\S+\/dist\/[\w-]+\.js/g)))
+    expect(readFileSync(new URL(url), 'utf8').includes('create table outbox'), url).toBe(false)
 })

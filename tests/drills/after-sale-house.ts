@@ -7,12 +7,10 @@
  * Invariant: it passes only when every sale has ended once, and money taken = delivered + refunded, by an auditor that shares no
  * code with the services. Source: docs/after-sale.md; docs/spec.md AFTER5, AFTER15.
  */
-import { execFileSync } from 'node:child_process'
 import { chmodSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { HouseHttp } from '../../clients/core/index.ts'
 import { Random } from '../../runtime/random.ts'
-import { houseHttp } from '../bidder.ts'
+import { signalTree } from '../process-tree.ts'
 import {
   collect,
   freePort,
@@ -23,20 +21,16 @@ import {
   temporaryFolder,
   until,
 } from '../processes.ts'
-import { type AuditedSale, audit, auditedOrders, endedOrders } from './audit-orders.ts'
+import { audit, auditedOrders, endedOrders } from './audit-orders.ts'
 import type { Mode } from './door.ts'
 import { type Drill, type DrillOptions, type DrillReport, openLimits } from './drill.ts'
 import { pause } from './load.ts'
+import { allSettled, Market, settle } from './market.ts'
 import { openParties, type Parties, partyNames } from './parties.ts'
 
 const ordersDefault = 5_000
-const buyers = 50
-/** Lots that are sold at the same time. */
-const sellers = 24
 const pausedMs = 5_000
 const closedMs = 2_000
-/** Without any order that ends: what is left does not go on by itself. */
-const patienceMs = 120_000
 const doorModes: readonly Mode[] = ['silent', 'gone', 'wrong', 'lost']
 
 /** The house with its database server, which outlives a kill of the house. */
@@ -99,19 +93,7 @@ class Scene {
 
   /** To the database server and all of its processes: each has a group of its own. */
   signalPostgres(signal: NodeJS.Signals): void {
-    const { pid } = this.postmaster
-    const lines = execFileSync('ps', ['-A', '-o', 'pid=,ppid='], { encoding: 'utf8' }).trim().split('\n')
-    const children = lines
-      .map((line) => line.trim().split(/\s+/).map(Number))
-      .filter(([, parent]) => parent === pid)
-      .map(([child]) => child as number)
-    for (const one of [pid, ...children])
-      try {
-        process.kill(one, signal)
-      } catch (error) {
-        // It has ended meanwhile.
-        if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
-      }
+    signalTree(this.postmaster.pid, signal)
   }
 }
 
@@ -150,71 +132,11 @@ function faultsOf(scene: Scene, { doors }: Parties): Faults {
   return faults
 }
 
-/** Sells lots at a fixed price, one after the other, and notes what each buyer owes. */
-class Market {
-  readonly sales: AuditedSale[] = []
-  readonly #seller: HouseHttp
-  readonly #buyers: readonly HouseHttp[]
-
-  private constructor(seller: HouseHttp, buyers: readonly HouseHttp[]) {
-    this.#seller = seller
-    this.#buyers = buyers
-  }
-
-  static async open({ operatorToken, url }: House): Promise<Market> {
-    // The house dies and comes back meanwhile; the same request under the same key is one sale.
-    const callsMax = 1_000
-    const seller = houseHttp(url, operatorToken(), callsMax)
-    const tokens: string[] = []
-    for (let at = 0; at < buyers; at++)
-      tokens.push((await seller.registerBuyer({ name: `Buyer ${at}`, interests: [] })).token)
-    return new Market(
-      seller,
-      tokens.map((token) => houseHttp(url, token, callsMax)),
-    )
-  }
-
-  async sell(count: number, signal: AbortSignal): Promise<void> {
-    let begun = 0
-    const one = async (): Promise<void> => {
-      while (begun < count && !signal.aborted) {
-        const number = begun++
-        const owed = 1_000 + number
-        const terms = { title: 'A clock', openingBid: 100, buyNow: owed, durationMs: 36_000_000 }
-        const { id: auctionId } = await this.#seller.createAuction(terms)
-        await this.#buyers[number % buyers]?.direct(auctionId, 'buy-now', {})
-        this.sales.push({ auctionId, owed })
-      }
-    }
-    await Promise.all(Array.from({ length: sellers }, one))
-  }
-}
-
-/** Resolves when all have ended, or when none did for a long time: then the audit says which. */
-async function settle(scene: Scene, count: number, { note, signal }: DrillOptions): Promise<void> {
-  let before = -1
-  let changedMs = performance.now()
-  while (!signal.aborted && performance.now() < changedMs + patienceMs) {
-    // The database server may be starting.
-    const done = await endedOrders(scene.ordersUrl).catch(() => before)
-    if (done >= count) return
-    if (done !== before) changedMs = performance.now()
-    before = done
-    note(`${done} of ${count} have ended`)
-    await pause(2_000)
-  }
-}
-
 function shuffled<Item>(items: readonly Item[], random: Random): readonly Item[] {
   return items
     .map((item) => ({ item, place: random.unit() }))
     .sort((one, other) => one.place - other.place)
     .map(({ item }) => item)
-}
-
-/** Waits for both where one fails too: what is being started has to be known to be stopped. */
-async function both(...work: readonly Promise<void>[]): Promise<void> {
-  for (const end of await Promise.allSettled(work)) if (end.status === 'rejected') throw end.reason
 }
 
 async function drill(options: DrillOptions): Promise<DrillReport> {
@@ -233,9 +155,9 @@ async function drill(options: DrillOptions): Promise<DrillReport> {
       if (signal.aborted) throw new Error('stopped')
       note(name)
       const wanted = Math.round((count * (at + 1)) / plan.length)
-      await both(market.sell(wanted - market.sales.length, signal), make())
+      await allSettled([market.sell(wanted - market.sales.length, signal), make()])
     }
-    await settle(scene, count, options)
+    await settle(() => scene.ordersUrl, count, options)
     const {
       faults: wrong,
       money,
@@ -262,7 +184,7 @@ async function drill(options: DrillOptions): Promise<DrillReport> {
     if (isGood || signal.aborted) removeFolder(scene.dataDir)
   }
   return {
-    drill: 'after-sale',
+    drill: 'after-sale-house',
     passed: isGood,
     seed,
     counts,
@@ -273,8 +195,8 @@ async function drill(options: DrillOptions): Promise<DrillReport> {
   }
 }
 
-export const afterSale: Drill = {
-  name: 'after-sale',
+export const afterSaleHouse: Drill = {
+  name: 'after-sale-house',
   description: 'the house, PostgreSQL, payment, warehouse and carrier fail while lots are sold and delivered',
   run: drill,
 }

@@ -111,7 +111,8 @@ export async function actsOfHouse(url: string): Promise<readonly Act[]> {
   )
 }
 
-async function read<Row>(url: string, text: string): Promise<readonly Row[]> {
+/** Runs one statement on a connection of its own. */
+export async function read<Row>(url: string, text: string): Promise<readonly Row[]> {
   const client = new pg.Client({ connectionString: url, connectionTimeoutMillis: 5_000 })
   // A server that dies ends the query too, which rejects.
   client.on('error', () => undefined)

@@ -4,6 +4,7 @@
  * Invariant: every drill that the command runs is in this list.
  */
 import { afterSale } from './after-sale.ts'
+import { afterSaleHouse } from './after-sale-house.ts'
 import { books } from './books.ts'
 import { clockSkew } from './clock-skew.ts'
 import type { Drill } from './drill.ts'
@@ -12,6 +13,7 @@ import { grow } from './grow.ts'
 import { lag } from './lag.ts'
 import { leaderKill } from './leader-kill.ts'
 import { notifications } from './notifications.ts'
+import { firstOrder, providerHang } from './order-timing.ts'
 import { outside } from './outside.ts'
 import { partition } from './partition.ts'
 import { sale } from './sale.ts'
@@ -29,6 +31,9 @@ export const drills: readonly Drill[] = [
   outside,
   notifications,
   afterSale,
+  afterSaleHouse,
+  firstOrder,
+  providerHang,
   sale,
   dutch,
   sealed,
