@@ -34,6 +34,8 @@ export const testPackages = [
   '@asyncapi/parser',
   '@aws-sdk/client-sqs',
   '@seriousme/openapi-schema-validator',
+  '@bufbuild/protobuf',
+  'rabbitmq-client',
   'fast-check',
   'jose',
   'msgpackr',

@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock } from '../../runtime/clock.ts'
 import { silentLogger } from '../../runtime/logger.ts'
+import { tcpProxy } from '../../tests/tcp-proxy.ts'
 import { allDone } from '../after-sale.ts'
 import type { Bus } from '../bus/bus.ts'
 import { payments } from '../payments/machine.ts'
@@ -10,7 +11,6 @@ import { hasPostgres, testPostgres } from '../testing/postgres.ts'
 import { Database } from './database.ts'
 import type { Party } from './party.ts'
 import { Service, type ServiceOptions } from './service.ts'
-import { tcpProxy } from '../../tests/tcp-proxy.ts'
 import { readStuck, serviceTables } from './tables.ts'
 
 const patience = { timeout: 100_000, interval: 50 }
