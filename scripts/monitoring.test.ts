@@ -57,11 +57,18 @@ beforeAll(async () => {
     MARTILLO_MEMBERS: `1=127.0.0.1:${port}`,
     MARTILLO_STATE_NODES: `127.0.0.1:${port}`,
     MARTILLO_NODE_ID: '1',
+    // A service starts, and has its metrics, while everything that it needs is down.
+    MARTILLO_PAYMENTS_DATABASE_URL: 'postgres://127.0.0.1:1/payments',
+    MARTILLO_PAYMENTS_URL: 'http://127.0.0.1:1',
+    MARTILLO_AFTER_SALE_TOKEN: randomBytes(32).toString('base64url'),
+    MARTILLO_AFTER_SALE_SERVICES: ['orders', 'payments', 'distribution', 'delivery']
+      .map((name) => `${name}=http://127.0.0.1:1`)
+      .join(','),
     MARTILLO_LOG_LEVEL: 'error',
     MARTILLO_DRAIN_GRACE_MS: '0',
   }
   const known = await knownVariables()
-  for (const name of ['state', 'monitor', 'server', 'notifier'] as const satisfies readonly RoleName[]) {
+  for (const name of ['state', 'monitor', 'server', 'notifier', 'payments'] as const satisfies readonly RoleName[]) {
     const metrics = createMetrics({ withProcess: true })
     const role = await roles[name].load()
     const overrides = name === 'notifier' ? {} : { port: name === 'state' ? port : 0 }

@@ -58,7 +58,7 @@ test.runIf(hasPostgres)(
     const operator = houseHttp(house.url, token)
     const register = (name: string) => operator.registerBuyer({ name, interests: [] })
     const [third, second, first] = [await register('Cy'), await register('Bo'), await register('Ada')]
-    broke.add(first.buyerId)
+    broke.add(first.id)
     const sell = async (title: string, bidders: readonly (typeof first)[]): Promise<void> => {
       const { id } = await operator.createAuction({ title, openingBid: 100, durationMs: 3_600_000 })
       for (const [at, { token }] of bidders.entries())
