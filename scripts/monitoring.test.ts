@@ -68,7 +68,13 @@ beforeAll(async () => {
     MARTILLO_DRAIN_GRACE_MS: '0',
   }
   const known = await knownVariables()
-  for (const name of ['state', 'monitor', 'server', 'notifier', 'payments'] as const satisfies readonly RoleName[]) {
+  for (const name of [
+    'state',
+    'monitor',
+    'server',
+    'notifier',
+    'payments',
+  ] as const satisfies readonly RoleName[]) {
     const metrics = createMetrics({ withProcess: true })
     const role = await roles[name].load()
     const overrides = name === 'notifier' ? {} : { port: name === 'state' ? port : 0 }

@@ -63,9 +63,9 @@ test.runIf(hasPostgres)(
       const { id } = await operator.createAuction({ title, openingBid: 100, durationMs: 3_600_000 })
       for (const [at, { token }] of bidders.entries())
         expect(
-          await call(house.url, 'POST', `/auctions/${id}/bids`, {
+          await call(house.url, 'POST', '/bids', {
             token,
-            body: { amount: 1_000 * (at + 1) },
+            body: { auctionId: id, amount: 1_000 * (at + 1) },
           }),
         ).toMatchObject({ status: 201 })
       await call(house.url, 'POST', `/auctions/${id}/close`, { token, body: {} })

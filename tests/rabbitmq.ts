@@ -47,6 +47,8 @@ export class RabbitMq {
       RABBITMQ_MNESIA_BASE: join(folder, 'data'),
       RABBITMQ_LOG_BASE: folder,
       RABBITMQ_LOGS: '-',
+      // Schedulers wait for each other while code loads, which takes minutes on a busy machine.
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '+S 1:1',
       RABBITMQ_ENABLED_PLUGINS_FILE: join(folder, 'plugins'),
     }
     this.#mapper = spawn('epmd', [], { env: this.#env, stdio: 'ignore' })
