@@ -83,8 +83,7 @@ function addBlock(state: Int32Array, words: Int32Array): void {
   for (let at = 0; at < sums.length; at++) state[at] = (state[at] as number) + (sums[at] as number)
 }
 
-/** The digest, as 64 lower-case hexadecimal digits. */
-export function sha256(message: Uint8Array): string {
+function digestOf(message: Uint8Array): Int32Array {
   const blocks = padded(message)
   const state = firstState.slice()
   const words = new Int32Array(rounds)
@@ -92,5 +91,15 @@ export function sha256(message: Uint8Array): string {
     schedule(words, blocks, from)
     addBlock(state, words)
   }
-  return Array.from(state, (word) => (word >>> 0).toString(16).padStart(8, '0')).join('')
+  return state
+}
+
+export function sha256Bytes(message: Uint8Array): Uint8Array {
+  const words = digestOf(message)
+  return new Uint8Array(32).map((_, at) => (words[at >> 2] as number) >>> (24 - 8 * (at & 3)))
+}
+
+/** The digest, as 64 lower-case hexadecimal digits. */
+export function sha256(message: Uint8Array): string {
+  return Array.from(digestOf(message), (word) => (word >>> 0).toString(16).padStart(8, '0')).join('')
 }

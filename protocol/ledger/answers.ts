@@ -1,0 +1,54 @@
+/**
+ * What the house answers about its ledger, as schemas.
+ *
+ * Invariant: hashes are base64, and checkpoints and receipts are their text formats, unchanged. Source: docs/ledger.md.
+ */
+import { z } from 'zod'
+import { count, list } from '../fields.ts'
+
+const texts = list(z.string())
+
+/** 200 of GET /ledger. */
+export const ledgerBody = z.strictObject({
+  policy: z.string().describe('Origins, verifier keys and quorum, as `martillo verify --key` reads them'),
+  groups: list(z.strictObject({ group: count, size: count, checkpoint: z.string() })),
+  forks: list(z.strictObject({ nodeId: count, checkpoints: texts })).describe(
+    'Nodes that signed two roots for one size, with both checkpoints',
+  ),
+})
+export type LedgerBody = z.infer<typeof ledgerBody>
+
+/** 200 of GET /ledger/:group/consistency. */
+export const consistencyBody = z.strictObject({ proof: texts })
+export type ConsistencyBody = z.infer<typeof consistencyBody>
+
+/** 200 of GET /auctions/:id/outcome. */
+export const outcomeBody = z.strictObject({
+  receipt: z.string().describe("Of the reader's last bid"),
+  lost: z
+    .strictObject({
+      rule: z.string().describe('Its number in the rules, as `BID7`'),
+      receipt: z.string().describe('Of the bid or the close that decided against it'),
+    })
+    .exactOptional(),
+})
+export type OutcomeBody = z.infer<typeof outcomeBody>
+
+/** 200 of GET /ledger/:group/audit/:id. */
+export const auditBody = z.strictObject({
+  entries: list(z.strictObject({ index: count, leaf: z.string(), secrets: texts, proof: texts })),
+  related: list(z.strictObject({ id: z.string(), bidder: z.string().exactOptional() })).describe(
+    'Auctions that belong to this timeline: lots of a sale, those of a bidder, that of an order',
+  ),
+  next: count.exactOptional(),
+})
+export type AuditBody = z.infer<typeof auditBody>
+
+/** 200 of GET /buyers/:id/data. */
+export const buyerDataBody = z.strictObject({
+  id: z.string(),
+  name: z.string().exactOptional().describe('Absent: it was erased, or never given'),
+  interests: texts,
+  webhooks: texts,
+})
+export type BuyerDataBody = z.infer<typeof buyerDataBody>

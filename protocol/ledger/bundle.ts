@@ -1,0 +1,107 @@
+/**
+ * A bundle: many proven events in one file of JSON lines.
+ *
+ *   {"format":"martillo.bundle.v1"}
+ *   {"checkpoint":"…","sha256":"…"}                      for the entries that follow; one for each group
+ *   {"index":6,"leaf":"…","secrets":[…],"proof":[…]}     in rising order
+ *   {"entries":12,"digest":"…"}                          the same for the same events, whenever they are exported
+ *
+ * Invariant: a bundle has one spelling, so any changed byte fails its line. Source: docs/spec.md LEDGER9.
+ */
+import { type Policy, type SignedCheckpoint, verifyCheckpoint } from './checkpoint.ts'
+import { type Entry, type OpenedEntry, verifyEntry } from './entry.ts'
+import {
+  base64,
+  concat,
+  fromJson,
+  invalid,
+  isTexts,
+  type Primitives,
+  ProofError,
+  type Sha256,
+  utf8,
+} from './primitives.ts'
+
+export const bundleHeader = '{"format":"martillo.bundle.v1"}'
+
+/** Makes the lines after the header, without line ends. */
+export class BundleWriter {
+  readonly #sha256: Sha256
+  #digest: Uint8Array = new Uint8Array()
+  #count = 0
+
+  constructor(sha256: Sha256) {
+    this.#sha256 = sha256
+  }
+
+  get digest(): string {
+    return base64(this.#digest)
+  }
+
+  /** The checksum covers signatures that a verifier has no key for. */
+  checkpoint(checkpoint: string): string {
+    return JSON.stringify({ checkpoint, sha256: base64(this.#sha256(utf8(checkpoint))) })
+  }
+
+  entry({ index, leaf, secrets, proof }: Entry): string {
+    this.#digest = this.#sha256(concat(this.#digest, utf8(leaf)))
+    this.#count += 1
+    return JSON.stringify({ index, leaf, secrets, proof })
+  }
+
+  end(): string {
+    return JSON.stringify({ entries: this.#count, digest: this.digest })
+  }
+}
+
+export interface Verified {
+  readonly checkpoints: readonly SignedCheckpoint[]
+  readonly entries: readonly OpenedEntry[]
+  /** Of a bundle. */
+  readonly digest?: string
+}
+
+/** Rejects with `ProofError`, whose message begins with the number of the first wrong line. */
+export async function verifyBundle(
+  crypto: Primitives,
+  policy: Policy,
+  lines: Iterable<string> | AsyncIterable<string>,
+): Promise<Verified> {
+  const writer = new BundleWriter(crypto.sha256)
+  const checkpoints: SignedCheckpoint[] = []
+  const entries: OpenedEntry[] = []
+  let [number, lastIndex, isOver] = [0, -1, false]
+  /** Verifies a line, and gives it as it should be spelled. */
+  const respell = async (line: string): Promise<string> => {
+    const { checkpoint, index, leaf, proof, secrets } = Object(fromJson(line, 'it'))
+    if (typeof checkpoint === 'string') {
+      const signed = await verifyCheckpoint(crypto, policy, checkpoint)
+      if (checkpoints.some(({ origin }) => origin === signed.origin))
+        invalid('a ledger has a second checkpoint')
+      checkpoints.push(signed)
+      lastIndex = -1
+      return writer.checkpoint(checkpoint)
+    }
+    if (typeof index !== 'number' || typeof leaf !== 'string' || !isTexts(proof) || !isTexts(secrets)) {
+      isOver = true
+      return writer.end()
+    }
+    const head = checkpoints.at(-1) ?? invalid('an entry comes before its checkpoint')
+    entries.push(verifyEntry(crypto.sha256, head, { index, leaf, secrets, proof }))
+    if (index <= lastIndex) invalid(`leaf ${index} is out of order`)
+    lastIndex = index
+    return writer.entry({ index, leaf, secrets, proof })
+  }
+  for await (const line of lines) {
+    number += 1
+    try {
+      const expected = number === 1 ? bundleHeader : isOver ? '' : await respell(line)
+      if (line !== expected) invalid('it was changed, or lines before it were removed')
+    } catch (error) {
+      throw error instanceof ProofError ? new ProofError(`line ${number}: ${error.message}`) : error
+    }
+  }
+  if (!isOver) invalid(`line ${number + 1}: the bundle is cut off`)
+  if (entries.length === 0) invalid('line 2: the bundle has no entries')
+  return { checkpoints, entries, digest: writer.digest }
+}

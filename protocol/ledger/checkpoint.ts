@@ -1,0 +1,180 @@
+/**
+ * Signed checkpoints of a ledger, verifier keys, and the policy that says whom to trust.
+ *
+ * Invariant: a checkpoint counts only with valid cosignatures of a quorum of different trusted keys. Signatures of
+ * unknown keys are ignored; a wrong one of a trusted key fails the checkpoint.
+ * Source: c2sp.org/signed-note, c2sp.org/tlog-checkpoint, c2sp.org/tlog-cosignature; docs/spec.md LEDGER5.
+ */
+import { hashBytes, type TreeHead } from './merkle.ts'
+import {
+  areEqual,
+  base64,
+  concat,
+  fromBase64,
+  fromDecimal,
+  invalid,
+  type Primitives,
+  type Sha256,
+  utf8,
+} from './primitives.ts'
+
+/** The first byte of an encoded key says what it signs: the text itself, or the text with a time. */
+export const signatureTypes = { note: 1, cosignature: 4 } as const
+
+const keyIdBytes = 4
+const timeBytes = 8
+const publicKeyBytes = 32
+const signaturesMax = 100
+
+export interface Checkpoint extends TreeHead {
+  /** Names one ledger for ever. */
+  readonly origin: string
+}
+
+export interface VerifierKey {
+  readonly name: string
+  readonly type: number
+  readonly publicKey: Uint8Array
+}
+
+export interface Policy {
+  readonly keys: readonly VerifierKey[]
+  readonly quorum: number
+  /** Empty: any. */
+  readonly origins: readonly string[]
+}
+
+export interface SignedCheckpoint extends Checkpoint {
+  /** The trusted keys that signed it. */
+  readonly signers: readonly VerifierKey[]
+}
+
+export const checkpointText = ({ origin, root, size }: Checkpoint): string =>
+  `${origin}\n${size}\n${base64(root)}\n`
+
+/** What a cosigner signs. `seconds`: since the epoch. */
+export const cosignedMessage = (text: string, seconds: number | bigint): Uint8Array =>
+  utf8(`cosignature/v1\ntime ${seconds}\n${text}`)
+
+const keyIdOf = (sha256: Sha256, { name, publicKey, type }: VerifierKey): Uint8Array =>
+  sha256(concat(utf8(`${name}\n`), [type], publicKey)).subarray(0, keyIdBytes)
+
+/** One signature of a note, with its line end. A cosignature has `seconds`. */
+export function signatureLine(
+  sha256: Sha256,
+  key: VerifierKey,
+  signature: Uint8Array,
+  seconds?: number,
+): string {
+  const time = new Uint8Array(seconds === undefined ? 0 : timeBytes)
+  if (seconds !== undefined) new DataView(time.buffer).setBigUint64(0, BigInt(seconds))
+  return `— ${key.name} ${base64(concat(keyIdOf(sha256, key), time, signature))}\n`
+}
+
+/** `NAME+ID+KEY` */
+export function writeKey(sha256: Sha256, key: VerifierKey): string {
+  const id = Array.from(keyIdOf(sha256, key), (byte) => byte.toString(16).padStart(2, '0')).join('')
+  return `${key.name}+${id}+${base64(concat([key.type], key.publicKey))}`
+}
+
+function readKey(sha256: Sha256, text: string): VerifierKey {
+  const [, name, encoded] = /^([^\s+]+)\+[0-9a-f]{8}\+(\S+)$/.exec(text) ?? []
+  if (name === undefined || encoded === undefined) invalid('a key has the form NAME+ID+KEY')
+  const bytes = fromBase64(encoded, `the key ${name}`)
+  const key = { name, type: signatureTypes.cosignature, publicKey: bytes.subarray(1) }
+  if (key.publicKey.length !== publicKeyBytes || writeKey(sha256, key) !== text)
+    invalid(`the key ${name} is damaged, or is not an Ed25519 cosigner key`)
+  return key
+}
+
+/** The text that `readPolicy` reads. */
+export function writePolicy(policy: Omit<Policy, 'keys'> & { readonly keys: readonly string[] }): string {
+  return [
+    ...policy.origins.map((origin) => `origin ${origin}`),
+    ...policy.keys,
+    `quorum ${policy.quorum}`,
+  ].join('\n')
+}
+
+/**
+ * Reads lines that each hold a key, `origin NAME`, `quorum N` or a `#` comment. Without a quorum, a majority of the keys
+ * must sign. Throws `ProofError`.
+ */
+export function readPolicy(sha256: Sha256, text: string): Policy {
+  const keys = new Map<string, VerifierKey>()
+  const origins: string[] = []
+  let quorum: number | undefined
+  for (const line of text.split('\n').map((one) => one.trim())) {
+    if (line === '' || line.startsWith('#')) continue
+    if (line.startsWith('origin ')) origins.push(line.slice('origin '.length))
+    else if (line.startsWith('quorum ')) quorum = fromDecimal(line.slice('quorum '.length), 'the quorum')
+    else {
+      // One key under two names is still one signer.
+      const key = readKey(sha256, line)
+      keys.set(base64(key.publicKey), key)
+    }
+  }
+  if (keys.size === 0) invalid('no key is given')
+  quorum ??= Math.floor(keys.size / 2) + 1
+  if (quorum < 1 || quorum > keys.size) invalid(`the quorum must be 1 to ${keys.size}, the number of keys`)
+  return { keys: [...keys.values()], quorum, origins }
+}
+
+/** Reads a signed note without checking its signatures. Throws `ProofError`. */
+export function readCheckpoint(note: string) {
+  const end = note.lastIndexOf('\n\n') + 1
+  if (end === 0 || !note.endsWith('\n')) invalid('the checkpoint has no signatures, or is cut off')
+  const text = note.slice(0, end)
+  const [origin = '', size = '', root = ''] = text.split('\n')
+  const checkpoint: Checkpoint = {
+    origin,
+    size: fromDecimal(size, 'the size of the checkpoint'),
+    root: fromBase64(root, 'the root of the checkpoint'),
+  }
+  if (origin === '' || checkpoint.root.length !== hashBytes)
+    invalid('the checkpoint has no origin or no root')
+  const lines = note.slice(end + 1, -1).split('\n')
+  if (lines.length > signaturesMax) invalid(`the checkpoint has more than ${signaturesMax} signatures`)
+  const signatures = lines.map((line) => {
+    const [, name, encoded] = /^— ([^\s+]+) (\S+)$/.exec(line) ?? []
+    if (name === undefined || encoded === undefined)
+      return invalid('a signature of the checkpoint is malformed')
+    return { name, bytes: fromBase64(encoded, 'a signature of the checkpoint') }
+  })
+  return { checkpoint, text, signatures }
+}
+
+/** Rejects with `ProofError` unless the policy is met. */
+export async function verifyCheckpoint(
+  crypto: Primitives,
+  policy: Policy,
+  note: string,
+): Promise<SignedCheckpoint> {
+  const { checkpoint, signatures, text } = readCheckpoint(note)
+  const signers: VerifierKey[] = []
+  for (const key of policy.keys) {
+    const id = keyIdOf(crypto.sha256, key)
+    const own = signatures.find(
+      ({ bytes, name }) => name === key.name && areEqual(bytes.subarray(0, keyIdBytes), id),
+    )
+    if (own === undefined) continue
+    const signature = own.bytes.subarray(keyIdBytes + timeBytes)
+    const seconds = signature.length === 0 ? 0 : new DataView(own.bytes.buffer).getBigUint64(keyIdBytes)
+    if (!(await crypto.verify(key.publicKey, cosignedMessage(text, seconds), signature)))
+      invalid(`the signature of ${key.name} does not match the checkpoint`)
+    signers.push(key)
+  }
+  if (signers.length < policy.quorum)
+    invalid(`the checkpoint is signed by ${signers.length} of the given keys, and needs ${policy.quorum}`)
+  if (policy.origins.length > 0 && !policy.origins.includes(checkpoint.origin))
+    invalid(`the checkpoint is of another ledger: ${checkpoint.origin}`)
+  return { ...checkpoint, signers }
+}
+
+/** The names of keys that signed both, if these are two roots for one size; otherwise `undefined`. */
+export function forkBetween(a: SignedCheckpoint, b: SignedCheckpoint): readonly string[] | undefined {
+  if (a.origin !== b.origin || a.size !== b.size || areEqual(a.root, b.root)) return undefined
+  const signedBoth = (key: VerifierKey): boolean =>
+    b.signers.some(({ publicKey }) => areEqual(publicKey, key.publicKey))
+  return a.signers.filter(signedBoth).map(({ name }) => name)
+}

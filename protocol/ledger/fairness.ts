@@ -1,0 +1,58 @@
+/**
+ * Compares the order in which bids arrived with the order in which they counted.
+ *
+ * Invariant: it reads open fields of proven events alone. Refused bids are not in the journal, and so not here.
+ * Source: docs/spec.md LEDGER12.
+ */
+import type { LedgerEvent } from './entry.ts'
+
+interface ArrivedBid {
+  readonly seq: number
+  readonly serverId: string
+  /** House time, epoch ms. */
+  readonly arrivedAt: number
+  readonly stampedAt: number
+  readonly clockErrorMs: number
+}
+
+export interface Fairness {
+  /** Those whose arrival is recorded, in the order in which they counted. */
+  readonly bids: readonly ArrivedBid[]
+  /** Bid `seq` arrived `byMs` before bid `behind`, and counted after it. */
+  readonly inversions: readonly { readonly seq: number; readonly behind: number; readonly byMs: number }[]
+  readonly servers: readonly {
+    readonly serverId: string
+    readonly bids: number
+    readonly waitMsMedian: number
+    readonly waitMsMax: number
+    /** The largest distance of its clock from house time. */
+    readonly clockErrorMsMax: number
+  }[]
+}
+
+/** `events`: of one auction, in order. */
+export function fairnessOf(events: readonly LedgerEvent[]): Fairness {
+  const bids = events.flatMap(({ arrival, atMs, seq }): ArrivedBid[] => {
+    if (arrival === undefined) return []
+    const { clockErrorMs, serverId, waitMs } = Object(arrival)
+    return [{ seq: Number(seq), serverId, arrivedAt: atMs - waitMs, stampedAt: atMs, clockErrorMs }]
+  })
+  const inversions: Fairness['inversions'][number][] = []
+  let latest: ArrivedBid | undefined
+  for (const bid of bids) {
+    if (latest === undefined || bid.arrivedAt >= latest.arrivedAt) latest = bid
+    else inversions.push({ seq: bid.seq, behind: latest.seq, byMs: latest.arrivedAt - bid.arrivedAt })
+  }
+  const servers = [...new Set(bids.map(({ serverId }) => serverId))].sort().map((serverId) => {
+    const own = bids.filter((bid) => bid.serverId === serverId)
+    const waits = own.map(({ arrivedAt, stampedAt }) => stampedAt - arrivedAt).sort((a, b) => a - b)
+    return {
+      serverId,
+      bids: own.length,
+      waitMsMedian: waits[(waits.length - 1) >> 1] ?? 0,
+      waitMsMax: waits.at(-1) ?? 0,
+      clockErrorMsMax: own.reduce((most, bid) => Math.max(most, Math.abs(bid.clockErrorMs)), 0),
+    }
+  })
+  return { bids, inversions, servers }
+}

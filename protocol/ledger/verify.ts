@@ -1,0 +1,21 @@
+/**
+ * Verifies a receipt, a bundle or a checkpoint, without asking the house.
+ *
+ * Invariant: the command line and the web page both decide by this function. Source: docs/spec.md LEDGER9.
+ */
+import { type Verified, verifyBundle } from './bundle.ts'
+import { type Policy, verifyCheckpoint } from './checkpoint.ts'
+import { readReceipt, receiptFormat, verifyEntry } from './entry.ts'
+import type { Primitives } from './primitives.ts'
+
+/** Rejects with `ProofError`. Line ends of Windows and a byte order mark, which mail and editors add, are ignored. */
+export async function verifyText(crypto: Primitives, policy: Policy, given: string): Promise<Verified> {
+  const text = given.replace(/^\uFEFF/, '').replaceAll('\r\n', '\n')
+  if (text.startsWith(receiptFormat)) {
+    const { checkpoint, entry } = readReceipt(text)
+    const head = await verifyCheckpoint(crypto, policy, checkpoint)
+    return { checkpoints: [head], entries: [verifyEntry(crypto.sha256, head, entry)] }
+  }
+  if (text.startsWith('{') || text.includes('\n{')) return verifyBundle(crypto, policy, text.split('\n'))
+  return { checkpoints: [await verifyCheckpoint(crypto, policy, text)], entries: [] }
+}
