@@ -88,6 +88,12 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./traces.ts')).traces(options),
   },
   {
+    name: 'ledger',
+    description:
+      'bids a second of a cluster with and without the ledger, and its bytes an event (needs a build)',
+    run: async (options) => (await import('./ledger.ts')).ledger(options),
+  },
+  {
     name: 'notify',
     description:
       "from a bid to the buyers' webhooks, at 1,000 to 60,000 notifications a minute (needs a build)",

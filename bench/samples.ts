@@ -25,7 +25,8 @@ export interface Sample {
   readonly logBytes: number
   readonly stateBytes: number
   readonly historyBytes: number
-  /** Pages in use: the three above, and what of pages is not filled. */
+  readonly ledgerBytes: number
+  /** Pages in use: the four above, and what of pages is not filled. */
   readonly usedBytes: number
   readonly fileBytes: number
   /** Pages of the file that wait to be used again. */

@@ -10,7 +10,13 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { type Command, openSingleNode, type Reply, type SingleNode } from '../state-cluster/index.ts'
+import {
+  type Command,
+  openSingleNode,
+  type ReplicaSettings,
+  type Reply,
+  type SingleNode,
+} from '../state-cluster/index.ts'
 import { reads } from '../state-cluster/machine/index.ts'
 import { groupId, serverId } from './bids.ts'
 
@@ -38,10 +44,14 @@ export function mustOf(propose: (command: Command) => Promise<Reply>): Must {
 }
 
 /** Runs `measure` on a new replica whose server has enlisted. */
-export async function onSingleNode<Result>(measure: (node: BenchNode) => Promise<Result>): Promise<Result> {
+export async function onSingleNode<Result>(
+  measure: (node: BenchNode) => Promise<Result>,
+  settings: Partial<ReplicaSettings> = {},
+): Promise<Result> {
   const dataDir = mkdtempSync(join(tmpdir(), 'martillo-bench-'))
   const cluster = await openSingleNode({
     dataDir,
+    settings,
     onFatal(error) {
       throw error
     },

@@ -39,7 +39,25 @@ const tag = z
   .exactOptional()
   .describe('Auctions with this tag alone')
 
+const positive = numeral(1, Number.MAX_SAFE_INTEGER)
+const disclose = z
+  .enum(['all', 'amount', 'party', 'none'], { error: 'must be all, amount, party or none' })
+  .default('all')
+  .describe("Which secrets of the reader's own bid the receipt shows: how much it was, whose it was")
+
 export const httpQueries = {
+  receipt: z.object({ seq: positive.describe('Of the event; the answer to a bid has it'), disclose }),
+  outcome: z.object({ disclose }),
+  consistency: z.object({
+    from: positive.describe('The older size'),
+    to: positive.describe('The newer size'),
+  }),
+  audit: z.object({
+    size: numeral(0, Number.MAX_SAFE_INTEGER).describe('Of the checkpoint that the proofs lead to'),
+    bidder: word(idShape, 'must be the id of a bidder').exactOptional().describe('Its bids alone'),
+    after: afterNumber,
+    limit,
+  }),
   auctions: z.object({
     status: auctionStatus.exactOptional(),
     tag,

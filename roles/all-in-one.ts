@@ -15,7 +15,7 @@ import { openSingleNode } from '../state-cluster/index.ts'
 import { afterSaleSection, startOrders } from './after-sale.ts'
 import { rareEvents } from './rare-events.ts'
 import { defineRole, type RoleOptions } from './role.ts'
-import { acceptClockSetting, deadlines, webDir } from './settings.ts'
+import { acceptClockSetting, deadlines, ledgerSetting, webDir } from './settings.ts'
 import { logSpans, tracesSection, tracesService } from './traces.ts'
 
 const processSection = configSection('process', {
@@ -31,6 +31,7 @@ const stateSection = configSection('state', {
     doc: 'Raft groups of a new data folder; an existing one keeps its number',
   },
   acceptClock: acceptClockSetting,
+  ledger: ledgerSetting,
 })
 
 const sections = {
@@ -92,7 +93,7 @@ async function startHouse(
         dataDir,
         clock,
         groupCount,
-        settings: { acceptClock },
+        settings: { acceptClock, opensLedger: config.state.ledger },
         onRare,
         onTraces: logSpans(traces, clock),
         onProgress,

@@ -3,7 +3,9 @@
  * Invariant: registering the verbs loads no role; its code is loaded when its verb runs.
  * Source: docs/protocol.md, "Command line".
  */
+
 import { type Command, Option } from 'commander'
+import { withKeyOption } from '../clients/cli/index.ts'
 import { type RoleName, roles, singleRoles } from './table.ts'
 import type { DoctorOptions } from './verbs/doctor.ts'
 import { registerNotificationVerbs } from './verbs/notification-verbs.ts'
@@ -22,6 +24,7 @@ export function registerRoleVerbs(program: Command, shell: Shell): void {
   registerRole(program, 'start', shell)
   registerCheckConfig(program, shell)
   registerDoctor(program, shell)
+  registerVerify(program, shell)
   program.enablePositionalOptions()
   program.commandsGroup('The house in several processes:')
   for (const name of singleRoles) {
@@ -102,6 +105,25 @@ function registerDoctor(program: Command, shell: Shell): void {
         await examine(options, shell)
       }),
     )
+}
+
+function registerVerify(program: Command, { io }: Shell): void {
+  withKeyOption(program.command('verify <paths...>'))
+    .description('check receipts, bundles, checkpoints or a copied data folder, without asking the house')
+    .option('--json', 'print machine-readable lines')
+    .addHelpText(
+      'after',
+      `
+Exit codes: 0 proven, 1 not proven, 2 wrong usage.
+Examples:
+  $ martillo verify bid.tlog-proof --key house.keys
+  $ martillo verify sale.jsonl --key house.keys            also replays each auction
+  $ martillo verify copy/ monday.checkpoint --key house.keys`,
+    )
+    .action(async (paths: readonly string[], options: JsonOption & { readonly key?: readonly string[] }) => {
+      const { verify } = await import('./verbs/verify.ts')
+      await verify(paths, options, io)
+    })
 }
 
 function registerMonitorStatus(monitor: Command, shell: Shell): void {

@@ -28,9 +28,11 @@ export function rareEvents({ metrics, logger, clock }: Needs): OnRare {
   return (event, groupId) => {
     count(event)
     const { type, ...facts } = event
+    // Once for each node, and the line is the evidence.
+    if (type === 'ledger_fork') return logger.error(type, { groupId, ...facts })
     const omitted = type === 'link_fault' ? undefined : limit.pass(`${type} ${groupId}`)
     if (omitted === undefined) return
-    logger.info(type, {
+    logger[type === 'ledger_mismatch' ? 'error' : 'info'](type, {
       ...(groupId !== undefined && { groupId }),
       ...facts,
       ...(omitted > 0 && { omitted }),
@@ -67,8 +69,18 @@ function rareCounters(metrics: Metrics): (event: NodeRareEvent) => void {
   const linkFaults = labelled('link_faults', 'Sessions of link clients that ended by a fault.', {
     code: linkFaultCodes,
   })
+  const alarms = labelled(
+    'ledger_alarms',
+    'Signed checkpoints of other nodes that contradict this ledger, or each other.',
+    {
+      kind: ['ledger_mismatch', 'ledger_fork'],
+    },
+  )
   return (event) => {
     switch (event.type) {
+      case 'ledger_mismatch':
+      case 'ledger_fork':
+        return alarms.add(1, { kind: event.type })
       case 'snapshot_sent':
         return sent.add(1, { reason: event.reason })
       case 'snapshot_broken':

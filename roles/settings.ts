@@ -56,6 +56,11 @@ export const acceptClockSetting = {
   doc: "Start as the only node whatever this machine's clock shows; otherwise a clock before the last entry, or 30 days after it, is refused",
 }
 
+export const ledgerSetting = {
+  is: flag().default(true),
+  doc: 'Open the ledger, which receipts and audits need (docs/ledger.md). A ledger that is open stays open',
+}
+
 /** Mutual TLS between state nodes, and between them and their clients. */
 export const tlsSection = configSection(
   'tls',

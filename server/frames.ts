@@ -177,12 +177,7 @@ export function streamEventBody(event: StreamEvent): StreamEventBody {
   if (isPrivate(event)) return privateEventFrame(event)
   switch (event.type) {
     case 'sale_made':
-      return {
-        type: event.type,
-        ...placeOf(event),
-        ...dealOf(event),
-        ...(event.quantity === undefined ? {} : { quantity: event.quantity }),
-      }
+      return { type: event.type, ...placeOf(event), ...dealOf(event), ...unitsOf(event) }
     case 'sale_undone':
       return { type: event.type, ...placeOf(event), ...dealOf(event) }
     case 'deposit_forfeited':
@@ -238,6 +233,10 @@ export function streamEventBody(event: StreamEvent): StreamEventBody {
         text: event.text,
       }
     case 'transfer_made':
+    case 'terms_recorded':
+    case 'bid_unsealed':
+    case 'act_filed':
+    case 'act_indexed':
     case 'auction_archived':
     case 'auction_catalogued':
     case 'auction_ended':

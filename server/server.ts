@@ -25,6 +25,7 @@ import { type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
 import { Admission } from './access/admission.ts'
 import type { Tokens } from './access/auth.ts'
 import { keepOperatorToken, operatorFile } from './access/secrets.ts'
+import { Arrivals } from './arrivals.ts'
 import { Backlog } from './backlog.ts'
 import { openEdge } from './carrier/open-edge.ts'
 import type { Edge, EdgeHandlers } from './carrier/socket.ts'
@@ -129,6 +130,7 @@ class Server {
   readonly #groups: readonly GroupDuties[]
   /** For what clients hear of the time. */
   readonly #houseTime: HouseTime
+  readonly #arrivals: Arrivals
   readonly #revocations: Revocations
   /** Bids and orders in progress. */
   readonly #bids: Tally
@@ -158,6 +160,14 @@ class Server {
     this.#backlog = new Backlog(clock)
     this.#following = new Following(options.traces ?? passingTraces, clock)
     this.#houseTime = new HouseTime(clock)
+    const serverId = config.serverId as ServerId
+    this.#arrivals = new Arrivals({
+      cluster,
+      clock,
+      serverId,
+      houseTime: this.#houseTime,
+      fault: this.#fault,
+    })
     this.#metrics = serverMetrics(options.metrics, {
       sockets: () => this.#gateway.sessionCount,
       subscriptions: () => this.#fanOut.subscriptionCount,
@@ -198,7 +208,7 @@ class Server {
     const { config, logger } = this.#options
     this.#endFeeds = this.#groups.map((group) => this.#follow(group))
     try {
-      await this.#revocations.look()
+      await Promise.all([this.#revocations.look(), this.#arrivals.look()])
       await warmUp(this.#tokens)
       const { serverTlsCert: certFile, serverTlsKey: keyFile } = config
       const tls =
@@ -291,6 +301,7 @@ class Server {
         ...shared,
         cluster,
         commands,
+        arrivals: this.#arrivals,
         following: this.#following,
         limits: config,
       }),
@@ -312,7 +323,7 @@ class Server {
       groupId,
       // The groups of a house keep the same time; one is enough.
       ...(groupId === cluster.groups[0] && {
-        stamped: (stampMs: number, heardMs: number) => this.#houseTime.stamped(stampMs, heardMs),
+        stamped: this.#houseTime.stamped.bind(this.#houseTime),
       }),
       fault: this.#fault,
       // Buyers live in the first group; the others cannot tell who has a webhook.
@@ -353,6 +364,7 @@ class Server {
         ...shared,
         cluster,
         registry,
+        arrivals: this.#arrivals,
         backlog: this.#backlog,
         isDraining: () => this.#isDraining,
         revoked: () => this.#revocations.look(),

@@ -34,6 +34,7 @@ import {
   standingOf,
   takesAbsentee,
 } from './model-lot.ts'
+import { isOfProof } from './proof-rule.ts'
 import { namesWhatItMade, RememberedRequests, type RequestOf, simLimits } from './remembered.ts'
 import { isOfRemoval, RemovalRule } from './removal-rule.ts'
 import { type ModelSale, mayLead, SaleBook } from './sale-book.ts'
@@ -99,6 +100,7 @@ export class Auditor {
   readonly exchange: ExchangeRule
   #settings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
   #atMs = 0
+  #hasLedger = false
   #events: ReportedEvent[] = []
   #outboxCount = 0
   readonly #webhooks = new Set<string>()
@@ -144,7 +146,9 @@ export class Auditor {
     })
     this.#compareEvents(
       index,
-      events.filter((event) => !isOfArchive(event) && !isOfRemoval(event) && !isOfExchange(event)),
+      events.filter(
+        (event) => !isOfArchive(event) && !isOfRemoval(event) && !isOfExchange(event) && !isOfProof(event),
+      ),
     )
     this.#seeRemoval(index, events, firstPosition)
     const { archiveAfterMs } = this.#settings
@@ -292,12 +296,7 @@ export class Auditor {
       case 'acknowledge_positions':
         return this.#acknowledge(command, ({ position }) => command.positions.includes(position))
       case 'configure_house':
-        if (!areSettingsLawful(command.settings)) return { ok: false, code: 'terms_invalid' }
-        // The workload expects no version, or one that there is not.
-        if (command.expected !== undefined) return { ok: false, code: 'state_changed' }
-        this.#settings = { ...command.settings }
-        this.#actOfOperator({ act: command.type }, command.by)
-        return { ok: true, type: 'done' }
+        return this.#configure(command)
       case 'register_buyer':
         return this.#register(command)
       case 'remove_buyer':
@@ -327,6 +326,9 @@ export class Auditor {
         return this.#acquireLease(command.monitorId, command.ttlMs)
       case 'reassign':
         return this.#reassign(command)
+      case 'open_ledger':
+        this.#hasLedger = true
+        return { ok: true, type: 'done' }
       case 'mark_trace':
         return { ok: true, type: 'done' }
       case 'shift_clock':
@@ -421,6 +423,15 @@ export class Auditor {
 
   // ── Creating ───────────────────────────────────────────────────────────────────────────────────────────
 
+  #configure(command: Extract<Command, { type: 'configure_house' }>): Reply {
+    if (!areSettingsLawful(command.settings)) return { ok: false, code: 'terms_invalid' }
+    // The workload expects no version, or one that there is not.
+    if (command.expected !== undefined) return { ok: false, code: 'state_changed' }
+    this.#settings = { ...command.settings }
+    this.#actOfOperator({ act: command.type }, command.by)
+    return { ok: true, type: 'done' }
+  }
+
   #create(command: Extract<Command, { type: 'create_auction' }>): Reply {
     const { auctionId } = command
     const { usesHouseIncrements, ...terms } = command.terms
@@ -464,6 +475,7 @@ export class Auditor {
       ...hiddenIn(terms),
     }
     this.lots.set(auctionId, lot)
+    this.#created(command, auctionId)
     this.sales.ofLot(lot)?.lots.push(lot)
     owner.lots.add(lot)
     if (lot.status === 'open') this.#opened(lot)
@@ -894,7 +906,8 @@ export class Auditor {
   ): Reply {
     if (command.type === 'block_bidder') return this.#block(command)
     if (command.type === 'record_deposit') return this.#deposit(command)
-    if (command.type === 'create_sale') return this.sales.create(command)
+    if (command.type === 'create_sale')
+      return this.sales.create(command, () => this.#created(command, command.saleId))
     if (command.type === 'enter_sale') return this.sales.enter(command)
     const reply = command.type === 'remove_sale' ? this.sales.remove(command) : this.sales.admit(command)
     const number = reply.ok && reply.type === 'paddle' ? `/${reply.paddle}` : ''
@@ -1325,6 +1338,10 @@ export class Auditor {
   #emit(lot: ModelLot, event: Record<string, unknown>): void {
     lot.seq += 1
     this.#events.push({ ...event, auctionId: lot.id, seq: lot.seq, atMs: this.#atMs })
+  }
+
+  #created({ requestId: request, subject: actor, type: act }: RequestedCommand, object: string): void {
+    if (this.#hasLedger) this.#act({ act, object, role: 'seller', request, actor })
   }
 
   #act(act: Readonly<Record<string, unknown>>): void {

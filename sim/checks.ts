@@ -36,6 +36,8 @@ export type RuleName =
   | 'every promise settles'
   | 'a stream gives each event once'
   | 'removed history is gone'
+  | 'the ledger proves the journal'
+  | 'an auction replays'
   | 'nobody owes more than its limit'
   | 'the exchange is right'
 

@@ -46,6 +46,8 @@ export class Ledger {
   readonly events = new Map<string, PublicEvent[]>()
   /** All other streams, by kind and key. */
   readonly streams = new Map<string, { readonly stream: StreamId; readonly events: PlacedEvent[] }>()
+  /** All events, in order. */
+  readonly journal: PlacedEvent[] = []
   readonly rules: EventRules
   readonly #byIndex = new Map<number, LedgerEntry>()
   readonly #checks: Checks
@@ -109,6 +111,7 @@ export class Ledger {
     }
     this.entries.push(line)
     this.#byIndex.set(index, line)
+    for (const [at, event] of events.entries()) this.journal.push({ event, position: firstPosition + at })
     this.#noteAnswers(index, entry, replies)
     for (const [at, event] of events.entries()) {
       this.rules.see(event)

@@ -42,6 +42,7 @@ import { drawOptions, type FaultName, faultNames, type SimOptions } from './opti
 import type { Plant } from './planted.ts'
 import type { Process } from './process.ts'
 import { ProgressRule } from './progress.ts'
+import { ProofRule } from './proof-rule.ts'
 import type { RunParts } from './run-parts.ts'
 import { SnapshotRule } from './snapshot-rule.ts'
 import { StreamReaders } from './stream-readers.ts'
@@ -317,9 +318,14 @@ class Simulation {
   #audit(): void {
     const { nodes, servers, checks } = this.#context
     this.#workload.audit()
+    const proofs = this.#context.groups.map(({ ledger }) => new ProofRule(checks, ledger.journal))
+    for (const proof of proofs) proof.replayAuctions()
     for (const { replicas, host, disk } of nodes) {
       // A damaged disk may be unreadable; what it could give was checked when it was read.
-      if (!disk.isDamaged) for (const replica of replicas) this.#auditReplica(host, replica)
+      for (const replica of disk.isDamaged ? [] : replicas) {
+        this.#auditReplica(host, replica)
+        proofs[replica.groupId]?.auditReplica(host, replica.applied)
+      }
     }
     for (const server of servers) {
       if (server.host.endsWith('-double')) continue
@@ -377,7 +383,7 @@ class Simulation {
 
   /** A replica that has no more to remove has nothing of what was removed by its last checkpoint. */
   #auditRemoval(host: string, applied: AppliedState, removed: ReadonlySet<string>): void {
-    const { archive, auction, ended } = streamCodes
+    const { archive, auction, dossier, ended } = streamCodes
     const endings = applied.eventsAfter({ kind: ended, key: '' }, applied.removableTo, 1_000_000)
     const since = new Set(
       endings.flatMap(({ event }) => (event.type === 'auction_ended' ? event.auctionId : [])),
@@ -385,7 +391,7 @@ class Simulation {
     for (const key of removed) {
       // Only the next checkpoint lets it go.
       if (since.has(key as AuctionId)) continue
-      const events = applied.eventsAfter({ kind: auction, key }, 0, 1)
+      const events = [auction, dossier].flatMap((kind) => applied.eventsAfter({ kind, key }, 0, 1))
       const [trace, ...more] = applied.eventsAfter({ kind: archive, key }, 0, 2)
       this.#context.checks.hold(
         events.length === 0 && more.length === 0 && trace?.event.type === 'auction_removed',

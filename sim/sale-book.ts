@@ -72,13 +72,14 @@ export class SaleBook {
     return lots.sort((one, other) => order.compare(one.id, other.id))
   }
 
-  create({ saleId, subject, terms }: Extract<Command, { type: 'create_sale' }>): Reply {
+  create({ saleId, subject, terms }: Extract<Command, { type: 'create_sale' }>, onNew: () => void): Reply {
     const known = this.#sales.get(saleId)
     if (
       known !== undefined &&
       (known.seller !== subject || JSON.stringify(known.terms) !== JSON.stringify(terms))
     )
       return refusal('sale_exists')
+    if (known === undefined) onNew()
     if (known === undefined)
       this.#sales.set(saleId, {
         id: saleId,

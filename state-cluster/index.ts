@@ -18,8 +18,10 @@ export {
   keyOfEvent,
   knownFeatures,
   lotFault,
+  proofsPerReadMax,
   reads,
   reasonLengthMax,
+  replayAuction,
   saleFault,
   settingsFault,
   settingsVersion,
@@ -27,6 +29,7 @@ export {
   termsFault,
 } from './machine/index.ts'
 export { type Restored, type RestoreOptions, restoreBackup } from './node/backup.ts'
+export { type CheckedLedger, checkFolder } from './node/check-ledger.ts'
 export { type DroppedEntry, dropEntry } from './node/drop-entry.ts'
 export type { HostLoad, NodeRareEvent, StartProgress } from './node/host.ts'
 export { type MembersByGroup, MembershipClient, type NewMember } from './node/membership-client.ts'

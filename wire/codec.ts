@@ -217,6 +217,8 @@ export type RecordOf<S extends Shape> = Flat<
 >
 
 export interface RecordCodec<T> extends Codec<T> {
+  /** Of its fields, in order; absent where it is spelled out. */
+  readonly names?: readonly string[]
   /** The tuple of the fields, after `code` where one is given. */
   encode(value: T, code?: number): readonly Plain[]
   /** Reads the fields from `from` to the end of the tuple into `begun`, and returns that. */
@@ -224,7 +226,10 @@ export interface RecordCodec<T> extends Codec<T> {
 }
 
 /** A record whose codec is spelled out, for speed. `take` as in `RecordCodec`. */
-export function spelled<T>(what: string, fields: Pick<RecordCodec<T>, 'encode' | 'take'>): RecordCodec<T> {
+export function spelled<T>(
+  what: string,
+  fields: Pick<RecordCodec<T>, 'encode' | 'names' | 'take'>,
+): RecordCodec<T> {
   return {
     ...fields,
     decode: (value) => (Array.isArray(value) ? fields.take(value, 0) : corrupt(`${what}: not a tuple`)),
@@ -250,6 +255,7 @@ function tupleOf<S extends Shape>(what: string, shape: S, mayGrow: boolean): Rec
   const isAdded = codecs.map((codec) => 'isAdded' in codec)
   const least = isAdded.lastIndexOf(false) + 1
   return spelled(what, {
+    names,
     encode(value, code) {
       const tuple: Plain[] = code === undefined ? [] : [code]
       let end = tuple.length + least

@@ -39,6 +39,8 @@ export const frameKinds = {
   snapshotAnswer: 27,
   /** From a leader: its members need the log of a group after this index. */
   logNeeded: 28,
+  /** A node's signature of a checkpoint of a group's ledger. */
+  cosignature: 29,
 
   /** From the state node, first on a link: the groups of this cluster. */
   linkWelcome: 32,

@@ -2,10 +2,12 @@
  * `martillo buyer add`, `buyer remove`, `token` and `revoke`: tokens to bid, sell and manage. Invariant: a token is printed once, to
  * standard output, and never to anything else.
  */
+
 import type { Command } from 'commander'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { tokenTtlSecondsMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/server-frames.ts'
+import { buyerDataOf } from '../core/index.ts'
 import { registerBlockVerbs } from './block.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
@@ -52,6 +54,17 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
       .description('forget name, interests and webhook of a buyer; its bids stay')
       .addHelpText('after', '\nExample:\n  $ martillo buyer remove abcdefghijklmnopqrst'),
   ).action((id: string, options: TargetOptions) => removeBuyer(new Target(options, io), id, io))
+
+  withTargetOptions(
+    buyer
+      .command('export <id>')
+      .description('print the personal data and private events of a buyer, as JSON'),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo buyer export abcdefghijklmnopqrst > ada.json')
+    .action(async (id: string, options: TargetOptions) => {
+      const target = new Target(options, io)
+      printJson(io, await buyerDataOf(target.http(await target.requireManagingToken()), id))
+    })
 
   registerBlockVerbs(buyer, io)
 

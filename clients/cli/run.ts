@@ -4,6 +4,7 @@
  * verbs of the roles (start, server, …) are registered by `main.ts` beside these. Source: docs/protocol.md, "Command
  * line".
  */
+
 import { Command, CommanderError } from 'commander'
 import { registerAfterSaleVerbs } from './after-sale.ts'
 import { registerAuctionVerbs } from './auction.ts'
@@ -16,6 +17,7 @@ import { registerEndpointVerbs } from './endpoint.ts'
 import { registerExchangeVerbs } from './exchange.ts'
 import { exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson } from './io.ts'
+import { registerLedgerVerbs } from './ledger.ts'
 import { registerListenVerb } from './listen.ts'
 import { registerMarketVerbs } from './market.ts'
 import { registerHouseVerbs } from './operator.ts'
@@ -42,6 +44,7 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerOrderVerbs(program, io)
   registerExchangeVerbs(program, io)
   registerAfterSaleVerbs(program, io)
+  registerLedgerVerbs(program, io)
   registerHouseVerbs(program, io)
   registerReportVerbs(program, io)
   registerRehearseVerb(program, io)

@@ -104,6 +104,11 @@ export interface StreamQuery {
   readonly type?: StreamEventBody['type']
 }
 
+interface Content {
+  readonly body: string
+  readonly key: RequestId
+}
+
 interface Heard {
   readonly response: HttpResponse
   readonly text: string
@@ -375,15 +380,27 @@ export class HouseHttp {
     return this.#make(`/after-sale/orders/${encodeURIComponent(id)}/retry`, {})
   }
 
+  /** Any operation that reads, and answers in JSON. */
+  get<Answer>(path: string, query: Parameters<typeof queryText>[0] = {}): Promise<Answer> {
+    return this.#call('GET', path + queryText(query))
+  }
+
+  /** Proves the event `seq` of an auction, as the text that `martillo verify` reads. */
+  async receipt(auctionId: string, query: Partial<HttpQueryOf<'receipt'>>): Promise<string> {
+    return (await this.#hear('GET', `/auctions/${encodeURIComponent(auctionId)}/receipt${queryText(query)}`))
+      .text
+  }
+
   #make<Answer>(path: string, body: unknown, key = this.#options.newId() as RequestId): Promise<Answer> {
     return this.#call('POST', path, { body: JSON.stringify(body), key })
   }
 
-  async #call<Answer>(
-    method: string,
-    path: string,
-    content?: { readonly body: string; readonly key: RequestId },
-  ): Promise<Answer> {
+  async #call<Answer>(method: string, path: string, content?: Content): Promise<Answer> {
+    const { response, text } = await this.#hear(method, path, content)
+    return answerOf<Answer>(response, text)
+  }
+
+  async #hear(method: string, path: string, content?: Content): Promise<Heard> {
     const { repeatsMax = repeatsMaxDefault } = this.#options
     const token = this.#options.token?.()
     const headers: Record<string, string> = { accept: 'application/json' }
@@ -396,7 +413,7 @@ export class HouseHttp {
     const request = this.#aging(first, content !== undefined)
     for (let repeats = 0; ; repeats += 1) {
       const { response, text } = await this.#reach(path, request)
-      if (response.status >= 200 && response.status < 300) return answerOf<Answer>(response, text)
+      if (response.status >= 200 && response.status < 300) return { response, text }
       const isRepeatable = response.status === 429 || response.status === 503
       if (!isRepeatable || repeats >= repeatsMax) throw failureOf(response, text)
       await this.#pause(response.headers.get('retry-after'))

@@ -76,10 +76,11 @@ function lotParts(
   const offers = offersPanel(app, auctionId)
   const terms = lotTerms()
   const announcer = priceAnnouncer()
+  const receipt = h('a', { class: 'button', href: `#/receipt/${auctionId}`, hidden: true }, t`Your receipt`)
   const side = h(
     'div',
     { class: 'lot-side' },
-    ...[said.element, bidding.element, orders.element, paddle?.element, desk?.element],
+    ...[said.element, bidding.element, orders.element, paddle?.element, desk?.element, receipt],
   )
   const main = h('div', { class: 'lot-main' }, description, offers.element, bids.element, terms.element)
   const frame = lotFrame([heading.element, side, main], announcer.element)
@@ -117,6 +118,7 @@ function lotParts(
       offers.update(auction)
       orders.update(auction, state.you)
       terms.update(auction)
+      show(receipt, (state.you?.status ?? 'none') !== 'none')
       drawDesk(auction)
       // An answer may have changed what the bidder owes, or say that it is no longer admitted.
       if (state.outcome !== undefined && state.outcome !== before.outcome) visit?.look()

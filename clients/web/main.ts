@@ -120,6 +120,18 @@ function viewOf(route: Route): View {
       return laterView(t`Your account`, async () => (await import('./account-page.ts')).accountPage(shown))
     case 'order':
       return laterView(t`Order`, async () => (await import('./order-page.ts')).orderPage(shown, route.id))
+    case 'audit':
+      return laterView(t`Audit`, async () =>
+        (await import('./proofs/audit-page.ts')).auditPage(shown, route.id),
+      )
+    case 'receipt':
+      return laterView(t`Your receipt`, async () =>
+        (await import('./proofs/receipt-page.ts')).receiptPage(shown, route.id),
+      )
+    case 'verify':
+      return laterView(t`Check a proof`, async () =>
+        (await import('./proofs/verify-page.ts')).verifyPage(shown),
+      )
     case 'markets':
       return laterView(t`Markets`, async () => (await import('./markets-page.ts')).marketsPage(shown))
     case 'book':

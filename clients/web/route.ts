@@ -29,9 +29,11 @@ export type Route =
   | { readonly page: 'account' }
   | { readonly page: 'order'; readonly id: string }
   | { readonly page: 'markets' }
+  | { readonly page: 'verify' }
+  | { readonly page: 'audit' | 'receipt'; readonly id: string }
   | { readonly page: 'book'; readonly id: string }
 
-const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order'] as const
+const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order', 'audit', 'receipt'] as const
 
 const tagLengthMax = 64
 
@@ -55,6 +57,8 @@ export function routeOf(hash: string): Route {
     if (isId(id)) return { page: named, id }
   }
   if (page === 'sales' || page === 'markets' || page === 'sell' || page === 'account') return { page }
+  if (page === 'verify') return { page }
+  if (page === 'audit') return { page, id: '' }
   return { page: 'list', filter: filterOf(new URLSearchParams(query)) }
 }
 

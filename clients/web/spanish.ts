@@ -4,6 +4,74 @@
  * Invariant: every text of the page is here with the same values, and no other (scripts/page-texts.test.ts).
  */
 export const spanish: Readonly<Record<string, string>> = {
+  // Proofs
+  '(Rule {0})': '(Regla {0})',
+  'A later bid went beyond your limit.': 'Una puja posterior superó tu límite.',
+  'An earlier bidder had the same limit, and the earlier one leads.':
+    'Un postor anterior tenía el mismo límite, y gana el primero.',
+  'An earlier bidder’s limit was already beyond your bid.':
+    'El límite de un postor anterior ya superaba tu puja.',
+  'Another sealed bid was better, or equal and earlier.': 'Otra puja cerrada fue mejor, o igual y anterior.',
+  Audit: 'Auditoría',
+  'Best are keys that you saved before the sale. This browser keeps them.':
+    'Lo mejor son claves que guardaste antes de la venta. Este navegador las conserva.',
+  'Bids before yours took all units.': 'Las pujas por delante de la tuya se llevaron todas las unidades.',
+  'Bids that counted after one that arrived later: {0} of {1}.':
+    'Pujas que contaron después de otra que llegó más tarde: {0} de {1}.',
+  'Check a proof': 'Comprobar una prueba',
+  'Check the proof': 'Comprobar la prueba',
+  'Checked with the keys that the house names today.': 'Comprobado con las claves que la casa indica hoy.',
+  'Checked with the keys that you gave.': 'Comprobado con las claves que indicaste.',
+  'Checking proofs: {0} so far…': 'Comprobando pruebas: {0} hasta ahora…',
+  'Checking…': 'Comprobando…',
+  'Choose a file first.': 'Elige primero un archivo.',
+  'Export with proofs': 'Exportar con pruebas',
+  Fairness: 'Equidad',
+  Id: 'Identificador',
+  'It is checked in this browser and sent nowhere.':
+    'Se comprueba en este navegador y no se envía a ningún sitio.',
+  'It was bought at its fixed price.': 'Se compró a su precio fijo.',
+  'Look up': 'Consultar',
+  'No bid reached the reserve.': 'Ninguna puja alcanzó la reserva.',
+  'Node {0} has signed two different ledgers.': 'El nodo {0} ha firmado dos registros distintos.',
+  'Not proven: {0}.': 'No probado: {0}.',
+  'Not proven': 'No probado',
+  'Of an auction, sale, book, bidder, operator, order or request. Type house for all acts.':
+    'De una subasta, remate, libro, postor, operador, pedido o solicitud. Escribe house para ver todos los actos.',
+  'Only auditors see who bid, and they see maxima and the reserve only after the close.':
+    'Solo los auditores ven quién pujó, y ven los máximos y la reserva solo tras el cierre.',
+  'Proven in this browser: {0} of {1}.': 'Probado en este navegador: {0} de {1}.',
+  'Proven. Signed by {0}.': 'Probado. Firmado por {0}.',
+  Proven: 'Probado',
+  'Receipt or bundle': 'Comprobante o expediente',
+  'Save the keys': 'Guardar las claves',
+  'Save this receipt': 'Guardar este comprobante',
+  'Seq {0} arrived {1} ms before seq {2}.': 'La seq {0} llegó {1} ms antes que la seq {2}.',
+  'Server {0}: bids waited up to {1} ms, and its clock was off by up to {2} ms.':
+    'Servidor {0}: las pujas esperaron hasta {1} ms y su reloj se desvió hasta {2} ms.',
+  'Set trusted keys': 'Indicar claves de confianza',
+  'The auction was called off.': 'La subasta se canceló.',
+  'The bids were for less than the supply.': 'Las pujas no cubrieron la oferta.',
+  'The ledger has nothing of this id.': 'El registro no tiene nada con este identificador.',
+  'There is no receipt yet. A sealed bid gets one at the close.':
+    'Aún no hay comprobante. Una puja cerrada lo recibe al cierre.',
+  'This file is too large for a browser: use martillo verify.':
+    'Este archivo es demasiado grande para un navegador: usa martillo verify.',
+  'This is not an id.': 'Esto no es un identificador.',
+  'This is only a part. The command martillo audit lists and exports all of it.':
+    'Esto es solo una parte. El comando martillo audit lo muestra y exporta todo.',
+  'This page is for auditors. The operator makes a sign-in link with:':
+    'Esta página es para auditores. El operador crea un enlace de acceso con:',
+  'Trusted keys': 'Claves de confianza',
+  'Use the house’s keys': 'Usar las claves de la casa',
+  'Why it lost': 'Por qué perdió',
+  'With a receipt and the house’s keys, anybody can check your bid without asking the house. Your receipt shows your maximum.':
+    'Con un comprobante y las claves de la casa, cualquiera puede comprobar tu puja sin preguntar a la casa. Tu comprobante muestra tu máximo.',
+  'Your last bid': 'Tu última puja',
+  'Your receipt': 'Tu comprobante',
+  'this browser checks signatures only over https, in a recent version':
+    'este navegador solo comprueba firmas por https, en una versión reciente',
+
   ' Otherwise you forfeit {0}.': ' Si no, pierdes {0}.',
   ' Won so far: {0}.': ' Ganado hasta ahora: {0}.',
   '1 bid': '1 puja',

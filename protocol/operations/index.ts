@@ -5,10 +5,12 @@
  * `openapi.json` is made of them. Invariant: a released id, path and method stay.
  * Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP30.
  */
+
 import { afterSaleOperations } from './after-sale.ts'
 import { auctionOperations } from './auctions.ts'
 import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
+import { ledgerOperations } from './ledger.ts'
 import { saleOperations } from './sales.ts'
 
 /** By the part of the house that they are about. */
@@ -18,6 +20,7 @@ export const operationGroups = {
   'after-sale': afterSaleOperations,
   exchange: exchangeOperations,
   house: houseOperations,
+  ledger: ledgerOperations,
 } as const
 
 export const operations = {
@@ -26,6 +29,7 @@ export const operations = {
   ...afterSaleOperations,
   ...exchangeOperations,
   ...houseOperations,
+  ...ledgerOperations,
 } as const
 
 export type OperationId = keyof typeof operations

@@ -13,7 +13,7 @@ import type { Role } from '../server-frames.ts'
 
 export interface Operation {
   readonly method: 'GET' | 'POST' | 'DELETE'
-  /** As `/auctions/:id/bids`. */
+  /** As `/auctions/:id/bids`. A last part `:rest` takes slashes too. */
   readonly path: string
   /** One sentence for people, without a full stop. */
   readonly summary: string
@@ -27,6 +27,8 @@ export interface Operation {
   readonly status: 101 | 200 | 201 | 204
   /** Its body in JSON; absent: it has none, or text. */
   readonly answer?: z.ZodType
+  /** Its body is bytes. */
+  readonly isBinary?: true
   /** Its headers beside those of every answer. */
   readonly headers?: readonly ('ETag' | 'Location')[]
   /** Takes `If-Match`. */

@@ -4,6 +4,7 @@
  * Invariant: paths, roles, parameters, bodies, answers and codes are those that the server itself uses; written here is only how
  * OpenAPI says it. Source: OpenAPI 3.1.1; RFC 9457; docs/spec.md HTTP30.
  */
+
 import type { z } from 'zod'
 import * as afterSale from '../../protocol/after-sale.ts'
 import { auctionView } from '../../protocol/auction-view.ts'
@@ -12,6 +13,7 @@ import * as httpAnswers from '../../protocol/http-answers.ts'
 import { type HttpBodyName, httpBodies } from '../../protocol/http-bodies.ts'
 import { httpQueries } from '../../protocol/http-queries.ts'
 import { idShape } from '../../protocol/ids.ts'
+import * as ledgerAnswers from '../../protocol/ledger/answers.ts'
 import {
   eventTypeOf,
   type NotificationKind,
@@ -38,6 +40,7 @@ const answers = {
   ...exportedSchemas(httpAnswers),
   ...exportedSchemas(saleAnswers),
   ...exportedSchemas(afterSale),
+  ...exportedSchemas(ledgerAnswers),
   ...exportedSchemas(exchangeAnswers),
 }
 const kinds = Object.keys(notificationKinds) as NotificationKind[]
@@ -121,14 +124,18 @@ function described(operation: Operation, responses: Json): Json {
 function parametersOf({ body, isConditional, parts, path, query }: Operation): Json[] {
   const named = [...path.matchAll(/:(\w+)/g)].map(([, name = '']) => {
     const words = parts?.[name]
-    const schema = words === undefined ? { pattern: idShape.source } : { enum: words }
+    const schema =
+      words === undefined ? { pattern: name === 'rest' ? '^[0-9px./]+$' : idShape.source } : { enum: words }
     return { name, in: 'path', required: true, schema: { type: 'string', ...schema } }
   })
   const asked = query === undefined ? {} : schemaOf(httpQueries[query], 'output', 'open')
   const fields = Object.entries((asked['properties'] ?? {}) as Record<string, Json>)
+  const needed =
+    (query && httpQueries[query].safeParse({}).error?.issues.map(({ path: [name] }) => name)) ?? []
   const given = fields.map(([name, { description, ...schema }]) => ({
     name,
     in: 'query',
+    ...(needed.includes(name) && { required: true }),
     ...(description !== undefined && { description }),
     schema,
   }))
@@ -164,11 +171,12 @@ function requestOf(body: HttpBodyName): Json {
   return { required: isNeeded, content: { 'application/json': content } }
 }
 
-function answerOf({ answer, headers, status, summary }: Operation): Json {
+function answerOf({ answer, headers, isBinary, status, summary }: Operation): Json {
   const description = status === 101 ? 'The connection is a WebSocket from now on' : summary
   const given = headers && {
     headers: Object.fromEntries(headers.map((name) => [name, { schema: { type: 'string' } }])),
   }
+  if (isBinary) return { description, content: { 'application/octet-stream': {} } }
   if (answer === undefined) {
     const isText = status === 200
     return {

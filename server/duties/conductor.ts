@@ -24,7 +24,7 @@ export interface ConductorContext {
   /** No buyer without a webhook gets what this server publishes, and all buyers are in this group (OUTBOX8). */
   readonly webhooksOnly: boolean
   /** A pulse was answered with this stamp, at `heardMs` of the monotonic clock. */
-  readonly stamped?: (stampMs: number, heardMs: number) => void
+  readonly stamped?: (stampMs: number, heardMs: number, sentMs: number) => void
   /** Reports an unexpected error to the process. */
   readonly fault: (error: unknown, where: string) => void
 }
@@ -199,7 +199,7 @@ export class Conductor {
       this.#nextDueMs = Math.min(this.#nextDueMs, reply.nextDueMs ?? Number.POSITIVE_INFINITY)
       const heardMs = clock.monotonicMs()
       this.#stamp = { atMs: reply.atMs, heardMs }
-      this.#context.stamped?.(reply.atMs, heardMs)
+      this.#context.stamped?.(reply.atMs, heardMs, sentMs)
       return reply.more ? 0 : this.#untilNext(heardMs - sentMs)
     } catch (error) {
       this.#nextDueMs = Math.min(this.#nextDueMs, dueMs)

@@ -36,3 +36,9 @@ test('TIME8 and TIME9 a shift of house time is followed at once, forwards and ba
     expect(time.nowMs()).toBe(stampMs + 250)
   }
 })
+
+test('LEDGER12: a slow commit is not taken for a wrong clock, and a wrong clock is corrected', () => {
+  const time = new HouseTime({ nowMs: () => 0, monotonicMs: () => 50, setTimer: () => () => undefined })
+  time.stamped(1_002, 50, 0)
+  expect([1_050, 9_000, 0].map((wallMs) => time.corrected(wallMs))).toEqual([1_050, 1_053, 1_002])
+})

@@ -20,17 +20,30 @@ export class HouseTime implements Clock {
   /** Stamps less the monotonic clock at their arrival, of the last pulses. */
   #offsets: readonly number[] = []
   #offsetMs: number | undefined
+  /** Stamps less the monotonic clock when their pulses left: house time is no further ahead. */
+  #ceilings: readonly number[] = []
+  #ceilingMs = 0
 
   constructor(clock: Clock) {
     this.#clock = clock
   }
 
-  /** A pulse was answered with this stamp, at `heardMs` of the monotonic clock. */
-  stamped(stampMs: number, heardMs: number): void {
+  /** A pulse that left at `sentMs` was answered with this stamp at `heardMs`, both by the monotonic clock. */
+  stamped(stampMs: number, heardMs: number, sentMs = heardMs): void {
     const offsetMs = stampMs - heardMs
     const isShifted = this.#offsetMs !== undefined && offsetMs < this.#offsetMs - shiftMs
     this.#offsets = isShifted ? [offsetMs] : [...this.#offsets.slice(1 - pulsesMax), offsetMs]
     this.#offsetMs = Math.max(...this.#offsets)
+    // A stamp is rounded down.
+    this.#ceilings = [...this.#ceilings.slice(1 - pulsesMax), stampMs + 1 - sentMs]
+    this.#ceilingMs = Math.min(...this.#ceilings)
+  }
+
+  /** The wall clock's reading, corrected as far as the pulses prove it wrong. Unlike `nowMs` it is not late by a commit. */
+  corrected(wallMs: number): number {
+    if (this.#offsetMs === undefined) return wallMs
+    const nowMs = this.#clock.monotonicMs()
+    return Math.max(nowMs + this.#offsetMs, Math.min(wallMs, nowMs + this.#ceilingMs))
   }
 
   nowMs(): number {

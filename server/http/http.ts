@@ -384,10 +384,11 @@ function paramsOf(
   parts: readonly string[],
   given: readonly string[],
 ): Readonly<Record<string, string>> | undefined {
-  if (parts.length !== given.length) return undefined
+  const hasRest = parts.at(-1) === ':rest' && given.length > parts.length
+  if (parts.length !== given.length && !hasRest) return undefined
   const params: Record<string, string> = {}
   for (const [index, part] of parts.entries()) {
-    const value = given[index] as string
+    const value = part === ':rest' ? given.slice(index).join('/') : (given[index] as string)
     if (!part.startsWith(':')) {
       if (part !== value) return undefined
       continue

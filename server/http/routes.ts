@@ -36,6 +36,7 @@ import { reads, termsFault } from '../../state-cluster/index.ts'
 import type { Admission } from '../access/admission.ts'
 import { hasRole, type Identity, type Tokens } from '../access/auth.ts'
 import { isOutside, outsideSubject } from '../access/outside.ts'
+import type { Arrivals } from '../arrivals.ts'
 import type { Backlog } from '../backlog.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import type { ServerConfig } from '../config.ts'
@@ -58,6 +59,7 @@ import {
 import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
+import { ledgerHandlers } from './ledger-routes.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
 import { saleHandlers } from './sale-routes.ts'
@@ -70,6 +72,7 @@ export interface RouteContext {
   readonly tokens: Tokens
   readonly admission: Admission
   readonly backlog: Backlog
+  readonly arrivals: Arrivals
   readonly registry: Metrics
   readonly metrics: ServerMetrics
   readonly isDraining: () => boolean
@@ -92,6 +95,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...saleHandlers(context, (call, body, lot) => createAuction(context, call, body, lot)),
     ...lotHandlers(context),
     ...endpointHandlers(context),
+    ...ledgerHandlers(context),
     ...blockHandlers(context.cluster),
     ...exchangeHandlers(context),
     ...afterSaleHandlers(context.orderDesk),
@@ -175,6 +179,7 @@ function bidHandlers(context: RouteContext) {
         auctionId,
         amount,
         kind,
+        arrival: context.arrivals.of(auctionId),
         ...unitsOf(units),
       })),
     buyNow: (call) =>
@@ -300,6 +305,10 @@ async function removeBuyer({ cluster }: RouteContext, call: Call): Promise<HttpA
     assert(groupId !== undefined, 'a cluster has a group')
     const reply = await cluster.propose(groupId, { type: 'remove_buyer', buyerId: id })
     if (!reply.ok) return problemAnswer(reply.code)
+    if (identity.subject !== id) {
+      const by = { actor: identity.subject, role: 'operator', request: call.requestId } as const
+      await cluster.propose(groupId, { type: 'note_act', act: 'remove_buyer', object: id, ...by })
+    }
   }
   return { status: 204, headers: {}, body: '' }
 }

@@ -5,6 +5,7 @@
  * frame with an `id` gets exactly one answer with that `replyTo`, while its socket lives; a bid is made by the token's
  * subject, never by a field. Source: docs/protocol.md, "WebSocket".
  */
+
 import type { ClientFrameHandlers, ClientFrameOf, FrameId } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
 import { type FrameErrorCode, frameErrors } from '../../protocol/frame-errors.ts'
@@ -16,6 +17,7 @@ import type { Span } from '../../runtime/traces.ts'
 import type { Cluster, Command, Rejected } from '../../state-cluster/index.ts'
 import type { Admission } from '../access/admission.ts'
 import { hasRole, type Identity } from '../access/auth.ts'
+import type { Arrivals } from '../arrivals.ts'
 import type { OrderRequest } from '../exchange-frames.ts'
 import { type Following, followNext } from '../following.ts'
 import { rejectedFrame, unitsOf } from '../frames.ts'
@@ -37,6 +39,7 @@ export interface FrameContext extends CommandContext {
   readonly books: Books
   readonly commands: Commands
   readonly orders: Orders
+  readonly arrivals: Arrivals
   readonly following: Following
   /** Whether new bids are refused, because the sockets are about to be closed. */
   readonly isEnding: () => boolean
@@ -118,6 +121,7 @@ function bidHandlers(
         auctionId,
         amount,
         kind,
+        arrival: context.arrivals.of(auctionId),
         ...unitsOf(frame),
       }))
     },

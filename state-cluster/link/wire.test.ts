@@ -280,6 +280,16 @@ describe('the link on the wire', () => {
       book: { bookId: 'm:gold', depth: 10 },
       orders: { bookId: 'm:gold', after: { side: 'sell' as const, price: 105, orderId: 9 }, limit: 100 },
       account: { marketId: 'm', subject: 'bob' as SubjectId, after: 9, limit: 100 },
+      ledger: { groupId: group(1) },
+      inclusionProofs: {
+        groupId: group(1),
+        size: 9,
+        events: batch.events.slice(0, 2).map((event) => ({ position: 3, event })),
+      },
+      consistencyProof: { groupId: group(1), from: 3, to: 9 },
+      tile: { groupId: group(1), level: 1, index: 2, width: 256 },
+      eventAt: { auctionId: 'a1' as AuctionId, seq: 4 },
+      outcome: { auctionId: 'a1' as AuctionId, bidderId: 'bob' as SubjectId },
     } satisfies { [Name in keyof typeof reads]: ValueOf<(typeof reads)[Name]['args']> }
     for (const [name, read] of Object.entries(reads)) {
       const given = args[name as keyof typeof args]

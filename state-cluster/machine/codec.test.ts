@@ -254,6 +254,7 @@ describe('entries', () => {
       commit_bid: 128,
       reveal_bid: 129,
       mark_trace: 160,
+      open_ledger: 176,
     })
     const bid = { subject: 'bob', requestId: 'r1', auctionId: 'a1', amount: 500, kind: 'exact' }
     expect(encodeCommand({ type: 'place_bid', ...bid } as Command)).toEqual([65, 'bob', 'r1', 'a1', 500, 1])

@@ -246,7 +246,7 @@ export interface RequestRules<C> {
 export interface StreamRules {
   readonly code: number
   /** The field of its events that has the key. Absent: there is one stream, and its key is empty. */
-  readonly key?: 'auctionId' | 'bidderId' | 'bookId' | 'page' | 'saleId' | 'transferId'
+  readonly key?: 'auctionId' | 'bidderId' | 'bookId' | 'page' | 'saleId' | 'trailId' | 'transferId'
   /**
    * Who may read it: anybody (`all`: its events have a `seq` and go to all who watch the auction; `readers`: they are read in
    * the stream alone), the subject that is its key, or operators alone. `house`: the machine itself, from the history

@@ -32,6 +32,7 @@ export type {
   StreamEvent,
 } from './domain.ts'
 export type {
+  Arrival,
   AuctionTerms,
   BidKind,
   CreateAuction,
@@ -76,6 +77,10 @@ export type { ConfigureHouse, HouseSettings, ShiftClock } from './domains/house/
 export { settingsFault, settingsVersion } from './domains/house/configure-house.ts'
 export { archiveAfterMsDefault } from './domains/house/house.ts'
 export { type HouseView, houseView, houseViewCodec, type RevokedTokens } from './domains/house/view.ts'
+export { splitSecrets } from './domains/ledger/events.ts'
+export { proofsPerReadMax } from './domains/ledger/reads.ts'
+export { type Replayed, replayAuction } from './domains/ledger/replay.ts'
+export type { Leaf, LedgerHead, LedgerReader, ProvenLeaf } from './domains/ledger/view.ts'
 export { type Deadline, deadlinesOf } from './domains/owners/deadlines.ts'
 export { type OwnersView, type OwnerView, ownersView, ownersViewCodec } from './domains/owners/view.ts'
 export { removalOf } from './domains/retention/removal.ts'
@@ -95,7 +100,7 @@ export {
   type PlacedEvent,
   type StreamId,
 } from './events.ts'
-export { FeatureUnknownError, featureNameOf, knownFeatures } from './features.ts'
+export { FeatureUnknownError, featureNameOf, featureNumberOf, knownFeatures } from './features.ts'
 export { formats } from './formats/registry.ts'
 export { type Limits, limits, stampMsMax } from './limits.ts'
 export { type OutboxEntry, outboxEntry as outboxEntryCodec, outboxPage } from './outbox.ts'

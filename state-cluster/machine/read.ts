@@ -7,9 +7,11 @@
  * Invariant: a read never changes the state, and sees it at one moment. A code keeps its meaning.
  * Source: docs/spec.md LINK1, LINK2.
  */
+
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { type Codec, integer } from '../../wire/codec.ts'
 import type { PublicEvent } from './domain.ts'
+import type { LedgerReader } from './domains/ledger/view.ts'
 import type { PlacedEvent, StreamId } from './events.ts'
 import type { State } from './state.ts'
 
@@ -19,6 +21,8 @@ export const readLimit = integer(0, 100_000)
 /** What one group has applied. */
 export interface ReadSource {
   readonly state: State
+  /** Absent until the ledger is opened. */
+  readonly ledger?: LedgerReader | undefined
   /** Public events of an auction with from ≤ seq < to, which must have happened. */
   events(auctionId: AuctionId, from: number, to: number): readonly PublicEvent[]
   /** The position of an event of an auction, which must have happened. */

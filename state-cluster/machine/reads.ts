@@ -6,6 +6,7 @@
  * Invariant: a new read is an entry in the `reads` of its domain.
  * Source: docs/spec.md LINK1; CONTRIBUTING.md.
  */
+
 import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
 import {
   added,
@@ -24,6 +25,7 @@ import { buyerReads } from './domains/buyers/reads.ts'
 import { commitmentReads } from './domains/commitments/reads.ts'
 import { exchangeReads } from './domains/exchange/reads.ts'
 import { houseReads } from './domains/house/reads.ts'
+import { ledgerReads } from './domains/ledger/reads.ts'
 import { ownerReads } from './domains/owners/reads.ts'
 import { rankReads } from './domains/ranks/reads.ts'
 import { keptAfter, retentionReads } from './domains/retention/reads.ts'
@@ -98,6 +100,7 @@ export const reads = {
   ...commitmentReads,
   ...saleReads,
   ...exchangeReads,
+  ...ledgerReads,
 }
 
 const byCode = new Map<number, Read<unknown, unknown>>(

@@ -9,9 +9,11 @@
  * Invariant: whatever throws or fails while opening leaves nothing open and nothing locked; after a fatal error
  * nothing is answered any more, and `onFatal` was called once.
  */
+
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { assert } from '../../runtime/assert.ts'
 import type { Clock } from '../../runtime/clock.ts'
+import { signerOf } from '../../runtime/signatures.ts'
 import { timelineIn } from '../../wire/cluster-id.ts'
 import { systemTiming, type Timing } from '../../wire/timing.ts'
 import {
@@ -25,7 +27,9 @@ import {
   type GroupStatus,
 } from '../cluster.ts'
 import { groupCountMax, groupOf, groupsOf, groupsOfRead } from '../groups.ts'
+import type { LedgerAlarm } from '../ledger/cosigner.ts'
 import { type Command, knownFeatures, type Read, type Reply, stats } from '../machine/index.ts'
+import type { Cosignature } from '../peers/cosignature.ts'
 import { PeerClocks } from '../peers/peer-clocks.ts'
 import type { PeerTransport } from '../peers/peer-transport.ts'
 import { type Machine, writeOfNewState } from '../replica/applied-state.ts'
@@ -48,12 +52,14 @@ import { type Members, readMembers, writeOfMembers } from '../storage/member-rec
 import { readMeta, type StoreMeta, writeOfMeta } from '../storage/meta.ts'
 import type { Store, StoreStats, StoreView } from '../storage/store.ts'
 import { type ClockNote, ClockWatch, offsetsOf } from './clock-watch.ts'
+import { Cosigning } from './cosigning.ts'
 import { type StallKind, StallWatch } from './stall-watch.ts'
 import { gatherTurns } from './turns.ts'
 
 /** What is rare in a replica, or in its process. */
 export type NodeRareEvent =
   | RareEvent
+  | LedgerAlarm
   | { readonly type: 'stall'; readonly kind: StallKind; readonly ms: number }
   | { readonly type: 'link_fault'; readonly code: string }
 
@@ -93,6 +99,7 @@ export interface HostKind {
   readonly onMembers?: (groupId: GroupId, members: Members) => void
   readonly onHash?: (groupId: GroupId, index: number, hash: string) => void
   readonly onNeeded?: (groupId: GroupId, index: number) => void
+  readonly onCosignature?: (groupId: GroupId, cosignature: Cosignature) => void
   /** See `ReplicaPorts`. */
   readonly features?: () => readonly number[]
   /** Of a group. Default the auction machine as it is. */
@@ -143,7 +150,15 @@ export async function openHost(options: HostOptions, kind: HostKind): Promise<Re
       const isAlone = readMembers(store, groupId).size === 0 && hasVoters(store, groupId)
       if (kind.members !== undefined && isAlone) await store.commit([writeOfMembers(groupId, kind.members)])
     }
-    return await ReplicaHost.open({ meta, store, lock, timing, options, kind })
+    return await ReplicaHost.open({
+      meta,
+      store,
+      lock,
+      timing,
+      options,
+      kind,
+      signingKey: folder.signingKey?.(),
+    })
   } catch (error) {
     await store?.close()
     await lock.release()
@@ -200,6 +215,7 @@ interface HostParts {
   readonly timing: Timing
   readonly options: HostOptions
   readonly kind: HostKind
+  readonly signingKey: Uint8Array | undefined
 }
 
 interface ReplicaOfHost {
@@ -258,6 +274,7 @@ export class ReplicaHost implements Cluster {
   readonly timing: Timing
   readonly replicas: readonly Replica[]
   readonly clocks: PeerClocks
+  readonly cosigning: Cosigning | undefined
   readonly #store: Store
   readonly #lock: FolderLock
   readonly #onFatal: FatalHandler
@@ -294,7 +311,7 @@ export class ReplicaHost implements Cluster {
   }
 
   private constructor(
-    { meta, store, lock, timing, options }: HostParts,
+    { meta, store, lock, timing, options, kind, signingKey }: HostParts,
     { owner, replicas, clocks, onFatal }: OpenReplicas,
   ) {
     this.#owner = owner
@@ -306,6 +323,16 @@ export class ReplicaHost implements Cluster {
     this.#lock = lock
     this.#onFatal = onFatal
     const { onRare } = options
+    this.cosigning =
+      signingKey &&
+      new Cosigning({
+        nodeId: meta.nodeId,
+        signer: signerOf(signingKey),
+        clock: timing.clock,
+        replicas,
+        broadcast: (groupId, cosignature) => kind.onCosignature?.(groupId, cosignature),
+        alarm: (alarm, groupId) => onRare?.(alarm, groupId),
+      })
     if (onRare === undefined) return
     this.#stalls = new StallWatch({
       clock: timing.clock,
@@ -353,6 +380,7 @@ export class ReplicaHost implements Cluster {
     this.clocks.start()
     for (const replica of this.replicas) replica.start()
     this.#stalls?.start()
+    this.cosigning?.start()
   }
 
   /** Resolves when every group takes commands here: for a host that is alone. */
@@ -436,6 +464,7 @@ export class ReplicaHost implements Cluster {
   async #close(): Promise<void> {
     this.clocks.close()
     this.#stalls?.stop()
+    this.cosigning?.stop()
     await Promise.all(this.replicas.map((replica) => replica.stop()))
     await this.#store.close()
     await this.#lock.release()

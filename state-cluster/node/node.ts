@@ -9,6 +9,7 @@
  * connects to follows from the members in the log, and until then from the list that it was started with.
  * Source: docs/spec.md NODE1 to NODE3, IDENT1 to IDENT5, MEMBER1 to MEMBER4.
  */
+
 import { createHash } from 'node:crypto'
 import type { GroupId } from '../../protocol/ids.ts'
 import { sleep } from '../../runtime/clock.ts'
@@ -33,6 +34,7 @@ import type { ClusterStatus } from '../cluster.ts'
 import type { LinkBackend, Member } from '../link/backend.ts'
 import { LinkService } from '../link/service/service.ts'
 import { entryVersion, knownFeatures } from '../machine/index.ts'
+import type { Cosignature } from '../peers/cosignature.ts'
 import { PeerNetwork } from '../peers/peer-network.ts'
 import type { PeerStats, SnapshotSink } from '../peers/peer-transport.ts'
 import type { SnapshotLimits } from '../peers/snapshot-limits.ts'
@@ -188,6 +190,7 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
         clocks: (nodeId, body) => node?.clocks(nodeId, body),
         hash: (nodeId, groupId, index, hash) => node?.hash(nodeId, groupId, index, hash),
         needed: (nodeId, groupId, index) => node?.needed(nodeId, groupId, index),
+        cosigned: (nodeId, groupId, signed) => node?.cosigned(nodeId, groupId, signed),
         snapshot: (groupId, message) => node?.receiveSnapshot(groupId, message),
         fault: (nodeId, cause) => node?.peerFault(nodeId, cause),
       },
@@ -204,6 +207,7 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
         return ports?.around(network) ?? network
       },
       onHash: (groupId, index, hash) => network?.tellHash(groupId, index, hash),
+      onCosignature: (groupId, signed) => network?.tellCosignature(groupId, signed),
       onNeeded: (groupId, index) => network?.tellNeeded(groupId, ports?.needed(index) ?? index),
       features() {
         const known = node?.featuresOfAll ?? []
@@ -428,6 +432,10 @@ export class OpenNode implements StateNode {
 
   needed(nodeId: number, groupId: GroupId, index: number): void {
     if (this.identities.isTaken(nodeId)) this.#host.replicas[groupId]?.logNeeded(nodeId, index)
+  }
+
+  cosigned(nodeId: number, groupId: GroupId, signed: Cosignature): void {
+    if (this.identities.isTaken(nodeId)) this.#host.cosigning?.receive(nodeId, groupId, signed)
   }
 
   clocks(nodeId: number, body: Uint8Array): void {

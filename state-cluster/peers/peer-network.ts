@@ -31,6 +31,7 @@ import { type Address, type Dial, formatAddress } from '../../wire/stream.ts'
 import type { Timing } from '../../wire/timing.ts'
 import { malformed, packed, unpacked } from '../../wire/tuples.ts'
 import type { Message } from '../raft/types.ts'
+import { type Cosignature, cosignature } from './cosignature.ts'
 import type { PeerHandlers, PeerStats, PeerTransport, SnapshotSource } from './peer-transport.ts'
 import { decodeRaftMessage, encodeRaftMessage, type GroupMessage, groupIdMax } from './raft-codec.ts'
 import { type SnapshotLimits, snapshotLimits } from './snapshot-limits.ts'
@@ -58,6 +59,7 @@ const peerConnectTimeoutMs = 1_000
 const groupId = integer(0, groupIdMax) as Codec<GroupId>
 const stateHash = message('state hash', { groupId, index: count, hash: text(128) })
 const neededLog = message('log that is needed', { groupId, index: count })
+const cosigned = message('cosigned', { groupId, cosignature })
 const acquaintance = message('acquaintance', { incarnation: text(64) })
 
 interface Peer {
@@ -183,6 +185,12 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     for (const { dialer } of this.#peers.values()) dialer.connection?.send(frameKinds.logNeeded, [body])
   }
 
+  /** To every connected node. */
+  tellCosignature(groupId: GroupId, signed: Cosignature): void {
+    const body = packed(cosigned, { groupId, cosignature: signed })
+    for (const { dialer } of this.#peers.values()) dialer.connection?.send(frameKinds.cosignature, [body])
+  }
+
   sendClocks(nodeId: number, body: Uint8Array): void {
     const peer = this.#peers.get(nodeId)
     const connection = peer === undefined ? this.#wayBack(nodeId) : peer.dialer.connection
@@ -269,6 +277,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
         else if (isOfSnapshot(kind) || kind === frameKinds.snapshotQuestion) receivers.frame(kind, body)
         else if (kind === frameKinds.stateHash) this.#hash(from, body)
         else if (kind === frameKinds.logNeeded) this.#needed(from, body)
+        else if (kind === frameKinds.cosignature) this.#cosigned(from, body)
         else if (kind === frameKinds.acquainted) this.#acquainted(from, body)
         else if (kind === frameKinds.clocks) handlers.clocks?.(from, body)
         else throw malformed(`frame kind ${kind} from a peer`)
@@ -335,6 +344,11 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
   #needed(from: number, body: Uint8Array): void {
     const { groupId, index } = unpacked(neededLog, body)
     this.#options.handlers.needed?.(from, groupId, index)
+  }
+
+  #cosigned(from: number, body: Uint8Array): void {
+    const sent = unpacked(cosigned, body)
+    this.#options.handlers.cosigned?.(from, sent.groupId, sent.cosignature)
   }
 
   #acquainted(from: number, body: Uint8Array): void {

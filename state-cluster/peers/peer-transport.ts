@@ -7,10 +7,12 @@
  * this port. Raft copes with lost messages.
  * Source: docs/spec.md PEER1 to PEER14; docs/design.md.
  */
+
 import type { GroupId } from '../../protocol/ids.ts'
 import type { TransportError } from '../../wire/errors.ts'
 import type { Address } from '../../wire/stream.ts'
 import type { Message } from '../raft/types.ts'
+import type { Cosignature } from './cosignature.ts'
 import type { SnapshotRow } from './snapshot-codec.ts'
 
 export type { SnapshotRow } from './snapshot-codec.ts'
@@ -51,6 +53,8 @@ export interface PeerHandlers {
   hash?(nodeId: number, groupId: GroupId, index: number, hash: string): void
   /** A node says that members need the log of a group after this index. */
   needed?(nodeId: number, groupId: GroupId, index: number): void
+  /** A node sends a signature of a ledger checkpoint: its own, or another node's. */
+  cosigned?(nodeId: number, groupId: GroupId, cosignature: Cosignature): void
   /** A frame of a node's clocks; for `PeerClocks`. Throws TransportError `malformed`. */
   clocks?(nodeId: number, body: Uint8Array): void
   /** A node says that it has noted this one's incarnation permanently. */

@@ -8,6 +8,7 @@
 
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import type { Timing } from '../../wire/timing.ts'
+import { Ledger } from '../ledger/ledger.ts'
 import {
   type Applied,
   apply,
@@ -131,6 +132,8 @@ export class AppliedState {
   #state: State
   readonly checkpointer: Checkpointer
   readonly history: History<StreamEvent>
+  readonly #disk: { readonly reader: Store; readonly groupId: GroupId }
+  #ledger: Ledger | undefined
   readonly #machine: Machine
   readonly #pieceRows: number
   #appliedIndex: number
@@ -159,6 +162,8 @@ export class AppliedState {
       eventsAfter: (stream, position, limit) => this.eventsAfter(stream, position, limit),
       keyFrom: (kind, from) => this.history.keyFrom(kind, from),
     })
+    this.#disk = { reader: store, groupId }
+    this.#ledger = this.#ledgerUpTo(state.group.eventsMade)
     this.#removableTo = state.retention.removed.position
     this.#appliedIndex = position.index
     this.#appliedTerm = position.term
@@ -185,6 +190,16 @@ export class AppliedState {
 
   get state(): State {
     return this.#state
+  }
+
+  /** `undefined` until an entry has opened it. */
+  get ledger(): Ledger | undefined {
+    return this.#ledger
+  }
+
+  #ledgerUpTo(position: number): Ledger | undefined {
+    const { base, isOpen, seed } = this.#state.ledger
+    return isOpen ? new Ledger({ ...this.#disk, base, seed, size: position - base }) : undefined
   }
 
   /**
@@ -240,6 +255,8 @@ export class AppliedState {
     let position = applied.firstPosition
     const removedTo = this.#state.retention.removed.position
     for (const event of applied.events) this.history.add(event, position++, removedTo)
+    this.#ledger ??= this.#ledgerUpTo(applied.firstPosition - 1)
+    this.#ledger?.add(applied.events)
     this.#moveTo(entry)
     return applied
   }
@@ -292,8 +309,9 @@ export class AppliedState {
     this.#bytesSinceCheckpoint = 0
     return this.checkpointer.run(
       { ...position, stateHash: this.#machine.stateHash(this.state) },
-      events,
+      this.#ledger?.freezeAfter(events) ?? events,
       () => {
+        this.#ledger?.thaw()
         this.history.thaw()
         this.#removableTo = removedTo
         onHeld(position)

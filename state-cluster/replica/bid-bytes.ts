@@ -3,6 +3,7 @@
  *
  *   0x96 | 65 | subject | request id | auction id | amount | 0 or 1         MessagePack, as every other command
  *   0x97 | … the same | age
+ *   0x99 | … the same | nil | nil | 0x93 | server id | moment | moment     with its arrival; moments are float 64
  *
  * Nearly all commands are bids. What is rare in one (an id that is no id, an amount of more than 32 bits, a quantity) is
  * left to command-bytes.ts. Invariant: what is written here are the bytes that the codec gives, and what is recognized decodes
@@ -12,12 +13,17 @@ import { commandCodes, type PlaceBid } from '../machine/index.ts'
 
 const bidCode = commandCodes.place_bid
 const idLengthMax = 128
-/** Three ids and two numbers, and what is before them. */
-export const bidBytesMax = 3 * (2 + idLengthMax) + 13
+/** Four ids and three numbers, and what is before them. */
+export const bidBytesMax = 4 * (2 + idLengthMax) + 29
+/** The first byte of a bid with its arrival. */
+export const withArrival = 0x99
+const beforeArrival = [0xc0, 0xc0, 0x93]
+const moment = new DataView(new ArrayBuffer(8))
 
 /** Writes a bid, and gives where it ends; 0: there is something rare in it, and what was written counts for nothing. */
 export function writeBid(into: Uint8Array, bid: PlaceBid): number {
-  const { subject, requestId, auctionId, amount, kind, ageMs, quantity } = bid
+  const { subject, requestId, auctionId, amount, kind, ageMs, quantity, arrival } = bid
+  if (arrival !== undefined && ageMs !== undefined) return 0
   if ((kind !== 'max' && kind !== 'exact') || quantity !== undefined) return 0
   into[0] = ageMs === undefined ? 0x96 : 0x97
   into[1] = bidCode
@@ -28,7 +34,25 @@ export function writeBid(into: Uint8Array, bid: PlaceBid): number {
   )
   if (end === 0) return 0
   into[end] = kind === 'max' ? 0 : 1
-  return ageMs === undefined ? end + 1 : writeCount(into, end + 1, ageMs)
+  if (arrival === undefined) return ageMs === undefined ? end + 1 : writeCount(into, end + 1, ageMs)
+  into[0] = withArrival
+  into.set(beforeArrival, end + 1)
+  return writeMoment(
+    into,
+    writeMoment(into, writeId(into, end + 4, arrival.serverId), arrival.atMs),
+    arrival.wallMs,
+  )
+}
+
+/** Smaller integers are written as such. */
+const isMoment = (ms: number): boolean => Number.isSafeInteger(ms) && ms >= 2 ** 32
+
+function writeMoment(into: Uint8Array, at: number, ms: number): number {
+  if (at === 0 || !isMoment(ms)) return 0
+  into[at] = 0xcb
+  moment.setFloat64(0, ms)
+  for (let next = 0; next < 8; next++) into[at + 1 + next] = moment.getUint8(next)
+  return at + 9
 }
 
 function writeId(into: Uint8Array, at: number, id: string): number {
@@ -64,10 +88,18 @@ function writeCount(into: Uint8Array, at: number, count: number): number {
 /** Where a bid ends that begins at `at`, perhaps beyond the bytes; 0: it is none, or there is something rare in it. */
 export function endOfBid(bytes: Uint8Array, at: number): number {
   const fields = (bytes[at] as number) - 0x90
-  if ((fields !== 6 && fields !== 7) || bytes[at + 1] !== bidCode) return 0
+  if ((fields !== 6 && fields !== 7 && fields !== 9) || bytes[at + 1] !== bidCode) return 0
   const end = endOfCount(bytes, endOfId(bytes, endOfId(bytes, endOfId(bytes, at + 2))))
   if (end === 0 || (bytes[end] !== 0 && bytes[end] !== 1)) return 0
-  return fields === 6 ? end + 1 : endOfCount(bytes, end + 1)
+  if (fields !== 9) return fields === 6 ? end + 1 : endOfCount(bytes, end + 1)
+  if (beforeArrival.some((byte, next) => bytes[end + 1 + next] !== byte)) return 0
+  return endOfMoment(bytes, endOfMoment(bytes, endOfId(bytes, end + 4)))
+}
+
+function endOfMoment(bytes: Uint8Array, at: number): number {
+  if (at === 0 || bytes[at] !== 0xcb) return 0
+  for (let next = 0; next < 8; next++) moment.setUint8(next, bytes[at + 1 + next] as number)
+  return isMoment(moment.getFloat64(0)) ? at + 9 : 0
 }
 
 function endOfId(bytes: Uint8Array, at: number): number {

@@ -23,7 +23,7 @@ import {
   refusalOfNewer,
 } from '../machine/index.ts'
 import { packTogether } from '../storage/pack.ts'
-import { endOfBid } from './bid-bytes.ts'
+import { endOfBid, withArrival } from './bid-bytes.ts'
 import { commandAt } from './command-bytes.ts'
 
 /** Commands in one batch. */
@@ -60,9 +60,11 @@ export function readBatch(
   const parts: Uint8Array[] = []
   let keptFrom = 0
   let end = batchHeaderBytes
+  /** An arrival needs a feature, so the first bid that has one is read in full. */
+  let takesArrivals = false
   for (let place = 0; place < count; place++) {
     const bidEnd = endOfBid(bytes, end)
-    if (bidEnd > 0) {
+    if (bidEnd > 0 && (takesArrivals || bytes[end] !== withArrival)) {
       end = bidEnd
       continue
     }
@@ -73,6 +75,7 @@ export function readBatch(
     if (isAlone && count > 1) corrupt(`${command.type} is not alone in its batch`)
     if (command !== undefined && admits(command)) {
       if (isAlone) alone = command
+      takesArrivals ||= bidEnd > 0
       continue
     }
     const refusal = command === undefined ? refusalOfNewer(tuple) : refusalOf(command)

@@ -1,10 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { type Command, decodeCommand, encodeCommand, type PlaceBid } from '../machine/index.ts'
+import { type Command, decodeCommand, encodeCommand, isApplicable, type PlaceBid } from '../machine/index.ts'
 import { Stream } from '../machine/testing/streams.ts'
 import { pack, unpack } from '../storage/pack.ts'
 import { endOfBid, writeBid } from './bid-bytes.ts'
+import { batchOf, readBatch } from './command-batch.ts'
 import { commandAt, commandBytesMax, encodeForLog } from './command-bytes.ts'
 
 const bid: Command = {
@@ -15,6 +16,7 @@ const bid: Command = {
   amount: 100,
   kind: 'max',
 }
+const arrival = { serverId: 's1' as ServerId, atMs: 1_800_000_000_000, wallMs: 1_800_000_000_003 }
 const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
 const refused = { ok: false, code: 'terms_invalid' }
 
@@ -27,6 +29,9 @@ describe('the bytes of a command', () => {
       { ...bid, auctionId: 'no such auction' as AuctionId },
       { ...bid, amount: 2 ** 40, ageMs: 70_000 },
       { ...bid, quantity: 3 },
+      { ...bid, arrival },
+      { ...bid, ageMs: 5, quantity: 3, arrival },
+      { ...bid, arrival: { ...arrival, wallMs: 0 } },
       { ...bid, ageMs: 70_000, quantity: 3 },
       { type: 'configure_house', settings, features: [60_000] },
       { type: 'enlist_server', serverId: 'server-1' as ServerId },
@@ -45,6 +50,7 @@ describe('the bytes of a command', () => {
       { ...bid, auctionId: 7 },
       { ...bid, subject: undefined },
       { ...bid, ageMs: -1 },
+      { ...bid, arrival: { ...arrival, atMs: 2 ** 40 + 0.5 } },
       { type: 'conduct', serverId: 'server-1', epoch: -1 },
       { type: 'conduct', serverId: 'server-1', epoch: 1.5 },
       { type: 'acknowledge_positions', serverId: 's', epoch: 1, positions: 'all' },
@@ -128,10 +134,24 @@ describe('the bytes of a command', () => {
     expect(written).toBeGreaterThan(100)
   })
 
+  it('COMPAT8: no bid with an arrival passes by the quick way while its feature is off', () => {
+    const one = bytesOf({ ...bid, arrival })
+    expect(one).toEqual(pack(encodeCommand({ ...bid, arrival })))
+    const typesWith = (isOn: boolean) => {
+      const { bytes } = readBatch(batchOf([bytesOf(bid), one, one]), 0, (command) =>
+        isApplicable(command, { has: () => isOn }),
+      )
+      return (unpack(bytes) as unknown[]).map((tuple) => decodeCommand(tuple).type)
+    }
+    expect(typesWith(false)).toEqual(['place_bid', 'refuse_command', 'refuse_command'])
+    expect(typesWith(true)).toEqual(['place_bid', 'place_bid', 'place_bid'])
+  })
+
   it('STORE18: whatever bytes are taken for a bid decode to one, and so does what stands after them', () => {
     const good = [
       bid,
       { ...bid, ageMs: 300 },
+      { ...bid, arrival },
       { ...bid, amount: 2 ** 40 },
       { ...bid, amount: 70_000 },
     ] as Command[]

@@ -6,7 +6,7 @@
  *
  * Invariant: nothing is proposed before everything that was in the log when this replica was elected is applied,
  * because only then the last stamp is known; a stamp is never less than one before it. The first command of all is the
- * leader's own: the features of a new group, or the timeline of a house that was restored or recovered. The replica has
+ * leader's own: the features of a new group, the opening of its ledger, or the timeline of a house that was restored or recovered. The replica has
  * the turns and what is committed, batch-writer.ts and command-batch.ts the bytes, pending-commands.ts who waits,
  * stamp-clock.ts the time.
  * Source: docs/spec.md STORE10 to STORE12, STORE14, STORE18, TIME1, TIME2, TIMELINE3, HOUSE3, COMPAT8.
@@ -20,6 +20,7 @@ import {
   type EntryTuple,
   encodeEntry,
   entryVersion,
+  featureNumberOf,
   isApplicable,
   type Reply,
   refusalOf,
@@ -52,10 +53,13 @@ export interface LeadingOptions {
   readonly features: () => readonly number[]
   /** The first group keeps the acts of the whole house. */
   readonly isFirstGroup: boolean
+  readonly randomBytes: (length: number) => Uint8Array
 }
 
 /** How long a new leader that misses time waits for the clocks of the others before it stamps without them. */
 const agreementMsMax = 1_000
+
+const ledgerFeature = featureNumberOf('ledger') ?? 0
 
 export class Leading {
   readonly pending: PendingCommands<Waiting, Reply>
@@ -70,6 +74,8 @@ export class Leading {
   #shiftIndex = 0
   /** The entry by which this leader begins the group or its timeline. */
   #beginningIndex = 0
+  /** Of the ledger that this replica would open. */
+  #seed: string | undefined
   /** By the monotonic clock: until then a leader that misses time waits for agreement. */
   #agreementUntilMs = 0
 
@@ -235,11 +241,20 @@ export class Leading {
     const timeline = timelineDue()
     if (timeline !== undefined && timeline !== house.timeline)
       return { type: 'begin_timeline', timeline, ...(isFirstGroup && { isAct: true as const }) }
-    if (group.lastAtMs > 0) return undefined
+    if (group.lastAtMs > 0) return this.#opening(group.features)
     const known = features()
     return known.length === 0
       ? undefined
       : { type: 'configure_house', settings: house.settings, features: known }
+  }
+
+  /** What opens the ledger, if that is due with these features on. */
+  #opening(features: readonly number[]): Command | undefined {
+    const { applied, randomBytes, settings } = this.#options
+    if (applied().state.ledger.isOpen || !settings.opensLedger || !features.includes(ledgerFeature))
+      return undefined
+    this.#seed ??= Buffer.from(randomBytes(32)).toString('hex')
+    return { type: 'open_ledger', seed: this.#seed }
   }
 
   #begin(): void {
@@ -247,7 +262,12 @@ export class Leading {
     const command = this.#beginning
     if (command === undefined || this.#beginningIndex > applied().appliedIndex) return
     const atMs = this.#stampMs()
-    const entry = encodeEntry({ version: entryVersion, atMs, commands: [command] })
+    const opening = command.type === 'configure_house' ? this.#opening(command.features) : undefined
+    const entry = encodeEntry({
+      version: entryVersion,
+      atMs,
+      commands: opening ? [command, opening] : [command],
+    })
     // Dropped while leadership is handed over: the next leader does it.
     if (raft.propose(pack(entry)) !== null) return
     this.#lastStampMs = atMs

@@ -110,7 +110,13 @@ describe('replica of a house that was restored or recovered', () => {
     expect(node.replica.applied.state.house.timeline).toBe('b')
     await bench.until(() => outcomes.every(({ reply }) => reply?.ok))
     const types = timelineCommands(bench, node.replica.status().appliedIndex)
-    expect(types).toEqual(['configure_house', 'enlist_server', 'begin_timeline', 'create_auction'])
+    expect(types).toEqual([
+      'configure_house',
+      'open_ledger',
+      'enlist_server',
+      'begin_timeline',
+      'create_auction',
+    ])
     bench.crash(node, true)
     const again = await bench.open(1, disk)
     await bench.until(() => again.replica.status().ready)

@@ -172,6 +172,7 @@ export class Replica {
       timeline: () => ports.timeline?.(),
       features: ports.features ?? (() => knownFeatures),
       isFirstGroup: groupId === 0,
+      randomBytes: timing.randomBytes,
     })
     this.#logKeeping = new LogKeeping({
       raft: this.#raft,
@@ -629,6 +630,8 @@ export class Replica {
   #turn(): void {
     this.#leading.proposeQueued()
     this.#drain()
+    // Events of earlier turns: their replies have left, and new entries are on their way to the disk.
+    this.#applied.ledger?.hashBatch()
     this.#stepHeldSnapshot()
     const batch = this.#applyQueue.shift()
     if (batch !== undefined) {

@@ -87,6 +87,8 @@ export interface ReplicaSettings {
   readonly checkpointPieceRows: number
   /** A lone voter starts whatever its machine's clock shows. Default false. */
   readonly acceptClock: boolean
+  /** As a leader it opens the ledger, once the feature is on. One that is open stays open. Default true. */
+  readonly opensLedger: boolean
 }
 
 export const defaultReplicaSettings: ReplicaSettings = {
@@ -108,6 +110,7 @@ export const defaultReplicaSettings: ReplicaSettings = {
   checkpointMs: 30_000,
   checkpointPieceRows: pieceRowsDefault,
   acceptClock: false,
+  opensLedger: true,
 }
 
 /**

@@ -5,8 +5,8 @@
  *
  * The first fields of all tuples come first, then the second fields, and so on; a number is stored as its difference
  * from the last number of its column. Neighbouring tuples differ little, so columns pack into a fraction.
- * Invariant: `fromColumns(toColumns(tuples))` equals the tuples, whatever their lengths, for safe integers that are
- * not negative, texts, booleans and null.
+ * Invariant: `fromColumns(toColumns(tuples))` equals the tuples, whatever their lengths, for integers whose
+ * differences are safe, texts, booleans and null.
  */
 type Cell = number | string | boolean | null
 

@@ -7,6 +7,7 @@
  * Invariant: a folder that had data is not taken for a new one: `open` then throws StoreError `data_lost`, until its
  * data were set aside. Source: docs/spec.md STORE19, REBUILD1.
  */
+
 import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
 import { forgetMade, withWayOut } from './data-file.ts'
@@ -15,6 +16,7 @@ import { type FolderLock, lockFolder } from './folder-lock.ts'
 import { openJournal } from './journal.ts'
 import { openLmdbStore } from './lmdb-store.ts'
 import { readMeta } from './meta.ts'
+import { signingKeyIn } from './signing-key.ts'
 import type { Store } from './store.ts'
 
 export interface DataFolder {
@@ -22,6 +24,8 @@ export interface DataFolder {
   lock(nowMs: number): Promise<FolderLock>
   /** Opens what is there, or makes it. Rejects with StoreError. */
   open(): Promise<Store>
+  /** The seed of this node's Ed25519 key. Throws StoreError. Absent: the node signs nothing. */
+  signingKey?(): Uint8Array
   /** Whether there are data, readable or not. */
   readonly hasData: boolean
   /** Names the data something else; gives where they are now, if there were any. */
@@ -35,6 +39,7 @@ export function dataFolder(dataDir: string): DataFolder {
   return {
     lock: (nowMs) => lockFolder(dataDir, { nowMs }),
     open: () => openData(dataDir),
+    signingKey: () => signingKeyIn(dataDir),
     get hasData() {
       return existsSync(state)
     },

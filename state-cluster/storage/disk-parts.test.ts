@@ -29,6 +29,7 @@ describe('parts of a disk', () => {
       logBytes: sum(log),
       stateBytes: sum(state),
       historyBytes: sum(history),
+      ledgerBytes: 0,
     })
   })
 })

@@ -6,8 +6,10 @@
  * Invariant: state and history are read from one view, so their numbers are right whatever is written meanwhile; the log is
  * read as it goes on.
  */
+
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { GroupId } from '../../protocol/ids.ts'
+import { hashesRange } from './hash-list.ts'
 import { entryRange, eventsRange, incomingRange, rowRange, stagedRange } from './layout.ts'
 import { pagesOf } from './pages.ts'
 import type { Store, StoreRange, StoreReader } from './store.ts'
@@ -19,6 +21,8 @@ export interface DiskParts {
   readonly stateBytes: number
   /** Events of all auctions. */
   readonly historyBytes: number
+  /** Hashes of the Merkle tree. */
+  readonly ledgerBytes: number
 }
 
 /** Keys and values of all groups, in bytes. Other turns come in between. */
@@ -45,7 +49,10 @@ export async function partsOf(store: Store, groups: readonly GroupId[]): Promise
         stagedRange(groupId, 0),
         incomingRange(groupId),
       ]),
-      historyBytes: await sum(view, (groupId) => [eventsRange(groupId)]),
+      historyBytes: await sum(view, (groupId) => [
+        { ...eventsRange(groupId), from: hashesRange(groupId).to },
+      ]),
+      ledgerBytes: await sum(view, (groupId) => [hashesRange(groupId)]),
     }
   } finally {
     view.close()

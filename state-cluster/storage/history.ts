@@ -12,10 +12,12 @@
  * Invariant: per stream, memory holds consecutive events that begin where the disk's end, so a read that joins both has no
  * gap and no repeat. Which events share a block follows from events and removals alone, never from when they were written.
  */
+
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { EventsWrite, PendingEvents } from './checkpoint.ts'
 import { fromColumns, type Tuple, toColumns } from './columns.ts'
+import { hashesInBlock, hashesUpTo, isHashBlock } from './hash-list.ts'
 import {
   blocksEnd,
   corrupt,
@@ -183,6 +185,14 @@ export class History<Event> {
         out.push(placedAt(run, at))
       }
     return out
+  }
+
+  /** The events of a stored block. Throws StoreError `corrupt`. */
+  eventsIn(row: StoreRow): readonly Placed<Event>[] {
+    const stream = streamOfBlockKey(row.key)
+    return attempt(stream, () => blockIn(stream, row)).tuples.map((tuple) =>
+      this.#eventOf(stream, undefined, tuple),
+    )
   }
 
   /** The first stream of a kind whose key is not before `from`. */
@@ -399,10 +409,11 @@ function has(stream: StreamId, chunks: readonly Chunk[], from: number, tuples: r
   )
 }
 
-/** How many events a stored block has; 0 for a damaged one. */
+/** How many events, or hashes, a stored block has; 0 for a damaged one. */
 export function eventsInBlock(key: Uint8Array, value: Uint8Array): number {
   try {
-    return countOf(chunksOf(decodeBytes(key, value, 'block of events')))
+    const bytes = decodeBytes(key, value, 'block of events')
+    return isHashBlock(key) ? hashesInBlock(bytes) : countOf(chunksOf(bytes))
   } catch {
     return 0
   }
@@ -419,6 +430,7 @@ export function endsBy(row: StoreRow, position: number): boolean {
  * itself where it has no such event. Throws StoreError `corrupt`.
  */
 export function blockUpTo(key: Uint8Array, value: Uint8Array, position: number): Uint8Array | undefined {
+  if (isHashBlock(key)) return hashesUpTo(key, value, position)
   const stream = streamOfBlockKey(key)
   const tuples = tuplesIn(stream, chunksOf(decodeBlock(stream, key, value)))
   const left = tuples.filter((tuple) => positionOf(stream, tuple) <= position)

@@ -26,7 +26,7 @@ const environmentPrefix = 0xffff
  *   group:u16 20 index:u48           log entry       log: type:u8 term:u48 commit:u48 data…
  *   group:u16 30 kind:u8 key…        state row       opaque bytes
  *   group:u16 31 number:u48          staged rows     (keyLength:u16 key… valueLength:u32 value…)…
- *   group:u16 41 kind:u8 key… 00 block:u48 events  see history.ts
+ *   group:u16 41 kind:u8 key… 00 block:u48 events  see history.ts; kind 0: hash-list.ts
  *   group:u16 50 tag:u8 rest…        incoming        the value of the key group tag rest, sealed for that key
  *   group:u16 51 key…                strays          the key before which blocks end that are to go; they begin at `key`
  *

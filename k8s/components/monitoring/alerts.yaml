@@ -44,6 +44,15 @@ spec:
           annotations:
             summary: "Auctions open and close more than 500 ms late."
             runbook: docs/running.md#martillodeadlineslate
+        - alert: MartilloLedgersDiffer
+          expr: |-
+            increase(martillo_state_ledger_alarms_total[15m]) > 0
+          for: 0m
+          labels:
+            severity: critical
+          annotations:
+            summary: "A state node has signed a ledger that contradicts another."
+            runbook: docs/running.md#martilloledgersdiffer
         - alert: MartilloServerFaults
           expr: |-
             sum by (namespace, pod) (increase(martillo_server_faults_total[5m])) > 0

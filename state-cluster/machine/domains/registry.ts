@@ -6,12 +6,14 @@
  * Invariant: a domain stays once its codes are released.
  * Source: docs/design.md "Domains"; CONTRIBUTING.md.
  */
+
 import type { Domain } from '../domain.ts'
 import { auctions } from './auctions/index.ts'
 import { buyers } from './buyers/index.ts'
 import { commitments } from './commitments/index.ts'
 import { exchange } from './exchange/index.ts'
 import { house } from './house/index.ts'
+import { ledger } from './ledger/index.ts'
 import { owners } from './owners/index.ts'
 import { ranks } from './ranks/index.ts'
 import { retention } from './retention/index.ts'
@@ -29,4 +31,5 @@ export const domains: readonly Domain[] = [
   exchange,
   ranks,
   traces,
+  ledger,
 ]

@@ -35,7 +35,7 @@ const rowValue: Codec<readonly Plain[]> = {
 }
 
 /** Events of streams whose key is `Key`: it is where an event is stored, so the tuple does not have it. */
-const eventOf =
+export const eventOf =
   <Key>() =>
   <Type extends string, S extends Shape>(type: Type, code: number, shape: S) =>
     variant(type, code, { atMs: count, ...shape }) as unknown as Variant<

@@ -139,6 +139,16 @@ export const createAuction = variant('create_auction', 64, {
 })
 export type CreateAuction = VariantOf<typeof createAuction>
 
+/** Where and when a bid reached the house, in epoch ms. No rule depends on it; the fairness report does. */
+const arrival = record('arrival', {
+  serverId: id<ServerId>(),
+  /** House time, as that server knows it. */
+  atMs: count,
+  /** The same moment by the server's own clock. */
+  wallMs: count,
+})
+export type Arrival = ValueOf<typeof arrival>
+
 export interface PlaceBid {
   readonly type: 'place_bid'
   readonly subject: SubjectId
@@ -149,6 +159,7 @@ export interface PlaceBid {
   readonly ageMs?: number
   /** Of many units: how many. */
   readonly quantity?: number
+  readonly arrival?: Arrival | undefined
 }
 
 const placeBidFields = record('place_bid', {
@@ -158,6 +169,7 @@ const placeBidFields = record('place_bid', {
   kind: bidKind,
   ...resent,
   quantity: added(number),
+  arrival: added(arrival),
 })
 
 const placeBidCode = 65
@@ -170,8 +182,8 @@ export const placeBid: Variant<PlaceBid> = {
     encode(bid, code = placeBidCode) {
       const { ageMs, amount, auctionId, quantity, requestId, subject } = bid
       const kind = bid.kind === 'max' ? 0 : 1
-      if (quantity !== undefined)
-        return [code, subject, requestId, auctionId, amount, kind, ageMs ?? null, quantity]
+      if (quantity !== undefined || bid.arrival !== undefined)
+        return placeBidFields.encode(bid as ValueOf<typeof placeBidFields>, code)
       return ageMs === undefined
         ? [code, subject, requestId, auctionId, amount, kind]
         : [code, subject, requestId, auctionId, amount, kind, ageMs]
@@ -184,15 +196,20 @@ export const placeBid: Variant<PlaceBid> = {
         tuple[from + 3],
         tuple[from + 4],
       ]
+      const hasArrival =
+        tuple.length === from + 8 &&
+        tuple[from + 5] === null &&
+        tuple[from + 6] === null &&
+        tuple[from + 7] !== null
       const isCommon =
-        tuple.length === from + 5 &&
+        (hasArrival || tuple.length === from + 5) &&
         isIdText(subject) &&
         isIdText(requestId) &&
         isIdText(auctionId) &&
         typeof amount === 'number' &&
         (kind === 0 || kind === 1)
       if (!isCommon) return placeBidFields.take(tuple, from, begun) as PlaceBid
-      return {
+      const bid: PlaceBid & { arrival?: Arrival | undefined } = {
         type: 'place_bid',
         subject: subject as SubjectId,
         requestId: requestId as RequestId,
@@ -200,6 +217,8 @@ export const placeBid: Variant<PlaceBid> = {
         amount: amount + 0,
         kind: kind === 0 ? 'max' : 'exact',
       }
+      if (hasArrival) bid.arrival = arrival.decode(tuple[from + 7])
+      return bid
     },
   }),
 }

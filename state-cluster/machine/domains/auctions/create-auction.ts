@@ -2,7 +2,7 @@
  * create_auction: creates an auction, open at once or scheduled for its opening time.
  *
  * Input: seller, auction id, terms, and the server where it is created. Replies: auction · terms_invalid ·
- * auction_exists · limit_exceeded, and of a lot not_the_seller, checked in this order. Events: auction_opened, unless scheduled.
+ * auction_exists · limit_exceeded, and of a lot not_the_seller, checked in this order. Events: act_done; auction_opened, unless scheduled.
  * Outbox entries: NEW_AUCTION. Leaves the check of terms to terms.ts, and the choice of an owner to servers.ts.
  *
  * Invariant: an id names one auction for ever. The same seller with the same terms gets the auction that exists, and
@@ -16,6 +16,7 @@ import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
 import type { Format } from '../../formats/format.ts'
 import { formatOf } from '../../formats/registry.ts'
 import { refuse } from '../../refuse.ts'
+import { publishCreation } from '../house/acts.ts'
 import { addLot, refuseLot } from '../sales/lots.ts'
 import { Auction, Terms } from './auction.ts'
 import type { CreateAuction } from './commands.ts'
@@ -49,6 +50,7 @@ export function createAuction(context: ApplyContext, command: CreateAuction): Re
   auction.epoch = Math.max(auction.epoch, house.timelineEpoch)
   addLot(state, auction)
   auctions.add(auction)
+  publishCreation(context, command, auctionId)
   if (!isScheduled) open(context, auction)
   if (owner.id !== command.serverId) context.gain(owner.id)
   notify(context, 'NEW_AUCTION', auction)

@@ -18,6 +18,7 @@ import {
   id,
   list,
   mapped,
+  number,
   optional,
   type RecordOf,
   record,
@@ -123,6 +124,14 @@ export interface BidPlaced {
     readonly kind: BidKind
     readonly requestId: RequestId
   }
+  /** Set before the event is published, where the bid's server has said it. */
+  arrival?: {
+    readonly serverId: string
+    /** From its arrival there to its stamp. */
+    readonly waitMs: number
+    /** How far that server's clock was ahead of house time. */
+    readonly clockErrorMs: number
+  }
 }
 
 const bidFields = record('bid_placed', {
@@ -138,6 +147,9 @@ const bidFields = record('bid_placed', {
   amount: count,
   kind: bidKind,
   requestId: id<RequestId>(),
+  serverId: added(id()),
+  waitMs: added(number),
+  clockErrorMs: added(number),
 })
 
 const bidPlacedCode = 64
@@ -148,8 +160,8 @@ const bidPlaced: Variant<BidPlaced> = {
   code: bidPlacedCode,
   fields: spelled<BidPlaced>('bid_placed', {
     encode(event, code = bidPlacedCode) {
-      const { secret } = event
-      return [
+      const { arrival, secret } = event
+      const tuple: (number | string)[] = [
         code,
         event.seq,
         event.epoch,
@@ -165,10 +177,12 @@ const bidPlaced: Variant<BidPlaced> = {
         secret.kind === 'max' ? 0 : 1,
         secret.requestId,
       ]
+      if (arrival !== undefined) tuple.push(arrival.serverId, arrival.waitMs, arrival.clockErrorMs)
+      return tuple
     },
     take(tuple, from, begun) {
       const read = bidFields.take(tuple, from)
-      return {
+      const event: BidPlaced = {
         type: 'bid_placed',
         auctionId: (begun as { readonly auctionId: AuctionId }).auctionId,
         seq: read.seq,
@@ -182,6 +196,9 @@ const bidPlaced: Variant<BidPlaced> = {
         reserve: read.reserve,
         secret: { bidderId: read.bidderId, amount: read.amount, kind: read.kind, requestId: read.requestId },
       }
+      const { clockErrorMs = 0, serverId, waitMs = 0 } = read
+      if (serverId !== undefined) event.arrival = { serverId, waitMs, clockErrorMs }
+      return event
     },
   }),
 }

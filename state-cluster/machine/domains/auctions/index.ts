@@ -98,7 +98,11 @@ export const auctions: Domain = {
       ...commands.placeBid,
       run: placeBid,
       request: placeBidRequest,
-      feature: ({ quantity }: commands.PlaceBid) => (quantity === undefined ? undefined : 'auction_formats'),
+      feature({ arrival, quantity }: commands.PlaceBid) {
+        // A build that knows the ledger knows quantities too.
+        if (arrival !== undefined) return 'ledger'
+        return quantity === undefined ? undefined : 'auction_formats'
+      },
     },
     create,
     { ...commands.buyNow, run: buyNow, request: buyNowRequest },

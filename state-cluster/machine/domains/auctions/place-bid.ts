@@ -23,7 +23,8 @@ import { keepRanked } from '../ranks/keep-ranked.ts'
 import { leaveBid, takesAbsenteeBids } from '../sales/absentee-bids.ts'
 import { noteClaims, refuseBeyondLimit, refuseStranger } from '../sales/admission.ts'
 import { type Auction, aliasOf, Bidder } from './auction.ts'
-import type { BidKind, BuyNow, PlaceBid } from './commands.ts'
+import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
+import type { BidPlaced } from './events.ts'
 import { beforeBid } from './last-bid.ts'
 import { close, softClose } from './lifecycle.ts'
 import { clockTimeOf } from './price-clock.ts'
@@ -158,7 +159,7 @@ export function recordBid(
 
   const { askingBid, highBidder, price = auction.terms.openingBid } = visibleBids(auction, context.atMs)
   // All fields by name: spreading a stamp would cost more than the rest of the bid.
-  context.publish({
+  const event: BidPlaced = {
     type: 'bid_placed',
     auctionId: auction.id,
     seq,
@@ -171,9 +172,19 @@ export function recordBid(
     bidder: aliasOf(bidder),
     reserve: visibleReserve(auction),
     secret: { bidderId: bidder.id, amount, kind, requestId: command.requestId },
-  })
+  }
+  if (command.type === 'place_bid' && command.arrival !== undefined)
+    event.arrival = arrivalOf(command.arrival, context.atMs)
+  context.publish(event)
   return { bidder, seq, price, askingBid }
 }
+
+function arrivalOf({ atMs, serverId, wallMs }: Arrival, stampMs: number): NonNullable<BidPlaced['arrival']> {
+  return { serverId, waitMs: bounded(stampMs - atMs), clockErrorMs: bounded(wallMs - atMs) }
+}
+
+/** The history stores differences of these, which must stay exact. */
+const bounded = (ms: number): number => Math.max(-(2 ** 48), Math.min(ms, 2 ** 48))
 
 /** Asserts what holds for every format: no late bid, and a price that only moves forward. */
 function assertPriceAndTime(

@@ -78,3 +78,13 @@ export function publishOperatorAct(
   const { subject: actor, ...rest } = by
   publishAct(context, { ...act, role: 'operator', actor, ...rest })
 }
+
+/** The creation of an auction or a sale, whose sender is its seller. An act only since the ledger. */
+export function publishCreation(
+  context: ApplyContext,
+  command: { readonly type: string; readonly subject: SubjectId; readonly requestId: RequestId },
+  object: string,
+): void {
+  const { requestId: request, subject: actor, type: act } = command
+  if (context.state.ledger.isOpen) publishAct(context, { act, object, actor, role: 'seller', request })
+}

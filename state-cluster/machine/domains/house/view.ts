@@ -4,7 +4,7 @@
  * Invariant: nothing here changes the state.
  * Source: docs/spec.md HOUSE1, HOUSE2, HOUSE7.
  */
-import { count, list, message, type ValueOf } from '../../../../wire/codec.ts'
+import { added, count, list, mark, message, type ValueOf } from '../../../../wire/codec.ts'
 import type { DomainState } from '../../domain.ts'
 import { houseSettings } from './commands.ts'
 import { revokedSubjects } from './house.ts'
@@ -23,10 +23,16 @@ export const houseViewCodec = message('house', {
   /** Numbers of the features that are on, rising. */
   features: list(count),
   revoked: revokedTokens,
+  hasLedger: added(mark),
 })
 export type HouseView = ValueOf<typeof houseViewCodec>
 
-export function houseView({ group, house }: DomainState): HouseView {
+export function houseView({ group, house, ledger }: DomainState): HouseView {
   const revoked = { allUntilMs: house.revokedAllMs, subjects: house.revoked }
-  return { settings: house.settings, features: group.features, revoked }
+  return {
+    settings: house.settings,
+    features: group.features,
+    revoked,
+    ...(ledger.isOpen && { hasLedger: true }),
+  }
 }

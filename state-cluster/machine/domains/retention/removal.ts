@@ -47,6 +47,7 @@ export function removalOf(source: Source, auctionId: AuctionId, removedTo: numbe
     accounts,
     streams: [
       { kind: streamCodes.auction, key: auctionId },
+      { kind: streamCodes.dossier, key: auctionId },
       ...(isOver(source, page, catalogue, removedTo) ? [catalogue] : []),
     ],
     archive,

@@ -7,11 +7,13 @@
  * Invariant: the terms of a sale never change, so the charges that a bidder has read hold for all its lots.
  * Source: docs/spec.md SALE1, CHARGE3.
  */
+
 import { chargesFault } from '../../../../protocol/charges.ts'
 import { isAmount } from '../../../../protocol/money.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../domain.ts'
 import { isWithin, type Limits, limits } from '../../limits.ts'
 import { refuse } from '../../refuse.ts'
+import { publishCreation } from '../house/acts.ts'
 import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
 import { Sale } from './sales.ts'
 
@@ -38,7 +40,9 @@ export function saleFault(
   return fault === undefined ? undefined : `charges: ${fault}`
 }
 
-export function createSale({ atMs, state }: ApplyContext, { saleId, subject, terms }: CreateSale): Reply {
+export function createSale(context: ApplyContext, command: CreateSale): Reply {
+  const { atMs, state } = context
+  const { saleId, subject, terms } = command
   const { limits, sales } = state
   if (saleId.includes(':') || saleFault(terms, limits) !== undefined) return refuse('terms_invalid')
   const known = sales.get(saleId)
@@ -46,6 +50,7 @@ export function createSale({ atMs, state }: ApplyContext, { saleId, subject, ter
   if (known !== undefined) return isSame(known, subject, terms) ? made : refuse('sale_exists')
   if (sales.size >= limits.salesMax) return refuse('limit_exceeded')
   sales.add(new Sale(saleId, { sellerId: subject, madeMs: atMs, terms }))
+  publishCreation(context, command, saleId)
   return made
 }
 

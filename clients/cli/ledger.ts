@@ -1,0 +1,212 @@
+/**
+ * `martillo ledger`, `receipt` and `audit`: proofs from a running house.
+ *
+ * `martillo verify` checks them later, without the house. Invariant: a checkpoint that is kept in a file is replaced only
+ * by one that is proven to extend it. Source: docs/ledger.md; docs/spec.md LEDGER7, LEDGER8, AUDIT1.
+ */
+import { readFile, rename, writeFile } from 'node:fs/promises'
+import { type Command, Option } from 'commander'
+import type { HttpQueryOf } from '../../protocol/http-queries.ts'
+import type { ConsistencyBody, LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
+import {
+  type Checkpoint,
+  readCheckpoint,
+  readPolicy,
+  verifyCheckpoint,
+} from '../../protocol/ledger/checkpoint.ts'
+import { fairnessOf } from '../../protocol/ledger/fairness.ts'
+import { isConsistent } from '../../protocol/ledger/merkle.ts'
+import { fromBase64, invalid } from '../../protocol/ledger/primitives.ts'
+import { nodePrimitives, sha256 } from '../../runtime/signatures.ts'
+import { type Audit, auditOf, bundleOf, type HouseHttp } from '../core/index.ts'
+import { CliFailure, exitCodes, usageFailure } from './failure.ts'
+import { type Io, inert, note, printJson, printLine } from './io.ts'
+import { ProgressLine } from './progress-line.ts'
+import { asProof, policyText, timelineText, withKeyOption } from './proofs.ts'
+import { Target, type TargetOptions, withTargetOptions } from './target.ts'
+import { plain, table } from './text.ts'
+
+interface Options extends TargetOptions {
+  readonly key?: readonly string[]
+  readonly group?: string
+  readonly keep?: string
+  readonly seq?: string
+  readonly as?: string
+  readonly why?: true
+  readonly disclose: HttpQueryOf<'receipt'>['disclose']
+  readonly export?: string
+  readonly fairness?: true
+}
+
+const reasons: Readonly<Record<string, string>> = {
+  BID5: 'a later bid went beyond your limit',
+  BID6: "an earlier bidder's limit was already beyond your bid",
+  BID7: 'an earlier bidder had the same limit, and the earlier one leads',
+  BUYNOW1: 'it was bought at its fixed price',
+  RESERVE2: 'no bid reached the reserve',
+  CLOSE5: 'the auction was cancelled',
+  SEALED1: 'another sealed bid was better, or equal and earlier',
+  UNITS1: 'bids before yours took all units',
+  UNITS3: 'the bids were for less than the supply',
+}
+
+const examples = (...lines: readonly string[]): string =>
+  `\nExamples:\n${lines.map((line) => `  $ martillo ${line}`).join('\n')}`
+
+export function registerLedgerVerbs(program: Command, io: Io): void {
+  const ledger = program.command('ledger').description('the signed record of all that happens in a house')
+  withTargetOptions(ledger.command('keys').description('print the keys that proofs are checked with'))
+    .addHelpText('after', examples('ledger keys > house.keys'))
+    .action(async (options: Options) => {
+      const { policy } = await new Target(options, io).http().get<LedgerBody>('/ledger')
+      if (options.json) printJson(io, { policy })
+      else printLine(io, policy)
+    })
+  withTargetOptions(withKeyOption(ledger.command('checkpoint')))
+    .description('print the signed head of the ledger, or follow it as a witness')
+    .option('--group <number>', 'of this group', '0')
+    .option('--keep <file>', 'prove that the ledger has only grown since this file, then update it')
+    .addHelpText('after', examples('ledger checkpoint --keep house.checkpoint --key house.keys'))
+    .action((options: Options) => asProof('the ledger', () => showCheckpoint(options, io)))
+  withTargetOptions(program.command('receipt <auction>'))
+    .description('print the proof of your last bid, or of any public event')
+    .option('--seq <number>', 'of this event')
+    .addOption(new Option('--why', 'of what beat your bid, with the rule').conflicts('seq'))
+    .option('--as <name>', 'the bidder that `martillo bid --as` kept')
+    .addOption(
+      new Option('--disclose <what>', 'secrets of your own bid to include')
+        .choices(['all', 'amount', 'party', 'none'])
+        .default('all'),
+    )
+    .addHelpText('after', examples('receipt ID > bid.tlog-proof', 'receipt ID --why'))
+    .action((id: string, options: Options) => showReceipt(id, options, io))
+  withTargetOptions(withKeyOption(program.command('audit <id>')))
+    .description(
+      'the proven timeline of an auction, sale, book, bidder, actor, order or request; `house`: all acts',
+    )
+    .option(
+      '--export <file>',
+      'write it as a bundle for `martillo verify`; to replay it, export as an auditor',
+    )
+    .addOption(
+      new Option('--fairness', 'compare when the bids of an auction arrived with how they counted').conflicts(
+        'export',
+      ),
+    )
+    .addHelpText('after', examples('audit ID', 'audit SALE --export sale.jsonl --token AUDITOR_TOKEN'))
+    .action((id: string, options: Options) => asProof('the audit', () => showAudit(id, options, io)))
+}
+
+async function showCheckpoint(options: Options, io: Io): Promise<void> {
+  const http = new Target(options, io).http()
+  const ledger = await http.get<LedgerBody>('/ledger')
+  const latest = ledger.groups.find(({ group }) => String(group) === options.group)
+  if (latest === undefined) throw usageFailure(`the house has the groups 0 to ${ledger.groups.length - 1}`)
+  const policy = readPolicy(sha256, options.key === undefined ? ledger.policy : policyText(options.key))
+  const head = await verifyCheckpoint(nodePrimitives, policy, latest.checkpoint)
+  const [fork] = ledger.forks
+  if (fork !== undefined)
+    invalid(`node ${fork.nodeId} has signed two roots for one size; GET /ledger has both`)
+  if (options.keep !== undefined) {
+    const kept = await readFile(options.keep, 'utf8').catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw usageFailure(`cannot read ${options.keep}: ${error.message}`)
+    })
+    if (kept !== undefined) await proveGrowth(http, latest.group, readCheckpoint(kept).checkpoint, head)
+    await save(options.keep, [latest.checkpoint])
+  }
+  if (options.json) printJson(io, latest)
+  else io.stdout.write(inert(latest.checkpoint))
+}
+
+async function proveGrowth(http: HouseHttp, group: number, old: Checkpoint, head: Checkpoint): Promise<void> {
+  if (old.origin !== head.origin)
+    invalid(`it was ${old.origin} and is ${head.origin}: another house, or a restored one`)
+  if (old.size > head.size) invalid(`it had ${old.size} events and has ${head.size}`)
+  if (old.size === 0) return
+  const { proof } = await http.get<ConsistencyBody>(`/ledger/${group}/consistency`, {
+    from: old.size,
+    to: head.size,
+  })
+  const hashes = proof.map((hash) => fromBase64(hash, 'a hash of the proof'))
+  if (!isConsistent(sha256, old, head, hashes)) invalid(`its first ${old.size} events were changed`)
+}
+
+async function showReceipt(id: string, options: Options, io: Io): Promise<void> {
+  const { disclose, seq, why } = options
+  const target = new Target(options, io)
+  const token = target.givenToken ?? target.keptToken(options.as)
+  if (token === undefined && seq === undefined)
+    throw usageFailure('say whose bid with --token or --as, or which event with --seq')
+  const http = target.http(token)
+  const outcome: OutcomeBody =
+    seq === undefined
+      ? await http.get(`/auctions/${encodeURIComponent(id)}/outcome`, { disclose })
+      : { receipt: await http.receipt(id, { seq: Number(seq), disclose }) }
+  if (options.json) return printJson(io, outcome)
+  const { lost } = outcome
+  if (lost !== undefined)
+    note(io, `Your bid lost by rule ${lost.rule}: ${reasons[lost.rule] ?? 'see docs/spec.md'}.`)
+  else if (why) throw new CliFailure(exitCodes.refused, 'nothing has beaten your bid')
+  io.stdout.write(inert((why && lost ? lost : outcome).receipt))
+}
+
+async function showAudit(id: string, options: Options, io: Io): Promise<void> {
+  const target = new Target(options, io)
+  const progress = new ProgressLine(io)
+  const audit = await auditOf(target.http(await target.requireManagingToken()), id, {
+    crypto: nodePrimitives,
+    policy: options.key && policyText(options.key),
+    goesOn(count) {
+      progress.show(() => `${count} events checked`)
+      return !io.signal.aborted
+    },
+  }).finally(() => progress.end())
+  const { isWhole, lines } = audit
+  if (!isWhole) throw new CliFailure(exitCodes.refused, 'stopped before the end')
+  if (lines.length === 0)
+    throw new CliFailure(exitCodes.refused, `the ledger has nothing of ${id}`, { code: 'not_found' })
+  if (options.fairness) printFairness(id, audit, options, io)
+  else if (options.export !== undefined) {
+    await save(options.export, bundleOf(sha256, audit))
+    if (options.json) printJson(io, { file: options.export, entries: lines.length })
+    else printLine(io, `${lines.length} events are in ${options.export}; check it with: martillo verify`)
+  } else
+    for (const { entry: _, ...line } of lines)
+      if (options.json) printJson(io, { ...line, proven: line.fault === undefined })
+      else printLine(io, timelineText(line))
+  const wrong = lines.find(({ fault }) => fault !== undefined)
+  if (wrong !== undefined) invalid(`position ${wrong.position}: ${wrong.fault}`)
+}
+
+function printFairness(id: string, { lines }: Audit, options: Options, io: Io): void {
+  const events = lines.map(({ event }) => event).filter(({ auctionId }) => auctionId === id)
+  if (events.length === 0) throw usageFailure('--fairness takes the id of an auction')
+  const report = fairnessOf(events)
+  if (options.json) {
+    printJson(io, report)
+    return
+  }
+  printLine(
+    io,
+    `${report.bids.length} bids, of which ${report.inversions.length} counted after one that arrived later`,
+  )
+  for (const { behind, byMs, seq } of report.inversions)
+    printLine(io, `  seq ${seq} arrived ${byMs} ms before seq ${behind}`)
+  const columns = ['server', 'bids', 'median wait', 'longest wait', 'clock error'].map((title) => ({ title }))
+  const rows = report.servers.map((one) => [
+    plain(one.serverId),
+    String(one.bids),
+    ...[one.waitMsMedian, one.waitMsMax, one.clockErrorMsMax].map((ms) => `${ms} ms`),
+  ])
+  if (rows.length > 0) printLine(io, table(columns, rows))
+}
+
+/** Whole or not at all, and for its owner alone: a bundle may hold secrets. */
+async function save(file: string, parts: Iterable<string>): Promise<void> {
+  try {
+    await writeFile(`${file}.new`, parts, { mode: 0o600, flush: true })
+    await rename(`${file}.new`, file)
+  } catch (error) {
+    throw usageFailure(`cannot write ${file}: ${(error as Error).message}`)
+  }
+}

@@ -1,0 +1,57 @@
+/**
+ * What the verbs of the ledger share: trusted keys, failed proofs, and timelines as text.
+ *
+ * Invariant: a wrong key option is wrong usage (2), and a proof that does not hold is a refusal (1). Source: docs/spec.md LEDGER9.
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import type { Command } from 'commander'
+import { readPolicy } from '../../protocol/ledger/checkpoint.ts'
+import { detailsOf, type OpenedEntry } from '../../protocol/ledger/entry.ts'
+import { ProofError } from '../../protocol/ledger/primitives.ts'
+import { sha256 } from '../../runtime/signatures.ts'
+import { CliFailure, exitCodes, usageFailure } from './failure.ts'
+import { plain } from './text.ts'
+
+export function withKeyOption(command: Command): Command {
+  return command.option(
+    '--key <key>',
+    'a trusted key, or a file from `martillo ledger keys`; may be given again',
+    (key: string, earlier: readonly string[] = []) => [...earlier, key],
+  )
+}
+
+/** The values of `--key` as one policy. Throws a failure of usage. */
+export function policyText(keys: readonly string[]): string {
+  try {
+    const text = keys
+      .map((key) => (key.includes('+') && !existsSync(key) ? key : readFileSync(key, 'utf8')))
+      .join('\n')
+    readPolicy(sha256, text)
+    return text
+  } catch (error) {
+    throw usageFailure(
+      `--key: ${(error as Error).message} (keys come from: martillo ledger keys > house.keys)`,
+    )
+  }
+}
+
+/** Turns a proof that does not hold into a failure of the command. `what` names it. */
+export async function asProof<T>(what: string, work: () => Promise<T>): Promise<T> {
+  try {
+    return await work()
+  } catch (error) {
+    if (!(error instanceof ProofError)) throw error
+    throw new CliFailure(exitCodes.refused, `${what} is NOT proven: ${error.message}`, { code: error.code })
+  }
+}
+
+/** One line of a timeline. Amounts are as the ledger has them, in minor units. */
+export function timelineText({ event, fault, position }: OpenedEntry & { readonly fault?: string }): string {
+  const details = detailsOf(event).map(
+    ([name, value]) =>
+      `${name}=${/\s/.test(String(value)) || typeof value === 'object' ? JSON.stringify(value) : value}`,
+  )
+  const what = String(event['act'] ?? event.type)
+  const mark = fault === undefined ? 'proven' : 'NOT PROVEN'
+  return plain(`${mark} #${position} ${new Date(event.atMs).toJSON()} ${what} ${details.join(' ')}`)
+}

@@ -1,0 +1,104 @@
+/**
+ * Collects the verified timeline of an id, and the data of a buyer.
+ *
+ * Invariant: a line is marked as proven only after this client has checked its proof against a cosigned checkpoint; one
+ * that fails is kept and marked, never dropped. Source: docs/spec.md AUDIT1, AUDIT3.
+ */
+import type { AuditBody, BuyerDataBody, LedgerBody } from '../../protocol/ledger/answers.ts'
+import { BundleWriter, bundleHeader } from '../../protocol/ledger/bundle.ts'
+import { readPolicy, verifyCheckpoint } from '../../protocol/ledger/checkpoint.ts'
+import { type Entry, type OpenedEntry, openEntry, verifyEntry } from '../../protocol/ledger/entry.ts'
+import type { TreeHead } from '../../protocol/ledger/merkle.ts'
+import { type Primitives, ProofError, type Sha256 } from '../../protocol/ledger/primitives.ts'
+import type { HouseHttp } from './http.ts'
+
+const pageEntries = 200
+
+export interface AuditLine extends OpenedEntry {
+  readonly group: number
+  readonly entry: Entry
+  /** Why it is not proven; absent: it is. */
+  readonly fault?: string
+}
+
+export interface Audit {
+  readonly ledger: LedgerBody
+  /** In the order of the journal; those of several groups by their stamps. */
+  readonly lines: readonly AuditLine[]
+  /** False where `goesOn` has ended it. */
+  readonly isWhole: boolean
+}
+
+export interface AuditOptions {
+  readonly crypto: Primitives
+  /** Trusted keys. Absent: those that the house names now, which shows damage but not deceit. */
+  readonly policy?: string | undefined
+  /** Asked before each page, with the number of lines so far. */
+  readonly goesOn?: (count: number) => boolean
+}
+
+/** Rejects with `ProofError` where a checkpoint is not signed as the policy asks, and as `HouseHttp` does. */
+export async function auditOf(http: HouseHttp, id: string, options: AuditOptions): Promise<Audit> {
+  const { crypto, goesOn = () => true } = options
+  const ledger = await http.get<LedgerBody>('/ledger')
+  const policy = readPolicy(crypto.sha256, options.policy ?? ledger.policy)
+  const heads = await Promise.all(
+    ledger.groups.map(({ checkpoint }) => verifyCheckpoint(crypto, policy, checkpoint)),
+  )
+  const lines = new Map<string, AuditLine>()
+  const ended = (isWhole: boolean): Audit => ({
+    ledger,
+    isWhole,
+    lines: [...lines.values()].sort(heads.length > 1 ? byStamp : byPlace),
+  })
+  // It grows while it is walked.
+  const wanted = new Map<string, string | undefined>([[id, undefined]])
+  for (const [name, bidder] of wanted)
+    for (const [group, head] of heads.entries())
+      for (let after: number | undefined = 0; after !== undefined; ) {
+        if (!goesOn(lines.size)) return ended(false)
+        const query = { size: head.size, after, bidder, limit: pageEntries }
+        const page: AuditBody = await http.get(`/ledger/${group}/audit/${encodeURIComponent(name)}`, query)
+        for (const entry of page.entries)
+          lines.set(`${group}/${entry.index}`, { group, entry, ...checked(crypto.sha256, head, entry) })
+        for (const one of page.related) wanted.set(one.id, one.bidder)
+        after = page.next
+      }
+  return ended(true)
+}
+
+const byPlace = (a: AuditLine, b: AuditLine): number => a.group - b.group || a.entry.index - b.entry.index
+const byStamp = (a: AuditLine, b: AuditLine): number => a.event.atMs - b.event.atMs || byPlace(a, b)
+
+function checked(sha256: Sha256, head: TreeHead, entry: Entry): OpenedEntry & Pick<AuditLine, 'fault'> {
+  try {
+    return verifyEntry(sha256, head, entry)
+  } catch (error) {
+    if (!(error instanceof ProofError)) throw error
+    return { ...openEntry(sha256, { leaf: entry.leaf, secrets: [] }), fault: error.message }
+  }
+}
+
+/** The file that `martillo verify` reads, line by line, with line ends. */
+export function* bundleOf(sha256: Sha256, { ledger, lines }: Audit): Generator<string> {
+  const writer = new BundleWriter(sha256)
+  yield `${bundleHeader}\n`
+  for (const { checkpoint, group } of ledger.groups) {
+    const own = lines.filter((line) => line.group === group).sort(byPlace)
+    if (own.length > 0) yield `${writer.checkpoint(checkpoint)}\n`
+    for (const { entry } of own) yield `${writer.entry(entry)}\n`
+  }
+  yield `${writer.end()}\n`
+}
+
+/** Name, interests, webhooks and all private events of a buyer. Rejects as `HouseHttp` does. */
+export async function buyerDataOf(http: HouseHttp, id: string) {
+  const buyer = await http.get<BuyerDataBody>(`/buyers/${encodeURIComponent(id)}/data`)
+  const events: unknown[] = []
+  for (let after = '0'; ; ) {
+    const page = await http.stream(`account/${id}`, { after, limit: pageEntries })
+    events.push(...page.events)
+    if (page.events.length < pageEntries) return { ...buyer, events }
+    after = page.next
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * What the pages of proofs share: the browser's cryptography, trusted keys, files, and timelines.
+ *
+ * Invariant: a proof mark is drawn from this browser's own check, and says so in words beside its colour.
+ * Source: docs/spec.md AUDIT3.
+ */
+import { detailsOf, type OpenedEntry } from '../../../protocol/ledger/entry.ts'
+import { invalid, type Primitives, ProofError } from '../../../protocol/ledger/primitives.ts'
+import { sha256Bytes } from '../../../protocol/sha256.ts'
+import { sentenceFor } from '../app.ts'
+import { type Child, h, icon } from '../dom.ts'
+import { money } from '../money-text.ts'
+import { hashOf, houseUrlOf } from '../route.ts'
+import { t } from '../text.ts'
+import './proofs.css'
+
+export const browserCrypto: Primitives = {
+  sha256: sha256Bytes,
+  async verify(publicKey, message, signature) {
+    const key = await crypto.subtle
+      ?.importKey('raw', publicKey.slice(), 'Ed25519', false, ['verify'])
+      .catch(() => undefined)
+    if (key === undefined) invalid(t`this browser checks signatures only over https, in a recent version`)
+    return await crypto.subtle.verify('Ed25519', key, signature.slice(), message.slice())
+  },
+}
+
+const storageKey = `martillo.keys ${houseUrlOf(location.href)}`
+
+/** The keys that the reader has given on the page that checks proofs. */
+export const trustedKeys = {
+  read: (): string | undefined => localStorage.getItem(storageKey) || undefined,
+  write: (keys: string): void => localStorage.setItem(storageKey, keys.trim()),
+}
+
+export const faultSentence = (error: unknown): string =>
+  error instanceof ProofError ? t`Not proven: ${error.message}.` : sentenceFor(error)
+
+export function download(name: string, parts: Iterable<string>): void {
+  const href = URL.createObjectURL(new Blob([...parts]))
+  h('a', { href, download: name }).click()
+  setTimeout(() => URL.revokeObjectURL(href), 60_000)
+}
+
+export function proofPage(title: string, ...children: readonly Child[]) {
+  const element = h(
+    'section',
+    { class: 'page proofs' },
+    h('div', { class: 'page-head' }, h('h1', {}, title)),
+    ...children,
+  )
+  return { element, title, leave(): void {} }
+}
+
+const amounts = ['amount', 'price', 'askingBid', 'hammerPrice', 'openingBid', 'buyNow', 'reserve', 'total']
+const ids = ['actor', 'object', 'auctionId', 'bidderId', 'sellerId', 'saleId', 'bookId']
+/** A longer timeline is for `martillo audit`. */
+export const linesMax = 2_000
+
+type Line = OpenedEntry & { readonly fault?: string }
+
+interface TimelineOptions {
+  /** What an audit is about: it is left out of the lines, and other ids are links. */
+  readonly id?: string
+  readonly currency?: string
+}
+
+export function timeline(lines: readonly Line[], options: TimelineOptions = {}): HTMLElement {
+  const currencies = new Map(
+    lines.flatMap(({ event }) =>
+      'currency' in event ? [[event['auctionId'], String(event['currency'])] as const] : [],
+    ),
+  )
+  const items = lines.slice(0, linesMax).map(({ event, fault, position }) => {
+    const currency = currencies.get(event['auctionId']) ?? options.currency
+    const shown = (name: string, value: unknown): Child => {
+      if (options.id !== undefined && ids.includes(name))
+        return h(
+          'a',
+          { href: hashOf({ page: 'audit', id: String(value).split('/')[0] ?? '' }) },
+          String(value),
+        )
+      if (typeof value !== 'number') return typeof value === 'string' ? value : JSON.stringify(value)
+      if (name === 'closesAt') return utc(value)
+      return amounts.includes(name) && currency !== undefined ? money(value, currency) : String(value)
+    }
+    const details = detailsOf(event)
+      .filter(([name, value]) => value !== options.id || name === 'actor')
+      .map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, shown(name, value))))
+    const mark =
+      fault === undefined
+        ? h('span', { class: 'proof-mark' }, icon('check'), t`Proven`)
+        : h('span', { class: 'proof-mark proof-failed', title: fault }, icon('alert'), t`Not proven`)
+    const what = h('strong', {}, String(event['act'] ?? event.type))
+    return h(
+      'li',
+      {},
+      h(
+        'div',
+        { class: 'proof-head' },
+        what,
+        h('span', { class: 'hint' }, `${utc(event.atMs)} · #${position}`),
+        mark,
+      ),
+      h('dl', {}, ...details),
+    )
+  })
+  return h('ol', { class: 'panel proof-lines' }, ...items)
+}
+
+/** Evidence is quoted across time zones, and bids differ by milliseconds. */
+const utc = (ms: number): string => String(new Date(ms).toJSON()).replace('T', ' ').replace('Z', ' UTC')

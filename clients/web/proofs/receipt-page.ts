@@ -1,0 +1,78 @@
+/**
+ * A bidder's receipt, and why its bid lost.
+ *
+ * Invariant: a receipt is shown and offered for download only after it was verified here. Source: docs/spec.md LEDGER8.
+ */
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { LedgerBody, OutcomeBody } from '../../../protocol/ledger/answers.ts'
+import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
+import { verifyText } from '../../../protocol/ledger/verify.ts'
+import { ProblemError } from '../../core/index.ts'
+import type { App, View } from '../app.ts'
+import { button, h, setText } from '../dom.ts'
+import { hashOf } from '../route.ts'
+import { t } from '../text.ts'
+import { browserCrypto, download, faultSentence, proofPage, timeline, trustedKeys } from './parts.ts'
+
+const reasons: Readonly<Record<string, string>> = {
+  BID5: t`A later bid went beyond your limit.`,
+  BID6: t`An earlier bidder’s limit was already beyond your bid.`,
+  BID7: t`An earlier bidder had the same limit, and the earlier one leads.`,
+  BUYNOW1: t`It was bought at its fixed price.`,
+  RESERVE2: t`No bid reached the reserve.`,
+  CLOSE5: t`The auction was called off.`,
+  SEALED1: t`Another sealed bid was better, or equal and earlier.`,
+  UNITS1: t`Bids before yours took all units.`,
+  UNITS3: t`The bids were for less than the supply.`,
+}
+
+export function receiptPage({ http }: App, id: string): View {
+  const status = h('p', { role: 'status' }, t`Checking…`)
+  const result = h('div', { class: 'proof-result' })
+  async function load(): Promise<void> {
+    const { currency, title } = await http.auction(id as AuctionId)
+    const { lost, receipt } = await http.get<OutcomeBody>(`/auctions/${encodeURIComponent(id)}/outcome`)
+    const keys = trustedKeys.read() ?? (await http.get<LedgerBody>('/ledger')).policy
+    const shown = async (text: string, name: string): Promise<readonly Node[]> => {
+      const { entries } = await verifyText(browserCrypto, readPolicy(browserCrypto.sha256, keys), text)
+      return [
+        timeline(entries, { currency }),
+        h(
+          'div',
+          {},
+          button(t`Save this receipt`, () => download(`${id}-${name}.tlog-proof`, [text])),
+        ),
+      ]
+    }
+    result.append(h('h2', {}, t`Your last bid`), ...(await shown(receipt, 'bid')))
+    if (lost !== undefined)
+      result.append(
+        h('h2', {}, t`Why it lost`),
+        h('p', {}, reasons[lost.rule], ' ', t`(Rule ${lost.rule})`),
+        ...(await shown(lost.receipt, 'rival')),
+      )
+    const check = h('a', { class: 'button', href: hashOf({ page: 'verify' }) }, t`Check a proof`)
+    result.append(
+      h(
+        'p',
+        { class: 'hint' },
+        t`With a receipt and the house’s keys, anybody can check your bid without asking the house. Your receipt shows your maximum.`,
+      ),
+      h(
+        'div',
+        { class: 'form-end' },
+        button(t`Save the keys`, () => download('house.keys', [keys])),
+        check,
+      ),
+    )
+    status.replaceChildren(h('a', { href: hashOf({ page: 'auction', id }) }, title))
+  }
+  load().catch((error: unknown) => {
+    const isMissing = error instanceof ProblemError && error.problem.code === 'not_found'
+    setText(
+      status,
+      isMissing ? t`There is no receipt yet. A sealed bid gets one at the close.` : faultSentence(error),
+    )
+  })
+  return proofPage(t`Your receipt`, status, result)
+}

@@ -1,0 +1,69 @@
+/**
+ * Checks a receipt, a bundle or a checkpoint in the browser.
+ *
+ * Invariant: the file goes nowhere, and the check needs no connection. Source: docs/spec.md LEDGER9.
+ */
+import type { LedgerBody } from '../../../protocol/ledger/answers.ts'
+import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
+import { verifyText } from '../../../protocol/ledger/verify.ts'
+import type { App, View } from '../app.ts'
+import { button, h, setText } from '../dom.ts'
+import { field } from '../field.ts'
+import { t } from '../text.ts'
+import { browserCrypto, faultSentence, proofPage, timeline, trustedKeys } from './parts.ts'
+
+const fileBytesMax = 2 ** 24
+
+export function verifyPage(app: App): View {
+  const file = field('proof-file', t`Receipt or bundle`, h('input', { type: 'file' }), {
+    hint: t`It is checked in this browser and sent nowhere.`,
+  })
+  const keys = field(
+    'proof-keys',
+    t`Trusted keys`,
+    h('textarea', { rows: 5, spellcheck: 'false' }, trustedKeys.read()),
+    {
+      hint: t`Best are keys that you saved before the sale. This browser keeps them.`,
+    },
+  )
+  const status = h('p', { role: 'status' })
+  const result = h('div', { class: 'proof-result' })
+  const say = (text: string, isBad = false): void => {
+    setText(status, text)
+    status.classList.toggle('proof-failed', isBad)
+    result.replaceChildren()
+  }
+  const failed = (error: unknown): void => say(faultSentence(error), true)
+  async function fetchKeys(): Promise<void> {
+    keys.control.value = (await app.http.get<LedgerBody>('/ledger')).policy
+  }
+  async function check(): Promise<void> {
+    const chosen = file.control.files?.[0]
+    if (chosen === undefined) return say(t`Choose a file first.`, true)
+    if (chosen.size > fileBytesMax)
+      return say(t`This file is too large for a browser: use martillo verify.`, true)
+    say(t`Checking…`)
+    const policy = readPolicy(browserCrypto.sha256, keys.control.value)
+    const { checkpoints, entries } = await verifyText(browserCrypto, policy, await chosen.text())
+    const signers = new Set(checkpoints.flatMap((one) => one.signers.map(({ name }) => name)))
+    say(t`Proven. Signed by ${[...signers].join(', ')}.`)
+    if (entries.length > 0) result.append(timeline(entries))
+  }
+  const submit = h('button', { type: 'submit', class: 'button button-primary' }, t`Check the proof`)
+  const fetching = button(t`Use the house’s keys`, () => void fetchKeys().catch(failed))
+  const form = h(
+    'form',
+    { class: 'panel form' },
+    file.element,
+    keys.element,
+    h('div', { class: 'form-end' }, fetching, submit),
+  )
+  keys.control.addEventListener('input', () => trustedKeys.write(keys.control.value))
+  // A verdict is about the file and the keys that it was given for.
+  form.addEventListener('input', () => say(''))
+  form.addEventListener('submit', (event) => {
+    event.preventDefault()
+    check().catch(failed)
+  })
+  return proofPage(t`Check a proof`, form, status, result)
+}

@@ -1,0 +1,75 @@
+/**
+ * Operations of the ledger: checkpoints, tiles, receipts and audits.
+ *
+ * Invariant: hashes are for everybody, events for those who may read them. Source: docs/ledger.md; docs/spec.md HTTP30.
+ */
+import { auditBody, buyerDataBody, consistencyBody, ledgerBody, outcomeBody } from '../ledger/answers.ts'
+import type { Operation } from './operation.ts'
+
+export const ledgerOperations = {
+  showLedger: {
+    method: 'GET',
+    path: '/ledger',
+    summary: 'The keys of the state nodes, and a fresh signed checkpoint of each group',
+    status: 200,
+    answer: ledgerBody,
+    refusals: ['not_found'],
+  },
+  showCheckpoint: {
+    method: 'GET',
+    path: '/ledger/:group/checkpoint',
+    summary:
+      'A signed checkpoint that covers all that happened before the request (c2sp.org/tlog-checkpoint)',
+    status: 200,
+  },
+  showTile: {
+    method: 'GET',
+    path: '/ledger/:group/tile/:rest',
+    summary: 'Up to 256 hashes of the Merkle tree, by a path such as `0/x001/234.p/17` (c2sp.org/tlog-tiles)',
+    status: 200,
+    isBinary: true,
+  },
+  proveConsistency: {
+    method: 'GET',
+    path: '/ledger/:group/consistency',
+    summary: 'Proves that the ledger has only grown between two sizes (RFC 6962)',
+    query: 'consistency',
+    status: 200,
+    answer: consistencyBody,
+  },
+  readAudit: {
+    method: 'GET',
+    path: '/ledger/:group/audit/:id',
+    summary:
+      'Proven events of an auction, sale, book, subject, order or request, or with `house` all acts; secrets for auditors alone',
+    allow: ['auditor', 'operator'],
+    query: 'audit',
+    status: 200,
+    answer: auditBody,
+  },
+  showReceipt: {
+    method: 'GET',
+    path: '/auctions/:id/receipt',
+    summary:
+      'Proves a public event of an auction (c2sp.org/tlog-proof); a bidder gets the secrets of its own bid',
+    query: 'receipt',
+    status: 200,
+  },
+  showOutcome: {
+    method: 'GET',
+    path: '/auctions/:id/outcome',
+    summary: "The receipt of the reader's last bid and, if it lost, of what beat it, with the rule",
+    allow: ['bidder'],
+    query: 'outcome',
+    status: 200,
+    answer: outcomeBody,
+  },
+  showBuyerData: {
+    method: 'GET',
+    path: '/buyers/:id/data',
+    summary: 'The personal data that the house keeps of a buyer, none of which is in the ledger',
+    allow: ['bidder', 'operator'],
+    status: 200,
+    answer: buyerDataBody,
+  },
+} as const satisfies Readonly<Record<string, Operation>>

@@ -1,0 +1,58 @@
+/**
+ * Says with each bid when it reached this server, for the fairness report.
+ *
+ * Invariant: only to a group whose ledger is known to be open; any other might refuse the bid for it.
+ * Source: docs/spec.md LEDGER12, COMPAT8.
+ */
+import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
+import type { Clock } from '../runtime/clock.ts'
+import { type Arrival, type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
+
+const lookEveryMs = 5_000
+
+export interface ArrivalsOptions {
+  readonly cluster: Pick<Cluster, 'groupOf' | 'groups' | 'read'>
+  readonly serverId: ServerId
+  readonly clock: Clock
+  readonly houseTime: { corrected(wallMs: number): number }
+  readonly fault: (error: unknown, where: string) => void
+}
+
+export class Arrivals {
+  readonly #options: ArrivalsOptions
+  readonly #unopened: Set<GroupId>
+  #lookedMs = Number.NEGATIVE_INFINITY
+
+  constructor(options: ArrivalsOptions) {
+    this.#options = options
+    this.#unopened = new Set(options.cluster.groups)
+  }
+
+  /** Asks which groups have opened their ledger. Never rejects. */
+  async look(): Promise<void> {
+    const { cluster, fault } = this.#options
+    try {
+      for (const groupId of this.#unopened)
+        if ((await cluster.read(reads.house, { groupId })).hasLedger) this.#unopened.delete(groupId)
+    } catch (error) {
+      if (!(error instanceof ClusterError)) fault(error, 'arrivals')
+    }
+  }
+
+  /** Of a bid that has just been read. */
+  of(auctionId: AuctionId): Arrival | undefined {
+    const { clock, cluster, houseTime, serverId } = this.#options
+    if (this.#unopened.size === 0 || !this.#unopened.has(cluster.groupOf(auctionId))) {
+      const wallMs = wholeMs(clock.nowMs())
+      return { serverId, atMs: wholeMs(houseTime.corrected(wallMs)), wallMs }
+    }
+    if (clock.monotonicMs() - this.#lookedMs >= lookEveryMs) {
+      this.#lookedMs = clock.monotonicMs()
+      void this.look()
+    }
+    return undefined
+  }
+}
+
+/** No clock, however wrong, may make a bid unfit for the log. */
+const wholeMs = (ms: number): number => Math.max(0, Math.floor(ms))

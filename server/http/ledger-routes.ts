@@ -1,0 +1,279 @@
+/**
+ * The ledger over HTTP: checkpoints, tiles, receipts and audits.
+ *
+ * Invariant: the secrets of a bid go to its bidder and to auditors alone; an auditor gets maxima and the reserve only when
+ * the auction is over. Source: docs/ledger.md; docs/spec.md LEDGER7, LEDGER8, AUDIT2.
+ */
+import type { HttpQueryOf } from '../../protocol/http-queries.ts'
+import { type AuctionId, type GroupId, isId, type SubjectId } from '../../protocol/ids.ts'
+import type { AuditBody, BuyerDataBody, LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
+import { writePolicy } from '../../protocol/ledger/checkpoint.ts'
+import { type Entry, writeReceipt } from '../../protocol/ledger/entry.ts'
+import { tileWidth } from '../../protocol/ledger/merkle.ts'
+import type { ledgerOperations } from '../../protocol/operations/ledger.ts'
+import { type Clock, sleep } from '../../runtime/clock.ts'
+import {
+  type Cluster,
+  ClusterError,
+  type PlacedEvent,
+  proofsPerReadMax,
+  reads,
+} from '../../state-cluster/index.ts'
+import { hasRole } from '../access/auth.ts'
+import type { HttpAnswer } from '../carrier/socket.ts'
+import type { OrderDesk } from './after-sale-routes.ts'
+import { jsonAnswer, problemAnswer } from './answers.ts'
+import { auditPage, bidderOf, ledBy } from './audit-pages.ts'
+import { identityOf } from './call-parts.ts'
+import { PacedReads } from './paced-reads.ts'
+import type { Call, Handlers } from './route.ts'
+
+/** How long a request waits for a checkpoint that covers what it asks for. */
+const signedWithinMs = 4_000
+const signedPollMs = 100
+
+export interface LedgerContext {
+  readonly cluster: Cluster
+  readonly clock: Clock
+  readonly orderDesk?: () => OrderDesk | undefined
+}
+
+type Disclosure = HttpQueryOf<'outcome'>['disclose']
+
+class NotFound extends Error {}
+
+function notFound(detail: string): never {
+  throw new NotFound(detail)
+}
+
+export function ledgerHandlers(context: LedgerContext): Pick<Handlers, keyof typeof ledgerOperations> {
+  const paced = new PacedReads(context.cluster, context.clock)
+  const ledger = new LedgerRoutes(context, paced)
+  const admitted =
+    <Query>(answer: (call: Call<Query>) => Promise<HttpAnswer>) =>
+    async (call: Call<Query>): Promise<HttpAnswer> => {
+      const { address, identity } = call
+      const isExempt = hasRole(identity, 'operator') || hasRole(identity, 'auditor')
+      try {
+        return (
+          (await paced.admit(identity?.subject ?? address, isExempt, () => answer(call))) ??
+          problemAnswer('overloaded')
+        )
+      } catch (error) {
+        if (error instanceof NotFound) return problemAnswer('not_found', { detail: error.message })
+        throw error
+      }
+    }
+  return {
+    showLedger: admitted(() => ledger.overview()),
+    showCheckpoint: admitted((call) => ledger.checkpoint(call)),
+    showTile: admitted((call) => ledger.tile(call)),
+    proveConsistency: admitted((call) => ledger.consistency(call)),
+    readAudit: admitted((call) => ledger.audit(call)),
+    showReceipt: admitted((call) => ledger.receipt(call)),
+    showOutcome: admitted((call) => ledger.outcome(call)),
+    showBuyerData: admitted((call) => buyerData(context.cluster, call)),
+  }
+}
+
+class LedgerRoutes {
+  readonly #context: LedgerContext
+  readonly #paced: PacedReads
+
+  constructor(context: LedgerContext, paced: PacedReads) {
+    this.#context = context
+    this.#paced = paced
+  }
+
+  async overview(): Promise<HttpAnswer> {
+    const all = await Promise.all(this.#context.cluster.groups.map((groupId) => this.#signed(groupId)))
+    const policy = writePolicy({
+      origins: all.map(({ origin }) => origin),
+      keys: [...new Set(all.flatMap(({ keys }) => keys))],
+      quorum: Math.min(...all.map(({ quorum }) => quorum)),
+    })
+    const groups = all.map(({ note: checkpoint, size }, group) => ({ group, size, checkpoint }))
+    return jsonAnswer(200, { policy, groups, forks: all.flatMap(({ forks }) => forks) } satisfies LedgerBody)
+  }
+
+  async checkpoint(call: Call): Promise<HttpAnswer> {
+    return plainAnswer((await this.#signed(this.#groupOf(call))).note)
+  }
+
+  async tile(call: Call): Promise<HttpAnswer> {
+    const path = /^(\d)\/((?!x000)(?:x\d{3}\/){0,3}\d{3})(?:\.p\/([1-9]\d{0,2}))?$/.exec(
+      call.params['rest'] ?? '',
+    )
+    const [, level, digits = '', part] = path ?? []
+    if (path === null || Number(part) >= tileWidth) notFound('this is not the path of a tile')
+    const place = {
+      level: Number(level),
+      index: Number(digits.replace(/\D/g, '')),
+      width: Number(part ?? tileWidth),
+    }
+    const tile = await this.#paced.read(reads.tile, { groupId: this.#groupOf(call), ...place })
+    return plainAnswer(tile ?? notFound('the ledger has no such tile yet'))
+  }
+
+  async consistency(call: Call<HttpQueryOf<'consistency'>>): Promise<HttpAnswer> {
+    const proof = await this.#paced.read(reads.consistencyProof, {
+      groupId: this.#groupOf(call),
+      ...call.query,
+    })
+    return jsonAnswer(200, {
+      proof: proof ?? notFound('the ledger has not grown from the one size to the other'),
+    })
+  }
+
+  async receipt(call: Call<HttpQueryOf<'receipt'>>): Promise<HttpAnswer> {
+    const auctionId = idOf(call) as AuctionId
+    const { disclose, seq } = call.query
+    const placed =
+      (await this.#paced.read(reads.eventAt, { auctionId, seq })) ??
+      notFound('there is no such auction, or no such event in it')
+    const isOwn = call.identity !== undefined && bidderOf(placed.event) === call.identity.subject
+    return plainAnswer(await this.#receiptOf(auctionId, placed, isOwn ? disclose : 'none'))
+  }
+
+  async outcome(call: Call<HttpQueryOf<'outcome'>>): Promise<HttpAnswer> {
+    const auctionId = idOf(call) as AuctionId
+    const found = await this.#paced.read(reads.outcome, { auctionId, bidderId: identityOf(call).subject })
+    const {
+      decidedBy,
+      own,
+      rule = '',
+    } = found ??
+    notFound('the ledger has no bid of yours in this auction; a sealed one enters it at the close')
+    const receipt = await this.#receiptOf(auctionId, own, call.query.disclose)
+    const lost = decidedBy && { rule, receipt: await this.#receiptOf(auctionId, decidedBy, 'none') }
+    return jsonAnswer(200, { receipt, ...(lost && { lost }) } satisfies OutcomeBody)
+  }
+
+  async audit(call: Call<HttpQueryOf<'audit'>>): Promise<HttpAnswer> {
+    const [groupId, id] = [this.#groupOf(call), idOf(call)]
+    const { after, bidder, limit, size } = call.query
+    const { base } = await this.#ledgerOf(groupId)
+    const auction = await this.#paced.read(reads.auction, { auctionId: id as AuctionId })
+    const isAuction = auction !== undefined
+    const range = { after: Math.max(after, base), upTo: base + size, limit }
+    const { events, next, related } = await auditPage(this.#paced, {
+      groupId,
+      id,
+      isAuction,
+      bidder,
+      ...range,
+    })
+    const isOver = ['sold', 'passed', 'cancelled'].includes(auction?.status ?? '')
+    const ofAuditor = isOver ? 'all' : 'party'
+    const entries = await this.#prove(
+      groupId,
+      size,
+      events,
+      hasRole(call.identity, 'auditor') ? ofAuditor : 'none',
+    )
+    const more = !isAuction && after === 0 && groupId === 0 ? await this.#auctionsOf(id) : []
+    return jsonAnswer(200, {
+      entries,
+      related: [...related, ...more],
+      ...(next !== undefined && { next }),
+    } satisfies AuditBody)
+  }
+
+  /** Those of an order or a bidder that no stream of this id names. */
+  async #auctionsOf(id: string): Promise<AuditBody['related']> {
+    // An audit of the auctions does not depend on the database of orders.
+    const order = await this.#context
+      .orderDesk?.()
+      ?.order(id)
+      .catch((error: unknown) => {
+        if (Object(error).retryable !== true) throw error
+      })
+    return order ? [{ id: order.auctionId }] : await ledBy(this.#paced, id as SubjectId)
+  }
+
+  #groupOf({ params }: Call): GroupId {
+    return (
+      this.#context.cluster.groups.find((groupId) => String(groupId) === params['group']) ??
+      notFound('there is no such group')
+    )
+  }
+
+  async #ledgerOf(groupId: GroupId) {
+    const ledger = await this.#paced.read(reads.ledger, { groupId })
+    return (
+      ledger ??
+      notFound('this house keeps no ledger: see MARTILLO_LEDGER, and `martillo house configure --upgrade`')
+    )
+  }
+
+  /** A checkpoint that covers a position, or all that there is now. */
+  async #signed(groupId: GroupId, position?: number) {
+    const { clock } = this.#context
+    const untilMs = clock.monotonicMs() + signedWithinMs
+    const first = await this.#ledgerOf(groupId)
+    const needed = position === undefined ? first.size : position - first.base
+    for (let { head } = first; ; { head } = await this.#ledgerOf(groupId)) {
+      if (head.signed !== undefined && head.signed.size >= needed) return { ...head, ...head.signed }
+      if (clock.monotonicMs() >= untilMs)
+        throw new ClusterError('unavailable', 'no majority has signed the ledger')
+      await sleep(clock, signedPollMs)
+    }
+  }
+
+  async #receiptOf(auctionId: AuctionId, placed: PlacedEvent, disclose: Disclosure): Promise<string> {
+    const groupId = this.#context.cluster.groupOf(auctionId)
+    const { note, size } = await this.#signed(groupId, placed.position)
+    const [entry] = await this.#prove(groupId, size, [placed], disclose)
+    return writeReceipt(entry as Entry, note)
+  }
+
+  async #prove(
+    groupId: GroupId,
+    size: number,
+    all: readonly PlacedEvent[],
+    disclose: Disclosure,
+  ): Promise<readonly Entry[]> {
+    const entries: Entry[] = []
+    const shown = (['party', 'amount'] as const).filter((name) => disclose === 'all' || disclose === name)
+    for (let at = 0; at < all.length; at += proofsPerReadMax) {
+      const events = all.slice(at, at + proofsPerReadMax)
+      const proven = await this.#paced.read(reads.inclusionProofs, { groupId, size, events })
+      for (const one of proven ?? notFound('this is older than the ledger, or the ledger has no such size'))
+        entries.push({
+          index: one.index,
+          leaf: one.leaf,
+          secrets: shown.flatMap((name) => one[name] ?? []),
+          proof: one.proof,
+        })
+    }
+    return entries
+  }
+}
+
+async function buyerData(cluster: Cluster, call: Call): Promise<HttpAnswer> {
+  const [id, reader] = [idOf(call), identityOf(call)]
+  if (reader.subject !== id && !hasRole(reader, 'operator'))
+    return problemAnswer('role_missing', { detail: 'the data of a buyer are for itself and for operators' })
+  const buyer = await cluster.read(reads.buyer, { buyerId: id as SubjectId })
+  const webhooks = [buyer?.endpoint ?? [], ...(buyer?.endpoints ?? []).map(({ url }) => url)].flat()
+  return jsonAnswer(200, {
+    id,
+    ...(buyer && { name: buyer.name }),
+    interests: buyer?.interests ?? [],
+    webhooks,
+  } satisfies BuyerDataBody)
+}
+
+function idOf({ params: { id } }: Call): string {
+  return isId(id) ? id : notFound('this is not an id')
+}
+
+/** Not cached, tiles either: a restored house has other ones at the same addresses. */
+function plainAnswer(body: string | Uint8Array): HttpAnswer {
+  const type = typeof body === 'string' ? 'text/plain; charset=utf-8' : 'application/octet-stream'
+  return {
+    status: 200,
+    headers: { 'Content-Type': type, 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff' },
+    body,
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * Turns events into the leaves of a ledger.
+ *
+ * Hashes of leaves are public and events are easy to guess, so each leaf and each secret has a salt of its own. Salts are
+ * not stored: they are the AES-CTR key stream of the ledger's seed, 48 bytes for each position.
+ * Invariant: a leaf depends on seed, position and event alone, and never changes once released, names of fields included.
+ * Source: RFC 8785; protocol/ledger/entry.ts; docs/spec.md LEDGER3.
+ */
+import { createCipheriv, hash } from 'node:crypto'
+import { type BidPlaced, type Leaf, type StreamEvent, splitSecrets } from '../machine/index.ts'
+
+const blocksPerPosition = 3
+const bytesPerPosition = 16 * blocksPerPosition
+/** In base64. */
+const saltsLength = 64
+/** 126 bits. */
+const saltLength = 21
+
+/** The salts of `count` positions in a row; the function takes one of these positions. */
+export function saltsFrom(seed: string, first: number, count: number): (position: number) => string {
+  const counter = Buffer.alloc(16)
+  counter.writeBigUInt64BE(BigInt(first * blocksPerPosition), 8)
+  const cipher = createCipheriv('aes-256-ctr', hash('sha256', `salts ${seed}`, 'buffer'), counter)
+  const all = cipher.update(Buffer.alloc(count * bytesPerPosition)).toString('base64url')
+  return (position) => all.slice((position - first) * saltsLength, (position - first + 1) * saltsLength)
+}
+
+const needsNoEscape = /^[ !#-[\]-~]*$/
+const quoted = (text: string): string => (needsNoEscape.test(text) ? `"${text}"` : JSON.stringify(text))
+
+/** JSON with sorted keys. */
+export function canonical(value: unknown): string {
+  if (typeof value === 'string') return quoted(value)
+  if (typeof value !== 'object' || value === null) return String(value)
+  if (Array.isArray(value)) return `[${value.map(canonical).join(',')}]`
+  let text = ''
+  for (const name of Object.keys(value).sort()) {
+    const field = (value as Readonly<Record<string, unknown>>)[name]
+    if (field !== undefined) text += `${text === '' ? '' : ','}${quoted(name)}:${canonical(field)}`
+  }
+  return `{${text}}`
+}
+
+/** The parts of an event (`splitSecrets`), each as canonical JSON. */
+interface Parts {
+  readonly open: string
+  readonly party?: string | undefined
+  readonly amount?: string | undefined
+}
+
+/** The definition. The two events of every bid are spelled out below for speed, and a test holds them to it. */
+export function partsOf(event: StreamEvent): Parts {
+  const { amount, open, party } = splitSecrets(event)
+  return { open: canonical(open), party: party && canonical(party), amount: amount && canonical(amount) }
+}
+
+function partsOfBid(bid: BidPlaced): Parts {
+  const { arrival, secret } = bid
+  const arrived =
+    arrival === undefined
+      ? ''
+      : `"arrival":{"clockErrorMs":${arrival.clockErrorMs},"serverId":${quoted(arrival.serverId)},"waitMs":${arrival.waitMs}},`
+  return {
+    open: `{${arrived}"askingBid":${bid.askingBid},"atMs":${bid.atMs},"auctionId":${quoted(bid.auctionId)},"bidCount":${bid.bidCount},"bidder":"${bid.bidder}","epoch":${bid.epoch},"highBidder":"${bid.highBidder}","price":${bid.price},"reserve":"${bid.reserve}","seq":${bid.seq},"type":"bid_placed"}`,
+    party: `{"bidderId":${quoted(secret.bidderId)},"requestId":${quoted(secret.requestId)}}`,
+    amount: `{"amount":${secret.amount},"kind":"${secret.kind}"}`,
+  }
+}
+
+export function quickPartsOf(event: StreamEvent): Parts {
+  if (event.type === 'bid_placed') return partsOfBid(event)
+  if (event.type !== 'outbid' || event.askingBid === undefined) return partsOf(event)
+  return {
+    open: `{"askingBid":${event.askingBid},"atMs":${event.atMs},"auctionId":${quoted(event.auctionId)},"bidderId":${quoted(event.bidderId)},"epoch":${event.epoch},"price":${event.price},"seq":${event.seq},"type":"outbid"}`,
+  }
+}
+
+/** `salts`: those of this position. */
+export function leafOf(event: StreamEvent, position: number, salts: string): Leaf {
+  const parts = quickPartsOf(event)
+  const begun = `{"event":${parts.open},"position":${position},"salt":"${salts.slice(0, saltLength)}"`
+  if (parts.party === undefined || parts.amount === undefined) return { leaf: `${begun}}` }
+  const party = `["${salts.slice(saltLength, 2 * saltLength)}",${parts.party}]`
+  const amount = `["${salts.slice(2 * saltLength, 3 * saltLength)}",${parts.amount}]`
+  const leaf = `${begun},"secrets":["${hash('sha256', party, 'base64')}","${hash('sha256', amount, 'base64')}"]}`
+  return { leaf, party, amount }
+}
+
+/** RFC 6962 §2.1, as Latin-1 text. */
+export const hashOfLeaf = ({ leaf }: Leaf): string => hash('sha256', `\0${leaf}`, 'binary')

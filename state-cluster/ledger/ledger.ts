@@ -1,0 +1,109 @@
+/**
+ * The ledger of one replica: every event of its journal as a leaf.
+ *
+ * Events wait here and are hashed in batches, after the replies to their commands have left. Signing is left to cosigner.ts.
+ * Invariant: leaf `i` is the event at position `base + i + 1`, and whatever is read or frozen includes all events added.
+ * Source: docs/ledger.md; docs/spec.md LEDGER1, LEDGER2.
+ */
+import { hash } from 'node:crypto'
+import { consistencySpans, inclusionSpans, type Span, tileWidth } from '../../protocol/ledger/merkle.ts'
+import type { LedgerHead, LedgerReader, PlacedEvent, ProvenLeaf, StreamEvent } from '../machine/index.ts'
+import type { PendingEvents } from '../storage/checkpoint.ts'
+import type { HashListPlace } from '../storage/hash-list.ts'
+import { hashOfLeaf, leafOf, saltsFrom } from './leaves.ts'
+import { Tree } from './tree.ts'
+
+/** About a millisecond of hashing. */
+const batchEvents = 256
+
+export interface LedgerOptions extends HashListPlace {
+  readonly seed: string
+  /** Leaves that are on the disk. */
+  readonly size: number
+}
+
+/** Every method but `add` may throw StoreError `corrupt`. */
+export class Ledger implements LedgerReader {
+  /** Set by the cosigner. */
+  head: LedgerHead = { keys: [], quorum: 1, forks: [] }
+  readonly #options: LedgerOptions
+  readonly #tree: Tree
+  #waiting: StreamEvent[] = []
+
+  constructor(options: LedgerOptions) {
+    this.#options = options
+    this.#tree = new Tree(options, options.size)
+  }
+
+  get size(): number {
+    return this.#tree.size + this.#waiting.length
+  }
+
+  /** A restored or recovered house goes on from an older tree, so each timeline has a name of its own. */
+  originIn(timeline: string | undefined): string {
+    const { groupId, seed } = this.#options
+    return `martillo/${hash('sha256', `origin ${seed} ${timeline ?? ''}`).slice(0, 24)}/${groupId}`
+  }
+
+  /** The events of the next entry. */
+  add(events: readonly StreamEvent[]): void {
+    for (const event of events) this.#waiting.push(event)
+  }
+
+  /** Hashes the waiting events, if they make a batch. */
+  hashBatch(): void {
+    if (this.#waiting.length >= batchEvents) this.current()
+  }
+
+  /** The tree of all events so far. */
+  current(): Tree {
+    const events = this.#waiting
+    if (events.length === 0) return this.#tree
+    this.#waiting = []
+    let position = this.#options.base + this.#tree.size + 1
+    const saltsAt = saltsFrom(this.#options.seed, position, events.length)
+    for (const event of events) {
+      this.#tree.append(hashOfLeaf(leafOf(event, position, saltsAt(position))))
+      position += 1
+    }
+    return this.#tree
+  }
+
+  rootAt(size: number): Uint8Array {
+    return this.current().hashOf({ from: 0, to: size })
+  }
+
+  prove({ event, position }: PlacedEvent, size: number): ProvenLeaf {
+    const { base, seed } = this.#options
+    const index = position - base - 1
+    const leaf = leafOf(event, position, saltsFrom(seed, position, 1)(position))
+    return { ...leaf, index, proof: this.#hashesOf(inclusionSpans(index, size)) }
+  }
+
+  consistency(oldSize: number, size: number): readonly string[] {
+    return this.#hashesOf(consistencySpans(oldSize, size))
+  }
+
+  tile(level: number, index: number, width: number): Uint8Array | undefined {
+    const hashes = this.current().levels[level]
+    const from = index * tileWidth
+    return hashes !== undefined && from + width <= hashes.length ? hashes.read(from, from + width) : undefined
+  }
+
+  /** Begins a checkpoint: the writes of the history, then those of the tree. */
+  freezeAfter({ count, writes }: PendingEvents): PendingEvents {
+    return { count, writes: chain([writes, ...this.current().freeze()]) }
+  }
+
+  thaw(): void {
+    this.#tree.thaw()
+  }
+
+  #hashesOf(spans: readonly Span[]): readonly string[] {
+    return spans.map((span) => Buffer.from(this.current().hashOf(span)).toString('base64'))
+  }
+}
+
+function* chain<T>(parts: readonly Iterable<T>[]): Generator<T> {
+  for (const part of parts) yield* part
+}

@@ -1,0 +1,88 @@
+/**
+ * The Merkle tree of a ledger, stored as tiles.
+ *
+ * Level 0 has the hash of each leaf, and each level above the root of 256 hashes below. Nodes between levels are computed.
+ * Invariant: the tree keeps no state beside its levels, so a start, a snapshot and a restore need nothing else.
+ * Source: RFC 6962 §2.1; c2sp.org/tlog-tiles; docs/spec.md LEDGER2.
+ */
+import { hash } from 'node:crypto'
+import { hashBytes, nodeHash, type Span, splitOf, tileWidth } from '../../protocol/ledger/merkle.ts'
+import { sha256 } from '../../runtime/signatures.ts'
+import type { EventsWrite } from '../storage/checkpoint.ts'
+import { HashList, type HashListPlace } from '../storage/hash-list.ts'
+
+/** Positions have 48 bits. */
+const levelCount = 6
+/** Subtrees of so many stored hashes or fewer are computed in one go; the others are remembered. */
+const foldedMax = 8
+/** Anybody who asks for proofs can fill this; then it begins anew. */
+const rememberedMax = 8_192
+
+const node = Buffer.alloc(1 + 2 * hashBytes, 1)
+
+/** The root of a power of two of hashes, as Latin-1 text. Overwrites them. */
+export function fold(hashes: Buffer): string {
+  for (let end = hashes.length; end > hashBytes; end /= 2)
+    for (let at = 0; at < end; at += 2 * hashBytes) {
+      for (let byte = 0; byte < 2 * hashBytes; byte++) node[1 + byte] = hashes[at + byte] as number
+      hashes.write(hash('sha256', node, 'binary'), at / 2, 'latin1')
+    }
+  return hashes.toString('latin1', 0, hashBytes)
+}
+
+/** Every method may throw StoreError `corrupt`. */
+export class Tree {
+  readonly levels: readonly HashList[]
+  readonly #remembered = new Map<string, Uint8Array>()
+
+  /** The disk has at least `size` leaves. */
+  constructor(place: HashListPlace, size: number) {
+    this.levels = Array.from(
+      { length: levelCount },
+      (_, level) => new HashList(place, level, Math.floor(size / tileWidth ** level)),
+    )
+  }
+
+  get size(): number {
+    return (this.levels[0] as HashList).length
+  }
+
+  /** `leafHash`: as Latin-1 text. */
+  append(leafHash: string): void {
+    let next = leafHash
+    for (const level of this.levels) {
+      level.push(next)
+      if (level.length % tileWidth !== 0) return
+      next = fold(level.read(level.length - tileWidth, level.length))
+    }
+  }
+
+  /** The hash of a subtree of the tree at any size so far: its root, or a span of a proof. */
+  hashOf(span: Span): Uint8Array {
+    const { from, to } = span
+    let [level, count] = [0, to - from]
+    if (count === 0) return sha256('')
+    for (; count % tileWidth === 0; count /= tileWidth) level += 1
+    if (foldedMax % count === 0) {
+      const first = from / tileWidth ** level
+      return Buffer.from(fold((this.levels[level] as HashList).read(first, first + count)), 'latin1')
+    }
+    const name = `${from}-${to}`
+    const known = this.#remembered.get(name)
+    if (known !== undefined) return known
+    const split = splitOf(span)
+    const made = nodeHash(sha256, this.hashOf({ from, to: split }), this.hashOf({ from: split, to }))
+    if (this.#remembered.size >= rememberedMax) this.#remembered.clear()
+    this.#remembered.set(name, made)
+    return made
+  }
+
+  /** See `HashList`. */
+  freeze(): readonly Iterable<EventsWrite>[] {
+    return this.levels.map((level) => level.freeze())
+  }
+
+  thaw(): void {
+    for (const level of this.levels) level.thaw()
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * The domain of the ledger: where it begins, and the records that an audit needs.
+ *
+ * Invariant: no rule and no reply depends on it. Source: docs/ledger.md; docs/spec.md LEDGER1, LEDGER4.
+ */
+import type { Domain } from '../../domain.ts'
+import { dossierEvents, trailEvents } from './events.ts'
+import { LedgerOpening, openingKind, openLedger, openLedgerCommand } from './opening.ts'
+import { recordEntry } from './records.ts'
+
+export const ledger: Domain = {
+  name: 'ledger',
+  firstCode: 176,
+  commands: [{ ...openLedgerCommand, run: openLedger, feature: () => 'ledger', mayRepeat: true }],
+  replies: [],
+  streams: {
+    dossier: { code: 176, key: 'auctionId', audience: 'house' },
+    trail: { code: 177, key: 'trailId', audience: 'house' },
+  },
+  events: { dossier: dossierEvents, trail: trailEvents },
+  parts: () => ({ ledger: new LedgerOpening() }),
+  rowKinds: [openingKind],
+  rows: (state) => (state.ledger.isOpen ? [state.ledger] : []),
+  loader: (state) => ({
+    load({ value }) {
+      state.ledger.load(value)
+      state.changes.load(state.ledger)
+      return true
+    },
+    finish: () => [],
+  }),
+  endEntry: recordEntry,
+}

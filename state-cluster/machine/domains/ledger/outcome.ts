@@ -1,0 +1,76 @@
+/**
+ * Finds a bidder's last bid in an auction, and the event that decided against it.
+ *
+ * Invariant: the rule follows from public events and the bidder's own bid, so it tells nothing of another maximum.
+ * Source: docs/spec.md LEDGER8.
+ */
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { PlacedEvent } from '../../events.ts'
+import type { ReadSource } from '../../read.ts'
+import { streamCodes } from '../../tables.ts'
+import type { Auction } from '../auctions/auction.ts'
+import type { BidPlaced } from '../auctions/events.ts'
+import { standingIn } from '../auctions/visibility.ts'
+
+/** How far from a bid its rival is looked for. Beyond that, the last bid of the high bidder stands for it. */
+const searchedMax = 256
+
+interface Outcome {
+  readonly own: PlacedEvent
+  readonly rule?: string
+  readonly decidedBy?: PlacedEvent
+}
+
+/** `seq`: 1 to that of the auction. */
+export function placedAt(source: ReadSource, { id }: Auction, seq: number): PlacedEvent {
+  const stream = { kind: streamCodes.auction, key: id }
+  return source.eventsAfter(stream, source.positionOf(id, seq) - 1, 1)[0] as PlacedEvent
+}
+
+/** `undefined`: the journal has no bid of this bidder, or not yet. */
+export function outcomeOf(source: ReadSource, auction: Auction, bidderId: SubjectId): Outcome | undefined {
+  const { format, highBidder, id, seq, status } = auction
+  const bidder = auction.bidderOf(bidderId)
+  if (bidder === undefined || bidder.maxSeq === 0) return undefined
+  const own = format.isSealed
+    ? source
+        .eventsAfter({ kind: streamCodes.dossier, key: id }, 0, Number.MAX_SAFE_INTEGER)
+        .find(({ event }) => event.type === 'bid_unsealed' && event.bidderId === bidderId)
+    : placedAt(source, auction, bidder.maxSeq)
+  if (own === undefined) return undefined
+  const decided = (rule: string, at: number): Outcome => ({
+    own,
+    rule,
+    decidedBy: placedAt(source, auction, at),
+  })
+  if (status === 'cancelled') return decided('CLOSE5', seq)
+  if (own.event.type === 'bid_placed' && highBidder !== bidder) {
+    const { rival = highBidder?.maxSeq ?? seq, rule } = rivalOf(source, auction, own.event)
+    return decided(rule, rival)
+  }
+  if (standingIn(auction, bidder).status !== 'lost') return { own }
+  if (status === 'passed') return decided(format.hasUnits ? 'UNITS3' : 'RESERVE2', seq)
+  return decided(format.hasUnits ? 'UNITS1' : 'SEALED1', seq)
+}
+
+function rivalOf(
+  source: ReadSource,
+  auction: Auction,
+  own: BidPlaced,
+): { rule: string; rival: number | undefined } {
+  const bidsIn = (from: number, to: number): readonly BidPlaced[] => {
+    const bids: BidPlaced[] = []
+    for (const event of source.events(auction.id, Math.max(1, from), Math.min(to, auction.seq + 1)))
+      if (event.type === 'bid_placed') bids.push(event)
+      else if (event.type === 'bid_retracted') bids.pop()
+    return bids
+  }
+  if (own.highBidder !== own.bidder) {
+    const rival = bidsIn(own.seq - searchedMax, own.seq).findLast(({ bidder }) => bidder === own.highBidder)
+    return { rule: own.price === own.secret.amount ? 'BID7' : 'BID6', rival: rival?.seq }
+  }
+  const rival = bidsIn(own.seq + 1, own.seq + searchedMax).find(({ highBidder }) => highBidder !== own.bidder)
+  const isBought =
+    rival !== undefined && rival.price === auction.terms.buyNow && rival.atMs === auction.endedAtMs
+  return { rule: isBought ? 'BUYNOW1' : 'BID5', rival: rival?.seq }
+}

@@ -1,0 +1,70 @@
+/**
+ * Writes dossiers and trails, from the other events of an entry.
+ *
+ * Invariant: nothing is written while the ledger is not open, and nothing of a sealed bid before `bids_opened`.
+ * Source: docs/spec.md LEDGER4, SEALED2.
+ */
+
+import { type AuctionId, isId } from '../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../protocol/lots.ts'
+import type { ApplyContext } from '../../domain.ts'
+import { type Auction, aliasOf } from '../auctions/auction.ts'
+import { standingBidders } from '../auctions/lifecycle.ts'
+import type { ActFacts } from '../house/acts.ts'
+
+export function recordEntry(context: ApplyContext): void {
+  const { events, state } = context
+  if (!state.ledger.isOpen) return
+  for (let at = 0, end = events.length; at < end; at++) {
+    const event = events[at]
+    if (event?.type === 'act_done') fileAct(context, event, state.group.eventsMade + 1 + at)
+    else if (event?.type === 'bids_opened') unseal(context, state.auctions.inMemory(event.auctionId))
+  }
+}
+
+function fileAct(context: ApplyContext, facts: ActFacts, actAt: number): void {
+  const { act, object = '' } = facts
+  const { atMs, state } = context
+  const auction = state.auctions.inMemory(object as AuctionId)
+  if (auction !== undefined) {
+    if (act === 'create_auction') recordTerms(context, auction)
+    context.publish({ type: 'act_filed', auctionId: auction.id, atMs, actAt })
+  }
+  for (const trailId of new Set(idsOf(facts, auction)))
+    if (isId(trailId)) context.publish({ type: 'act_indexed', trailId, atMs, actAt })
+}
+
+/** The ids under which an act is found, beside its auction. */
+function idsOf({ act, actor, object, request }: ActFacts, auction: Auction | undefined): readonly unknown[] {
+  // The object of an act on a paddle is `SALE/NUMBER`.
+  if (auction === undefined) return [actor, request, object?.split('/')[0]]
+  if (act === 'create_auction') return [actor, lotOfId(auction.id)?.saleId]
+  // Who led a cancelled auction has nothing of it in its account.
+  return [actor, request, act === 'cancel_auction' && auction.highBidder?.id]
+}
+
+function recordTerms(context: ApplyContext, { id: auctionId, terms }: Auction): void {
+  const { bidsOnLadder, buyNow, currency, durationMs, increments, item, openingBid } = terms
+  const { own, reserve, sellerId, softClose, title } = terms
+  context.publish({
+    type: 'terms_recorded',
+    auctionId,
+    atMs: context.atMs,
+    format: terms.format.name,
+    ...{ sellerId, title, currency, openingBid, durationMs, increments, bidsOnLadder },
+    ...(own !== undefined && { formatTerms: own }),
+    ...(reserve !== undefined && { reserve }),
+    ...(buyNow !== undefined && { buyNow }),
+    ...(softClose !== undefined && { softClose }),
+    ...(item !== undefined && { item }),
+  })
+}
+
+function unseal(context: ApplyContext, auction: Auction | undefined): void {
+  if (auction === undefined) return
+  for (const bidder of standingBidders(auction)) {
+    const { id: bidderId, maxBid: amount, offers, order } = bidder
+    const bid = { bidder: aliasOf(bidder), order, bidderId, amount, offers }
+    context.publish({ type: 'bid_unsealed', auctionId: auction.id, atMs: context.atMs, ...bid })
+  }
+}

@@ -1,0 +1,39 @@
+/**
+ * What is read of a ledger, and the port by which a replica answers.
+ *
+ * Invariant: a leaf comes with all its secrets; the server decides which of them a client gets.
+ * Source: docs/spec.md LEDGER7.
+ */
+import { count, list, message, optional, text, type ValueOf } from '../../../../wire/codec.ts'
+import type { PlacedEvent } from '../../events.ts'
+
+export const ledgerHead = message('head of a ledger', {
+  /** The latest checkpoint that a majority has signed. */
+  signed: optional(message('checkpoint', { origin: text(), size: count, note: text() })),
+  /** Verifier keys of the voters that this node has heard since it started. */
+  keys: list(text()),
+  quorum: count,
+  forks: list(message('fork', { nodeId: count, checkpoints: list(text()) })),
+})
+export type LedgerHead = ValueOf<typeof ledgerHead>
+
+export const provenLeaf = message('proven leaf', {
+  index: count,
+  leaf: text(),
+  party: optional(text()),
+  amount: optional(text()),
+  /** In base64. */
+  proof: list(text()),
+})
+export type ProvenLeaf = ValueOf<typeof provenLeaf>
+export type Leaf = Omit<ProvenLeaf, 'index' | 'proof'>
+
+/** Sizes and positions must be within the ledger. */
+export interface LedgerReader {
+  readonly head: LedgerHead
+  readonly size: number
+  prove(placed: PlacedEvent, size: number): ProvenLeaf
+  consistency(oldSize: number, size: number): readonly string[]
+  /** `undefined`: the tree is not so large. */
+  tile(level: number, index: number, width: number): Uint8Array | undefined
+}

@@ -1,0 +1,131 @@
+/**
+ * Checks the stored history against the stored ledger, and both against signed checkpoints.
+ *
+ * Checksums find accidents. This also finds a change whose checksum was made anew, and, with a checkpoint that was kept
+ * elsewhere, one for which the whole tree was.
+ * Invariant: every stored event and every hash up to the last checkpoint of the state is read. Source: docs/spec.md LEDGER11.
+ */
+import type { GroupId } from '../../protocol/ids.ts'
+import type { Checkpoint } from '../../protocol/ledger/checkpoint.ts'
+import { tileWidth } from '../../protocol/ledger/merkle.ts'
+import { areEqual, invalid } from '../../protocol/ledger/primitives.ts'
+import { systemTiming } from '../../wire/timing.ts'
+import { groupsOf } from '../groups.ts'
+import { hashOfLeaf, leafOf, saltsFrom } from '../ledger/leaves.ts'
+import { fold, type Tree } from '../ledger/tree.ts'
+import { AppliedState } from '../replica/applied-state.ts'
+import { dataFolder } from '../storage/data-folder.ts'
+import { isHashBlock } from '../storage/hash-list.ts'
+import { eventsRange } from '../storage/layout.ts'
+import { readMeta } from '../storage/meta.ts'
+import { pagesOf } from '../storage/pages.ts'
+import { StoreError, type StoreReader, type StoreRow } from '../storage/store.ts'
+
+export interface CheckedLedger extends Checkpoint {
+  readonly groupId: GroupId
+  /** Leaves whose events are gone, in a house that removes history by age. */
+  readonly removed: number
+  /** Leaves that a given checkpoint covers. */
+  readonly signedSize: number
+}
+
+export interface CheckOptions {
+  /** Verified by the caller. */
+  readonly checkpoints: readonly Checkpoint[]
+  readonly onProgress?: (done: number, total: number) => void
+}
+
+/** The folder must not be in use. Rejects with `ProofError` or StoreError. */
+export async function checkFolder(dataDir: string, options: CheckOptions): Promise<readonly CheckedLedger[]> {
+  const folder = dataFolder(dataDir)
+  if (!folder.hasData)
+    throw new StoreError('foreign_data', `${dataDir} is not the data folder of a house or state node`)
+  const { afterTurn, clock } = systemTiming
+  const lock = await folder.lock(clock.nowMs())
+  const store = await folder.open().catch(async (error: unknown) => {
+    await lock.release()
+    throw error
+  })
+  try {
+    const checked: CheckedLedger[] = []
+    for (const groupId of groupsOf(readMeta(store)?.groupCount ?? 0))
+      checked.push(
+        checkLedger(store, groupId, await AppliedState.open({ store, groupId, afterTurn }), options),
+      )
+    const foreign = options.checkpoints.find(({ origin }) => !checked.some((one) => one.origin === origin))
+    return foreign === undefined ? checked : invalid(`the folder has no ledger ${foreign.origin}`)
+  } finally {
+    await store.close()
+    await lock.release()
+  }
+}
+
+/** `applied`: with nothing applied since its last checkpoint. Throws `ProofError` or StoreError `corrupt`. */
+export function checkLedger(
+  reader: StoreReader,
+  groupId: GroupId,
+  applied: AppliedState,
+  options: CheckOptions,
+): CheckedLedger {
+  const { history, ledger = invalid(`group ${groupId} has no ledger`), state } = applied
+  const { base, seed } = state.ledger
+  const { size } = ledger
+  const tree = ledger.current()
+  const at = (index: number): string => `group ${groupId}, position ${base + index + 1}`
+  const mayBeRemoved = state.retention.removed.position > 0
+  const isSeen = new Uint8Array(size)
+  let count = 0
+  let damage: StoreError | undefined
+  const eventsIn = (row: StoreRow) => {
+    try {
+      return isHashBlock(row.key) ? [] : history.eventsIn(row)
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error
+      // Which positions the block had shows at the end, as those that no other has.
+      damage ??= error
+      return []
+    }
+  }
+  for (const page of pagesOf(reader, eventsRange(groupId))) {
+    for (const { event, position } of page.flatMap(eventsIn)) {
+      const index = position - base - 1
+      // The mark that a removed auction leaves is not an event of the journal.
+      if (index < 0 || index >= size || (mayBeRemoved && event.type === 'auction_removed')) continue
+      const hash = hashOfLeaf(leafOf(event, position, saltsFrom(seed, position, 1)(position)))
+      if (isSeen[index] === 1 || hash !== tree.levels[0]?.read(index, index + 1).toString('latin1'))
+        invalid(`${at(index)}: the stored ${event.type} is not the event in the ledger`)
+      isSeen[index] = 1
+      count += 1
+    }
+    options.onProgress?.(count, size)
+  }
+  if (count < size && !mayBeRemoved)
+    invalid(`${at(isSeen.indexOf(0))}: ${damage?.message ?? 'the event is missing'}`)
+  if (damage !== undefined) throw damage
+  checkLevels(tree, at)
+  const origin = ledger.originIn(state.house.timeline)
+  const signed = options.checkpoints.filter((one) => one.origin === origin)
+  for (const one of signed) {
+    if (one.size > size)
+      invalid(
+        `${at(size)}: the folder ends here, before the checkpoint; it is older, was cut, or its node was killed`,
+      )
+    if (!areEqual(one.root, ledger.rootAt(one.size)))
+      invalid(`${at(one.size - 1)}: the ledger up to here is not the signed one`)
+  }
+  const signedSize = Math.max(0, ...signed.map((one) => one.size))
+  return { groupId, origin, size, root: ledger.rootAt(size), removed: size - count, signedSize }
+}
+
+function checkLevels({ levels }: Tree, at: (index: number) => string): void {
+  for (const [level, below] of levels.entries()) {
+    const above = levels[level + 1]
+    for (let index = 0; index < (above?.length ?? 0); index++) {
+      const root = fold(below.read(index * tileWidth, (index + 1) * tileWidth))
+      if (root !== above?.read(index, index + 1).toString('latin1'))
+        invalid(
+          `${at(index * tileWidth ** (level + 1))}: the tile of level ${level} from here has another root`,
+        )
+    }
+  }
+}

@@ -1,0 +1,74 @@
+/**
+ * Runs the cosigners of a node, one for each group.
+ *
+ * Invariant: a replica that has ended or is installing a snapshot signs nothing, and neither does a leader whose
+ * timeline has not begun. Source: docs/spec.md LEDGER5.
+ */
+import type { GroupId } from '../../protocol/ids.ts'
+import type { CancelTimer, Clock } from '../../runtime/clock.ts'
+import type { Signer } from '../../runtime/signatures.ts'
+import { ClusterError } from '../cluster.ts'
+import { Cosigner, type LedgerAlarm, type SignedGroup } from '../ledger/cosigner.ts'
+import type { Cosignature } from '../peers/cosignature.ts'
+import type { Replica } from '../replica/replica.ts'
+
+/** A receipt waits for about so long at most. A ledger that has not grown is not signed again. */
+const signEveryMs = 500
+
+export interface CosigningOptions {
+  readonly nodeId: number
+  readonly signer: Signer
+  readonly clock: Clock
+  readonly replicas: readonly Replica[]
+  readonly broadcast: (groupId: GroupId, cosignature: Cosignature) => void
+  readonly alarm: (alarm: LedgerAlarm, groupId: GroupId) => void
+}
+
+export class Cosigning {
+  readonly #clock: Clock
+  readonly #groups: readonly { readonly replica: Replica; readonly cosigner: Cosigner }[]
+  #cancelTick: CancelTimer | undefined
+
+  constructor({ alarm, broadcast, clock, nodeId, replicas, signer }: CosigningOptions) {
+    this.#clock = clock
+    this.#groups = replicas.map((replica) => ({
+      replica,
+      cosigner: new Cosigner({
+        nodeId,
+        signer,
+        nowMs: () => clock.nowMs(),
+        broadcast: (cosignature) => broadcast(replica.groupId, cosignature),
+        alarm: (raised) => alarm(raised, replica.groupId),
+      }),
+    }))
+  }
+
+  start(): void {
+    this.#cancelTick = this.#clock.setTimer(signEveryMs, () => {
+      this.start()
+      for (const { cosigner, replica } of this.#groups) withLedger(replica, (group) => cosigner.tick(group))
+    })
+  }
+
+  stop(): void {
+    this.#cancelTick?.()
+  }
+
+  receive(from: number, groupId: GroupId, cosignature: Cosignature): void {
+    const one = this.#groups[groupId]
+    if (one !== undefined) withLedger(one.replica, (group) => one.cosigner.receive(group, from, cosignature))
+  }
+}
+
+function withLedger(replica: Replica, work: (group: SignedGroup) => void): void {
+  try {
+    replica.read(({ ledger, state }) => {
+      if (ledger === undefined) return
+      const origin = ledger.originIn(state.house.timeline)
+      work({ ledger, origin, isLeader: replica.status().ready, voters: replica.voters })
+    })
+  } catch (error) {
+    // The replica has reported why it cannot be read, and signatures are sent again.
+    if (!(error instanceof ClusterError)) throw error
+  }
+}
