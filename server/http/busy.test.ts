@@ -27,6 +27,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     cluster.propose = () => new Promise((settle) => outcomes.push(settle))
     const backlog = new Backlog(clock)
     const context = {
+      arrivals: { of: () => undefined },
       admission: { bid: () => 0, worked: () => {} },
       backlog,
       clock,
@@ -37,7 +38,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
       ({ operation }) => operation.method === 'POST' && operation.path === wanted,
     )
     const answers: unknown[] = []
-    while (!backlog.isFull) answers.push(route?.handle(call, body))
+    while (!backlog.isFull && answers.length < 100_000) answers.push(route?.handle(call, body))
     const most = outcomes.length
     expect(most).toBeGreaterThan(255)
     expect(await route?.handle(call, body)).toMatchObject({ status: 503 })

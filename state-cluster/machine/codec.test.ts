@@ -44,7 +44,14 @@ function entries(count = 1_500, seed = 1) {
     commands: [{ type: 'refuse_command' }, { type: 'refuse_command', request }],
   }
   const trace = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`
-  const marked: MachineEntry = { version: 1, atMs: startMs, commands: [{ type: 'mark_trace', trace }] }
+  const marked: MachineEntry = {
+    version: 1,
+    atMs: startMs,
+    commands: [
+      { type: 'mark_trace', trace },
+      { type: 'open_ledger', seed: 'seed' },
+    ],
+  }
   return [shift, note, timeline, refusals, marked, ...Array.from({ length: count }, () => stream.next())]
 }
 
@@ -303,6 +310,8 @@ describe('events and replies', () => {
   it('ENTRY1: events decode to equal ones, each in its own kind of stream', () => {
     const expected = [
       'act_done',
+      'act_filed',
+      'act_indexed',
       'announced',
       'asking_bid_set',
       'auction_cancelled',
@@ -315,6 +324,7 @@ describe('events and replies', () => {
       'auction_sold',
       'bid_placed',
       'bid_retracted',
+      'bid_unsealed',
       'bids_opened',
       'deposit_recorded',
       'leading',
@@ -328,6 +338,7 @@ describe('events and replies', () => {
       'reveal_started',
       'sale_made',
       'sale_undone',
+      'terms_recorded',
       'won',
     ]
     const seen = new Set<string>()

@@ -533,6 +533,14 @@ function followed(): EntryTuple[] {
   return one.entries
 }
 
+/** Random commands in a house with a ledger. */
+function proven(): EntryTuple[] {
+  const one = new Sale()
+  one.atMs = 1
+  one.ask({ type: 'open_ledger', seed: 'seed' })
+  return [...one.entries, ...randomEntries(20_261_225, 200)]
+}
+
 const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-a-sale': sale,
   'v1-owners': owners,
@@ -552,6 +560,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-endpoints': endpoints,
   'v1-ranks': () => randomEntries(20_261_221, 500),
   'v1-traces': followed,
+  'v1-ledger': proven,
 }
 
 if (process.env['MARTILLO_REWRITE'] === '1')

@@ -139,7 +139,8 @@ describe('history that is removed', () => {
       await house.swept()
       const streams = streamsOf(bench.only)
       // The house, the page of the catalogue that is not full, and a trace of each auction.
-      expect(streams).toHaveLength(2 + 12)
+      // Hashes of the ledger (kind 0) stay too, and so does the index of acts (177).
+      expect(streams.filter((name) => !/^(0|177) /.test(name))).toHaveLength(2 + 12)
       expected ??= streams
       expect(streams).toEqual(expected)
       const { applied } = bench.only.replica

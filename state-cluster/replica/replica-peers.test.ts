@@ -171,15 +171,18 @@ describe('snapshots between replicas', () => {
           firstIndex > away.replica.status().lastIndex + 1
         )
       })
-      let pages = 0
+      const isState = (key: string): boolean => !isEventKey(groupId, Buffer.from(key, 'latin1'))
+      let isBroken = false
       const { checkpointIndex } = replica.status()
       // Until there is another checkpoint than the one that was being sent.
-      bench.breaksTransfer = () => ++pages >= 12 && replica.status().checkpointIndex === checkpointIndex
+      bench.breaksTransfer = () => {
+        isBroken ||= bench.snapshotKeys.filter(isState).length > 1_000
+        return isBroken && replica.status().checkpointIndex === checkpointIndex
+      }
       const back = await bench.reopen(3, away.disk)
-      await bench.until(() => pages >= 12)
+      await bench.until(() => isBroken)
       for (let at = 0; at < 30; at++) void replica.propose(placeBid(at, at % 3)).then(count)
       await bench.until(() => done === 2_030 && isEqual(bench))
-      const isState = (key: string): boolean => !isEventKey(groupId, Buffer.from(key, 'latin1'))
       const rows = bench.snapshotKeys.filter(isState)
       const repeated = rows.length - new Set(rows).size
       expect(bench.rare.some(({ event }) => event.type === 'snapshot_broken')).toBe(true)

@@ -42,6 +42,7 @@ class FakeAuction {
     const { title, tags, openingBid, durationMs, currency = 'USD' } = terms
     this.#increments = terms.increments ?? defaultIncrements(currency)
     this.#isOnLadder = terms.bidsOnLadder === true
+    const opensAt = Date.now()
     this.view = {
       id,
       title,
@@ -54,8 +55,8 @@ class FakeAuction {
       askingBid: openingBid,
       bidCount: 0,
       reserve: 'none',
-      opensAt: Date.now(),
-      closesAt: Date.now() + durationMs,
+      opensAt,
+      closesAt: opensAt + durationMs,
       extensions: 0,
       seq: 0,
       epoch: 1,
