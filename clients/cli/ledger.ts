@@ -111,8 +111,11 @@ async function showCheckpoint(options: Options, io: Io): Promise<void> {
     const kept = await readFile(options.keep, 'utf8').catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'ENOENT') throw usageFailure(`cannot read ${options.keep}: ${error.message}`)
     })
-    if (kept !== undefined) await proveGrowth(http, latest.group, readCheckpoint(kept).checkpoint, head)
-    await save(options.keep, [latest.checkpoint])
+    const old = kept === undefined ? head : readCheckpoint(kept).checkpoint
+    // A node that lags answers with an older head. The house must still prove the kept one.
+    if (old.size > head.size) await proveGrowth(http, latest.group, head, old)
+    else await proveGrowth(http, latest.group, old, head)
+    if (old.size <= head.size) await save(options.keep, [latest.checkpoint])
   }
   if (options.json) printJson(io, latest)
   else io.stdout.write(inert(latest.checkpoint))
@@ -120,15 +123,15 @@ async function showCheckpoint(options: Options, io: Io): Promise<void> {
 
 async function proveGrowth(http: HouseHttp, group: number, old: Checkpoint, head: Checkpoint): Promise<void> {
   if (old.origin !== head.origin)
-    invalid(`it was ${old.origin} and is ${head.origin}: another house, or a restored one`)
-  if (old.size > head.size) invalid(`it had ${old.size} events and has ${head.size}`)
-  if (old.size === 0) return
+    invalid(`${old.origin} is not ${head.origin}: another house, or a restored one`)
+  if (head.size === 0) return
   const { proof } = await http.get<ConsistencyBody>(`/ledger/${group}/consistency`, {
-    from: old.size,
+    from: Math.max(1, old.size),
     to: head.size,
   })
   const hashes = proof.map((hash) => fromBase64(hash, 'a hash of the proof'))
-  if (!isConsistent(sha256, old, head, hashes)) invalid(`its first ${old.size} events were changed`)
+  if (old.size > 0 && !isConsistent(sha256, old, head, hashes))
+    invalid(`its first ${old.size} events were changed`)
 }
 
 async function showReceipt(id: string, options: Options, io: Io): Promise<void> {

@@ -19,7 +19,7 @@ export const ledgerOperations = {
     method: 'GET',
     path: '/ledger/:group/checkpoint',
     summary:
-      'A signed checkpoint that covers all that happened before the request (c2sp.org/tlog-checkpoint)',
+      'A signed checkpoint that covers all that this server has answered so far (c2sp.org/tlog-checkpoint)',
     status: 200,
   },
   showTile: {

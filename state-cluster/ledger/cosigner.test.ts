@@ -41,6 +41,7 @@ function cluster() {
     })
     return {
       alarms,
+      group,
       ledger,
       tick: () => cosigner.tick(group),
       hear: (from: number, sent: Cosignature) => cosigner.receive(group, from, sent),
@@ -112,4 +113,14 @@ it('LEDGER6: no node can frame another, and a flood of sizes stops nobody', () =
   one.ledger.size = two.ledger.size = 6
   round()
   expect([one.alarms, one.ledger.head.signed?.size]).toEqual([[], 6])
+})
+
+it('LEDGER5: the signature of a learner counts once it votes, without another event', () => {
+  const { one, round, two } = cluster()
+  one.group.voters = two.group.voters = [1]
+  round()
+  expect(two.ledger.head.signed?.note).not.toContain('node-2')
+  one.group.voters = two.group.voters = [1, 2]
+  round()
+  expect(two.ledger.head.signed?.note).toContain('node-2')
 })

@@ -87,7 +87,9 @@ export class Cosigner {
     this.#ticks += 1
     this.#passedOn.clear()
     if (this.#ticks % repeatTicks === 0 && this.#latest !== undefined) this.#options.broadcast(this.#latest)
-    if (group.isLeader) this.#count(group, this.#own(group, group.ledger.size))
+    // Followers count again too: the voters may have changed while the ledger has not.
+    const own = group.isLeader ? this.#own(group, group.ledger.size) : this.#latest
+    if (own !== undefined) this.#count(group, own)
     this.#compare(group)
   }
 

@@ -145,12 +145,15 @@ class Replay implements AuctionFacts {
     return this.standsAs(event) ?? (decision.ends ? undefined : this.softClose(event, next, isNews))
   }
 
-  private decide({ atMs, price, secret }: BidPlaced, next: PublicEvent | undefined): BidDecision {
+  private decide(
+    { atMs, bidder, highBidder, price, secret }: BidPlaced,
+    next: PublicEvent | undefined,
+  ): BidDecision {
     const { amount, bidderId, kind } = secret
     const buys: BidDecision = { isAccepted: true, leads: true, price, maxBid: price, ends: true }
     const isAtFixedPrice = kind === 'exact' && amount === price && price === this.recorded.buyNow
     const isSoldNow = next === undefined || (next.type === 'auction_sold' && next.atMs === atMs)
-    if (isAtFixedPrice && isSoldNow && this.format.offersBuyNow(this)) return buys
+    if (isAtFixedPrice && isSoldNow && bidder === highBidder && this.format.offersBuyNow(this)) return buys
     const decision = this.format.decideBid(this, { amount, atMs, kind, bidder: this.byId.get(bidderId) })
     // A falling price stands still during an outage, and no event says so until that is over (DUTCH4).
     const highest = Math.min(amount, this.clock?.schedule.price ?? -1)
