@@ -8,8 +8,8 @@
  */
 import { defineConfig } from 'vite'
 
-/** They find their native code by where they are themselves; `pg-native` is not installed, and `pg` asks for it. */
-const outside = ['lmdb', 'msgpackr', 'msgpackr-extract', 'uws-node20', 'uws-node22', 'pg-native']
+/** They find their native code or data files by where they are themselves; `pg-native` is not installed, and `pg` asks for it. */
+const outside = ['lmdb', 'msgpackr', 'msgpackr-extract', 'uws-node20', 'uws-node22', 'pg-native', 'pdfkit']
 
 export default defineConfig({
   publicDir: false,

@@ -34,7 +34,7 @@ export const testPackages = [
   '@asyncapi/parser',
   '@aws-sdk/client-sqs',
   '@seriousme/openapi-schema-validator',
-  'fast-check',
+  'fast-check', '@duckdb/node-api', 'csv-parse', 'read-excel-file', 'unpdf',
   'jose',
   'msgpackr',
   'node:*',
