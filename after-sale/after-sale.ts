@@ -42,6 +42,8 @@ export interface AfterSaleOptions {
   readonly parties?: { readonly [Service in Exclude<ServiceName, 'orders'>]?: Party }
   /** What the party of our own answers; default: all is done. */
   readonly decide?: (request: Request) => Reply
+  /** Called for each event that a service has committed. */
+  readonly onEvent?: ((service: string, orderId: string, type: string) => void) | undefined
   /** How long a party may take, in ms. */
   readonly askMs?: number
 }
@@ -88,6 +90,7 @@ export async function startAfterSale(
           random,
           logger,
           count: countOf(name),
+          onEvent: options.onEvent,
           ...(party && { party }),
           ...(askMs !== undefined && { askMs }),
           ...(name === 'orders' && { migrations: [bridgeTables, sellerColumn] }),

@@ -12,4 +12,4 @@ export {
 export { Desk } from './desk.ts'
 export { startEmbedded } from './kit/embedded.ts'
 export { httpParty } from './kit/http-party.ts'
-export type { Sale, SalesSource } from './orders/bridge.ts'
+export { orderIdOf, type Sale, type SalesSource } from './orders/bridge.ts'

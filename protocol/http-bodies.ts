@@ -4,6 +4,7 @@
  * `operations/`; answers are in `http-answers.ts`.
  * Source: docs/protocol.md, "HTTP", spec WIRE20+.
  */
+
 import { z } from 'zod'
 import { marketBodies, orderRequests } from './exchange.ts'
 import {
@@ -33,6 +34,7 @@ import * as limits from './limits.ts'
 import { detailsFault } from './lot-details.ts'
 import { notificationKind, notificationKinds } from './notifications.ts'
 import type { ProblemCode } from './problems.ts'
+import { reportRun } from './reports.ts'
 import { depositKinds, roles } from './server-frames.ts'
 import { isVisibleText } from './visible-text.ts'
 
@@ -175,6 +177,8 @@ export const httpBodies = {
   /** POST /sales/:id/paddle */
   enterSale: z.object({}),
   retryOrder: z.object({}),
+  /** POST /report-runs */
+  reportRun,
   /** POST /sales/:id/paddles */
   admitBidder: z.object({
     bidderId: subjectId,

@@ -7,7 +7,7 @@
 import { z } from 'zod'
 import { auctionStatus } from './auction-view.ts'
 import { firstFault, integer } from './fields.ts'
-import { idShape } from './ids.ts'
+import { idShape, requestIdShape } from './ids.ts'
 import { bookDepthMax, pageLimitDefault, pageLimitMax, tagLengthMax } from './limits.ts'
 import { lotNumberShape } from './lots.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
@@ -86,6 +86,29 @@ export const httpQueries = {
   }),
   book: z.object({ depth: numeral(0, bookDepthMax).default(10).describe('Levels of each side') }),
   orders: z.object({ after: after(/^(buy|sell)-\d{1,16}-\d{1,16}$/), limit }),
+  export: z.object({
+    from: moment.default(0).describe('Start of the period (epoch ms), inclusive'),
+    to: moment
+      .default(Number.MAX_SAFE_INTEGER)
+      .describe('End of the period, exclusive; the same for all pages'),
+    after: after(/^\d{1,4}((\.\d{1,15}){4}\.[\w.:@-]{0,128})?$/),
+  }),
+  logLines: z.object({
+    since: moment.exactOptional().describe('Lines at or after this time (epoch ms)'),
+    until: moment.exactOptional().describe('Lines before this time'),
+    request: word(requestIdShape, 'must be a request id or a trace id')
+      .exactOptional()
+      .describe('Lines of this request or trace, in all processes'),
+    level: z
+      .enum(['debug', 'info', 'warn', 'error'], { error: 'must be debug, info, warn or error' })
+      .exactOptional()
+      .describe('The lowest level'),
+    role: word(/^[a-z-]{1,32}$/, 'must be a role, such as server or state').exactOptional(),
+    text: word(/^.{1,200}$/, 'must be one line of up to 200 characters')
+      .exactOptional()
+      .describe('Lines that contain this text'),
+    limit,
+  }),
   candles: z.object({ limit }),
   saleOrders: z.object({
     buyer: word(idShape, 'must be the id of a bidder').exactOptional().describe('Those of this buyer alone'),

@@ -27,7 +27,7 @@ import { type FrameErrorCode, frameErrors } from './frame-errors.ts'
 export const protocolVersion = 1
 
 /** A `reader` reads what its subject may read, and does nothing. */
-export const roles = ['bidder', 'seller', 'operator', 'reader'] as const
+export const roles = ['bidder', 'seller', 'operator', 'reader', 'auditor'] as const
 export type Role = (typeof roles)[number]
 
 /** What becomes of a deposit. */

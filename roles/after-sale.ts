@@ -5,11 +5,13 @@
  * own in the data folder. Invariant: without the option nothing of it is loaded; with it, auctions wait for nothing here.
  * Source: docs/after-sale.md.
  */
+
 import { join } from 'node:path'
 import type { Desk } from '../after-sale/index.ts'
 import { type ConfigOf, configSection, flag, isHttpUrl, text } from '../runtime/config.ts'
 import type { StartService } from '../runtime/services.ts'
 import type { Cluster } from '../state-cluster/index.ts'
+import type { FollowedOrders } from './followed-orders.ts'
 import type { RoleParts } from './role.ts'
 import { salesSource } from './sales-source.ts'
 import { deadlines } from './settings.ts'
@@ -53,13 +55,14 @@ interface Options extends Pick<RoleParts, 'clock' | 'metrics'> {
   readonly config: ConfigOf<typeof afterSaleSection.settings>
   readonly dataDir: string
   readonly cluster: Cluster
+  readonly followed: FollowedOrders
   readonly logger: Parameters<typeof salesSource>[1]
 }
 
 /** Starts all of it, after the house has opened. Resolves with who answers questions about orders. */
 export async function startOrders(start: StartService, options: Options): Promise<Desk> {
-  const { clock, cluster, config, dataDir, logger, metrics } = options
-  const { databaseNames, Desk, httpParty, startAfterSale, startEmbedded } = await import(
+  const { clock, cluster, config, dataDir, followed, logger, metrics } = options
+  const { databaseNames, Desk, httpParty, orderIdOf, startAfterSale, startEmbedded } = await import(
     '../after-sale/index.ts'
   )
   const urls = {
@@ -82,8 +85,16 @@ export async function startOrders(start: StartService, options: Options): Promis
     })
     for (const name of missing) urls[name] = await server.urlOf(name)
   }
+  const source = salesSource(cluster, logger)
   const services = await startAfterSale(start, {
-    source: salesSource(cluster, logger),
+    source: {
+      async read(cursor) {
+        const page = await source.read(cursor)
+        for (const sale of page.sales) followed.ordered(sale, () => orderIdOf(sale))
+        return page
+      },
+    },
+    onEvent: (service, orderId, type) => followed.stepped(service, orderId, type),
     urlOf: (name) => urls[name] as string,
     parties: {
       ...(config.paymentsUrl && { payments: httpParty(config.paymentsUrl, config.partiesToken) }),

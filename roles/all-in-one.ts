@@ -4,18 +4,22 @@
  * Invariant: nobody is served before the state is loaded, and the state is closed after all that uses it. A start
  * that fails leaves nothing running and nothing locked. Source: docs/design.md, "Processes".
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { notifierConfig, startNotifier } from '../notifier/index.ts'
 import { choice, configSection, integer, type LoadedConfig } from '../runtime/config.ts'
+import { loggedTraces } from '../runtime/logged-traces.ts'
 import { logLevels } from '../runtime/logger.ts'
 import { type StartService, startServices } from '../runtime/services.ts'
 import { type OrderDesk, type RunningServer, serverSection, startServer } from '../server/index.ts'
 import { openSingleNode } from '../state-cluster/index.ts'
 import { afterSaleSection, startOrders } from './after-sale.ts'
+import { FollowedOrders } from './followed-orders.ts'
+import { houseLogs } from './house-logs.ts'
 import { rareEvents } from './rare-events.ts'
 import { defineRole, type RoleOptions } from './role.ts'
-import { acceptClockSetting, deadlines, webDir } from './settings.ts'
+import { acceptClockSetting, deadlines, roleSection, webDir } from './settings.ts'
 import { logSpans, tracesSection, tracesService } from './traces.ts'
 
 const processSection = configSection('process', {
@@ -23,6 +27,7 @@ const processSection = configSection('process', {
     is: choice(logLevels).optional(),
     doc: 'Least important log line written; not set: warn for `martillo start`',
   },
+  healthToken: roleSection.settings.healthToken,
 })
 
 const stateSection = configSection('state', {
@@ -83,6 +88,8 @@ async function startHouse(
   const hadBuyers = existsSync(join(dataDir, 'state'))
   const onRare = rareEvents(options)
   const traces = await start(tracesService(config.traces, 'house', options))
+  const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
+  const followed = new FollowedOrders(tracesOf('after-sale'))
   const cluster = await start({
     ...deadlines,
     name: 'state',
@@ -94,7 +101,7 @@ async function startHouse(
         groupCount,
         settings: { acceptClock },
         onRare,
-        onTraces: logSpans(traces, clock),
+        onTraces: logSpans(tracesOf('state'), clock, followed),
         onProgress,
         onClock: (event, facts) => logger.warn(event, facts),
         onFatal,
@@ -113,7 +120,7 @@ async function startHouse(
         logger: logger.child({ role: 'notifier' }),
         metrics,
         random: Math.random,
-        traces,
+        traces: tracesOf('notifier'),
       }),
     stop: (notifier) => notifier.stop(),
   })
@@ -133,7 +140,8 @@ async function startHouse(
         sink: notifier.sink,
         webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
         webDir,
-        traces,
+        traces: tracesOf('server'),
+        searchLogs: houseLogs(options.logs, () => config.process.healthToken),
         ...(config.afterSale.afterSale && { orderDesk: () => orders }),
       }),
     async stop(server) {
@@ -145,6 +153,7 @@ async function startHouse(
     orders = await startOrders(start, {
       config: config.afterSale,
       dataDir,
+      followed,
       cluster,
       clock,
       logger: logger.child({ role: 'after-sale' }),

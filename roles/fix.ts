@@ -16,7 +16,7 @@ export const fixRole = defineRole({
   name: 'fix',
   sections: { process: roleSection, folder: folderSection, fix: fixSection },
   logLevel: 'info',
-  async start({ config, clock, logger, metrics }) {
+  async start({ config, clock, logger, logs, metrics }) {
     const { fixHost: host, fixPort, fixSessionsMax, fixTlsCertFile, fixTlsKeyFile, houseUrls } = config.fix
     const [first = '', ...others] = houseUrls.map((url) => url.replace(/\/+$/, ''))
     let acceptor: Acceptor | undefined
@@ -26,6 +26,7 @@ export const fixRole = defineRole({
         name: 'health',
         start: () =>
           openHealth(config.process, {
+            logFolder: logs.folder,
             metrics,
             tokens: () => healthTokensOf(config.process),
             isReady: () => acceptor !== undefined,

@@ -1,16 +1,18 @@
 /**
  * The port for probes, scrapes and operators.
  *
- * It answers /livez and /readyz to everybody, /metrics to those that name it rightly, and /status, the page and
+ * It answers /livez and /readyz to everybody, /metrics to those that name it rightly, and /status, /logs, the page and
  * /backup to those that show a token too: as `Bearer`, or, for browsers, as the password of `Basic`.
  * Invariant: it changes nothing; /readyz is 200 exactly while the role reports that it can do its work; nothing of
  * the house is said without a token. Source: docs/protocol.md, "HTTP"; docs/spec.md HEALTH1 to HEALTH6.
  */
+
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { type AddressInfo, isIP, type Socket } from 'node:net'
 import { Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
+import { jsonOf, logFilter, searchFolder } from '../runtime/log-search.ts'
 import type { Metrics } from '../runtime/metrics.ts'
 import { hostIn } from '../runtime/networks.ts'
 import { Newcomers } from '../wire/newcomers.ts'
@@ -35,6 +37,8 @@ export interface HealthOptions {
   readonly page?: () => string
   /** A copy of everything that this role keeps; undefined while there is nothing to copy. Absent: no such role. */
   readonly backup?: () => AsyncIterable<Uint8Array> | undefined
+  /** Where /logs searches. Absent: there is no /logs. */
+  readonly logFolder?: string
   /** An answer of which nothing is read for so long ends its connection. */
   readonly unreadMs?: { readonly text: number; readonly copy: number }
 }
@@ -162,7 +166,7 @@ function serve(options: Serving, request: IncomingMessage, response: ServerRespo
 }
 
 async function answerTo(options: Serving, request: IncomingMessage): Promise<Answer> {
-  const { metrics, isReady, status, page, backup } = options
+  const { metrics, isReady } = options
   const { method = '', url = '' } = request
   // Checks of proxies ask with HEAD and OPTIONS too, name the whole address, or add a query.
   const path = url.replace(/^https?:\/\/[^/?]*/i, '').replace(/\?.*$/s, '')
@@ -179,6 +183,22 @@ async function answerTo(options: Serving, request: IncomingMessage): Promise<Ans
   if (path === '/metrics') return { status: 200, type: metrics.contentType, body: await metrics.text() }
   const refusal = refusalOf(options.tokens(), request.headers.authorization)
   if (refusal !== undefined) return refusal
+  return await privateAnswer(options, path, url)
+}
+
+/** What needs a token. */
+async function privateAnswer(
+  { backup, logFolder, page, status }: Serving,
+  path: string,
+  url: string,
+): Promise<Answer> {
+  if (path === '/logs' && logFolder !== undefined) {
+    const filter = logFilter.safeParse(
+      jsonOf(new URL(url, 'http://localhost').searchParams.get('filter') ?? ''),
+    )
+    if (filter.success) return json(200, await searchFolder(logFolder, filter.data))
+    return json(400, { code: 'field_invalid', detail: 'filter must be JSON, such as {"limit":100}' })
+  }
   if (path === '/status') return json(200, status() as object)
   if (path === '/' && page !== undefined) return pageAnswer(page())
   if (path === '/backup' && backup !== undefined) {

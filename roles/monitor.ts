@@ -77,7 +77,7 @@ export const monitorRole = defineRole({
 
 async function startParts(
   start: StartService,
-  { config, clock, logger, metrics }: RoleOptions<LoadedConfig<typeof sections>>,
+  { config, clock, logger, logs, metrics }: RoleOptions<LoadedConfig<typeof sections>>,
   self: { readonly nodes: readonly Address[]; readonly tcp: TcpOptions; readonly monitorId: string },
 ): Promise<{ readonly monitor: RunningMonitor; readonly health: Health | undefined }> {
   const { host, port, monitorLeaseMs, monitorSilenceMs } = config.monitor
@@ -126,6 +126,7 @@ async function startParts(
     name: 'page',
     start: () =>
       openHealth(config.process, {
+        logFolder: logs.folder,
         metrics,
         tokens: () => healthTokensOf(config.process, tcp.secrets),
         isReady: () => cluster.status().ready,

@@ -5,9 +5,11 @@
  * Invariant: it keeps nothing that it could lose; what it did not finish is still in the queue.
  * Source: docs/design.md, "Notifications".
  */
+
 import { constants, getPriority, setPriority } from 'node:os'
 import { notifierConfig, sharedWebhookKey, startNotifier } from '../notifier/index.ts'
 import { ConfigError, configSection } from '../runtime/config.ts'
+import { loggedTraces } from '../runtime/logged-traces.ts'
 import { startServices } from '../runtime/services.ts'
 import { serverSection } from '../server/index.ts'
 import { followSecrets, keysService } from './cluster-keys.ts'
@@ -34,7 +36,7 @@ export const notifierRole = defineRole({
     secret: secretSection,
   },
   logLevel: 'info',
-  async start({ config, clock, logger, metrics }) {
+  async start({ config, clock, logger, logs, metrics }) {
     // Where it shares a machine with servers, bids go before webhooks.
     setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL))
     const { sqsQueueUrl: queueUrl } = config.notifier
@@ -50,6 +52,7 @@ export const notifierRole = defineRole({
         name: 'health',
         start: () =>
           openHealth(config.process, {
+            logFolder: logs.folder,
             metrics,
             tokens: () => healthTokensOf(config.process, inUse.secrets),
             isReady: () => hasStarted,
@@ -71,7 +74,7 @@ export const notifierRole = defineRole({
             logger,
             metrics,
             random: Math.random,
-            traces,
+            traces: loggedTraces(traces, logger, clock),
           }),
         stop: (notifier) => notifier.stop(),
       })

@@ -4,11 +4,19 @@
  * Invariant: a role gets all that it uses passed in. Environment, signals and exits are main.ts's.
  * Source: docs/design.md, "Processes".
  */
+import { hostname } from 'node:os'
 import type { Clock } from '../runtime/clock.ts'
-import { type ConfigSections, type ConfigSources, type LoadedConfig, loadConfig } from '../runtime/config.ts'
-import { createLogger, type Logger, type LogLevel } from '../runtime/logger.ts'
+import {
+  type ConfigOf,
+  type ConfigSections,
+  type ConfigSources,
+  type LoadedConfig,
+  loadConfig,
+} from '../runtime/config.ts'
+import type { Logger, LogLevel } from '../runtime/logger.ts'
 import type { Metrics } from '../runtime/metrics.ts'
 import type { StartProgress } from '../state-cluster/index.ts'
+import { type LogPlaces, logsSection, openLogs } from './logs.ts'
 
 /** What every role gets from its process. */
 export interface RoleParts {
@@ -22,6 +30,7 @@ export interface RoleParts {
 export interface RoleOptions<Config> extends RoleParts {
   readonly config: Config
   readonly logger: Logger
+  readonly logs: LogPlaces
 }
 
 /** The facts of the first line; `url` is where the role listens. */
@@ -53,17 +62,44 @@ export interface RoleDeclaration<All extends ConfigSections> {
 }
 
 export function defineRole<const All extends ConfigSections>(declared: RoleDeclaration<All>): Role {
-  const { name, sections } = declared
+  const { name } = declared
+  const sections = { ...declared.sections, logs: logsSection }
   return {
     sections,
     greeting: declared.greeting ?? ((facts) => lineOf(name, facts)),
     async start(sources, parts) {
       const config = loadConfig(sections, sources)
-      const { process } = config as { readonly process?: { readonly logLevel?: LogLevel } }
-      const logger = createLogger({ level: process?.logLevel ?? declared.logLevel, role: name })
-      return await declared.start({ ...parts, config, logger })
+      const settings: CommonSettings = Object.assign({}, ...Object.values(config))
+      const { dataDir, logLevel: level = declared.logLevel } = settings
+      const logs = await openLogs({
+        ...parts,
+        config: settings,
+        role: name,
+        process: processName(name, settings),
+        dataDir,
+        level,
+      })
+      const running = await declared.start({ ...parts, config, logger: logs.logger, logs: logs.places })
+      logs.started()
+      return { facts: running.facts, stop: () => running.stop().finally(logs.close) }
     },
   }
+}
+
+/** Settings that the logs need, from whichever sections a role has. */
+interface CommonSettings extends ConfigOf<typeof logsSection.settings> {
+  readonly logLevel?: LogLevel
+  readonly dataDir?: string
+  readonly nodeId?: number
+  readonly serverId?: string
+  readonly monitorId?: string
+}
+
+/** As `state-2`. Roles without an id are named after their machine. */
+function processName(role: string, { monitorId, nodeId, serverId }: CommonSettings): string {
+  if (role === 'house') return role
+  const id = String(nodeId ?? serverId ?? monitorId ?? hostname())
+  return id.startsWith(role) ? id : `${role}-${id}`
 }
 
 function lineOf(name: string, facts: RoleFacts): string {

@@ -6,11 +6,13 @@
  * Invariant: it serves after a state node has answered. Without a queue, notifications stay in the outbox, and the
  * log says so. Source: docs/design.md, "Processes"; docs/spec.md HEALTH6.
  */
+
 import { randomBytes } from 'node:crypto'
 import { startHeartbeats } from '../monitor/index.ts'
 import { notifierConfig, openSink, sharedWebhookKey, webhookSecretOf } from '../notifier/index.ts'
 import type { ServerId } from '../protocol/ids.ts'
 import { ConfigError, type LoadedConfig } from '../runtime/config.ts'
+import { loggedTraces } from '../runtime/logged-traces.ts'
 import type { Metrics } from '../runtime/metrics.ts'
 import { type Service, type StartService, startServices } from '../runtime/services.ts'
 import type { Traces } from '../runtime/traces.ts'
@@ -21,6 +23,7 @@ import { type TcpOptions, tcpDial } from '../wire/tcp.ts'
 import { systemTiming } from '../wire/timing.ts'
 import { followClusterKeys, keysService } from './cluster-keys.ts'
 import { type Health, openHealth } from './health.ts'
+import { houseLogs } from './house-logs.ts'
 import { defineRole, type RoleOptions } from './role.ts'
 import {
   addressesOf,
@@ -80,7 +83,7 @@ export const serverRole = defineRole({
 
 /** Clients cannot reach it where only their port is open to them, nor fill it. */
 function healthService(
-  { config, metrics }: Options,
+  { config, logs, metrics }: Options,
   tcp: TcpOptions,
   server: () => RunningServer | undefined,
 ): Service<Health | undefined> {
@@ -89,6 +92,7 @@ function healthService(
     name: 'health',
     start: () =>
       openHealth(config.process, {
+        logFolder: logs.folder,
         metrics,
         tokens: () => healthTokensOf(config.process, tcp.secrets),
         isReady: () => server()?.isReady() ?? false,
@@ -138,7 +142,10 @@ async function startParts(
     startDeadlineMs: deadlines.startDeadlineMs,
     stopDeadlineMs: deadlines.stopDeadlineMs + config.server.drainGraceMs,
     async start() {
-      const server = await startServer(serverOptions(options, { cluster, sink, traces }))
+      const server = await startServer({
+        ...serverOptions(options, { cluster, sink, traces }),
+        searchLogs: houseLogs(options.logs, () => healthTokensOf(config.process, tcp.secrets)[0]),
+      })
       const heartbeats = startHeartbeats({
         monitors: addressesOf(config.watch.monitors),
         serverId: config.server.serverId as ServerId,
@@ -189,7 +196,7 @@ function serverOptions(
     logger,
     metrics,
     webDir,
-    traces,
+    traces: loggedTraces(traces, logger, clock),
     ...(sink === undefined ? {} : { sink }),
     ...(key === undefined ? {} : { webhookSecretOf: (buyerId) => webhookSecretOf(key, buyerId) }),
   }

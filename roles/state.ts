@@ -3,6 +3,7 @@
  * Invariant: it listens only after its folder is open and its state is loaded. It hands over what it leads before
  * it stops. Source: docs/design.md, "Processes"; docs/spec.md NODE1 to NODE3.
  */
+
 import {
   type ConfigOf,
   configSection,
@@ -12,6 +13,7 @@ import {
   list,
   text,
 } from '../runtime/config.ts'
+import { loggedTraces } from '../runtime/logged-traces.ts'
 import type { Metrics } from '../runtime/metrics.ts'
 import {
   defaultReplicaSettings,
@@ -181,7 +183,7 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
   warnIfOpen(logger, tcp)
   const onRare = rareEvents(options)
   const traces = await openTraces(config.traces, 'state', options)
-  const onTraces = logSpans(traces, options.clock)
+  const onTraces = logSpans(loggedTraces(traces, logger, options.clock), options.clock)
   const note: Note = (event, facts) => {
     const level = /^(clock|house_time)/.test(event) ? 'warn' : 'info'
     logger[level](event, facts)
@@ -200,6 +202,7 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
   })
   measureNode(metrics, () => resuming.node)
   const health = await openHealth(config.process, {
+    logFolder: options.logs.folder,
     metrics,
     isReady: () => resuming.node?.isReady() ?? false,
     tokens: () => healthTokensOf(config.process, tcp.secrets),

@@ -2,12 +2,14 @@
  * The settings of traces, and the traces that follow from them.
  * Invariant: without a collector, nothing of OpenTelemetry is loaded. Source: docs/spec.md TRACE4.
  */
+
 import type { Clock } from '../runtime/clock.ts'
 import { type ConfigOf, configSection, integer, isHttpUrl, text } from '../runtime/config.ts'
 import { NoteLimit } from '../runtime/note-limit.ts'
 import type { Service } from '../runtime/services.ts'
 import { passingTraces, type Traces } from '../runtime/traces.ts'
 import type { StateNodeOptions } from '../state-cluster/index.ts'
+import type { FollowedOrders } from './followed-orders.ts'
 import type { RoleOptions } from './role.ts'
 import { deadlines } from './settings.ts'
 
@@ -63,8 +65,13 @@ export function tracesService(
 }
 
 /** The step of a followed request in the log: from its stamp until it is applied, on each node. */
-export function logSpans(traces: Traces, clock: Clock): NonNullable<StateNodeOptions['onTraces']> {
-  return (contexts, { atMs, index, isLeader }, groupId) => {
+export function logSpans(
+  traces: Traces,
+  clock: Clock,
+  orders?: FollowedOrders,
+): NonNullable<StateNodeOptions['onTraces']> {
+  return (contexts, { atMs, index, isLeader, traced }, groupId) => {
+    orders?.applied(traced)
     const startMs = Math.min(atMs, clock.nowMs())
     const facts = { kind: 'internal', startMs, attributes: { groupId, index } } as const
     for (const parent of contexts) traces.begin(isLeader ? 'commit' : 'apply', { ...facts, parent })?.end()

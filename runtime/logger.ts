@@ -52,10 +52,15 @@ export function createLogger(options: {
   readonly level: LogLevel
   readonly role: string
   readonly destination?: LogDestination
+  /** Also gets the lines, from `info` up even if `level` is higher. */
+  readonly copy?: LogDestination
 }): Logger {
+  const { copy, destination = pino.destination({ fd: 2, sync: true }), level } = options
+  const copyLevel = level === 'debug' ? 'debug' : 'info'
+  const own = level === 'silent' ? [] : [{ level, stream: destination }]
   const base = pino(
     {
-      level: options.level,
+      level: copy === undefined ? level : copyLevel,
       base: { role: options.role },
       messageKey: 'event',
       timestamp: pino.stdTimeFunctions.isoTime,
@@ -63,7 +68,7 @@ export function createLogger(options: {
       redact: { paths: redactedPaths, censor: '[secret]' },
       serializers: { error: pino.stdSerializers.err },
     },
-    options.destination ?? pino.destination({ fd: 2, sync: true }),
+    copy === undefined ? destination : pino.multistream([...own, { level: copyLevel, stream: copy }]),
   )
   return wrap(base)
 }

@@ -1,9 +1,10 @@
 /**
- * Sends spans to a collector by OTLP over HTTP.
+ * Sends spans and log lines to a collector by OTLP over HTTP.
  *
  * The only file that names the packages of OpenTelemetry; it is loaded where a collector is named. Invariant: spans wait within a
  * bound, and one that is away costs spans and nothing else. Source: opentelemetry.io, "OTLP Specification"; docs/spec.md TRACE4.
  */
+
 import {
   type Span as ApiSpan,
   ROOT_CONTEXT,
@@ -12,8 +13,10 @@ import {
   TraceFlags,
   trace,
 } from '@opentelemetry/api'
+import { OTLPLogExporter } from '@opentelemetry/exporter-logs-otlp-http'
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http'
 import { resourceFromAttributes } from '@opentelemetry/resources'
+import { BatchLogRecordProcessor, LoggerProvider, type LogRecordExporter } from '@opentelemetry/sdk-logs'
 import { BatchSpanProcessor, type SpanExporter, TracerProvider } from '@opentelemetry/sdk-trace'
 import { isFollowed, type Span, type Traces } from './traces.ts'
 
@@ -62,9 +65,10 @@ export function otlpTraces(options: OtlpOptions): Traces {
   })
   const tracer = provider.getTracer('martillo')
   return {
-    begin(name, { attributes = {}, kind, parent, startMs }) {
+    begin(name, { attributes = {}, isWanted, kind, parent, startMs }) {
       const isChild = isFollowed(parent)
-      if (!isChild && (kind !== 'server' || every === 0 || random() * every >= 1)) return undefined
+      if (!isChild && !isWanted && (kind !== 'server' || every === 0 || random() * every >= 1))
+        return undefined
       const context = isChild ? trace.setSpanContext(ROOT_CONTEXT, remote(parent)) : ROOT_CONTEXT
       const facts = { kind: kinds[kind], attributes, ...(startMs !== undefined && { startTime: startMs }) }
       return spanOf(tracer.startSpan(name, facts, context))
@@ -87,5 +91,53 @@ function spanOf(span: ApiSpan): Span {
       if (fault !== undefined) span.setStatus({ code: SpanStatusCode.ERROR, message: fault })
       span.end()
     },
+  }
+}
+
+/** Severity numbers of the OpenTelemetry log data model. */
+const severities = { debug: 5, info: 9, warn: 13, error: 17 } as const
+
+interface OtlpLogOptions {
+  /** With its path. */
+  readonly url: string
+  readonly service: string
+  readonly process: string
+  readonly onLost: (error: Error | undefined) => void
+}
+
+/** Takes lines as the logger writes them, with secrets already removed. `close` never rejects. */
+export function otlpLogs({ onLost, process, service, url }: OtlpLogOptions) {
+  const inner = new OTLPLogExporter({ url, timeoutMillis: exportTimeoutMs })
+  const exporter: LogRecordExporter = {
+    export: (records, done) =>
+      inner.export(records, (result) => {
+        if (result.code !== 0) onLost(result.error)
+        done(result)
+      }),
+    forceFlush: () => inner.forceFlush(),
+    shutdown: () => inner.shutdown(),
+  }
+  const provider = new LoggerProvider({
+    resource: resourceFromAttributes({
+      'service.name': `martillo-${service}`,
+      'service.instance.id': process,
+    }),
+    processors: [
+      new BatchLogRecordProcessor({
+        exporter,
+        maxQueueSize: waitingMax,
+        scheduledDelayMillis: gatherMs,
+        exportTimeoutMillis: exportTimeoutMs,
+      }),
+    ],
+  })
+  const logger = provider.getLogger('martillo')
+  return {
+    write(line: string): void {
+      const { event, level, time, ...attributes } = JSON.parse(line)
+      const severityNumber = severities[level as keyof typeof severities]
+      logger.emit({ timestamp: new Date(time), severityNumber, severityText: level, body: event, attributes })
+    },
+    close: (): Promise<void> => provider.shutdown().catch(() => undefined),
   }
 }

@@ -105,16 +105,21 @@ export class RollingFile {
   }
 }
 
-/** The lines of a folder that are still there, the oldest first; none where there is no folder. */
-export async function* linesIn(folder: string): AsyncGenerator<string, void> {
+/** The paths of a folder's files, oldest first. Any of them may be gone when it is opened. */
+export async function filesIn(folder: string): Promise<string[]> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return []
     throw error
   })
   const older = names.filter((name) => name.endsWith('.jsonl.gz')).sort()
-  for (const name of [...older, newest]) {
-    const file = createReadStream(join(folder, name))
-    const input = name === newest ? file : file.pipe(createGunzip())
+  return [...older, newest].map((name) => join(folder, name))
+}
+
+/** The lines of a folder that are still there, the oldest first; none where there is no folder. */
+export async function* linesIn(folder: string): AsyncGenerator<string, void> {
+  for (const path of await filesIn(folder)) {
+    const file = createReadStream(path)
+    const input = path.endsWith(newest) ? file : file.pipe(createGunzip())
     try {
       // A pipe does not pass faults on.
       file.on('error', (error) => input.destroy(error))

@@ -22,6 +22,10 @@ export interface SpanFacts {
   readonly kind: 'server' | 'client' | 'internal'
   /** Context of what caused it, where that is known. */
   readonly parent?: string | undefined
+  /** Begin a trace if there is no parent, whatever the sampling rate. */
+  readonly isWanted?: boolean
+  /** The step gets no log line. */
+  readonly isQuiet?: boolean
   /** Epoch ms; default now. */
   readonly startMs?: number
   readonly attributes?: TraceAttributes

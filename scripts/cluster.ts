@@ -122,6 +122,7 @@ async function startCluster(layout: Layout): Promise<Cluster> {
     ...variablesOf(queue),
     // Everything is on this machine, and so are the receivers that one tries.
     MARTILLO_WEBHOOK_PRIVATE_ADDRESSES: 'allow',
+    MARTILLO_LOG_DIR: join(layout.data, 'logs'),
     MARTILLO_JWT_SECRET: readFileSync(secretFile(layout.data, 'jwt.secret'), 'utf8').trim(),
     MARTILLO_CLUSTER_SECRET_FILE: secretFile(layout.data, 'cluster.secret'),
   }

@@ -48,6 +48,10 @@ export const serverSection = configSection(
       doc: 'File of the key of that certificate (PEM); both are read again when they change',
     },
     dataDir: { is: text().default('./data'), doc: 'Folder of everything that must survive a restart' },
+    logRequests: {
+      is: choice(['traced', 'acts', 'all']).default('acts'),
+      doc: 'Requests that are followed in the logs: traced (those with a traceparent), acts (also what operators and sellers do), all (also bids)',
+    },
     serverId: {
       is: text().refine(isId, 'must be 1 to 128 characters of A-Z a-z 0-9 . _ : @ -').default('server-1'),
       doc: 'Name of this server in the cluster; no two running servers share one',

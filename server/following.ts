@@ -11,31 +11,46 @@ import type { Cluster } from '../state-cluster/index.ts'
 
 export const followedPerSecondMax = 100
 
+/** `act`: an operator or a seller manages something. `write`: any other change with a token, such as a bid. */
+export type RequestKind = 'act' | 'write' | 'other'
+
+/** The setting `logRequests`. */
+type Logged = 'traced' | 'acts' | 'all'
+
 export class Following {
   readonly #traces: Traces
   readonly #clock: Clock
+  readonly #logged: Logged
   #second = 0
-  #count = 0
+  /** Acts count apart, so that bidders cannot push them out of the logs. */
+  #counts = { acts: 0, others: 0 }
 
-  constructor(traces: Traces, clock: Clock) {
+  constructor(traces: Traces, clock: Clock, logged: Logged = 'traced') {
     this.#traces = traces
     this.#clock = clock
+    this.#logged = logged
   }
 
   /** `parent`: what the client sent, if anything. `undefined`: the request is not followed. */
-  begin(name: string, parent: string | undefined): Span | undefined {
-    const cause = isFollowed(parent) && this.#hasRoom() ? parent : undefined
-    return this.#traces.begin(name, { kind: 'server', parent: cause })
+  begin(name: string, parent: string | undefined, kind: RequestKind = 'write'): Span | undefined {
+    const isLogged = kind === 'act' ? this.#logged !== 'traced' : kind === 'write' && this.#logged === 'all'
+    const isWanted = (isLogged || isFollowed(parent)) && this.#hasRoom(kind === 'act' ? 'acts' : 'others')
+    return this.#traces.begin(name, {
+      kind: 'server',
+      parent: isWanted ? parent : undefined,
+      isWanted,
+      isQuiet: kind === 'other',
+    })
   }
 
-  #hasRoom(): boolean {
+  #hasRoom(budget: 'acts' | 'others'): boolean {
     const second = Math.floor(this.#clock.monotonicMs() / 1_000)
     if (second !== this.#second) {
       this.#second = second
-      this.#count = 0
+      this.#counts = { acts: 0, others: 0 }
     }
-    this.#count += 1
-    return this.#count <= followedPerSecondMax
+    this.#counts[budget] += 1
+    return this.#counts[budget] <= followedPerSecondMax
   }
 }
 

@@ -17,6 +17,8 @@ export function serverMetrics(
     readonly sockets: () => number
     readonly subscriptions: () => number
     readonly ready: () => boolean
+    /** Gets the latency of every bid and order. */
+    readonly onLatency?: (seconds: number) => void
   },
 ) {
   metrics.gauge({
@@ -50,7 +52,7 @@ export function serverMetrics(
       help: 'Frames answered with an error, by its code',
       labels: { code: Object.keys(frameErrors) },
     }),
-    ...commandMetrics(metrics),
+    ...commandMetrics(metrics, read.onLatency),
     events: metrics.counter({
       name: 'martillo_server_events_total',
       help: 'Events taken from the feed',
@@ -101,7 +103,16 @@ export function serverMetrics(
 }
 
 /** Bids and orders. */
-function commandMetrics(metrics: Metrics) {
+function commandMetrics(metrics: Metrics, onLatency?: (seconds: number) => void) {
+  const latency = (options: { readonly name: string; readonly help: string }) => {
+    const histogram = metrics.histogram(options)
+    return {
+      observe(seconds: number): void {
+        histogram.observe(seconds)
+        onLatency?.(seconds)
+      },
+    }
+  }
   const outcome = ['accepted', ...Object.keys(rejections), 'unavailable', 'overloaded', 'draining']
   return {
     bids: metrics.counter({
@@ -109,7 +120,7 @@ function commandMetrics(metrics: Metrics) {
       help: 'Bids answered, by what became of them',
       labels: { outcome },
     }),
-    bidSeconds: metrics.histogram({
+    bidSeconds: latency({
       name: 'martillo_server_bid_seconds',
       help: 'Time from a bid to the answer, by which it is durable',
     }),
@@ -118,7 +129,7 @@ function commandMetrics(metrics: Metrics) {
       help: 'Orders, replacements and cancellations answered, by what became of them',
       labels: { outcome },
     }),
-    orderSeconds: metrics.histogram({
+    orderSeconds: latency({
       name: 'martillo_server_order_seconds',
       help: 'Time from an order to the answer, by which it is durable',
     }),

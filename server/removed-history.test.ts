@@ -60,6 +60,15 @@ beforeAll(async () => {
 afterAll(() => house.close())
 
 describe('history that was removed', () => {
+  test('REPORT1 an export that would be incomplete is refused, and a later one is whole', async () => {
+    const token = house.operatorToken
+    expect((await house.ask('/exports/bids', { token })).body).toMatchObject({ code: 'history_removed' })
+    expect((await house.ask('/exports/sales', { token })).body['rows']).toHaveLength(1)
+    const later = await house.ask(`/exports/bids?from=${Date.now() + 15 * dayMs}`, { token })
+    expect(later.text).toContain('"placed"')
+    expect(later.text).not.toContain(old)
+  })
+
   test('ARCHIVE6 the auction is gone for good, and each answer says so; the lists are without it', async () => {
     for (const path of [`/auctions/${old}`, `/auctions/${old}/bids`, `/streams/auction/${old}`]) {
       const answer = await house.ask(path)

@@ -36,8 +36,10 @@ import type { NotificationSink } from './duties/publisher.ts'
 import { Following } from './following.ts'
 import type { OrderDesk } from './http/after-sale-routes.ts'
 import { clusterFault } from './http/answers.ts'
+import { ExportPace } from './http/export-pace.ts'
 import { Http } from './http/http.ts'
 import { loadPages, type Pages } from './http/pages.ts'
+import type { SearchLogs } from './http/report-routes.ts'
 import { routes } from './http/routes.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { Revocations } from './revocations.ts'
@@ -75,6 +77,8 @@ export interface ServerOptions {
   readonly orderDesk?: () => OrderDesk | undefined
   /** Default: contexts of clients are handed on, and no spans are made. */
   readonly traces?: Traces
+  /** Absent: this server has no access to logs. */
+  readonly searchLogs?: SearchLogs
   /** Folder of the built web page. Absent or missing: none is served. */
   readonly webDir?: string
 }
@@ -135,6 +139,7 @@ class Server {
   /** Bounds those that wait for an outcome. */
   readonly #backlog: Backlog
   readonly #following: Following
+  readonly #exportPace: ExportPace
   #endFeeds: readonly (() => void)[] = []
   #edge: Edge | undefined
   #cancelTending: CancelTimer = () => undefined
@@ -156,12 +161,14 @@ class Server {
     this.#admission = new Admission(config)
     this.#bids = new Tally(clock)
     this.#backlog = new Backlog(clock)
-    this.#following = new Following(options.traces ?? passingTraces, clock)
+    this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
+    this.#exportPace = new ExportPace(clock)
     this.#houseTime = new HouseTime(clock)
     this.#metrics = serverMetrics(options.metrics, {
       sockets: () => this.#gateway.sessionCount,
       subscriptions: () => this.#fanOut.subscriptionCount,
       ready: () => this.isReady(),
+      onLatency: (seconds) => this.#exportPace.observe(seconds),
     })
     this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
     this.#fanOut = this.#newFanOut()
@@ -353,6 +360,8 @@ class Server {
         ...shared,
         cluster,
         registry,
+        exportPace: this.#exportPace,
+        searchLogs: this.#options.searchLogs,
         backlog: this.#backlog,
         isDraining: () => this.#isDraining,
         revoked: () => this.#revocations.look(),

@@ -135,6 +135,8 @@ export interface Cluster {
    * answer of `undefined` is as fresh as what was committed before. Rejects with `ClusterError`.
    */
   read<Args, Answer>(this: object, read: Read<Args, Answer>, args: Args): Promise<Answer>
+  /** Makes later reads of a group show all that is committed now. Absent where they always do. */
+  readBarrier?(this: object, groupId: GroupId): Promise<void>
   /** The state nodes, and the servers, monitors and tools that are connected to them. Rejects with `ClusterError`. */
   processes(this: object): Promise<readonly ClusterProcess[]>
   status(this: object): ClusterStatus

@@ -49,7 +49,11 @@ beforeAll(async () => {
     nodes: 1,
     servers: 1,
     hasNotifier: true,
-    env: { OTEL_EXPORTER_OTLP_ENDPOINT: collectorUrl, MARTILLO_TRACE_EVERY: '0' },
+    env: {
+      OTEL_EXPORTER_OTLP_ENDPOINT: collectorUrl,
+      MARTILLO_TRACE_EVERY: '0',
+      MARTILLO_LOG_REQUESTS: 'traced',
+    },
   })
 })
 

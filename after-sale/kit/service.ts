@@ -34,6 +34,8 @@ export interface ServiceOptions {
   readonly logger: Logger
   /** Counts events and answers that were committed, and orders that were parked. */
   readonly count?: (committed: number, parked: number) => void
+  /** Called for each event that a service has committed. */
+  readonly onEvent?: ((service: string, orderId: string, type: string) => void) | undefined
   /** How long the other side may take; default 10 s. */
   readonly askMs?: number
 }
@@ -229,6 +231,8 @@ export class Service {
       })
     this.#recent.trim()
     this.#options.count?.(events.length + answers.length, parked)
+    for (const { subject, type } of said)
+      this.#options.onEvent?.(machine.name, subject, shortType(type) ?? type)
     if (said.length > 0) this.#relay?.offer(said, connection)
     if (due.length > 0 && this.#due.length < itemsMax * 5) this.#due.push(...due)
     if (due.length > 0) this.#loops[1]?.wake()

@@ -4,6 +4,7 @@
  * refusal is a `ProblemError`; a call without an answer is a `ClientError`. Calls that the house wants repeated (429,
  * 503 with Retry-After) are repeated a few times. Source: docs/protocol.md, "HTTP".
  */
+
 import type {
   OrderRetriedBody,
   ParkedOrdersBody,
@@ -20,6 +21,7 @@ import type {
   OrderAnswer,
   OrdersBody,
 } from '../../protocol/exchange-answers.ts'
+import type { TableName } from '../../protocol/export-tables.ts'
 import type {
   AuctionsBody,
   BidsBody,
@@ -37,6 +39,7 @@ import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids
 import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
 import type { Problem } from '../../protocol/problems.ts'
+import type { ExportBody, LogLinesBody, ReportRun, ReportRunsBody } from '../../protocol/reports.ts'
 import type {
   BlocksBody,
   DepositsBody,
@@ -365,6 +368,23 @@ export class HouseHttp {
   /** The latest first: what the reader bought or, with itself as `seller`, sold; to operators those of everybody. */
   saleOrders(query: Partial<HttpQueryOf<'saleOrders'>> = {}): Promise<SaleOrdersBody> {
     return this.#call('GET', `/after-sale/orders${queryText({ ...query })}`)
+  }
+
+  /** One page of the history of a period, as rows. */
+  exportPage(table: TableName, query: Partial<HttpQueryOf<'export'>>): Promise<ExportBody> {
+    return this.#call('GET', `/exports/${table}${queryText({ ...query })}`)
+  }
+
+  reportRuns(): Promise<ReportRunsBody> {
+    return this.#call('GET', '/report-runs')
+  }
+
+  async noteReportRun(run: ReportRun): Promise<void> {
+    await this.#make('/report-runs', run)
+  }
+
+  logLines(query: Partial<HttpQueryOf<'logLines'>> = {}): Promise<LogLinesBody> {
+    return this.#call('GET', `/log-lines${queryText({ ...query })}`)
   }
 
   parkedOrders(limit?: number): Promise<ParkedOrdersBody> {

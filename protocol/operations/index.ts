@@ -5,10 +5,12 @@
  * `openapi.json` is made of them. Invariant: a released id, path and method stay.
  * Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP30.
  */
+
 import { afterSaleOperations } from './after-sale.ts'
 import { auctionOperations } from './auctions.ts'
 import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
+import { reportOperations } from './reports.ts'
 import { saleOperations } from './sales.ts'
 
 /** By the part of the house that they are about. */
@@ -16,6 +18,7 @@ export const operationGroups = {
   auctions: auctionOperations,
   sales: saleOperations,
   'after-sale': afterSaleOperations,
+  reports: reportOperations,
   exchange: exchangeOperations,
   house: houseOperations,
 } as const
@@ -24,6 +27,7 @@ export const operations = {
   ...auctionOperations,
   ...saleOperations,
   ...afterSaleOperations,
+  ...reportOperations,
   ...exchangeOperations,
   ...houseOperations,
 } as const

@@ -4,6 +4,7 @@
  * Invariant: paths, roles, parameters, bodies, answers and codes are those that the server itself uses; written here is only how
  * OpenAPI says it. Source: OpenAPI 3.1.1; RFC 9457; docs/spec.md HTTP30.
  */
+
 import type { z } from 'zod'
 import * as afterSale from '../../protocol/after-sale.ts'
 import { auctionView } from '../../protocol/auction-view.ts'
@@ -27,6 +28,7 @@ import {
   problems,
   statusesOf,
 } from '../../protocol/problems.ts'
+import * as reports from '../../protocol/reports.ts'
 import * as saleAnswers from '../../protocol/sale-answers.ts'
 import { streamEvent } from '../../protocol/server-frames.ts'
 import { exampleOfAnswer, exampleOfBody } from './examples.ts'
@@ -38,6 +40,7 @@ const answers = {
   ...exportedSchemas(httpAnswers),
   ...exportedSchemas(saleAnswers),
   ...exportedSchemas(afterSale),
+  ...exportedSchemas(reports),
   ...exportedSchemas(exchangeAnswers),
 }
 const kinds = Object.keys(notificationKinds) as NotificationKind[]

@@ -15,7 +15,7 @@ import type { Holder } from '../access/budget.ts'
 import type { BodyRead, HttpAnswer, HttpExchange, HttpRequest } from '../carrier/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { newRequestId, requestIdOf } from '../derived-ids.ts'
-import type { Following } from '../following.ts'
+import type { Following, RequestKind } from '../following.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { Tally } from '../tally.ts'
 import { clusterFault, problemAnswer, rateAnswer } from './answers.ts'
@@ -249,12 +249,15 @@ export class Http {
     const first = { request, params, query, identity, address, requestId }
     const call = ageMs === 0 ? first : { ...first, ageMs }
     const span =
-      isProbe === true ? undefined : this.#context.following.begin(route.id, request.header('traceparent'))
+      isProbe === true
+        ? undefined
+        : this.#context.following.begin(route.id, request.header('traceparent'), kindOf(route))
     if (span === undefined) return handled(route, call, body)
     const outcome = handled(route, { ...call, span }, body)
     const end = (answer: HttpAnswer): HttpAnswer => {
-      span.end({ attributes: { 'http.response.status_code': answer.status } })
-      return answer
+      const asked = { request: requestId, path: request.path.slice(0, loggedPathLength) }
+      span.end({ attributes: { ...asked, 'http.response.status_code': answer.status } })
+      return { ...answer, headers: { ...answer.headers, 'Request-Id': requestId } }
     }
     return outcome instanceof Promise ? outcome.then(end) : end(outcome)
   }
@@ -303,6 +306,13 @@ export class Http {
     }
     return { ...answer, headers, isLast }
   }
+}
+
+const loggedPathLength = 256
+
+function kindOf({ id, operation: { allow, method } }: Route): RequestKind {
+  if (method === 'GET' || allow === undefined || id === 'noteReportRun') return 'other'
+  return allow.includes('bidder') ? 'write' : 'act'
 }
 
 function handled(route: Route, call: Parameters<Route['handle']>[0], body: string): Outcome {

@@ -26,6 +26,9 @@ const contentTypes: Readonly<Record<string, string>> = {
 /** Ends the name of a compressed copy, which the build puts beside a file. */
 const zippedEnding = '.gz'
 
+/** Views of the page that also have a short address. */
+const views = new Set(['/logs', '/reports'])
+
 const filesMax = 1000
 const bytesMax = 64 * 1024 * 1024
 
@@ -85,6 +88,12 @@ export async function loadPages(folder: string): Promise<Pages> {
   return (request) => {
     const page = pages.get(request.path)
     if (page !== undefined) return answer(page, request)
+    if (views.has(request.path) && pages.has('/'))
+      return {
+        status: 308,
+        headers: { Location: `./#${request.path}`, 'Cache-Control': 'no-cache' },
+        body: '',
+      }
     return pages.has(`${request.path}/`) ? folderAnswer(request.path) : undefined
   }
 }

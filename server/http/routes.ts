@@ -59,11 +59,12 @@ import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
+import { type ReportContext, reportHandlers } from './report-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
 import { saleHandlers } from './sale-routes.ts'
 import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
 
-export interface RouteContext {
+export interface RouteContext extends ReportContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly clock: Clock
@@ -92,6 +93,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...saleHandlers(context, (call, body, lot) => createAuction(context, call, body, lot)),
     ...lotHandlers(context),
     ...endpointHandlers(context),
+    ...reportHandlers(context),
     ...blockHandlers(context.cluster),
     ...exchangeHandlers(context),
     ...afterSaleHandlers(context.orderDesk),

@@ -103,7 +103,7 @@ async function createSale(
   const fault = saleFault(terms)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const command = { type: 'create_sale', subject, ...requestOf(call), saleId, terms } as const
-  const reply = await propose(cluster, groupOf(cluster, saleId), command)
+  const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
   const sale = await cluster.read(reads.sale, { saleId })
   // Its maker may have removed it since.
@@ -161,7 +161,7 @@ async function enterSale(cluster: Cluster, call: Call): Promise<HttpAnswer> {
   const saleId = call.params['id'] as SaleId
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   const command = { type: 'enter_sale', subject, ...requestOf(call), saleId } as const
-  const reply = await propose(cluster, groupOf(cluster, saleId), command)
+  const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   return reply.ok ? showPaddle(cluster, saleId, subject, 201) : rejectionAnswer(reply)
 }
 
@@ -173,7 +173,7 @@ async function admitBidder(
   const saleId = call.params['id'] as SaleId
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   const command = { type: 'admit_bidder', ...holderOf(call), saleId, ...body } as const
-  const reply = await propose(cluster, groupOf(cluster, saleId), command)
+  const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   return reply.ok ? showPaddle(cluster, saleId, body.bidderId) : rejectionAnswer(reply)
 }
 
@@ -185,7 +185,7 @@ async function recordDeposit(
   const saleId = call.params['id'] as SaleId
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   const command = { type: 'record_deposit', ...holderOf(call), saleId, ...body } as const
-  const reply = await propose(cluster, groupOf(cluster, saleId), command)
+  const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   return reply.ok ? showPaddle(cluster, saleId, body.bidderId) : rejectionAnswer(reply)
 }
 

@@ -294,9 +294,9 @@ function bid(
 function followed(answer: Answer<BidFrame>, span: Span): Answer<BidFrame> {
   return (asked, outcome) => {
     answer(asked, outcome)
-    const { auctionId } = asked.frame
-    if (typeof outcome === 'string') span.end({ fault: outcome, attributes: { auctionId } })
-    else span.end({ attributes: { auctionId, outcome: outcome.ok ? 'accepted' : outcome.code } })
+    const { auctionId, requestId: request } = asked.frame
+    if (typeof outcome === 'string') span.end({ fault: outcome, attributes: { request, auctionId } })
+    else span.end({ attributes: { request, auctionId, outcome: outcome.ok ? 'accepted' : outcome.code } })
   }
 }
 

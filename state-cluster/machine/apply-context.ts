@@ -6,9 +6,11 @@
  * Invariant: events leave in the order in which they were published.
  * Source: docs/spec.md ENTRY3, OUTBOX1, REQUEST1, REQUEST2, REQUEST7, TIME8, TIMELINE1, TRACE3.
  */
+
 import type { ServerId } from '../../protocol/ids.ts'
 import type { ApplyContext, OutboxFacts, Reply, StreamEvent } from './domain.ts'
 import { domains } from './domains/registry.ts'
+import type { TracedEvent } from './events.ts'
 import type { Lanes } from './plain.ts'
 import { refuse } from './refuse.ts'
 import { idHash, type RequestRecord } from './request-memory.ts'
@@ -27,6 +29,7 @@ export class EntryContext implements ApplyContext {
   gained: readonly ServerId[] = noServers
   /** Trace contexts of this entry: mostly none. */
   traces: readonly string[] = noTraces
+  traced: TracedEvent[] | undefined = undefined
   /** That of the command under way, and that of the next one. */
   private trace: string | undefined
   private nextTrace: string | undefined
@@ -38,6 +41,7 @@ export class EntryContext implements ApplyContext {
 
   publish(event: StreamEvent): void {
     this.events.push(event)
+    if (this.trace !== undefined) this.traced?.push({ trace: this.trace, event })
   }
 
   queue(facts: OutboxFacts): void {
@@ -53,6 +57,7 @@ export class EntryContext implements ApplyContext {
 
   followNext(trace: string): void {
     this.nextTrace = trace
+    this.traced ??= []
     this.traces = [...this.traces, trace]
   }
 

@@ -54,12 +54,12 @@ export function apply(state: State, entry: MachineEntry): Applied {
   state.requests.expire(context.atMs, expiryPerEntry + 2 * commands.length)
   state.refusals.expire(context.atMs, expiryPerEntry + 2 * commands.length)
   for (const endEntry of atEndOfEntry) endEntry(context)
-  const { events, gained, outboxCount, traces } = context
+  const { events, gained, outboxCount, traced, traces } = context
   const firstPosition = group.eventsMade + 1
   group.eventsMade += events.length
   state.changes.touch(group)
   state.changes.endEntry()
-  return { replies, events, firstPosition, outboxCount, gained, traces }
+  return { replies, events, firstPosition, outboxCount, gained, traces, traced }
 }
 
 /** Commands with a request id count once. The others carry an epoch, or may be repeated without harm. */

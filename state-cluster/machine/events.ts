@@ -25,6 +25,13 @@ export interface Applied {
   readonly gained: readonly ServerId[]
   /** Trace contexts of the requests that are followed; mostly none. */
   readonly traces: readonly string[]
+  /** The events that those requests caused. */
+  readonly traced?: readonly TracedEvent[] | undefined
+}
+
+export interface TracedEvent {
+  readonly trace: string
+  readonly event: StreamEvent
 }
 
 /** An ordered list of events with no end: `kind` is the code of its kind, `key` says whose it is. */

@@ -84,6 +84,7 @@ export { lotFault } from './domains/sales/lots.ts'
 export { isLedBy } from './domains/sales/sales.ts'
 export type { PaddleView, SaleView } from './domains/sales/view.ts'
 export { type MachineStats, stats } from './domains/stats.ts'
+export type { TracedEvent } from './events.ts'
 export {
   type Applied,
   decodeEvent,
@@ -95,6 +96,7 @@ export {
   type PlacedEvent,
   type StreamId,
 } from './events.ts'
+export type { ExportCursor } from './exports/scan.ts'
 export { FeatureUnknownError, featureNameOf, knownFeatures } from './features.ts'
 export { formats } from './formats/registry.ts'
 export { type Limits, limits, stampMsMax } from './limits.ts'

@@ -38,6 +38,8 @@ export interface Read<Args, Answer> {
   scope(args: Args): ReadScope
   /** `sources`: those of the scope, in order of their groups. */
   run(sources: readonly ReadSource[], args: Args): Answer
+  /** Part of a long scan: it goes to a follower if one can answer. */
+  readonly isBulk?: true
   /** The same read with a smaller limit, if the answer may be shorter. */
   shrink?(args: Args): Args
 }

@@ -6,6 +6,7 @@
  * Invariant: a new read is an entry in the `reads` of its domain.
  * Source: docs/spec.md LINK1; CONTRIBUTING.md.
  */
+
 import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
 import {
   added,
@@ -29,6 +30,7 @@ import { rankReads } from './domains/ranks/reads.ts'
 import { keptAfter, retentionReads } from './domains/retention/reads.ts'
 import { saleReads } from './domains/sales/reads.ts'
 import { placedEvent } from './events.ts'
+import { exportPage } from './exports/scan.ts'
 import { outboxEntry, outboxPage } from './outbox.ts'
 import { type Read, readLimit, readOfGroup } from './read.ts'
 import { streamCodes } from './tables.ts'
@@ -96,6 +98,7 @@ export const reads = {
   ...auctionReads,
   ...rankReads,
   ...commitmentReads,
+  exportPage,
   ...saleReads,
   ...exchangeReads,
 }

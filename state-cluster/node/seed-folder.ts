@@ -41,6 +41,8 @@ export interface SeedOptions {
   readonly auctions: number
   /** Public events, at least. */
   readonly events: number
+  /** Entries with their own stamps, applied first. */
+  readonly history?: Iterable<{ readonly atMs: number; readonly commands: readonly Command[] }>
   readonly note: (text: string) => void
 }
 
@@ -113,13 +115,16 @@ export async function seedFolders(options: SeedOptions): Promise<Seeded> {
   return seeded
 }
 
-async function fill(applied: AppliedState, { auctions, events, note }: SeedOptions): Promise<Seeded> {
+async function fill(
+  applied: AppliedState,
+  { auctions, events, history = [], note }: SeedOptions,
+): Promise<Seeded> {
   let { index } = applied.position
   let made = 0
   let unsaved = 0
-  const put = async (commands: readonly Command[]): Promise<void> => {
+  const put = async (commands: readonly Command[], atMs = Date.now() - pastMs): Promise<void> => {
     index += 1
-    const data = pack(encodeEntry({ version: entryVersion, atMs: Date.now() - pastMs, commands }))
+    const data = pack(encodeEntry({ version: entryVersion, atMs, commands }))
     const outcome = applied.apply({ type: 'EntryNormal', term: position.term, index, data })
     const refused = outcome.replies.find(({ ok }) => !ok)
     if (refused !== undefined) throw new Error(`a seed was refused: ${JSON.stringify(refused)}`)
@@ -131,6 +136,7 @@ async function fill(applied: AppliedState, { auctions, events, note }: SeedOptio
     await applied.checkpoint(() => undefined)
     note(`${made} events are there`)
   }
+  for (const { atMs, commands } of history) await put(commands, atMs)
   await put([{ type: 'enlist_server', serverId, webhooksOnly: true }])
   for (let at = 0; at < auctions; at += commandsPerEntry) {
     const count = Math.min(commandsPerEntry, auctions - at)

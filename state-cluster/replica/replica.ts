@@ -805,7 +805,8 @@ export class Replica {
     this.#leading.pending.applied(index, term, replies)
     if (traces.length > 0) {
       const { isLeader } = this.#leading
-      this.#ports.onTraces?.(traces, { index, atMs: this.#applied.state.group.lastAtMs, isLeader })
+      const atMs = this.#applied.state.group.lastAtMs
+      this.#ports.onTraces?.(traces, { index, atMs, isLeader, traced: applied.traced ?? [] })
     }
     const events = fedPartOf(all)
     if (events.length === 0 && outboxCount === 0 && gained.length === 0) return

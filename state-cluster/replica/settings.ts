@@ -4,8 +4,10 @@
  * The behaviour is in replica.ts.
  * Invariant: every bound of a replica is here or beside the loop that it bounds, with its unit.
  */
+
 import type { GroupId } from '../../protocol/ids.ts'
 import type { Timing } from '../../wire/timing.ts'
+import type { TracedEvent } from '../machine/index.ts'
 import type { WallClocks } from '../peers/peer-clocks.ts'
 import type { PeerTransport } from '../peers/peer-transport.ts'
 import type { Config } from '../raft/index.ts'
@@ -20,6 +22,7 @@ export interface AppliedEntry {
   /** Its stamp. */
   readonly atMs: number
   readonly isLeader: boolean
+  readonly traced: readonly TracedEvent[]
 }
 
 export interface ReplicaPorts {

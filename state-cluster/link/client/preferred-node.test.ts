@@ -29,6 +29,19 @@ async function scene() {
 }
 
 describe('the preferred node', () => {
+  it('REPORT6: an export goes neither to the leader nor to the node that carries the feed', async () => {
+    const { world, cluster, link, asked } = await scene()
+    for (const { nodeId: leader } of cluster.nodes) {
+      cluster.elect(leader)
+      await world.run(20)
+      await world.settled(link.read(reads.auctions, { limit: 1 }))
+      await world.settled(link.read(reads.exportPage, { groupId: zero, table: 'bids', fromMs: 0, toMs: 1, limit: 1 }))
+      const [preferred, exporter] = asked.splice(0)
+      expect([leader, preferred, undefined]).not.toContain(exporter)
+    }
+    await world.close()
+  })
+
   it('LINK14: a node that lost its leader is left at once for one that knows it; the feed is not late', async () => {
     const { world, cluster, indexes } = await scene()
     for (const node of cluster.nodes) {

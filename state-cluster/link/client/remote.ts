@@ -141,6 +141,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   /** For each group, the newest index that an answer or a feed has shown to this process. */
   readonly #shown = new Map<GroupId, number>()
   #preferred: NodeLink | undefined
+  /** The last follower that could not answer a bulk read. */
+  #lagging: NodeLink | undefined
   #status: ClusterStatus = { ready: false, groups: [] }
   /** As a node named them last. */
   #members: readonly Member[] = []
@@ -373,8 +375,9 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     args: Args,
     groups: readonly GroupId[],
   ): Promise<Answer> {
+    let triesFollower = read.isBulk === true
     return await this.#reads.request({
-      target: () => this.#preferred,
+      target: () => (triesFollower ? this.#followerOf(groups) : undefined) ?? this.#preferred,
       encode: (id) =>
         encodeRequest({
           type: 'read',
@@ -389,8 +392,23 @@ class Remote implements RemoteCluster, NodeLinkOwner {
         for (const { groupId, index } of applied) this.#note(groupId, index)
         return found
       },
-      failed: (node) => this.#leavePreferred(node),
+      failed: (node) => {
+        if (triesFollower) this.#lagging = node
+        triesFollower = false
+        this.#leavePreferred(node)
+      },
     })
+  }
+
+  /** A node that follows the leaders of these groups; if possible one that keeps up and does not carry the feed. */
+  #followerOf(groups: readonly GroupId[]): NodeLink | undefined {
+    const followers = this.#nodes.filter(
+      (node) =>
+        node.isOpen &&
+        groups.every((groupId) => ![0, node.nodeId].includes(this.#leaders.viewOf(node, groupId).leaderId)),
+    )
+    const current = followers.filter((node) => node !== this.#lagging)
+    return current.find((node) => node !== this.#preferred) ?? current[0] ?? followers[0]
   }
 
   #shownOf(groupIds: readonly GroupId[]): GroupIndex[] {

@@ -257,11 +257,20 @@ export const saleFacts = {
   hammerPrice: count,
 }
 
+/**
+ * What the buyer of a lot pays beside the hammer price; absent if nothing. It outlives the sale and its terms. The parts are
+ * absent if the total is too large for an amount.
+ */
+export const charged = added(
+  record('charged', { premium: optional(count), tax: optional(count), fee: optional(count) }),
+)
+
 /** For what follows a sale. Of the sale's stream; `seq` is that of `auction_sold`. */
 const saleMade = variant('sale_made', 75, {
   ...saleFacts,
   /** Of many units: how many it gets. */
   quantity: added(count),
+  charged,
 })
 
 export type AuctionExtended = VariantOf<typeof auctionExtended>

@@ -7,6 +7,7 @@
  * has secret facts in its `secret` field only.
  * Source: docs/spec.md ENTRY3, AUCTION3, AUCTION4, OUTBOX2.
  */
+import { billOf, chargesOn } from '../../../../protocol/charges.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext, OutboxKind } from '../../domain.ts'
@@ -63,7 +64,18 @@ export function publishSale(
     currency: terms.currency,
     hammerPrice: price,
     ...(quantity !== undefined && { quantity }),
+    ...chargedOn(context, auction, price),
   })
+}
+
+/** The field `charged` of a sale at this price. */
+export function chargedOn({ state }: ApplyContext, auction: Auction, price: Amount) {
+  const sale = state.sales.ofLot(auction)
+  if (sale === undefined) return {}
+  const bill = billOf(chargesOn(sale.terms.charges, auction.terms.lotTerms?.fee), price)
+  if (bill === undefined) return { charged: {} }
+  const { fee, premium, tax, total } = bill
+  return total === price ? {} : { charged: { premium, tax, fee } }
 }
 
 /** An outbox entry about an auction, for its owner to publish. */

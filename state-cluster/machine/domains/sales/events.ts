@@ -18,7 +18,15 @@ import {
   variant,
   word,
 } from '../../../../wire/codec.ts'
-import { accountEvent, alias, atPrice, auctionStatus, reserveStatus, saleFacts } from '../auctions/events.ts'
+import {
+  accountEvent,
+  alias,
+  atPrice,
+  auctionStatus,
+  charged,
+  reserveStatus,
+  saleFacts,
+} from '../auctions/events.ts'
 import { depositKind } from './commands.ts'
 
 const base = { seq: count, epoch: count, atMs: count }
@@ -60,7 +68,7 @@ const lotReopened = lotEvent('lot_reopened', 116, {
 /** In the account of the bidder who leads a lot that is open again. */
 const leading = accountEvent('leading', 117, atPrice)
 /** For what follows a sale: the `sale_made` of this lot before it does not count. `seq` is that of `lot_reopened`. */
-const saleUndone = variant('sale_undone', 118, saleFacts)
+const saleUndone = variant('sale_undone', 118, { ...saleFacts, charged })
 
 const lotChanged = saleEvent('lot_changed', 114, {
   number: text(8),

@@ -16,7 +16,7 @@ import type { ApplyContext, Rejected, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { standingBidders } from '../auctions/lifecycle.ts'
-import { notify, publishPrivate, stamp } from '../auctions/publish.ts'
+import { chargedOn, notify, publishPrivate, stamp } from '../auctions/publish.ts'
 import { askingBidAt, offeredBuyNow } from '../auctions/visibility.ts'
 import { exposureOf, limitOf, noteClaims } from './admission.ts'
 import { manageLot } from './auctioneer.ts'
@@ -90,7 +90,7 @@ function takeBackEnd(context: ApplyContext, auction: Auction, sale: Sale): void 
     const { epoch, id: auctionId, seq } = auction
     const { currency, sellerId } = terms
     const of = { auctionId, seq, epoch, atMs, sellerId, winnerId: winner.id, currency }
-    context.publish({ type: 'sale_undone', ...of, hammerPrice })
+    context.publish({ type: 'sale_undone', ...of, hammerPrice, ...chargedOn(context, auction, hammerPrice) })
   }
   notify(context, 'REOPENED_AUCTION', auction)
   // It may have been cancelled when it was about to open.

@@ -1,0 +1,97 @@
+/**
+ * The tables of `GET /exports/TABLE`: the history of a house as flat rows.
+ *
+ * Times are epoch milliseconds and amounts are minor units. A column whose type ends in `?` may be null.
+ * Invariant: released columns keep their place; new ones are appended. Source: docs/reports.md, "Export API".
+ */
+
+const deal = {
+  time: 'number',
+  what: 'string',
+  auction: 'string',
+  seller: 'string',
+  buyer: 'string',
+  quantity: 'number?',
+  currency: 'string',
+  hammerPrice: 'number',
+} as const
+
+export const exportTables = {
+  sales: deal,
+  bills: { ...deal, title: 'string', premium: 'number?', tax: 'number?', fee: 'number?' },
+  bids: {
+    time: 'number',
+    what: 'string',
+    auction: 'string',
+    seq: 'number',
+    bidder: 'string?',
+    alias: 'string',
+    currency: 'string',
+    price: 'number?',
+    request: 'string?',
+  },
+  deposits: {
+    time: 'number',
+    what: 'string',
+    sale: 'string?',
+    auction: 'string?',
+    bidder: 'string',
+    currency: 'string',
+    amount: 'number',
+    reference: 'string?',
+  },
+  orders: {
+    time: 'number',
+    what: 'string',
+    book: 'string',
+    trader: 'string',
+    session: 'number',
+    number: 'number',
+    order: 'number?',
+    side: 'string?',
+    currency: 'string?',
+    price: 'number?',
+    quantity: 'number?',
+    left: 'number?',
+    fee: 'number?',
+    reason: 'string?',
+  },
+  trades: {
+    time: 'number',
+    book: 'string',
+    seq: 'number',
+    restingOrder: 'number',
+    side: 'string',
+    currency: 'string',
+    price: 'number',
+    quantity: 'number',
+  },
+  acts: {
+    time: 'number',
+    act: 'string',
+    object: 'string?',
+    role: 'string',
+    actor: 'string?',
+    request: 'string?',
+    reason: 'string?',
+    group: 'number',
+    position: 'number',
+  },
+} as const
+
+export type TableName = keyof typeof exportTables
+export const tableNames = Object.keys(exportTables) as readonly TableName[]
+
+interface Values {
+  readonly number: number
+  readonly string: string
+  readonly 'number?': number | undefined
+  readonly 'string?': string | undefined
+}
+
+type Columns<Name extends TableName> = (typeof exportTables)[Name]
+
+/** One row by column name, with `undefined` for null. */
+export type TableRecord<Name extends TableName> = {
+  readonly [Column in keyof Columns<Name>]: Values[Columns<Name>[Column] & keyof Values]
+}

@@ -1,0 +1,51 @@
+/**
+ * Operations behind reports and logs.
+ *
+ * Invariant: each needs the role operator or auditor, and none changes the replicated state.
+ * Source: docs/reports.md; docs/logs.md.
+ */
+import { tableNames } from '../export-tables.ts'
+import { exportBody, logLinesBody, reportRunsBody } from '../reports.ts'
+import type { Operation } from './operation.ts'
+
+const allow = ['operator', 'auditor'] as const
+
+export const reportOperations = {
+  exportTable: {
+    method: 'GET',
+    path: '/exports/:table',
+    summary: 'One page of the history of a period, as rows',
+    allow,
+    parts: { table: tableNames },
+    query: 'export',
+    status: 200,
+    answer: exportBody,
+    refusals: ['cursor_unknown', 'history_removed'],
+  },
+  listReportRuns: {
+    method: 'GET',
+    path: '/report-runs',
+    summary: 'Progress of the report runs that use this server',
+    allow,
+    status: 200,
+    answer: reportRunsBody,
+  },
+  noteReportRun: {
+    method: 'POST',
+    path: '/report-runs',
+    summary: 'Publishes the progress of a report run',
+    allow,
+    body: 'reportRun',
+    status: 204,
+  },
+  searchLogs: {
+    method: 'GET',
+    path: '/log-lines',
+    summary: 'The newest matching log lines of all processes',
+    allow,
+    query: 'logLines',
+    status: 200,
+    answer: logLinesBody,
+    refusals: ['not_found'],
+  },
+} as const satisfies Readonly<Record<string, Operation>>

@@ -1,0 +1,23 @@
+/**
+ * Makes this process a background job: low priority, small heap.
+ *
+ * Invariant: it only changes speed and memory, so a system that refuses it runs the job anyway.
+ */
+import { existsSync, readdirSync } from 'node:fs'
+import { constants, getPriority, setPriority } from 'node:os'
+import { setFlagsFromString } from 'node:v8'
+
+const threadsFolder = '/proc/self/task'
+
+export function runInBackground(): void {
+  // On a large machine V8 lets the heap grow to four times its live size before it collects.
+  setFlagsFromString('--heap-growing-percent=30')
+  // On Linux each thread has its own priority.
+  for (const thread of existsSync(threadsFolder) ? readdirSync(threadsFolder) : ['0']) {
+    try {
+      setPriority(Number(thread), Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL))
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'ERR_SYSTEM_ERROR') throw error
+    }
+  }
+}

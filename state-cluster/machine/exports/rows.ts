@@ -1,0 +1,120 @@
+/**
+ * Turns events into the rows of the export tables.
+ *
+ * Invariant: a row depends only on its event and on terms that never change. No row holds a maximum bid or a reserve.
+ * Source: protocol/export-tables.ts; docs/spec.md REPORT5.
+ */
+import type { TableName, TableRecord } from '../../../protocol/export-tables.ts'
+import type { StreamEvent, StreamKinds } from '../domain.ts'
+import type { State } from '../state.ts'
+
+export interface Table<Name extends TableName> {
+  readonly kind: keyof StreamKinds
+  /** Whether its rows need history that the house removes by age. */
+  readonly expires: boolean
+  /** `undefined`: the event is not in this table. */
+  recordOf(event: StreamEvent, state: State, group: number, position: number): TableRecord<Name> | undefined
+}
+
+type Deal = Extract<StreamEvent, { type: 'sale_made' | 'sale_undone' }>
+
+const isDeal = (event: StreamEvent): event is Deal =>
+  event.type === 'sale_made' || event.type === 'sale_undone'
+
+const dealOf = (event: Deal): TableRecord<'sales'> => ({
+  time: event.atMs,
+  what: event.type === 'sale_made' ? 'sold' : 'undone',
+  auction: event.auctionId,
+  seller: event.sellerId,
+  buyer: event.winnerId,
+  quantity: event.type === 'sale_made' ? (event.quantity ?? 1) : undefined,
+  currency: event.currency,
+  hammerPrice: event.hammerPrice,
+})
+
+function billOf(event: StreamEvent, { auctions }: State): TableRecord<'bills'> | undefined {
+  if (!isDeal(event)) return undefined
+  const auction = auctions.get(event.auctionId)
+  const { fee, premium, tax } = event.charged ?? { premium: 0, tax: 0, fee: 0 }
+  const bill = { ...dealOf(event), title: auction?.terms.title ?? '', premium, tax, fee }
+  // The winner of a reverse auction supplies, and its owner pays.
+  return auction?.format.direction === 'falling' ? { ...bill, buyer: bill.seller, seller: bill.buyer } : bill
+}
+
+function bidOf(event: StreamEvent, { auctions }: State): TableRecord<'bids'> | undefined {
+  if (event.type !== 'bid_placed' && event.type !== 'bid_retracted') return undefined
+  const secret = event.type === 'bid_placed' ? event.secret : undefined
+  return {
+    time: event.atMs,
+    what: secret === undefined ? 'retracted' : 'placed',
+    auction: event.auctionId,
+    seq: event.seq,
+    bidder: secret?.bidderId,
+    alias: event.bidder,
+    currency: auctions.get(event.auctionId)?.terms.currency ?? '',
+    price: event.price,
+    request: secret?.requestId,
+  }
+}
+
+function depositOf(event: StreamEvent): TableRecord<'deposits'> | undefined {
+  if (event.type === 'deposit_recorded') {
+    const { amount, atMs: time, bidderId: bidder, currency, kind: what, reference, saleId: sale } = event
+    return { time, what, sale, auction: undefined, bidder, currency, amount, reference }
+  }
+  if (event.type !== 'deposit_forfeited') return undefined
+  const { atMs: time, auctionId: auction, currency, deposit: amount, payerId: bidder } = event
+  return { time, what: 'forfeited', sale: undefined, auction, bidder, currency, amount, reference: undefined }
+}
+
+const sideOf = ({ isBuy }: { readonly isBuy: boolean }): string => (isBuy ? 'buy' : 'sell')
+
+function orderOf(event: StreamEvent, { exchange }: State): TableRecord<'orders'> | undefined {
+  if (!('session' in event)) return undefined
+  const ending = event.type === 'order_ended' ? event.reason : undefined
+  return {
+    time: event.atMs,
+    what: event.type.slice('order_'.length),
+    book: event.bookId,
+    trader: event.bidderId,
+    session: event.session,
+    number: event.number,
+    order: 'orderId' in event ? event.orderId : undefined,
+    side: 'isBuy' in event ? sideOf(event) : undefined,
+    // A refused order may name a book that is created later.
+    currency: 'price' in event ? exchange.books.get(event.bookId)?.terms.quote : undefined,
+    price: 'price' in event ? event.price : undefined,
+    quantity: 'quantity' in event ? event.quantity : undefined,
+    left: 'left' in event ? event.left : undefined,
+    fee: 'fee' in event ? event.fee : undefined,
+    reason: event.type === 'order_refused' ? event.code : ending,
+  }
+}
+
+function tradeOf(event: StreamEvent, { exchange }: State): TableRecord<'trades'> | undefined {
+  if (event.type !== 'trade_made') return undefined
+  const { atMs: time, bookId: book, orderId: restingOrder, price, quantity, seq } = event
+  const currency = exchange.books.get(book)?.terms.quote ?? ''
+  return { time, book, seq, restingOrder, side: sideOf(event), currency, price, quantity }
+}
+
+function actOf(
+  event: StreamEvent,
+  _: State,
+  group: number,
+  position: number,
+): TableRecord<'acts'> | undefined {
+  if (event.type !== 'act_done') return undefined
+  const { act, actor, atMs: time, object, reason, request, role } = event
+  return { time, act, object, role, actor, request, reason, group, position }
+}
+
+export const tables: { readonly [Name in TableName]: Table<Name> } = {
+  sales: { kind: 'sales', expires: false, recordOf: (event) => (isDeal(event) ? dealOf(event) : undefined) },
+  bills: { kind: 'sales', expires: true, recordOf: billOf },
+  bids: { kind: 'auction', expires: true, recordOf: bidOf },
+  deposits: { kind: 'sales', expires: false, recordOf: depositOf },
+  orders: { kind: 'account', expires: true, recordOf: orderOf },
+  trades: { kind: 'book', expires: false, recordOf: tradeOf },
+  acts: { kind: 'house', expires: false, recordOf: actOf },
+}
