@@ -1,4 +1,8 @@
 #!/usr/bin/env node
+import { readFileSync } from 'node:fs'
+import { constants } from 'node:os'
+import { exitCodes, run } from './clients/cli/index.ts'
+import { registerRoleVerbs, roleNames, type Shell } from './roles/index.ts'
 /**
  * `martillo`: the one command.
  * Client verbs come from clients/cli, the verbs of the roles from roles/. No other file of the process reads the
@@ -7,10 +11,7 @@
  * or 128 and the signal's number when a signal comes before there is anything to stop, or twice.
  * Source: docs/protocol.md, "Command line".
  */
-import { readFileSync } from 'node:fs'
-import { constants } from 'node:os'
-import { exitCodes, run } from './clients/cli/index.ts'
-import { registerRoleVerbs, roleNames, type Shell } from './roles/index.ts'
+import { runInBackground } from './runtime/background.ts'
 
 // Its warning about Node versions is for those who update dependencies, not for those who run a sale.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'
@@ -21,7 +22,13 @@ const stopping = new AbortController()
 let stopsItself = !(roleNames as readonly string[]).includes(argv[0] ?? '')
 
 const shell: Shell = {
-  io: { stdout: process.stdout, stderr: process.stderr, env: process.env, signal: stopping.signal },
+  io: {
+    stdout: process.stdout,
+    stderr: process.stderr,
+    env: process.env,
+    signal: stopping.signal,
+    runInBackground,
+  },
   serving() {
     stopsItself = true
   },

@@ -67,6 +67,12 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./latency.ts')).latency(options),
   },
   {
+    name: 'reports',
+    description:
+      'a month of bids as CSV, JSON Lines and Parquet: memory, kills, S3, and the cost to bids (needs a build)',
+    run: async (options) => (await import('./reports/reports.ts')).reports(options),
+  },
+  {
     name: 'exchange',
     description:
       'how long it takes until both sides know of a trade, at 10,000 to 1,000,000 orders a minute (needs a build)',
@@ -153,6 +159,7 @@ Options:
   --rounds N     for commit and fanout: how often each is measured; 5 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --against DIR  for machine: bids and orders alone, beside another checkout of the project that has its packages
+  --keep DIR     for reports: keep the seeded month here, and reuse it
   --record       for guard: later runs are compared with this one (bench/guard.json)
   --help         this text
 
@@ -173,6 +180,7 @@ async function main(): Promise<number> {
         seconds: { type: 'string' },
         rounds: { type: 'string' },
         peers: { type: 'string' },
+        keep: { type: 'string' },
         against: { type: 'string' },
         record: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
@@ -196,6 +204,7 @@ async function main(): Promise<number> {
       ...smallOf('rounds', values.rounds),
       ...peersOf(values.peers, chosen),
       record: values.record,
+      ...(values.keep !== undefined && { keep: values.keep }),
       ...(values.against !== undefined && { against: values.against }),
     }
   } catch (error) {

@@ -22,6 +22,8 @@ export interface BenchOptions {
   readonly peers?: readonly string[]
   /** Later runs are compared with this one. */
   readonly record?: boolean
+  /** A folder that keeps seeded data for the next run. */
+  readonly keep?: string
   /** Another checkout to compare with. */
   readonly against?: string
 }

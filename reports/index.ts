@@ -3,14 +3,15 @@
  *
  * Invariant: other rooms import this file alone.
  */
-export {
-  draw,
-  faultOf,
-  type Manifest,
-  readManifest,
-  sha256Of,
-} from './drawing.ts'
+export { lastPeriod, type NamedPeriod, periodAt, type Unit } from './calendar.ts'
+export { manifestSuffix } from './destinations/destination.ts'
 export { csvField, isFormula } from './formats/csv.ts'
-export { formats, reports } from './registry.ts'
-export type { Report, ReportFormat } from './report.ts'
-export { type Period, type ReadPage, ReportError } from './rows.ts'
+export { faultOf, type Manifest, readManifest } from './manifest.ts'
+export { formats, reports, sources } from './registry.ts'
+export { ReportError, type Terms } from './report.ts'
+export { settleMs } from './rows.ts'
+export { fileNameOf, openDestination, type Plan, type Result, reproduce, runReport } from './run.ts'
+export { Schedule, scheduleTickMs } from './schedule.ts'
+export { keyColumns } from './source.ts'
+export { type Feed, SourceCache } from './source-cache.ts'
+export type { House } from './writer.ts'

@@ -1,14 +1,33 @@
 /**
- * The reports and formats that there are: a file and a line each.
+ * All reports, formats and sources.
  *
- * Invariant: every report can be had in every format.
+ * Invariant: the command line, the schedule and `verify` find them here and nowhere else.
  */
-import { acts } from './contents/acts.ts'
-import { deposits } from './contents/deposits.ts'
-import { sales } from './contents/sales.ts'
-import { csv } from './formats/csv.ts'
-import { jsonLines } from './formats/json-lines.ts'
-import type { Report, ReportFormat } from './report.ts'
 
-export const reports: readonly Report[] = [sales, deposits, acts]
-export const formats: readonly ReportFormat[] = [csv, jsonLines]
+import { acts } from './contents/acts.ts'
+import { audit } from './contents/audit.ts'
+import { bids } from './contents/bids.ts'
+import { buyers } from './contents/buyers.ts'
+import { deposits } from './contents/deposits.ts'
+import { orders } from './contents/orders.ts'
+import { sales } from './contents/sales.ts'
+import { sellers } from './contents/sellers.ts'
+import { trades } from './contents/trades.ts'
+import * as allFormats from './formats/all.ts'
+import type { Report, ReportFormat } from './report.ts'
+import type { Source } from './source.ts'
+import * as allSources from './sources/all.ts'
+
+export const reports: readonly Report[] = [
+  sales,
+  bids,
+  buyers,
+  sellers,
+  deposits,
+  orders,
+  trades,
+  acts,
+  audit,
+]
+export const formats: readonly ReportFormat[] = Object.values(allFormats)
+export const sources: readonly Source[] = Object.values(allSources)

@@ -1,5 +1,5 @@
 /**
- * An SQS endpoint in this process, for tests, drills and `npm run cluster`.
+ * An SQS and S3 endpoint in this process, for tests, drills and `npm run cluster`.
  *
  * It has FIFO order, de-duplication, visibility and a dead-letter queue, without an account anywhere. Its messages
  * are in memory and end with the process.
@@ -38,7 +38,9 @@ export function variablesOf(local: LocalQueueEndpoint): Readonly<Record<string, 
 }
 
 /** Starts the endpoint on a free port of 127.0.0.1. */
-export async function startLocalQueue(): Promise<LocalQueueEndpoint> {
+export async function startLocalQueue(
+  prepare?: (app: ReturnType<typeof buildApp>) => void,
+): Promise<LocalQueueEndpoint> {
   const accessKeyId = randomBytes(16).toString('hex')
   const app = buildApp({ logger: false, host: 'localhost', defaultRegion: region })
   // Other users of this machine reach the port too, and the emulator checks no signature: the key's name, which
@@ -48,6 +50,7 @@ export async function startLocalQueue(): Promise<LocalQueueEndpoint> {
       return reply.code(403).send({ __type: 'AccessDenied', message: 'this endpoint serves one process' })
     return undefined
   })
+  prepare?.(app)
   const endpoint = await app.listen({ port: 0, host: '127.0.0.1' })
   return {
     endpoint,
@@ -63,4 +66,59 @@ function carriesKey(authorization: string | undefined, accessKeyId: string): boo
   const carried = Buffer.from(/Credential=([^/]+)\//.exec(authorization ?? '')?.[1] ?? '')
   const expected = Buffer.from(accessKeyId)
   return carried.length === expected.length && timingSafeEqual(carried, expected)
+}
+
+export interface LocalS3 {
+  /** The variables that point the SDK at it. */
+  readonly env: Readonly<Record<string, string>>
+  /** The ETag of each part of each open upload. A test deletes one to lose it. */
+  readonly uploads: Map<string, Map<number, string>>
+  /** The numbers of all parts that were stored, in order. */
+  readonly stored: number[]
+  stop(): Promise<void>
+}
+
+/** S3 with the bucket `reports`. The emulator lacks ListParts, which is added here. `isCut` cuts a part's connection. */
+export async function startLocalS3(isCut: (part: number) => boolean = () => false): Promise<LocalS3> {
+  const uploads: LocalS3['uploads'] = new Map()
+  const stored: number[] = []
+  const { credentials, endpoint, stop } = await startLocalQueue((app) => {
+    app.addHook('onRequest', async ({ method, query, raw }, reply) => {
+      const { partNumber, uploadId } = query as Record<string, string | undefined>
+      if (partNumber !== undefined && isCut(Number(partNumber))) {
+        raw.once('data', () => raw.socket.destroy())
+        return reply.hijack()
+      }
+      if (method !== 'GET' || uploadId === undefined) return undefined
+      const parts = uploads.get(uploadId)
+      if (parts === undefined) return reply.code(404).send('<Error><Code>NoSuchUpload</Code></Error>')
+      const listed = [...parts].map(
+        ([number, tag]) => `<Part><PartNumber>${number}</PartNumber><ETag>${tag}</ETag></Part>`,
+      )
+      return reply.send(`<ListPartsResult>${listed.join('')}</ListPartsResult>`)
+    })
+    app.addHook('onResponse', async ({ method, query }, reply) => {
+      const { partNumber, uploadId } = query as Record<string, string | undefined>
+      if (uploadId === undefined || method === 'GET' || reply.statusCode >= 300) return
+      if (method !== 'PUT') uploads.delete(uploadId)
+      else {
+        uploads.set(
+          uploadId,
+          (uploads.get(uploadId) ?? new Map()).set(Number(partNumber), reply.getHeader('etag')),
+        )
+        stored.push(Number(partNumber))
+      }
+    })
+  })
+  await fetch(`${endpoint}/reports`, {
+    method: 'PUT',
+    headers: { authorization: `Credential=${credentials.accessKeyId}/` },
+  })
+  const env = {
+    AWS_ENDPOINT_URL_S3: endpoint,
+    AWS_REGION: region,
+    AWS_ACCESS_KEY_ID: credentials.accessKeyId,
+    AWS_SECRET_ACCESS_KEY: credentials.secretAccessKey,
+  }
+  return { env, uploads, stored, stop }
 }

@@ -17,6 +17,8 @@ export interface Io {
   readonly env: Readonly<Record<string, string | undefined>>
   /** Aborted by Ctrl-C: `watch` and `rehearse` finish and report. */
   readonly signal: AbortSignal
+  /** Called by a long job that should leave the machine to a house. */
+  readonly runInBackground?: () => void
 }
 
 /** Readable text for a terminal: nothing in it is hidden, and nothing drives the terminal. */

@@ -1,69 +1,234 @@
-/** Reports of a house that sold some lots forty days ago. */
-import { readFileSync, writeFileSync } from 'node:fs'
+/** Reports of a house that held a sale and a market three days ago. */
+import { execFile } from 'node:child_process'
+import { appendFileSync, cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { AuctionId, GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
+import { periodAt } from '../../reports/index.ts'
 import { systemClock } from '../../runtime/clock.ts'
+import { openMarket } from '../../server/testing/market.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { readPeriod } from './reports.ts'
+import { root } from '../../tests/processes.ts'
+import { readPeriod } from './report-options.ts'
 import { type Ran, startVerb, temporaryFolder } from './testing/harness.ts'
 
-const dayMs = 86_400_000
-const backMs = 40 * dayMs
-const lots = 25
+const { label: day, period } = periodAt('day', Date.now() - 3 * 86_400_000)
 const folder = temporaryFolder()
 let house: TestHouse
+let auditor: string
 
 beforeAll(async () => {
-  const clock = { ...systemClock, nowMs: () => Date.now() - backMs }
-  house = await TestHouse.open({ clock })
-  writeFileSync(join(folder.path, 'operator.token'), house.operatorToken)
-  for (let lot = 0; lot < lots; lot += 1) {
-    const auctionId = (await house.createAuction()) as AuctionId
-    const by = (subject: string) => ({
-      ...{ subject: subject as SubjectId, requestId: `${subject}-${lot}` as RequestId, auctionId },
-    })
-    await house.cluster.propose(0 as GroupId, {
-      ...{ type: 'place_bid', ...by('ann'), amount: 10_000 + lot, kind: 'exact' },
-    })
-    const closed = await house.cluster.propose(0 as GroupId, {
-      ...{ type: 'close_auction', ...by('operator'), operator: true },
-    })
-    expect(closed.ok).toBe(true)
+  let backMs = Date.now() - period.fromMs
+  house = await TestHouse.open({ clock: { ...systemClock, nowMs: () => Date.now() - backMs } })
+  const [sam, ann, bob] = [
+    await house.tokenFor('sam', 'seller'),
+    await house.tokenFor('ann', 'bidder'),
+    await house.tokenFor('bob', 'bidder'),
+  ]
+  async function post(path: string, token: string, body: object = {}): Promise<string> {
+    const answer = await house.ask(path, { token, body })
+    expect(answer.status, answer.text).toBeLessThan(300)
+    return String(answer.body['id'])
   }
+  const charges = {
+    premium: [{ from: 0, basisPoints: 2_500 }],
+    taxBasisPoints: 2_000,
+    taxOn: 'premium',
+    feePerLot: 100,
+  }
+  const sale = await post('/sales', sam, { title: 'Clocks', currency: 'EUR', charges })
+  const terms = { title: '=cmd()', openingBid: 10_004, durationMs: 3_600_000 }
+  const auctionId = await post(`/sales/${sale}/lots`, sam, { ...terms, lot: '1' })
+  await post(`/sales/${sale}/paddle`, ann)
+  await post(`/sales/${sale}/deposits`, sam, {
+    bidderId: 'ann',
+    kind: 'received',
+    amount: 5_000,
+    reference: 'wire-1',
+  })
+  await post('/bids', ann, { auctionId, amount: 987_600 })
+  for (const act of ['close', 'reopen', 'close'])
+    await post(`/auctions/${auctionId}/${act}`, sam, { reason: 'a "late" bid' })
+  // Its terms go with it; the statements must not need them.
+  expect((await house.ask(`/sales/${sale}`, { method: 'DELETE', token: sam })).status).toBeLessThan(300)
+  const tender = await post('/auctions', sam, { ...terms, title: 'Repairs', format: 'reverse' })
+  await post('/bids', bob, { auctionId: tender, amount: 9_000, kind: 'exact' })
+  await post(`/auctions/${tender}/close`, sam)
+  const order = { bookId: await openMarket(house), number: 1, price: 90_000 }
+  await post('/orders', ann, { ...order, side: 'sell', quantity: 3 })
+  await post('/orders', bob, { ...order, side: 'buy', quantity: 2 })
+  backMs = 0
+  auditor = await house.tokenFor('audrey', 'auditor')
 })
 afterAll(async () => {
   await house.close()
   folder.remove()
 })
 
-const day = new Date(Date.now() - backMs).toISOString().slice(0, 10)
-const period = ['--from', `${day}T00:00:00Z`, '--to', new Date(Date.now() - backMs + dayMs).toISOString()]
-const reports = (...argv: string[]): Promise<Ran> => {
-  const where = argv[0] === 'list' ? [] : ['--url', house.server.url, '--data', folder.path]
-  return startVerb(['reports', ...argv, ...where]).ended
+const env = () => ({ MARTILLO_URL: house.server.url, MARTILLO_TOKEN: auditor })
+const reports = (...argv: string[]): Promise<Ran> =>
+  startVerb(['reports', ...argv, '--folder', folder.path], env()).ended
+
+async function fileOf(command: string): Promise<string> {
+  const ran = await reports('run', ...command.split(' '), '--day', day, '--json')
+  expect(ran.code, ran.stderr).toBe(0)
+  return JSON.parse(ran.stdout.trim().split('\n').at(-1) ?? '').file
+}
+
+async function rowsOf(command: string, columns: string): Promise<string[]> {
+  const records = parse<Record<string, string>>(readFileSync(await fileOf(command)), { columns: true })
+  return records.map((record) =>
+    columns
+      .split(' ')
+      .map((column) => record[column])
+      .join(' '),
+  )
 }
 
 describe('martillo reports', () => {
-  it('REPORT1 draws what was sold, once, and the house gives the same bytes again', async () => {
-    const drawn = await reports('run', 'sales', ...period, '--folder', folder.path, '--json')
-    expect(drawn).toMatchObject({ code: 0, stderr: '' })
-    const { file, rows } = JSON.parse(drawn.stdout) as { file: string; rows: number }
-    expect(rows).toBe(lots)
-    const lines = readFileSync(file, 'utf8').trimEnd().split('\r\n')
-    expect(lines[0]).toBe('time,what,auction,seller,buyer,quantity,currency,hammer_price')
-    expect(lines.slice(1).map((line) => line.split(',').slice(4).join())).toEqual(
-      Array.from({ length: lots }, (_, lot) => `ann,1,USD,${(100 + lot / 100).toFixed(2)}`),
-    )
-    expect(await reports('run', 'sales', ...period, '--folder', folder.path, '--json')).toEqual(drawn)
-    const verified = await reports('verify', file, '--again')
-    expect(verified).toMatchObject({ code: 0, stdout: `${file}: as it was drawn\n` })
-    expect((await reports('list', '--folder', folder.path)).stdout).toContain(`${file}: ${lots} rows`)
-    writeFileSync(file, readFileSync(file, 'utf8').replace('ann', 'bob'))
+  const bought = "ann '=cmd() 25.01 5.00 1.00 131.05"
+  it.each([
+    [
+      'sales',
+      'what buyer hammer_price',
+      ['sold ann 100.04', 'undone ann 100.04', 'sold ann 100.04', 'sold bob 90.00'],
+    ],
+    [
+      'buyers',
+      'buyer title premium tax fee total',
+      [bought, "ann '=cmd() -25.01 -5.00 -1.00 -131.05", bought, 'sam Repairs 0.00 0.00 0.00 90.00'],
+    ],
+    [
+      'sellers --commission 12.5 --party sam',
+      'commission net',
+      ['12.51 87.53', '-12.51 -87.53', '12.51 87.53'],
+    ],
+    ['sellers --commission 10 --party bob', 'commission net', ['9.00 81.00']],
+    ['deposits', 'what bidder amount reference', ['received ann 50.00 wire-1']],
+    [
+      'orders',
+      'trader what quantity fee',
+      ['ann accepted 3 ', 'ann filled 2 0.00', 'bob accepted 2 ', 'bob filled 2 1.80'],
+    ],
+    ['trades', 'side currency price quantity', ['buy USD 900.00 2']],
+    ['acts', 'act actor reason', expect.arrayContaining(['reopen_lot sam a "late" bid'])],
+    [
+      'audit',
+      'act actor group position',
+      expect.arrayContaining([expect.stringMatching(/^reopen_lot sam 0 \d+$/)]),
+    ],
+  ])('REPORT5 %s', async (command, columns, expected) => {
+    expect(await rowsOf(command, columns)).toEqual(expected)
+  })
+
+  it('REPORT5 bids have no maximum; exports need the role, a table and a cursor of this house', async () => {
+    expect((await rowsOf('bids', 'bidder currency price')).sort()).toEqual([
+      'ann EUR 100.04',
+      'bob USD 90.00',
+    ])
+    const { body } = await house.ask('/exports/bids', { token: auditor })
+    expect((body['rows'] as unknown[][]).flat()).not.toContain(987_600)
+    const token = await house.tokenFor('sam', 'seller', 'bidder', 'reader')
+    for (const path of ['/exports/bids', '/report-runs', '/log-lines'])
+      expect((await house.ask(path, { token })).status).toBe(403)
+    const statuses = {
+      constructor: 404,
+      'bids?after=x': 400,
+      'bids?after=7': 410,
+      'bids?after=0.9.1.0.0.': 410,
+    }
+    for (const [path, status] of Object.entries(statuses))
+      expect((await house.ask(`/exports/${path}`, { token: auditor })).status, path).toBe(status)
+  })
+
+  it('REPORT3, REPORT8 a file is listed, shown as done, and verified with its terms and sources', async () => {
+    const clients = join(folder.path, 'clients.csv')
+    writeFileSync(clients, 'account,name\nsam,Sam Ortiz\n')
+    const file = await fileOf(`sellers --commission 5 --format json-lines --source forms=${clients}`)
+    writeFileSync(clients, 'changed since')
+    expect(await reports('verify', file, '--again')).toMatchObject({ code: 0, stdout: `${file}: ok\n` })
+    expect((await reports('list')).stdout).toContain(`${file}: 4 rows`)
+    const { body } = await house.ask('/report-runs', { token: auditor })
+    expect(body['runs']).toContainEqual(expect.objectContaining({ state: 'done', rows: 4, detail: file }))
+    const manifest = `${file}.manifest.json`
+    writeFileSync(manifest, readFileSync(manifest, 'utf8').replace('Points": 500', 'Points": 400'))
+    expect(await reports('verify', file, '--again')).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('other bytes'),
+    })
+    writeFileSync(file, readFileSync(file, 'utf8').replace('Ortiz', 'Ortis'))
     expect(await reports('verify', file)).toMatchObject({ code: 1 })
   })
 
-  it('REPORT1 has months and days of UTC that are over, and says so of others', async () => {
+  it('REPORT7 a schedule writes every period, and says if a source is missing', async () => {
+    const argv = ['schedule', 'trades', '--every', 'day', '--since', day, '--once']
+    expect(await reports(...argv)).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/: 1 rows.*\n.*: 0 rows/),
+    })
+    expect(await reports(...argv, '--source', 'rates=nowhere.json')).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('rates is pending'),
+    })
+  })
+
+  it('REPORT4 a new format is one file and one line', async () => {
+    const copy = join(folder.path, 'checkout')
+    for (const path of ['package.json', 'protocol', 'runtime', 'reports', 'clients/core', 'clients/cli'])
+      cpSync(join(root, path), join(copy, path), { recursive: true })
+    symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
+    writeFileSync(
+      join(copy, 'reports/formats/pipes.ts'),
+      `export const pipes = {
+        name: 'pipes',
+        extension: 'txt',
+        encode: ({ rows }) => ({ bytes: Buffer.from(rows.map((row) => row.join('|') + '\\n').join('')) }),
+      }`,
+    )
+    appendFileSync(join(copy, 'reports/formats/all.ts'), "export { pipes } from './pipes.ts'\n")
+    const argv = JSON.stringify([
+      'reports',
+      'run',
+      'trades',
+      '--day',
+      day,
+      '--format',
+      'pipes',
+      '--folder',
+      'out',
+    ])
+    const main = `import { run } from './clients/cli/index.ts'
+      const { env, stderr, stdout } = process
+      process.exit(await run(${argv}, { env, stderr, stdout, signal: new AbortController().signal }, '1'))`
+    await promisify(execFile)(process.execPath, ['--import', 'tsx', '--input-type=module', '--eval', main], {
+      cwd: copy,
+      env: env(),
+    })
+    expect(readFileSync(join(copy, `out/trades-${day}.txt`), 'utf8')).toMatch(
+      /^\d+\|.*\|buy\|USD\|900\.00\|2\n$/,
+    )
+  })
+
+  it.each([
+    ['nothing', 'no report is called nothing (sales, bids'],
+    ['sales --format doc', 'csv, json-lines, parquet, pdf, xlsx'],
+    ['sales --format pdf', 'pdf is for statements (buyers, sellers)'],
+    ['sales --month 2999-01', 'not over yet'],
+    ['sales --party ann', 'does not apply'],
+    ['sellers', 'needs --commission'],
+    ['sellers --commission 101', 'from 0 to 100'],
+    ['acts --source rates=r.json', 'does not apply'],
+    ['sales --source rates=ftp://x', 'NAME=FILE'],
+    ['sales --s3 bucket', 's3://BUCKET'],
+  ])('REPORT4 refuses %s', async (command, text) => {
+    expect(await reports('run', ...command.split(' '))).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(text),
+    })
+  })
+
+  it('REPORT1 has months and days of UTC that are over, and says so of others', () => {
     const nowMs = Date.parse('2026-12-21T10:00:00Z')
     const of = (options: Parameters<typeof readPeriod>[0]) => {
       const { label, period: read } = readPeriod(options, nowMs)
@@ -86,9 +251,5 @@ describe('martillo reports', () => {
       [{ from: '2026-11-20', to: '2026-11-21' }, 'not a moment'],
     ] as const)
       expect(() => of(options), text).toThrow(text)
-    expect((await reports('run', 'nothing')).stderr).toContain(
-      'no report is called nothing (sales, deposits, acts)',
-    )
-    expect((await reports('run', 'sales', '--format', 'pdf')).stderr).toContain('csv, json-lines')
   })
 })

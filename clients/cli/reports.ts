@@ -1,66 +1,99 @@
 /**
  * `martillo reports`: what happened in a house, as files for accountants, auditors and other programs.
  *
- * Invariant: a report is of a time that is over, so everybody who draws it gets the same bytes, whenever that is. One that was broken
- * off goes on where it was. Source: docs/protocol.md, "Reports"; docs/spec.md REPORT1–REPORT4.
+ * Invariant: a report covers a period that is over, so everyone gets the same bytes at any time, and an interrupted run
+ * resumes. Source: docs/reports.md; docs/spec.md REPORT1 to REPORT8.
  */
 import { existsSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
-import type { Command } from 'commander'
+import { dirname, join } from 'node:path'
+import { type Command, Option } from 'commander'
 import {
-  draw,
   faultOf,
   formats,
   type Manifest,
-  type Period,
-  type ReadPage,
-  type Report,
-  ReportError,
-  type ReportFormat,
+  manifestSuffix,
+  openDestination,
   readManifest,
   reports,
-  sha256Of,
+  reproduce,
+  Schedule,
+  SourceCache,
+  scheduleTickMs,
+  sources,
+  type Unit,
 } from '../../reports/index.ts'
-import { parseMoment } from '../core/index.ts'
+import { sleep, systemClock } from '../../runtime/clock.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
-import { ProgressLine } from './progress-line.ts'
+import {
+  type ContentOptions,
+  named,
+  namesOf,
+  type PeriodOptions,
+  readCalendar,
+  readFeeds,
+  readPeriod,
+  readPlans,
+} from './report-options.ts'
+import {
+  houseOf,
+  type OutputOptions,
+  patientHttp,
+  pendingFeeds,
+  ReportRuns,
+  reportFailure,
+  s3EndpointOf,
+  sizeText,
+} from './report-runs.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 
-interface PeriodOptions {
-  readonly month?: string
-  readonly day?: string
-  readonly from?: string
-  readonly to?: string
-}
+type RunOptions = OutputOptions & ContentOptions & PeriodOptions
 
-interface RunOptions extends TargetOptions, PeriodOptions {
-  readonly format: string
-  readonly folder: string
+interface ScheduleOptions extends OutputOptions, ContentOptions {
+  readonly every: Unit
+  readonly since?: string
+  readonly once?: true
 }
 
 interface VerifyOptions extends TargetOptions {
   readonly again?: true
+  readonly folder?: string
 }
 
-/** Clocks of servers differ by less: what has happened until then is in the log. */
-const settledMs = 60_000
-const pageSize = 1_000
 const folderDefault = './reports'
+
+function explain(error: unknown): never {
+  throw reportFailure(error)
+}
+
+function withReportOptions(command: Command): Command {
+  return withTargetOptions(
+    command
+      .argument('<report...>', namesOf(reports))
+      .option('--format <list>', `one or more of ${namesOf(formats)}, separated by commas`, 'csv')
+      .option('--folder <dir>', 'for the files, their progress and cached sources', folderDefault)
+      .option('--s3 <address>', 'upload to s3://BUCKET/PREFIX instead')
+      .option(
+        '--source <name=address>',
+        `join a source (${namesOf(sources)}); repeatable`,
+        (one, all: string[] = []) => [...all, one],
+      )
+      .option('--party <id>', 'statements: only this buyer or seller')
+      .option('--issuer <text>', 'statements: name and address of the house, for PDF')
+      .option('--commission <percent>', 'sellers: what the house keeps of the hammer price'),
+  )
+}
 
 export function registerReportVerbs(program: Command, io: Io): void {
   const verbs = program.command('reports').description('what happened in a house, as files')
-  withTargetOptions(
+  withReportOptions(
     verbs
       .command('run')
-      .description('draw a report of a time that is over; by default of the last month')
-      .argument('<report>', reports.map(({ name }) => name).join(', '))
+      .description('write reports of a period that is over; by default of the last month')
       .option('--month <month>', 'a calendar month in UTC, as 2026-11')
       .option('--day <day>', 'a day in UTC, as 2026-11-20')
       .option('--from <moment>', 'from this moment on, as 2026-11-20T18:00:00Z')
-      .option('--to <moment>', 'and before this one')
-      .option('--format <format>', formats.map(({ name }) => name).join(', '), 'csv')
-      .option('--folder <dir>', 'where it is written', folderDefault),
+      .option('--to <moment>', 'and before this one'),
   )
     .addHelpText(
       'after',
@@ -68,161 +101,140 @@ export function registerReportVerbs(program: Command, io: Io): void {
         '',
         'Examples:',
         '  $ martillo reports run sales --month 2026-11',
-        '  $ martillo reports run acts --day 2026-11-20 --format json-lines',
-        'A run that was stopped or killed goes on when the same command is given again.',
+        '  $ martillo reports run bids --format parquet --s3 s3://archive/martillo',
+        '  $ martillo reports run buyers --format pdf --source forms=clients.csv',
+        'The same command resumes a run that was stopped or killed.',
       ].join('\n'),
     )
-    .action((name: string, options: RunOptions) => run(name, options, io))
+    .action((names: string[], options: RunOptions) => run(names, options, io).catch(explain))
+  withReportOptions(
+    verbs
+      .command('schedule')
+      .description('write reports whenever a period ends, until stopped')
+      .addOption(
+        new Option('--every <unit>', 'length of a period').choices(['month', 'day']).default('month'),
+      )
+      .option('--since <period>', 'the first month or day (default: the last one; the folder remembers it)')
+      .option('--once', 'write the missing reports and exit, for cron'),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo reports schedule sales bids audit --format csv,parquet')
+    .action((names: string[], options: ScheduleOptions) => schedule(names, options, io).catch(explain))
   verbs
     .command('list')
-    .description('which reports there are, and which were drawn')
-    .option('--folder <dir>', 'where they are', folderDefault)
+    .description('the reports and sources that exist, and the files in a folder')
+    .option('--folder <dir>', 'where the files are', folderDefault)
     .option('--json', 'print machine-readable lines')
-    .action((options: { readonly folder: string; readonly json?: true }) => list(options, io))
+    .action((options: OutputOptions) => list(options, io).catch(explain))
   withTargetOptions(
     verbs
       .command('verify')
-      .description('whether files are what was drawn')
-      .argument('<file...>')
-      .option('--again', 'ask the house too: it must give the same bytes'),
+      .description('check files against their manifests')
+      .argument('<file...>', 'paths or s3:// addresses')
+      .option('--again', 'also produce each report again: the house must give the same bytes')
+      .option('--folder <dir>', 'where the sources were cached (default: beside the file)'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo reports verify reports/sales-2026-11.csv --again')
-    .action((files: readonly string[], options: VerifyOptions) => verify(files, options, io))
+    .action((files: string[], options: VerifyOptions) => verify(files, options, io).catch(explain))
 }
 
-function named<T extends Report | ReportFormat>(what: string, all: readonly T[], name: string): T {
-  const found = all.find((one) => one.name === name)
-  if (found === undefined)
-    throw usageFailure(`no ${what} is called ${name} (${all.map((one) => one.name).join(', ')})`)
-  return found
+async function run(names: readonly string[], options: RunOptions, io: Io): Promise<void> {
+  const plans = readPlans(names, options)(readPeriod(options, Date.now()))
+  const runs = new ReportRuns(options, io)
+  io.runInBackground?.()
+  const late = []
+  for (const plan of plans) late.push({ plan, feeds: pendingFeeds(plan, await runs.run(plan)) })
+  await runs.cache.settled()
+  for (const { feeds, plan } of late)
+    if (feeds.some((feed) => runs.cache.entryOf(feed).failures === 0)) await runs.run(plan)
 }
 
-async function run(name: string, options: RunOptions, io: Io): Promise<void> {
-  const report = named('report', reports, name)
-  const format = named('format', formats, options.format)
-  const { label, period } = readPeriod(options, Date.now())
-  const target = new Target(options, io)
-  const path = join(options.folder, `${name}-${label}.${format.extension}`)
-  const progress = new ProgressLine(io)
-  const drawing = {
-    ...{ path, signal: io.signal, read: readerOf(target, await target.requireManagingToken()) },
-    onProgress: ({ bytes, rows }: { readonly bytes: number; readonly rows: number }) =>
-      progress.show(() => `${path}: ${rows} rows, ${megabytes(bytes)}`),
+async function schedule(names: readonly string[], options: ScheduleOptions, io: Io): Promise<void> {
+  const { every: unit, folder, since } = options
+  const { signal } = io
+  const runs = new ReportRuns(options, io)
+  const feeds = readFeeds(options.source)
+  const complain = (error: unknown): false => {
+    note(io, `martillo: ${reportFailure(error).message}`)
+    return false
   }
-  const manifest = await draw({ report, format, period }, drawing)
-    .catch(explain)
-    .finally(() => progress.end())
-  if (target.isJson) printJson(io, { file: path, ...manifest })
-  else printLine(io, `${path}: ${manifest.rows} rows, ${megabytes(manifest.bytes)}`)
+  const due = new Schedule({
+    unit,
+    folder,
+    signal,
+    clock: systemClock,
+    sinceMs: since === undefined ? undefined : readCalendar(unit, since).period.fromMs,
+    plansOf: readPlans(names, options),
+    run: (plan) => runs.run(plan).then((result) => pendingFeeds(plan, result).length === 0, complain),
+  })
+  io.runInBackground?.()
+  while (!signal.aborted) {
+    const incomplete = await due.tick()
+    // Sources are fetched between periods too, so that a broken one is noticed before it is needed.
+    const refreshes = feeds.map(async (feed) => {
+      const { error } = await runs.cache.refresh(feed, 0, signal)
+      if (error !== undefined) note(io, `martillo: source ${feed.source.name}: ${error}`)
+    })
+    await Promise.all(refreshes).catch(complain)
+    if (options.once && incomplete > 0)
+      throw new CliFailure(exitCodes.refused, `incomplete reports: ${incomplete} (run this again later)`)
+    if (options.once) return
+    await sleep(systemClock, scheduleTickMs, signal)
+  }
 }
 
-const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`
-
-const readerOf =
-  (target: Target, token: string): ReadPage =>
-  (stream, query) =>
-    target.http(token).stream(stream, { ...query, limit: pageSize })
-
-/** A disk that is full or closed is no fault of this program. */
-function explain(error: unknown): never {
-  if (error instanceof ReportError) throw new CliFailure(exitCodes.refused, error.message)
-  if (error instanceof Error && 'syscall' in error)
-    throw new CliFailure(
-      exitCodes.refused,
-      `${error.message} (make room or choose another --folder; the same command goes on)`,
-    )
-  throw error
-}
-
-/** The asked time with a name for files. Fails where it is not over. */
-export function readPeriod(
-  { day, from, month, to }: PeriodOptions,
-  nowMs: number,
-): { readonly label: string; readonly period: Period } {
-  if ([month, day, from ?? to].filter((one) => one !== undefined).length > 1)
-    throw usageFailure('give --month, --day, or --from and --to')
-  if ((from === undefined) !== (to === undefined)) throw usageFailure('--from and --to belong together')
-  const now = new Date(nowMs)
-  const lastMonth = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - 1)).toISOString().slice(0, 7)
-  const label =
-    month ?? day ?? (from === undefined ? lastMonth : `${fileName(from)}-${fileName(to as string)}`)
-  const period =
-    from === undefined
-      ? calendarPeriod(label, day === undefined)
-      : { fromMs: momentOf(from), toMs: momentOf(to as string) }
-  if (period.fromMs >= period.toMs) throw usageFailure('--from must be before --to')
-  if (period.toMs > nowMs - settledMs)
-    throw usageFailure(`it is not over yet: ask from ${new Date(period.toMs + settledMs).toISOString()} on`)
-  return { label, period }
-}
-
-function calendarPeriod(text: string, isMonth: boolean): Period {
-  const fromMs = Date.parse(`${text}${isMonth ? '-01' : ''}T00:00:00Z`)
-  const shape = isMonth ? /^\d{4}-\d{2}$/ : /^\d{4}-\d{2}-\d{2}$/
-  // A day that is not in the calendar would be moved to the next month.
-  if (!shape.test(text) || Number.isNaN(fromMs) || !new Date(fromMs).toISOString().startsWith(text))
-    throw usageFailure(
-      `not a ${isMonth ? 'month' : 'day'}: ${text} (write it as ${isMonth ? '2026-11' : '2026-11-20'})`,
-    )
-  const from = new Date(fromMs)
-  const [year, month, day] = [from.getUTCFullYear(), from.getUTCMonth(), from.getUTCDate()]
-  return { fromMs, toMs: isMonth ? Date.UTC(year, month + 1) : Date.UTC(year, month, day + 1) }
-}
-
-function momentOf(text: string): number {
-  const moment = parseMoment(text)
-  if (moment === undefined || !moment.hasZone || !Number.isInteger(moment.atMs))
-    throw usageFailure(`not a moment: ${text} (write it with its zone, as 2026-11-20T18:00:00Z)`)
-  return moment.atMs
-}
-
-/** 2026-11-20T18:00:00Z as 20261120T180000Z. */
-const fileName = (moment: string): string =>
-  new Date(momentOf(moment)).toISOString().replace(/[-:]|\.000/g, '')
-
-function list({ folder, json }: { readonly folder: string; readonly json?: true }, io: Io): void {
+async function list({ folder, json }: OutputOptions, io: Io): Promise<void> {
+  const print = (facts: object, text: string): void => (json ? printJson(io, facts) : printLine(io, text))
   for (const { description, name } of reports)
-    if (json) printJson(io, { report: name, description })
-    else printLine(io, `${name.padEnd(10)} ${description}`)
-  const suffix = '.manifest.json'
-  const files = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith(suffix)) : []
-  for (const name of files.toSorted()) {
-    const path = join(folder, name.slice(0, -suffix.length))
-    const manifest = readManifest(path)
-    if (manifest === undefined) continue
-    if (json) printJson(io, { file: path, ...manifest })
-    else printLine(io, `${path}: ${manifest.rows} rows, ${megabytes(manifest.bytes)}`)
+    print({ report: name, description }, `report  ${name.padEnd(11)} ${description}`)
+  for (const { description, name } of sources)
+    print({ source: name, description }, `source  ${name.padEnd(11)} ${description}`)
+  for (const name of existsSync(folder) ? readdirSync(folder).sort() : []) {
+    const path = join(folder, name)
+    if (name.endsWith('.progress')) print({ unfinished: path }, `${path}: unfinished`)
+    if (!name.endsWith(manifestSuffix)) continue
+    const file = path.slice(0, -manifestSuffix.length)
+    const manifest = await readManifest(await openDestination(file))
+    if (manifest !== undefined) print({ file, ...manifest }, `${file}: ${sizeText(manifest)}`)
   }
 }
 
 async function verify(files: readonly string[], options: VerifyOptions, io: Io): Promise<void> {
   const target = new Target(options, io)
   let faults = 0
+  io.runInBackground?.()
   for (const file of files) {
-    const manifest = readManifest(file)
-    if (manifest === undefined) throw usageFailure(`${file}: not a report that was drawn here`)
-    const fault = (await faultOf(file, manifest)) ?? (options.again && (await changeOf(manifest, target)))
+    const destination = await openDestination(file, s3EndpointOf(io))
+    const manifest = await readManifest(destination)
+    if (manifest === undefined) throw usageFailure(`${file}${manifestSuffix} is missing or malformed`)
+    const folder = options.folder ?? (file.startsWith('s3://') ? folderDefault : dirname(file))
+    const fault =
+      (await faultOf(destination, manifest)) ?? (options.again && (await changeOf(manifest, folder, target)))
     if (fault) faults += 1
     if (target.isJson) printJson(io, { file, isWhole: !fault, ...(fault ? { fault } : {}) })
-    else printLine(io, `${file}: ${fault || 'as it was drawn'}`)
+    else printLine(io, `${file}: ${fault || 'ok'}`)
   }
-  if (faults > 0) {
-    note(io, 'draw them anew into another folder, and compare')
-    throw new CliFailure(exitCodes.refused, `${faults} of ${files.length} files are not what was drawn`)
-  }
+  if (faults > 0)
+    throw new CliFailure(
+      exitCodes.refused,
+      `${faults} of ${files.length} files differ (write them again into another folder, and compare)`,
+    )
 }
 
 /** What differs when the house is asked again. */
-async function changeOf(
-  { format, from, report, sha256, to }: Manifest,
-  target: Target,
-): Promise<string | undefined> {
-  const order = {
-    report: named('report', reports, report),
-    format: named('format', formats, format),
-    period: { fromMs: from, toMs: to },
+async function changeOf(manifest: Manifest, folder: string, target: Target): Promise<string | undefined> {
+  const cache = new SourceCache(folder, systemClock)
+  const joins = manifest.sources.map(({ name, snapshot }) => ({
+    source: named('source', sources, name),
+    ...(snapshot && { snapshot }),
+  }))
+  const job = {
+    report: named('report', reports, manifest.report),
+    format: named('format', formats, manifest.format),
+    period: { fromMs: manifest.from, toMs: manifest.to },
+    terms: manifest.terms,
+    joins: await Promise.all(joins.map((one) => cache.load(one))),
   }
-  const read = readerOf(target, await target.requireManagingToken())
-  const now = await sha256Of(order, read).catch(explain)
-  return now === sha256 ? undefined : 'the house gives other bytes now'
+  const { rows, sha256 } = await reproduce(job, houseOf(await patientHttp(target)).read)
+  if (rows !== manifest.rows) return `the house gives ${rows} rows instead of ${manifest.rows}`
+  return sha256 === manifest.sha256 ? undefined : 'the house gives other bytes now'
 }

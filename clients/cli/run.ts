@@ -4,6 +4,7 @@
  * verbs of the roles (start, server, …) are registered by `main.ts` beside these. Source: docs/protocol.md, "Command
  * line".
  */
+
 import { Command, CommanderError } from 'commander'
 import { registerAfterSaleVerbs } from './after-sale.ts'
 import { registerAuctionVerbs } from './auction.ts'
@@ -17,6 +18,7 @@ import { registerExchangeVerbs } from './exchange.ts'
 import { exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson } from './io.ts'
 import { registerListenVerb } from './listen.ts'
+import { registerLogsVerb } from './logs.ts'
 import { registerMarketVerbs } from './market.ts'
 import { registerHouseVerbs } from './operator.ts'
 import { registerOrderVerbs } from './order.ts'
@@ -44,6 +46,7 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerAfterSaleVerbs(program, io)
   registerHouseVerbs(program, io)
   registerReportVerbs(program, io)
+  registerLogsVerb(program, io)
   registerRehearseVerb(program, io)
   registerDemoVerb(program, io)
   registerCompletionVerb(program, io)

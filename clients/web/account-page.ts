@@ -66,6 +66,12 @@ function signedIn(app: App, identity: Identity): HTMLElement {
     h(
       'div',
       { class: 'form-end' },
+      ...(identity.roles.some((role) => role === 'operator' || role === 'auditor')
+        ? [
+            h('a', { class: 'button', href: '#/logs' }, t`Logs`),
+            h('a', { class: 'button', href: '#/reports' }, t`Reports`),
+          ]
+        : []),
       copy,
       button(t`Sign out`, () => app.signOut(), { class: 'button button-danger' }),
     ),

@@ -114,6 +114,10 @@ function viewOf(route: Route): View {
         const { roomPage } = await import('./room-page.ts')
         return roomPage(shown, route.id as SaleId)
       })
+    case 'logs':
+      return laterView(t`Logs`, async () => (await import('./logs-page.ts')).logsPage(shown))
+    case 'reports':
+      return laterView(t`Reports`, async () => (await import('./reports-page.ts')).reportsPage(shown))
     case 'sell':
       return laterView(t`Sell`, async () => (await import('./sell-page.ts')).sellPage(shown))
     case 'account':

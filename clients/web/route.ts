@@ -6,7 +6,7 @@
  *   #/sales                     all sales      #/sale/ID      one sale with its lots
  *   #/sell                      a new auction  #/account      who you are
  *   #/markets                   all books      #/book/ID      one book
- *   #/order/ID                  what follows a sale
+ *   #/order/ID                  what follows a sale    #/logs, #/reports   for operators
  *   #/desk/ID                   leads a sale       #/room/ID      its screen for the room
  */
 import { type AuctionStatus, auctionStatuses } from '../../protocol/auction-statuses.ts'
@@ -26,6 +26,7 @@ export type Route =
   | { readonly page: 'desk'; readonly id: string }
   | { readonly page: 'room'; readonly id: string }
   | { readonly page: 'sell' }
+  | { readonly page: 'logs' | 'reports' }
   | { readonly page: 'account' }
   | { readonly page: 'order'; readonly id: string }
   | { readonly page: 'markets' }
@@ -49,6 +50,7 @@ export function routeOf(hash: string): Route {
   const [path = '', query = ''] = hash.replace(/^#/, '').split('?', 2)
   const parts = path.split('/').filter((part) => part !== '')
   const [page] = parts
+  if (page === 'logs' || page === 'reports') return { page }
   const named = withId.find((one) => one === page)
   if (named !== undefined) {
     const id = decoded(parts[1] ?? '')

@@ -1,26 +1,23 @@
 /**
- * The report of acts: who did what in the house, and why.
+ * Who did what in the house, and why.
  *
- * Invariant: it has a line for every act of the stream `house`. Source: docs/protocol.md, "Streams".
+ * Invariant: it has a row for every act of the stream `house`.
+ * Source: docs/reports.md.
  */
-import type { Report } from '../report.ts'
+import { columnsOf, type Report } from '../report.ts'
 
-export const acts: Report = {
+export const acts: Report<'acts'> = {
   name: 'acts',
   description: 'what operators, sellers and the house itself did, and why',
-  stream: 'house',
-  columns: [
-    { name: 'time', type: 'time' },
-    { name: 'act', type: 'text' },
-    { name: 'object', type: 'text' },
-    { name: 'role', type: 'text' },
-    { name: 'actor', type: 'text' },
-    { name: 'request', type: 'text' },
-    { name: 'reason', type: 'text' },
-  ],
-  rowOf(event) {
-    if (event.type !== 'act_done') return undefined
-    const { act, actor, object, reason, requestId, role, serverTime } = event
-    return [serverTime, act, object, role, actor, requestId, reason]
-  },
+  table: 'acts',
+  columns: columnsOf({
+    time: 'time',
+    act: 'text',
+    object: 'text',
+    role: 'text',
+    actor: 'text',
+    request: 'text',
+    reason: 'text',
+  }),
+  rowOf: (one) => [one.time, one.act, one.object, one.role, one.actor, one.request, one.reason],
 }

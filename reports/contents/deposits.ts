@@ -1,42 +1,34 @@
 /**
- * The report of deposits: what bidders paid, got back, or forfeited.
+ * Deposits that bidders paid, got back or forfeited.
  *
- * Invariant: amounts are never summed up; each line has one movement, with its reference. Source: docs/protocol.md, "Streams".
+ * Invariant: each row is one movement, with its reference.
+ * Source: docs/reports.md.
  */
-import { amountText } from '../../clients/core/index.ts'
-import type { Report } from '../report.ts'
+import { decimalOf } from '../decimals.ts'
+import { columnsOf, type Report } from '../report.ts'
 
-export const deposits: Report = {
+export const deposits: Report<'deposits'> = {
   name: 'deposits',
   description: 'deposits of bidders: paid, returned, forfeited',
-  stream: 'sales',
-  columns: [
-    { name: 'time', type: 'time' },
-    { name: 'what', type: 'text' },
-    { name: 'sale', type: 'text' },
-    { name: 'auction', type: 'text' },
-    { name: 'bidder', type: 'text' },
-    { name: 'currency', type: 'text' },
-    { name: 'amount', type: 'decimal' },
-    { name: 'reference', type: 'text' },
+  table: 'deposits',
+  columns: columnsOf({
+    time: 'time',
+    what: 'text',
+    sale: 'text',
+    auction: 'text',
+    bidder: 'text',
+    currency: 'text',
+    amount: 'decimal',
+    reference: 'text',
+  }),
+  rowOf: (one) => [
+    one.time,
+    one.what,
+    one.sale,
+    one.auction,
+    one.bidder,
+    one.currency,
+    decimalOf(one.amount, one.currency),
+    one.reference,
   ],
-  rowOf(event) {
-    if (event.type === 'deposit_recorded') {
-      const { amount, bidderId, currency, kind, reference, saleId, serverTime } = event
-      return [
-        serverTime,
-        kind,
-        saleId,
-        undefined,
-        bidderId,
-        currency,
-        amountText(amount, currency),
-        reference,
-      ]
-    }
-    if (event.type !== 'deposit_forfeited') return undefined
-    const { auctionId, currency, deposit, payerId, serverTime } = event
-    const amount = amountText(deposit, currency)
-    return [serverTime, 'forfeited', undefined, auctionId, payerId, currency, amount, undefined]
-  },
 }

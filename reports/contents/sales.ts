@@ -1,32 +1,34 @@
 /**
- * The report of sales: what was sold, to whom and for how much.
+ * Sales results: what was sold, to whom and for how much.
  *
- * Invariant: no line is ever taken back; a sale that does not count any more has a later line that says so. Source:
- * docs/protocol.md, "Streams".
+ * Invariant: no row is ever changed; a sale that no longer counts gets a later row, `undone`.
+ * Source: docs/reports.md.
  */
-import { amountText } from '../../clients/core/index.ts'
-import type { Report } from '../report.ts'
+import { decimalOf } from '../decimals.ts'
+import { columnsOf, type Report } from '../report.ts'
 
-export const sales: Report = {
+export const sales: Report<'sales'> = {
   name: 'sales',
-  description: 'what was sold, to whom and for how much; a lot that was opened again has a line "undone"',
-  stream: 'sales',
-  columns: [
-    { name: 'time', type: 'time' },
-    { name: 'what', type: 'text' },
-    { name: 'auction', type: 'text' },
-    { name: 'seller', type: 'text' },
-    { name: 'buyer', type: 'text' },
-    { name: 'quantity', type: 'integer' },
-    { name: 'currency', type: 'text' },
-    { name: 'hammer_price', type: 'decimal' },
+  description: 'what was sold, to whom and for how much',
+  table: 'sales',
+  columns: columnsOf({
+    time: 'time',
+    what: 'text',
+    auction: 'text',
+    seller: 'text',
+    buyer: 'text',
+    quantity: 'integer',
+    currency: 'text',
+    hammer_price: 'decimal',
+  }),
+  rowOf: (one) => [
+    one.time,
+    one.what,
+    one.auction,
+    one.seller,
+    one.buyer,
+    one.quantity,
+    one.currency,
+    decimalOf(one.hammerPrice, one.currency),
   ],
-  rowOf(event) {
-    if (event.type !== 'sale_made' && event.type !== 'sale_undone') return undefined
-    const { auctionId, currency, hammerPrice, sellerId, serverTime, winnerId } = event
-    const quantity = event.type === 'sale_made' ? (event.quantity ?? 1) : undefined
-    const what = event.type === 'sale_made' ? 'sold' : 'undone'
-    const price = amountText(hammerPrice, currency)
-    return [serverTime, what, auctionId, sellerId, winnerId, quantity, currency, price]
-  },
 }

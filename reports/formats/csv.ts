@@ -24,6 +24,9 @@ function fieldOf({ type }: Column, cell: Cell): string {
 export const csv: ReportFormat = {
   name: 'csv',
   extension: 'csv',
-  heading: (columns) => `${columns.map(({ name }) => name).join(',')}\r\n`,
-  line: (columns, row) => `${columns.map((column, at) => fieldOf(column, row[at])).join(',')}\r\n`,
+  encode({ columns, offset, rows }) {
+    let text = offset === 0 ? `${columns.map(({ name }) => name).join(',')}\r\n` : ''
+    for (const row of rows) text += `${columns.map((column, at) => fieldOf(column, row[at])).join(',')}\r\n`
+    return { bytes: Buffer.from(text) }
+  },
 }

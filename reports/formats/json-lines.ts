@@ -3,12 +3,18 @@
  *
  * Invariant: values are those of the protocol: times in epoch milliseconds, absent values left out. Source: https://jsonlines.org.
  */
-import type { ReportFormat } from '../report.ts'
+import type { Cell, ReportFormat } from '../report.ts'
 
 export const jsonLines: ReportFormat = {
   name: 'json-lines',
   extension: 'jsonl',
-  heading: () => '',
-  line: (columns, row) =>
-    `${JSON.stringify(Object.fromEntries(columns.map(({ name }, at) => [name, row[at]])))}\n`,
+  encode({ columns, rows }) {
+    let text = ''
+    for (const row of rows) {
+      const object: Record<string, Cell> = {}
+      for (const [at, { name }] of columns.entries()) object[name] = row[at]
+      text += `${JSON.stringify(object)}\n`
+    }
+    return { bytes: Buffer.from(text) }
+  },
 }

@@ -1,0 +1,99 @@
+/**
+ * `martillo logs`: the log lines of all processes of a house, in order of time.
+ *
+ * Invariant: a line is printed once, and standard error says if the answer is incomplete. Source: docs/logs.md.
+ */
+import { type Command, Option } from 'commander'
+import type { HttpQueryOf } from '../../protocol/http-queries.ts'
+import { pageLimitMax } from '../../protocol/limits.ts'
+import type { LogLinesBody } from '../../protocol/reports.ts'
+import { sleep, systemClock } from '../../runtime/clock.ts'
+import { type Io, note, printJson, printLine } from './io.ts'
+import { momentOf } from './report-options.ts'
+import { Target, type TargetOptions, withTargetOptions } from './target.ts'
+import { readDuration, readInteger } from './values.ts'
+
+interface LogsOptions
+  extends TargetOptions,
+    Pick<HttpQueryOf<'logLines'>, 'level' | 'request' | 'role' | 'text'> {
+  readonly since?: string
+  readonly until?: string
+  readonly limit: string
+  readonly follow?: true
+}
+
+const pollMs = 1_000
+
+export function registerLogsVerb(program: Command, io: Io): void {
+  withTargetOptions(
+    program
+      .command('logs')
+      .description('search the logs of all processes of a house')
+      .option('--since <time>', 'as 10m (ago) or 2026-11-20T18:00:00Z')
+      .option('--until <time>', 'likewise')
+      .option('--request <id>', 'one request through all processes; a request id or a trace id')
+      .addOption(
+        new Option('--level <level>', 'the lowest level').choices(['debug', 'info', 'warn', 'error']),
+      )
+      .option('--role <role>', 'as server, state, notifier or after-sale')
+      .option('--text <text>', 'lines that contain this text')
+      .option('--limit <count>', `the newest lines, at most ${pageLimitMax}`, '200')
+      .option('--follow', 'keep printing new lines'),
+  )
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ martillo logs --since 1h --level warn\n  $ martillo logs --request ID',
+    )
+    .action((options: LogsOptions) => logs(options, io))
+}
+
+const timeOf = (text: string): number =>
+  /^\d{4}-/.test(text) ? momentOf(text) : Math.max(0, Date.now() - readDuration(text))
+
+function lineText({ event, level, process, role, time, ...facts }: LogLinesBody['lines'][number]): string {
+  const fields = Object.entries(facts).map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+  return [
+    time,
+    level.padEnd(5),
+    process.startsWith(role) ? process : `${process}/${role}`,
+    event,
+    ...fields,
+  ].join(' ')
+}
+
+function queryOf({ level, limit, request, role, since, text, until }: LogsOptions): HttpQueryOf<'logLines'> {
+  return {
+    limit: readInteger('--limit', limit, 1, pageLimitMax),
+    ...(since && { since: timeOf(since) }),
+    ...(until && { until: timeOf(until) }),
+    ...(level && { level }),
+    ...(request && { request }),
+    ...(role && { role }),
+    ...(text && { text }),
+  }
+}
+
+async function logs(options: LogsOptions, io: Io): Promise<void> {
+  const query = queryOf(options)
+  const target = new Target(options, io)
+  const http = target.http(await target.requireManagingToken(), {
+    unreachableRepeatsMax: options.follow ? 10 : 0,
+  })
+  const seen = new Set<string>()
+  const isNew = (value: object): boolean => seen.size < seen.add(JSON.stringify(value)).size
+  do {
+    const { isTruncated, lines, unreachable } = await http.logLines(query)
+    const fresh = lines.filter((line) => !seen.has(JSON.stringify(line)))
+    if (isTruncated && fresh.length === lines.length)
+      note(io, 'earlier lines are left out: raise --limit, or use --until')
+    for (const { process, reason } of unreachable.filter(isNew))
+      note(io, `no logs from ${process}: ${reason}`)
+    for (const line of fresh) {
+      seen.add(JSON.stringify(line))
+      if (target.isJson) printJson(io, line)
+      else printLine(io, lineText(line))
+    }
+    for (const old of [...seen].slice(0, -4 * pageLimitMax)) seen.delete(old)
+    if (options.follow) await sleep(systemClock, pollMs, io.signal)
+  } while (options.follow && !io.signal.aborted)
+}

@@ -1,0 +1,149 @@
+/**
+ * Turns the options of `martillo reports` into plans.
+ *
+ * Invariant: a wrong option, or one that would have no effect, is refused before anything is read or written.
+ */
+import { isId } from '../../protocol/ids.ts'
+import { isVisibleText } from '../../protocol/visible-text.ts'
+import {
+  type Feed,
+  formats,
+  keyColumns,
+  lastPeriod,
+  type NamedPeriod,
+  type Plan,
+  periodAt,
+  reports,
+  settleMs,
+  sources,
+  type Terms,
+  type Unit,
+} from '../../reports/index.ts'
+import { isHttpUrl } from '../../runtime/config.ts'
+import { parseMoment } from '../core/index.ts'
+import { usageFailure } from './failure.ts'
+
+export interface PeriodOptions {
+  readonly month?: string
+  readonly day?: string
+  readonly from?: string
+  readonly to?: string
+}
+
+export interface ContentOptions {
+  readonly format: string
+  readonly source?: readonly string[]
+  readonly party?: string
+  readonly commission?: string
+  readonly issuer?: string
+}
+
+export const namesOf = (all: readonly { readonly name: string }[]): string =>
+  all.map(({ name }) => name).join(', ')
+
+export function named<T extends { readonly name: string }>(what: string, all: readonly T[], name: string): T {
+  const found = all.find((one) => one.name === name)
+  if (found === undefined) throw usageFailure(`no ${what} is called ${name} (${namesOf(all)})`)
+  return found
+}
+
+/** Fails if the period is not over. */
+export function readPeriod({ day, from, month, to }: PeriodOptions, nowMs: number): NamedPeriod {
+  if ([month, day, from ?? to].filter((one) => one !== undefined).length > 1)
+    throw usageFailure('give --month, --day, or --from and --to')
+  if ((from === undefined) !== (to === undefined)) throw usageFailure('--from and --to belong together')
+  let read = lastPeriod('month', nowMs)
+  if (month !== undefined) read = readCalendar('month', month)
+  if (day !== undefined) read = readCalendar('day', day)
+  if (from !== undefined && to !== undefined) {
+    const period = { fromMs: momentOf(from), toMs: momentOf(to) }
+    read = { label: `${compact(period.fromMs)}-${compact(period.toMs)}`, period }
+  }
+  const { fromMs, toMs } = read.period
+  if (fromMs >= toMs) throw usageFailure('--from must be before --to')
+  if (toMs > nowMs - settleMs)
+    throw usageFailure(`it is not over yet: ask from ${new Date(toMs + settleMs).toISOString()} on`)
+  return read
+}
+
+export function readCalendar(unit: Unit, text: string): NamedPeriod {
+  const atMs = Date.parse(`${text}${unit === 'month' ? '-01' : ''}T00:00:00Z`)
+  const read = atMs >= 0 ? periodAt(unit, atMs) : undefined
+  // A day that is not in the calendar is parsed as one of the next month.
+  if (read?.label !== text)
+    throw usageFailure(`not a ${unit}: ${text} (write it as ${unit === 'month' ? '2026-11' : '2026-11-20'})`)
+  return read
+}
+
+export function momentOf(text: string): number {
+  const moment = parseMoment(text)
+  if (moment === undefined || !moment.hasZone || !Number.isInteger(moment.atMs) || moment.atMs < 0)
+    throw usageFailure(`not a moment: ${text} (write it with its zone, as 2026-11-20T18:00:00Z)`)
+  return moment.atMs
+}
+
+/** As 20261120T180000Z. */
+const compact = (atMs: number): string => new Date(atMs).toISOString().replace(/[-:]|\.000/g, '')
+
+/** In the order of the registry, so that the order of options does not change a file. */
+export function readFeeds(options: readonly string[] = []): readonly Feed[] {
+  const feeds = options.map((option) => {
+    const [, name, address = ''] = /^([\w-]+)=(.+)$/.exec(option) ?? []
+    // The address is not repeated: it may hold a password.
+    if (name === undefined || (address.includes('://') && !isHttpUrl(address)))
+      throw usageFailure('--source takes NAME=FILE or NAME=https://…')
+    return { source: named('source', sources, name), address }
+  })
+  if (new Set(feeds.map(({ source }) => source)).size < feeds.length)
+    throw usageFailure('give each --source once')
+  return feeds.sort((a, b) => sources.indexOf(a.source) - sources.indexOf(b.source))
+}
+
+const termOptions = { party: 'party', commissionBasisPoints: 'commission', issuer: 'issuer' } as const
+
+function readTerms({ commission, issuer, party }: ContentOptions): Terms {
+  if (party !== undefined && !isId(party))
+    throw usageFailure(`--party takes the id of a buyer or seller, not ${party}`)
+  if (issuer !== undefined && (issuer.length > 200 || !isVisibleText(issuer)))
+    throw usageFailure('--issuer takes one line of up to 200 characters')
+  if (commission !== undefined && !/^(100|\d{1,2}(\.\d{1,2})?)$/.test(commission))
+    throw usageFailure('--commission takes a percentage from 0 to 100, as 12.5')
+  return {
+    party,
+    issuer,
+    commissionBasisPoints: commission === undefined ? undefined : Math.round(Number(commission) * 100),
+  }
+}
+
+/** Every report in every format of the options, each with the terms and sources that apply to it. */
+export function readPlans(
+  names: readonly string[],
+  options: ContentOptions,
+): (period: NamedPeriod) => readonly Plan[] {
+  const chosen = [...new Set(names)].map((name) => named('report', reports, name))
+  const terms = readTerms(options)
+  const feeds = readFeeds(options.source)
+  for (const [term, option] of Object.entries(termOptions))
+    if (
+      options[option] !== undefined &&
+      !chosen.some((report) => report.terms?.includes(term as keyof Terms))
+    )
+      throw usageFailure(`--${option} does not apply to ${namesOf(chosen)}`)
+  for (const { source } of feeds)
+    if (!chosen.some((report) => keyColumns(source, report)))
+      throw usageFailure(`the source ${source.name} does not apply to ${namesOf(chosen)}`)
+  const plans = chosen.flatMap((report) =>
+    [...new Set(options.format.split(','))].map((name) => {
+      const format = named('format', formats, name)
+      if (format.isForStatements && report.statement === undefined)
+        throw usageFailure(
+          `${name} is for statements (${namesOf(reports.filter(({ statement }) => statement))})`,
+        )
+      if (report.terms?.includes('commissionBasisPoints') && options.commission === undefined)
+        throw usageFailure(`${report.name} needs --commission, a percentage of the hammer price (0 for none)`)
+      const own = Object.fromEntries((report.terms ?? []).map((term) => [term, terms[term]]))
+      return { report, format, terms: own, feeds: feeds.filter(({ source }) => keyColumns(source, report)) }
+    }),
+  )
+  return (period) => plans.map((plan) => ({ ...plan, ...period }))
+}

@@ -1,0 +1,156 @@
+/**
+ * Runs reports for the command line, and shows their progress there and on the page.
+ *
+ * Invariant: publishing progress never fails a run. Source: docs/spec.md REPORT8.
+ */
+import type { ReportRun } from '../../protocol/reports.ts'
+import { withHiddenReplaced } from '../../protocol/visible-text.ts'
+import {
+  type Feed,
+  fileNameOf,
+  type House,
+  type Manifest,
+  type Plan,
+  ReportError,
+  type Result,
+  runReport,
+  SourceCache,
+} from '../../reports/index.ts'
+import { systemClock } from '../../runtime/clock.ts'
+import { type HouseHttp, ProblemError } from '../core/index.ts'
+import { CliFailure, exitCodes, failureOf, usageFailure } from './failure.ts'
+import { type Io, note, printJson, printLine } from './io.ts'
+import { ProgressLine } from './progress-line.ts'
+import { Target, type TargetOptions } from './target.ts'
+
+export interface OutputOptions extends TargetOptions {
+  readonly folder: string
+  readonly s3?: string
+}
+
+const publishMs = 1_000
+const requestTimeoutMs = 30_000
+
+export const sizeText = ({ bytes, rows }: Pick<Manifest, 'bytes' | 'rows'>): string =>
+  `${rows} rows, ${(bytes / 1e6).toFixed(1)} MB`
+
+export const s3EndpointOf = ({ env }: Io): string | undefined =>
+  env['AWS_ENDPOINT_URL_S3'] ?? env['AWS_ENDPOINT_URL']
+
+/** The failure that an error of a report means. Throws unforeseen errors again. */
+export function reportFailure(error: unknown): CliFailure {
+  if (error instanceof ReportError)
+    return new CliFailure(exitCodes.refused, error.message, { code: error.code })
+  if (error instanceof ProblemError && error.problem.code === 'cursor_unknown')
+    return new CliFailure(
+      exitCodes.refused,
+      'the house was restored since this run began: remove its .progress file and run it again',
+    )
+  if (error instanceof Error && 'syscall' in error)
+    return new CliFailure(
+      exitCodes.refused,
+      `${error.message} (make room or choose another --folder; the same command resumes)`,
+    )
+  const failure = failureOf(error)
+  if (failure === undefined) throw error
+  return failure
+}
+
+/** A client that outlasts the restart of a server, and gives up on one that hangs. */
+export async function patientHttp(target: Target, repeats = 5): Promise<HouseHttp> {
+  return target.http(await target.requireManagingToken(), {
+    fetch: (url, request) => fetch(url, { ...request, signal: AbortSignal.timeout(requestTimeoutMs) }),
+    repeatsMax: 4 * repeats,
+    unreachableRepeatsMax: repeats,
+  })
+}
+
+export function houseOf(http: HouseHttp): House {
+  return { read: (table, query) => http.exportPage(table, query), checkpoint: async () => undefined }
+}
+
+export const pendingFeeds = ({ feeds }: Plan, { manifest }: Result): readonly Feed[] =>
+  feeds.filter(({ source }) =>
+    manifest.sources.some(({ name, snapshot }) => name === source.name && snapshot === undefined),
+  )
+
+export class ReportRuns {
+  readonly cache: SourceCache
+  readonly #options: OutputOptions
+  readonly #target: Target
+  readonly #io: Io
+  /** One request after the other, so that the last state arrives last. */
+  #publishing = Promise.resolve()
+  #publishAtMs = 0
+
+  constructor(options: OutputOptions, io: Io) {
+    if (options.s3 !== undefined && !/^s3:\/\/[a-z\d][a-z\d.-]{2,62}(\/[\w./=-]{0,200})?$/.test(options.s3))
+      throw usageFailure('--s3 takes s3://BUCKET or s3://BUCKET/PREFIX')
+    this.cache = new SourceCache(options.folder, systemClock)
+    this.#options = options
+    this.#target = new Target(options, io)
+    this.#io = io
+  }
+
+  /** Writes one report and prints its result. Rejects with CliFailure. */
+  async run(plan: Plan): Promise<Result> {
+    const io = this.#io
+    const line = new ProgressLine(io)
+    const file = fileNameOf(plan)
+    let size = { rows: 0, bytes: 0 }
+    try {
+      const result = await runReport(plan, {
+        house: houseOf(await patientHttp(this.#target)),
+        clock: systemClock,
+        cache: this.cache,
+        folder: this.#options.folder,
+        s3: this.#options.s3,
+        s3Endpoint: s3EndpointOf(io),
+        signal: io.signal,
+        onStatus: (name, { isThrottled, ...done }) => {
+          size = done
+          line.show(() => `${name}: ${sizeText(done)}${isThrottled ? ', throttled to protect bids' : ''}`)
+          if (performance.now() >= this.#publishAtMs)
+            this.#publish({ file, state: isThrottled ? 'throttled' : 'running', ...done })
+        },
+      }).finally(() => line.end())
+      this.#finish(plan, result)
+      return result
+    } catch (error) {
+      const failure = reportFailure(error)
+      // The run that holds the lock reports for itself.
+      if (failure.facts.code !== 'busy') this.#publish({ file, state: 'failed', ...size }, failure.message)
+      throw failure
+    } finally {
+      await this.#publishing
+    }
+  }
+
+  #finish(plan: Plan, result: Result): void {
+    const { location, manifest } = result
+    const { bytes, rows, sha256 } = manifest
+    if (this.#target.isJson) printJson(this.#io, { file: location, ...manifest })
+    else printLine(this.#io, `${location}: ${sizeText(manifest)}${result.isNew ? '' : ' (written earlier)'}`)
+    const pending = pendingFeeds(plan, result).map(
+      (feed) => `${feed.source.name} is pending (${this.cache.entryOf(feed).error ?? 'no answer yet'})`,
+    )
+    for (const text of pending) note(this.#io, `${text}: a later run fills its columns in a new file`)
+    this.#publish(
+      { file: fileNameOf(plan), state: 'done', rows, bytes, sha256 },
+      [location, ...pending].join('; '),
+    )
+  }
+
+  #publish(run: ReportRun, text?: string): void {
+    const detail = text && withHiddenReplaced(text.slice(0, 400), () => ' ')
+    this.#publishAtMs = Number.POSITIVE_INFINITY
+    this.#publishing = this.#publishing.then(async () => {
+      try {
+        await (await patientHttp(this.#target, 0)).noteReportRun({ ...run, ...(detail && { detail }) })
+      } catch (error) {
+        if (failureOf(error) === undefined) throw error
+      }
+      this.#publishAtMs = performance.now() + publishMs
+    })
+  }
+}

@@ -1,0 +1,35 @@
+/**
+ * Where one report goes: a file that is written in numbered parts.
+ *
+ * Invariant: the file has its name only after `complete`, and writing a part twice is harmless.
+ */
+
+/** The size of every part but the last. */
+export const partBytes = 8 * 1024 * 1024
+
+export const manifestSuffix = '.manifest.json'
+
+export interface Part {
+  readonly sha256: string
+  /** What `put` returned. */
+  readonly tag: string
+}
+
+export interface Destination {
+  /** A path, or `s3://bucket/key`. */
+  readonly location: string
+  /** Returns the id of a new upload. */
+  begin(): Promise<string>
+  /** Stores a part durably. `index` counts from 0. */
+  put(upload: string, index: number, bytes: Uint8Array): Promise<string>
+  /** How many of the parts, from the first on, are still there unchanged. */
+  countIntact(upload: string, parts: readonly Part[]): Promise<number>
+  complete(upload: string, parts: readonly Part[]): Promise<void>
+  /** Frees the parts of an upload, if it still exists. */
+  abort(upload: string): Promise<void>
+  exists(): Promise<boolean>
+  /** The complete file; `undefined` if there is none. A chunk is valid until the next one. */
+  read(): Promise<AsyncIterable<Uint8Array> | undefined>
+  readManifest(): Promise<string | undefined>
+  writeManifest(text: string): Promise<void>
+}
