@@ -103,7 +103,7 @@ async function pinSources(
   { cache, clock, folder, signal }: Runner,
 ): Promise<readonly Join[]> {
   const pathOf = ({ address, source }: Feed): string =>
-    join(folder, 'sources', 'pins', `${label}-${source.name}-${sha256Of(address).slice(0, 12)}.json`)
+    join(folder, 'source-cache', 'pins', `${label}-${source.name}-${sha256Of(address).slice(0, 12)}.json`)
   const pinOf = (feed: Feed) => parsed(snapshotSchema, readText(pathOf(feed)))
   const fetches = feeds
     .filter((feed) => pinOf(feed) === undefined)

@@ -1,8 +1,8 @@
 /**
  * Fetches sources, with a time limit, a size limit, a circuit breaker and a cache.
  *
- *     sources/NAME-HASH.json       the latest document from one address, and its breaker
- *     sources/snapshots/SHA256     the documents that reports used
+ *     source-cache/NAME-HASH.json       the latest document from one address, and its breaker
+ *     source-cache/snapshots/SHA256     the documents that reports used
  *
  * Invariant: only a document that parses replaces the cached one, and a failure of a source is recorded, not thrown. The breaker
  * is on disk, so it holds across runs. Source: docs/spec.md SOURCE2.
@@ -41,7 +41,7 @@ export class SourceCache {
   readonly #fetching = new Map<string, Promise<CacheEntry>>()
 
   constructor(reportsFolder: string, clock: Clock) {
-    this.#folder = join(reportsFolder, 'sources')
+    this.#folder = join(reportsFolder, 'source-cache')
     this.#clock = clock
   }
 

@@ -61,7 +61,7 @@ afterAll(() => house.close())
 
 describe('history that was removed', () => {
   test('REPORT1 an export that would be incomplete is refused, and a later one is whole', async () => {
-    const token = house.operatorToken
+    const token = await house.tokenFor('aude', 'auditor')
     expect((await house.ask('/exports/bids', { token })).body).toMatchObject({ code: 'history_removed' })
     expect((await house.ask('/exports/sales', { token })).body['rows']).toHaveLength(1)
     const later = await house.ask(`/exports/bids?from=${Date.now() + 15 * dayMs}`, { token })

@@ -6,6 +6,7 @@
  * Invariant: it shares no code with the machine.
  * Source: docs/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
  */
+import { billOf, chargesOn } from '../protocol/charges.ts'
 import type { Command, Reply } from '../state-cluster/machine/index.ts'
 import type { Twin, TwinLot } from './twins.ts'
 
@@ -70,6 +71,15 @@ export class SaleBook {
     const order = new Intl.Collator('en', { numeric: true })
     const lots = this.ofLot(lot)?.lots.filter(({ id }) => order.compare(id, lot.id) > 0) ?? []
     return lots.sort((one, other) => order.compare(one.id, other.id))
+  }
+
+  /** What a sale of the lot at this price records of its charges. */
+  charged(lot: SaleLot, price: number): object {
+    const sale = this.ofLot(lot)
+    if (sale === undefined) return {}
+    const { fee, premium, tax, total } = billOf(chargesOn(sale.terms.charges, lot.terms.lotTerms?.fee), price) ?? {}
+    if (total === undefined) return { charged: {} }
+    return total > price ? { charged: { premium, tax, fee } } : {}
   }
 
   create({ saleId, subject, terms }: Extract<Command, { type: 'create_sale' }>): Reply {

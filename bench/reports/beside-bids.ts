@@ -31,7 +31,7 @@ export async function besideBids({ rounds, runs, seconds, token, url }: Options)
     auctionIds.push(String((await call(url, 'POST', '/auctions', { token, body })).body['id']))
   const rowsSoFar = async (): Promise<number> =>
     ((await call(url, 'GET', '/report-runs', { token })).body as ReportRunsBody).runs.reduce(
-      (sum, { rows }) => sum + rows,
+      (sum, { rows, state }) => sum + (state === 'done' ? 0 : rows),
       0,
     )
   const load = await LoadProcess.start()

@@ -10,7 +10,7 @@ import { join } from 'node:path'
 import { DuckDBInstance } from '@duckdb/node-api'
 import { TestCluster } from '../../tests/cluster.ts'
 import { startLocalS3 } from '../../tests/local-queue.ts'
-import { builtMain, removeFolder, temporaryFolder } from '../../tests/processes.ts'
+import { builtMain, call, removeFolder, temporaryFolder, until } from '../../tests/processes.ts'
 import type { Station } from '../../tests/station.ts'
 import type { BenchOptions } from '../report.ts'
 import { cpuMsOf } from '../usage.ts'
@@ -33,21 +33,22 @@ export async function reports({ bids = 3_100_000, keep, rounds = 5, seconds = 4 
     cluster = await TestCluster.open({ nodes: 3, servers: 2, dataDirOf: (name) => join(folder, name) })
     const [url = '', otherUrl = ''] = cluster.serverUrls
     const token = cluster.operatorToken()
+    const issued = await call(url, 'POST', '/tokens', { token, body: { subject: 'bench', roles: ['auditor'] } })
     const runsAt = (server: string, name: string): readonly RunOptions[] =>
       formats.map((format) => ({
         month: month.label,
         format,
         folder: join(folder, name, format),
-        env: { MARTILLO_URL: server, MARTILLO_TOKEN: token },
+        env: { MARTILLO_URL: server, MARTILLO_TOKEN: String(issued.body['token']) },
       }))
-    const latency = await besideBids({ url, token, rounds, seconds, runs: runsAt(url, 'beside') })
-    note(JSON.stringify(latency))
     const { missed, ...files } = await writeAll(
       cluster,
       month,
       runsAt(url, 'plain'),
       runsAt(otherUrl, 'killed'),
     )
+    const latency = await besideBids({ url, token, rounds, seconds, runs: runsAt(url, 'beside') })
+    note(JSON.stringify(latency))
     if (latency.ratio > bounds.p99RatioMax)
       missed.push(`p99 of bids: ${latency.ratio} times, at most ${bounds.p99RatioMax}`)
     if (latency.failedBids > 0) missed.push(`${latency.failedBids} bids were refused or not answered`)
@@ -109,6 +110,8 @@ async function writeAll(
         missed.push(`${run}: it started over instead of resuming`)
     }
   }
+  await served.start()
+  await until('the killed node is back', () => cluster.isReady(served))
   return { missed, leader: leader.name, firstServedBy: served.name, duckDb, samples }
 }
 
@@ -118,11 +121,8 @@ async function writeWithKills(options: RunOptions, parts: number) {
   )
   const s3 = await startLocalS3()
   try {
-    const folder = await writeMonth(options, killAt)
-    const uploaded = await writeMonth(
-      { ...options, s3: 's3://reports/bench', env: { ...options.env, ...s3.env } },
-      killAt,
-    )
+    const toS3 = { folder: `${options.folder}-s3`, s3: 's3://reports/bench', env: { ...options.env, ...s3.env } }
+    const [folder, uploaded] = await Promise.all([writeMonth(options, killAt), writeMonth({ ...options, ...toS3 }, killAt)])
     return { folder: { ...folder, uploadedParts: 0 }, s3: { ...uploaded, uploadedParts: s3.stored.length } }
   } finally {
     await s3.stop()

@@ -37,7 +37,7 @@ beforeAll(async () => {
     taxOn: 'premium',
     feePerLot: 100,
   }
-  const sale = await post('/sales', sam, { title: 'Clocks', currency: 'EUR', charges })
+  const sale = await post('/sales', sam, { title: 'Clocks', currency: 'EUR', charges, deposit: { least: 100, multiple: 1_000 } })
   const terms = { title: '=cmd()', openingBid: 10_004, durationMs: 3_600_000 }
   const auctionId = await post(`/sales/${sale}/lots`, sam, { ...terms, lot: '1' })
   await post(`/sales/${sale}/paddle`, ann)
@@ -132,6 +132,7 @@ describe('martillo reports', () => {
     const token = await house.tokenFor('sam', 'seller', 'bidder', 'reader')
     for (const path of ['/exports/bids', '/report-runs', '/log-lines'])
       expect((await house.ask(path, { token })).status).toBe(403)
+    expect((await house.ask('/exports/bids', { token: house.operatorToken })).status).toBe(403)
     const statuses = {
       constructor: 404,
       'bids?after=x': 400,

@@ -5,6 +5,7 @@
  * Invariant: a cursor is valid at every server, and an export sees everything that was committed before it began.
  * Source: docs/spec.md REPORT5, REPORT8, LOG7.
  */
+import { hasRole } from '../access/auth.ts'
 import { exportTables, type TableName, tableNames } from '../../protocol/export-tables.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { reportOperations } from '../../protocol/operations/reports.ts'
@@ -34,10 +35,11 @@ export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typ
   const runs = new Map<string, ReportRunsBody['runs'][number]>()
   let searches = 0
   return {
-    exportTable({ params, query }) {
+    exportTable({ identity, params, query }) {
       const table = tableNames.find((name) => name === params['table'])
       if (table === undefined)
         return problemAnswer('not_found', { detail: `the tables are ${tableNames.join(', ')}` })
+      if (table === 'bids' && !hasRole(identity, 'auditor')) return problemAnswer('role_missing', { detail: 'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`' })
       if (exportPace.isFull) return problemAnswer('overloaded')
       return exportPace.inTurn((limit, waitedMs) => exportPage(context, table, query, { limit, waitedMs }))
     },
