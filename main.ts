@@ -1,8 +1,4 @@
 #!/usr/bin/env node
-import { readFileSync } from 'node:fs'
-import { constants } from 'node:os'
-import { exitCodes, run } from './clients/cli/index.ts'
-import { registerRoleVerbs, roleNames, type Shell } from './roles/index.ts'
 /**
  * `martillo`: the one command.
  * Client verbs come from clients/cli, the verbs of the roles from roles/. No other file of the process reads the
@@ -11,6 +7,10 @@ import { registerRoleVerbs, roleNames, type Shell } from './roles/index.ts'
  * or 128 and the signal's number when a signal comes before there is anything to stop, or twice.
  * Source: docs/protocol.md, "Command line".
  */
+import { readFileSync } from 'node:fs'
+import { constants } from 'node:os'
+import { exitCodes, run } from './clients/cli/index.ts'
+import { registerRoleVerbs, roleNames, type Shell } from './roles/index.ts'
 import { runInBackground } from './runtime/background.ts'
 
 // Its warning about Node versions is for those who update dependencies, not for those who run a sale.

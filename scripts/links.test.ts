@@ -165,7 +165,7 @@ it('every verb of martillo in a page, with its options, is one that the command 
       const options = verbs.get(verb)
       if (options === undefined) wrong.push(`${page}: martillo ${verb}`)
       else seen.add(verb)
-      for (const [option] of rest.matchAll(/(?<= )--[a-z][a-z-]*/g))
+      for (const [option] of rest.matchAll(/(?<= )--[a-z][a-z\d-]*/g))
         if (!['--help', '--version', ...(options ?? [])].includes(option))
           wrong.push(`${page}: martillo ${verb} ${option}`)
     }

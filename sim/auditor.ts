@@ -1018,7 +1018,14 @@ export class Auditor {
         askingBid,
       )
     const of = { auctionId: lot.id, sellerId: lot.seller, winnerId: winner, currency: terms.currency }
-    if (status === 'sold') this.#events.push({ type: 'sale_undone', ...of, ...base, hammerPrice, ...this.sales.charged(lot, hammerPrice ?? 0) })
+    if (status === 'sold')
+      this.#events.push({
+        type: 'sale_undone',
+        ...of,
+        ...base,
+        hammerPrice,
+        ...this.sales.charged(lot, hammerPrice ?? 0),
+      })
     this.#notify(lot.owner, lot)
     // Who has not heard of the end yet need not.
     this.outboxEntries = this.outboxEntries.filter((entry) => !entry.startsWith(`END_OF_AUCTION ${lot.id} `))
@@ -1085,7 +1092,14 @@ export class Auditor {
       const base = { auctionId: lot.id, seq: lot.seq, atMs: this.#atMs }
       this.#events.push({ type: 'won', ...base, bidderId: bidder, price, quantity, total })
       const sale = { sellerId: lot.seller, winnerId: bidder, currency: lot.terms.currency }
-      this.#events.push({ type: 'sale_made', ...base, ...sale, hammerPrice: total, quantity, ...this.sales.charged(lot, total) })
+      this.#events.push({
+        type: 'sale_made',
+        ...base,
+        ...sale,
+        hammerPrice: total,
+        quantity,
+        ...this.sales.charged(lot, total),
+      })
       this.outboxEntries.push(`WON_AUCTION ${lot.id} ${bidder}`)
     }
     const isWinner = (one: string): boolean => allocations.some(({ bidder }) => bidder === one)

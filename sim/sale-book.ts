@@ -77,7 +77,8 @@ export class SaleBook {
   charged(lot: SaleLot, price: number): object {
     const sale = this.ofLot(lot)
     if (sale === undefined) return {}
-    const { fee, premium, tax, total } = billOf(chargesOn(sale.terms.charges, lot.terms.lotTerms?.fee), price) ?? {}
+    const { fee, premium, tax, total } =
+      billOf(chargesOn(sale.terms.charges, lot.terms.lotTerms?.fee), price) ?? {}
     if (total === undefined) return { charged: {} }
     return total > price ? { charged: { premium, tax, fee } } : {}
   }

@@ -33,7 +33,10 @@ export async function reports({ bids = 3_100_000, keep, rounds = 5, seconds = 4 
     cluster = await TestCluster.open({ nodes: 3, servers: 2, dataDirOf: (name) => join(folder, name) })
     const [url = '', otherUrl = ''] = cluster.serverUrls
     const token = cluster.operatorToken()
-    const issued = await call(url, 'POST', '/tokens', { token, body: { subject: 'bench', roles: ['auditor'] } })
+    const issued = await call(url, 'POST', '/tokens', {
+      token,
+      body: { subject: 'bench', roles: ['auditor'] },
+    })
     const runsAt = (server: string, name: string): readonly RunOptions[] =>
       formats.map((format) => ({
         month: month.label,
@@ -121,8 +124,15 @@ async function writeWithKills(options: RunOptions, parts: number) {
   )
   const s3 = await startLocalS3()
   try {
-    const toS3 = { folder: `${options.folder}-s3`, s3: 's3://reports/bench', env: { ...options.env, ...s3.env } }
-    const [folder, uploaded] = await Promise.all([writeMonth(options, killAt), writeMonth({ ...options, ...toS3 }, killAt)])
+    const toS3 = {
+      folder: `${options.folder}-s3`,
+      s3: 's3://reports/bench',
+      env: { ...options.env, ...s3.env },
+    }
+    const [folder, uploaded] = await Promise.all([
+      writeMonth(options, killAt),
+      writeMonth({ ...options, ...toS3 }, killAt),
+    ])
     return { folder: { ...folder, uploadedParts: 0 }, s3: { ...uploaded, uploadedParts: s3.stored.length } }
   } finally {
     await s3.stop()

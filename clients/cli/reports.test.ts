@@ -37,7 +37,12 @@ beforeAll(async () => {
     taxOn: 'premium',
     feePerLot: 100,
   }
-  const sale = await post('/sales', sam, { title: 'Clocks', currency: 'EUR', charges, deposit: { least: 100, multiple: 1_000 } })
+  const sale = await post('/sales', sam, {
+    title: 'Clocks',
+    currency: 'EUR',
+    charges,
+    deposit: { least: 100, multiple: 1_000 },
+  })
   const terms = { title: '=cmd()', openingBid: 10_004, durationMs: 3_600_000 }
   const auctionId = await post(`/sales/${sale}/lots`, sam, { ...terms, lot: '1' })
   await post(`/sales/${sale}/paddle`, ann)

@@ -1,5 +1,5 @@
 /**
- * A made-up house with a table of bills, and what a test needs to run reports.
+ * A made-up house with a table of bills, and a runner for tests.
  *
  * Invariant: its pages have the shape of `GET /exports/bills`, in any size.
  */

@@ -256,7 +256,8 @@ export class Http {
     const outcome = handled(route, { ...call, span }, body)
     const end = (answer: HttpAnswer): HttpAnswer => {
       // The key of a registration is a secret: its retry returns the buyer's token.
-      const asked = allow === undefined ? {} : { request: requestId, path: request.path.slice(0, loggedPathLength) }
+      const asked =
+        allow === undefined ? {} : { request: requestId, path: request.path.slice(0, loggedPathLength) }
       span.end({ attributes: { ...asked, 'http.response.status_code': answer.status } })
       return { ...answer, headers: { ...answer.headers, 'Request-Id': requestId } }
     }

@@ -5,13 +5,14 @@
  * Invariant: a cursor is valid at every server, and an export sees everything that was committed before it began.
  * Source: docs/spec.md REPORT5, REPORT8, LOG7.
  */
-import { hasRole } from '../access/auth.ts'
+
 import { exportTables, type TableName, tableNames } from '../../protocol/export-tables.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { reportOperations } from '../../protocol/operations/reports.ts'
 import type { ExportBody, LogLinesBody, ReportRunsBody } from '../../protocol/reports.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import { type Cluster, type ExportCursor, reads } from '../../state-cluster/index.ts'
+import { hasRole } from '../access/auth.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import type { ExportPace } from './export-pace.ts'
@@ -39,7 +40,11 @@ export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typ
       const table = tableNames.find((name) => name === params['table'])
       if (table === undefined)
         return problemAnswer('not_found', { detail: `the tables are ${tableNames.join(', ')}` })
-      if (table === 'bids' && !hasRole(identity, 'auditor')) return problemAnswer('role_missing', { detail: 'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`' })
+      if (table === 'bids' && !hasRole(identity, 'auditor'))
+        return problemAnswer('role_missing', {
+          detail:
+            'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`',
+        })
       if (exportPace.isFull) return problemAnswer('overloaded')
       return exportPace.inTurn((limit, waitedMs) => exportPage(context, table, query, { limit, waitedMs }))
     },

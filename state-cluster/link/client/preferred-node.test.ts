@@ -35,7 +35,9 @@ describe('the preferred node', () => {
       cluster.elect(leader)
       await world.run(20)
       await world.settled(link.read(reads.auctions, { limit: 1 }))
-      await world.settled(link.read(reads.exportPage, { groupId: zero, table: 'bids', fromMs: 0, toMs: 1, limit: 1 }))
+      await world.settled(
+        link.read(reads.exportPage, { groupId: zero, table: 'bids', fromMs: 0, toMs: 1, limit: 1 }),
+      )
       const [preferred, exporter] = asked.splice(0)
       expect([leader, preferred, undefined]).not.toContain(exporter)
     }
