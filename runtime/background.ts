@@ -12,6 +12,8 @@ const threadsFolder = '/proc/self/task'
 export function runInBackground(): void {
   // On a large machine V8 lets the heap grow to four times its live size before it collects.
   setFlagsFromString('--heap-growing-percent=30')
+  // Likewise the young generation, whose limit depends on the version of Node.
+  setFlagsFromString('--semi-space-growth-factor=1')
   // On Linux each thread has its own priority.
   for (const thread of existsSync(threadsFolder) ? readdirSync(threadsFolder) : ['0']) {
     try {
