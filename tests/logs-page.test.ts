@@ -22,6 +22,7 @@ import {
 } from './processes.ts'
 
 const terms = { title: 'A clock', tags: ['clocks'], openingBid: 100, buyNow: 1_250, durationMs: 3_600_000 }
+const hasTools = hasChromium() && hasPostgres
 const patience = { timeout: 60_000, interval: 300 }
 
 async function buyerAt(url: string) {
@@ -34,7 +35,7 @@ async function buyerAt(url: string) {
   })
 }
 
-test.runIf(hasChromium() && hasPostgres)(
+test.runIf(hasTools)(
   'LOG6, LOG9, REPORT8 /logs follows a frame through server, state, notifier and after-sale',
   async () => {
     const dataDir = temporaryFolder()
