@@ -26,7 +26,7 @@ import { type FrameErrorCode, frameErrors } from './frame-errors.ts'
 
 export const protocolVersion = 1
 
-/** A `reader` reads what its subject may read, and does nothing. */
+/** A `reader` reads what its subject may read, an `auditor` the whole journal. Neither changes anything. */
 export const roles = ['bidder', 'seller', 'operator', 'reader', 'auditor'] as const
 export type Role = (typeof roles)[number]
 

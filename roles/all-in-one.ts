@@ -19,7 +19,7 @@ import { FollowedOrders } from './followed-orders.ts'
 import { houseLogs } from './house-logs.ts'
 import { rareEvents } from './rare-events.ts'
 import { defineRole, type RoleOptions } from './role.ts'
-import { acceptClockSetting, deadlines, roleSection, webDir } from './settings.ts'
+import { acceptClockSetting, deadlines, ledgerSetting, roleSection, webDir } from './settings.ts'
 import { logSpans, tracesSection, tracesService } from './traces.ts'
 
 const processSection = configSection('process', {
@@ -36,6 +36,7 @@ const stateSection = configSection('state', {
     doc: 'Raft groups of a new data folder; an existing one keeps its number',
   },
   acceptClock: acceptClockSetting,
+  ledger: ledgerSetting,
 })
 
 const sections = {
@@ -99,7 +100,7 @@ async function startHouse(
         dataDir,
         clock,
         groupCount,
-        settings: { acceptClock },
+        settings: { acceptClock, opensLedger: config.state.ledger },
         onRare,
         onTraces: logSpans(tracesOf('state'), clock, followed),
         onProgress,

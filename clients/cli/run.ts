@@ -17,6 +17,7 @@ import { registerEndpointVerbs } from './endpoint.ts'
 import { registerExchangeVerbs } from './exchange.ts'
 import { exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson } from './io.ts'
+import { registerLedgerVerbs } from './ledger.ts'
 import { registerListenVerb } from './listen.ts'
 import { registerLogsVerb } from './logs.ts'
 import { registerMarketVerbs } from './market.ts'
@@ -44,6 +45,7 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerOrderVerbs(program, io)
   registerExchangeVerbs(program, io)
   registerAfterSaleVerbs(program, io)
+  registerLedgerVerbs(program, io)
   registerHouseVerbs(program, io)
   registerReportVerbs(program, io)
   registerLogsVerb(program, io)

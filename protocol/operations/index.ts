@@ -10,6 +10,7 @@ import { afterSaleOperations } from './after-sale.ts'
 import { auctionOperations } from './auctions.ts'
 import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
+import { ledgerOperations } from './ledger.ts'
 import { reportOperations } from './reports.ts'
 import { saleOperations } from './sales.ts'
 
@@ -21,6 +22,7 @@ export const operationGroups = {
   reports: reportOperations,
   exchange: exchangeOperations,
   house: houseOperations,
+  ledger: ledgerOperations,
 } as const
 
 export const operations = {
@@ -30,6 +32,7 @@ export const operations = {
   ...reportOperations,
   ...exchangeOperations,
   ...houseOperations,
+  ...ledgerOperations,
 } as const
 
 export type OperationId = keyof typeof operations

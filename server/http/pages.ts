@@ -27,7 +27,7 @@ const contentTypes: Readonly<Record<string, string>> = {
 const zippedEnding = '.gz'
 
 /** Views of the page that also have a short address. */
-const views = new Set(['/logs', '/reports'])
+const views = new Set(['/audit', '/verify', '/logs', '/reports'])
 
 const filesMax = 1000
 const bytesMax = 64 * 1024 * 1024

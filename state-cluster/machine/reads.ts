@@ -25,6 +25,7 @@ import { buyerReads } from './domains/buyers/reads.ts'
 import { commitmentReads } from './domains/commitments/reads.ts'
 import { exchangeReads } from './domains/exchange/reads.ts'
 import { houseReads } from './domains/house/reads.ts'
+import { ledgerReads } from './domains/ledger/reads.ts'
 import { ownerReads } from './domains/owners/reads.ts'
 import { rankReads } from './domains/ranks/reads.ts'
 import { keptAfter, retentionReads } from './domains/retention/reads.ts'
@@ -101,6 +102,7 @@ export const reads = {
   exportPage,
   ...saleReads,
   ...exchangeReads,
+  ...ledgerReads,
 }
 
 const byCode = new Map<number, Read<unknown, unknown>>(
