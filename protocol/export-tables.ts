@@ -30,6 +30,16 @@ export const exportTables = {
     price: 'number?',
     request: 'string?',
   },
+  'sealed-bids': {
+    time: 'number',
+    auction: 'string',
+    order: 'number',
+    bidder: 'string',
+    alias: 'string',
+    currency: 'string',
+    amount: 'number',
+    offers: 'string?',
+  },
   deposits: {
     time: 'number',
     what: 'string',

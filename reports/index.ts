@@ -6,7 +6,7 @@
 export { lastPeriod, type NamedPeriod, periodAt, type Unit } from './calendar.ts'
 export { manifestSuffix } from './destinations/destination.ts'
 export { csvField, isFormula } from './formats/csv.ts'
-export { faultOf, type Manifest, readManifest } from './manifest.ts'
+export { checkpointFault, faultOf, type Manifest, readManifest } from './manifest.ts'
 export { formats, reports, sources } from './registry.ts'
 export { ReportError, type Terms } from './report.ts'
 export { settleMs } from './rows.ts'

@@ -6,6 +6,9 @@
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
 import { count, instantMs } from '../protocol/fields.ts'
+import { readPolicy, verifyCheckpoint } from '../protocol/ledger/checkpoint.ts'
+import { ProofError } from '../protocol/ledger/primitives.ts'
+import { nodePrimitives } from '../runtime/signatures.ts'
 import { type Destination, partBytes } from './destinations/destination.ts'
 import { parsed } from './files.ts'
 import { snapshotSchema } from './source.ts'
@@ -73,4 +76,18 @@ export async function faultOf(destination: Destination, manifest: Manifest): Pro
   if (found.sha256 === manifest.sha256) return undefined
   const index = manifest.parts.findIndex((sha256, at) => sha256 !== found.parts[at])
   return `its SHA-256 differs${index === -1 ? '' : `, first in part ${index + 1}`}`
+}
+
+/** Why the checkpoints are not signed by the trusted keys; `undefined` if they are. */
+export async function checkpointFault({ journal }: Manifest, keys: string): Promise<string | undefined> {
+  const notes = journal.flatMap(({ checkpoint }) => checkpoint ?? [])
+  if (notes.length === 0 || notes.length < journal.length) return 'its manifest lacks a checkpoint'
+  try {
+    for (const note of notes)
+      await verifyCheckpoint(nodePrimitives, readPolicy(nodePrimitives.sha256, keys), note)
+    return undefined
+  } catch (error) {
+    if (error instanceof ProofError) return `its checkpoint is not proven: ${error.message}`
+    throw error
+  }
 }

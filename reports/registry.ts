@@ -11,6 +11,7 @@ import { buyers } from './contents/buyers.ts'
 import { deposits } from './contents/deposits.ts'
 import { orders } from './contents/orders.ts'
 import { sales } from './contents/sales.ts'
+import { sealedBids } from './contents/sealed-bids.ts'
 import { sellers } from './contents/sellers.ts'
 import { trades } from './contents/trades.ts'
 import * as allFormats from './formats/all.ts'
@@ -21,6 +22,7 @@ import * as allSources from './sources/all.ts'
 export const reports: readonly Report[] = [
   sales,
   bids,
+  sealedBids,
   buyers,
   sellers,
   deposits,

@@ -1,6 +1,6 @@
 /** One request through all parts of a house: on the page in Chromium, and on the command line across processes. */
 import { once } from 'node:events'
-import { chmodSync } from 'node:fs'
+import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
@@ -36,7 +36,7 @@ async function buyerAt(url: string) {
 }
 
 test.runIf(hasTools)(
-  'LOG6, LOG9, REPORT8 /logs follows a frame through server, state, notifier and after-sale',
+  'LOG6, LOG9, REPORT3, REPORT8 /logs follows a frame through server, state, notifier and after-sale',
   async () => {
     const dataDir = temporaryFolder()
     // The database server may run as another user.
@@ -107,6 +107,14 @@ test.runIf(hasTools)(
       ]),
     )
     await page.locator('.report-run', { hasText: /buyers-2024-11\.xlsx.*Written/ }).waitFor()
+    const [keys, file] = [join(dataDir, 'house.keys'), join(dataDir, 'reports/buyers-2024-11.pdf')]
+    writeFileSync(keys, (await operator.get<{ policy: string }>('/ledger')).policy)
+    succeeded(await martillo(['reports', 'verify', file, '--key', keys]))
+    const manifest = readFileSync(`${file}.manifest.json`, 'utf8')
+    writeFileSync(`${file}.manifest.json`, manifest.replace('\\n', '\\n1'))
+    expect((await martillo(['reports', 'verify', file, '--key', keys])).stdout).toContain(
+      'checkpoint is not proven',
+    )
     await operator.noteReportRun({
       file: 'bids-2024-11.csv',
       state: 'throttled',

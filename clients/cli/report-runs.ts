@@ -66,7 +66,14 @@ export async function patientHttp(target: Target, repeats = 5): Promise<HouseHtt
 }
 
 export function houseOf(http: HouseHttp): House {
-  return { read: (table, query) => http.exportPage(table, query), checkpoint: async () => undefined }
+  return {
+    read: (table, query) => http.exportPage(table, query),
+    checkpoint: ({ group }) =>
+      http.checkpoint(group).catch((error: unknown) => {
+        if (error instanceof ProblemError && error.problem.code === 'not_found') return undefined
+        throw error
+      }),
+  }
 }
 
 export const pendingFeeds = ({ feeds }: Plan, { manifest }: Result): readonly Feed[] =>

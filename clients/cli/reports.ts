@@ -8,6 +8,7 @@ import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Command, Option } from 'commander'
 import {
+  checkpointFault,
   faultOf,
   formats,
   type Manifest,
@@ -25,6 +26,7 @@ import {
 import { sleep, systemClock } from '../../runtime/clock.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
+import { policyText, withKeyOption } from './proofs.ts'
 import {
   type ContentOptions,
   named,
@@ -56,6 +58,7 @@ interface ScheduleOptions extends OutputOptions, ContentOptions {
 }
 
 interface VerifyOptions extends TargetOptions {
+  readonly key?: readonly string[]
   readonly again?: true
   readonly folder?: string
 }
@@ -126,8 +129,7 @@ export function registerReportVerbs(program: Command, io: Io): void {
     .option('--json', 'print machine-readable lines')
     .action((options: OutputOptions) => list(options, io).catch(explain))
   withTargetOptions(
-    verbs
-      .command('verify')
+    withKeyOption(verbs.command('verify'))
       .description('check files against their manifests')
       .argument('<file...>', 'paths or s3:// addresses')
       .option('--again', 'also produce each report again: the house must give the same bytes')
@@ -208,7 +210,9 @@ async function verify(files: readonly string[], options: VerifyOptions, io: Io):
     if (manifest === undefined) throw usageFailure(`${file}${manifestSuffix} is missing or malformed`)
     const folder = options.folder ?? (file.startsWith('s3://') ? folderDefault : dirname(file))
     const fault =
-      (await faultOf(destination, manifest)) ?? (options.again && (await changeOf(manifest, folder, target)))
+      (await faultOf(destination, manifest)) ??
+      (options.key && (await checkpointFault(manifest, policyText(options.key)))) ??
+      (options.again && (await changeOf(manifest, folder, target)))
     if (fault) faults += 1
     if (target.isJson) printJson(io, { file, isWhole: !fault, ...(fault ? { fault } : {}) })
     else printLine(io, `${file}: ${fault || 'ok'}`)

@@ -380,6 +380,11 @@ export class HouseHttp {
     return this.#call('GET', `/exports/${table}${queryText({ ...query })}`)
   }
 
+  /** A signed checkpoint that covers all events of a group so far. */
+  async checkpoint(group: number): Promise<string> {
+    return (await this.#hear('GET', `/ledger/${group}/checkpoint`)).text
+  }
+
   reportRuns(): Promise<ReportRunsBody> {
     return this.#call('GET', '/report-runs')
   }

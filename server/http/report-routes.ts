@@ -40,7 +40,7 @@ export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typ
       const table = tableNames.find((name) => name === params['table'])
       if (table === undefined)
         return problemAnswer('not_found', { detail: `the tables are ${tableNames.join(', ')}` })
-      if (table === 'bids' && !hasRole(identity, 'auditor'))
+      if ((table === 'bids' || table === 'sealed-bids') && !hasRole(identity, 'auditor'))
         return problemAnswer('role_missing', {
           detail:
             'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`',

@@ -80,3 +80,47 @@ test('REPORT5 pages of any size give exactly the bids of the period, by auction'
     { numRuns: 40 },
   )
 })
+
+test('REPORT5 a sealed bid is exported only after the close', async () => {
+  const dataDir = temporaryFolder()
+  const node = await openSingleNode({
+    dataDir,
+    clock: systemClock,
+    settings: { opensLedger: true },
+    onFatal: (error) => expect.fail(error.message),
+  })
+  onTestFinished(() => node.close().then(() => removeFolder(dataDir)))
+  const by = (request: string) => ({
+    subject: 'sam' as SubjectId,
+    requestId: request as RequestId,
+    auctionId: 'a' as AuctionId,
+  })
+  async function rowsAfter(...commands: readonly Command[]): Promise<unknown> {
+    for (const command of commands) expect(await node.propose(groupId, command)).toMatchObject({ ok: true })
+    const page = await node.read(reads.exportPage, {
+      groupId,
+      table: 'sealed-bids',
+      fromMs: 0,
+      toMs: 2 * startMs,
+      limit: 100,
+    })
+    return JSON.parse(page?.rows ?? '')
+  }
+  const create: Command = {
+    type: 'create_auction',
+    ...by('create'),
+    serverId,
+    terms: { ...terms, format: 'vickrey' },
+  }
+  const bid: Command = {
+    type: 'place_bid',
+    ...by('bid'),
+    subject: 'ann' as SubjectId,
+    kind: 'max',
+    amount: 700,
+  }
+  expect(await rowsAfter({ type: 'enlist_server', serverId }, create, bid)).toEqual([])
+  expect(await rowsAfter({ type: 'close_auction', ...by('close'), operator: true })).toEqual([
+    [expect.any(Number), 'a', 1, 'ann', 'bidder-1', 'EUR', 700, null],
+  ])
+})

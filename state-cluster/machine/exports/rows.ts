@@ -57,6 +57,22 @@ function bidOf(event: StreamEvent, { auctions }: State): TableRecord<'bids'> | u
   }
 }
 
+function sealedBidOf(event: StreamEvent, { auctions }: State): TableRecord<'sealed-bids'> | undefined {
+  if (event.type !== 'bid_unsealed') return undefined
+  const { amount, atMs: time, auctionId: auction, bidder: alias, bidderId: bidder, order } = event
+  const offers = event.offers.map(({ price, quantity }) => `${quantity}@${price}`).join(' ') || undefined
+  return {
+    time,
+    auction,
+    order,
+    bidder,
+    alias,
+    currency: auctions.get(auction)?.terms.currency ?? '',
+    amount,
+    offers,
+  }
+}
+
 function depositOf(event: StreamEvent): TableRecord<'deposits'> | undefined {
   if (event.type === 'deposit_recorded') {
     const { amount, atMs: time, bidderId: bidder, currency, kind: what, reference, saleId: sale } = event
@@ -113,6 +129,7 @@ export const tables: { readonly [Name in TableName]: Table<Name> } = {
   sales: { kind: 'sales', expires: false, recordOf: (event) => (isDeal(event) ? dealOf(event) : undefined) },
   bills: { kind: 'sales', expires: true, recordOf: billOf },
   bids: { kind: 'auction', expires: true, recordOf: bidOf },
+  'sealed-bids': { kind: 'dossier', expires: true, recordOf: sealedBidOf },
   deposits: { kind: 'sales', expires: false, recordOf: depositOf },
   orders: { kind: 'account', expires: true, recordOf: orderOf },
   trades: { kind: 'book', expires: false, recordOf: tradeOf },

@@ -41,7 +41,16 @@ export type ExportCursor = ValueOf<typeof cursor>
 
 const query = record('export', {
   groupId: count as Codec<GroupId>,
-  table: word<TableName>({ sales: 1, bills: 2, bids: 3, deposits: 4, orders: 5, trades: 6, acts: 7 }),
+  table: word<TableName>({
+    sales: 1,
+    bills: 2,
+    bids: 3,
+    deposits: 4,
+    orders: 5,
+    trades: 6,
+    acts: 7,
+    'sealed-bids': 8,
+  }),
   fromMs: count,
   toMs: count,
   after: optional(cursor),
@@ -111,7 +120,7 @@ function scan(
   const { kind } = tables[table]
   // Stamps rise with positions unless house time was shifted.
   const isOrdered = group.shifts === 0
-  const mayBeRemoved = kind === 'auction' && retention.removed.position > 0
+  const mayBeRemoved = (kind === 'auction' || kind === 'dossier') && retention.removed.position > 0
   let { floor, key, position } = start
   for (let left = limit; left > 0; ) {
     const isRemoved = mayBeRemoved && auctions.endOfRemoved(key as AuctionId) !== undefined
