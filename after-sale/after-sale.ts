@@ -63,6 +63,8 @@ export interface AfterSaleOptions {
   readonly parties?: { readonly [Service in Exclude<ServiceName, 'orders'>]?: Party }
   /** What the party of our own answers; default: all is done. */
   readonly decide?: (request: Request) => Reply
+  /** Called for each event that a service has committed. */
+  readonly onEvent?: ((service: string, orderId: string, type: string) => void) | undefined
   /** How long a party may take, in ms. */
   readonly askMs?: number
 }
@@ -105,7 +107,8 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
         random,
         logger,
         cdcLagBytesMax,
-        count: countOf(name),
+        onEvent: options.onEvent,
+count: countOf(name),
         ...own,
         ...(askMs !== undefined && { askMs }),
       }),

@@ -67,6 +67,12 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./latency.ts')).latency(options),
   },
   {
+    name: 'reports',
+    description:
+      'a month of bids as CSV, JSON Lines and Parquet: memory, kills, S3, and the cost to bids (needs a build)',
+    run: async (options) => (await import('./reports/reports.ts')).reports(options),
+  },
+  {
     name: 'exchange',
     description:
       'how long it takes until both sides know of a trade, at 10,000 to 1,000,000 orders a minute (needs a build)',
@@ -177,6 +183,7 @@ Options:
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
   --against DIR  for machine: bids and orders alone, beside another checkout of the project that has its packages
   --bus NAME     for after-sale: only direct, or only amqp
+  --keep DIR     for reports: keep the seeded month here, and reuse it
   --record       for guard: later runs are compared with this one (bench/guard.json)
   --help         this text
 
@@ -198,6 +205,7 @@ async function main(): Promise<number> {
         rounds: { type: 'string' },
         peers: { type: 'string' },
         bus: { type: 'string' },
+        keep: { type: 'string' },
         against: { type: 'string' },
         record: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
@@ -222,6 +230,7 @@ async function main(): Promise<number> {
       ...peersOf(values.peers, chosen),
       ...busOf(values.bus),
       record: values.record,
+      ...(values.keep !== undefined && { keep: values.keep }),
       ...(values.against !== undefined && { against: values.against }),
     }
   } catch (error) {

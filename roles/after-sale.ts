@@ -4,6 +4,7 @@
  * Invariant: no after-sale code is loaded unless a setting asks for it, and auctions never wait for it.
  * Source: docs/after-sale.md.
  */
+
 import { join } from 'node:path'
 import type {
   AfterSaleOptions,
@@ -21,6 +22,7 @@ import type { Logger } from '../runtime/logger.ts'
 import type { StartService } from '../runtime/services.ts'
 import type { Cluster } from '../state-cluster/index.ts'
 import { type afterSaleSection, serviceEntry, type servicesSection } from './after-sale-settings.ts'
+import type { FollowedOrders } from './followed-orders.ts'
 import type { RoleParts } from './role.ts'
 import { salesSource } from './sales-source.ts'
 import { deadlines } from './settings.ts'
@@ -33,6 +35,7 @@ interface Options extends Pick<RoleParts, 'clock' | 'metrics'> {
   readonly logger: Logger
   /** Needed where orders runs. */
   readonly cluster: Cluster | undefined
+  readonly followed?: FollowedOrders
 }
 
 /** Starts a part that has a `close` method. */
@@ -102,11 +105,20 @@ export async function startConfigured(
   options: Options,
   layout: Required<Pick<AfterSaleOptions, 'names' | 'bus' | 'urlOf'>>,
 ): Promise<Running> {
-  const { clock, cluster, config, logger, metrics } = options
-  const { listenForCarrier, startAfterSale } = await loadAfterSale()
+  const { clock, cluster, config, followed, logger, metrics } = options
+  const { listenForCarrier, orderIdOf, startAfterSale } = await loadAfterSale()
+  const source = cluster && salesSource(cluster, logger)
   const running = await startAfterSale(start, {
     ...layout,
-    source: cluster && salesSource(cluster, logger),
+    source: source && {
+      ...source,
+      async read(cursor) {
+        const page = await source.read(cursor)
+        for (const sale of page.sales) followed?.ordered(sale, () => orderIdOf(sale))
+        return page
+      },
+    },
+    onEvent: followed?.stepped.bind(followed),
     unpaid: cluster && unpaidPolicy(cluster, options),
     parties: await openParties(start, options, layout.names),
     cdcLagBytesMax: config.outboxRelay === 'cdc' ? config.cdcLagMbMax * 2 ** 20 : undefined,

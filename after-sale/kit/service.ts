@@ -40,6 +40,8 @@ export interface ServiceOptions {
   readonly logger: Logger
   /** Counts events and answers that were committed, and orders that were parked. */
   readonly count?: (committed: number, parked: number) => void
+  /** Called for each event that a service has committed. */
+  readonly onEvent?: ((service: string, orderId: string, type: string) => void) | undefined
   /** How long the other side may take; default 10 s. */
   readonly askMs?: number
 }
@@ -281,7 +283,7 @@ export class Service {
 
   async #commit({ also, answers = [], aside = [], events = [], retries = [] }: Work): Promise<void> {
     const { clock, machine } = this.#options
-    const { due, outbox, parked } = await this.#writer
+    const { due, outbox, parked, said } = await this.#writer
       .transaction(async (session) => {
         const ids = [...events, ...aside.map(({ event }) => event)].map(({ subject }) => subject)
         const all = new Set([...ids, ...answers.map(({ orderId }) => orderId), ...retries])
@@ -306,6 +308,8 @@ export class Service {
       })
     this.#join()
     this.#options.count?.(events.length + answers.length, parked)
+    for (const { subject, type } of said)
+      this.#options.onEvent?.(machine.name, subject, shortType(type) ?? type)
     if (outbox !== undefined && this.#capture?.isStreaming !== true) this.#relay?.offer(outbox)
     if (due.length > 0 && this.#due.length < itemsMax * 10) for (const row of due) this.#due.push(row)
     if (due.length > 0) this.#loops[1]?.wake()

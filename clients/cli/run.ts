@@ -19,6 +19,7 @@ import { exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson } from './io.ts'
 import { registerLedgerVerbs } from './ledger.ts'
 import { registerListenVerb } from './listen.ts'
+import { registerLogsVerb } from './logs.ts'
 import { registerMarketVerbs } from './market.ts'
 import { registerHouseVerbs } from './operator.ts'
 import { registerOrderVerbs } from './order.ts'
@@ -47,6 +48,7 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerLedgerVerbs(program, io)
   registerHouseVerbs(program, io)
   registerReportVerbs(program, io)
+  registerLogsVerb(program, io)
   registerRehearseVerb(program, io)
   registerDemoVerb(program, io)
   registerCompletionVerb(program, io)

@@ -11,6 +11,7 @@ import { auctionOperations } from './auctions.ts'
 import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
 import { ledgerOperations } from './ledger.ts'
+import { reportOperations } from './reports.ts'
 import { saleOperations } from './sales.ts'
 
 /** By the part of the house that they are about. */
@@ -18,6 +19,7 @@ export const operationGroups = {
   auctions: auctionOperations,
   sales: saleOperations,
   'after-sale': afterSaleOperations,
+  reports: reportOperations,
   exchange: exchangeOperations,
   house: houseOperations,
   ledger: ledgerOperations,
@@ -27,6 +29,7 @@ export const operations = {
   ...auctionOperations,
   ...saleOperations,
   ...afterSaleOperations,
+  ...reportOperations,
   ...exchangeOperations,
   ...houseOperations,
   ...ledgerOperations,

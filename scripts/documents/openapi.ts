@@ -29,6 +29,7 @@ import {
   problems,
   statusesOf,
 } from '../../protocol/problems.ts'
+import * as reports from '../../protocol/reports.ts'
 import * as saleAnswers from '../../protocol/sale-answers.ts'
 import { streamEvent } from '../../protocol/server-frames.ts'
 import { exampleOfAnswer, exampleOfBody } from './examples.ts'
@@ -41,6 +42,7 @@ const answers = {
   ...exportedSchemas(saleAnswers),
   ...exportedSchemas(afterSale),
   ...exportedSchemas(ledgerAnswers),
+  ...exportedSchemas(reports),
   ...exportedSchemas(exchangeAnswers),
 }
 const kinds = Object.keys(notificationKinds) as NotificationKind[]

@@ -61,11 +61,12 @@ import { exchangeHandlers } from './exchange-routes.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 import { ledgerHandlers } from './ledger-routes.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
+import { type ReportContext, reportHandlers } from './report-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
 import { saleHandlers } from './sale-routes.ts'
 import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
 
-export interface RouteContext {
+export interface RouteContext extends ReportContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly clock: Clock
@@ -96,6 +97,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...lotHandlers(context),
     ...endpointHandlers(context),
     ...ledgerHandlers(context),
+    ...reportHandlers(context),
     ...blockHandlers(context.cluster),
     ...exchangeHandlers(context),
     ...afterSaleHandlers(context.orderDesk),

@@ -31,6 +31,7 @@ import { rankReads } from './domains/ranks/reads.ts'
 import { keptAfter, retentionReads } from './domains/retention/reads.ts'
 import { saleReads } from './domains/sales/reads.ts'
 import { placedEvent } from './events.ts'
+import { exportPage } from './exports/scan.ts'
 import { outboxEntry, outboxPage } from './outbox.ts'
 import { type Read, readLimit, readOfGroup } from './read.ts'
 import { streamCodes } from './tables.ts'
@@ -98,6 +99,7 @@ export const reads = {
   ...auctionReads,
   ...rankReads,
   ...commitmentReads,
+  exportPage,
   ...saleReads,
   ...exchangeReads,
   ...ledgerReads,
