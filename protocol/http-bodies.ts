@@ -109,6 +109,10 @@ const itemOfLot = item.superRefine((given, context) => {
   if (fault !== undefined) context.addIssue({ code: 'custom', message: `must describe a lot: ${fault}` })
 })
 
+const randomCode = z
+  .string({ error: 'must be text' })
+  .regex(/^[A-Za-z0-9_-]{43}$/, { error: 'must be the 43 characters that the house gave' })
+
 export const httpBodies = {
   /** POST /buyers */
   registerBuyer: z.object({
@@ -270,6 +274,15 @@ export const httpBodies = {
       .max(roles.length, { error: `must name at most ${roles.length} roles` }),
     ttlSeconds: integer(1, limits.tokenTtlSecondsMax, 'seconds').exactOptional(),
     reason,
+  }),
+  createSignInCode: z.object({}),
+  redeemSignInCode: z.object({ code: randomCode }),
+  startOidc: z.object({}),
+  finishOidc: z.object({
+    query: line(limits.tokenLengthMax).describe('The query string that the browser returned with'),
+    state: randomCode,
+    nonce: randomCode,
+    verifier: randomCode,
   }),
   ...marketBodies,
   /** POST /orders */

@@ -45,6 +45,9 @@ export const imagesMax = 24
 export const imageSideMax = 20_000
 export const languagesMax = 16
 export const provenanceMax = 64
+/** Of an uploaded picture: bytes, and width times height. */
+export const pictureBytesMax = 2 * 1024 * 1024
+export const picturePixelsMax = 25_000_000
 /** All headers of a request, in bytes: a token of the longest kind fits, in `Authorization` and as a subprotocol. */
 export const headerBytesMax = 32 * 1024
 /** Of a token that a client presents. */

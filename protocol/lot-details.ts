@@ -14,6 +14,8 @@ import { isVisibleText } from './visible-text.ts'
 export interface LotImage {
   /** As `https://…`, or as `/pictures/…` on the house. */
   readonly url: string
+  /** Address of a small copy for lists. Read it with `thumbnailOf`: a malformed one is ignored, not refused. */
+  readonly thumbnail?: unknown
   /** Of the file, in pixels, so that a page keeps its place. */
   readonly width?: number
   readonly height?: number
@@ -49,6 +51,10 @@ const isAddress = (value: unknown): boolean =>
   (/^https:\/\/[a-z\d][a-z\d.-]*(:\d{1,5})?([/?#][\w!#$%&()*+,./:;=?@[\]~-]*)?$/i.test(value) ||
     // On the house itself.
     /^\/pictures(\/[\w-]+)+\.\w+$/.test(value))
+
+/** The smallest copy of an image. */
+export const thumbnailOf = ({ thumbnail, url }: LotImage): string =>
+  isAddress(thumbnail) ? (thumbnail as string) : url
 
 const isSide = (value: unknown): boolean =>
   value === undefined || (Number.isInteger(value) && Number(value) >= 1 && Number(value) <= imageSideMax)

@@ -59,7 +59,7 @@ Martillo is open at ${url}
       ? ''
       : `
   run it  ${signIn}
-          signs a browser in as the operator, for 12 hours`
+          opens the back office; works once, on this machine, within 10 minutes`
   }
   sell    npx martillo auction create --title "A ship's clock" --opening 10
   bid     npx martillo bid ID 12.50
@@ -124,7 +124,7 @@ async function startHouse(
     stopDeadlineMs: deadlines.stopDeadlineMs + drainGraceMs,
     start: () =>
       startServer({
-        config: config.server,
+        config: { ...config.server, pictures: config.server.pictures ?? join(dataDir, 'pictures') },
         cluster,
         clock,
         random: Math.random,

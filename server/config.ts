@@ -6,7 +6,7 @@
  * FLOW.
  */
 import { isId } from '../protocol/ids.ts'
-import { tokenTtlSecondsMax } from '../protocol/limits.ts'
+import { pictureBytesMax, tokenTtlSecondsMax } from '../protocol/limits.ts'
 import { parseMoment } from '../protocol/moments.ts'
 import {
   type ConfigOf,
@@ -18,7 +18,7 @@ import {
   list,
   text,
 } from '../runtime/config.ts'
-import { isNetwork } from '../runtime/networks.ts'
+import { hostIn, isLoopback, isNetwork } from '../runtime/networks.ts'
 
 export const serverSection = configSection(
   'server',
@@ -107,10 +107,37 @@ export const serverSection = configSection(
       is: integer(1, 1_000_000).default(20_000),
       doc: 'How many verified tokens are remembered',
     },
+    oidcClientId: {
+      is: text().optional(),
+      doc: 'Client id at the OpenID Connect provider that tokenIssuer names; turns on single sign-on',
+    },
+    oidcClientSecret: { is: text().optional(), secret: true, doc: 'Its secret; absent: a public client' },
+    oidcScope: { is: text().default('openid profile'), doc: 'Scopes to request, separated by spaces' },
+    oidcSessionSeconds: {
+      is: integer(60, tokenTtlSecondsMax).default(12 * 60 * 60),
+      doc: 'How long a single sign-on lasts',
+    },
     registrationOpen: { is: flag().default(true), doc: 'Whether anyone may register as a buyer' },
     defaultCurrency: {
       is: text().refine(isCurrency, 'must be three capital letters').default('USD'),
       doc: 'Currency of auctions that name none (ISO 4217)',
+    },
+
+    pictures: {
+      is: text().refine(isPictureLocation, 'must be a folder, or s3://bucket/prefix').optional(),
+      doc: 'Folder or s3://bucket/prefix for uploaded pictures, shared by all servers; absent: `martillo start` uses pictures/ in the data folder, `martillo server` takes no uploads',
+    },
+    picturesS3Endpoint: {
+      is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
+      doc: 'Address of an S3-compatible store; absent: AWS',
+    },
+    picturesFolderBytesMax: {
+      is: integer(0, Number.MAX_SAFE_INTEGER).default(10 * 1024 ** 3),
+      doc: 'Bytes of all pictures in the folder',
+    },
+    pictureBytesPerDay: {
+      is: integer(pictureBytesMax, Number.MAX_SAFE_INTEGER).default(4 * 1024 ** 3),
+      doc: 'Bytes that one seller may upload to this server in a day',
     },
 
     trustedProxies: {
@@ -263,6 +290,12 @@ export const serverSection = configSection(
         tokenIssuer !== undefined || (jwksUrl === undefined && jwksFile === undefined),
     },
     {
+      reason:
+        'oidcClientId needs publicUrl, and tokenIssuer with an https address (http on loopback only); set both',
+      holds: ({ oidcClientId, publicUrl, tokenIssuer = '' }) =>
+        oidcClientId === undefined || (publicUrl !== undefined && isSecureUrl(tokenIssuer)),
+    },
+    {
       reason: 'socketsPerAddressMax above socketsMax would never be reached; lower it',
       holds: (config) => config.socketsPerAddressMax <= config.socketsMax,
     },
@@ -287,6 +320,14 @@ export const serverSection = configSection(
 )
 
 export type ServerConfig = ConfigOf<typeof serverSection.settings>
+
+function isSecureUrl(value: string): boolean {
+  return isHttpUrl(value) && (value.startsWith('https:') || isLoopback(hostIn(new URL(value).host)))
+}
+
+function isPictureLocation(value: string): boolean {
+  return !value.includes('://') || /^s3:\/\/[a-z\d][a-z\d.-]+(\/[\w.-]+)*\/?$/.test(value)
+}
 
 function isKey(value: string): boolean {
   return Buffer.from(value, 'base64url').length >= 32

@@ -353,6 +353,7 @@ class Server {
         ...shared,
         cluster,
         registry,
+        logger: this.#options.logger,
         backlog: this.#backlog,
         isDraining: () => this.#isDraining,
         revoked: () => this.#revocations.look(),

@@ -202,7 +202,7 @@ interface Answer {
 interface Asked {
   readonly method?: string
   readonly headers?: Record<string, string | string[]>
-  readonly body?: string
+  readonly body?: string | Uint8Array
   /** The client's own address. */
   readonly from?: string
 }

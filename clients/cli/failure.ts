@@ -3,8 +3,10 @@
  * Invariant: 1 means that the house refused, 2 that the command was wrong, 3 that the house could not be reached.
  * Every line says what was wrong and, where something can be done, what. Source: docs/protocol.md, "Command line".
  */
+
 import type { ProblemCode } from '../../protocol/problems.ts'
 import type { RejectionCode } from '../../protocol/rejection-codes.ts'
+import { CatalogueError } from '../core/catalogue/read.ts'
 import { ClientError, ProblemError } from '../core/index.ts'
 
 export const exitCodes = { done: 0, refused: 1, usage: 2, unreachable: 3 } as const
@@ -86,6 +88,7 @@ function ofClientError(error: ClientError): CliFailure {
 /** The failure that an error means, or `undefined` for one that nobody foresaw. */
 export function failureOf(error: unknown): CliFailure | undefined {
   if (error instanceof CliFailure) return error
+  if (error instanceof CatalogueError) return usageFailure(error.message)
   if (error instanceof ProblemError) return ofProblem(error)
   if (error instanceof ClientError) return ofClientError(error)
   return undefined

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { readCatalogue } from './catalogue.ts'
+import { readCatalogue } from '../core/catalogue/read.ts'
 import { temporaryFolder } from './testing/harness.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))

@@ -22,7 +22,8 @@ export async function operatorLink(url: string, dataDir: string, io: Io): Promis
       roles: ['operator', 'seller'],
       ttlSeconds: operatorSeconds,
     })
-    return signInLink(url, token)
+    // Terminals are logged and shared, so the link carries a one-time code instead of the token.
+    return signInLink(url, (await target.http(token).createSignInCode()).code)
   } catch (error) {
     note(io, `martillo: no link to sign in with: ${(error as Error).message}`)
     return undefined

@@ -4,6 +4,7 @@
  * refusal is a `ProblemError`; a call without an answer is a `ClientError`. Calls that the house wants repeated (429,
  * 503 with Retry-After) are repeated a few times. Source: docs/protocol.md, "HTTP".
  */
+
 import type {
   OrderRetriedBody,
   ParkedOrdersBody,
@@ -36,6 +37,15 @@ import type { AuctionsQuery, HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
+import type {
+  BuyerProfileBody,
+  OidcStartedBody,
+  PictureStoredBody,
+  ServersBody,
+  SignedInBody,
+  SignInCodeBody,
+  SignInMethodsBody,
+} from '../../protocol/page-answers.ts'
 import type { Problem } from '../../protocol/problems.ts'
 import type {
   BlocksBody,
@@ -255,6 +265,40 @@ export class HouseHttp {
     return this.#make('/tokens/revoke', wanted)
   }
 
+  signInMethods(): Promise<SignInMethodsBody> {
+    return this.#call('GET', '/sign-in')
+  }
+
+  /** A one-time code for the token of this client, which must be an operator's. */
+  createSignInCode(): Promise<SignInCodeBody> {
+    return this.#make('/sign-in/codes', {})
+  }
+
+  redeemSignInCode(code: string): Promise<SignedInBody> {
+    return this.#make('/sign-in/redeem', { code })
+  }
+
+  startOidc(): Promise<OidcStartedBody> {
+    return this.#make('/sign-in/oidc/start', {})
+  }
+
+  finishOidc(response: HttpRequestOf<'finishOidc'>): Promise<SignedInBody> {
+    return this.#make('/sign-in/oidc/finish', response)
+  }
+
+  buyer(buyerId: SubjectId): Promise<BuyerProfileBody> {
+    return this.#call('GET', `/buyers/${encodeURIComponent(buyerId)}`)
+  }
+
+  /** Stores a JPEG, PNG or WebP file. The answer is an entry for `item.images`. */
+  uploadPicture(body: Uint8Array<ArrayBuffer>, type: string): Promise<PictureStoredBody> {
+    return this.#call('POST', '/pictures', { body, type, key: this.#options.newId() as RequestId })
+  }
+
+  servers(): Promise<ServersBody> {
+    return this.#call('GET', '/house/servers')
+  }
+
   house(): Promise<HouseBody> {
     return this.#call('GET', '/house')
   }
@@ -382,14 +426,18 @@ export class HouseHttp {
   async #call<Answer>(
     method: string,
     path: string,
-    content?: { readonly body: string; readonly key: RequestId },
+    content?: {
+      readonly body: NonNullable<HttpRequest['body']>
+      readonly type?: string
+      readonly key: RequestId
+    },
   ): Promise<Answer> {
     const { repeatsMax = repeatsMaxDefault } = this.#options
     const token = this.#options.token?.()
     const headers: Record<string, string> = { accept: 'application/json' }
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`
     if (content !== undefined) {
-      headers['content-type'] = 'application/json'
+      headers['content-type'] = content.type ?? 'application/json'
       headers['idempotency-key'] = content.key
     }
     const first = { method, headers, ...(content === undefined ? {} : { body: content.body }) }

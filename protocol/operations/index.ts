@@ -9,12 +9,14 @@ import { afterSaleOperations } from './after-sale.ts'
 import { auctionOperations } from './auctions.ts'
 import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
+import { pageOperations } from './pages.ts'
 import { saleOperations } from './sales.ts'
 
 /** By the part of the house that they are about. */
 export const operationGroups = {
   auctions: auctionOperations,
   sales: saleOperations,
+  pages: pageOperations,
   'after-sale': afterSaleOperations,
   exchange: exchangeOperations,
   house: houseOperations,
@@ -23,6 +25,7 @@ export const operationGroups = {
 export const operations = {
   ...auctionOperations,
   ...saleOperations,
+  ...pageOperations,
   ...afterSaleOperations,
   ...exchangeOperations,
   ...houseOperations,

@@ -23,6 +23,10 @@ export interface Operation {
   readonly parts?: Readonly<Record<string, readonly string[]>>
   readonly query?: HttpQueryName
   readonly body?: HttpBodyName
+  /** Instead of `body`: the request is a file of one of these media types, of at most `pictureBytesMax`. */
+  readonly upload?: readonly string[]
+  /** Media types of an answer that is not JSON. */
+  readonly mediaTypes?: readonly string[]
   /** Of the answer when nothing is refused. */
   readonly status: 101 | 200 | 201 | 204
   /** Its body in JSON; absent: it has none, or text. */

@@ -4,6 +4,7 @@
  * Invariant: paths, roles, parameters, bodies, answers and codes are those that the server itself uses; written here is only how
  * OpenAPI says it. Source: OpenAPI 3.1.1; RFC 9457; docs/spec.md HTTP30.
  */
+
 import type { z } from 'zod'
 import * as afterSale from '../../protocol/after-sale.ts'
 import { auctionView } from '../../protocol/auction-view.ts'
@@ -20,6 +21,7 @@ import {
 } from '../../protocol/notifications.ts'
 import { operationGroups } from '../../protocol/operations/index.ts'
 import { type Operation, problemsOf } from '../../protocol/operations/operation.ts'
+import * as pageAnswers from '../../protocol/page-answers.ts'
 import {
   type ProblemCode,
   problemBody,
@@ -37,6 +39,7 @@ const answers = {
   StreamEvent: streamEvent,
   ...exportedSchemas(httpAnswers),
   ...exportedSchemas(saleAnswers),
+  ...exportedSchemas(pageAnswers),
   ...exportedSchemas(afterSale),
   ...exportedSchemas(exchangeAnswers),
 }
@@ -105,7 +108,7 @@ export function openApi(openness: Openness = 'open'): Json {
 }
 
 function described(operation: Operation, responses: Json): Json {
-  const { allow, body, isDeprecated } = operation
+  const { allow, body, isDeprecated, upload } = operation
   const summary = operation.summary.replaceAll('`', '')
   const parameters = parametersOf(operation)
   return {
@@ -114,6 +117,7 @@ function described(operation: Operation, responses: Json): Json {
     security: allow === undefined ? [{}, { bearer: [] }] : allow.map((role) => ({ bearer: [role] })),
     ...(parameters.length > 0 && { parameters }),
     ...(body !== undefined && { requestBody: requestOf(body) }),
+    ...(upload !== undefined && { requestBody: { required: true, content: filesOf(upload) } }),
     responses: { [operation.status]: answerOf(operation), ...refusalsOf(operation, responses) },
   }
 }
@@ -164,11 +168,15 @@ function requestOf(body: HttpBodyName): Json {
   return { required: isNeeded, content: { 'application/json': content } }
 }
 
-function answerOf({ answer, headers, status, summary }: Operation): Json {
+const filesOf = (types: readonly string[]): Json =>
+  Object.fromEntries(types.map((type) => [type, { schema: { type: 'string', format: 'binary' } }]))
+
+function answerOf({ answer, headers, mediaTypes, status, summary }: Operation): Json {
   const description = status === 101 ? 'The connection is a WebSocket from now on' : summary
   const given = headers && {
     headers: Object.fromEntries(headers.map((name) => [name, { schema: { type: 'string' } }])),
   }
+  if (mediaTypes !== undefined) return { description, ...given, content: filesOf(mediaTypes) }
   if (answer === undefined) {
     const isText = status === 200
     return {

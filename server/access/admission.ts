@@ -6,7 +6,7 @@
  * proxy reports counts only when that proxy is configured as trusted. Source: docs/spec.md RATE.
  */
 import { type BlockList, isIP, isIPv6 } from 'node:net'
-import { hostIn, isIn, networks } from '../../runtime/networks.ts'
+import { hostIn, isIn, isLoopback, networks } from '../../runtime/networks.ts'
 import type { HttpRequest } from '../carrier/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { hasRole, type Identity } from './auth.ts'
@@ -188,6 +188,11 @@ export class Admission {
   socketClosed(identity: Identity | undefined, address: string): void {
     this.#sockets.release(this.holder(identity, address))
   }
+}
+
+/** Whether a request comes from this machine, and no proxy says that it forwarded it. */
+export function isLocal(request: HttpRequest): boolean {
+  return isLoopback(plainAddress(request.peerAddress)) && !forwardingHeaders.some((name) => request.has(name))
 }
 
 /**

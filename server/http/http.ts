@@ -5,7 +5,7 @@
  * stable code; a body is read to its bound and no further. Source: docs/protocol.md, "HTTP"; RFC 9110; docs/spec.md
  * HTTP.
  */
-import { bodyBytesMax, discardedBytesMax } from '../../protocol/limits.ts'
+import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../protocol/limits.ts'
 import type { ProblemCode } from '../../protocol/problems.ts'
 import type { Role } from '../../protocol/server-frames.ts'
 import type { Clock } from '../../runtime/clock.ts'
@@ -19,7 +19,7 @@ import type { Following } from '../following.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { Tally } from '../tally.ts'
 import { clusterFault, problemAnswer, rateAnswer } from './answers.ts'
-import type { Outcome, Route } from './route.ts'
+import type { Content, Outcome, Route } from './route.ts'
 
 export interface HttpContext {
   readonly config: ServerConfig
@@ -119,10 +119,13 @@ export class Http {
   #inSlot(exchange: HttpExchange, match: Match): Outcome {
     const { request } = exchange
     const { tokens, config } = this.#context
-    if (match.route.operation.body !== undefined && isDeclaredTooLarge(request)) return tooLarge
+    const bytesMax = bytesMaxOf(match)
+    if (bytesMax > 0 && isDeclaredTooLarge(request, bytesMax)) return tooLarge(bytesMax)
     const token = this.#tokenOf(request)
     if (
       !(token instanceof Promise) ||
+      // An upload is too large to read before it has a budget.
+      match.route.operation.upload !== undefined ||
       tokens.asksAuthority(bearerToken(request.header('authorization')) ?? '')
     )
       return this.#holdingSlot(exchange, match, token)
@@ -144,7 +147,7 @@ export class Http {
     let outcome: Outcome
     try {
       outcome =
-        match.route.operation.body !== undefined
+        bytesMaxOf(match) > 0
           ? this.#withBody(exchange, match, { token, holder, body })
           : this.#identify(request, match, '', token)
     } catch (error) {
@@ -163,15 +166,16 @@ export class Http {
     const declaredBytes = lengthOf(request)
     if (declaredBytes === undefined) return { ...problemAnswer('request_malformed'), isLast: true }
     const isChunked = request.header('transfer-encoding') !== ''
-    const keptBytes = isChunked ? bodyBytesMax : Math.min(declaredBytes, bodyBytesMax)
-    const waitMs = admission.received(holder, isChunked ? bodyBytesMax : declaredBytes, clock.monotonicMs())
+    const bytesMax = bytesMaxOf(match)
+    const keptBytes = isChunked ? bytesMax : Math.min(declaredBytes, bytesMax)
+    const waitMs = admission.received(holder, isChunked ? bytesMax : declaredBytes, clock.monotonicMs())
     if (waitMs > 0) return { ...rateAnswer(waitMs), isLast: true }
     if (!admission.heldBytes.hold(holder, keptBytes)) return overloaded(request)
     return this.#readBody(
       exchange,
       match,
       token,
-      body ?? exchange.readBody(bodyBytesMax, config.bodyTimeoutMs),
+      body ?? exchange.readBody(bytesMax, config.bodyTimeoutMs),
     ).finally(() => admission.heldBytes.release(holder, keptBytes))
   }
 
@@ -183,9 +187,10 @@ export class Http {
   ): Promise<HttpAnswer> {
     const read = await body
     if (!read.ok) {
-      if (read.why === 'too_large') return tooLarge
+      if (read.why === 'too_large') return tooLarge(bytesMaxOf(match))
       return { ...problemAnswer('request_timeout'), isLast: true }
     }
+    if (match.route.operation.upload !== undefined) return this.#identify(request, match, read.bytes, token)
     const contentType = request.header('content-type')
     if (read.bytes.length > 0 && !mayBeJson.test(contentType)) return problemAnswer('unsupported_media_type')
     let text: string
@@ -206,13 +211,13 @@ export class Http {
     return this.#context.tokens.verify(token)
   }
 
-  #identify(request: HttpRequest, match: Match, body: string, token: Token): Outcome {
+  #identify(request: HttpRequest, match: Match, body: Content, token: Token): Outcome {
     if (token === undefined) return this.#admit(request, match, body, undefined)
     if (token instanceof Promise) return token.then((later) => this.#checked(request, match, body, later))
     return this.#checked(request, match, body, token)
   }
 
-  #checked(request: HttpRequest, match: Match, body: string, check: TokenCheck): Outcome {
+  #checked(request: HttpRequest, match: Match, body: Content, check: TokenCheck): Outcome {
     if (check.ok) return this.#admit(request, match, body, check.identity)
     const { clock, admission } = this.#context
     const waitMs = admission.request(undefined, admission.addressOf(request), clock.monotonicMs())
@@ -223,7 +228,7 @@ export class Http {
     return problemAnswer('unavailable', facts, { 'Retry-After': String(seconds) })
   }
 
-  #admit(request: HttpRequest, match: Match, body: string, identity: Identity | undefined): Outcome {
+  #admit(request: HttpRequest, match: Match, body: Content, identity: Identity | undefined): Outcome {
     const { route, params } = match
     const { allow, isProbe } = route.operation
     const { clock, admission, metrics } = this.#context
@@ -305,7 +310,7 @@ export class Http {
   }
 }
 
-function handled(route: Route, call: Parameters<Route['handle']>[0], body: string): Outcome {
+function handled(route: Route, call: Parameters<Route['handle']>[0], body: Content): Outcome {
   try {
     const outcome = route.handle(call, body)
     return outcome instanceof Promise ? outcome.catch(faultAnswer) : outcome
@@ -314,10 +319,16 @@ function handled(route: Route, call: Parameters<Route['handle']>[0], body: strin
   }
 }
 
-const tooLarge: HttpAnswer = {
-  ...problemAnswer('body_too_large', { detail: `a body has at most ${bodyBytesMax} bytes` }),
-  isLast: true,
+/** The largest body that an operation takes; 0: none. */
+function bytesMaxOf({ route: { operation } }: Match): number {
+  if (operation.upload !== undefined) return pictureBytesMax
+  return operation.body === undefined ? 0 : bodyBytesMax
 }
+
+const tooLarge = (bytesMax: number): HttpAnswer => ({
+  ...problemAnswer('body_too_large', { detail: `a body has at most ${bytesMax} bytes` }),
+  isLast: true,
+})
 
 function overloaded(request: HttpRequest): HttpAnswer {
   return { ...problemAnswer('overloaded'), isLast: hasBody(request) }
@@ -347,10 +358,10 @@ function lengthOf(request: HttpRequest): number | undefined {
 }
 
 /** More than is read away so that the sender gets to read the answer. */
-function isDeclaredTooLarge(request: HttpRequest): boolean {
+function isDeclaredTooLarge(request: HttpRequest, bytesMax: number): boolean {
   // A client that expects "100 Continue" (curl) has not sent the body yet, so nothing needs to be read away.
   const isWaiting = request.header('expect') !== ''
-  return (lengthOf(request) ?? 0) > (isWaiting ? bodyBytesMax : discardedBytesMax)
+  return (lengthOf(request) ?? 0) > (isWaiting ? bytesMax : discardedBytesMax)
 }
 
 function hasBody(request: HttpRequest): boolean {

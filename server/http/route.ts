@@ -37,17 +37,24 @@ type QueryOf<Id extends OperationId> =
   OperationOf<Id> extends { readonly query: infer Name extends HttpQueryName } ? HttpQueryOf<Name> : undefined
 
 type BodyOf<Id extends OperationId> =
-  OperationOf<Id> extends { readonly body: infer Name extends HttpBodyName } ? HttpBodyOf<Name> : undefined
+  OperationOf<Id> extends { readonly body: infer Name extends HttpBodyName }
+    ? HttpBodyOf<Name>
+    : OperationOf<Id> extends { readonly upload: unknown }
+      ? Uint8Array
+      : undefined
 
 /** One handler for each operation: the table in which a missing one does not compile. */
 export type Handlers = {
   readonly [Id in OperationId]: (call: Call<QueryOf<Id>>, body: BodyOf<Id>) => Outcome
 }
 
+/** JSON text, or the bytes of an upload. */
+export type Content = string | Uint8Array
+
 export interface Route {
   readonly id: OperationId
   readonly operation: Operation
-  handle(call: Call<URLSearchParams>, body: string): Outcome
+  handle(call: Call<URLSearchParams>, body: Content): Outcome
 }
 
 export function routesOf(handlers: Handlers): readonly Route[] {
@@ -67,6 +74,7 @@ function routeOf(id: OperationId, operation: Operation, handle: Handler): Route 
       const asked = query === undefined ? undefined : readHttpQuery(query, (name) => call.query.get(name))
       if (asked?.ok === false) return problemAnswer('field_invalid', { detail: asked.message })
       const checked = { ...call, query: asked?.query }
+      if (typeof text !== 'string') return handle(checked, text)
       if (body === undefined) return handle(checked, undefined)
       const read = readHttpBody(body, text)
       return read.ok ? handle(checked, read.body) : problemAnswer(read.code, { detail: read.message })

@@ -23,6 +23,7 @@ import { isShortOfAskingBid } from '../../protocol/rejection-codes.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../protocol/streams.ts'
 import { assert } from '../../runtime/assert.ts'
 import type { Clock } from '../../runtime/clock.ts'
+import type { Logger } from '../../runtime/logger.ts'
 import type { Metrics } from '../../runtime/metrics.ts'
 import type {
   AuctionTerms,
@@ -59,14 +60,18 @@ import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
+import { pageHandlers } from './page-routes.ts'
+import { pictureHandlers } from './picture-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
 import { saleHandlers } from './sale-routes.ts'
+import { signInHandlers } from './sign-in-routes.ts'
 import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
 
 export interface RouteContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly clock: Clock
+  readonly logger: Logger
   readonly tokens: Tokens
   readonly admission: Admission
   readonly backlog: Backlog
@@ -91,6 +96,9 @@ export function routes(context: RouteContext): readonly Route[] {
     ...bidHandlers(context),
     ...saleHandlers(context, (call, body, lot) => createAuction(context, call, body, lot)),
     ...lotHandlers(context),
+    ...pageHandlers(context),
+    ...pictureHandlers(context),
+    ...signInHandlers(context),
     ...endpointHandlers(context),
     ...blockHandlers(context.cluster),
     ...exchangeHandlers(context),

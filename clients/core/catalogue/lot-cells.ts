@@ -6,9 +6,9 @@
  *
  * Invariant: the cells of a lot give the same lot. Source: docs/protocol.md, "What a lot is"; spec CLI41.
  */
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import { detailsOf } from '../../protocol/lot-details.ts'
-import { amountText } from '../core/index.ts'
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { detailsOf } from '../../../protocol/lot-details.ts'
+import { amountText } from '../amounts.ts'
 
 type Cell = readonly [name: string, text: string]
 

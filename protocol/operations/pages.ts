@@ -1,0 +1,113 @@
+/**
+ * Operations that the web pages need: pictures, link previews, sign-in, profile, servers.
+ *
+ * Invariant: none of them changes the replicated state.
+ * Source: docs/web.md; docs/spec.md PICTURE, SIGNIN, HTTP30.
+ */
+import {
+  buyerProfile,
+  oidcStarted,
+  pictureStored,
+  serversBody,
+  signedIn,
+  signInCode,
+  signInMethods,
+} from '../page-answers.ts'
+import type { Operation } from './operation.ts'
+
+const pictureTypes = ['image/jpeg', 'image/png', 'image/webp'] as const
+
+export const pageOperations = {
+  uploadPicture: {
+    method: 'POST',
+    path: '/pictures',
+    summary: 'Stores a picture for lots; the same bytes always get the same address',
+    allow: ['seller', 'operator'],
+    upload: pictureTypes,
+    status: 201,
+    answer: pictureStored,
+    refusals: ['not_found', 'limit_exceeded', 'request_timeout', 'body_too_large'],
+  },
+  readPicture: {
+    method: 'GET',
+    path: '/pictures/uploads/:name',
+    summary: 'An uploaded picture',
+    status: 200,
+    mediaTypes: pictureTypes,
+  },
+  removePicture: {
+    method: 'DELETE',
+    path: '/pictures/uploads/:name',
+    summary: 'Deletes an uploaded picture',
+    allow: ['operator'],
+    status: 204,
+  },
+  shareAuction: {
+    method: 'GET',
+    path: '/share/:id',
+    summary: 'A page with the Open Graph tags of an auction, which redirects browsers to it',
+    status: 200,
+    mediaTypes: ['text/html'],
+    refusals: ['auction_not_found'],
+  },
+
+  showSignInMethods: {
+    method: 'GET',
+    path: '/sign-in',
+    summary: 'How people sign in to this house',
+    status: 200,
+    answer: signInMethods,
+  },
+  createSignInCode: {
+    method: 'POST',
+    path: '/sign-in/codes',
+    summary: 'Creates a one-time code for the token of the request',
+    allow: ['operator'],
+    body: 'createSignInCode',
+    status: 201,
+    answer: signInCode,
+  },
+  redeemSignInCode: {
+    method: 'POST',
+    path: '/sign-in/redeem',
+    summary: 'Exchanges a one-time code for its token, over loopback only',
+    body: 'redeemSignInCode',
+    status: 200,
+    answer: signedIn,
+  },
+  startOidc: {
+    method: 'POST',
+    path: '/sign-in/oidc/start',
+    summary: 'Starts an OpenID Connect sign-in (authorization code with PKCE)',
+    body: 'startOidc',
+    status: 200,
+    answer: oidcStarted,
+    refusals: ['not_found'],
+  },
+  finishOidc: {
+    method: 'POST',
+    path: '/sign-in/oidc/finish',
+    summary: 'Exchanges the response of the identity provider for a token',
+    body: 'finishOidc',
+    status: 200,
+    answer: signedIn,
+    refusals: ['not_found'],
+  },
+
+  showBuyer: {
+    method: 'GET',
+    path: '/buyers/:id',
+    summary: 'Name, interests and webhook of a buyer',
+    allow: ['bidder', 'operator'],
+    status: 200,
+    answer: buyerProfile,
+  },
+  listServers: {
+    method: 'GET',
+    path: '/house/servers',
+    summary: 'The Raft groups, and the servers that each one knows',
+    allow: ['operator'],
+    status: 200,
+    answer: serversBody,
+  },
+} as const satisfies Readonly<Record<string, Operation>>

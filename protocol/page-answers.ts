@@ -1,0 +1,54 @@
+/**
+ * Schemas of the answers to `operations/pages.ts`.
+ *
+ * Invariant: an answer has the fields of its schema and no others.
+ * Source: docs/web.md; docs/spec.md HTTP30.
+ */
+import { z } from 'zod'
+import { count, instantMs, list, subjectId } from './fields.ts'
+
+export const pictureStored = z.strictObject({
+  url: z.string().describe('A path on the house, for `item.images`'),
+  width: count,
+  height: count,
+})
+export type PictureStoredBody = z.infer<typeof pictureStored>
+
+export const signInMethods = z.strictObject({
+  registration: z.boolean().describe('Whether anyone may register as a buyer'),
+  oidc: z.boolean().describe('Whether an OpenID Connect provider is configured'),
+})
+export type SignInMethodsBody = z.infer<typeof signInMethods>
+
+export const signInCode = z.strictObject({ code: z.string(), expiresAt: instantMs })
+export type SignInCodeBody = z.infer<typeof signInCode>
+
+export const signedIn = z.strictObject({
+  token: z.string(),
+  name: z.string().exactOptional().describe('Display name from the identity provider'),
+})
+export type SignedInBody = z.infer<typeof signedIn>
+
+export const oidcStarted = z
+  .strictObject({ url: z.string(), state: z.string(), nonce: z.string(), verifier: z.string() })
+  .describe('Send the browser to `url`, and keep the other fields until it returns')
+export type OidcStartedBody = z.infer<typeof oidcStarted>
+
+export const buyerProfile = z.strictObject({
+  id: subjectId,
+  name: z.string(),
+  interests: list(z.string()),
+  endpoint: z.string().exactOptional(),
+})
+export type BuyerProfileBody = z.infer<typeof buyerProfile>
+
+export const serversBody = z.strictObject({
+  groups: list(
+    z.strictObject({
+      group: count,
+      ready: z.boolean().describe('Whether its leader is reachable; if not, `servers` is empty'),
+      servers: list(z.strictObject({ id: z.string(), status: z.string(), auctions: count })),
+    }),
+  ),
+})
+export type ServersBody = z.infer<typeof serversBody>

@@ -1,0 +1,111 @@
+/**
+ * Handlers that sign a browser in: one-time codes and OpenID Connect.
+ *
+ * Codes live in the memory of one server, because they work only on its machine.
+ * Invariant: a code gives its token at most once; roles of a single sign-on come only from `tokenRoles`.
+ * Source: docs/spec.md SIGNIN1, SIGNIN2.
+ */
+import { randomBytes } from 'node:crypto'
+import { nameLengthMax } from '../../protocol/limits.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import type { Logger } from '../../runtime/logger.ts'
+import { type Admission, isLocal } from '../access/admission.ts'
+import { bearerToken, type Tokens } from '../access/auth.ts'
+import type { Provider } from '../access/oidc.ts'
+import { outsideRoles, outsideSubject, roleMapping } from '../access/outside.ts'
+import type { HttpAnswer } from '../carrier/socket.ts'
+import type { ServerConfig } from '../config.ts'
+import { jsonAnswer, problemAnswer, rateAnswer } from './answers.ts'
+import type { Call, Handlers } from './route.ts'
+
+const signInCodeMsMax = 600_000
+const signInCodesMax = 100
+
+interface SignInContext {
+  readonly config: ServerConfig
+  readonly admission: Admission
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly tokens: Tokens
+}
+
+export function signInHandlers(context: SignInContext) {
+  const { oidcClientId, registrationOpen } = context.config
+  return {
+    showSignInMethods: () =>
+      jsonAnswer(200, { registration: registrationOpen, oidc: oidcClientId !== undefined }),
+    ...codeHandlers(context),
+    ...oidcHandlers(context),
+  } satisfies Partial<Handlers>
+}
+
+function codeHandlers({ clock }: SignInContext) {
+  const codes = new Map<string, { readonly token: string | undefined; readonly expiresAt: number }>()
+  return {
+    createSignInCode: ({ request }) => {
+      const [oldest = ''] = codes.keys()
+      if (codes.size >= signInCodesMax) codes.delete(oldest)
+      const code = randomBytes(32).toString('base64url')
+      const expiresAt = clock.nowMs() + signInCodeMsMax
+      codes.set(code, { token: bearerToken(request.header('authorization')), expiresAt })
+      return jsonAnswer(201, { code, expiresAt })
+    },
+    redeemSignInCode: ({ request }, { code }) => {
+      const found = isLocal(request) ? codes.get(code) : undefined
+      if (found === undefined || clock.nowMs() >= found.expiresAt)
+        return problemAnswer('token_invalid', {
+          detail: 'the code is used, expired, or from another machine: get a link with `martillo token`',
+        })
+      codes.delete(code)
+      return jsonAnswer(200, { token: found.token })
+    },
+  } satisfies Partial<Handlers>
+}
+
+function oidcHandlers({ admission, clock, config, logger, tokens }: SignInContext) {
+  let discovered: Promise<Provider> | undefined
+
+  /** Only code and message are logged: the cause of such an error can hold tokens. */
+  function failed(error: Error & { readonly error?: unknown }): undefined {
+    logger.warn('oidc_failed', { reason: error.message, code: String(error.error ?? '').slice(0, 64) })
+  }
+
+  async function withProvider(
+    call: Call,
+    use: (provider: Provider) => Promise<HttpAnswer>,
+  ): Promise<HttpAnswer> {
+    if (config.oidcClientId === undefined)
+      return problemAnswer('not_found', { detail: 'single sign-on is off: set MARTILLO_OIDC_CLIENT_ID' })
+    // Each call can cost the provider a request.
+    const waitMs = admission.registration(undefined, call.address, clock.monotonicMs())
+    if (waitMs > 0) return rateAnswer(waitMs)
+    discovered ??= import('../access/oidc.ts').then(({ discover }) => discover(config))
+    const provider = await discovered.catch(failed)
+    if (provider !== undefined) return await use(provider)
+    discovered = undefined
+    return problemAnswer('unavailable', {
+      detail: 'the identity provider cannot be reached: try again later',
+    })
+  }
+
+  return {
+    startOidc: (call) => withProvider(call, async (provider) => jsonAnswer(200, await provider.start())),
+    finishOidc: (call, response) =>
+      withProvider(call, async (provider) => {
+        const claims = (await provider.finish(response).catch(failed)) ?? {}
+        const subject = outsideSubject(claims['sub'])
+        if (subject === undefined)
+          return problemAnswer('token_invalid', {
+            detail: 'the provider did not confirm the sign-in: start again',
+          })
+        const roles = outsideRoles(claims, config.tokenRolesClaim, roleMapping(config.tokenRoles))
+        const { token } = await tokens.issue(subject, roles, config.oidcSessionSeconds)
+        logger.info('oidc_signed_in', { subject, roles })
+        const { name } = claims
+        return jsonAnswer(200, {
+          token,
+          ...(typeof name === 'string' && { name: name.slice(0, nameLengthMax) }),
+        })
+      }),
+  } satisfies Partial<Handlers>
+}

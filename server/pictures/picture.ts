@@ -1,0 +1,74 @@
+/**
+ * Checks and names uploaded pictures, and defines where they are stored.
+ *
+ *     <128 bits of SHA-256, hex>-<length in bytes>.<jpg|png|webp>
+ *
+ * The length lets a server budget a download before it reads the file. SVG is refused because it can carry scripts.
+ * Invariant: name and media type come from the bytes, never from the uploader. Source: docs/spec.md PICTURE1, PICTURE2.
+ */
+import { createHash } from 'node:crypto'
+import { imageSideMax, pictureBytesMax, picturePixelsMax } from '../../protocol/limits.ts'
+
+export interface PictureFile {
+  readonly name: string
+  readonly mediaType: string
+  readonly byteLength: number
+}
+
+/** Every method rejects when the disk or the bucket fails. */
+export interface PictureStore {
+  /** Resolves once the bytes are durable. */
+  put(file: PictureFile, bytes: Uint8Array): Promise<'stored' | 'full'>
+  get(file: PictureFile): Promise<Uint8Array | undefined>
+  remove(file: PictureFile): Promise<void>
+}
+
+/** The dimensions must be within this many bytes, which bounds the work on a crafted file. */
+const headerBytes = 256 * 1024
+
+/** Signatures match the first 12 bytes in hex. */
+const formats = [
+  { extension: 'jpg', mediaType: 'image/jpeg', signature: /^ffd8ff/ },
+  { extension: 'png', mediaType: 'image/png', signature: /^89504e470d0a1a0a/ },
+  { extension: 'webp', mediaType: 'image/webp', signature: /^52494646.{8}57454250/ },
+] as const
+
+/** The file that a name stands for; `undefined` if no picture can have it. */
+export function fileNamed(name: string): PictureFile | undefined {
+  const [, length, ending] = /^[\da-f]{32}-([1-9]\d{0,7})\.(\w+)$/.exec(name) ?? []
+  const format = formats.find(({ extension }) => extension === ending)
+  if (format === undefined || Number(length) > pictureBytesMax) return undefined
+  return { name, mediaType: format.mediaType, byteLength: Number(length) }
+}
+
+type Inspected =
+  | { readonly file: PictureFile; readonly width: number; readonly height: number }
+  | { readonly fault: string }
+
+/** Reads the header of an upload. It does not decode the pixels. */
+export async function inspect(bytes: Uint8Array): Promise<Inspected> {
+  const head = Buffer.from(bytes.subarray(0, 12)).toString('hex')
+  const format = formats.find(({ signature }) => signature.test(head))
+  if (format === undefined) return { fault: 'the body must be a JPEG, PNG or WebP file' }
+  const { width = 0, height = 0 } = await sizeOf(bytes, format.extension)
+  if (width < 1 || height < 1) return { fault: 'the picture is damaged: export it again' }
+  if (Math.max(width, height) > imageSideMax || width * height > picturePixelsMax)
+    return { fault: `the picture is ${width} by ${height} pixels: scale it down` }
+  const hash = createHash('sha256').update(bytes).digest('hex').slice(0, 32)
+  const name = `${hash}-${bytes.length}.${format.extension}`
+  return { file: { name, mediaType: format.mediaType, byteLength: bytes.length }, width, height }
+}
+
+async function sizeOf(bytes: Uint8Array, type: string): Promise<{ width?: number; height?: number }> {
+  const { disableTypes, imageSize, types } = await import('image-size')
+  // A crafted file must not reach the parser of another format.
+  disableTypes(types.filter((other) => other !== type))
+  try {
+    // The parser slices as it scans: a Buffer slices without copying.
+    const { height, orientation = 1, width } = imageSize(Buffer.from(bytes.subarray(0, headerBytes)))
+    // EXIF orientations 5 to 8 turn the picture by a quarter.
+    return orientation > 4 ? { width: height, height: width } : { width, height }
+  } catch {
+    return {}
+  }
+}
