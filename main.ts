@@ -25,6 +25,7 @@ const shell: Shell = {
   serving() {
     stopsItself = true
   },
+  loadEnv: (file) => process.loadEnvFile(file),
   exit: (code) => process.exit(code),
 }
 

@@ -4,6 +4,7 @@
  * It works beside a running house, or without one. Invariant: posts are signed, bounded and guarded as those of the notifier are.
  * Source: docs/spec.md NOTE25, NOTE26.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../runtime/clock.ts'
@@ -12,6 +13,7 @@ import { challengeAnswerBytesMax, newChallenge, repeats } from './challenge.ts'
 import type { NotifierConfig } from './config.ts'
 import { type DeadLetterBox, fileBox, queueBox } from './dead-letter-box.ts'
 import { deadLettersIn, hasQueue } from './homes.ts'
+import { withPush } from './push.ts'
 import { existingWebhookKey, type WebhookKey, webhookSecretOf } from './secret.ts'
 import { type PostResult, webhookPoster } from './webhook.ts'
 
@@ -40,16 +42,17 @@ function keyOf(path: string, other: WebhookKey | undefined): WebhookKey {
 
 /** Rejects with `QueueError`, or with the fault of the key's file. */
 export async function openByHand({ clock, config, dataFolder, key }: ByHandParts): Promise<ByHand> {
-  const secretOf = (buyerId: string): string =>
-    webhookSecretOf(keyOf(config.webhookKeyFile ?? join(dataFolder, 'webhook.key'), key), buyerId)
+  const houseKey = (): WebhookKey => keyOf(config.webhookKeyFile ?? join(dataFolder, 'webhook.key'), key)
+  const secretOf = (buyerId: string): string => webhookSecretOf(houseKey(), buyerId)
   const nowMs = (): number => clock.nowMs()
-  const poster = webhookPoster({
+  const plain = webhookPoster({
     timeoutMs: config.webhookTimeoutMs,
     privateAllowed: config.webhookPrivateAddresses === 'allow',
     now: nowMs,
     socketsMax: 1,
     addresses: new HostAddresses(clock),
   })
+  const poster = withPush(plain, config, houseKey)
   const never = new AbortController().signal
   const queue = hasQueue(config)
     ? await (await import('./over-queue.ts')).openConfiguredQueue(config)
@@ -78,5 +81,17 @@ export async function openByHand({ clock, config, dataFolder, key }: ByHandParts
       poster.close()
       queue?.close()
     },
+  }
+}
+
+/** For a running server: each visit opens the dead letters and closes them again. */
+export function visitDeadLetters(parts: ByHandParts): DeadLetterBox['visit'] {
+  return async function* visit(decide) {
+    const byHand = await openByHand(parts)
+    try {
+      yield* byHand.letters.visit(decide)
+    } finally {
+      byHand.close()
+    }
   }
 }

@@ -4,7 +4,7 @@
  * Invariant: without SQS_QUEUE_URL there is no queue; only a house on one machine can deliver without one.
  * Source: docs/protocol.md, "Notifications".
  */
-import { type ConfigOf, choice, configSection, integer, isHttpUrl, text } from '../runtime/config.ts'
+import { type ConfigOf, choice, configSection, integer, isHttpUrl, list, text } from '../runtime/config.ts'
 import { QueueError, queueNameOf } from './queue.ts'
 
 export const notifierConfig = configSection(
@@ -65,6 +65,24 @@ export const notifierConfig = configSection(
     webhookAttemptsMb: {
       is: integer(0, 1_048_576).default(128),
       doc: 'Size of the record of attempts in the data folder (`martillo notifications attempts`), in MB; the oldest go first. 0: none.',
+    },
+    pushContact: {
+      is: text()
+        .refine(
+          (url) => /^(mailto:|https:\/\/)\S+$/.test(url) && URL.canParse(url),
+          'must be a mailto: or https: address',
+        )
+        .optional(),
+      doc: 'How push services can contact you, as mailto:ops@example.com. Turns on web push; set it on servers and notifiers.',
+    },
+    pushHosts: {
+      is: list((host) => /^[a-z\d.-]+(:\d+)?$/.test(host), 'must be host names in lower case').default([
+        'fcm.googleapis.com',
+        'push.services.mozilla.com',
+        'push.apple.com',
+        'notify.windows.com',
+      ]),
+      doc: 'Hosts of push services, including their subdomains.',
     },
     webhookKeyFile: {
       is: text().optional(),

@@ -43,6 +43,8 @@ export interface GateOptions {
   readonly privateAllowed: boolean
   /** Whether a challenge must be repeated, and an answer of 2xx is not enough. */
   readonly mustRepeat: boolean
+  /** Whether an endpoint is at a push service that the operator trusts. It gets no challenge. */
+  readonly isPush?: (endpoint: string) => boolean
   /** Posts that are slow or wait, at the same time. */
   readonly slowMax: number
 }
@@ -154,6 +156,10 @@ export class Gate {
     const pinned = { ...post, addresses }
     return await this.#within(behind[0] as Party, lane, async () => {
       const { key } = lane
+      if (this.#options.isPush?.(post.endpoint) === true) {
+        for (const party of to.parties) party.raise('confirmed')
+        this.#answered.add(key)
+      }
       if (!this.#answered.has(key)) {
         const result = await this.#challenge(to, pinned, buyerId)
         if (!result.ok) return result

@@ -5,6 +5,7 @@
  * id, or is a dead letter. A webhook that fails delays its own buyer alone.
  * Left to others: who is notified of what (server/duties). Source: docs/design.md, "Notifications".
  */
+
 import { join } from 'node:path'
 import type { Clock } from '../runtime/clock.ts'
 import type { Logger } from '../runtime/logger.ts'
@@ -20,15 +21,17 @@ import { createDelivery, type Delivery } from './delivery.ts'
 import { DirectSink } from './direct-sink.ts'
 import { Gate } from './gate.ts'
 import { deadLettersIn, hasQueue, type QueueConfig } from './homes.ts'
+import { isPush, pushKeyOf, withPush } from './push.ts'
 import { QueueError } from './queue.ts'
 import { loadWebhookKey, type WebhookKey, webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 import type { NotificationSink } from './sink.ts'
 import { timed, webhookPoster } from './webhook.ts'
 
 export { type Attempt, attemptsOf } from './attempt-log.ts'
-export { type ByHand, openByHand } from './by-hand.ts'
+export { type ByHand, openByHand, visitDeadLetters } from './by-hand.ts'
 export { type NotifierConfig, notifierConfig } from './config.ts'
 export type { DeadLetter, Fate, Visited } from './dead-letter-box.ts'
+export { pushKeyOf } from './push.ts'
 export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 
 const webhookSocketsMax = 2_048
@@ -56,6 +59,8 @@ export interface RunningNotifier {
   readonly sink: NotificationSink
   /** What a buyer needs to verify its webhooks: `whsec_…`. */
   webhookSecretOf(signer: string): string
+  /** The key that browsers subscribe with; `undefined` while push is off. */
+  readonly pushKey: string | undefined
   /** Waits at most `notifierStopGraceMs` for deliveries under way, then closes everything. Never rejects. */
   stop(): Promise<void>
 }
@@ -95,7 +100,11 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     addresses,
   })
   const gate = new Gate({
-    poster: timed(poster, parts.clock),
+    poster: timed(
+      withPush(poster, config, () => key),
+      parts.clock,
+    ),
+    isPush: (endpoint) => isPush(config, endpoint),
     addresses,
     clock: parts.clock,
     privateAllowed,
@@ -110,6 +119,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
   parts.logger.info('notifier_started', { ...(queueUrl && { queueUrl }), privateAllowed })
   return {
     sink,
+    pushKey: pushKeyOf(config, key),
     webhookSecretOf: (signer) => webhookSecretOf(key, signer),
     async stop() {
       await started.stop()

@@ -76,6 +76,8 @@ export interface Post {
   readonly addresses?: readonly LookupAddress[]
   /** Bytes of the answer that are wanted; absent: none. */
   readonly answerBytes?: number
+  /** Sent instead of the signed `body` (push.ts). */
+  readonly encrypted?: { readonly body: Uint8Array; readonly headers: Readonly<Record<string, string>> }
 }
 
 export interface WebhookOptions {
@@ -123,7 +125,7 @@ export function webhookPoster(options: WebhookOptions): WebhookPoster {
       pinned: (addresses ?? []).map(({ address }) => address).join(),
       method: 'POST',
       agent: url.protocol === 'https:' ? agents.https : agents.http,
-      headers: {
+      headers: post.encrypted?.headers ?? {
         'content-type': 'application/cloudevents+json; charset=utf-8',
         'content-length': Buffer.byteLength(post.body),
         'user-agent': 'martillo-notifier/1',
@@ -176,7 +178,7 @@ export function webhookPoster(options: WebhookOptions): WebhookPoster {
       const onStop = () => breakOff('stopped', 'the notifier is stopping')
       stop.addEventListener('abort', onStop, { once: true })
       if (stop.aborted) onStop()
-      else request.end(post.body)
+      else request.end(post.encrypted?.body ?? post.body)
     })
   }
 

@@ -277,6 +277,10 @@ export const httpBodies = {
   }),
   createSignInCode: z.object({}),
   redeemSignInCode: z.object({ code: randomCode }),
+  settleDeadLetter: z.object({
+    id: line(256),
+    action: z.enum(['retry', 'drop'], { error: 'must be retry or drop' }),
+  }),
   startOidc: z.object({}),
   finishOidc: z.object({
     query: line(limits.tokenLengthMax).describe('The query string that the browser returned with'),

@@ -8,7 +8,7 @@ import { z } from 'zod'
 import { auctionStatus } from './auction-view.ts'
 import { firstFault, integer } from './fields.ts'
 import { idShape } from './ids.ts'
-import { bookDepthMax, pageLimitDefault, pageLimitMax, tagLengthMax } from './limits.ts'
+import { bookDepthMax, pageLimitDefault, pageLimitMax, searchLengthMax, tagLengthMax } from './limits.ts'
 import { lotNumberShape } from './lots.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
 
@@ -43,6 +43,14 @@ export const httpQueries = {
   auctions: z.object({
     status: auctionStatus.exactOptional(),
     tag,
+    q: z
+      .string()
+      .max(searchLengthMax, { error: `has at most ${searchLengthMax} characters` })
+      .exactOptional()
+      .describe(
+        'Words that title, tags or description must contain. A page may be empty and still have a `next`',
+      ),
+    currency: word(/^[A-Z]{3}$/, 'must be three capital letters').exactOptional(),
     order: z
       .literal('closing', { error: 'must be closing, or left out' })
       .exactOptional()

@@ -25,6 +25,7 @@ export const frameIdLengthMax = 128
 
 export const titleLengthMax = 200
 export const nameLengthMax = 200
+export const searchLengthMax = 100
 export const tagLengthMax = 64
 export const tagsPerAuctionMax = 16
 export const interestsMax = 32

@@ -52,3 +52,34 @@ export const serversBody = z.strictObject({
   ),
 })
 export type ServersBody = z.infer<typeof serversBody>
+
+export const pushKey = z.strictObject({
+  publicKey: z.string().exactOptional().describe('VAPID, base64url; absent while push is off'),
+})
+export type PushKeyBody = z.infer<typeof pushKey>
+
+export const deadLetters = z.strictObject({
+  letters: list(
+    z.strictObject({
+      id: z.string(),
+      kind: z.string(),
+      recipient: z.string(),
+      reason: z.string(),
+      at: instantMs,
+    }),
+  ),
+  more: z.boolean(),
+})
+export type DeadLettersBody = z.infer<typeof deadLetters>
+
+export const deadLetterSettled = z.strictObject({
+  outcome: z.enum(['dropped', 'delivered', 'requeued', 'failed']),
+  detail: z.string().exactOptional(),
+})
+export type DeadLetterSettledBody = z.infer<typeof deadLetterSettled>
+
+export const connectionSeen = z.strictObject({
+  address: z.string().describe('The client address that rate limits count'),
+  proxyHeaders: list(z.string()).describe('Names of the forwarding headers that arrived'),
+  proxyTrusted: z.boolean().describe('Whether the house reads the address from them'),
+})

@@ -6,7 +6,7 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { notifierConfig, startNotifier } from '../notifier/index.ts'
+import { notifierConfig, startNotifier, visitDeadLetters } from '../notifier/index.ts'
 import { choice, configSection, integer, type LoadedConfig } from '../runtime/config.ts'
 import { logLevels } from '../runtime/logger.ts'
 import { type StartService, startServices } from '../runtime/services.ts'
@@ -132,6 +132,10 @@ async function startHouse(
         metrics,
         sink: notifier.sink,
         webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
+        notifications: {
+          pushKey: notifier.pushKey,
+          visitDeadLetters: visitDeadLetters({ config: config.notifier, dataFolder: dataDir, clock }),
+        },
         webDir,
         traces,
         ...(config.afterSale.afterSale && { orderDesk: () => orders }),

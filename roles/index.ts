@@ -3,7 +3,9 @@
  * Invariant: registering the verbs loads no role; its code is loaded when its verb runs.
  * Source: docs/protocol.md, "Command line".
  */
+
 import { type Command, Option } from 'commander'
+import { CliFailure, exitCodes } from '../clients/cli/index.ts'
 import { type RoleName, roles, singleRoles } from './table.ts'
 import type { DoctorOptions } from './verbs/doctor.ts'
 import { registerNotificationVerbs } from './verbs/notification-verbs.ts'
@@ -20,6 +22,7 @@ interface JsonOption {
 export function registerRoleVerbs(program: Command, shell: Shell): void {
   program.commandsGroup('The house:')
   registerRole(program, 'start', shell)
+  registerInit(program, shell)
   registerCheckConfig(program, shell)
   registerDoctor(program, shell)
   program.enablePositionalOptions()
@@ -39,6 +42,40 @@ export function registerRoleVerbs(program: Command, shell: Shell): void {
       asFailures(async () => {
         const { makeQueues } = await import('./verbs/queues.ts')
         await makeQueues(options, shell)
+      }),
+    )
+  for (const verb of program.commands) if (verb.name() !== 'init') takeConfigFile(verb, shell)
+}
+
+/** Gives a verb, and those below it, the option `--config`. */
+function takeConfigFile(verb: Command, shell: Shell): void {
+  verb
+    .option('--config <file>', 'read variables from this file (martillo init writes one)')
+    .on('option:config', (file: string) => {
+      try {
+        shell.loadEnv(file)
+      } catch (error) {
+        throw new CliFailure(
+          exitCodes.usage,
+          `cannot read ${file}: ${(error as Error).message} (write one: martillo init)`,
+        )
+      }
+    })
+  for (const below of verb.commands) takeConfigFile(below, shell)
+}
+
+function registerInit(program: Command, shell: Shell): void {
+  program
+    .command('init')
+    .description('write a configuration file with every setting, its meaning and its default')
+    .argument('[file]', 'where to write it', 'martillo.env')
+    .addOption(new Option('--role <role>', 'for one role; default: for martillo start').choices(singleRoles))
+    .option('--json', 'print machine-readable lines')
+    .addHelpText('after', '\nExample:\n  $ martillo init')
+    .action((file: string, { role = 'start', ...options }: JsonOption & { readonly role?: RoleName }) =>
+      asFailures(async () => {
+        const { writeConfig } = await import('./verbs/init.ts')
+        await writeConfig(role, file, options, shell)
       }),
     )
 }

@@ -8,7 +8,14 @@
  */
 import { randomBytes } from 'node:crypto'
 import { startHeartbeats } from '../monitor/index.ts'
-import { notifierConfig, openSink, sharedWebhookKey, webhookSecretOf } from '../notifier/index.ts'
+import {
+  notifierConfig,
+  openSink,
+  pushKeyOf,
+  sharedWebhookKey,
+  visitDeadLetters,
+  webhookSecretOf,
+} from '../notifier/index.ts'
 import type { ServerId } from '../protocol/ids.ts'
 import { ConfigError, type LoadedConfig } from '../runtime/config.ts'
 import type { Metrics } from '../runtime/metrics.ts'
@@ -190,7 +197,17 @@ function serverOptions(
     metrics,
     webDir,
     traces,
-    ...(sink === undefined ? {} : { sink }),
+    ...(sink !== undefined && {
+      sink,
+      notifications: {
+        pushKey: pushKeyOf(config.notifier, key),
+        visitDeadLetters: visitDeadLetters({
+          config: config.notifier,
+          dataFolder: config.server.dataDir,
+          clock,
+        }),
+      },
+    }),
     ...(key === undefined ? {} : { webhookSecretOf: (buyerId) => webhookSecretOf(key, buyerId) }),
   }
 }

@@ -1,14 +1,16 @@
 /**
- * `npm run docs:pictures`: takes the pictures of README.
+ * `npm run docs:pictures`: takes the pictures of README, and renders the app icons.
  * It opens a house with a demo in Chromium.
  *
  * Invariant: they show the page as it is; nothing is drawn for them. dist/ must be built.
  */
+
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { houseHttp } from '../tests/bidder.ts'
 import { openChromium } from '../tests/browser.ts'
 import { removeFolder, root, spawnMartillo, startHouse, temporaryFolder, until } from '../tests/processes.ts'
+import { inTerminal, martilloCommand } from '../tests/terminal.ts'
 
 const folder = join(root, 'docs/pictures')
 const dataDir = temporaryFolder()
@@ -40,6 +42,23 @@ try {
   await page.getByText('You are signed in.').waitFor()
   await page.goto(`${house.url}/#/desk/${saleId}`)
   await take('desk')
+
+  const watch = inTerminal(
+    martilloCommand('watch', ...[1, 2, 3, 4, 5, 6, 7, 8].map((lot) => `${saleId}:${lot}`), ...place),
+  )
+  await watch.shows(/(█.*\n.*){4}/s).finally(watch.kill)
+  const plain = await browser.newPage()
+  await plain.setContent(
+    '<pre style="display:inline-block;margin:0;padding:20px;background:#151412;color:#efeae1;font:15px/1.5 monospace">',
+  )
+  await plain.evaluate(`document.querySelector('pre').textContent = ${JSON.stringify(watch.screen())}`)
+  await plain.locator('pre').screenshot({ path: join(folder, 'watch.png') })
+
+  for (const side of [192, 512]) {
+    await plain.setViewportSize({ width: side, height: side })
+    await plain.goto(`${house.url}/icon.svg`)
+    await plain.screenshot({ path: join(root, `clients/web/public/icon-${side}.png`), omitBackground: true })
+  }
 } finally {
   await browser.close()
   demo.kill('SIGKILL')

@@ -37,6 +37,7 @@ import { Following } from './following.ts'
 import type { OrderDesk } from './http/after-sale-routes.ts'
 import { clusterFault } from './http/answers.ts'
 import { Http } from './http/http.ts'
+import type { Notifications } from './http/notification-routes.ts'
 import { loadPages, type Pages } from './http/pages.ts'
 import { routes } from './http/routes.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
@@ -69,6 +70,8 @@ export interface ServerOptions {
   readonly metrics: Metrics
   /** Absent: this server publishes no notifications; they stay in the outbox. */
   readonly sink?: NotificationSink
+  /** Absent: no web push, and no dead letters. */
+  readonly notifications?: Notifications
   /** The secret that signs a buyer's notifications. Absent: registration returns none. */
   readonly webhookSecretOf?: (signer: string) => string
   /** Orders after a sale, `undefined` until they can be asked for. Absent: this house has none. */
@@ -353,6 +356,7 @@ class Server {
         ...shared,
         cluster,
         registry,
+        notifications: this.#options.notifications,
         logger: this.#options.logger,
         backlog: this.#backlog,
         isDraining: () => this.#isDraining,

@@ -14,7 +14,7 @@ const executablePath = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/
 
 export const hasChromium = (): boolean => hasTool('chromium', executablePath ?? 'chromium', ['--version'])
 
-export function openChromium(): Promise<Browser> {
+export function openChromium(args: readonly string[] = []): Promise<Browser> {
   return chromium.launch({
     ...(executablePath === undefined ? {} : { executablePath }),
     args: [
@@ -23,6 +23,7 @@ export function openChromium(): Promise<Browser> {
       '--disable-quic',
       '--disable-background-networking',
       '--disable-sync',
+      ...args,
     ],
   })
 }

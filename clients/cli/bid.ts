@@ -3,6 +3,7 @@
  * Invariant: exit code 0 means that the house accepted the bid, 1 that it refused it and why; an unknown outcome is
  * neither.
  */
+
 import { randomBytes } from 'node:crypto'
 import type { Command } from 'commander'
 import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
@@ -18,6 +19,7 @@ import {
   isEnded,
   SealedBids,
   type Session,
+  viewAt,
 } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { folderKeep, keepFolder } from './folder-keep.ts'
@@ -25,6 +27,7 @@ import { type Io, note, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { momentText } from './text.ts'
 import { readAmount, readAuctionId, readInteger } from './values.ts'
+import { untilEnded } from './watch.ts'
 
 interface BidderOptions extends TargetOptions {
   readonly as?: string
@@ -44,6 +47,7 @@ interface BidOptions extends KeepOptions {
   readonly exact?: true
   readonly quantity?: string
   readonly max?: true
+  readonly upTo?: string
 }
 
 const withBidder = (command: Command): Command =>
@@ -68,19 +72,33 @@ function registerBid(program: Command, io: Io): void {
     withKeep(program.command('bid'))
       .description('bid on an auction: by default up to a hidden maximum')
       .argument('<id>', 'id of the auction')
-      .argument('<amount>', 'in units of its currency, as 12.50')
+      .argument('[amount]', 'in units of its currency, as 12.50')
+      .option(
+        '--up-to <amount>',
+        'pay at most this: a hidden maximum, or in a Dutch auction wait for this price',
+      )
       .option('--max', 'the amount is a hidden maximum; the house bids for you (the default)')
       .option('--exact', 'bid exactly this amount')
       .option('--quantity <count>', 'where many units are sold: how many, each at this amount'),
   )
-    .addHelpText('after', '\nExamples:\n  $ martillo bid ID 12.50\n  $ martillo bid ID 20 --exact --as ada')
-    .action(async (id: string, amount: string, options: BidOptions) => {
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ martillo bid ID 12.50\n  $ martillo bid ID 20 --exact --as ada\n  $ martillo bid ID --up-to 80',
+    )
+    .action(async (id: string, given: string | undefined, options: BidOptions) => {
+      const { upTo } = options
+      const amount = given ?? upTo
+      if (amount === undefined) throw usageFailure("missing required argument 'amount' (or give --up-to)")
+      if (upTo !== undefined && (given !== undefined || options.exact === true))
+        throw usageFailure('--up-to takes the place of the amount and of --exact')
       const auctionId = readAuctionId(id)
       if (!/\d/.test(amount)) throw usageFailure(`not an amount: ${amount} (write it as 12.50)`)
       if (options.exact === true && options.max === true)
         throw usageFailure('--exact and --max exclude each other')
       const kind = options.exact === true ? 'exact' : 'max'
-      await asBidder(options, io, auctionId, ({ currency, formatTerms }) => {
+      await asBidder(options, io, auctionId, ({ currency, format, formatTerms, schedule }) => {
+        if (upTo !== undefined && factsOfFormat(format).direction === 'falling')
+          throw usageFailure('the lowest bid wins here: give your minimum as the amount, without --up-to')
         const inMinorUnits = readAmount(amount, currency)
         const isCommitted = formatTerms?.['revealForMs'] !== undefined
         if (isCommitted && options.quantity !== undefined)
@@ -90,9 +108,38 @@ function registerBid(program: Command, io: Io): void {
           options.quantity === undefined
             ? {}
             : { quantity: readInteger('--quantity', options.quantity, 1, 1_000_000_000) }
-        return ({ session }) => session.placeBid({ auctionId, amount: inMinorUnits, kind, ...units })
+        return async ({ session }) => {
+          if (upTo !== undefined && schedule !== undefined) {
+            if (inMinorUnits < schedule.floor)
+              throw usageFailure(
+                `the price stops at ${formatAmount(schedule.floor, currency)}: raise --up-to`,
+              )
+            await untilPrice(session, auctionId, inMinorUnits, io)
+          }
+          return await session.placeBid({ auctionId, amount: inMinorUnits, kind, ...units })
+        }
       })
     })
+}
+
+/** Also the margin for the error of our estimate of the house's clock. */
+const priceCheckMs = 50
+
+/** Resolves once a falling price is at most `amount`, or the auction is over. */
+async function untilPrice(session: Session, auctionId: AuctionId, amount: number, io: Io): Promise<void> {
+  const reached = new AbortController()
+  let latest: AuctionView | undefined
+  const timer = setInterval(() => {
+    if (latest?.status !== 'open') return
+    if (viewAt(latest, session.serverNowMs() - priceCheckMs).view.askingBid <= amount) reached.abort()
+  }, priceCheckMs)
+  note(io, 'waiting for the price to fall (Ctrl-C ends this)')
+  await untilEnded(session, [auctionId], AbortSignal.any([io.signal, reached.signal]), {
+    seen({ auction }) {
+      latest = auction
+    },
+  }).finally(() => clearInterval(timer))
+  if (io.signal.aborted) throw new CliFailure(exitCodes.refused, 'no bid was placed: interrupted')
 }
 
 function registerRevealBid(program: Command, io: Io): void {

@@ -9,6 +9,9 @@ export interface Output {
   write(text: string): unknown
   /** Whether it is a terminal: then progress overwrites its line. */
   readonly isTTY?: boolean
+  /** Size of the terminal. */
+  readonly columns?: number
+  readonly rows?: number
 }
 
 export interface Io {

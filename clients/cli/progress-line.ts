@@ -5,6 +5,7 @@
 import { type Io, note } from './io.ts'
 
 const rewriteMs = 200
+const barLength = 20
 const lineMs = 5_000
 
 export class ProgressLine {
@@ -15,13 +16,16 @@ export class ProgressLine {
     this.#io = io
   }
 
-  /** `textOf` is called when it is time for another line. */
-  show(textOf: () => string): void {
+  /** `textOf` is called when it is time for another line. With `share` (0 to 1) a terminal gets a bar. */
+  show(textOf: () => string, share?: number): void {
     const nowMs = performance.now()
     const isTerminal = this.#io.stderr.isTTY === true
     if (nowMs - this.#shownMs < (isTerminal ? rewriteMs : lineMs)) return
     this.#shownMs = nowMs
-    if (isTerminal) this.#io.stderr.write(`\r${textOf()}\u001B[K`)
+    const bar =
+      share === undefined ? '' : `${'█'.repeat(Math.floor(share * barLength)).padEnd(barLength, '░')} `
+    const columns = (this.#io.stderr.columns || 80) - 1
+    if (isTerminal) this.#io.stderr.write(`\r${(bar + textOf()).slice(0, columns)}\u001B[K`)
     else note(this.#io, textOf())
   }
 

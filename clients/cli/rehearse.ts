@@ -1,23 +1,27 @@
 /**
  * `martillo rehearse FILE.csv`: runs a recorded sale through a house and compares.
- * Invariant: exit code 0 means that every auction had its recorded winner, and its recorded price or an explanation;
+ * Invariant: under the recorded rules, exit code 0 means that every auction had its recorded winner, and its recorded price or an explanation;
  * a file that cannot be read ends the run (2) before anything is sent. Source: docs/protocol.md, "Command line".
  */
-import type { Command } from 'commander'
+import { writeFileSync } from 'node:fs'
+import { type Command, Option } from 'commander'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
+import { comparisonOf, comparisonPicture, comparisonText } from './rehearsal/comparison.ts'
 import { readIncrementsFile } from './rehearsal/increments-file.ts'
 import { Progress } from './rehearsal/progress.ts'
-import { type RecordedAuction, readRecordedSale } from './rehearsal/recorded-sale.ts'
+import { type RecordedAuction, readDays, readRecordedSale } from './rehearsal/recorded-sale.ts'
 import { type AuctionResult, rehearse } from './rehearsal/rehearsal.ts'
 import { auctionJson, resultsText, summaryOf } from './rehearsal/report.ts'
+import { type RuleOptions, readRules } from './rehearsal/rules.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { readTextFile } from './text-file.ts'
 import { readInteger } from './values.ts'
 
-interface RehearseOptions extends TargetOptions {
+interface RehearseOptions extends TargetOptions, RuleOptions {
+  readonly compare?: true
+  readonly picture?: string
   readonly concurrency: string
-  readonly currency: string
   readonly encoding?: string
   readonly exact?: true
   readonly increments?: string
@@ -35,6 +39,20 @@ export function registerRehearseVerb(program: Command, io: Io): void {
       .option('--currency <code>', 'currency of the recorded amounts', 'USD')
       .option('--exact', 'play the bids as plain bids, each for its amount')
       .option('--increments <file>', 'table of increments: CSV from,step in units; 0:0.50,100:5; or JSON')
+      .addOption(
+        new Option('--format <name>', 'sell in another format').choices(['english', 'sealed', 'vickrey']),
+      )
+      .option('--reserve <amount>', 'add a reserve: an amount, or a share of the recorded price, as 90%')
+      .option('--speed <factor>', 'keep the recorded times, this many times faster; default: no pauses')
+      .option(
+        '--soft-close <duration>',
+        'with --speed: a late bid extends the auction, in recorded time, as 5m',
+      )
+      .option(
+        '--compare',
+        'print totals and accept differences; implied by --format, --reserve and --soft-close',
+      )
+      .option('--picture <file>', 'plot recorded against rehearsed prices, as SVG')
       .option(
         '--encoding <name>',
         'of the file, as windows-1252; default: UTF-8, or what its first bytes say',
@@ -51,6 +69,7 @@ export function registerRehearseVerb(program: Command, io: Io): void {
         'Examples:',
         '  $ martillo rehearse ebay-auctions.csv --json',
         '  $ martillo rehearse saleroom.csv --exact --increments saleroom-increments.csv',
+        '  $ martillo rehearse sale.csv --format vickrey --reserve 90% --picture prices.svg',
       ].join('\n'),
     )
     .action((file: string, options: RehearseOptions) => runRehearsal(file, options, io))
@@ -77,6 +96,7 @@ async function runRehearsal(file: string, options: RehearseOptions, io: Io): Pro
     options.increments === undefined
       ? undefined
       : readIncrementsFile(readTextFile(options.increments, options.encoding), options.increments, currency)
+  const rules = readRules(options, () => readDays(readTextFile(file, options.encoding), file))
   const target = new Target(options, io)
   const operatorToken = await target.requireManagingToken()
   const progress = new Progress(sale, io)
@@ -89,6 +109,7 @@ async function runRehearsal(file: string, options: RehearseOptions, io: Io): Pro
       kind: options.exact === true ? 'exact' : 'max',
       ...(increments === undefined ? {} : { increments }),
       concurrency,
+      rules,
       signal: io.signal,
       onBid: () => progress.bid(),
       onAuction: (result) => {
@@ -101,13 +122,28 @@ async function runRehearsal(file: string, options: RehearseOptions, io: Io): Pro
     progress.end()
   }
   const summary = summaryOf(sale, results)
-  if (target.isJson) printJson(io, summary)
-  else printLine(io, resultsText(sale, results, summary, currency))
+  const isComparison =
+    (options.compare ?? options.format ?? options.reserve ?? options.softClose) !== undefined
+  if (target.isJson) printJson(io, isComparison ? comparisonOf(results) : summary)
+  else
+    printLine(
+      io,
+      isComparison ? comparisonText(results, currency) : resultsText(sale, results, summary, currency),
+    )
+  if (options.picture !== undefined) writePicture(options.picture, comparisonPicture(results, currency))
   if (io.signal.aborted)
     throw new CliFailure(exitCodes.refused, `stopped after ${results.length} of ${sale.length} auctions`)
-  if (summary.unexplained > 0)
+  if (summary.unexplained > 0 && !isComparison)
     throw new CliFailure(
       exitCodes.refused,
       `${summary.unexplained} of ${sale.length} auctions differ without an explanation`,
     )
+}
+
+function writePicture(file: string, svg: string): void {
+  try {
+    writeFileSync(file, svg)
+  } catch (error) {
+    throw usageFailure(`cannot write ${file}: ${(error as Error).message} (give another --picture)`)
+  }
 }

@@ -4,6 +4,7 @@
  * verbs of the roles (start, server, …) are registered by `main.ts` beside these. Source: docs/protocol.md, "Command
  * line".
  */
+
 import { Command, CommanderError } from 'commander'
 import { registerAfterSaleVerbs } from './after-sale.ts'
 import { registerAuctionVerbs } from './auction.ts'
@@ -13,6 +14,7 @@ import { registerBuyerVerbs } from './buyer.ts'
 import { registerCompletionVerb } from './completion.ts'
 import { registerDemoVerb } from './demo/index.ts'
 import { registerEndpointVerbs } from './endpoint.ts'
+import { addExamples } from './examples.ts'
 import { registerExchangeVerbs } from './exchange.ts'
 import { exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson } from './io.ts'
@@ -20,10 +22,13 @@ import { registerListenVerb } from './listen.ts'
 import { registerMarketVerbs } from './market.ts'
 import { registerHouseVerbs } from './operator.ts'
 import { registerOrderVerbs } from './order.ts'
+import { registerProfileVerbs } from './profile.ts'
+import { registerRecordVerb } from './record.ts'
 import { registerRehearseVerb } from './rehearse.ts'
 import { registerReportVerbs } from './reports.ts'
 import { registerSaleVerbs } from './sale.ts'
 import { registerStreamVerb } from './stream.ts'
+import { waitUntilReady } from './target.ts'
 import { registerWatchVerb } from './watch.ts'
 
 /** Adds every client verb to a program. */
@@ -45,6 +50,8 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerHouseVerbs(program, io)
   registerReportVerbs(program, io)
   registerRehearseVerb(program, io)
+  registerRecordVerb(program, io)
+  registerProfileVerbs(program, io)
   registerDemoVerb(program, io)
   registerCompletionVerb(program, io)
 }
@@ -92,6 +99,8 @@ export async function run(
       '  $ martillo bid ID 12.50',
     ].join('\n'),
   )
+  addExamples(program)
+  program.hook('preAction', (_program, verb) => waitUntilReady(verb.opts(), io))
   adopt(program, io)
   try {
     // Node replaces what is not UTF-8, and then Müller and Möller are one name.

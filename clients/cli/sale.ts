@@ -4,6 +4,7 @@
  * Invariant: a catalogue is added whole or not at all where its file has a fault; added again, it goes on where it ended.
  * Source: docs/protocol.md, "Sales"; spec CLI41, CLI42.
  */
+
 import type { Command } from 'commander'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { billOf, type PremiumBand, taxBases } from '../../protocol/charges.ts'
@@ -20,6 +21,7 @@ import { catalogueText } from './catalogue.ts'
 import { paddleText, readDepositTerms, registerDepositVerbs } from './deposit.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
+import { ProgressLine } from './progress-line.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { auctionText, clip, durationText, facts, plain, statusText, table } from './text.ts'
 import { readTextFile } from './text-file.ts'
@@ -303,9 +305,16 @@ function importCatalogue(io: Io) {
     if (faults.length > 0) throw usageFailure(`${faults.length} faults in ${file}; no lot was added`)
     if (options.dryRun !== true) {
       const http = target.http(await target.requireManagingToken())
-      // The same request for the same lot, so that a run that broke off can be repeated.
-      for (const lot of lots)
-        await http.createLot(saleId, lot, `import:${saleId}:${lot.lot}`.slice(0, 128) as RequestId)
+      const progress = new ProgressLine(io)
+      try {
+        for (const [at, lot] of lots.entries()) {
+          progress.show(() => `added ${at} of ${lots.length} lots`, at / lots.length)
+          // The same request for the same lot, so that a run that broke off can be repeated.
+          await http.createLot(saleId, lot, `import:${saleId}:${lot.lot}`.slice(0, 128) as RequestId)
+        }
+      } finally {
+        progress.end()
+      }
     }
     const done = { id: saleId, lots: lots.length, added: options.dryRun !== true }
     print(target, io, done, () => `${lots.length} lots ${options.dryRun === true ? 'are right' : 'added'}`)

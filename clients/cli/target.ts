@@ -3,15 +3,18 @@
  * Invariant: a token on the command line comes before one in the environment, and that one before those in the data
  * folder; a token file written here can be read by its owner alone (0600). Source: docs/protocol.md, "Command line".
  */
+
 import { randomUUID } from 'node:crypto'
 import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
-import { systemClock } from '../../runtime/clock.ts'
+import { sleep, systemClock } from '../../runtime/clock.ts'
 import { HouseHttp, type HouseHttpOptions, Session, type SessionOptions } from '../core/index.ts'
-import { usageFailure } from './failure.ts'
+import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note } from './io.ts'
 import { nodeTransport } from './node-transport.ts'
+import { readProfile } from './profiles.ts'
+import { readDuration } from './values.ts'
 
 /** Options that every client verb takes. */
 export interface TargetOptions {
@@ -19,6 +22,8 @@ export interface TargetOptions {
   readonly url?: string
   readonly token?: string
   readonly data?: string
+  readonly house?: string
+  readonly waitReady?: string
 }
 
 const urlDefault = 'http://127.0.0.1:8080'
@@ -26,6 +31,8 @@ const urlDefault = 'http://127.0.0.1:8080'
 export function withTargetOptions(command: Command): Command {
   return command
     .option('--json', 'print machine-readable lines')
+    .option('--house <name>', 'use a saved profile (martillo profile add)')
+    .option('--wait-ready <duration>', 'first wait this long for a house that is starting, as 30s')
     .option('--url <url>', `address of the house (MARTILLO_URL; default: ${urlDefault})`)
     .option('--token <token>', 'act with this token (MARTILLO_TOKEN; default: by the data folder)')
     .option(
@@ -34,7 +41,29 @@ export function withTargetOptions(command: Command): Command {
     )
 }
 
-function readUrl(text: string): string {
+/** Honours `--wait-ready`. */
+export async function waitUntilReady(options: TargetOptions, io: Io): Promise<void> {
+  if (options.waitReady === undefined) return
+  const { url } = new Target(options, io)
+  const untilMs = systemClock.monotonicMs() + readDuration(options.waitReady)
+  const isReady = (): Promise<boolean> =>
+    fetch(`${url}/readyz`, { method: 'HEAD', signal: AbortSignal.timeout(2_000) }).then(
+      ({ ok }) => ok,
+      () => false,
+    )
+  for (let attempt = 0; !(await isReady()); attempt += 1) {
+    if (io.signal.aborted || systemClock.monotonicMs() >= untilMs)
+      throw new CliFailure(
+        exitCodes.unreachable,
+        `${url} is not ready (check it: martillo doctor --url ${url})`,
+        { code: 'unreachable' },
+      )
+    if (attempt === 0) note(io, `waiting for ${url} to start`)
+    await sleep(systemClock, 200, io.signal)
+  }
+}
+
+export function readUrl(text: string): string {
   let url: URL
   try {
     url = new URL(text)
@@ -67,7 +96,10 @@ export class Target {
   readonly #options: TargetOptions
   readonly #io: Io
 
-  constructor(options: TargetOptions, io: Io) {
+  constructor(given: TargetOptions, io: Io) {
+    if (given.house !== undefined && given.url !== undefined)
+      throw usageFailure('--house and --url exclude each other')
+    const options = given.house === undefined ? given : { ...readProfile(given.house, io), ...given }
     this.#options = options
     this.#io = io
     this.#dataDir = options.data ?? io.env['MARTILLO_DATA_DIR'] ?? './data'
@@ -80,7 +112,9 @@ export class Target {
 
   /** The token that was given with the command or in the environment. */
   get givenToken(): string | undefined {
-    return this.#options.token ?? this.#io.env['MARTILLO_TOKEN']
+    const { house, token } = this.#options
+    // The token in the environment is for the house in the environment, not for a profile.
+    return token ?? (house === undefined ? this.#io.env['MARTILLO_TOKEN'] : undefined)
   }
 
   /** The given token, or that of the operator where the data folder has one. */

@@ -1,67 +1,169 @@
 /**
- * `martillo watch`: prints an auction's events until it has ended.
- * Invariant: every event is printed once and in order, through lost connections; where the house could not replay
+ * `martillo watch`: follows auctions until they have ended.
+ * Invariant: in lines, every event is printed once and in order, through lost connections; where the house could not replay
  * some, a line says so.
  */
+
 import type { Command } from 'commander'
 import type { AuctionView } from '../../protocol/auction-view.ts'
-import { isEnded, type SessionState, type WatchEvent } from '../core/index.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
+import { isEnded, type Session, type SessionState, type WatchEvent } from '../core/index.ts'
 import { CliFailure, exitCodes } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { auctionText, eventText, ownEventText } from './text.ts'
 import { readAuctionId } from './values.ts'
+import type { WatchedLot } from './watch-screen.ts'
 
 interface WatchOptions extends TargetOptions {
   readonly as?: string
+  readonly lines?: true
 }
+
+const redrawMs = 200
 
 export function registerWatchVerb(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('watch')
-      .description('follow an auction until it ends')
-      .argument('<id>', 'id of the auction')
+      .description('follow auctions until they end: a live table on a terminal, lines in a pipe')
+      .argument('<id...>', 'ids of the auctions')
+      .option('--lines', 'print a line for each event on a terminal too')
       .option('--as <name>', 'watch as this bidder of yours: be notified when you are outbid'),
   )
-    .addHelpText('after', '\nExample:\n  $ martillo watch ID --json')
-    .action((id: string, options: WatchOptions) => watch(new Target(options, io), id, options, io))
+    .addHelpText(
+      'after',
+      '\nExamples:\n  $ martillo watch SALE:1 SALE:2 SALE:3\n  $ martillo watch ID --json',
+    )
+    .action((ids: string[], options: WatchOptions) => watch(new Target(options, io), ids, options, io))
 }
 
-async function watch(target: Target, id: string, options: WatchOptions, io: Io): Promise<void> {
-  const auctionId = readAuctionId(id)
+type Seen = Exclude<WatchEvent, { type: 'refused' }>
+
+interface Display {
+  seen(event: Seen): void
+  current?(id: AuctionId, isCurrent: boolean): void
+  end?(): void
+}
+
+async function watch(target: Target, texts: readonly string[], options: WatchOptions, io: Io): Promise<void> {
+  const ids = [...new Set(texts.map(readAuctionId))]
   const token = options.as === undefined ? target.givenToken : (await target.bidder(options.as)).token
+  const isLive =
+    io.stdout.isTTY === true && io.env['TERM'] !== 'dumb' && !target.isJson && options.lines !== true
+  const screen = isLive ? await import('./watch-screen.ts') : undefined
   const session = target.session(token)
-  let view: AuctionView | undefined
+  const watching = { ids, io, session, target, token }
+  const display = screen === undefined ? lineDisplay(watching) : tableDisplay(watching, screen)
   try {
-    await new Promise<void>((resolve, reject) => {
-      const onWatch = (event: WatchEvent): void => {
-        if (event.type === 'refused') {
-          reject(new CliFailure(exitCodes.refused, `refused: ${event.message}`, { code: event.code }))
-          return
-        }
-        view = event.auction
-        if (event.type === 'event') printEvent(target, event, io)
-        else printSnapshot(target, event, session.serverNowMs(), io)
-        if (isEnded(event.auction)) resolve()
-      }
-      session.on('state', noteStates(target, io))
-      session.on('private', (frame) => {
-        if (frame.auctionId !== auctionId) return
-        if (target.isJson) printJson(io, frame)
-        else printLine(io, `you: ${ownEventText(frame, view?.currency)}`)
-      })
-      session.watch(auctionId, onWatch)
-      session
-        .opened()
-        .then(
-          () => session.on('state', (state) => state.name === 'closed' && session.opened().catch(reject)),
-          reject,
-        )
-      io.signal.addEventListener('abort', () => resolve(), { once: true })
-    })
+    await untilEnded(session, ids, io.signal, display)
   } finally {
+    display.end?.()
     session.close()
+  }
+}
+
+/** Resolves when all auctions have ended, or on Ctrl-C. Rejects when one is refused or the session ends. */
+export function untilEnded(
+  session: Session,
+  ids: readonly AuctionId[],
+  signal: AbortSignal,
+  display: Display,
+): Promise<void> {
+  const running = new Set(ids)
+  return new Promise((resolve, reject) => {
+    const onWatch = (event: WatchEvent): void => {
+      if (event.type === 'refused') {
+        reject(new CliFailure(exitCodes.refused, `refused: ${event.message}`, { code: event.code }))
+        return
+      }
+      display.seen(event)
+      if (isEnded(event.auction)) running.delete(event.auction.id)
+      else running.add(event.auction.id)
+      if (running.size === 0) resolve()
+    }
+    for (const id of ids) session.watch(id, onWatch, (isCurrent) => display.current?.(id, isCurrent))
+    session
+      .opened()
+      .then(
+        () => session.on('state', (state) => state.name === 'closed' && session.opened().catch(reject)),
+        reject,
+      )
+    if (signal.aborted || ids.length === 0) resolve()
+    signal.addEventListener('abort', () => resolve(), { once: true })
+  })
+}
+
+interface Watching {
+  readonly ids: readonly AuctionId[]
+  readonly io: Io
+  readonly session: Session
+  readonly target: Target
+  readonly token: string | undefined
+}
+
+function lineDisplay({ ids, io, session, target }: Watching): Display {
+  const currencies = new Map<AuctionId, string>()
+  const print = (frame: { readonly auctionId: AuctionId }, text: () => string): void => {
+    if (target.isJson) printJson(io, frame)
+    else printLine(io, ids.length > 1 ? `${frame.auctionId}  ${text()}` : text())
+  }
+  session.on('state', noteStates(target, io))
+  session.on('private', (frame) => {
+    if (ids.includes(frame.auctionId))
+      print(frame, () => `you: ${ownEventText(frame, currencies.get(frame.auctionId))}`)
+  })
+  return {
+    seen(event) {
+      const { currency, id } = event.auction
+      currencies.set(id, currency)
+      if (event.type === 'event') print(event.event, () => eventText(event.event, currency))
+      else printSnapshot(target, event, session.serverNowMs(), io)
+    },
+  }
+}
+
+function tableDisplay(
+  { ids, io, session, target, token }: Watching,
+  screen: typeof import('./watch-screen.ts'),
+): Display {
+  const lots = new Map<AuctionId, WatchedLot>(ids.map((id) => [id, { prices: [], isCurrent: true }]))
+  const http = target.http(token)
+  const show = screen.watchScreen(io)
+  const draw = (): void => show([...lots.values()], session.serverNowMs())
+  const timer = setInterval(draw, redrawMs)
+  // Both are extras: if they cannot be read, the table is still right without them.
+  const ignore = (): void => undefined
+  async function addEarlierPrices(lot: WatchedLot, { id, seq }: AuctionView): Promise<void> {
+    const { bids } = await http.bids(id, { after: Math.max(0, seq - 2 * screen.sparkLength) })
+    const earlier = bids.filter((bid) => bid.seq <= seq).map(({ price }) => price)
+    lot.prices = [...earlier, ...lot.prices].slice(-screen.sparkLength)
+  }
+  async function readStanding(lot: WatchedLot, id: AuctionId): Promise<void> {
+    lot.own = 'none'
+    const { highBidder, you } = await http.auction(id)
+    if (you !== undefined && highBidder === lot.view?.highBidder) lot.own = you.status
+  }
+  return {
+    seen(event) {
+      const { auction } = event
+      const lot = lots.get(auction.id) as WatchedLot
+      const before = lot.view
+      lot.view = auction
+      if (before === undefined) addEarlierPrices(lot, auction).catch(ignore)
+      if (event.type === 'snapshot') lot.own = auction.you?.status ?? 'none'
+      else if (isEnded(auction))
+        lot.own = lot.own === 'winning' && auction.winner === before?.highBidder ? 'won' : 'none'
+      else if (token !== undefined && before?.highBidder !== auction.highBidder)
+        readStanding(lot, auction.id).catch(ignore)
+      if (event.type === 'event' && event.event.type === 'bid_placed')
+        lot.prices = [...lot.prices, event.event.price].slice(-screen.sparkLength)
+    },
+    current: (id, isCurrent) => Object.assign(lots.get(id) as WatchedLot, { isCurrent }),
+    end() {
+      clearInterval(timer)
+      draw()
+    },
   }
 }
 
@@ -77,11 +179,6 @@ function printSnapshot(
   }
   if (event.missed) printLine(io, 'some events were missed; the auction is now:')
   printLine(io, auctionText(event.auction, nowMs))
-}
-
-function printEvent(target: Target, event: Extract<WatchEvent, { type: 'event' }>, io: Io): void {
-  if (target.isJson) printJson(io, event.event)
-  else printLine(io, eventText(event.event, event.auction.currency))
 }
 
 /** Reports that the connection is lost and that it is back, not each attempt between. */

@@ -39,8 +39,11 @@ import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
 import type {
   BuyerProfileBody,
+  DeadLetterSettledBody,
+  DeadLettersBody,
   OidcStartedBody,
   PictureStoredBody,
+  PushKeyBody,
   ServersBody,
   SignedInBody,
   SignInCodeBody,
@@ -293,6 +296,18 @@ export class HouseHttp {
   /** Stores a JPEG, PNG or WebP file. The answer is an entry for `item.images`. */
   uploadPicture(body: Uint8Array<ArrayBuffer>, type: string): Promise<PictureStoredBody> {
     return this.#call('POST', '/pictures', { body, type, key: this.#options.newId() as RequestId })
+  }
+
+  pushKey(): Promise<PushKeyBody> {
+    return this.#call('GET', '/push')
+  }
+
+  deadLetters(): Promise<DeadLettersBody> {
+    return this.#call('GET', '/dead-letters')
+  }
+
+  settleDeadLetter(id: string, action: 'retry' | 'drop'): Promise<DeadLetterSettledBody> {
+    return this.#make('/dead-letters', { id, action })
   }
 
   servers(): Promise<ServersBody> {

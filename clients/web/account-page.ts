@@ -3,17 +3,21 @@
  * Invariant: a token is shown only when its owner asks for it.
  */
 
-import type { RequestId } from '../../protocol/ids.ts'
+import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import { endpointLengthMax, interestsMax, nameLengthMax, tagLengthMax } from '../../protocol/limits.ts'
 import { newId, ProblemError } from '../core/index.ts'
 import { type App, sentenceFor, type View } from './app.ts'
+import { costsPanel, profilePanel } from './buyer-panels.ts'
 import { button, h, setText } from './dom.ts'
 import { field, textInput } from './field.ts'
 import { type Identity, identityOf } from './identity.ts'
 import { ordersPanel, sidesOf } from './orders-panel.ts'
 import { ownBids } from './own-bids.ts'
+import { form as actionForm, panel as titledPanel } from './panels.ts'
+import { stopPush } from './push.ts'
 import { tagsOf } from './sell-form.ts'
 import { nameOf } from './shell.ts'
+import { startOidc } from './sign-in.ts'
 import { termsList } from './terms-list.ts'
 import { t } from './text.ts'
 import { momentInWords } from './words.ts'
@@ -24,7 +28,7 @@ export function accountPage(app: App): View {
     identity === undefined
       ? []
       : [
-          ...(identity.roles.includes('bidder') ? [ownBids(app)] : []),
+          ...(identity.roles.includes('bidder') ? [ownBids(app), costsPanel(app, identity)] : []),
           ...sidesOf(identity).map((side) => ordersPanel(app, identity, side)),
         ]
   return {
@@ -37,8 +41,13 @@ export function accountPage(app: App): View {
         h('h1', {}, identity === undefined ? t`Who are you?` : nameOf(identity)),
       ),
       ...(identity === undefined
-        ? [registration(app), pasting(app)]
-        : [signedIn(app, identity), ...panels.map(({ element }) => element), pasting(app)]),
+        ? waysIn(app)
+        : [
+            signedIn(app, identity),
+            ...panels.map(({ element }) => element),
+            isBuyer(identity) && profilePanel(app, identity),
+            pasting(app),
+          ]),
     ),
     title: t`Account`,
     leave() {
@@ -47,8 +56,34 @@ export function accountPage(app: App): View {
   }
 }
 
+/** An operator who registers a buyer creates another one, so it has no profile of its own. */
+const isBuyer = ({ roles }: Identity): boolean => roles.includes('bidder') && !roles.includes('operator')
+
+function waysIn(app: App): readonly HTMLElement[] {
+  const single = titledPanel(
+    t`Single sign-on`,
+    actionForm(t`Continue to your provider`, [], () => startOidc(app).then(() => '')),
+  )
+  const register = registration(app)
+  single.hidden = true
+  app.http.signInMethods().then(
+    (methods) => {
+      single.hidden = !methods.oidc
+      register.hidden = !methods.registration
+    },
+    // The masthead shows a lost connection. Other errors are thrown.
+    (error: unknown) => void sentenceFor(error),
+  )
+  return [single, register, pasting(app)]
+}
+
 function signedIn(app: App, identity: Identity): HTMLElement {
   const until = identity.expiresAtMs === undefined ? t`without end` : momentInWords(identity.expiresAtMs)
+  function signOut(): void {
+    // Signing out must not depend on the network; the browser drops its subscription first.
+    stopPush(app, identity.id as SubjectId).catch(() => undefined)
+    app.signOut()
+  }
   const copy = button(t`Copy my token`, () => {
     navigator.clipboard.writeText(identity.token).then(
       () => app.say(t`Copied. Keep it to yourself: who has it bids as you.`, 'good'),
@@ -63,12 +98,7 @@ function signedIn(app: App, identity: Identity): HTMLElement {
       [t`You may`, identity.roles.length === 0 ? t`watch` : identity.roles.map(roleInWords).join(', ')],
       [t`Until`, until],
     ]),
-    h(
-      'div',
-      { class: 'form-end' },
-      copy,
-      button(t`Sign out`, () => app.signOut(), { class: 'button button-danger' }),
-    ),
+    h('div', { class: 'form-end' }, copy, button(t`Sign out`, signOut, { class: 'button button-danger' })),
   )
 }
 

@@ -27,8 +27,10 @@ export interface App {
   readonly sealedBids: SealedBids
   readonly identity: Identity | undefined
   readonly ticker: Ticker
-  /** Signs in with a token; `false` where it is none. Rebuilds the page. */
-  signIn(token: string, name?: string): boolean
+  /** The address of the view from which the reader went to sign in. */
+  readonly cameFrom?: string | undefined
+  /** Signs in with a token and goes to `next`, by default `cameFrom`; `false` where it is no token. */
+  signIn(token: string, name?: string, next?: string): boolean
   signOut(): void
   /** A line that appears for a few seconds and is read out. */
   say(text: string, tone: Tone): void

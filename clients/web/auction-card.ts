@@ -2,6 +2,7 @@
  * The card of one auction in a list, which changes in place as events arrive.
  * Invariant: it shows the view, and whether that is current; time runs by the server's clock.
  */
+
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { isEnded, viewAt } from '../core/index.ts'
 import { countdown } from './countdown.ts'
@@ -10,6 +11,7 @@ import { smallPicture } from './lot-picture.ts'
 import { money } from './money-text.ts'
 import { hashOf } from './route.ts'
 import { t } from './text.ts'
+import { throttled } from './throttle.ts'
 import type { Ticker } from './ticker.ts'
 import { aliasInWords, bidsInWords } from './words.ts'
 
@@ -56,7 +58,7 @@ export function auctionCard(first: AuctionView, ticker: Ticker): AuctionCard {
   let isPictured = false
   const isStale = (): boolean => !isCurrent && !isEnded(auction)
   const tags = h('p', { class: 'card-tags' })
-  const title = h('h3', { class: 'card-title' })
+  const title = h('h2', { class: 'card-title' })
   const label = h('span', { class: 'card-label' })
   const price = h('span', { class: 'card-price' })
   const bids = h('span')
@@ -115,12 +117,15 @@ export function auctionCard(first: AuctionView, ticker: Ticker): AuctionCard {
 
   draw()
   const stopTicking = ticker.add(tick)
+  const drawSoon = throttled(() => {
+    draw()
+    ticker.refresh()
+  })
   return {
     element,
     update(next) {
       auction = next
-      draw()
-      ticker.refresh()
+      drawSoon()
     },
     setCurrent(next) {
       isCurrent = next

@@ -3,6 +3,7 @@
  * Invariant: a chart that has left draws nothing; what it shows is on the page as text as well, so it is hidden from screen
  * readers.
  */
+import 'uplot/dist/uPlot.min.css'
 import uPlot from 'uplot'
 import { h } from './dom.ts'
 import { locale } from './text.ts'

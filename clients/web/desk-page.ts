@@ -7,6 +7,7 @@
  * clock.
  * Source: docs/spec.md CLERK1 to CLERK11; docs/protocol.md, "Sales".
  */
+import './style/desk.css'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import type { SaleBody } from '../../protocol/sale-answers.ts'

@@ -21,6 +21,9 @@ export interface IdentityStore {
   clear(): void
 }
 
+export const maySell = (identity: Identity | undefined): boolean =>
+  identity?.roles.some((role) => role === 'seller' || role === 'operator') === true
+
 const storageKeyAtRoot = 'martillo.identity'
 
 /** What a token says of itself, or `undefined` where it is no JWT with a subject. */

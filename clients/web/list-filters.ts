@@ -1,5 +1,5 @@
 /**
- * The filters of the list: links for the status, a search field for the tag.
+ * The filters of the list: links for the status, fields for words, tag and currency.
  * Invariant: a filter is an address; choosing one goes there and changes nothing else.
  */
 import { type AuctionStatus, auctionStatuses } from '../../protocol/auction-statuses.ts'
@@ -28,22 +28,23 @@ function listWords(status: AuctionStatus): string {
 
 /** Why a list is empty. */
 export function emptyWords(filter: ListFilter): string {
+  if (filter.q !== undefined || filter.currency !== undefined) return t`No lots match.`
   if (filter.tag !== undefined) return t`Nothing tagged “${filter.tag}” here.`
   return filter.status === 'open' ? t`Nothing is under the hammer right now.` : t`Nothing here yet.`
 }
 
 /** `go` opens the address of a filter. */
 export function listFilters(go: (hash: string) => void, filter: ListFilter): HTMLElement {
-  return h('div', { class: 'filters' }, statusLinks(filter), tagForm(go, filter))
+  return h('div', { class: 'filters' }, statusLinks(filter), searchForm(go, filter))
 }
 
 function statusLinks(filter: ListFilter): HTMLElement {
-  const withTag = filter.tag === undefined ? {} : { tag: filter.tag }
+  const { status: _, ...others } = filter
   const known = shownStatuses.includes(filter.status)
     ? shownStatuses
     : [...auctionStatuses.filter((status) => status === filter.status), ...shownStatuses]
   const links = known.map((status) => {
-    const target: ListFilter = status === undefined ? withTag : { status, ...withTag }
+    const target: ListFilter = status === undefined ? others : { status, ...others }
     const isCurrent = status === filter.status
     return h(
       'a',
@@ -58,34 +59,30 @@ function statusLinks(filter: ListFilter): HTMLElement {
   return h('nav', { class: 'segments', 'aria-label': t`Status` }, ...links)
 }
 
-function tagForm(go: (hash: string) => void, filter: ListFilter): HTMLElement {
-  const tag = h('input', {
-    type: 'search',
-    id: 'tag-filter',
-    placeholder: t`Filter by tag`,
-    value: filter.tag ?? '',
-    autocomplete: 'off',
-    enterkeyhint: 'search',
-  })
+function searchForm(go: (hash: string) => void, filter: ListFilter): HTMLElement {
+  const input = (label: string, value = '', attributes = {}) =>
+    h('input', {
+      type: 'search',
+      placeholder: label,
+      'aria-label': label,
+      value,
+      autocomplete: 'off',
+      ...attributes,
+    })
+  const q = input(t`Search the lots`, filter.q)
+  const tag = input(t`Tag`, filter.tag)
+  const currency = input(t`Currency`, filter.currency, { pattern: '[A-Za-z]{3}', title: 'USD, EUR, …' })
   const form = h(
     'form',
-    { class: 'tag-filter', role: 'search' },
-    h('label', { class: 'visually-hidden', for: 'tag-filter' }, t`Filter by tag`),
+    { class: 'list-search', role: 'search' },
+    q,
     tag,
+    currency,
+    h('button', { class: 'button' }, t`Search`),
   )
-  const apply = (): void => {
-    const value = tag.value.trim().toLowerCase()
-    const { status } = filter
-    const target: ListFilter = {
-      ...(status === undefined ? {} : { status }),
-      ...(value === '' ? {} : { tag: value }),
-    }
-    if (value !== (filter.tag ?? '')) go(hashOf({ page: 'list', filter: target }))
-  }
   form.addEventListener('submit', (event) => {
     event.preventDefault()
-    apply()
+    go(hashOf({ page: 'list', filter: { ...filter, q: q.value, tag: tag.value, currency: currency.value } }))
   })
-  tag.addEventListener('change', apply)
   return form
 }

@@ -5,7 +5,7 @@
  */
 import type { AuctionsQuery } from '../../protocol/http-queries.ts'
 import { type App, sentenceFor, type View } from './app.ts'
-import { button, h, show } from './dom.ts'
+import { button, h, icon, show } from './dom.ts'
 import { emptyWords, headingOf, listFilters } from './list-filters.ts'
 import { cardsMax, LiveCards } from './live-cards.ts'
 import { hashOf, type ListFilter } from './route.ts'
@@ -28,6 +28,7 @@ export function listPage(app: App, filter: ListFilter): View {
     'div',
     { class: 'page-head' },
     h('h1', {}, heading),
+    h('a', { class: 'button button-small', href: hashOf({ page: 'watching' }) }, icon('star'), t`Watch list`),
     listFilters((hash) => app.go(hash), filter),
   )
   const element = h('section', { class: 'page' }, head, cards.element, notice, more)
@@ -38,9 +39,11 @@ export function listPage(app: App, filter: ListFilter): View {
       const after = isFirst || next === undefined ? {} : { after: next }
       const page = await app.http.auctions({ ...query, limit: pageSize, ...after })
       if (hasLeft) return
+      next = page.next
+      // A search looks at a bounded number of auctions for each page.
+      if (page.auctions.length === 0 && next !== undefined) return await load(false)
       cards.add(page.auctions)
       cards.arrange()
-      next = page.next
       drawEnd()
     } catch (error) {
       if (hasLeft) return
@@ -90,7 +93,7 @@ export function listPage(app: App, filter: ListFilter): View {
 
 function emptyNotice(filter: ListFilter): readonly HTMLElement[] {
   const hint =
-    filter.status === 'open' && filter.tag === undefined
+    filter.status === 'open' && (filter.tag ?? filter.q ?? filter.currency) === undefined
       ? t`When a seller opens an auction, it appears here by itself.`
       : t`Try another status or tag.`
   return [

@@ -3,6 +3,7 @@
  * Invariant: everything shown comes from `lot-model.ts`; this file turns events into its actions and hands each
  * new state to the parts. After the returned function was called nothing is drawn, and no watch or timer is left.
  */
+
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { viewAt, type WatchEvent } from '../core/index.ts'
@@ -10,6 +11,7 @@ import type { LotApp } from './app.ts'
 import { emptyLot, type LotAction, type LotState, lotReducer } from './lot-model.ts'
 import { LotRequests } from './lot-requests.ts'
 import { staleMark } from './stale-mark.ts'
+import { throttled } from './throttle.ts'
 
 export const idleMs = 1_000
 
@@ -41,6 +43,7 @@ export function liveLot(
 ): LiveLot {
   const { session, ticker } = app
   let state: LotState = emptyLot
+  let drawn = state
   let hasLeft = false
   const requests = new LotRequests(app, auctionId, {
     state: () => state,
@@ -49,13 +52,26 @@ export function liveLot(
   })
   const parts = partsOf(requests)
 
-  function dispatch(action: LotAction): void {
-    if (hasLeft) return
-    const before = state
-    state = lotReducer(state, action)
-    if (state === before) return
+  const drawSoon = throttled(drawNow)
+
+  function draw(): void {
+    const before = drawn
+    drawn = state
     parts.draw(state, before)
+  }
+
+  function drawNow(): void {
+    if (hasLeft || state === drawn) return
+    draw()
     if (state.auction !== undefined) ticker.refresh()
+  }
+
+  function dispatch(action: LotAction): void {
+    state = lotReducer(state, action)
+    // Bids of others may come by the hundred. A change of the reader's own standing never waits.
+    const isBid = action.type === 'event' && action.event.type === 'bid_placed'
+    if (isBid && state.you.status === drawn.you.status) drawSoon()
+    else drawNow()
   }
 
   /** Shows a price that falls by the clock; returns in how many ms it falls next. */
@@ -64,9 +80,8 @@ export function liveLot(
     if (auction === undefined) return idleMs
     const { view, nextMs } = viewAt(auction, nowMs)
     if (view !== auction) {
-      const before = state
       state = { ...state, auction: view }
-      parts.draw(state, before)
+      draw()
     }
     return nextMs
   }

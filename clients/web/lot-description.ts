@@ -4,14 +4,14 @@
  * Invariant: text never becomes markup (markdown.ts), and a malformed detail is shown as a plain fact or left out.
  * Source: docs/protocol.md, "What a lot is"; docs/spec.md SALE10, SALE11.
  */
-import { detailsOf, type LotDetails, type LotImage } from '../../protocol/lot-details.ts'
+import { detailsOf, type LotDetails, type LotImage, thumbnailOf } from '../../protocol/lot-details.ts'
 import { withHiddenReplaced } from '../../protocol/visible-text.ts'
 import { h } from './dom.ts'
 import { pictureAddress } from './lot-picture.ts'
 import { type Block, markdownOf, type Span } from './markdown.ts'
 import { money } from './money-text.ts'
 import { termsList } from './terms-list.ts'
-import { t } from './text.ts'
+import { locale, t } from './text.ts'
 
 interface Described {
   readonly item: unknown
@@ -84,7 +84,7 @@ function writtenIn(item: unknown): string {
 /** In the reader's language; others are there to be opened. */
 function textsOf(description: NonNullable<LotDetails['description']>): readonly HTMLElement[] {
   if (typeof description === 'string') return markdownOf(seen(description)).map(elementOf)
-  const [first, ...others] = byPreference(description, navigator.languages)
+  const [first, ...others] = byPreference(description, [locale ?? [], navigator.languages].flat())
   if (first === undefined) return []
   const [language, text] = first
   return [
@@ -100,11 +100,29 @@ function languageName(tag: string): string {
   return new Intl.DisplayNames([tag], { type: 'language' }).of(tag) ?? tag
 }
 
-function imageOf({ alt = '', height, url, width }: LotImage): HTMLElement {
-  const address = pictureAddress(url)
-  const image = h('img', { src: address, alt: seen(alt), width, height, loading: 'lazy', decoding: 'async' })
-  const link = h('a', { href: address, target: '_blank', rel: 'noopener noreferrer' }, image)
+/** The first image is large, the others are thumbnails. Each opens the gallery. */
+function imageOf(shown: LotImage, at: number, all: readonly LotImage[]): HTMLElement {
+  const { alt = '', height, url, width } = shown
+  const source =
+    at === 0
+      ? { fetchpriority: 'high', src: pictureAddress(url) }
+      : { loading: 'lazy', src: pictureAddress(thumbnailOf(shown)) }
+  const image = h('img', {
+    ...source,
+    alt: seen(alt) || t`Picture ${at + 1} of ${all.length}`,
+    width,
+    height,
+  })
+  const link = h('a', { href: pictureAddress(url), rel: 'noreferrer', 'aria-haspopup': 'dialog' }, image)
   image.addEventListener('error', () => link.remove())
+  link.addEventListener('click', (event) => {
+    if (event.ctrlKey || event.metaKey) return
+    event.preventDefault()
+    import('./gallery.ts').then(
+      ({ openGallery }) => openGallery(all, at, link),
+      () => location.assign(link.href),
+    )
+  })
   return link
 }
 

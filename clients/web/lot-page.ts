@@ -4,6 +4,7 @@
  * Invariant: everything shown comes from `lot-model.ts`, kept up to date by `live-lot.ts`; each part draws what it is
  * handed.
  */
+
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
@@ -12,6 +13,7 @@ import { biddingPanel } from './bidding-panel.ts'
 import { bidsPanel } from './bids-panel.ts'
 import { h, setAttribute, show } from './dom.ts'
 import { idleMs, type LotParts, liveLot } from './live-lot.ts'
+import { lotActions } from './lot-actions.ts'
 import { descriptionOf } from './lot-description.ts'
 import { lotHeading } from './lot-heading.ts'
 import { isStale } from './lot-model.ts'
@@ -64,6 +66,7 @@ function lotParts(
 ): LotParts {
   const { session, identity } = app
   const heading = lotHeading(lotOfId(auctionId)?.number)
+  heading.element.append(lotActions(app, auctionId))
   const bidding = biddingPanel(app, requests, visit)
   const paddle = visit && paddlePanel(app, visit)
   const orders = lotOrders(app)

@@ -4,7 +4,7 @@
  * Invariant: a picture that does not load leaves no hole.
  * Source: docs/protocol.md, "What a lot is".
  */
-import { detailsOf } from '../../protocol/lot-details.ts'
+import { detailsOf, thumbnailOf } from '../../protocol/lot-details.ts'
 import { h } from './dom.ts'
 
 /** Pictures of the house are found from its page, also where that is behind a path prefix. */
@@ -12,9 +12,9 @@ export const pictureAddress = (url: string): string => (url.startsWith('/') ? `.
 
 /** The first picture of a lot, for lists: what it shows, the title says. `undefined`: there is none. */
 export function smallPicture(item: unknown, className: string): HTMLElement | undefined {
-  const url = detailsOf(item).images?.[0]?.url
-  if (url === undefined) return undefined
-  const src = pictureAddress(url)
+  const image = detailsOf(item).images?.[0]
+  if (image === undefined) return undefined
+  const src = pictureAddress(thumbnailOf(image))
   const picture = h('img', { class: className, src, alt: '', loading: 'lazy', decoding: 'async' })
   picture.addEventListener('error', () => picture.remove())
   return picture

@@ -27,6 +27,8 @@ function takeLink(): boolean {
   const token = /^#\/sign-in\/([\w.-]+)$/.exec(location.hash)?.[1]
   if (token === undefined) return false
   history.replaceState(null, '', '#/')
+  // A token has dots; a one-time code (`martillo start` prints one) has none.
+  if (!token.includes('.')) void import('./sign-in.ts').then(({ redeemCode }) => redeemCode(app(), token))
   return identities.write(token) !== undefined
 }
 let isLinked = takeLink()
@@ -39,10 +41,11 @@ let view: View | undefined
 function app(): App {
   return {
     ...house,
-    signIn(token, name) {
+    cameFrom,
+    signIn(token, name, next = cameFrom) {
       if (identities.write(token, name) === undefined) return false
       reconnect()
-      app().go(cameFrom ?? '#/')
+      app().go(next ?? '#/')
       return true
     },
     signOut() {
@@ -114,6 +117,14 @@ function viewOf(route: Route): View {
         const { roomPage } = await import('./room-page.ts')
         return roomPage(shown, route.id as SaleId)
       })
+    case 'watching':
+      return laterView(t`Watch list`, async () => (await import('./watching-page.ts')).watchingPage(shown))
+    case 'office':
+    case 'house':
+    case 'manage':
+      return laterView(t`Back office`, async () =>
+        (await import('./office/index.ts')).officeView(shown, route),
+      )
     case 'sell':
       return laterView(t`Sell`, async () => (await import('./sell-page.ts')).sellPage(shown))
     case 'account':
@@ -145,7 +156,13 @@ function render(): void {
 }
 
 document.documentElement.lang = language
-document.querySelector('.skip')?.replaceChildren(t`Skip to the content`)
+const skip = document.querySelector('.skip')
+skip?.replaceChildren(t`Skip to the content`)
+skip?.addEventListener('click', (event) => {
+  // The hash is the route: following the link would leave the view.
+  event.preventDefault()
+  main.focus()
+})
 applyTheme()
 frame()
 document.getElementById('footer')?.replaceChildren(footer())
@@ -158,3 +175,5 @@ window.addEventListener('hashchange', () => {
   main.focus({ preventScroll: true })
 })
 heedBrowser(() => house)
+if (new URLSearchParams(location.search).has('state'))
+  void import('./sign-in.ts').then(({ finishOidc }) => finishOidc(app()))

@@ -2,6 +2,7 @@
  * The books of all markets, each with its phase and last price.
  * Invariant: after `leave` nothing is drawn.
  */
+import './style/trade.css'
 import type { BookBody, MarketBody } from '../../protocol/exchange-answers.ts'
 import type { App, View } from './app.ts'
 import { button, h } from './dom.ts'

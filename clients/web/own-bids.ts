@@ -5,9 +5,11 @@
  * Invariant: an auction has one line, with what was said of it last; the title and currency of one that is over are asked for once.
  * Source: docs/protocol.md, "Streams"; docs/spec.md LIST2.
  */
+
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { type App, sentenceFor } from './app.ts'
+import { statusInWords } from './auction-card.ts'
 import { auctionLookup } from './auction-lookup.ts'
 import { button, h, setText, show } from './dom.ts'
 import { money } from './money-text.ts'
@@ -100,7 +102,8 @@ export function ownBids(app: App): OwnBids {
 function runningLine(auction: AuctionView): HTMLElement {
   const { closesAt, currency, id, price, status, you } = auction
   const mark = markOf(you, auction)
-  const when = status === 'open' ? `closes ${momentInWords(closesAt)}` : status
+  const state = status === 'open' ? t`Closes ${momentInWords(closesAt)}` : statusInWords(status)
+  const when = you?.maxBid === undefined ? state : `${t`Your bid: ${money(you.maxBid, currency)}`} · ${state}`
   return row(id, mark, {
     title: h('span', { class: 'row-title' }, auction.title),
     amount: h('span', { class: 'row-price' }, price === null ? '' : money(price, currency)),

@@ -6,6 +6,7 @@
  * Invariant: it is for looking at alone: nothing on it can be pressed.
  * Source: docs/spec.md SALE5, SALE7, PADDLE9.
  */
+import './style/desk.css'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import { detailsOf } from '../../protocol/lot-details.ts'

@@ -8,14 +8,21 @@
  *   #/markets                   all books      #/book/ID      one book
  *   #/order/ID                  what follows a sale
  *   #/desk/ID                   leads a sale       #/room/ID      its screen for the room
+ *   #/office, #/house           back office        #/manage/ID    one sale in it
+ *   #/watching                  the watch list
  */
+
 import { type AuctionStatus, auctionStatuses } from '../../protocol/auction-statuses.ts'
 import { isId } from '../../protocol/ids.ts'
+import { searchLengthMax } from '../../protocol/limits.ts'
 
 export interface ListFilter {
   /** Absent: auctions of every status. */
   readonly status?: AuctionStatus
   readonly tag?: string
+  /** Words to search for. */
+  readonly q?: string
+  readonly currency?: string
 }
 
 export type Route =
@@ -25,13 +32,15 @@ export type Route =
   | { readonly page: 'sale'; readonly id: string }
   | { readonly page: 'desk'; readonly id: string }
   | { readonly page: 'room'; readonly id: string }
-  | { readonly page: 'sell' }
+  | { readonly page: 'sell' | 'watching' | 'office' | 'house' }
+  | { readonly page: 'manage'; readonly id: string }
   | { readonly page: 'account' }
   | { readonly page: 'order'; readonly id: string }
   | { readonly page: 'markets' }
   | { readonly page: 'book'; readonly id: string }
 
-const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order'] as const
+const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order', 'manage'] as const
+const withoutId = ['sales', 'markets', 'sell', 'account', 'watching', 'office', 'house'] as const
 
 const tagLengthMax = 64
 
@@ -54,7 +63,8 @@ export function routeOf(hash: string): Route {
     const id = decoded(parts[1] ?? '')
     if (isId(id)) return { page: named, id }
   }
-  if (page === 'sales' || page === 'markets' || page === 'sell' || page === 'account') return { page }
+  const plain = withoutId.find((one) => one === page)
+  if (plain !== undefined) return { page: plain }
   return { page: 'list', filter: filterOf(new URLSearchParams(query)) }
 }
 
@@ -63,7 +73,8 @@ export function hashOf(route: Route): string {
   if (route.page !== 'list') return `#/${route.page}`
   const query = new URLSearchParams()
   if (route.filter.status !== 'open') query.set('status', route.filter.status ?? 'all')
-  if (route.filter.tag !== undefined) query.set('tag', route.filter.tag)
+  for (const name of ['tag', 'q', 'currency'] as const)
+    if (route.filter[name]) query.set(name, route.filter[name])
   return query.size === 0 ? '#/' : `#/?${query}`
 }
 
@@ -71,7 +82,11 @@ function filterOf(query: URLSearchParams): ListFilter {
   const wanted = query.get('status') ?? 'open'
   const status = auctionStatuses.find((known) => known === wanted)
   const tag = query.get('tag')?.trim().toLowerCase().slice(0, tagLengthMax)
+  const q = query.get('q')?.trim().slice(0, searchLengthMax)
+  const currency = query.get('currency')?.toUpperCase() ?? ''
   return {
+    ...(q && { q }),
+    ...(/^[A-Z]{3}$/.test(currency) && { currency }),
     ...(status === undefined ? (wanted === 'all' ? {} : { status: 'open' as const }) : { status }),
     ...(tag === undefined || tag === '' ? {} : { tag }),
   }

@@ -11,7 +11,9 @@ import { lotIdOf } from '../../protocol/lots.ts'
 import { type App, sentenceFor } from './app.ts'
 import { type LotChanged, SaleLots } from './sale-lots.ts'
 
-const lotsPerRequest = 100
+/** The first page is small so that it shows soon. */
+const lotsAtFirst = 100
+const lotsPerRequest = 500
 const againMs = 3_000
 
 export interface SaleFeedListener {
@@ -40,7 +42,7 @@ export class SaleFeed {
     let next = after
     try {
       do {
-        const query = { limit: lotsPerRequest, ...(next !== undefined && { after: next }) }
+        const query = next === undefined ? { limit: lotsAtFirst } : { limit: lotsPerRequest, after: next }
         const page = await this.#http.lots(this.#saleId, query)
         if (this.#hasLeft) return
         this.lots.add(page.lots)

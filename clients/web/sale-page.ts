@@ -53,9 +53,8 @@ export function salePage(app: App, saleId: SaleId): View {
 
   function changed(): void {
     const { sale } = visit
-    show(waiting, sale === undefined)
     show(missing, sale === null)
-    show(body, sale != null)
+    if (sale === null) show(waiting, false)
     if (sale == null) return
     document.title = `${sale.title} · Martillo`
     paddle.update()
@@ -63,7 +62,11 @@ export function salePage(app: App, saleId: SaleId): View {
   }
 
   function arrange(): void {
-    if (visit.sale != null) for (const part of [heading, terms]) part.update(visit.sale, room.lots)
+    // Terms and the first lots appear together, so that nothing moves under the reader.
+    if (visit.sale == null || !(room.lots.isComplete || room.lots.all.length > 0)) return
+    show(waiting, false)
+    show(body, true)
+    for (const part of [heading, terms]) part.update(visit.sale, room.lots)
     catalogue.arrange()
   }
 

@@ -3,6 +3,7 @@
  * Invariant: a row that is not watched shows what was known last, and says so once it is seen; what has ended is not
  * watched. Source: spec CLIENT21.
  */
+
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { isEnded, type WatchEvent } from '../core/index.ts'
 import type { App } from './app.ts'
@@ -16,7 +17,11 @@ import { hashOf } from './route.ts'
 import { numberOf } from './sale-lots.ts'
 import { staleMark } from './stale-mark.ts'
 import { t } from './text.ts'
+import { throttled } from './throttle.ts'
 import { bidsInWords, isSecret } from './words.ts'
+
+/** A row is watched once it has stayed this long, so that scrolling past it costs the house nothing. */
+const stayMs = 300
 
 export interface SaleRow {
   readonly element: HTMLElement
@@ -24,7 +29,6 @@ export interface SaleRow {
   update(lot: AuctionView): void
   /** Draws again: the reader's mark may have changed. */
   draw(): void
-  setSeen(isSeen: boolean): void
   leave(): void
 }
 
@@ -83,17 +87,17 @@ export function saleRow(
 ): SaleRow {
   let lot = first
   let isStale = false
-  let isOnScreen = false
   let ends: readonly (() => void)[] = []
   const parts = rowParts(lot)
   const draw = (): void => parts.draw(lot, marks.get(lot.id) ?? noMark, isStale && !isEnded(lot))
+  const drawSoon = throttled(draw)
 
   function onEvent(event: WatchEvent): void {
     if (event.type === 'refused') return
     lot = event.auction
     marks.set(lot.id, markAfter(marks.get(lot.id) ?? noMark, event))
     stale.setCurrent(true)
-    draw()
+    drawSoon()
     learned(lot)
     // No event follows the end. The watch may not be assigned yet while its first event arrives.
     if (isEnded(lot)) queueMicrotask(stop)
@@ -110,10 +114,8 @@ export function saleRow(
     stale.leave()
   }
 
-  function setSeen(isSeen: boolean): void {
-    isOnScreen = isSeen
+  function follow(): void {
     stop()
-    if (!isSeen) return
     const ticking = ticker.add((nowMs) => parts.tick(lot, nowMs, isStale))
     ends = [ticking]
     if (isEnded(lot)) return
@@ -122,6 +124,8 @@ export function saleRow(
   }
 
   draw()
+  parts.tick(lot, session.serverNowMs(), false)
+  const staying = window.setTimeout(follow, stayMs)
   return {
     element: parts.element,
     update(next) {
@@ -129,10 +133,12 @@ export function saleRow(
       lot = next
       draw()
       ticker.refresh()
-      if (isReopened) setSeen(isOnScreen)
+      if (isReopened) follow()
     },
     draw,
-    setSeen,
-    leave: stop,
+    leave() {
+      window.clearTimeout(staying)
+      stop()
+    },
   }
 }

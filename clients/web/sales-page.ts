@@ -79,7 +79,7 @@ function saleCard({ http }: App, sale: SaleBody): HTMLElement {
   const card = h(
     'a',
     { class: 'card', href: hashOf({ page: 'sale', id }) },
-    h('h3', { class: 'card-title' }, title),
+    h('h2', { class: 'card-title' }, title),
     place !== undefined && h('p', { class: 'card-tags' }, place),
     h('p', { class: 'hint card-figures' }, chargesInWords(charges, currency)),
     h('div', { class: 'card-foot' }, h('span', {}, lots === 1 ? t`1 lot` : t`${lots} lots`), begins),

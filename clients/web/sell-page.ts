@@ -3,10 +3,16 @@
  * Invariant: sending twice makes one auction: the idempotency key stays for as long as the content does. A page
  * whose reader may not sell shows no form.
  */
+
 import type { RequestId } from '../../protocol/ids.ts'
+import { imagesMax } from '../../protocol/limits.ts'
 import { newId, ProblemError } from '../core/index.ts'
-import { type App, sentenceFor, type View } from './app.ts'
+import type { App, View } from './app.ts'
 import { button, h, setText } from './dom.ts'
+import { field } from './field.ts'
+import { maySell } from './identity.ts'
+import { InputError, messageOf } from './panels.ts'
+import { pictureInput, uploadPicture } from './picture-upload.ts'
 import { hashOf } from './route.ts'
 import { sellFields } from './sell-fields.ts'
 import { readSellForm, type Terms } from './sell-form.ts'
@@ -15,8 +21,7 @@ import { t } from './text.ts'
 
 export function sellPage(app: App): View {
   const { identity } = app
-  const maySell = identity?.roles.some((role) => role === 'seller' || role === 'operator') === true
-  if (!maySell) return { element: signInFirst(identity !== undefined), title: t`Sell`, leave() {} }
+  if (!maySell(identity)) return { element: signInFirst(identity !== undefined), title: t`Sell`, leave() {} }
 
   const sender = termsSender(app)
   const fields = sellFields(check)
@@ -62,30 +67,40 @@ function termsSender(app: App) {
     { type: 'submit', class: 'button button-primary button-tall' },
     t`Open the auction`,
   )
+  const pictures = field('pictures', t`Pictures`, pictureInput(), { optional: true })
   let sent: { readonly content: string; readonly key: RequestId } | undefined
 
   return {
-    elements: [message, h('div', { class: 'form-end' }, submit)],
+    elements: [pictures.element, message, h('div', { class: 'form-end' }, submit)],
     /** Takes the message about the last attempt away. */
     clear: () => setText(message, ''),
-    async send(terms: Terms): Promise<void> {
-      const content = JSON.stringify(terms)
-      if (sent?.content !== content) sent = { content, key: newId() as RequestId }
+    async send(typed: Terms): Promise<void> {
       submit.disabled = true
       setText(submit, t`Opening…`)
       try {
+        const terms = await withPictures(app, typed, [...(pictures.control.files ?? [])])
+        const content = JSON.stringify(terms)
+        if (sent?.content !== content) sent = { content, key: newId() as RequestId }
         const auction = await app.http.createAuction(terms, sent.key)
         app.say(auction.status === 'scheduled' ? t`The auction is planned.` : t`The auction is open.`, 'good')
         app.go(hashOf({ page: 'auction', id: auction.id }))
       } catch (error) {
         if (error instanceof ProblemError) sent = undefined
-        setText(message, sentenceFor(error))
+        setText(message, messageOf(error))
         message.dataset['tone'] = 'bad'
         submit.disabled = false
         setText(submit, t`Open the auction`)
       }
     },
   }
+}
+
+async function withPictures({ http }: App, terms: Terms, files: readonly File[]): Promise<Terms> {
+  if (files.length === 0) return terms
+  if (files.length > imagesMax) throw new InputError(t`Choose at most ${imagesMax} pictures.`)
+  const images = []
+  for (const file of files) images.push(await uploadPicture(http, file))
+  return { ...terms, item: { ...(terms.item as object | undefined), images } }
 }
 
 function signInFirst(isSignedIn: boolean): HTMLElement {

@@ -5,7 +5,7 @@
 import type { Session, SessionState } from '../core/index.ts'
 import type { Tone } from './app.ts'
 import { button, h, icon, setAttribute, setText, show } from './dom.ts'
-import type { Identity } from './identity.ts'
+import { type Identity, maySell } from './identity.ts'
 import { hashOf, type Route } from './route.ts'
 import { staleAfterMs } from './stale-mark.ts'
 import { changeLanguage, type Language, language, t } from './text.ts'
@@ -39,7 +39,7 @@ export interface Masthead {
 export function masthead(session: Session, identity: Identity | undefined): Masthead {
   const auctions = navLink({ page: 'list', filter: { status: 'open' } }, t`Auctions`)
   const sales = navLink({ page: 'sales' }, t`Sales`)
-  const sell = navLink({ page: 'sell' }, t`Sell`)
+  const sell = maySell(identity) ? navLink({ page: 'office' }, t`Office`) : navLink({ page: 'sell' }, t`Sell`)
   const markets = navLink({ page: 'markets' }, t`Markets`)
   const account = navLink({ page: 'account' }, identity === undefined ? t`Sign in` : nameOf(identity))
   account.classList.add('account-link')
@@ -56,9 +56,9 @@ export function masthead(session: Session, identity: Identity | undefined): Mast
     element,
     showRoute(route) {
       for (const [link, pages] of [
-        [auctions, ['list', 'auction']],
+        [auctions, ['list', 'auction', 'watching']],
         [sales, ['sales', 'sale', 'desk', 'room']],
-        [sell, ['sell']],
+        [sell, ['sell', 'office', 'house', 'manage']],
         [markets, ['markets', 'book']],
         [account, ['account', 'order']],
       ] as const)

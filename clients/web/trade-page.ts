@@ -3,6 +3,7 @@
  * Invariant: levels and trades are those of the house (clients/core), drawn once a frame at most; after `leave` nothing is
  * drawn and no watch or timer is left. Source: docs/exchange.md.
  */
+import './style/trade.css'
 import { addTrade, type Candle } from '../../protocol/candles.ts'
 import type { BookPhase, Levels, Side } from '../../protocol/exchange.ts'
 import type { BookBody } from '../../protocol/exchange-answers.ts'

@@ -5,6 +5,7 @@
  * Invariant: it changes nothing but a file of its own, which it removes; each finding is one line, and says what to do.
  * Source: docs/spec.md CLI51.
  */
+
 import {
   closeSync,
   existsSync,
@@ -18,6 +19,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
+import { connectionSeen } from '../../protocol/page-answers.ts'
 import { ConfigError, loadConfig } from '../../runtime/config.ts'
 import { serverSection } from '../../server/index.ts'
 import { knownVariables, roles } from '../table.ts'
@@ -132,7 +134,7 @@ async function houseFindings(url: string, isNamed: boolean): Promise<readonly Fi
   const beganMs = Date.now()
   let response: Response
   try {
-    response = await fetch(new URL('/readyz', url), { signal: AbortSignal.timeout(answerMsMax) })
+    response = await fetch(`${url}/readyz`, { signal: AbortSignal.timeout(answerMsMax) })
   } catch (error) {
     const { cause, message } = error as Error
     const why = cause instanceof Error ? cause.message : message
@@ -157,6 +159,23 @@ async function houseFindings(url: string, isNamed: boolean): Promise<readonly Fi
   return [house, { name: 'clock', state: isOff ? 'warning' : 'well', text }]
 }
 
+/** None where no house answers, or an older one. */
+async function proxyFindings(url: string): Promise<readonly Finding[]> {
+  const answer = await fetch(`${url}/connection`, { signal: AbortSignal.timeout(answerMsMax) })
+    .then((response) => response.json())
+    .catch(() => undefined)
+  const { data } = connectionSeen.loose().safeParse(answer)
+  if (data === undefined) return []
+  const { address, proxyHeaders, proxyTrusted } = data
+  const seen = `you are ${address} to the house; proxy headers: ${proxyHeaders.join(', ') || 'none'}`.replace(
+    /\p{C}/gu,
+    '',
+  )
+  if (proxyHeaders.length === 0 || proxyTrusted) return [{ name: 'proxy', state: 'well', text: seen }]
+  const text = `${seen}, ignored: check MARTILLO_TRUSTED_PROXIES and MARTILLO_FORWARDED_HEADER`
+  return [{ name: 'proxy', state: 'warning', text }]
+}
+
 const marks = { well: 'ok  ', warning: 'warn', fault: 'FAIL' } as const
 
 /** Rejects with `CliFailure` where something is at fault. */
@@ -165,12 +184,14 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
   const { url = env['MARTILLO_URL'] } = options
   const folder =
     options.data ?? env['MARTILLO_DATA_DIR'] ?? String(serverSection.settings.dataDir.is.parse(undefined))
+  const house = (url ?? urlDefault).replace(/\/+$/, '')
   const findings: readonly Finding[] = [
     nodeFinding(process.versions.node),
     await settingsFinding(shell),
     ...diskFindings(folder),
     ...filesFinding(),
-    ...(await houseFindings(url ?? urlDefault, url !== undefined)),
+    ...(await houseFindings(house, url !== undefined)),
+    ...(await proxyFindings(house)),
   ]
   for (const finding of findings) {
     const { name, state, text } = finding

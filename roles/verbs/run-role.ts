@@ -8,7 +8,7 @@ import { CliFailure, exitCodes, type Io, operatorLink, playDemo } from '../../cl
 import { systemClock } from '../../runtime/clock.ts'
 import { createMetrics } from '../../runtime/metrics.ts'
 import type { StartProgress } from '../../state-cluster/index.ts'
-import type { RoleFacts } from '../role.ts'
+import type { RoleFacts, RunningRole } from '../role.ts'
 import { knownVariables, type RoleName, roles } from '../table.ts'
 import type { Shell } from './shell.ts'
 
@@ -24,19 +24,22 @@ export async function runRole(
 ): Promise<void> {
   const { io } = shell
   const [role, known] = await Promise.all([roles[name].load(), knownVariables()])
-  const running = await role.start(
-    { env: io.env, known, overrides },
-    {
-      clock: systemClock,
-      metrics: createMetrics({ withProcess: true }),
-      onProgress: progressLine(shell),
-      onFatal(error) {
-        // The disk's contents are uncertain now: to answer or to write more could only make it worse.
-        io.stderr.write(`martillo: stopped: ${error.message}\n`)
-        shell.exit(exitCodes.refused)
+  const start = (more = {}) =>
+    role.start(
+      { env: io.env, known, overrides: { ...overrides, ...more } },
+      {
+        clock: systemClock,
+        metrics: createMetrics({ withProcess: true }),
+        onProgress: progressLine(shell),
+        onFatal(error) {
+          // The disk's contents are uncertain now: to answer or to write more could only make it worse.
+          io.stderr.write(`martillo: stopped: ${error.message}\n`)
+          shell.exit(exitCodes.refused)
+        },
       },
-    },
-  )
+    )
+  const addsOrders = hasDemo && (overrides['afterSale'] ?? io.env['MARTILLO_AFTER_SALE']) === undefined
+  const running = addsOrders ? await startWithOrders(start, io) : await start()
   shell.serving()
   const facts = { ...running.facts, ...(await linkOf(name, running.facts, isJson, io)) }
   io.stdout.write(isJson ? `${JSON.stringify({ event: 'listening', ...facts })}\n` : role.greeting(facts))
@@ -48,6 +51,17 @@ export async function runRole(
   const faults = await running.stop()
   if (faults.length > 0)
     throw new CliFailure(exitCodes.refused, faults.map((fault) => fault.message).join('; '))
+}
+
+/** A demo shows orders too. They need PostgreSQL, which not every platform has. */
+async function startWithOrders(start: (more?: object) => Promise<RunningRole>, io: Io): Promise<RunningRole> {
+  try {
+    return await start({ afterSale: true })
+  } catch (error) {
+    const running = await start()
+    io.stderr.write(`martillo: the demo runs without orders: ${(error as Error).message}\n`)
+    return running
+  }
 }
 
 /** A fault of the demo does not end the house. */

@@ -10,6 +10,8 @@ export interface Shell {
   readonly io: Io
   /** From now on a signal is left to the role, which stops by itself. */
   serving(): void
+  /** Adds the variables of a file to `io.env`; those that are set already win. Throws where it cannot be read. */
+  loadEnv(file: string): void
   /** Ends the process. */
   exit(code: number): never
 }

@@ -94,6 +94,16 @@ export class Admission {
     return [this.addressOf(request), ...this.#hopsOf(request).map((hop) => hop ?? '?')].join(' ')
   }
 
+  /** The forwarding headers of a request, and whether its client's address is read from them. */
+  proxyOf(request: HttpRequest): { proxyHeaders: readonly string[]; proxyTrusted: boolean } {
+    return {
+      proxyHeaders: forwardingHeaders.filter((name) => request.has(name)),
+      proxyTrusted:
+        request.has(this.#config.forwardedHeader) &&
+        isIn(this.#trustedProxies, plainAddress(request.peerAddress)),
+    }
+  }
+
   #hopsOf(request: HttpRequest): readonly (string | undefined)[] {
     const { forwardedHeader } = this.#config
     const header = request.header(forwardedHeader)

@@ -5,9 +5,11 @@
  * it has `pageBytesMax`; nobody reads the bids of another.
  * Source: docs/protocol.md, "HTTP"; docs/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
+
 import type { AuctionsBody } from '../../protocol/http-answers.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { pageBytesMax } from '../../protocol/limits.ts'
+import { hasWords, searchTextOf } from '../../protocol/search.ts'
 import { type AuctionView, type Cluster, reads, type Standing } from '../../state-cluster/index.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import { wireView } from '../frames.ts'
@@ -17,6 +19,8 @@ import type { Call } from './route.ts'
 
 /** Auctions of a listing that are read from the cluster at once. */
 const listedAtOnce = 100
+/** Reads for one page: a search that finds nothing reads no more than the largest page does. */
+const listPartsMax = 10
 
 /** What every list is asked for. */
 interface Part {
@@ -28,22 +32,27 @@ interface Part {
 interface Found {
   readonly auctions: readonly (readonly [AuctionView, Standing?])[]
   readonly next?: string
+  /** Where a filter left some out: how many were read. */
+  readonly scanned?: number
 }
 
 export async function listAuctions(
   cluster: Cluster,
   { query }: Call<HttpQueryOf<'auctions'>>,
 ): Promise<HttpAnswer> {
-  const { order, status, tag, ...part } = query
+  const { currency, order, q, status, tag, ...part } = query
   if (order !== undefined && (status ?? 'open') !== 'open')
     return invalid('order=closing has open auctions alone: leave status out')
   const tagged = tag === undefined ? {} : { tag }
+  const fits = (view: AuctionView): boolean =>
+    (currency === undefined || view.currency === currency) &&
+    (q === undefined || hasWords(searchTextOf(wireView(view)), q))
   const page = await pageOf(part, async (one) => {
     const { auctions, ...rest } =
       order === 'closing'
         ? await cluster.read(reads.closing, { ...one, ...tagged })
         : await cluster.read(reads.auctions, { ...one, ...tagged, ...(status && { status }) })
-    return { ...rest, auctions: auctions.map((view) => [view]) }
+    return { ...rest, auctions: auctions.filter(fits).map((view) => [view]), scanned: auctions.length }
   })
   return jsonAnswer(200, page)
 }
@@ -64,6 +73,7 @@ async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promis
   let bytes = 0
   let next = asked.after
   let isWhole = true
+  let parts = 0
   do {
     const limit = Math.min(listedAtOnce, asked.limit - auctions.length)
     const part = await read({ limit, ...(next !== undefined && { after: next }) })
@@ -74,7 +84,14 @@ async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promis
     // Only a page of several parts can grow beyond the bound.
     if (asked.limit > listedAtOnce) bytes += JSON.stringify(entries).length
     next = part.next
-    isWhole = entries.length === limit
-  } while (next !== undefined && isWhole && auctions.length < asked.limit && bytes < pageBytesMax)
+    isWhole = (part.scanned ?? entries.length) === limit
+    parts += 1
+  } while (
+    next !== undefined &&
+    isWhole &&
+    parts < listPartsMax &&
+    auctions.length < asked.limit &&
+    bytes < pageBytesMax
+  )
   return { auctions, ...(next !== undefined && { next }) }
 }

@@ -4,11 +4,13 @@
  * Invariant: a seller's text is escaped before it enters HTML; a profile is for its buyer and for operators.
  * Source: The Open Graph protocol; docs/spec.md PAGE1, PAGE2.
  */
+
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
 import { detailsOf } from '../../protocol/lot-details.ts'
 import type { ServersBody } from '../../protocol/page-answers.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
+import type { Admission } from '../access/admission.ts'
 import { hasRole } from '../access/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import { wireView } from '../frames.ts'
@@ -17,14 +19,15 @@ import type { Handlers } from './route.ts'
 
 const summaryLength = 200
 
-export function pageHandlers({
-  cluster,
-  config,
-}: {
+interface PageContext {
+  readonly admission: Admission
   readonly cluster: Cluster
   readonly config: ServerConfig
-}) {
+}
+
+export function pageHandlers({ admission, cluster, config }: PageContext) {
   return {
+    showConnection: ({ address, request }) => jsonAnswer(200, { address, ...admission.proxyOf(request) }),
     shareAuction: async ({ params, request }) => {
       const auctionId = params['id'] as AuctionId
       const view = isId(auctionId) ? await cluster.read(reads.auction, { auctionId }) : undefined

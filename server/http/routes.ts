@@ -60,6 +60,7 @@ import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
+import { type Notifications, notificationHandlers } from './notification-routes.ts'
 import { pageHandlers } from './page-routes.ts'
 import { pictureHandlers } from './picture-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
@@ -72,6 +73,7 @@ export interface RouteContext {
   readonly cluster: Cluster
   readonly clock: Clock
   readonly logger: Logger
+  readonly notifications: Notifications | undefined
   readonly tokens: Tokens
   readonly admission: Admission
   readonly backlog: Backlog
@@ -96,6 +98,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...bidHandlers(context),
     ...saleHandlers(context, (call, body, lot) => createAuction(context, call, body, lot)),
     ...lotHandlers(context),
+    ...notificationHandlers(context.notifications),
     ...pageHandlers(context),
     ...pictureHandlers(context),
     ...signInHandlers(context),

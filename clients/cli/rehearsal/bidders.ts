@@ -38,6 +38,10 @@ export class Bidders {
     return this.#bidders.size
   }
 
+  async httpOf(name: string): Promise<HouseHttp> {
+    return this.#target.http((await this.#bidder(name)).token)
+  }
+
   /** Lends a bidder's session to one piece of work. */
   async with<Result>(name: string, work: (session: Session) => Promise<Result>): Promise<Result> {
     const bidder = await this.#bidder(name)

@@ -39,6 +39,7 @@ export class Progress {
     this.#line.show(
       () =>
         `rehearsed ${this.#auctionsDone} of ${this.#auctions} auctions, ${this.#bidsDone} of ${this.#bids} bids`,
+      this.#bidsDone / this.#bids,
     )
   }
 }

@@ -136,3 +136,20 @@ function auctionOf(id: string, { first, bids }: Gathered, file: string, currency
     bids: inOrder,
   }
 }
+
+/** The length of each auction in days, for a replay in time. Throws a usage failure where the file has no such times. */
+export function readDays(text: string, file: string): ReadonlyMap<string, number> {
+  const [head, ...records] = readCsv(text, file)
+  const names = head?.fields.map((name) => name.trim().toLowerCase()) ?? []
+  return new Map(
+    records.map(({ fields, line }) => {
+      const cell = (name: string): string => fields[names.indexOf(name)]?.trim().normalize('NFC') ?? ''
+      const [days = 0, time = 0] = ['days', 'bidtime'].map((name) => Number(cell(name).replace(',', '.')))
+      if (!(days > 0 && days <= 366 && time >= 0 && time <= 366))
+        throw usageFailure(
+          `${file}:${line}: --speed needs days and bidtime as numbers of days since the opening`,
+        )
+      return [cell('auctionid'), days]
+    }),
+  )
+}

@@ -4,17 +4,21 @@
  * concurrently; a bid of one auction is sent after the answer to the one before. A refused bid is counted, not
  * repeated.
  */
+
 import { randomUUID } from 'node:crypto'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { BidKind } from '../../../protocol/fields.ts'
+import { areBidsSealed } from '../../../protocol/formats.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { durationMsMax, pageLimitMax, titleLengthMax } from '../../../protocol/limits.ts'
 import type { Amount, IncrementTable } from '../../../protocol/money.ts'
-import type { BidOutcome, HouseHttp, Session } from '../../core/index.ts'
+import { sleep, systemClock } from '../../../runtime/clock.ts'
+import { type BidOutcome, type HouseHttp, isEnded, type Session } from '../../core/index.ts'
 import type { Target } from '../target.ts'
 import { clip, plain } from '../text.ts'
 import { Bidders } from './bidders.ts'
 import { type RecordedAuction, type RecordedBid, showsMaxima } from './recorded-sale.ts'
+import type { Rules } from './rules.ts'
 
 /**
  * `hidden_reserve`: the winner's maximum is the recorded price, which a reserve must have lifted the price to.
@@ -34,6 +38,7 @@ export interface AuctionResult {
   /** Absent: winner and price are the recorded ones. */
   readonly difference?: Difference
   readonly bidsAccepted: number
+  readonly extensions: number
   /** Lawful refusals, by code. */
   readonly bidsRefused: Readonly<Record<string, number>>
 }
@@ -46,6 +51,7 @@ export interface RehearsalOptions {
   readonly kind: BidKind
   /** Absent: the default ones. */
   readonly increments?: IncrementTable
+  readonly rules: Rules
   /** Auctions side by side. */
   readonly concurrency: number
   readonly signal: AbortSignal
@@ -110,8 +116,13 @@ async function rehearseOne(
   recorded: RecordedAuction,
   http: HouseHttp,
   bidders: Bidders,
-  { currency, increments, kind, onBid }: RehearsalOptions,
+  { currency, increments, kind, onBid, rules, signal }: RehearsalOptions,
 ): Promise<AuctionResult & { readonly placed: Placed }> {
+  const { dayTakesMs } = rules
+  // In time, registering and connecting must not delay a bid.
+  if (dayTakesMs !== undefined)
+    for (const { bidder } of recorded.bids) await bidders.with(bidder, (session) => session.opened())
+  const openedMs = systemClock.monotonicMs()
   const { id: auctionId } = await http.createAuction({
     title: clip(plain(`${recorded.item} (${recorded.id})`).trim(), titleLengthMax),
     tags: ['rehearsal'],
@@ -119,34 +130,70 @@ async function rehearseOne(
     openingBid: recorded.openingBid,
     durationMs: durationMsMax,
     ...(increments === undefined ? {} : { increments }),
+    ...rules.termsOf(recorded),
   })
-  const placed = await placeAll(recorded.bids, bidders, (session, amount) => {
+  const placed = await placeAll(recorded.bids, bidders, async (session, { amount, time }) => {
+    if (dayTakesMs !== undefined) await untilMoment(openedMs + time * dayTakesMs, signal)
     onBid()
-    return session.placeBid({ auctionId, amount, kind })
+    return await session.placeBid({ auctionId, amount, kind })
   })
-  const view = await http.manage(auctionId, 'close')
-  const winner = typeof view.winner === 'string' ? await winnerOf(view, http, placed) : undefined
+  const view =
+    dayTakesMs === undefined ? await http.manage(auctionId, 'close') : await endOf(auctionId, http, signal)
+  const findWinner = () =>
+    areBidsSealed(view) ? sealedWinnerOf(auctionId, bidders, placed) : winnerOf(view, http, placed)
+  const winner = typeof view.winner === 'string' ? await findWinner() : undefined
   return {
     recorded,
     auctionId,
     placed,
     ...(typeof view.hammerPrice === 'number' ? { price: view.hammerPrice } : {}),
     ...(winner === undefined ? {} : { winner }),
-    bidsAccepted: placed.bidderOfSeq.size,
+    bidsAccepted: Object.values(placed.refused).reduce((rest, count) => rest - count, recorded.bids.length),
+    extensions: view.extensions,
     bidsRefused: placed.refused,
   }
+}
+
+const pollMs = 250
+
+/** In short steps, because one timer cannot wait for weeks. */
+async function untilMoment(monotonicMs: number, signal: AbortSignal): Promise<void> {
+  const leftMs = (): number => monotonicMs - systemClock.monotonicMs()
+  while (leftMs() > 0 && !signal.aborted) await sleep(systemClock, Math.min(pollMs, leftMs()), signal)
+}
+
+/** Waits for the house to close an auction; after Ctrl-C it closes it at once. */
+async function endOf(auctionId: AuctionId, http: HouseHttp, signal: AbortSignal): Promise<AuctionView> {
+  for (;;) {
+    const view = await http.auction(auctionId)
+    if (isEnded(view)) return view
+    if (signal.aborted) return await http.manage(auctionId, 'close')
+    await sleep(systemClock, pollMs, signal)
+  }
+}
+
+/** Sealed bids have no public history, so the bidders are asked, the highest first. */
+async function sealedWinnerOf(
+  auctionId: AuctionId,
+  bidders: Bidders,
+  { maximumOf }: Placed,
+): Promise<string | undefined> {
+  for (const [name] of [...maximumOf].sort(([, a], [, b]) => b - a))
+    if ((await (await bidders.httpOf(name)).auction(auctionId)).you?.status === 'won') return name
+  return undefined
 }
 
 async function placeAll(
   bids: readonly RecordedBid[],
   bidders: Bidders,
-  place: (session: Session, amount: Amount) => Promise<BidOutcome>,
+  place: (session: Session, bid: RecordedBid) => Promise<BidOutcome>,
 ): Promise<Placed> {
   const bidderOfSeq = new Map<number, string>()
   const maximumOf = new Map<string, Amount>()
   const refused: Record<string, number> = {}
-  for (const { bidder, amount } of bids) {
-    const outcome = await bidders.with(bidder, (session) => place(session, amount))
+  for (const bid of bids) {
+    const { amount, bidder } = bid
+    const outcome = await bidders.with(bidder, (session) => place(session, bid))
     if (outcome.type === 'bid_rejected') refused[outcome.code] = (refused[outcome.code] ?? 0) + 1
     else {
       bidderOfSeq.set(outcome.seq, bidder)

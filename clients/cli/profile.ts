@@ -1,0 +1,49 @@
+/**
+ * `martillo profile`: adds, lists and removes the houses that `--house` names.
+ *
+ * Invariant: no token is printed. Source: docs/spec.md TERMINAL3.
+ */
+import { resolve } from 'node:path'
+import type { Command } from 'commander'
+import { type Io, printJson, printLine } from './io.ts'
+import { type Profile, profileNames, readProfile, removeProfile, writeProfile } from './profiles.ts'
+import { readUrl, type TargetOptions } from './target.ts'
+
+export function registerProfileVerbs(program: Command, io: Io): void {
+  const profile = program.command('profile').description('save houses by name, for --house')
+  const verb = (usage: string, description: string, example: string): Command =>
+    profile
+      .command(usage)
+      .description(description)
+      .option('--json', 'print machine-readable lines')
+      .addHelpText('after', `\nExample:\n  $ martillo profile ${example}`)
+  const print = ({ json }: TargetOptions, facts: object, text: string): void =>
+    json ? printJson(io, facts) : printLine(io, text)
+
+  verb(
+    'add <name>',
+    'save a house, or replace its token',
+    'add live --url https://bids.example.com --token "$TOKEN"',
+  )
+    .requiredOption('--url <url>', 'address of the house')
+    .option('--token <token>', 'token to act with')
+    .option('--data <dir>', 'data folder of the house, if it is on this machine')
+    .action((name: string, options: TargetOptions & Profile) => {
+      const { data, token } = options
+      const url = readUrl(options.url)
+      writeProfile(name, { url, ...(token && { token }), ...(data && { data: resolve(data) }) }, io)
+      print(options, { name, url }, `saved; try it: martillo auction list --house ${name}`)
+    })
+  verb('list', 'print the saved houses', 'list').action((options: TargetOptions) => {
+    for (const name of profileNames(io)) {
+      const { url } = readProfile(name, io)
+      print(options, { name, url }, `${name}  ${url}`)
+    }
+  })
+  verb('remove <name>', 'delete a profile and the tokens in it', 'remove live').action(
+    (name: string, options: TargetOptions) => {
+      removeProfile(name, io)
+      print(options, { name, removed: true }, `removed ${name}`)
+    },
+  )
+}

@@ -1,0 +1,72 @@
+/**
+ * Profiles: named houses, each with a folder in the user's configuration.
+ *
+ * Invariant: only the owner can read a profile (0600), and a name never leads out of the folder.
+ * Source: docs/spec.md TERMINAL3.
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { usageFailure } from './failure.ts'
+import { keepFolder } from './folder-keep.ts'
+import type { Io } from './io.ts'
+
+export interface Profile {
+  readonly url: string
+  readonly token?: string
+  /** Where token files are; by default the folder of the profile. */
+  readonly data?: string
+}
+
+const nameShape = /^\w[\w.-]{0,63}$/
+const homeOf = (io: Io): string => join(keepFolder(undefined, io), 'houses')
+
+function fileOf(name: string, io: Io): string {
+  if (!nameShape.test(name))
+    throw usageFailure(`not a profile name: ${name} (1 to 64 letters, digits, . _ -)`)
+  return join(homeOf(io), name, 'profile.json')
+}
+
+export function profileNames(io: Io): readonly string[] {
+  const names = existsSync(homeOf(io)) ? readdirSync(homeOf(io)) : []
+  return names.filter((name) => nameShape.test(name) && existsSync(fileOf(name, io))).sort()
+}
+
+export function readProfile(name: string, io: Io): Profile {
+  const file = fileOf(name, io)
+  if (!existsSync(file))
+    throw usageFailure(`no profile ${name} (add it: martillo profile add ${name} --url URL)`)
+  const damaged = usageFailure(`cannot read ${file} (remove the profile and add it again)`)
+  let fields: Record<string, unknown>
+  try {
+    fields = { ...JSON.parse(readFileSync(file, 'utf8')) }
+  } catch {
+    throw damaged
+  }
+  const { data = dirname(file), token, url } = fields
+  if (typeof url !== 'string' || typeof data !== 'string') throw damaged
+  return { url, data, ...(typeof token === 'string' && { token }) }
+}
+
+export function writeProfile(name: string, profile: Profile, io: Io): void {
+  const file = fileOf(name, io)
+  // Its folder holds tokens of the old house, which must not go to a new one.
+  if (existsSync(file) && readProfile(name, io).url !== profile.url)
+    throw usageFailure(
+      `profile ${name} names another house (remove it first: martillo profile remove ${name})`,
+    )
+  try {
+    mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
+    writeFileSync(`${file}.new`, `${JSON.stringify(profile, null, 2)}\n`, { mode: 0o600 })
+    renameSync(`${file}.new`, file)
+  } catch (error) {
+    throw usageFailure(
+      `cannot write ${file}: ${(error as Error).message} (set XDG_CONFIG_HOME to a writable folder)`,
+    )
+  }
+}
+
+export function removeProfile(name: string, io: Io): void {
+  if (!existsSync(fileOf(name, io)))
+    throw usageFailure(`no profile ${name} (see them: martillo profile list)`)
+  rmSync(dirname(fileOf(name, io)), { recursive: true })
+}

@@ -1,0 +1,81 @@
+/**
+ * `martillo record`: follows a sale to its end and prints it for `martillo rehearse`.
+ *
+ * Maximum bids are secret, so it writes one plain bid for each change of the high bidder: the last price that bidder held.
+ * Invariant: it reads only public data; `rehearse --exact` under the same increments gives the same winners and prices.
+ * Source: docs/spec.md TERMINAL6.
+ */
+import type { Command } from 'commander'
+import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { BidEntry } from '../../protocol/http-answers.ts'
+import type { SaleId } from '../../protocol/ids.ts'
+import { pageLimitMax as limit } from '../../protocol/limits.ts'
+import { csvField } from '../../reports/index.ts'
+import { amountText, type HouseHttp, isEnded } from '../core/index.ts'
+import { type Io, note, printJson, printLine } from './io.ts'
+import { Target, type TargetOptions, withTargetOptions } from './target.ts'
+import { readSaleId } from './values.ts'
+import { untilEnded } from './watch.ts'
+
+const dayMs = 86_400_000
+
+export function registerRecordVerb(program: Command, io: Io): void {
+  withTargetOptions(
+    program
+      .command('record <sale>')
+      .description('wait for a sale to end, and print its sold English lots as CSV for rehearse'),
+  )
+    .addHelpText(
+      'after',
+      '\nCtrl-C prints the lots sold so far.\n\nExample:\n  $ martillo record SALE > sale.csv',
+    )
+    .action((id: string, options: TargetOptions) => record(new Target(options, io), readSaleId(id), io))
+}
+
+async function lotsOf(http: HouseHttp, saleId: SaleId, after?: string): Promise<readonly AuctionView[]> {
+  const { lots, next } = await http.lots(saleId, { limit, ...(after !== undefined && { after }) })
+  return next === undefined ? lots : [...lots, ...(await lotsOf(http, saleId, next))]
+}
+
+async function record(target: Target, saleId: SaleId, io: Io): Promise<void> {
+  const http = target.http()
+  const running = (await lotsOf(http, saleId)).filter((lot) => !isEnded(lot)).map(({ id }) => id)
+  if (running.length > 0) {
+    note(io, `waiting for lots to end: ${running.length} (Ctrl-C prints those sold so far)`)
+    const session = target.session(undefined)
+    await untilEnded(session, running, io.signal, { seen: () => undefined }).finally(() => session.close())
+  }
+  if (!target.isJson) printLine(io, 'auctionid,item,days,openbid,price,bidtime,bidder,bid')
+  for (const lot of await lotsOf(http, saleId)) {
+    if (lot.status !== 'sold' || lot.format !== 'english') continue
+    for (const row of await rowsOf(http, lot)) {
+      if (target.isJson) printJson(io, row)
+      else printLine(io, Object.values(row).map(csvField).join(','))
+    }
+  }
+}
+
+async function rowsOf(http: HouseHttp, lot: AuctionView) {
+  const standing: BidEntry[] = []
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const page = await http.bids(lot.id, { after, limit })
+    // A bid that was taken back gives its number to the next one.
+    for (const bid of page.bids) standing[bid.bidCount - 1] = bid
+    after = page.next
+  }
+  const bids = standing.slice(0, lot.bidCount)
+  const daysTo = (atMs: number): string => (Math.max(0, atMs - lot.opensAt) / dayMs).toFixed(9)
+  const units = (amount: number): string => amountText(amount, lot.currency)
+  return bids
+    .filter(({ highBidder }, at) => highBidder !== bids[at + 1]?.highBidder)
+    .map(({ highBidder, price, serverTime }) => ({
+      auctionid: lot.id,
+      item: lot.title,
+      days: daysTo(lot.closesAt),
+      openbid: units(lot.openingBid),
+      price: units(lot.hammerPrice ?? 0),
+      bidtime: daysTo(serverTime),
+      bidder: highBidder,
+      bid: units(price),
+    }))
+}

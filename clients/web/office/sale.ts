@@ -1,0 +1,74 @@
+/**
+ * The lots and the results of a sale, as tables.
+ *
+ * Invariant: a lot is withdrawn only after a confirmation, and only in the state that the table shows.
+ * Source: docs/spec.md OFFICE2.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { addCapped } from '../../../protocol/money.ts'
+import type { LotsBody, PurchasesBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import { isEnded } from '../../core/index.ts'
+import type { App } from '../app.ts'
+import { headline, statusInWords } from '../auction-card.ts'
+import { h } from '../dom.ts'
+import { smallPicture } from '../lot-picture.ts'
+import { money } from '../money-text.ts'
+import { action, allPages, loaded, panel, table } from '../panels.ts'
+import { hashOf } from '../route.ts'
+import { numberOf } from '../sale-lots.ts'
+import { termsList } from '../terms-list.ts'
+import { t } from '../text.ts'
+
+const titleOf = ({ id, item, title }: AuctionView): HTMLElement =>
+  h('a', { class: 'table-lot', href: hashOf({ page: 'auction', id }) }, smallPicture(item, ''), title)
+
+export function lotsPanel(app: App, { currency, id }: SaleBody) {
+  async function withdraw(lot: AuctionView): Promise<void> {
+    if (!(await app.ask(t`Withdraw lot ${numberOf(lot)}? Its bids will no longer count.`, t`Withdraw`)))
+      return
+    await app.http.manage(lot.id, 'cancel', { expect: { seq: lot.seq } }).finally(reload)
+  }
+  const { element, reload } = loaded(async () => {
+    const pages = await allPages<string, LotsBody>((query) => app.http.lots(id, query))
+    return [
+      table(
+        pages.flatMap(({ lots }) => lots),
+        t`There are no lots yet.`,
+        [
+          [t`Lot`, numberOf],
+          [t`Title`, titleOf],
+          [
+            t`Status`,
+            ({ status }) => h('span', { class: 'pill', 'data-status': status }, statusInWords(status)),
+          ],
+          [t`Price`, (lot) => money(headline(lot, false).amount, currency), 'end'],
+          [
+            t`Actions`,
+            (lot) => !isEnded(lot) && action(app, t`Withdraw`, numberOf(lot), () => withdraw(lot)),
+            'end',
+          ],
+        ],
+      ),
+    ]
+  })
+  return { element: panel(t`Lots`, element), reload }
+}
+
+export function resultsPanel({ http }: App, { currency, id }: SaleBody): HTMLElement {
+  const { element } = loaded(async () => {
+    const pages = await allPages<string, PurchasesBody>((query) => http.purchases(id, query))
+    const sold = pages.flatMap(({ purchases }) => purchases)
+    const sum = sold.reduce((before, { total }) => addCapped(before, total), 0)
+    return [
+      table(sold, t`Nothing is sold yet.`, [
+        [t`Lot`, ({ lot }) => lot],
+        [t`Paddle`, ({ bidderId, paddle }) => `${paddle} · ${bidderId}`],
+        [t`Hammer price`, ({ hammerPrice }) => money(hammerPrice, currency), 'end'],
+        [t`Charges`, ({ hammerPrice, total }) => money(total - hammerPrice, currency), 'end'],
+        [t`Total`, ({ total }) => money(total, currency), 'end'],
+      ]),
+      sold.length > 0 && termsList([[t`All lots`, money(sum, currency)]]),
+    ]
+  })
+  return panel(t`Results`, element)
+}

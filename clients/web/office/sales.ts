@@ -1,0 +1,93 @@
+/**
+ * A seller's sales, and the form that creates one.
+ *
+ * Invariant: sending the same form twice creates one sale. Source: docs/spec.md OFFICE1.
+ */
+import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
+import { titleLengthMax } from '../../../protocol/limits.ts'
+import type { SalesBody } from '../../../protocol/sale-answers.ts'
+import { newId } from '../../core/index.ts'
+import type { App } from '../app.ts'
+import { h } from '../dom.ts'
+import { field, select, textInput } from '../field.ts'
+import { allPages, amountField, amountIn, form, loaded, numberField, panel, side, table } from '../panels.ts'
+import { hashOf } from '../route.ts'
+import { t } from '../text.ts'
+
+export function salesPanel({ http, identity }: App): HTMLElement {
+  const { element } = loaded(async () => {
+    const pages = await allPages<string, SalesBody>((query) => http.sales(query))
+    const own = pages
+      .flatMap(({ sales }) => sales)
+      .filter(({ sellerId }) => sellerId === identity?.id || identity?.roles.includes('operator'))
+    return [
+      table(own.reverse(), t`You have no sales yet. Create one below.`, [
+        [t`Sale`, ({ id, title }) => h('a', { href: hashOf({ page: 'manage', id }) }, title)],
+        [t`Lots`, ({ lots }) => String(lots), 'end'],
+        [t`Paddles`, ({ paddles }) => String(paddles), 'end'],
+        [
+          t`Actions`,
+          ({ id }) => h('a', { class: 'button button-small', href: hashOf({ page: 'desk', id }) }, t`Desk`),
+          'end',
+        ],
+      ]),
+    ]
+  })
+  return panel(t`Sales`, element)
+}
+
+export function newSalePanel(app: App): HTMLElement {
+  const optional = true
+  const percent = { max: 100, step: 0.01 }
+  const title = field('sale-title', t`Title`, textInput({ required: true, maxlength: titleLengthMax }))
+  const place = field('sale-place', t`Venue`, textInput({ maxlength: titleLengthMax }), { optional })
+  const codes = Intl.supportedValuesOf('currency').map((code) => [code, code] as const)
+  const currency = field('sale-currency', t`Currency`, select(codes, 'USD'))
+  const premium = numberField('sale-premium', t`Buyer’s premium (%)`, 0, percent)
+  const tax = numberField('sale-tax', t`Tax (%)`, 0, percent)
+  const bases = [
+    ['premium', t`Premium only`],
+    ['hammer', t`Hammer price only`],
+    ['both', t`Both`],
+  ] as const
+  const taxOn = field('sale-tax-on', t`Tax applies to`, select(bases, 'premium'))
+  const limit = amountField('sale-limit', t`Limit of each bidder`)
+  const clerks = field('sale-clerks', t`Clerks`, textInput(), {
+    optional,
+    hint: t`Account names, separated by commas.`,
+  })
+  const approval = h('input', { type: 'checkbox' })
+  const fields = [
+    side(title, place, currency),
+    side(premium, tax, taxOn),
+    side(limit, clerks),
+    h('label', { class: 'check' }, approval, t`Approve each bidder`),
+  ]
+  let key: RequestId | undefined
+  const element = form(t`Create sale`, fields, async () => {
+    const most = amountIn(limit, currency.control.value)
+    const basisPoints = Math.round(premium.control.valueAsNumber * 100)
+    const terms = {
+      title: title.control.value.trim(),
+      ...(place.control.value.trim() !== '' && { place: place.control.value.trim() }),
+      currency: currency.control.value,
+      charges: {
+        premium: basisPoints === 0 ? [] : [{ from: 0, basisPoints }],
+        taxBasisPoints: Math.round(tax.control.valueAsNumber * 100),
+        taxOn: taxOn.control.value as (typeof bases)[number][0],
+        feePerLot: 0,
+      },
+      ...(most !== undefined && { limit: most }),
+      auctioneers: clerks.control.value.split(/[\s,]+/).filter(Boolean) as SubjectId[],
+      needsApproval: approval.checked,
+    }
+    key ??= newId() as RequestId
+    const { id } = await app.http.createSale(terms, key)
+    app.go(hashOf({ page: 'manage', id }))
+    return t`Saved.`
+  })
+  element.addEventListener('input', () => {
+    key = undefined
+  })
+  return panel(t`New sale`, element)
+}

@@ -1,0 +1,20 @@
+/**
+ * Shows push notifications, and opens the lot when one is clicked.
+ *
+ * Its texts come in its own address, so that they are in the reader's language.
+ * Invariant: it handles no requests and caches nothing, so a price is never stale. Source: docs/spec.md PUSH2.
+ */
+const texts = new URLSearchParams(self.location.search)
+
+self.addEventListener('install', () => self.skipWaiting())
+
+self.addEventListener('push', (event) => {
+  const { auctionId = '', kind, title } = event.data.json()
+  const options = { body: title, tag: auctionId, renotify: auctionId !== '', icon: './icon-192.png' }
+  event.waitUntil(self.registration.showNotification(texts.get(kind) ?? 'Martillo', options))
+})
+
+self.addEventListener('notificationclick', (event) => {
+  event.notification.close()
+  event.waitUntil(self.clients.openWindow(`./#/auction/${encodeURIComponent(event.notification.tag)}`))
+})

@@ -1,0 +1,46 @@
+/**
+ * `npm run web:demo`: records `martillo start --demo` as PNG frames.
+ *
+ * Invariant: it fails unless the page shows moving prices, a hammer and a delivered order within a minute of the start.
+ * Source: docs/web.md, "Measurements".
+ */
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { houseHttp } from '../tests/bidder.ts'
+import { until } from '../tests/processes.ts'
+import { screens } from '../tests/views.ts'
+import { check, onStage, outputFolder } from './web/stage.ts'
+
+const secondsMax = 60
+const seconds = (): number => performance.now() / 1_000
+
+await onStage({ house: ['--demo'] }, async (house, browser) => {
+  const folder = outputFolder('demo')
+  const page = await browser.newPage({ viewport: screens.desktop })
+  const http = houseHttp(house.url, house.operatorToken())
+  let frames = 0
+  async function recordUntil(what: string, isSeen: () => Promise<boolean>): Promise<void> {
+    for (; ; await sleep(1_000)) {
+      const isDone = await isSeen()
+      const name = `${String(++frames).padStart(3, '0')}.png`
+      await page.screenshot({ path: join(folder, name) })
+      const isLate = seconds() > secondsMax
+      if (isDone || isLate) return check(!isLate, `${what} after ${seconds().toFixed(0)} s: ${name}`)
+    }
+  }
+
+  await until('the sale has its lots', async () => (await http.sales()).sales[0]?.lots === 40)
+  await page.goto(`${house.url}/#/sign-in/${(await http.createSignInCode()).code}`)
+  await page.locator('a[href^="#/manage/"]').click()
+  await page.getByRole('link', { name: 'Catalogue' }).click()
+  const prices = new Set<string>()
+  await recordUntil(
+    'prices move',
+    async () => prices.add((await page.locator('.row-price').allInnerTexts()).join()).size > 4,
+  )
+  await recordUntil('a hammer falls', () => page.locator('.row[data-status=sold]').first().isVisible())
+  await page.getByRole('link', { name: 'Office' }).click()
+  await page.locator('a[href^="#/order/"]').last().click()
+  await recordUntil('an order is delivered', () => page.getByText('Paid, packed and delivered.').isVisible())
+  console.log(`${frames} frames are in ${folder}`)
+})

@@ -1,0 +1,53 @@
+/**
+ * `npm run web:lighthouse`: Lighthouse on the list, a catalogue and a lot.
+ *
+ * Invariant: it uses Lighthouse's defaults (a slow phone on 4G, empty cache) and judges the median of three runs.
+ * Source: docs/web.md, "Measurements".
+ */
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import lighthouse from 'lighthouse'
+import { lotIdOf } from '../protocol/lots.ts'
+import { houseHttp } from '../tests/bidder.ts'
+import { freePort } from '../tests/processes.ts'
+import { addLots, tokenFor } from '../tests/views.ts'
+import { check, onStage, outputFolder } from './web/stage.ts'
+
+const scoreMin = 95
+const categories = ['performance', 'accessibility', 'best-practices', 'seo']
+const port = await freePort()
+
+await onStage({ browser: [`--remote-debugging-port=${port}`] }, async (house) => {
+  const folder = outputFolder('lighthouse')
+  const http = houseHttp(house.url, house.operatorToken())
+  const { id } = await http.createSale({ title: 'Spring sale', place: 'Lima' })
+  await addLots(http, id, 40)
+  const auctionId = lotIdOf(id, '1')
+  for (const amount of [12_000, 15_000, 18_000]) {
+    const bidder = houseHttp(house.url, await tokenFor(house, `bidder-${amount}`, 'bidder'))
+    await bidder.enterSale(id)
+    await bidder.placeBid({ auctionId, amount })
+  }
+  for (const [name, address] of Object.entries({
+    list: '',
+    catalogue: `sale/${id}`,
+    lot: `auction/${auctionId}`,
+  })) {
+    const runs: number[][] = []
+    for (const run of [1, 2, 3]) {
+      const result = await lighthouse(`${house.url}/#/${address}`, { port, logLevel: 'error' })
+      writeFileSync(join(folder, `${name}-${run}.json`), String(result?.report))
+      runs.push(
+        categories.map((category) => Math.round(100 * (result?.lhr.categories[category]?.score ?? 0))),
+      )
+    }
+    const medians = categories.map(
+      (_, at) => runs.map((scores) => scores[at] ?? 0).sort((a, b) => a - b)[1] ?? 0,
+    )
+    check(
+      Math.min(...medians) >= scoreMin,
+      `${name}: ${categories.map((category, at) => `${category} ${medians[at]}`).join(', ')}`,
+    )
+  }
+  console.log(`reports are in ${folder}`)
+})

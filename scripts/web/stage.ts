@@ -1,0 +1,39 @@
+/**
+ * A built house and Chromium, for the commands that measure the pages.
+ *
+ * Invariant: both end with the command, whose exit code is 1 if any check failed. Source: docs/web.md, "Measurements".
+ */
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import { type Browser, openChromium } from '../../tests/browser.ts'
+import { type House, removeFolder, root, startHouse, temporaryFolder } from '../../tests/processes.ts'
+
+export async function onStage(
+  args: { readonly house?: readonly string[]; readonly browser?: readonly string[] },
+  play: (house: House, browser: Browser) => Promise<void>,
+): Promise<void> {
+  const dataDir = temporaryFolder()
+  const browser = await openChromium(args.browser)
+  let house: House | undefined
+  try {
+    house = await startHouse({ dataDir, args: args.house ?? [] })
+    await play(house, browser)
+  } finally {
+    await browser.close()
+    await house?.stop()
+    removeFolder(dataDir)
+  }
+}
+
+export function check(holds: boolean, text: string): void {
+  console.log(`${holds ? 'ok  ' : 'FAIL'}  ${text}`)
+  if (!holds) process.exitCode = 1
+}
+
+/** An empty folder for what a command writes. */
+export function outputFolder(name: string): string {
+  const folder = join(root, '.shots', name)
+  removeFolder(folder)
+  mkdirSync(folder, { recursive: true })
+  return folder
+}

@@ -1,0 +1,37 @@
+/**
+ * Traces the tasks of a page's main thread.
+ *
+ * Invariant: each task has its elapsed time and its processor time; a large gap between them means that the machine was busy.
+ * Source: Chromium's Trace Event Format.
+ */
+import type { Browser, Page } from '../../tests/browser.ts'
+import { check } from './stage.ts'
+
+export const longMs = 50
+
+interface TraceEvent {
+  readonly name: string
+  readonly pid: number
+  readonly tid: number
+  /** Microseconds. */
+  readonly dur?: number
+  readonly tdur?: number
+  readonly args?: { readonly name?: string }
+}
+
+/** Runs `work`, and checks that no task took longer than `longMs` meanwhile. */
+export async function checkTasks(browser: Browser, page: Page, work: () => Promise<void>): Promise<void> {
+  await browser.startTracing(page, { categories: ['disabled-by-default-devtools.timeline'] })
+  await work()
+  const { traceEvents } = JSON.parse(String(await browser.stopTracing())) as { traceEvents: TraceEvent[] }
+  const threads = traceEvents.filter(({ args }) => args?.name === 'CrRendererMain')
+  const tasks = traceEvents.filter(
+    ({ name, pid, tid }) => name === 'RunTask' && threads.some((one) => one.pid === pid && one.tid === tid),
+  )
+  const longest = (field: 'dur' | 'tdur'): number =>
+    tasks.reduce((most, task) => Math.max(most, task[field] ?? 0), 0) / 1_000
+  check(
+    tasks.length > 0 && longest('dur') <= longMs,
+    `${tasks.length} tasks, the longest ${longest('dur').toFixed(1)} ms (limit ${longMs}); most processor time ${longest('tdur').toFixed(1)} ms`,
+  )
+}
