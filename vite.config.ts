@@ -6,7 +6,8 @@
 import { defineConfig } from 'vite'
 
 const house = process.env['MARTILLO_URL'] ?? 'http://127.0.0.1:8080'
-const houseFolders = '^/(auctions|bids|buyers|tokens|auction|up|livez|readyz)(/|\\?|$)'
+const houseFolders =
+  '^/(auctions|sales|streams|blocks|house|share|sign-in|push|dead-letters|pictures(?!/demo)|bids|buyers|tokens|auction|up|livez|readyz)(/|\\?|$)'
 
 export default defineConfig({
   root: 'clients/web',
@@ -17,7 +18,11 @@ export default defineConfig({
     target: 'es2023',
     assetsInlineLimit: 0,
     modulePreload: { polyfill: false },
-    rollupOptions: { input: ['clients/web/index.html', 'clients/web/docs/index.html'] },
+    rollupOptions: {
+      input: ['clients/web/index.html', 'clients/web/docs/index.html'],
+      // Code that later views share would otherwise split the first load into dozens of files, which compress badly.
+      output: { codeSplitting: { groups: [{ name: 'first', tags: ['$initial'], test: /(?<!main)\.ts$/ }] } },
+    },
   },
   server: {
     host: '127.0.0.1',

@@ -39,6 +39,8 @@ export const testPackages = [
   'msgpackr',
   'node:*',
   'pg',
+  'commander',
+  'oidc-provider',
   'playwright-core',
   'publint',
   'standardwebhooks',

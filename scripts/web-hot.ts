@@ -40,8 +40,8 @@ await onStage({}, async (house, browser) => {
     const elapsed = (): number => (performance.now() - startMs) / 1_000
     const answers = []
     let counted = 0
-    for (; elapsed() < forSeconds; await sleep(2)) {
-      if (counted > elapsed() * bidsPerSecond) continue
+    while (elapsed() < forSeconds) {
+      while (counted > elapsed() * bidsPerSecond) await sleep(2)
       counted += 1
       amount += 5
       const answer = sessions[amount % sessions.length]?.placeBid({ auctionId, amount })
@@ -62,7 +62,7 @@ await onStage({}, async (house, browser) => {
     const mb = ({ usedSize }: typeof after): string => (usedSize / 1e6).toFixed(2)
     check(after.usedSize - before.usedSize < growthBytesMax, `heap ${mb(before)} MB, then ${mb(after)} MB`)
     check(after.nodes < 1.2 * before.nodes, `${before.nodes} DOM nodes, then ${after.nodes}`)
-    const shown = await page.locator('.lot-price').innerText()
+    const shown = (await page.locator('.lot-price').textContent()) ?? ''
     check(
       Number(shown.replace(/\D/g, '')) === (await http.auction(auctionId)).price,
       `the last price is shown: ${shown}`,

@@ -4,6 +4,7 @@
  * In both colours and languages, on a desk and on a phone. Left out, and said so, where Chromium is not installed.
  */
 
+import { chmodSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Browser, hasChromium, openChromium } from './browser.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from './processes.ts'
@@ -16,6 +17,8 @@ let browser: Browser
 
 beforeAll(async () => {
   if (!here) return
+  // Under root, PostgreSQL runs as another user.
+  chmodSync(dataDir, 0o711)
   house = await startHouse({ dataDir, args: ['--after-sale'] })
   browser = await openChromium()
 })

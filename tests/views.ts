@@ -75,7 +75,7 @@ export async function tokenFor(house: House, subject: string, role: 'seller' | '
 
 async function formatViews(seller: HouseHttp): Promise<readonly View[]> {
   const formats = {
-    dutch: { floor: 1_000, fallBy: 100, fallEveryMs: 60_000 },
+    dutch: { floor: 1_000, fallBy: 100, fallEveryMs: 30_000 },
     sealed: undefined,
     multi_unit: { quantity: 40 },
     reverse: { visibility: 'rank' },

@@ -3,7 +3,7 @@
  *
  * Invariant: both end with the command, whose exit code is 1 if any check failed. Source: docs/web.md, "Measurements".
  */
-import { mkdirSync } from 'node:fs'
+import { chmodSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Browser, openChromium } from '../../tests/browser.ts'
 import { type House, removeFolder, root, startHouse, temporaryFolder } from '../../tests/processes.ts'
@@ -13,6 +13,8 @@ export async function onStage(
   play: (house: House, browser: Browser) => Promise<void>,
 ): Promise<void> {
   const dataDir = temporaryFolder()
+  // Under root, PostgreSQL runs as another user.
+  chmodSync(dataDir, 0o711)
   const browser = await openChromium(args.browser)
   let house: House | undefined
   try {

@@ -14,6 +14,7 @@ interface TraceEvent {
   readonly pid: number
   readonly tid: number
   /** Microseconds. */
+  readonly ts: number
   readonly dur?: number
   readonly tdur?: number
   readonly args?: { readonly name?: string }
@@ -30,8 +31,15 @@ export async function checkTasks(browser: Browser, page: Page, work: () => Promi
   )
   const longest = (field: 'dur' | 'tdur'): number =>
     tasks.reduce((most, task) => Math.max(most, task[field] ?? 0), 0) / 1_000
+  const slow = tasks.filter(({ dur = 0 }) => dur > longMs * 1_000)
   check(
     tasks.length > 0 && longest('dur') <= longMs,
     `${tasks.length} tasks, the longest ${longest('dur').toFixed(1)} ms (limit ${longMs}); most processor time ${longest('tdur').toFixed(1)} ms`,
   )
+  for (const { dur = 0, tdur = 0, ts } of slow.sort((a, b) => (b.tdur ?? 0) - (a.tdur ?? 0)).slice(0, 5)) {
+    const [at, took, worked] = [ts - (tasks[0]?.ts ?? 0), dur, tdur].map((micros) =>
+      Math.round(micros / 1_000),
+    )
+    console.log(`      at ${at} ms: ${took} ms, ${worked} ms of it on the processor`)
+  }
 }

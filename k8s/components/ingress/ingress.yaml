@@ -6,7 +6,7 @@ metadata:
     # A socket is pinged after 15 s of silence, so these are never reached by one that lives.
     nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
     nginx.ingress.kubernetes.io/proxy-send-timeout: "3600"
-    nginx.ingress.kubernetes.io/proxy-body-size: 64k
+    nginx.ingress.kubernetes.io/proxy-body-size: 2m
     nginx.ingress.kubernetes.io/proxy-connect-timeout: "2"
 spec:
   ingressClassName: nginx

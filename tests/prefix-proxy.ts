@@ -1,0 +1,37 @@
+/**
+ * A reverse proxy that serves a house under a path prefix, WebSockets included.
+ *
+ * Invariant: nothing outside the prefix reaches the house.
+ */
+import { once } from 'node:events'
+import { createServer, request } from 'node:http'
+import { type AddressInfo, connect } from 'node:net'
+import { pipeline } from 'node:stream'
+
+const host = '127.0.0.1'
+
+export async function prefixProxy(prefix: string, port: number): Promise<{ url: string; close(): void }> {
+  const pathOf = (url = ''): string | undefined =>
+    url.startsWith(`${prefix}/`) ? url.slice(prefix.length) : undefined
+  const server = createServer((asked, answer) => {
+    const path = pathOf(asked.url)
+    if (path === undefined) return void answer.writeHead(404).end()
+    const onward = request(
+      { host, port, path, method: asked.method, headers: asked.headers, agent: false },
+      (given) => pipeline(given, answer.writeHead(given.statusCode ?? 502, given.headers), () => undefined),
+    )
+    asked.pipe(onward).on('error', () => answer.destroy())
+  })
+  server.on('upgrade', ({ headers, url }, socket) => {
+    if (pathOf(url) === undefined) return void socket.destroy()
+    const onward = connect(port, host)
+    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`)
+    onward.write(`GET ${pathOf(url)} HTTP/1.1\r\n${lines.join('')}\r\n`)
+    pipeline(socket, onward, socket, () => socket.destroy())
+  })
+  await once(server.listen(0, host), 'listening')
+  return {
+    url: `http://${host}:${(server.address() as AddressInfo).port}${prefix}`,
+    close: () => server.close().closeAllConnections(),
+  }
+}
