@@ -50,6 +50,10 @@ export const httpQueries = {
       .describe(
         'Words that title, tags or description must contain. A page may be empty and still have a `next`',
       ),
+    item: z
+      .literal('picture', { error: 'must be picture, or left out' })
+      .exactOptional()
+      .describe('Gives each entry an `item` with only its first image'),
     currency: word(/^[A-Z]{3}$/, 'must be three capital letters').exactOptional(),
     order: z
       .literal('closing', { error: 'must be closing, or left out' })

@@ -405,6 +405,32 @@ test.runIf(here)(
   },
 )
 
+test.runIf(here)(
+  'PAGE10, PAGE11 a buyer bids for several units, and is asked before a large jump',
+  async () => {
+    const { id } = await http.createAuction({
+      ...sampleLot(1),
+      format: 'multi_unit',
+      formatTerms: { quantity: 5 },
+    })
+    const page = await open(`#/auction/${id}`, await tokenFor(house, 'ann', 'bidder'))
+    const own = panelOf(page, 'Your bids')
+    async function bid(quantity: string, price: string): Promise<void> {
+      await page.getByLabel('Units').fill(quantity)
+      await page.locator('#bid-amount').fill(price)
+      await buttonOf(page, /sealed bid/).click()
+    }
+    await bid('5', '1200')
+    await buttonOf(page, 'Go back').click()
+    await bid('5', '120')
+    await sees(own, '5 × $120.00')
+    await bid('2', '130')
+    await buttonOf(own, 'Withdraw $130.00').click()
+    await own.getByText('2 ×').waitFor({ state: 'detached' })
+    expect((await http.manage(id, 'close')).allocations).toMatchObject([{ quantity: 5, total: 60_000 }])
+  },
+)
+
 test.runIf(!here)('left out: Chromium is not installed (apt-get install chromium)', () => {
   console.log('LEFT OUT: the journeys through the pages, because Chromium is not installed')
 })

@@ -249,10 +249,12 @@ test.runIf(here)(
     await amount.fill('3000')
     await front.getByText('Your limit in this sale allows a bid of $2,000.00 here.').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
+    await tab.getByRole('button', { name: 'Bid $3,000.00' }).click()
     await front.getByText('ask the seller for a higher limit').waitFor()
     await amount.fill('1000')
     await front.getByText('You would pay at most $1,300.00').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
+    await tab.getByRole('button', { name: 'Bid $1,000.00' }).click()
     await front.getByText('You lead', { exact: true }).waitFor()
     await tab.getByText('Of your limit of $2,000.00, $1,000.00 is left.').waitFor()
 

@@ -105,10 +105,7 @@ test.runIf(here)('CLI50, CLI51 rehearse, doctor and completion on a terminal and
   expect(await piped('doctor')).toContainEqual(expect.objectContaining({ name: 'house', state: 'well' }))
 
   const rc = join(folder, 'bashrc')
-  writeFileSync(
-    rc,
-    `${succeeded(await martillo(['completion', 'bash'])).stdout}\nunset HISTFILE; PS1='ready> '`,
-  )
+  writeFileSync(rc, `${succeeded(await martillo(['completion'])).stdout}\nunset HISTFILE; PS1='ready> '`)
   const shell = inTerminal(`bash --rcfile ${rc}`)
   await shell.shows(/ready>/)
   shell.type('martillo rehe\t--pic\t')
@@ -163,8 +160,8 @@ test('TERMINAL5 other rules give other outcomes', async () => {
   expect(readFileSync(picture, 'utf8').match(/<circle/g)).toHaveLength(1)
   expect(await under('--reserve', '30')).toMatchObject({ obtainedTotal: 3_000 })
   expect(await under('--reserve', '300%')).toMatchObject({ sold: 0 })
-  // A day takes three seconds. The second bid comes after the close, unless the first one moves it.
-  const speed = ['--speed', '28800']
+  // A day takes five seconds. The second bid comes after the close, unless the first one moves it.
+  const speed = ['--speed', '17280']
   const soft = startVerb(
     ['rehearse', recorded, '--json', ...speed, '--soft-close', '100d', '--currency', 'CHF'],
     env,

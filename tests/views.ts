@@ -130,7 +130,7 @@ export async function furnish(house: House): Promise<Views> {
   ]
   const ofSeller: readonly View[] = [
     ['desk', `desk/${id}`, 'Sell to Paddle 1', 'Vender a Paleta 1'],
-    ['room', `room/${id}`, 'Next bid', 'Próxima puja'],
+    ['room', `room/${id}?EUR=0.9&JPY=150`, '€164', 'Próxima puja'],
     ['sell', 'sell', 'Title', 'Título'],
     ['office', 'office', 'What you sold', 'Nuevo remate'],
     ['manage', `manage/${id}`, 'Pending', 'Pendiente'],

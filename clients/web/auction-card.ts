@@ -54,7 +54,7 @@ export function headline(
 export function auctionCard(first: AuctionView, ticker: Ticker): AuctionCard {
   let auction = first
   let isCurrent = true
-  /** Lists say nothing of the thing itself: its picture comes with the first news of the auction. */
+  /** The picture is added once, from the first view that has an `item`. */
   let isPictured = false
   const isStale = (): boolean => !isCurrent && !isEnded(auction)
   const tags = h('p', { class: 'card-tags' })
@@ -155,10 +155,13 @@ export function timeOf(auction: AuctionView, nowMs: number, isStale: boolean) {
   }
 }
 
+/** As long as the animation in base.css. */
+const flashMs = 1_100
+
 /** Draws the eye to a figure that has changed; those who asked for less motion see a change of colour only. */
 export function flash(element: Element): void {
-  element.classList.remove('flash')
-  // The animation starts again only after the browser has seen the class gone.
-  void (element as HTMLElement).offsetWidth
+  // While one runs, a further change adds nothing; starting it again would force a layout.
+  if (element.classList.contains('flash')) return
   element.classList.add('flash')
+  window.setTimeout(() => element.classList.remove('flash'), flashMs)
 }

@@ -28,10 +28,10 @@ import { leastBid } from './raises.ts'
 import { hashOf } from './route.ts'
 import type { SaleVisit } from './sale-visit.ts'
 import { t } from './text.ts'
-import { isAwaited, isSecret } from './words.ts'
+import { isAwaited, isSecret, unitsOf } from './words.ts'
 
 export interface BidActions {
-  readonly bid: (amount: Amount, kind: BidKind) => void
+  readonly bid: (amount: Amount, kind: BidKind, quantity?: number) => void
   readonly buyNow: () => void
   /** Takes back a sealed bid. */
   readonly withdraw: () => void
@@ -112,12 +112,12 @@ function bidForm(actions: BidActions) {
   const quick = quickRaises(fill)
   const kind = bidKindSwitch('bid-help', drawBill)
   const bill = bidBill('bid-bill')
+  const units = unitsField()
   const submit = submitButton()
   const others = otherButtons(actions)
-  const label = h('label', { for: 'bid-amount', class: 'field-label' }, t`Your bid`)
-  const heading = h('div', { class: 'bid-row' }, label, kind.element)
-  const controls = [heading, amount.element, quick.element, kind.help, bill.element, message, submit]
-  const element = h('form', { class: 'bid-form', novalidate: true }, ...controls, ...others.elements)
+  const heading = h('div', { class: 'bid-row' }, units.priceLabel, kind.element)
+  const entry = [units.element, heading, amount.element, quick.element, kind.help, bill.element, message]
+  const element = h('form', { class: 'bid-form', novalidate: true }, ...entry, submit, ...others.elements)
 
   function drawBill(): void {
     if (context !== undefined) bill.update(amount.text(), kind.chosen(), context, sale)
@@ -138,10 +138,10 @@ function bidForm(actions: BidActions) {
   }
 
   function send(): void {
-    if (context === undefined) return
+    if (context === undefined || !units.input.reportValidity()) return
     const read = readBid(amount.text(), context)
     if (read.ok) {
-      actions.bid(read.amount, kind.chosen())
+      actions.bid(read.amount, kind.chosen(), units.read())
       return
     }
     say(read.fault)
@@ -180,7 +180,7 @@ function bidForm(actions: BidActions) {
       amount.showCurrency(auction.currency)
       if (before === undefined || (before !== least && amount.isFollowing())) fill(least)
       quick.update(auction, least)
-      kind.update(auction)
+      for (const part of [kind, units]) part.update(auction)
       const isPending = state.pending !== undefined
       submit.disabled = isPending || !isConnected
       setText(submit, submitWords(isPending, isConnected, you, auction))
@@ -204,6 +204,25 @@ function otherButtons(actions: BidActions) {
       show(withdraw, ((isSecret(auction) && !showsRanks(auction)) || isAwaited(auction)) && hasSealedBid(you))
       show(buyNow, auction.buyNow !== null && !isAwaited(auction))
       if (auction.buyNow !== null) setText(buyNow, t`Buy now for ${money(auction.buyNow, auction.currency)}`)
+    },
+  }
+}
+
+/** How many units a bid is for. Hidden where one thing is sold. */
+function unitsField() {
+  const input = h('input', { type: 'number', required: true, min: 1, value: 1 })
+  const element = h('label', { class: 'field-label bid-units', hidden: true }, t`Units`, input)
+  const priceLabel = h('label', { for: 'bid-amount', class: 'field-label' }, t`Your bid`)
+  return {
+    element,
+    input,
+    priceLabel,
+    read: () => (element.hidden ? undefined : input.valueAsNumber),
+    update(auction: AuctionView): void {
+      if (unitsOf(auction) === undefined) return
+      show(element, true)
+      setAttribute(input, 'max', String(unitsOf(auction)))
+      setText(priceLabel, t`Price per unit`)
     },
   }
 }

@@ -9,7 +9,7 @@ import type { Amount } from '../../protocol/money.ts'
 import { isShortOfAskingBid } from '../../protocol/rejection-codes.ts'
 import { money, plainAmount, typedAmount } from './money-text.ts'
 import { t } from './text.ts'
-import { isAwaited, isFalling, isHidden, isSecret, sentenceOf, wayInWords } from './words.ts'
+import { isAwaited, isFalling, isHidden, isSecret, sentenceOf, unitsOf, wayInWords } from './words.ts'
 
 export type BidRead =
   | { readonly ok: true; readonly amount: Amount }
@@ -59,6 +59,7 @@ export function submitWords(
   if (auction.schedule !== undefined) return t`Take it at this price`
   if (isHidden(auction)) return hasSealedBid(you) ? t`Replace your hidden bid` : t`Place hidden bid`
   if (isAwaited(auction)) return hasSealedBid(you) ? t`Replace your maximum` : t`Leave a maximum`
+  if (unitsOf(auction) !== undefined) return t`Place sealed bid`
   const { change, limit } = wayInWords(auction)
   if (isSecret(auction)) return hasSealedBid(you) ? t`${change} your sealed bid` : t`Place sealed bid`
   return you.status === 'winning' ? t`${change} your ${limit}` : t`Place bid`

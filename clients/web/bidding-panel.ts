@@ -33,9 +33,10 @@ export function biddingPanel(
 ): BiddingPanel {
   const price = lotPrice()
   const clock = lotClock()
+  const fall = h('progress', { class: 'fall', 'aria-label': t`Price falls`, hidden: true })
   const standing = lineBanner()
   const actions: BidActions = {
-    bid: (amount, kind) => void requests.bid(amount, kind),
+    bid: (amount, kind, quantity) => void requests.bid(amount, kind, quantity),
     buyNow: () => void requests.buyNow(visit?.sale?.charges),
     withdraw: () => void requests.withdraw(),
   }
@@ -45,6 +46,7 @@ export function biddingPanel(
     'section',
     { class: 'panel lot-panel', 'aria-label': t`Bidding` },
     h('div', { class: 'lot-figures' }, price.element, clock.element),
+    fall,
     standing.element,
     box.element,
     hidden.element,
@@ -62,6 +64,13 @@ export function biddingPanel(
     update(state, auction) {
       setAttribute(element, 'data-stale', isStale(state) ? 'true' : undefined)
       price.update(auction, state.alias, isStale(state))
+      const { askingBid, openingBid, schedule, status } = auction
+      if (schedule !== undefined)
+        Object.assign(fall, {
+          max: openingBid - schedule.floor,
+          value: askingBid - schedule.floor,
+          hidden: status !== 'open',
+        })
       standing.update(standingOf(state))
       updateBox(state)
     },

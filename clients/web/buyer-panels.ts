@@ -49,7 +49,7 @@ export function costsPanel(app: App, { id: buyerId }: Identity) {
         t`Nothing here yet.`,
         [
           [t`Sale`, ({ id, title }) => h('a', { href: hashOf({ page: 'sale', id }) }, title)],
-          [t`Lots`, ({ own }) => own.map(({ lot }) => lot).join(', ')],
+          [t`Lots`, ({ own }) => own.map(({ lot }) => t`Lot ${lot}`).join(', ')],
           [t`Total`, ({ currency, total }) => money(total, currency), 'end'],
         ],
       ),

@@ -60,7 +60,9 @@ export function historyList(nameOf: (alias: string) => string = aliasInWords): H
       if (auction === undefined) return
       const retracted = retractedBids(state)
       empty.hidden = history.length > 0
-      setText(empty, isRemoved ? sentenceOf('history_removed') : areBidsSealed(auction) ? sealedBids : noBids)
+      const none =
+        auction.schedule === undefined ? noBids : t`The first bid wins, at the price of that moment.`
+      setText(empty, isRemoved ? sentenceOf('history_removed') : areBidsSealed(auction) ? sealedBids : none)
       const shown = history.slice(-rowsMax)
       const wanted = new Set(shown.map(({ seq }) => seq))
       for (const [seq, { element: line }] of rows) {
@@ -68,11 +70,13 @@ export function historyList(nameOf: (alias: string) => string = aliasInWords): H
         line.remove()
         rows.delete(seq)
       }
+      // A flood of bids is not animated: nobody could follow it, and it would cost whole frames.
+      const isCalm = shown.filter(({ seq }) => seq > newestSeq).length <= 2
       let after: Element | null = null
       for (const bid of [...shown].reverse()) {
         let known = rows.get(bid.seq)
         if (known === undefined) {
-          known = row(bid, auction.currency, newestSeq > 0 && bid.seq > newestSeq)
+          known = row(bid, auction.currency, isCalm && newestSeq > 0 && bid.seq > newestSeq)
           rows.set(bid.seq, known)
         }
         const place: Element | null = after === null ? list.firstElementChild : after.nextElementSibling

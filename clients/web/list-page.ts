@@ -16,7 +16,11 @@ const pageSize = 24
 const lookAgainMs = 15_000
 
 export function listPage(app: App, filter: ListFilter): View {
-  const query: AuctionsQuery = filter.status === 'open' ? { ...filter, order: 'closing' } : filter
+  const query: AuctionsQuery = {
+    ...filter,
+    item: 'picture',
+    ...(filter.status === 'open' && { order: 'closing' }),
+  }
   let next: string | undefined
   let hasLeft = false
 

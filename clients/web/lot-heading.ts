@@ -21,7 +21,7 @@ export interface LotHeading {
 }
 
 /** `number`: that of the lot, where the auction is one. */
-export function lotHeading(number?: string): LotHeading {
+export function lotHeading(number: string | undefined, actions: HTMLElement): LotHeading {
   const status = h('span', { class: 'pill' })
   const reserve = h('span', { class: 'pill pill-quiet' })
   const title = h('h1', { class: 'lot-title' })
@@ -37,6 +37,7 @@ export function lotHeading(number?: string): LotHeading {
     h('div', { class: 'lot-pills' }, lot, status, reserve),
     title,
     tags,
+    actions,
   )
   return {
     element,

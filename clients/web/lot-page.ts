@@ -27,6 +27,7 @@ import { type Rostrum, rostrum } from './rostrum.ts'
 import { SaleVisit } from './sale-visit.ts'
 import { isManageable, sellerDesk } from './seller-desk.ts'
 import { t } from './text.ts'
+import { unitBids } from './unit-bids.ts'
 import { sentenceOf } from './words.ts'
 
 export function lotPage(app: App, auctionId: AuctionId): View {
@@ -65,8 +66,7 @@ function lotParts(
   { said, visit }: Saleroom,
 ): LotParts {
   const { session, identity } = app
-  const heading = lotHeading(lotOfId(auctionId)?.number)
-  heading.element.append(lotActions(app, auctionId))
+  const heading = lotHeading(lotOfId(auctionId)?.number, lotActions(app, auctionId))
   const bidding = biddingPanel(app, requests, visit)
   const paddle = visit && paddlePanel(app, visit)
   const orders = lotOrders(app)
@@ -77,6 +77,7 @@ function lotParts(
     serverNowMs: () => session.serverNowMs(),
   })
   const offers = offersPanel(app, auctionId)
+  const units = unitBids(app, requests)
   const terms = lotTerms()
   const announcer = priceAnnouncer()
   const side = h(
@@ -84,7 +85,8 @@ function lotParts(
     { class: 'lot-side' },
     ...[said.element, bidding.element, orders.element, paddle?.element, desk?.element],
   )
-  const main = h('div', { class: 'lot-main' }, description, offers.element, bids.element, terms.element)
+  const panels = [units, offers, bids, terms].map(({ element }) => element)
+  const main = h('div', { class: 'lot-main' }, description, ...panels)
   const frame = lotFrame([heading.element, side, main], announcer.element)
 
   function introduce(auction: AuctionView): void {
@@ -117,6 +119,7 @@ function lotParts(
       bidding.update(state, auction)
       bids.update(state)
       if (before.auction === undefined) introduce(auction)
+      units.update(state, before)
       offers.update(auction)
       orders.update(auction, state.you)
       terms.update(auction)

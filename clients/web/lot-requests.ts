@@ -14,10 +14,16 @@ import { billWords } from './bill-words.ts'
 import type { LotAction, LotState } from './lot-model.ts'
 import { money } from './money-text.ts'
 import { t } from './text.ts'
-import { isHidden } from './words.ts'
+import { isFalling, isHidden } from './words.ts'
 
 /** Events whose bids one request covers. */
 const historyPage = 500
+
+/** One digit too many, or too few, is the usual slip. */
+function isLargeJump(auction: AuctionView, amount: Amount): boolean {
+  const { askingBid } = auction
+  return askingBid > 0 && (isFalling(auction) ? amount * 10 <= askingBid : amount >= askingBid * 10)
+}
 
 /** The page's state, as its requests see it. */
 export interface LotStore {
@@ -62,14 +68,24 @@ export class LotRequests {
     if (page !== undefined) this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier: after > 0 })
   }
 
-  async bid(amount: Amount, kind: BidKind): Promise<void> {
+  async bid(amount: Amount, kind: BidKind, quantity?: number): Promise<void> {
     const { auction } = this.#store.state()
     const { sealedBids, session } = this.#app
+    if (auction !== undefined && isLargeJump(auction, amount)) {
+      const [bid, asking] = [money(amount, auction.currency), money(auction.askingBid, auction.currency)]
+      const isMeant = await this.#app.ask(t`The asking bid is ${asking}. Do you mean ${bid}?`, t`Bid ${bid}`)
+      if (!isMeant || this.#store.hasLeft()) return
+    }
     this.#store.dispatch({ type: 'bid_sent', bid: { amount, kind } })
     await this.#settle(
       auction !== undefined && isHidden(auction)
         ? sealedBids.commit(this.#auctionId, amount)
-        : session.placeBid({ auctionId: this.#auctionId, amount, kind }),
+        : session.placeBid({
+            auctionId: this.#auctionId,
+            amount,
+            kind,
+            ...(quantity !== undefined && { quantity }),
+          }),
     )
   }
 
@@ -105,10 +121,12 @@ export class LotRequests {
     await this.#settle(this.#app.session.buyNow({ auctionId: this.#auctionId }))
   }
 
-  /** Takes back a sealed bid. */
-  async withdraw(): Promise<void> {
+  /** Takes back a sealed bid; of several, the one at `amount`. */
+  async withdraw(amount?: Amount): Promise<void> {
     this.#store.dispatch({ type: 'bid_sent', bid: { kind: 'exact' } })
-    await this.#settle(this.#app.session.withdrawBid({ auctionId: this.#auctionId }))
+    await this.#settle(
+      this.#app.session.withdrawBid({ auctionId: this.#auctionId, ...(amount !== undefined && { amount }) }),
+    )
   }
 
   async #settle(sent: Promise<BidOutcome>): Promise<void> {

@@ -10,7 +10,7 @@ import { h } from './dom.ts'
 import { money } from './money-text.ts'
 import { type TermRow, termRows, termsList } from './terms-list.ts'
 import { t } from './text.ts'
-import { momentInWords } from './words.ts'
+import { momentInWords, unitsOf } from './words.ts'
 
 export interface LotTerms {
   readonly element: HTMLElement
@@ -29,6 +29,7 @@ export function lotTerms(): LotTerms {
 function rowsOf(auction: AuctionView): TermRow[] {
   const { currency, softClose, extensions } = auction
   const rows: (TermRow | undefined)[] = [
+    ...formatRows(auction),
     [t`Opening bid`, money(auction.openingBid, currency)],
     isEnded(auction) ? undefined : [t`Next bid from`, money(auction.askingBid, currency)],
     auction.buyNow === null ? undefined : [t`Buy now`, money(auction.buyNow, currency)],
@@ -42,6 +43,30 @@ function rowsOf(auction: AuctionView): TermRow[] {
     [t`Sold by`, auction.sellerId],
   ]
   return rows.filter((row) => row !== undefined)
+}
+
+function formatRows(auction: AuctionView): TermRow[] {
+  const { currency, format, formatTerms, schedule } = auction
+  if (schedule !== undefined) {
+    const { floor, step, stepMs } = schedule
+    return [
+      [
+        t`Price falls`,
+        t`By ${money(step, currency)} every ${stepMs / 1_000} s, down to ${money(floor, currency)}`,
+      ],
+    ]
+  }
+  const units = unitsOf(auction)
+  const prices: Readonly<Record<string, string>> = {
+    sealed: t`Your own bid`,
+    pay_as_bid: t`Your own bid`,
+    vickrey: t`The second-highest bid`,
+    uniform: t`The lowest winning bid`,
+    highest_losing: t`The highest losing bid`,
+  }
+  const price = prices[units === undefined ? format : String(formatTerms?.['pricing'] ?? 'uniform')]
+  const rows: TermRow[] = price === undefined ? [] : [[t`If you win, you pay`, price]]
+  return units === undefined ? rows : [[t`Units`, String(units)], ...rows]
 }
 
 function softCloseWords({ anyBid, extensionMs, windowMs }: NonNullable<AuctionView['softClose']>): string {

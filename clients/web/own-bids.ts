@@ -102,10 +102,11 @@ export function ownBids(app: App): OwnBids {
 function runningLine(auction: AuctionView): HTMLElement {
   const { closesAt, currency, id, price, status, you } = auction
   const mark = markOf(you, auction)
-  const state = status === 'open' ? t`Closes ${momentInWords(closesAt)}` : statusInWords(status)
-  const when = you?.maxBid === undefined ? state : `${t`Your bid: ${money(you.maxBid, currency)}`} · ${state}`
+  const when = status === 'open' ? t`Closes ${momentInWords(closesAt)}` : statusInWords(status)
+  const own =
+    you?.maxBid !== undefined && h('span', { class: 'row-note' }, t`Your bid: ${money(you.maxBid, currency)}`)
   return row(id, mark, {
-    title: h('span', { class: 'row-title' }, auction.title),
+    title: h('span', {}, h('span', { class: 'row-title' }, auction.title), h('br'), own),
     amount: h('span', { class: 'row-price' }, price === null ? '' : money(price, currency)),
     when,
   })

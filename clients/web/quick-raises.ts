@@ -4,7 +4,7 @@
  */
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { Amount } from '../../protocol/money.ts'
-import { button, h } from './dom.ts'
+import { button, h, show } from './dom.ts'
 import { shortMoney } from './money-text.ts'
 import { raises } from './raises.ts'
 import { t } from './text.ts'
@@ -21,6 +21,8 @@ export function quickRaises(choose: (amount: Amount) => void): QuickRaises {
     element,
     update(auction, least) {
       const { currency } = auction
+      // A falling price is taken as it is.
+      show(element, auction.schedule === undefined)
       const amounts = raises(auction, least)
       const key = `${currency}${amounts.join()}`
       if (key === drawn) return

@@ -6,6 +6,7 @@
  * Invariant: it is for looking at alone: nothing on it can be pressed.
  * Source: docs/spec.md SALE5, SALE7, PADDLE9.
  */
+import { digitsOf } from '../../protocol/money.ts'
 import './style/desk.css'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
@@ -21,7 +22,7 @@ import { numberOf } from './sale-lots.ts'
 import { SaleVisit } from './sale-visit.ts'
 import { type FrontLot, Saleroom } from './saleroom.ts'
 import { shownLot } from './shown-lot.ts'
-import { t } from './text.ts'
+import { locale, t } from './text.ts'
 
 export function roomPage(app: App, saleId: SaleId): View {
   const title = h('p', { class: 'room-sale' })
@@ -66,11 +67,24 @@ function roomLot(app: App, auctionId: AuctionId, changed: (state: LotState) => v
   )
 }
 
+/** A price in the currencies whose rates the address gives, as `?EUR=0.92`. Rounded: a guide, not an amount to pay. */
+function conversionsOf(amount: number, from: string): string {
+  const units = amount / 10 ** digitsOf(from)
+  return [...new URLSearchParams(location.hash.split('?')[1])]
+    .filter(([currency, rate]) => /^[A-Z]{3}$/.test(currency) && /^\d{1,9}(\.\d+)?$/.test(rate))
+    .map(
+      ([currency, rate]) =>
+        `≈\u00A0${(units * Number(rate)).toLocaleString(locale, { style: 'currency', currency, maximumFractionDigits: 0 })}`,
+    )
+    .join(' · ')
+}
+
 function roomParts(nameOf: (alias: string) => string | undefined) {
   const number = h('p', { class: 'room-number' })
   const title = h('h1', { class: 'room-title' })
   const label = h('p', { class: 'room-label' })
   const price = h('p', { class: 'room-price' })
+  const converted = h('p', { class: 'room-asking' })
   const leader = h('p', { class: 'room-leader' })
   const asking = h('p', { class: 'room-asking' })
   const clock = lotClock()
@@ -82,7 +96,18 @@ function roomParts(nameOf: (alias: string) => string | undefined) {
       'div',
       { class: 'room-parts' },
       picture,
-      h('div', { class: 'room-words' }, number, title, label, price, leader, asking, clock.element),
+      h(
+        'div',
+        { class: 'room-words' },
+        number,
+        title,
+        label,
+        price,
+        converted,
+        leader,
+        asking,
+        clock.element,
+      ),
     ),
     draw(auction: AuctionView, isUnheard: boolean): void {
       const { amount, label: words } = headline(auction, isUnheard)
@@ -91,6 +116,7 @@ function roomParts(nameOf: (alias: string) => string | undefined) {
       setText(title, auction.title)
       setText(label, words)
       setText(price, money(amount, auction.currency))
+      setText(converted, conversionsOf(amount, auction.currency))
       if (drawn !== undefined && drawn.price !== auction.price) flash(price)
       setText(leader, (bidder !== null && bidder !== undefined && nameOf(bidder)) || '')
       const isOpen = auction.status === 'open' && auction.price !== null

@@ -17,11 +17,20 @@ import { Saleroom } from './saleroom.ts'
 import { t } from './text.ts'
 import { sentenceOf } from './words.ts'
 
+/** The lot in front comes over the socket. After this long the catalogue is shown without it. */
+const frontWaitMs = 3_000
+
 export function salePage(app: App, saleId: SaleId): View {
   const visit = new SaleVisit(app, saleId, { changed, happened: (event) => room.happened(event) })
+  let waitsForFront = true
+  const patience = window.setTimeout(stopWaiting, frontWaitMs)
   const front = h('div', { class: 'front-place' })
   const room = new Saleroom(app, visit, {
-    frontOf: (id, follows, noted) => frontLot(app, id, visit, follows, noted),
+    frontOf: (id, follows, noted) =>
+      frontLot(app, id, visit, follows, (state) => {
+        noted(state)
+        stopWaiting()
+      }),
     showFront: (lot) => front.replaceChildren(...(lot === undefined ? [] : [lot.element])),
     arrange,
     showLot(id) {
@@ -44,12 +53,7 @@ export function salePage(app: App, saleId: SaleId): View {
   const main = h('div', { class: 'lot-main' }, terms.element, catalogue.element)
   const body = h('div', { class: 'lot sale', hidden: true }, heading.element, side, main)
   const waiting = h('div', { class: 'lot-waiting placeholder', 'aria-hidden': 'true' })
-  const missing = h(
-    'div',
-    { class: 'empty', role: 'alert', hidden: true },
-    h('p', { class: 'empty-title' }, sentenceOf('sale_not_found')),
-    h('a', { class: 'button', href: hashOf({ page: 'sales' }) }, t`To the sales`),
-  )
+  const missing = missingNotice()
 
   function changed(): void {
     const { sale } = visit
@@ -61,9 +65,16 @@ export function salePage(app: App, saleId: SaleId): View {
     room.refresh()
   }
 
+  function stopWaiting(): void {
+    if (!waitsForFront) return
+    waitsForFront = false
+    arrange()
+  }
+
   function arrange(): void {
-    // Terms and the first lots appear together, so that nothing moves under the reader.
+    // Terms, the lot in front and the first rows appear together, so that nothing moves under the reader.
     if (visit.sale == null || !(room.lots.isComplete || room.lots.all.length > 0)) return
+    if (waitsForFront && front.hasChildNodes()) return
     show(waiting, false)
     show(body, true)
     for (const part of [heading, terms]) part.update(visit.sale, room.lots)
@@ -82,12 +93,22 @@ export function salePage(app: App, saleId: SaleId): View {
     element: h('section', { class: 'page' }, waiting, missing, body),
     title: t`Sale`,
     leave() {
+      window.clearTimeout(patience)
       visit.leave()
       own?.leave()
       room.leave()
       catalogue.leave()
     },
   }
+}
+
+function missingNotice(): HTMLElement {
+  return h(
+    'div',
+    { class: 'empty', role: 'alert', hidden: true },
+    h('p', { class: 'empty-title' }, sentenceOf('sale_not_found')),
+    h('a', { class: 'button', href: hashOf({ page: 'sales' }) }, t`To the sales`),
+  )
 }
 
 /** Whether the reader holds the sale: only those may read its paddles. */

@@ -82,6 +82,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Beside the hammer price': 'Además del precio de remate',
   'Best bid': 'Mejor puja',
   'Bid from the room': 'Puja de la sala',
+  'Bid {0}': 'Pujar {0}',
   Bidder: 'Postor',
   'Bidding limit': 'Límite de puja',
   'Bidding opens': 'Inicio de las pujas',
@@ -91,6 +92,7 @@ export const spanish: Readonly<Record<string, string>> = {
   Both: 'Ambos',
   'Browser notifications': 'Notificaciones del navegador',
   'Buyer’s premium (%)': 'Comisión del comprador (%)',
+  'By {0} every {1} s, down to {2}': '{0} cada {1} s, hasta {2}',
   'CSV or JSON. Required columns: lot, title, opening. Optional: description, low, high, reserve, tags, images.':
     'CSV o JSON. Columnas obligatorias: lot, title, opening. Opcionales: description, low, high, reserve, tags, images.',
   'Catalogue file': 'Archivo del catálogo',
@@ -120,6 +122,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Hammer price only': 'Solo el precio de remate',
   'Highest price': 'Mayor precio',
   House: 'Casa',
+  'If you win, you pay': 'Si ganas, pagas',
   Import: 'Importar',
   'Import a catalogue': 'Importar un catálogo',
   Imported: 'Importado',
@@ -162,6 +165,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Press “Watch” on a lot to keep it here, in this browser.':
     'Pulsa «Seguir» en un lote para guardarlo aquí, en este navegador.',
   'Previous picture': 'Foto anterior',
+  'Price falls': 'El precio baja',
+  'Price per unit': 'Precio por unidad',
   'Profile and notifications': 'Perfil y notificaciones',
   Ready: 'Listo',
   Reason: 'Motivo',
@@ -193,14 +198,19 @@ export const spanish: Readonly<Record<string, string>> = {
   Tag: 'Etiqueta',
   'Tax (%)': 'Impuesto (%)',
   'Tax applies to': 'El impuesto se aplica a',
+  'The asking bid is {0}. Do you mean {1}?': 'Se pide {0}. ¿Quieres pujar {1}?',
   'The browser refused. Allow notifications for this site and try again.':
     'El navegador lo rechazó. Permite las notificaciones de este sitio e inténtalo de nuevo.',
   'The file has changed. Choose it again.': 'El archivo cambió. Vuelve a elegirlo.',
   'The file is larger than 32 MB. Split it.': 'El archivo supera los 32 MB. Divídelo.',
+  'The first bid wins, at the price of that moment.': 'Gana la primera puja, al precio de ese momento.',
+  'The highest losing bid': 'La mayor puja perdedora',
   'The house posts notifications to the addresses that you add here.':
     'La casa envía notificaciones a las direcciones que añadas aquí.',
   'The import stopped. Run it again to add the rest.':
     'La importación se detuvo. Repítela para añadir el resto.',
+  'The lowest winning bid': 'La menor puja ganadora',
+  'The second-highest bid': 'La segunda puja más alta',
   'There are more. See them all with “martillo notifications dead list”.':
     'Hay más. Consúltalas con «martillo notifications dead list».',
   'This link is used, expired, or for another machine. Get a new one with “martillo token”.':
@@ -221,6 +231,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'No tienes acceso a esta página. Pide un enlace de acceso al operador.',
   'You have no sales yet. Create one below.': 'Todavía no tienes remates. Crea uno abajo.',
   'Your bid: {0}': 'Tu puja: {0}',
+  'Your own bid': 'Tu propia puja',
   Zoom: 'Ampliar',
   bid: 'pujar',
   'Bidder {0}': 'Postor {0}',
@@ -847,7 +858,7 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} lots': '{0} lotes',
   '{0} of what is above {1}': '{0} de lo que pase de {1}',
   '{0} of {1} lots over, {2} sold for {3} together':
-    '{0} de {1} lotes terminados, {2} vendidos por {3} en total',
+    'Lotes terminados: {0} de {1}; vendidos: {2}, por {3} en total',
   '{0} tax on {1}': '{0} de impuestos sobre {1}',
   '{0} times': '{0} veces',
   '{0} waits for approval': '{0} espera aprobación',
@@ -857,6 +868,6 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0} your {1}': '{0} tu {1}',
   '{0}, the latest first': '{0}, primero lo último',
   '{0}, to {1}': '{0}, para {1}',
-  '{0}, {1} of them over': '{0}, {1} de ellos terminados',
+  '{0}, {1} of them over': '{0}; terminados: {1}',
   '{0}: {1} left of its limit.': '{0}: le quedan {1} de su límite.',
 }

@@ -142,9 +142,12 @@ export function bidsInWords(
   return count === 0 ? t`No bids yet` : count === 1 ? t`1 bid` : t`${count} bids`
 }
 
+/** Made once: that costs far more than using it, and a busy lot shows its dates at every bid. */
+let momentFormat: Intl.DateTimeFormat | undefined
+
 /** A date with its time, in the reader's own language and zone, which is named. */
 export function momentInWords(atMs: number): string {
-  return new Date(atMs).toLocaleString(locale, {
+  momentFormat ??= new Intl.DateTimeFormat(locale, {
     year: 'numeric',
     month: 'short',
     day: 'numeric',
@@ -152,6 +155,7 @@ export function momentInWords(atMs: number): string {
     minute: '2-digit',
     timeZoneName: 'short',
   })
+  return momentFormat.format(atMs)
 }
 
 /** A time of today to the second, in the reader's own language and zone. */
@@ -163,4 +167,10 @@ export function timeInWords(atMs: number): string {
 export function aliasInWords(alias: string): string {
   const number = /^bidder-(\d+)$/.exec(alias)?.[1]
   return number === undefined ? alias : t`Bidder ${number}`
+}
+
+/** How many units are for sale; `undefined` where one thing is. */
+export function unitsOf({ formatTerms }: Pick<AuctionView, 'formatTerms'>): number | undefined {
+  const quantity = formatTerms?.['quantity']
+  return typeof quantity === 'number' ? quantity : undefined
 }

@@ -1,7 +1,7 @@
 /**
  * Lists of auctions: by creation, by deadline, by who has bid in them.
  *
- * Leaves order and cursors to the cluster. Invariant: a page is without the `item` of each auction, and ends early with a `next` once
+ * Leaves order and cursors to the cluster. Invariant: a page is without the description of each auction, and ends early with a `next` once
  * it has `pageBytesMax`; nobody reads the bids of another.
  * Source: docs/protocol.md, "HTTP"; docs/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
@@ -9,6 +9,7 @@
 import type { AuctionsBody } from '../../protocol/http-answers.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { pageBytesMax } from '../../protocol/limits.ts'
+import { detailsOf, thumbnailOf } from '../../protocol/lot-details.ts'
 import { hasWords, searchTextOf } from '../../protocol/search.ts'
 import { type AuctionView, type Cluster, reads, type Standing } from '../../state-cluster/index.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
@@ -34,13 +35,22 @@ interface Found {
   readonly next?: string
   /** Where a filter left some out: how many were read. */
   readonly scanned?: number
+  /** Of descriptions that were looked into. They count towards the size of the page, which bounds the work. */
+  readonly parsedBytes?: number
+}
+
+const brief = ({ allocations: _all, item: _item, ...view }: AuctionView): AuctionView => view
+
+function pictured(view: AuctionView): AuctionView {
+  const image = detailsOf(wireView(view).item).images?.[0]
+  return { ...brief(view), ...(image && { item: JSON.stringify({ images: [{ url: thumbnailOf(image) }] }) }) }
 }
 
 export async function listAuctions(
   cluster: Cluster,
   { query }: Call<HttpQueryOf<'auctions'>>,
 ): Promise<HttpAnswer> {
-  const { currency, order, q, status, tag, ...part } = query
+  const { currency, item, order, q, status, tag, ...part } = query
   if (order !== undefined && (status ?? 'open') !== 'open')
     return invalid('order=closing has open auctions alone: leave status out')
   const tagged = tag === undefined ? {} : { tag }
@@ -52,7 +62,13 @@ export async function listAuctions(
       order === 'closing'
         ? await cluster.read(reads.closing, { ...one, ...tagged })
         : await cluster.read(reads.auctions, { ...one, ...tagged, ...(status && { status }) })
-    return { ...rest, auctions: auctions.filter(fits).map((view) => [view]), scanned: auctions.length }
+    const parsed = (q ?? item) === undefined ? [] : auctions
+    return {
+      ...rest,
+      auctions: auctions.filter(fits).map((view) => [item === undefined ? brief(view) : pictured(view)]),
+      scanned: auctions.length,
+      parsedBytes: parsed.reduce((sum, view) => sum + (view.item?.length ?? 0), 0),
+    }
   })
   return jsonAnswer(200, page)
 }
@@ -62,7 +78,7 @@ export async function listOwnBids(cluster: Cluster, call: Call<HttpQueryOf<'ownB
   const { subject: bidderId } = identityOf(call)
   const page = await pageOf(call.query, async (one) => {
     const { auctions, ...rest } = await cluster.read(reads.ownBids, { ...one, bidderId })
-    return { ...rest, auctions: auctions.map(({ auction, you }) => [auction, you]) }
+    return { ...rest, auctions: auctions.map(({ auction, you }) => [brief(auction), you]) }
   })
   return jsonAnswer(200, page)
 }
@@ -77,12 +93,11 @@ async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promis
   do {
     const limit = Math.min(listedAtOnce, asked.limit - auctions.length)
     const part = await read({ limit, ...(next !== undefined && { after: next }) })
-    const entries = part.auctions.map(([{ allocations: _all, item: _item, ...view }, you]) =>
-      wireView(view, you),
-    )
+    const entries = part.auctions.map(([view, you]) => wireView(view, you))
     auctions.push(...entries)
     // Only a page of several parts can grow beyond the bound.
     if (asked.limit > listedAtOnce) bytes += JSON.stringify(entries).length
+    bytes += part.parsedBytes ?? 0
     next = part.next
     isWhole = (part.scanned ?? entries.length) === limit
     parts += 1

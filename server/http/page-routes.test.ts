@@ -137,13 +137,16 @@ it('PAGE2 a profile is for its buyer and operators, servers and dead letters for
 
 it('PAGE8 a search reads a bounded part for each page, and misses nothing', async () => {
   const { house } = await open()
-  const item = { description: 'Un violín de Cremona' }
+  const item = {
+    description: 'Un violín de Cremona',
+    images: [{ url: '/pictures/a.jpg', thumbnail: '/pictures/b.jpg' }],
+  }
   for (let at = 0; at < 12; at++) await house.createAuction(at % 2 === 0 ? { item } : { currency: 'EUR' })
   const id = await house.createAuction({ item, currency: 'EUR' })
-  const path = '/auctions?q=cremona+VIOLIN&currency=EUR&limit=1'
+  const path = '/auctions?q=cremona+VIOLIN&currency=EUR&limit=1&item=picture'
   const { auctions, next } = (await house.ask(path)).body
   expect(auctions).toEqual([])
-  expect(
-    (await house.ask(`${path}&after=${encodeURIComponent(String(next))}`)).body['auctions'],
-  ).toMatchObject([{ id }])
+  expect((await house.ask(`${path}&after=${encodeURIComponent(String(next))}`)).body['auctions']).toEqual([
+    expect.objectContaining({ id, item: { images: [{ url: '/pictures/b.jpg' }] } }),
+  ])
 })

@@ -122,7 +122,6 @@ async function rehearseOne(
   // In time, registering and connecting must not delay a bid.
   if (dayTakesMs !== undefined)
     for (const { bidder } of recorded.bids) await bidders.with(bidder, (session) => session.opened())
-  const openedMs = systemClock.monotonicMs()
   const { id: auctionId } = await http.createAuction({
     title: clip(plain(`${recorded.item} (${recorded.id})`).trim(), titleLengthMax),
     tags: ['rehearsal'],
@@ -132,6 +131,8 @@ async function rehearseOne(
     ...(increments === undefined ? {} : { increments }),
     ...rules.termsOf(recorded),
   })
+  // Counted from the answer, so that no bid comes earlier than it was recorded.
+  const openedMs = systemClock.monotonicMs()
   const placed = await placeAll(recorded.bids, bidders, async (session, { amount, time }) => {
     if (dayTakesMs !== undefined) await untilMoment(openedMs + time * dayTakesMs, signal)
     onBid()

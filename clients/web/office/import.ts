@@ -84,7 +84,7 @@ function importFields({ closesEveryMs = 30_000, currency }: SaleBody) {
       }
     }
   }
-  return { elements: [side(file, pictures), side(opens, minutes, every, soft)], reader }
+  return { elements: [side(file, pictures), side(opens, minutes), side(every, soft)], reader }
 }
 
 /** Lines with faults come first. `outcomes` are by lot number. */
