@@ -10,7 +10,7 @@ export {
   readManifest,
   sha256Of,
 } from './drawing.ts'
-export { csvField, isFormula } from './formats/csv.ts'
+export { csvField } from './formats/csv.ts'
 export { formats, reports } from './registry.ts'
 export type { Report, ReportFormat } from './report.ts'
 export { type Period, type ReadPage, ReportError } from './rows.ts'

@@ -27,6 +27,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     cluster.propose = () => new Promise((settle) => outcomes.push(settle))
     const backlog = new Backlog(clock)
     const context = {
+      config: {},
       admission: { bid: () => 0, worked: () => {} },
       backlog,
       clock,

@@ -869,7 +869,9 @@ describe('registration', () => {
     expect(again.body).toMatchObject({ id })
     expect((await remove(id, own.operatorToken)).status).toBe(204)
     expect(await own.cluster.read(reads.buyer, { buyerId: id as SubjectId })).toBeUndefined()
-    expect((await own.ask('/buyers/x', { method: 'OPTIONS' })).headers.get('allow')).toBe('DELETE, OPTIONS')
+    expect((await own.ask('/buyers/x', { method: 'OPTIONS' })).headers.get('allow')).toBe(
+      'GET, DELETE, HEAD, OPTIONS',
+    )
     await own.close()
   })
 
