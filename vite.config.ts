@@ -21,7 +21,14 @@ export default defineConfig({
     rollupOptions: {
       input: ['clients/web/index.html', 'clients/web/docs/index.html'],
       // Code that later views share would otherwise split the first load into dozens of files, which compress badly.
-      output: { codeSplitting: { groups: [{ name: 'first', tags: ['$initial'], test: /(?<!main)\.ts$/ }] } },
+      output: {
+        codeSplitting: {
+          groups: [
+            { name: 'first', tags: ['$initial'], test: /(?<!main)\.ts$/ },
+            { name: 'sale', test: /web\/(sale-(page|lots|feed)|saleroom)\.ts$/ },
+          ],
+        },
+      },
     },
   },
   server: {

@@ -26,7 +26,14 @@ await onStage({ house: ['--after-sale'] }, async (house, browser) => {
     let count = 0
     for await (const { name, page } of visit(browser, house.url, views, look)) {
       for (const finding of await findingsOn(page)) found.push(`${name}: ${finding}`)
-      await page.screenshot({ path: join(folder, `${name}-${label}.png`), fullPage: name !== 'gallery' })
+      // Rows and cards are drawn only near the screen, so the screen grows to the page.
+      const height = await page.evaluate<number>('document.documentElement.scrollHeight')
+      if (name !== 'gallery') await page.setViewportSize({ ...look.viewport, height })
+      await page.evaluate(
+        '(async () => { for (const _ of Array(5)) await new Promise(requestAnimationFrame) })()',
+      )
+      await page.screenshot({ path: join(folder, `${name}-${label}.png`) })
+      await page.setViewportSize(look.viewport)
       count += 1
     }
     check(

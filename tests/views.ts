@@ -161,6 +161,10 @@ export async function* visit(browser: Browser, url: string, views: Views, look: 
       const text = page.getByText(look.locale === 'en-US' ? english : spanish)
       await text.filter({ visible: true }).first().waitFor()
       await page.locator('[aria-busy=true]').first().waitFor({ state: 'detached' })
+      if (name === 'lot') {
+        await page.locator('#bids-title').scrollIntoViewIfNeeded()
+        await page.locator('.chart canvas').waitFor()
+      }
       await page.evaluate('scrollTo(0, 0)')
       yield { name, page }
     }

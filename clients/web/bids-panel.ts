@@ -1,6 +1,6 @@
 /**
  * The bids of an auction: chart, list, and a button for earlier ones.
- * Invariant: the chart is loaded once there are two bids to join; a panel that has left loads and draws nothing.
+ * Invariant: the chart is loaded once there are two bids to join and it is near the screen; a panel that has left loads and draws nothing.
  */
 import { isEnded } from '../core/index.ts'
 import { button, h, show } from './dom.ts'
@@ -60,6 +60,21 @@ function lazyChart(serverNowMs: () => number) {
   let latest: LotState | undefined
   let chart: PriceChart | undefined
   let hasLeft = false
+  let isNear = false
+  const nearing = new IntersectionObserver(
+    (entries) => {
+      isNear = entries.at(-1)?.isIntersecting === true
+      refresh()
+    },
+    { rootMargin: '200px' },
+  )
+  nearing.observe(element)
+
+  function refresh(): void {
+    if (!isNear || latest?.auction === undefined || latest.history.length < 2) return
+    if (chart === undefined) void load(latest.auction.currency)
+    else draw()
+  }
 
   function draw(): void {
     if (latest?.auction === undefined) return
@@ -83,12 +98,11 @@ function lazyChart(serverNowMs: () => number) {
       const isNews =
         state.history !== latest?.history || state.auction?.bidCount !== latest?.auction?.bidCount
       latest = state
-      if (!isNews || state.auction === undefined || state.history.length < 2) return
-      if (chart === undefined) void load(state.auction.currency)
-      else draw()
+      if (isNews) refresh()
     },
     leave(): void {
       hasLeft = true
+      nearing.disconnect()
       chart?.leave()
     },
   }

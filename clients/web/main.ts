@@ -5,6 +5,8 @@
  */
 
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
+import { money } from './money-text.ts'
+import { momentInWords } from './words.ts'
 import '@fontsource-variable/inter/wght.css'
 import '@fontsource-variable/newsreader/wght.css'
 import './style/index.css'
@@ -167,6 +169,9 @@ applyTheme()
 frame()
 document.getElementById('footer')?.replaceChildren(footer())
 render()
+// The first use of `Intl` loads locale data. Do that while the first requests are on their way, not when they are answered.
+money(0, 'USD')
+momentInWords(0)
 window.addEventListener('hashchange', () => {
   isLinked = takeLink()
   if (isLinked) reconnect()

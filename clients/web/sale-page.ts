@@ -23,7 +23,7 @@ const frontWaitMs = 3_000
 export function salePage(app: App, saleId: SaleId): View {
   const visit = new SaleVisit(app, saleId, { changed, happened: (event) => room.happened(event) })
   let waitsForFront = true
-  const patience = window.setTimeout(stopWaiting, frontWaitMs)
+  let patience = window.setTimeout(stopWaiting, frontWaitMs)
   const front = h('div', { class: 'front-place' })
   const room = new Saleroom(app, visit, {
     frontOf: (id, follows, noted) =>
@@ -68,7 +68,9 @@ export function salePage(app: App, saleId: SaleId): View {
   function stopWaiting(): void {
     if (!waitsForFront) return
     waitsForFront = false
-    arrange()
+    window.clearTimeout(patience)
+    // In a task of its own, so that input is handled in between.
+    patience = window.setTimeout(arrange)
   }
 
   function arrange(): void {

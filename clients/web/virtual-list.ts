@@ -9,6 +9,8 @@ import { h, setAttribute } from './dom.ts'
 
 /** Rows kept above and below the screen. */
 const spareRows = 4
+/** Rows created at once. After a jump the screen fills over a few frames, and none of them is long. */
+const newRowsMax = 2
 
 export interface VirtualRow {
   readonly element: HTMLElement
@@ -21,14 +23,16 @@ export class VirtualList<Key, Row extends VirtualRow> {
   readonly rows = new Map<Key, Row>()
   readonly #rowOf: (key: Key) => Row
   readonly #ending = new AbortController()
-  readonly #resized = new ResizeObserver(() => this.#draw())
+  readonly #resized = new ResizeObserver(() => this.#drawSoon())
   #keys: readonly Key[] = []
+  #frame = 0
 
   constructor(label: string, rowOf: (key: Key) => Row) {
     this.element = h('ol', { class: 'rows virtual', 'aria-label': label, hidden: true })
     this.#rowOf = rowOf
-    for (const type of ['scroll', 'resize', 'focusin'])
-      window.addEventListener(type, () => this.#draw(), { passive: true, signal: this.#ending.signal })
+    const options = { passive: true, signal: this.#ending.signal }
+    for (const type of ['scroll', 'resize']) window.addEventListener(type, () => this.#drawSoon(), options)
+    this.element.addEventListener('focusin', () => this.#draw(), options)
     this.#resized.observe(this.element)
   }
 
@@ -50,6 +54,7 @@ export class VirtualList<Key, Row extends VirtualRow> {
 
   leave(): void {
     this.#ending.abort()
+    cancelAnimationFrame(this.#frame)
     this.#resized.disconnect()
     for (const row of this.rows.values()) row.leave()
   }
@@ -62,13 +67,31 @@ export class VirtualList<Key, Row extends VirtualRow> {
     const rowHeight = height / count
     const length = Math.ceil(window.innerHeight / rowHeight) + 2 * spareRows
     const first = Math.max(0, Math.min(Math.floor(-top / rowHeight) - spareRows, count - length))
-    const wanted = new Set(Array.from({ length }, (_, at) => first + at))
+    // A list that starts below the screen needs only its first rows, for Tab to find.
+    const near = Array.from(
+      { length: Math.min(count, top > window.innerHeight ? 2 : length) },
+      (_, at) => first + at,
+    )
+    const middle = (window.innerHeight / 2 - top) / rowHeight
+    const later = near
+      .filter((at) => !this.rows.has(this.#keys[at] as Key))
+      .sort((a, b) => Math.abs(a - middle) - Math.abs(b - middle))
+      .slice(newRowsMax)
+    if (later.length > 0) this.#drawSoon()
+    const wanted = new Set(near.filter((at) => !later.includes(at)))
     for (const [key, { element }] of this.rows) {
       if (!element.contains(document.activeElement)) continue
       const at = this.#keys.indexOf(key)
-      for (const near of [at - 1, at, at + 1]) wanted.add(near)
+      for (const beside of [at - 1, at, at + 1]) wanted.add(beside)
     }
     return [...wanted].filter((at) => at >= 0 && at < count).sort((a, b) => a - b)
+  }
+
+  #drawSoon(): void {
+    this.#frame ||= requestAnimationFrame(() => {
+      this.#frame = 0
+      this.#draw()
+    })
   }
 
   #draw(): void {

@@ -3,7 +3,9 @@
  *
  * Invariant: both end with the command, whose exit code is 1 if any check failed. Source: docs/web.md, "Measurements".
  */
+
 import { chmodSync, mkdirSync } from 'node:fs'
+import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
 import { type Browser, openChromium } from '../../tests/browser.ts'
 import { type House, removeFolder, root, startHouse, temporaryFolder } from '../../tests/processes.ts'
@@ -20,6 +22,7 @@ export async function onStage(
   try {
     house = await startHouse({ dataDir, args: args.house ?? [] })
     await play(house, browser)
+    console.log(`load average ${loadavg()[0]?.toFixed(1)} on ${availableParallelism()} processors`)
   } finally {
     await browser.close()
     await house?.stop()
