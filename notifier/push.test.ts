@@ -6,10 +6,17 @@ import { notifierConfig } from './config.ts'
 import { withPush } from './push.ts'
 import type { Post } from './webhook.ts'
 
-const keys = { p256dh: createECDH('prime256v1').generateKeys('base64url'), auth: randomBytes(16).toString('base64url') }
+const keys = {
+  p256dh: createECDH('prime256v1').generateKeys('base64url'),
+  auth: randomBytes(16).toString('base64url'),
+}
 const pushOn = { MARTILLO_PUSH_CONTACT: 'mailto:ops@example.com' }
 
-async function sentTo(endpoint: string, env: Record<string, string> = pushOn, given = keys): Promise<string[]> {
+async function sentTo(
+  endpoint: string,
+  env: Record<string, string> = pushOn,
+  given = keys,
+): Promise<string[]> {
   const sent: string[] = []
   const post = (one: Post) => {
     sent.push(one.endpoint)
@@ -28,6 +35,11 @@ it('PUSH1 only configured services get a message, and never the keys', async () 
   expect(await sentTo(known)).toEqual([known])
   expect(await sentTo(known, {})).toEqual([])
   expect(await sentTo(known, pushOn, { ...keys, p256dh: 'A'.repeat(87) })).toEqual([])
-  for (const host of ['xpush.apple.com', 'push.apple.com.example.com', 'push.apple.com:22', 'example.com/.push.apple.com'])
+  for (const host of [
+    'xpush.apple.com',
+    'push.apple.com.example.com',
+    'push.apple.com:22',
+    'example.com/.push.apple.com',
+  ])
     expect(await sentTo(`https://${host}/1`), host).toEqual([])
 })

@@ -25,6 +25,7 @@ import { type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
 import { Admission } from './access/admission.ts'
 import type { Tokens } from './access/auth.ts'
 import { keepOperatorToken, operatorFile } from './access/secrets.ts'
+import { Arrivals } from './arrivals.ts'
 import { Backlog } from './backlog.ts'
 import { openEdge } from './carrier/open-edge.ts'
 import type { Edge, EdgeHandlers } from './carrier/socket.ts'
@@ -132,6 +133,7 @@ class Server {
   readonly #groups: readonly GroupDuties[]
   /** For what clients hear of the time. */
   readonly #houseTime: HouseTime
+  readonly #arrivals: Arrivals
   readonly #revocations: Revocations
   /** Bids and orders in progress. */
   readonly #bids: Tally
@@ -161,6 +163,14 @@ class Server {
     this.#backlog = new Backlog(clock)
     this.#following = new Following(options.traces ?? passingTraces, clock)
     this.#houseTime = new HouseTime(clock)
+    const serverId = config.serverId as ServerId
+    this.#arrivals = new Arrivals({
+      cluster,
+      clock,
+      serverId,
+      houseTime: this.#houseTime,
+      fault: this.#fault,
+    })
     this.#metrics = serverMetrics(options.metrics, {
       sockets: () => this.#gateway.sessionCount,
       subscriptions: () => this.#fanOut.subscriptionCount,
@@ -201,7 +211,7 @@ class Server {
     const { config, logger } = this.#options
     this.#endFeeds = this.#groups.map((group) => this.#follow(group))
     try {
-      await this.#revocations.look()
+      await Promise.all([this.#revocations.look(), this.#arrivals.look()])
       await warmUp(this.#tokens)
       const { serverTlsCert: certFile, serverTlsKey: keyFile } = config
       const tls =
@@ -294,6 +304,7 @@ class Server {
         ...shared,
         cluster,
         commands,
+        arrivals: this.#arrivals,
         following: this.#following,
         limits: config,
       }),
@@ -315,7 +326,7 @@ class Server {
       groupId,
       // The groups of a house keep the same time; one is enough.
       ...(groupId === cluster.groups[0] && {
-        stamped: (stampMs: number, heardMs: number) => this.#houseTime.stamped(stampMs, heardMs),
+        stamped: this.#houseTime.stamped.bind(this.#houseTime),
       }),
       fault: this.#fault,
       // Buyers live in the first group; the others cannot tell who has a webhook.
@@ -358,6 +369,7 @@ class Server {
         registry,
         notifications: this.#options.notifications,
         logger: this.#options.logger,
+        arrivals: this.#arrivals,
         backlog: this.#backlog,
         isDraining: () => this.#isDraining,
         revoked: () => this.#revocations.look(),

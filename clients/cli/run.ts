@@ -18,6 +18,7 @@ import { addExamples } from './examples.ts'
 import { registerExchangeVerbs } from './exchange.ts'
 import { exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson } from './io.ts'
+import { registerLedgerVerbs } from './ledger.ts'
 import { registerListenVerb } from './listen.ts'
 import { registerMarketVerbs } from './market.ts'
 import { registerHouseVerbs } from './operator.ts'
@@ -47,6 +48,7 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerOrderVerbs(program, io)
   registerExchangeVerbs(program, io)
   registerAfterSaleVerbs(program, io)
+  registerLedgerVerbs(program, io)
   registerHouseVerbs(program, io)
   registerReportVerbs(program, io)
   registerRehearseVerb(program, io)

@@ -80,10 +80,11 @@ function lotParts(
   const units = unitBids(app, requests)
   const terms = lotTerms()
   const announcer = priceAnnouncer()
+  const receipt = h('a', { class: 'button', href: `#/receipt/${auctionId}`, hidden: true }, t`Your receipt`)
   const side = h(
     'div',
     { class: 'lot-side' },
-    ...[said.element, bidding.element, orders.element, paddle?.element, desk?.element],
+    ...[said.element, bidding.element, orders.element, paddle?.element, desk?.element, receipt],
   )
   const panels = [units, offers, bids, terms].map(({ element }) => element)
   const main = h('div', { class: 'lot-main' }, description, ...panels)
@@ -123,6 +124,7 @@ function lotParts(
       offers.update(auction)
       orders.update(auction, state.you)
       terms.update(auction)
+      show(receipt, (state.you?.status ?? 'none') !== 'none')
       drawDesk(auction)
       // An answer may have changed what the bidder owes, or say that it is no longer admitted.
       if (state.outcome !== undefined && state.outcome !== before.outcome) visit?.look()

@@ -37,10 +37,12 @@ export type Route =
   | { readonly page: 'account' }
   | { readonly page: 'order'; readonly id: string }
   | { readonly page: 'markets' }
+  | { readonly page: 'verify' }
+  | { readonly page: 'audit' | 'receipt'; readonly id: string }
   | { readonly page: 'book'; readonly id: string }
 
-const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order', 'manage'] as const
-const withoutId = ['sales', 'markets', 'sell', 'account', 'watching', 'office', 'house'] as const
+const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order', 'manage', 'audit', 'receipt'] as const
+const withoutId = ['sales', 'markets', 'sell', 'account', 'watching', 'office', 'house', 'verify'] as const
 
 const tagLengthMax = 64
 
@@ -65,6 +67,7 @@ export function routeOf(hash: string): Route {
   }
   const plain = withoutId.find((one) => one === page)
   if (plain !== undefined) return { page: plain }
+  if (page === 'audit') return { page, id: '' }
   return { page: 'list', filter: filterOf(new URLSearchParams(query)) }
 }
 

@@ -15,7 +15,8 @@ const listed = {
 const others = readdirSync(folder)
   .flatMap((file) => /^(.+)\.md$/.exec(file)?.[1] ?? [])
   .filter((page) => !Object.values(listed).flat().includes(page))
-const titleOf = (page: string): string => /^# (.+)/m.exec(readFileSync(new URL(`${page}.md`, folder), 'utf8'))?.[1] ?? page
+const titleOf = (page: string): string =>
+  /^# (.+)/m.exec(readFileSync(new URL(`${page}.md`, folder), 'utf8'))?.[1] ?? page
 
 export default defineConfig({
   title: 'Martillo',
@@ -31,7 +32,13 @@ export default defineConfig({
     html: false,
     attrs: { disable: true },
     // The same anchors as on a forge, where the pages are read too.
-    anchor: { slugify: (title) => title.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-') },
+    anchor: {
+      slugify: (title) =>
+        title
+          .toLowerCase()
+          .replace(/[^\p{L}\p{N} _-]/gu, '')
+          .replaceAll(' ', '-'),
+    },
     config(markdown) {
       // Files outside docs/ are not on the site: links to them become plain text.
       markdown.core.ruler.push('source-links', ({ tokens }) => {

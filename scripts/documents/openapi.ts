@@ -13,6 +13,7 @@ import * as httpAnswers from '../../protocol/http-answers.ts'
 import { type HttpBodyName, httpBodies } from '../../protocol/http-bodies.ts'
 import { httpQueries } from '../../protocol/http-queries.ts'
 import { idShape } from '../../protocol/ids.ts'
+import * as ledgerAnswers from '../../protocol/ledger/answers.ts'
 import {
   eventTypeOf,
   type NotificationKind,
@@ -41,6 +42,7 @@ const answers = {
   ...exportedSchemas(saleAnswers),
   ...exportedSchemas(pageAnswers),
   ...exportedSchemas(afterSale),
+  ...exportedSchemas(ledgerAnswers),
   ...exportedSchemas(exchangeAnswers),
 }
 const kinds = Object.keys(notificationKinds) as NotificationKind[]
@@ -125,14 +127,18 @@ function described(operation: Operation, responses: Json): Json {
 function parametersOf({ body, isConditional, parts, path, query }: Operation): Json[] {
   const named = [...path.matchAll(/:(\w+)/g)].map(([, name = '']) => {
     const words = parts?.[name]
-    const schema = words === undefined ? { pattern: idShape.source } : { enum: words }
+    const schema =
+      words === undefined ? { pattern: name === 'rest' ? '^[0-9px./]+$' : idShape.source } : { enum: words }
     return { name, in: 'path', required: true, schema: { type: 'string', ...schema } }
   })
   const asked = query === undefined ? {} : schemaOf(httpQueries[query], 'output', 'open')
   const fields = Object.entries((asked['properties'] ?? {}) as Record<string, Json>)
+  const needed =
+    (query && httpQueries[query].safeParse({}).error?.issues.map(({ path: [name] }) => name)) ?? []
   const given = fields.map(([name, { description, ...schema }]) => ({
     name,
     in: 'query',
+    ...(needed.includes(name) && { required: true }),
     ...(description !== undefined && { description }),
     schema,
   }))
@@ -171,12 +177,13 @@ function requestOf(body: HttpBodyName): Json {
 const filesOf = (types: readonly string[]): Json =>
   Object.fromEntries(types.map((type) => [type, { schema: { type: 'string', format: 'binary' } }]))
 
-function answerOf({ answer, headers, mediaTypes, status, summary }: Operation): Json {
+function answerOf({ answer, headers, isBinary, mediaTypes, status, summary }: Operation): Json {
   const description = status === 101 ? 'The connection is a WebSocket from now on' : summary
   const given = headers && {
     headers: Object.fromEntries(headers.map((name) => [name, { schema: { type: 'string' } }])),
   }
   if (mediaTypes !== undefined) return { description, ...given, content: filesOf(mediaTypes) }
+  if (isBinary) return { description, content: { 'application/octet-stream': {} } }
   if (answer === undefined) {
     const isText = status === 200
     return {
