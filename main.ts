@@ -32,6 +32,7 @@ const shell: Shell = {
   serving() {
     stopsItself = true
   },
+  loadEnv: (file) => process.loadEnvFile(file),
   exit: (code) => process.exit(code),
 }
 

@@ -7,7 +7,7 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { notifierConfig, startNotifier } from '../notifier/index.ts'
+import { notifierConfig, startNotifier, visitDeadLetters } from '../notifier/index.ts'
 import { choice, configSection, integer, type LoadedConfig } from '../runtime/config.ts'
 import { loggedTraces } from '../runtime/logged-traces.ts'
 import { logLevels } from '../runtime/logger.ts'
@@ -66,7 +66,7 @@ Martillo is open at ${url}
       ? ''
       : `
   run it  ${signIn}
-          signs a browser in as the operator, for 12 hours`
+          opens the back office; works once, on this machine, within 10 minutes`
   }
   sell    npx martillo auction create --title "A ship's clock" --opening 10
   bid     npx martillo bid ID 12.50
@@ -133,7 +133,7 @@ async function startHouse(
     stopDeadlineMs: deadlines.stopDeadlineMs + drainGraceMs,
     start: () =>
       startServer({
-        config: config.server,
+        config: { ...config.server, pictures: config.server.pictures ?? join(dataDir, 'pictures') },
         cluster,
         clock,
         random: Math.random,
@@ -141,6 +141,10 @@ async function startHouse(
         metrics,
         sink: notifier.sink,
         webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
+        notifications: {
+          pushKey: notifier.pushKey,
+          visitDeadLetters: visitDeadLetters({ config: config.notifier, dataFolder: dataDir, clock }),
+        },
         webDir,
         traces: tracesOf('server'),
         searchLogs: houseLogs(options.logs, () => config.process.healthToken),

@@ -9,7 +9,14 @@
 
 import { randomBytes } from 'node:crypto'
 import { startHeartbeats } from '../monitor/index.ts'
-import { notifierConfig, openSink, sharedWebhookKey, webhookSecretOf } from '../notifier/index.ts'
+import {
+  notifierConfig,
+  openSink,
+  pushKeyOf,
+  sharedWebhookKey,
+  visitDeadLetters,
+  webhookSecretOf,
+} from '../notifier/index.ts'
 import type { ServerId } from '../protocol/ids.ts'
 import { ConfigError, type LoadedConfig } from '../runtime/config.ts'
 import { loggedTraces } from '../runtime/logged-traces.ts'
@@ -202,7 +209,17 @@ function serverOptions(
     metrics,
     webDir,
     traces: loggedTraces(traces, logger, clock),
-    ...(sink === undefined ? {} : { sink }),
+    ...(sink !== undefined && {
+      sink,
+      notifications: {
+        pushKey: pushKeyOf(config.notifier, key),
+        visitDeadLetters: visitDeadLetters({
+          config: config.notifier,
+          dataFolder: config.server.dataDir,
+          clock,
+        }),
+      },
+    }),
     ...(key === undefined ? {} : { webhookSecretOf: (buyerId) => webhookSecretOf(key, buyerId) }),
   }
 }

@@ -45,6 +45,8 @@ export const testPackages = [
   'msgpackr',
   'node:*',
   'pg',
+  'commander',
+  'oidc-provider',
   'playwright-core',
   'publint',
   'standardwebhooks',

@@ -39,6 +39,7 @@ import type { OrderDesk } from './http/after-sale-routes.ts'
 import { clusterFault } from './http/answers.ts'
 import { ExportPace } from './http/export-pace.ts'
 import { Http } from './http/http.ts'
+import type { Notifications } from './http/notification-routes.ts'
 import { loadPages, type Pages } from './http/pages.ts'
 import type { SearchLogs } from './http/report-routes.ts'
 import { routes } from './http/routes.ts'
@@ -72,6 +73,8 @@ export interface ServerOptions {
   readonly metrics: Metrics
   /** Absent: this server publishes no notifications; they stay in the outbox. */
   readonly sink?: NotificationSink
+  /** Absent: no web push, and no dead letters. */
+  readonly notifications?: Notifications
   /** The secret that signs a buyer's notifications. Absent: registration returns none. */
   readonly webhookSecretOf?: (signer: string) => string
   /** Orders after a sale, `undefined` until they can be asked for. Absent: this house has none. */
@@ -371,6 +374,8 @@ class Server {
         ...shared,
         cluster,
         registry,
+        notifications: this.#options.notifications,
+        logger: this.#options.logger,
         arrivals: this.#arrivals,
         exportPace: this.#exportPace,
         searchLogs: this.#options.searchLogs,

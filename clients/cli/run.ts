@@ -14,6 +14,7 @@ import { registerBuyerVerbs } from './buyer.ts'
 import { registerCompletionVerb } from './completion.ts'
 import { registerDemoVerb } from './demo/index.ts'
 import { registerEndpointVerbs } from './endpoint.ts'
+import { addExamples } from './examples.ts'
 import { registerExchangeVerbs } from './exchange.ts'
 import { exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson } from './io.ts'
@@ -23,10 +24,13 @@ import { registerLogsVerb } from './logs.ts'
 import { registerMarketVerbs } from './market.ts'
 import { registerHouseVerbs } from './operator.ts'
 import { registerOrderVerbs } from './order.ts'
+import { registerProfileVerbs } from './profile.ts'
+import { registerRecordVerb } from './record.ts'
 import { registerRehearseVerb } from './rehearse.ts'
 import { registerReportVerbs } from './reports.ts'
 import { registerSaleVerbs } from './sale.ts'
 import { registerStreamVerb } from './stream.ts'
+import { waitUntilReady } from './target.ts'
 import { registerWatchVerb } from './watch.ts'
 
 /** Adds every client verb to a program. */
@@ -50,6 +54,8 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerReportVerbs(program, io)
   registerLogsVerb(program, io)
   registerRehearseVerb(program, io)
+  registerRecordVerb(program, io)
+  registerProfileVerbs(program, io)
   registerDemoVerb(program, io)
   registerCompletionVerb(program, io)
 }
@@ -97,6 +103,8 @@ export async function run(
       '  $ martillo bid ID 12.50',
     ].join('\n'),
   )
+  addExamples(program)
+  program.hook('preAction', (_program, verb) => waitUntilReady(verb.opts(), io))
   adopt(program, io)
   try {
     // Node replaces what is not UTF-8, and then Müller and Möller are one name.

@@ -42,6 +42,18 @@ import type { AuctionsQuery, HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
+import type {
+  BuyerProfileBody,
+  DeadLetterSettledBody,
+  DeadLettersBody,
+  OidcStartedBody,
+  PictureStoredBody,
+  PushKeyBody,
+  ServersBody,
+  SignedInBody,
+  SignInCodeBody,
+  SignInMethodsBody,
+} from '../../protocol/page-answers.ts'
 import type { Problem } from '../../protocol/problems.ts'
 import type { ExportBody, LogLinesBody, ReportRun, ReportRunsBody } from '../../protocol/reports.ts'
 import type {
@@ -112,7 +124,8 @@ export interface StreamQuery {
 }
 
 interface Content {
-  readonly body: string
+  readonly body: NonNullable<HttpRequest['body']>
+  readonly type?: string
   readonly key: RequestId
 }
 
@@ -265,6 +278,52 @@ export class HouseHttp {
 
   revokeTokens(wanted: HttpRequestOf<'revokeTokens'>): Promise<TokensRevokedBody> {
     return this.#make('/tokens/revoke', wanted)
+  }
+
+  signInMethods(): Promise<SignInMethodsBody> {
+    return this.#call('GET', '/sign-in')
+  }
+
+  /** A one-time code for the token of this client, which must be an operator's. */
+  createSignInCode(): Promise<SignInCodeBody> {
+    return this.#make('/sign-in/codes', {})
+  }
+
+  redeemSignInCode(code: string): Promise<SignedInBody> {
+    return this.#make('/sign-in/redeem', { code })
+  }
+
+  startOidc(): Promise<OidcStartedBody> {
+    return this.#make('/sign-in/oidc/start', {})
+  }
+
+  finishOidc(response: HttpRequestOf<'finishOidc'>): Promise<SignedInBody> {
+    return this.#make('/sign-in/oidc/finish', response)
+  }
+
+  buyer(buyerId: SubjectId): Promise<BuyerProfileBody> {
+    return this.#call('GET', `/buyers/${encodeURIComponent(buyerId)}`)
+  }
+
+  /** Stores a JPEG, PNG or WebP file. The answer is an entry for `item.images`. */
+  uploadPicture(body: Uint8Array<ArrayBuffer>, type: string): Promise<PictureStoredBody> {
+    return this.#call('POST', '/pictures', { body, type, key: this.#options.newId() as RequestId })
+  }
+
+  pushKey(): Promise<PushKeyBody> {
+    return this.#call('GET', '/push')
+  }
+
+  deadLetters(): Promise<DeadLettersBody> {
+    return this.#call('GET', '/dead-letters')
+  }
+
+  settleDeadLetter(id: string, action: 'retry' | 'drop'): Promise<DeadLetterSettledBody> {
+    return this.#make('/dead-letters', { id, action })
+  }
+
+  servers(): Promise<ServersBody> {
+    return this.#call('GET', '/house/servers')
   }
 
   house(): Promise<HouseBody> {
@@ -453,7 +512,7 @@ export class HouseHttp {
     const headers: Record<string, string> = { accept: 'application/json' }
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`
     if (content !== undefined) {
-      headers['content-type'] = 'application/json'
+      headers['content-type'] = content.type ?? 'application/json'
       headers['idempotency-key'] = content.key
     }
     const first = { method, headers, ...(content === undefined ? {} : { body: content.body }) }

@@ -2,6 +2,7 @@
  * The card of one auction in a list, which changes in place as events arrive.
  * Invariant: it shows the view, and whether that is current; time runs by the server's clock.
  */
+
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { isEnded, viewAt } from '../core/index.ts'
 import { countdown } from './countdown.ts'
@@ -10,6 +11,7 @@ import { smallPicture } from './lot-picture.ts'
 import { money } from './money-text.ts'
 import { hashOf } from './route.ts'
 import { t } from './text.ts'
+import { throttled } from './throttle.ts'
 import type { Ticker } from './ticker.ts'
 import { aliasInWords, bidsInWords } from './words.ts'
 
@@ -52,11 +54,11 @@ export function headline(
 export function auctionCard(first: AuctionView, ticker: Ticker): AuctionCard {
   let auction = first
   let isCurrent = true
-  /** Lists say nothing of the thing itself: its picture comes with the first news of the auction. */
+  /** The picture is added once, from the first view that has an `item`. */
   let isPictured = false
   const isStale = (): boolean => !isCurrent && !isEnded(auction)
   const tags = h('p', { class: 'card-tags' })
-  const title = h('h3', { class: 'card-title' })
+  const title = h('h2', { class: 'card-title' })
   const label = h('span', { class: 'card-label' })
   const price = h('span', { class: 'card-price' })
   const bids = h('span')
@@ -115,12 +117,15 @@ export function auctionCard(first: AuctionView, ticker: Ticker): AuctionCard {
 
   draw()
   const stopTicking = ticker.add(tick)
+  const drawSoon = throttled(() => {
+    draw()
+    ticker.refresh()
+  })
   return {
     element,
     update(next) {
       auction = next
-      draw()
-      ticker.refresh()
+      drawSoon()
     },
     setCurrent(next) {
       isCurrent = next
@@ -150,10 +155,13 @@ export function timeOf(auction: AuctionView, nowMs: number, isStale: boolean) {
   }
 }
 
+/** As long as the animation in base.css. */
+const flashMs = 1_100
+
 /** Draws the eye to a figure that has changed; those who asked for less motion see a change of colour only. */
 export function flash(element: Element): void {
-  element.classList.remove('flash')
-  // The animation starts again only after the browser has seen the class gone.
-  void (element as HTMLElement).offsetWidth
+  // While one runs, a further change adds nothing; starting it again would force a layout.
+  if (element.classList.contains('flash')) return
   element.classList.add('flash')
+  window.setTimeout(() => element.classList.remove('flash'), flashMs)
 }

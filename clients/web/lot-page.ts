@@ -4,6 +4,7 @@
  * Invariant: everything shown comes from `lot-model.ts`, kept up to date by `live-lot.ts`; each part draws what it is
  * handed.
  */
+
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
@@ -12,6 +13,7 @@ import { biddingPanel } from './bidding-panel.ts'
 import { bidsPanel } from './bids-panel.ts'
 import { h, setAttribute, show } from './dom.ts'
 import { idleMs, type LotParts, liveLot } from './live-lot.ts'
+import { lotActions } from './lot-actions.ts'
 import { descriptionOf } from './lot-description.ts'
 import { lotHeading } from './lot-heading.ts'
 import { isStale } from './lot-model.ts'
@@ -25,6 +27,7 @@ import { type Rostrum, rostrum } from './rostrum.ts'
 import { SaleVisit } from './sale-visit.ts'
 import { isManageable, sellerDesk } from './seller-desk.ts'
 import { t } from './text.ts'
+import { unitBids } from './unit-bids.ts'
 import { sentenceOf } from './words.ts'
 
 export function lotPage(app: App, auctionId: AuctionId): View {
@@ -63,7 +66,7 @@ function lotParts(
   { said, visit }: Saleroom,
 ): LotParts {
   const { session, identity } = app
-  const heading = lotHeading(lotOfId(auctionId)?.number)
+  const heading = lotHeading(lotOfId(auctionId)?.number, lotActions(app, auctionId))
   const bidding = biddingPanel(app, requests, visit)
   const paddle = visit && paddlePanel(app, visit)
   const orders = lotOrders(app)
@@ -74,6 +77,7 @@ function lotParts(
     serverNowMs: () => session.serverNowMs(),
   })
   const offers = offersPanel(app, auctionId)
+  const units = unitBids(app, requests)
   const terms = lotTerms()
   const announcer = priceAnnouncer()
   const receipt = h('a', { class: 'button', href: `#/receipt/${auctionId}`, hidden: true }, t`Your receipt`)
@@ -82,7 +86,8 @@ function lotParts(
     { class: 'lot-side' },
     ...[said.element, bidding.element, orders.element, paddle?.element, desk?.element, receipt],
   )
-  const main = h('div', { class: 'lot-main' }, description, offers.element, bids.element, terms.element)
+  const panels = [units, offers, bids, terms].map(({ element }) => element)
+  const main = h('div', { class: 'lot-main' }, description, ...panels)
   const frame = lotFrame([heading.element, side, main], announcer.element)
 
   function introduce(auction: AuctionView): void {
@@ -115,6 +120,7 @@ function lotParts(
       bidding.update(state, auction)
       bids.update(state)
       if (before.auction === undefined) introduce(auction)
+      units.update(state, before)
       offers.update(auction)
       orders.update(auction, state.you)
       terms.update(auction)

@@ -5,6 +5,8 @@
  */
 
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
+import { money } from './money-text.ts'
+import { momentInWords } from './words.ts'
 import '@fontsource-variable/inter/wght.css'
 import '@fontsource-variable/newsreader/wght.css'
 import './style/index.css'
@@ -27,6 +29,8 @@ function takeLink(): boolean {
   const token = /^#\/sign-in\/([\w.-]+)$/.exec(location.hash)?.[1]
   if (token === undefined) return false
   history.replaceState(null, '', '#/')
+  // A token has dots; a one-time code (`martillo start` prints one) has none.
+  if (!token.includes('.')) void import('./sign-in.ts').then(({ redeemCode }) => redeemCode(app(), token))
   return identities.write(token) !== undefined
 }
 let isLinked = takeLink()
@@ -39,10 +43,11 @@ let view: View | undefined
 function app(): App {
   return {
     ...house,
-    signIn(token, name) {
+    cameFrom,
+    signIn(token, name, next = cameFrom) {
       if (identities.write(token, name) === undefined) return false
       reconnect()
-      app().go(cameFrom ?? '#/')
+      app().go(next ?? '#/')
       return true
     },
     signOut() {
@@ -118,6 +123,14 @@ function viewOf(route: Route): View {
       return laterView(t`Logs`, async () => (await import('./logs-page.ts')).logsPage(shown))
     case 'reports':
       return laterView(t`Reports`, async () => (await import('./reports-page.ts')).reportsPage(shown))
+    case 'watching':
+      return laterView(t`Watch list`, async () => (await import('./watching-page.ts')).watchingPage(shown))
+    case 'office':
+    case 'house':
+    case 'manage':
+      return laterView(t`Back office`, async () =>
+        (await import('./office/index.ts')).officeView(shown, route),
+      )
     case 'sell':
       return laterView(t`Sell`, async () => (await import('./sell-page.ts')).sellPage(shown))
     case 'account':
@@ -161,11 +174,20 @@ function render(): void {
 }
 
 document.documentElement.lang = language
-document.querySelector('.skip')?.replaceChildren(t`Skip to the content`)
+const skip = document.querySelector('.skip')
+skip?.replaceChildren(t`Skip to the content`)
+skip?.addEventListener('click', (event) => {
+  // The hash is the route: following the link would leave the view.
+  event.preventDefault()
+  main.focus()
+})
 applyTheme()
 frame()
 document.getElementById('footer')?.replaceChildren(footer())
 render()
+// The first use of `Intl` loads locale data. Do that while the first requests are on their way, not when they are answered.
+money(0, 'USD')
+momentInWords(0)
 window.addEventListener('hashchange', () => {
   isLinked = takeLink()
   if (isLinked) reconnect()
@@ -174,3 +196,5 @@ window.addEventListener('hashchange', () => {
   main.focus({ preventScroll: true })
 })
 heedBrowser(() => house)
+if (new URLSearchParams(location.search).has('state'))
+  void import('./sign-in.ts').then(({ finishOidc }) => finishOidc(app()))

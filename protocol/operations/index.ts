@@ -12,12 +12,14 @@ import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
 import { ledgerOperations } from './ledger.ts'
 import { reportOperations } from './reports.ts'
+import { pageOperations } from './pages.ts'
 import { saleOperations } from './sales.ts'
 
 /** By the part of the house that they are about. */
 export const operationGroups = {
   auctions: auctionOperations,
   sales: saleOperations,
+  pages: pageOperations,
   'after-sale': afterSaleOperations,
   reports: reportOperations,
   exchange: exchangeOperations,
@@ -28,6 +30,7 @@ export const operationGroups = {
 export const operations = {
   ...auctionOperations,
   ...saleOperations,
+  ...pageOperations,
   ...afterSaleOperations,
   ...reportOperations,
   ...exchangeOperations,

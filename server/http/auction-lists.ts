@@ -1,13 +1,16 @@
 /**
  * Lists of auctions: by creation, by deadline, by who has bid in them.
  *
- * Leaves order and cursors to the cluster. Invariant: a page is without the `item` of each auction, and ends early with a `next` once
+ * Leaves order and cursors to the cluster. Invariant: a page is without the description of each auction, and ends early with a `next` once
  * it has `pageBytesMax`; nobody reads the bids of another.
  * Source: docs/protocol.md, "HTTP"; docs/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
+
 import type { AuctionsBody } from '../../protocol/http-answers.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { pageBytesMax } from '../../protocol/limits.ts'
+import { detailsOf, thumbnailOf } from '../../protocol/lot-details.ts'
+import { hasWords, searchTextOf } from '../../protocol/search.ts'
 import { type AuctionView, type Cluster, reads, type Standing } from '../../state-cluster/index.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import { wireView } from '../frames.ts'
@@ -17,6 +20,8 @@ import type { Call } from './route.ts'
 
 /** Auctions of a listing that are read from the cluster at once. */
 const listedAtOnce = 100
+/** Reads for one page: a search that finds nothing reads no more than the largest page does. */
+const listPartsMax = 10
 
 /** What every list is asked for. */
 interface Part {
@@ -28,22 +33,42 @@ interface Part {
 interface Found {
   readonly auctions: readonly (readonly [AuctionView, Standing?])[]
   readonly next?: string
+  /** Where a filter left some out: how many were read. */
+  readonly scanned?: number
+  /** Of descriptions that were looked into. They count towards the size of the page, which bounds the work. */
+  readonly parsedBytes?: number
+}
+
+const brief = ({ allocations: _all, item: _item, ...view }: AuctionView): AuctionView => view
+
+function pictured(view: AuctionView): AuctionView {
+  const image = detailsOf(wireView(view).item).images?.[0]
+  return { ...brief(view), ...(image && { item: JSON.stringify({ images: [{ url: thumbnailOf(image) }] }) }) }
 }
 
 export async function listAuctions(
   cluster: Cluster,
   { query }: Call<HttpQueryOf<'auctions'>>,
 ): Promise<HttpAnswer> {
-  const { order, status, tag, ...part } = query
+  const { currency, item, order, q, status, tag, ...part } = query
   if (order !== undefined && (status ?? 'open') !== 'open')
     return invalid('order=closing has open auctions alone: leave status out')
   const tagged = tag === undefined ? {} : { tag }
+  const fits = (view: AuctionView): boolean =>
+    (currency === undefined || view.currency === currency) &&
+    (q === undefined || hasWords(searchTextOf(wireView(view)), q))
   const page = await pageOf(part, async (one) => {
     const { auctions, ...rest } =
       order === 'closing'
         ? await cluster.read(reads.closing, { ...one, ...tagged })
         : await cluster.read(reads.auctions, { ...one, ...tagged, ...(status && { status }) })
-    return { ...rest, auctions: auctions.map((view) => [view]) }
+    const parsed = (q ?? item) === undefined ? [] : auctions
+    return {
+      ...rest,
+      auctions: auctions.filter(fits).map((view) => [item === undefined ? brief(view) : pictured(view)]),
+      scanned: auctions.length,
+      parsedBytes: parsed.reduce((sum, view) => sum + (view.item?.length ?? 0), 0),
+    }
   })
   return jsonAnswer(200, page)
 }
@@ -53,7 +78,7 @@ export async function listOwnBids(cluster: Cluster, call: Call<HttpQueryOf<'ownB
   const { subject: bidderId } = identityOf(call)
   const page = await pageOf(call.query, async (one) => {
     const { auctions, ...rest } = await cluster.read(reads.ownBids, { ...one, bidderId })
-    return { ...rest, auctions: auctions.map(({ auction, you }) => [auction, you]) }
+    return { ...rest, auctions: auctions.map(({ auction, you }) => [brief(auction), you]) }
   })
   return jsonAnswer(200, page)
 }
@@ -64,17 +89,24 @@ async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promis
   let bytes = 0
   let next = asked.after
   let isWhole = true
+  let parts = 0
   do {
     const limit = Math.min(listedAtOnce, asked.limit - auctions.length)
     const part = await read({ limit, ...(next !== undefined && { after: next }) })
-    const entries = part.auctions.map(([{ allocations: _all, item: _item, ...view }, you]) =>
-      wireView(view, you),
-    )
+    const entries = part.auctions.map(([view, you]) => wireView(view, you))
     auctions.push(...entries)
     // Only a page of several parts can grow beyond the bound.
     if (asked.limit > listedAtOnce) bytes += JSON.stringify(entries).length
+    bytes += part.parsedBytes ?? 0
     next = part.next
-    isWhole = entries.length === limit
-  } while (next !== undefined && isWhole && auctions.length < asked.limit && bytes < pageBytesMax)
+    isWhole = (part.scanned ?? entries.length) === limit
+    parts += 1
+  } while (
+    next !== undefined &&
+    isWhole &&
+    parts < listPartsMax &&
+    auctions.length < asked.limit &&
+    bytes < pageBytesMax
+  )
   return { auctions, ...(next !== undefined && { next }) }
 }

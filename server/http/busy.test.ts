@@ -28,6 +28,7 @@ describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
     const backlog = new Backlog(clock)
     const context = {
       arrivals: { of: () => undefined },
+      config: {},
       admission: { bid: () => 0, worked: () => {} },
       backlog,
       clock,

@@ -23,6 +23,7 @@ import { isShortOfAskingBid } from '../../protocol/rejection-codes.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../protocol/streams.ts'
 import { assert } from '../../runtime/assert.ts'
 import type { Clock } from '../../runtime/clock.ts'
+import type { Logger } from '../../runtime/logger.ts'
 import type { Metrics } from '../../runtime/metrics.ts'
 import type {
   AuctionTerms,
@@ -62,14 +63,20 @@ import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 import { ledgerHandlers } from './ledger-routes.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
 import { type ReportContext, reportHandlers } from './report-routes.ts'
+import { type Notifications, notificationHandlers } from './notification-routes.ts'
+import { pageHandlers } from './page-routes.ts'
+import { pictureHandlers } from './picture-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
 import { saleHandlers } from './sale-routes.ts'
+import { signInHandlers } from './sign-in-routes.ts'
 import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
 
 export interface RouteContext extends ReportContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly clock: Clock
+  readonly logger: Logger
+  readonly notifications: Notifications | undefined
   readonly tokens: Tokens
   readonly admission: Admission
   readonly backlog: Backlog
@@ -95,6 +102,10 @@ export function routes(context: RouteContext): readonly Route[] {
     ...bidHandlers(context),
     ...saleHandlers(context, (call, body, lot) => createAuction(context, call, body, lot)),
     ...lotHandlers(context),
+    ...notificationHandlers(context.notifications),
+    ...pageHandlers(context),
+    ...pictureHandlers(context),
+    ...signInHandlers(context),
     ...endpointHandlers(context),
     ...ledgerHandlers(context),
     ...reportHandlers(context),
