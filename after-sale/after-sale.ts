@@ -108,7 +108,7 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
         logger,
         cdcLagBytesMax,
         onEvent: options.onEvent,
-count: countOf(name),
+        count: countOf(name),
         ...own,
         ...(askMs !== undefined && { askMs }),
       }),

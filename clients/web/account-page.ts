@@ -98,13 +98,18 @@ function signedIn(app: App, identity: Identity): HTMLElement {
       [t`You may`, identity.roles.length === 0 ? t`watch` : identity.roles.map(roleInWords).join(', ')],
       [t`Until`, until],
     ]),
-    h('div', { class: 'form-end' }, ...(identity.roles.some((role) => role === 'operator' || role === 'auditor')
+    h(
+      'div',
+      { class: 'form-end' },
+      ...(identity.roles.some((role) => role === 'operator' || role === 'auditor')
         ? [
             h('a', { class: 'button', href: '#/logs' }, t`Logs`),
             h('a', { class: 'button', href: '#/reports' }, t`Reports`),
           ]
         : []),
-      copy, button(t`Sign out`, signOut, { class: 'button button-danger' })),
+      copy,
+      button(t`Sign out`, signOut, { class: 'button button-danger' }),
+    ),
   )
 }
 

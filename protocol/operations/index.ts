@@ -11,8 +11,8 @@ import { auctionOperations } from './auctions.ts'
 import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
 import { ledgerOperations } from './ledger.ts'
-import { reportOperations } from './reports.ts'
 import { pageOperations } from './pages.ts'
+import { reportOperations } from './reports.ts'
 import { saleOperations } from './sales.ts'
 
 /** By the part of the house that they are about. */
