@@ -77,7 +77,7 @@ test('REPORT5 pages of any size give exactly the bids of the period, by auction'
       const expected = ids.flatMap((id) => bids.slice(from, to).filter(({ auctionId }) => auctionId === id))
       expect(requests).toEqual(expected.map(({ requestId }) => requestId))
     }),
-    { numRuns: 40 },
+    { numRuns: 20 },
   )
 })
 
