@@ -84,32 +84,13 @@ async function startHouse(
   start: StartService,
   options: RoleOptions<LoadedConfig<typeof sections>>,
 ): Promise<RunningServer> {
-  const { config, clock, logger, metrics, onProgress, onFatal } = options
+  const { config, clock, logger, metrics } = options
   const { dataDir, drainGraceMs } = config.server
-  const { groupCount, acceptClock } = config.state
   const hadBuyers = existsSync(join(dataDir, 'state'))
-  const onRare = rareEvents(options)
   const traces = await start(tracesService(config.traces, 'house', options))
   const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
   const followed = new FollowedOrders(tracesOf('after-sale'))
-  const cluster = await start({
-    ...deadlines,
-    name: 'state',
-    startDeadlineMs: loadDeadlineMs,
-    start: () =>
-      openSingleNode({
-        dataDir,
-        clock,
-        groupCount,
-        settings: { acceptClock, opensLedger: config.state.ledger },
-        onRare,
-        onTraces: logSpans(tracesOf('state'), clock, followed),
-        onProgress,
-        onClock: (event, facts) => logger.warn(event, facts),
-        onFatal,
-      }),
-    stop: (cluster) => cluster.close(),
-  })
+  const cluster = await startState(start, options, logSpans(tracesOf('state'), clock, followed))
   const notifier = await start({
     ...deadlines,
     name: 'notifier',
@@ -166,4 +147,33 @@ async function startHouse(
       metrics,
     })
   return server
+}
+
+function startState(
+  start: StartService,
+  options: RoleOptions<LoadedConfig<typeof sections>>,
+  onTraces: ReturnType<typeof logSpans>,
+) {
+  const { config, clock, logger, onProgress, onFatal } = options
+  const { dataDir } = config.server
+  const { groupCount, acceptClock } = config.state
+  const onRare = rareEvents(options)
+  return start({
+    ...deadlines,
+    name: 'state',
+    startDeadlineMs: loadDeadlineMs,
+    start: () =>
+      openSingleNode({
+        dataDir,
+        clock,
+        groupCount,
+        settings: { acceptClock, opensLedger: config.state.ledger },
+        onRare,
+        onTraces,
+        onProgress,
+        onClock: (event, facts) => logger.warn(event, facts),
+        onFatal,
+      }),
+    stop: (cluster) => cluster.close(),
+  })
 }

@@ -7,6 +7,7 @@
  * Source: docs/design.md, "What must never happen"; the machine's rules of docs/spec.md.
  */
 
+import { featureNumbers } from '../state-cluster/machine/feature-numbers.ts'
 import type {
   Command,
   HouseSettings,
@@ -428,6 +429,7 @@ export class Auditor {
     // The workload expects no version, or one that there is not.
     if (command.expected !== undefined) return { ok: false, code: 'state_changed' }
     this.#settings = { ...command.settings }
+    this.sales.recordsCharges ||= command.features.includes(featureNumbers.ledger)
     this.#actOfOperator({ act: command.type }, command.by)
     return { ok: true, type: 'done' }
   }

@@ -73,10 +73,13 @@ export class SaleBook {
     return lots.sort((one, other) => order.compare(one.id, other.id))
   }
 
+  /** The feature `ledger` brings it. */
+  recordsCharges = false
+
   /** What a sale of the lot at this price records of its charges. */
   charged(lot: SaleLot, price: number): object {
     const sale = this.ofLot(lot)
-    if (sale === undefined) return {}
+    if (sale === undefined || !this.recordsCharges) return {}
     const { fee, premium, tax, total } =
       billOf(chargesOn(sale.terms.charges, lot.terms.lotTerms?.fee), price) ?? {}
     if (total === undefined) return { charged: {} }

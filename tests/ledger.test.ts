@@ -17,6 +17,7 @@ import { TestCluster } from './cluster.ts'
 import { call, martillo, removeFolder, succeeded, temporaryFolder, until } from './processes.ts'
 
 const cases = Number(process.env['MARTILLO_CASES'] ?? 1_000)
+const hasBrowser = hasChromium()
 const folder = temporaryFolder()
 const pathOf = (name: string): string => join(folder, name)
 const tokens: Record<string, string> = { nobody: '' }
@@ -202,7 +203,7 @@ async function pageOf(who: string, path: string): Promise<Page> {
   return page
 }
 
-test.runIf(hasChromium())(
+test.runIf(hasBrowser)(
   'AUDIT3: the page shows who cancelled, when and why, proven; a server that lies is caught',
   async () => {
     const page = await pageOf('aude', '/audit')
@@ -226,7 +227,7 @@ test.runIf(hasChromium())(
   },
 )
 
-test.runIf(hasChromium())('LEDGER9: the browser agrees with the command line, offline', async () => {
+test.runIf(hasBrowser)('LEDGER9: the browser agrees with the command line, offline', async () => {
   const page = await pageOf('ann', '/verify')
   await page.getByLabel('Trusted keys').fill(keys)
   await page.context().setOffline(true)

@@ -17,6 +17,6 @@ export const featureNumbers = {
   webhook_endpoints: 4,
   /** Trace contexts travel with commands to the notifications that they cause. */
   traces: 5,
-  /** A Merkle tree over the journal, with the terms of auctions and the arrival of bids. */
+  /** A Merkle tree over the journal, with the terms of auctions, the arrival of bids and the charges of sales. */
   ledger: 6,
 } as const satisfies Readonly<Record<string, number>>

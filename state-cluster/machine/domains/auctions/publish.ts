@@ -71,7 +71,7 @@ export function publishSale(
 /** The field `charged` of a sale at this price. */
 export function chargedOn({ state }: ApplyContext, auction: Auction, price: Amount) {
   const sale = state.sales.ofLot(auction)
-  if (sale === undefined) return {}
+  if (sale === undefined || !state.group.has('ledger')) return {}
   const bill = billOf(chargesOn(sale.terms.charges, auction.terms.lotTerms?.fee), price)
   if (bill === undefined) return { charged: {} }
   const { fee, premium, tax, total } = bill
