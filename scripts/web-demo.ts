@@ -12,9 +12,9 @@ import { screens } from '../tests/views.ts'
 import { check, onStage, outputFolder } from './web/stage.ts'
 
 const secondsMax = 60
-const seconds = (): number => performance.now() / 1_000
 
-await onStage({ house: ['--demo'] }, async (house, browser) => {
+await onStage({ house: ['--demo'] }, async (house, browser, startMs) => {
+  const seconds = (): number => (performance.now() - startMs) / 1_000
   const folder = outputFolder('demo')
   const page = await browser.newPage({ viewport: screens.desktop })
   const http = houseHttp(house.url, house.operatorToken())

@@ -12,7 +12,7 @@ import { type House, removeFolder, root, startHouse, temporaryFolder } from '../
 
 export async function onStage(
   args: { readonly house?: readonly string[]; readonly browser?: readonly string[] },
-  play: (house: House, browser: Browser) => Promise<void>,
+  play: (house: House, browser: Browser, houseStartMs: number) => Promise<void>,
 ): Promise<void> {
   const dataDir = temporaryFolder()
   // Under root, PostgreSQL runs as another user.
@@ -20,8 +20,9 @@ export async function onStage(
   const browser = await openChromium(args.browser)
   let house: House | undefined
   try {
+    const houseStartMs = performance.now()
     house = await startHouse({ dataDir, args: args.house ?? [] })
-    await play(house, browser)
+    await play(house, browser, houseStartMs)
     console.log(`load average ${loadavg()[0]?.toFixed(1)} on ${availableParallelism()} processors`)
   } finally {
     await browser.close()

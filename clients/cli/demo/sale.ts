@@ -25,7 +25,7 @@ export interface Demo {
   readonly signal: AbortSignal
 }
 
-/** Makes a sale of which a lot closes every `everyMs`, the first one after half a minute at most. */
+/** Makes a sale of which a lot closes every `everyMs`, the first one after 20 seconds at most. */
 export async function openSale(
   { as }: Demo,
   { everyMs, lotCount }: { readonly everyMs: number; readonly lotCount: number },
@@ -43,7 +43,7 @@ export async function openSale(
     },
     closesEveryMs: everyMs,
   })
-  const firstMs = Math.min(30_000, 3 * everyMs)
+  const firstMs = Math.min(20_000, 3 * everyMs)
   const softCloseMs = Math.min(softCloseMsMax, everyMs)
   for (const [at, thing] of things.slice(0, lotCount).entries()) {
     const { description, high, low, picture, title } = thing
