@@ -103,6 +103,7 @@ function signedIn(app: App, identity: Identity): HTMLElement {
       { class: 'form-end' },
       ...(identity.roles.some((role) => role === 'operator' || role === 'auditor')
         ? [
+            h('a', { class: 'button', href: '#/audit' }, t`Audit`),
             h('a', { class: 'button', href: '#/logs' }, t`Logs`),
             h('a', { class: 'button', href: '#/reports' }, t`Reports`),
           ]
