@@ -1,5 +1,6 @@
 /** Tokens of an outside authority, from its published keys to answers and sockets. */
 import { afterEach, expect, test } from 'vitest'
+import { systemClock } from '../runtime/clock.ts'
 import { Authority, issuer } from '../tests/authority.ts'
 import { eventually, TestHouse } from './testing/test-server.ts'
 
@@ -77,4 +78,14 @@ test('AUTH15 without its keys a token is 503 with Retry-After on HTTP and 1013 o
   authority.instead = undefined
   await eventually(async () => (await house.ask('/auctions', { token })).status === 200)
   expect((await house.client({ token })).frames[0]).toMatchObject({ you: { id: 'ext:ana' } })
+})
+
+test('AUTH13 registering within the tolerance after its end does not prolong an outside token', async () => {
+  authority = await Authority.open()
+  const exp = Math.floor(Date.now() / 1000)
+  const clock = { ...systemClock, nowMs: () => (exp + 2) * 1000 }
+  house = await TestHouse.open({ clock, settings: { jwksUrl: authority.url, tokenIssuer: issuer } })
+  const token = authority.token({ sub: 'ana', iat: exp - 60, exp })
+  const { token: given } = (await house.ask('/buyers', { token, body: { name: 'Ana' } })).body
+  expect(JSON.parse(Buffer.from(String(given).split('.')[1] ?? '', 'base64url').toString()).exp).toBe(exp)
 })

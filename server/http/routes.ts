@@ -330,7 +330,8 @@ async function removeBuyer({ cluster }: RouteContext, call: Call): Promise<HttpA
 function ttlOf({ config, clock }: RouteContext, identity: Identity | undefined): number {
   if (identity === undefined || !isOutside(identity.subject)) return config.tokenTtlSeconds
   const leftSeconds = Math.floor((identity.expiresAtMs - clock.nowMs()) / 1000)
-  return Math.min(config.tokenTtlSeconds, Math.max(1, leftSeconds))
+  // Negative within the tolerance of clocks: with any more, registering again and again would renew it for ever.
+  return Math.min(config.tokenTtlSeconds, leftSeconds)
 }
 
 async function issueToken(
