@@ -89,6 +89,12 @@ export class RabbitMq {
     if (this.pid !== undefined) signalTree(this.pid, signal)
   }
 
+  /** A clean stop, which flushes everything, and a start. */
+  async restart(): Promise<void> {
+    if (this.#child?.kill('SIGTERM')) await once(this.#child, 'exit')
+    await this.start()
+  }
+
   async kill(): Promise<void> {
     if (this.#child === undefined || this.pid === undefined) return
     this.signal('SIGKILL')

@@ -67,7 +67,9 @@ describe.runIf(hasRabbitMq())('RabbitMQ', () => {
 
   test('BUS5 confirmed events survive a kill of the broker, and both sides reconnect', async () => {
     const { consume, send } = await open()
-    await send(1)
+    // RabbitMQ 3.10 may not recover a quorum queue that was declared moments before a kill (docs/after-sale.md).
+    await broker.restart()
+    await vi.waitFor(() => send(1), patience)
     await broker.kill()
     await expect(send(2)).rejects.toThrow()
     const got = consume()
