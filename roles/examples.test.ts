@@ -19,7 +19,7 @@ it('TERMINAL7 the help of every verb has an example, with options that exist', a
     verb.outputHelp()
     const examples = help.split('\n').filter((line) => !line.startsWith('Usage') && line.includes(path))
     expect.soft(examples, path).not.toEqual([])
-    const used = examples.join(' ').match(/--[a-z-]+/g) ?? []
+    const used = examples.join(' ').match(/--[a-z0-9-]+/g) ?? []
     expect
       .soft(
         used.filter((flag) => !verb.options.some(({ long }) => long === flag)),

@@ -18,7 +18,8 @@ import { fairnessOf } from '../../protocol/ledger/fairness.ts'
 import { isConsistent } from '../../protocol/ledger/merkle.ts'
 import { fromBase64, invalid } from '../../protocol/ledger/primitives.ts'
 import { nodePrimitives, sha256 } from '../../runtime/signatures.ts'
-import { type Audit, auditOf, bundleOf, type HouseHttp } from '../core/index.ts'
+import { type Audit, auditOf, bundleOf } from '../core/audit.ts'
+import type { HouseHttp } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, inert, note, printJson, printLine } from './io.ts'
 import { ProgressLine } from './progress-line.ts'
@@ -144,7 +145,7 @@ async function showReceipt(id: string, options: Options, io: Io): Promise<void> 
   const outcome: OutcomeBody =
     seq === undefined
       ? await http.get(`/auctions/${encodeURIComponent(id)}/outcome`, { disclose })
-      : { receipt: await http.receipt(id, { seq: Number(seq), disclose }) }
+      : { receipt: await http.text(`/auctions/${encodeURIComponent(id)}/receipt`, { seq, disclose }) }
   if (options.json) return printJson(io, outcome)
   const { lost } = outcome
   if (lost !== undefined)

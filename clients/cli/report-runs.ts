@@ -69,7 +69,7 @@ export function houseOf(http: HouseHttp): House {
   return {
     read: (table, query) => http.exportPage(table, query),
     checkpoint: ({ group }) =>
-      http.checkpoint(group).catch((error: unknown) => {
+      http.text(`/ledger/${group}/checkpoint`).catch((error: unknown) => {
         if (error instanceof ProblemError && error.problem.code === 'not_found') return undefined
         throw error
       }),

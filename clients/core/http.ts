@@ -98,7 +98,7 @@ const repeatsMaxDefault = 5
 const retryAfterMsDefault = 500
 const retryAfterMsMax = 10_000
 
-function queryText(query: Readonly<Record<string, string | number | undefined>>): string {
+function queryText(query: object): string {
   const parts = Object.entries(query)
     .filter(([, value]) => value !== undefined)
     .map(([name, value]) => `${name}=${encodeURIComponent(String(value))}`)
@@ -154,7 +154,7 @@ export class HouseHttp {
 
   /** The further webhooks of a buyer. */
   endpoints(buyerId: SubjectId): Promise<EndpointsBody> {
-    return this.#call('GET', endpointPath(buyerId))
+    return this.get(endpointPath(buyerId))
   }
 
   /** Makes or changes one, by an id of the caller's choice; the first answer has its secret. */
@@ -188,11 +188,11 @@ export class HouseHttp {
   }
 
   sales(query: { readonly after?: string; readonly limit?: number } = {}): Promise<SalesBody> {
-    return this.#call('GET', `/sales${queryText({ ...query })}`)
+    return this.get('/sales', query)
   }
 
   sale(saleId: SaleId): Promise<SaleBody> {
-    return this.#call('GET', `/sales/${encodeURIComponent(saleId)}`)
+    return this.get(`/sales/${encodeURIComponent(saleId)}`)
   }
 
   /** Forgets a sale whose lots are over. */
@@ -206,7 +206,7 @@ export class HouseHttp {
 
   /** In the order of the catalogue, after a number. */
   lots(saleId: SaleId, query: { readonly after?: string; readonly limit?: number } = {}): Promise<LotsBody> {
-    return this.#call('GET', `/sales/${encodeURIComponent(saleId)}/lots${queryText({ ...query })}`)
+    return this.get(`/sales/${encodeURIComponent(saleId)}/lots`, query)
   }
 
   /** Asks for a paddle, or gets the one that the bidder has. */
@@ -216,7 +216,7 @@ export class HouseHttp {
 
   /** The bidder's own paddle; a problem `not_admitted` where it has none. */
   paddle(saleId: SaleId): Promise<PaddleBody> {
-    return this.#call('GET', `/sales/${encodeURIComponent(saleId)}/paddle`)
+    return this.get(`/sales/${encodeURIComponent(saleId)}/paddle`)
   }
 
   admitBidder(saleId: SaleId, decision: HttpRequestOf<'admitBidder'>): Promise<PaddleBody> {
@@ -228,7 +228,7 @@ export class HouseHttp {
     saleId: SaleId,
     query: { readonly lot?: string; readonly after?: number; readonly limit?: number } = {},
   ): Promise<PaddlesBody> {
-    return this.#call('GET', `/sales/${encodeURIComponent(saleId)}/paddles${queryText({ ...query })}`)
+    return this.get(`/sales/${encodeURIComponent(saleId)}/paddles`, query)
   }
 
   /** Says what has become of a bidder's deposit. */
@@ -241,7 +241,7 @@ export class HouseHttp {
     saleId: SaleId,
     query: { readonly after?: number; readonly limit?: number } = {},
   ): Promise<DepositsBody> {
-    return this.#call('GET', `/sales/${encodeURIComponent(saleId)}/deposits${queryText({ ...query })}`)
+    return this.get(`/sales/${encodeURIComponent(saleId)}/deposits`, query)
   }
 
   /** Lets a bidder bid in no sale of the house, or lets it again. */
@@ -251,7 +251,7 @@ export class HouseHttp {
 
   /** Those that may bid in no sale, by id, after one. */
   blocked(query: { readonly after?: SubjectId; readonly limit?: number } = {}): Promise<BlocksBody> {
-    return this.#call('GET', `/blocks${queryText({ ...query })}`)
+    return this.get('/blocks', query)
   }
 
   /** Who bought what and what it costs, for those who hold the sale; a bidder gets its own. Pages may be short. */
@@ -259,7 +259,7 @@ export class HouseHttp {
     saleId: SaleId,
     query: { readonly paddle?: number; readonly after?: string; readonly limit?: number } = {},
   ): Promise<PurchasesBody> {
-    return this.#call('GET', `/sales/${encodeURIComponent(saleId)}/purchases${queryText({ ...query })}`)
+    return this.get(`/sales/${encodeURIComponent(saleId)}/purchases`, query)
   }
 
   /** What an auctioneer does with a lot: `open`, `reopen`, `asking-bid`, `floor-bid`, `retract-bid`, `announce`. */
@@ -281,7 +281,7 @@ export class HouseHttp {
   }
 
   signInMethods(): Promise<SignInMethodsBody> {
-    return this.#call('GET', '/sign-in')
+    return this.get('/sign-in')
   }
 
   /** A one-time code for the token of this client, which must be an operator's. */
@@ -302,7 +302,7 @@ export class HouseHttp {
   }
 
   buyer(buyerId: SubjectId): Promise<BuyerProfileBody> {
-    return this.#call('GET', `/buyers/${encodeURIComponent(buyerId)}`)
+    return this.get(`/buyers/${encodeURIComponent(buyerId)}`)
   }
 
   /** Stores a JPEG, PNG or WebP file. The answer is an entry for `item.images`. */
@@ -311,11 +311,11 @@ export class HouseHttp {
   }
 
   pushKey(): Promise<PushKeyBody> {
-    return this.#call('GET', '/push')
+    return this.get('/push')
   }
 
   deadLetters(): Promise<DeadLettersBody> {
-    return this.#call('GET', '/dead-letters')
+    return this.get('/dead-letters')
   }
 
   settleDeadLetter(id: string, action: 'retry' | 'drop'): Promise<DeadLetterSettledBody> {
@@ -323,11 +323,11 @@ export class HouseHttp {
   }
 
   servers(): Promise<ServersBody> {
-    return this.#call('GET', '/house/servers')
+    return this.get('/house/servers')
   }
 
   house(): Promise<HouseBody> {
-    return this.#call('GET', '/house')
+    return this.get('/house')
   }
 
   configureHouse(wanted: HttpRequestOf<'configureHouse'>): Promise<HouseBody> {
@@ -339,16 +339,16 @@ export class HouseHttp {
   }
 
   auctions(query: AuctionsQuery = {}): Promise<AuctionsBody> {
-    return this.#call('GET', `/auctions${queryText({ ...query })}`)
+    return this.get('/auctions', query)
   }
 
   /** Auctions that are not over and in which this client has a bid, each with `you`. */
   ownBids(query: { readonly after?: string; readonly limit?: number } = {}): Promise<AuctionsBody> {
-    return this.#call('GET', `/bids${queryText({ ...query })}`)
+    return this.get('/bids', query)
   }
 
   auction(auctionId: AuctionId): Promise<AuctionView> {
-    return this.#call('GET', `/auctions/${encodeURIComponent(auctionId)}`)
+    return this.get(`/auctions/${encodeURIComponent(auctionId)}`)
   }
 
   /** Public history after `seq`. */
@@ -356,13 +356,13 @@ export class HouseHttp {
     auctionId: AuctionId,
     query: { readonly after?: number; readonly limit?: number } = {},
   ): Promise<BidsBody> {
-    return this.#call('GET', `/auctions/${encodeURIComponent(auctionId)}/bids${queryText({ ...query })}`)
+    return this.get(`/auctions/${encodeURIComponent(auctionId)}/bids`, query)
   }
 
   /** A page of a stream, as `account` or `auction/ID`. */
   stream(name: string, query: StreamQuery = {}): Promise<StreamBody> {
     const path = name.split('/').map(encodeURIComponent).join('/')
-    return this.#call('GET', `/streams/${path}${queryText({ ...query })}`)
+    return this.get(`/streams/${path}`, query)
   }
 
   /** Acts in the state that `expect` names; in another one the house refuses (`state_changed`). */
@@ -381,12 +381,12 @@ export class HouseHttp {
   }
 
   markets(): Promise<MarketsBody> {
-    return this.#call('GET', '/markets')
+    return this.get('/markets')
   }
 
   /** A book with its best `depth` levels. */
   book(bookId: string, depth: number): Promise<BookWithLevels> {
-    return this.#call('GET', `/books/${encodeURIComponent(bookId)}${queryText({ depth })}`)
+    return this.get(`/books/${encodeURIComponent(bookId)}`, { depth })
   }
 
   /** What rests in a book, a page at a time (protocol/order-book.ts). */
@@ -394,12 +394,12 @@ export class HouseHttp {
     bookId: string,
     query: { readonly after?: string; readonly limit?: number } = {},
   ): Promise<OrdersBody> {
-    return this.#call('GET', `/books/${encodeURIComponent(bookId)}/orders${queryText({ ...query })}`)
+    return this.get(`/books/${encodeURIComponent(bookId)}/orders`, query)
   }
 
   /** What was traded in each of the latest minutes. */
   candles(bookId: string, limit: number): Promise<CandlesBody> {
-    return this.#call('GET', `/books/${encodeURIComponent(bookId)}/candles${queryText({ limit })}`)
+    return this.get(`/books/${encodeURIComponent(bookId)}/candles`, { limit })
   }
 
   /** The account of this client in a market. */
@@ -407,7 +407,7 @@ export class HouseHttp {
     marketId: string,
     query: { readonly after?: number; readonly limit?: number } = {},
   ): Promise<AccountBody> {
-    return this.#call('GET', `/accounts/${encodeURIComponent(marketId)}${queryText({ ...query })}`)
+    return this.get(`/accounts/${encodeURIComponent(marketId)}`, query)
   }
 
   /** Sends an order, a replacement or a cancellation: its number makes it count once. */
@@ -430,26 +430,21 @@ export class HouseHttp {
 
   /** The way of an order after a sale: to its buyer, its seller and operators. */
   saleOrder(id: string): Promise<SaleOrderBody> {
-    return this.#call('GET', `/after-sale/orders/${encodeURIComponent(id)}`)
+    return this.get(`/after-sale/orders/${encodeURIComponent(id)}`)
   }
 
   /** The latest first: what the reader bought or, with itself as `seller`, sold; to operators those of everybody. */
   saleOrders(query: Partial<HttpQueryOf<'saleOrders'>> = {}): Promise<SaleOrdersBody> {
-    return this.#call('GET', `/after-sale/orders${queryText({ ...query })}`)
+    return this.get('/after-sale/orders', query)
   }
 
   /** One page of the history of a period, as rows. */
   exportPage(table: TableName, query: Partial<HttpQueryOf<'export'>>): Promise<ExportBody> {
-    return this.#call('GET', `/exports/${table}${queryText({ ...query })}`)
-  }
-
-  /** A signed checkpoint that covers all events of a group so far. */
-  async checkpoint(group: number): Promise<string> {
-    return (await this.#hear('GET', `/ledger/${group}/checkpoint`)).text
+    return this.get(`/exports/${table}`, query)
   }
 
   reportRuns(): Promise<ReportRunsBody> {
-    return this.#call('GET', '/report-runs')
+    return this.get('/report-runs')
   }
 
   async noteReportRun(run: ReportRun): Promise<void> {
@@ -457,24 +452,24 @@ export class HouseHttp {
   }
 
   logLines(query: Partial<HttpQueryOf<'logLines'>> = {}): Promise<LogLinesBody> {
-    return this.#call('GET', `/log-lines${queryText({ ...query })}`)
+    return this.get('/log-lines', query)
   }
 
   parkedOrders(limit?: number): Promise<ParkedOrdersBody> {
-    return this.#call('GET', `/after-sale/parked${queryText({ limit })}`)
+    return this.get('/after-sale/parked', { limit })
   }
 
   orderSaga(id: string): Promise<OrderSagaBody> {
-    return this.#call('GET', `/after-sale/orders/${encodeURIComponent(id)}/saga`)
+    return this.get(`/after-sale/orders/${encodeURIComponent(id)}/saga`)
   }
 
   orderTotals(range: { readonly from?: number; readonly to?: number } = {}): Promise<OrderTotalsBody> {
-    return this.#call('GET', `/after-sale/totals${queryText({ ...range })}`)
+    return this.get('/after-sale/totals', range)
   }
 
   /** The caller's second-chance offers. */
   offers(limit?: number): Promise<OffersBody> {
-    return this.#call('GET', `/after-sale/offers${queryText({ limit })}`)
+    return this.get('/after-sale/offers', { limit })
   }
 
   /** Check `status` in the result: an offer that is no longer open does not change. */
@@ -487,14 +482,13 @@ export class HouseHttp {
   }
 
   /** Any operation that reads, and answers in JSON. */
-  get<Answer>(path: string, query: Parameters<typeof queryText>[0] = {}): Promise<Answer> {
+  get<Answer>(path: string, query: object = {}): Promise<Answer> {
     return this.#call('GET', path + queryText(query))
   }
 
-  /** Proves the event `seq` of an auction, as the text that `martillo verify` reads. */
-  async receipt(auctionId: string, query: Partial<HttpQueryOf<'receipt'>>): Promise<string> {
-    return (await this.#hear('GET', `/auctions/${encodeURIComponent(auctionId)}/receipt${queryText(query)}`))
-      .text
+  /** Any operation that reads, and answers in text: receipts and checkpoints. */
+  async text(path: string, query: object = {}): Promise<string> {
+    return (await this.#hear('GET', path + queryText(query))).text
   }
 
   #make<Answer>(path: string, body: unknown, key = this.#options.newId() as RequestId): Promise<Answer> {

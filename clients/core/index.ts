@@ -16,7 +16,6 @@ export {
   parseAmount,
 } from './amounts.ts'
 export { askingBidAt, isEnded, viewAt } from './auction-state.ts'
-export { type Audit, type AuditLine, auditOf, bundleOf, buyerDataOf } from './audit.ts'
 export type { BookDepth, BookWatchEvent } from './book-watches.ts'
 export { type Codec, jsonCodec, msgpackCodec } from './codec.ts'
 export { ClientError, type ClientErrorCode, ProblemError } from './errors.ts'
