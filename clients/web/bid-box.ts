@@ -186,7 +186,8 @@ function bidForm(actions: BidActions) {
       setText(submit, submitWords(isPending, isConnected, you, auction))
       others.update(next, !isPending && isConnected)
       drawBill()
-      drawOutcome(state, next)
+      // A bid that was sent again may be answered before the page is current; its confirmation waits until then.
+      if (!isStale(state) || state.outcome?.type !== 'bid_accepted') drawOutcome(state, next)
       withdrawOutcome(state)
     },
   }

@@ -399,3 +399,11 @@ describe('COMMIT8 a bid that is hidden from the house', () => {
     )
   })
 })
+
+it('CLIENT8 a standing from before an answered bid does not replace that answer', () => {
+  const outcome = { type: 'bid_accepted', seq: 5, you: { status: 'winning', maxBid: 900 } } as never
+  const answered = lotReducer(emptyLot, { type: 'bid_answered', outcome })
+  const statusAt = (seq: number) =>
+    lotReducer(answered, { type: 'standing', seq, you: { status: 'outbid' } }).you.status
+  expect([statusAt(4), statusAt(6)]).toEqual(['winning', 'outbid'])
+})

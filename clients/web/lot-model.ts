@@ -83,6 +83,8 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
     case 'private':
       return afterPrivate(state, action.event)
     case 'standing':
+      // It was read before a bid that has been answered since.
+      if (action.seq < state.youSeq) return state
       return withStanding({ ...state, youSeq: action.seq }, action.you)
     case 'history':
       return afterHistory(state, action.bids, action.hasEarlier)
@@ -153,7 +155,7 @@ function afterAnswer(state: LotState, outcome: BidOutcome): LotState {
   const isOvertaken = (state.auction?.seq ?? 0) > outcome.seq
   return isOvertaken
     ? inferred(withStanding(named, { ...outcome.you, status: named.you.status }))
-    : withStanding(named, outcome.you)
+    : withStanding({ ...named, youSeq: Math.max(named.youSeq, outcome.seq) }, outcome.you)
 }
 
 function afterHistory(state: LotState, bids: readonly BidEntry[], hasEarlier = state.hasEarlier): LotState {
