@@ -1,6 +1,6 @@
 /**
  * Proofs of a real cluster, by the command line and in Chromium (left out, and said so, where that is not installed).
- * `MARTILLO_CASES` sets the number of changed bytes.
+ * `TEST_FLIPS` sets the number of changed bytes.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ import { type Browser, hasChromium, openChromium, type Page } from './browser.ts
 import { TestCluster } from './cluster.ts'
 import { call, martillo, removeFolder, succeeded, temporaryFolder, until } from './processes.ts'
 
-const cases = Number(process.env['MARTILLO_CASES'] ?? 1_000)
+const cases = Number(process.env['TEST_FLIPS'] ?? 1_000)
 const hasBrowser = hasChromium()
 const folder = temporaryFolder()
 const pathOf = (name: string): string => join(folder, name)

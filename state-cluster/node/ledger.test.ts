@@ -1,4 +1,4 @@
-/** The ledger on real disks and sockets. `MARTILLO_CASES` sets the number of changed bytes. */
+/** The ledger on real disks and sockets. `TEST_FLIPS` sets the number of changed bytes. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { readCheckpoint } from '../../protocol/ledger/checkpoint.ts'
@@ -25,7 +25,7 @@ import { clusterIdOf, type OpenNode } from './node.ts'
 import { NodeBench, until } from './testing/nodes.ts'
 
 const groupId = 0 as GroupId
-const cases = Number(process.env['MARTILLO_CASES'] ?? 300)
+const cases = Number(process.env['TEST_FLIPS'] ?? 300)
 let bench: NodeBench
 beforeEach(() => {
   bench = new NodeBench()
