@@ -83,3 +83,10 @@ export const connectionSeen = z.strictObject({
   proxyHeaders: list(z.string()).describe('Names of the forwarding headers that arrived'),
   proxyTrusted: z.boolean().describe('Whether the house reads the address from them'),
 })
+
+export const watchersBody = z.strictObject({
+  watchers: count
+    .exactOptional()
+    .describe('Sockets on all servers, a few seconds behind. Absent unless the auction is an English one'),
+})
+export type WatchersBody = z.infer<typeof watchersBody>

@@ -34,6 +34,7 @@ import type { ServerConfig } from './config.ts'
 import { GroupDuties } from './duties/group-duties.ts'
 import { HouseTime } from './duties/house-time.ts'
 import type { NotificationSink } from './duties/publisher.ts'
+import { WatcherCounts } from './duties/watcher-counts.ts'
 import { Following } from './following.ts'
 import type { OrderDesk } from './http/after-sale-routes.ts'
 import { clusterFault } from './http/answers.ts'
@@ -130,6 +131,7 @@ class Server {
   readonly #admission: Admission
   readonly #metrics: ServerMetrics
   readonly #fanOut: FanOut
+  readonly #watchers: WatcherCounts
   readonly #streams: StreamReaders
   readonly #books: Books
   readonly #gateway: Gateway
@@ -185,6 +187,8 @@ class Server {
     })
     this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
     this.#fanOut = this.#newFanOut()
+    const { topics } = this.#fanOut
+    this.#watchers = new WatcherCounts({ presence: cluster.presence, clock, topics, fault: this.#fault })
     this.#streams = new StreamReaders({
       cluster,
       pause: () => new Promise((resolve) => setImmediate(resolve)),
@@ -233,6 +237,7 @@ class Server {
     for (const group of this.#groups) group.start()
     this.#tend()
     this.#revocations.start()
+    this.#watchers.start()
     this.#endTokenKeys = this.#followTokenKeys()
     logger.info('server_listening', {
       url: this.url,
@@ -378,6 +383,7 @@ class Server {
         logger: this.#options.logger,
         arrivals: this.#arrivals,
         exportPace: this.#exportPace,
+        watchersOf: (auctionId) => this.#watchers.of(auctionId),
         searchLogs: this.#options.searchLogs,
         backlog: this.#backlog,
         isDraining: () => this.#isDraining,
@@ -531,6 +537,7 @@ class Server {
     if (!this.#hasReleased) await this.#release()
     for (const end of this.#endFeeds) end()
     this.#cancelTending()
+    this.#watchers.stop()
     this.#endTls()
     this.#endTokenKeys()
     this.#revocations.close()

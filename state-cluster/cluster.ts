@@ -103,6 +103,22 @@ export async function replyOf(added: Added): Promise<Reply> {
   return 'ok' in outcome ? outcome : (outcome[at] as Reply)
 }
 
+/** Auctions in one report of `Presence`. It bounds what a server can make a state node remember. */
+export const presenceAuctionsMax = 2_000
+/** How often a server reports its watchers. A report expires after three of these periods. */
+export const presenceReportMs = 5_000
+
+/**
+ * Watcher counts that servers share. They are kept in the memory of the first group's leader and never logged, so after an
+ * election they are too low until each server has reported again. Both methods reject with `ClusterError`.
+ */
+export interface Presence {
+  /** Replaces the last report of this process. */
+  report(counts: readonly (readonly [AuctionId, watchers: number])[]): Promise<void>
+  /** The sum over the reports of all other processes. */
+  elsewhere(auctionId: AuctionId): Promise<number>
+}
+
 /** `this: object`: a method that is taken out of its cluster does not compile, as it would not find its state. */
 export interface Cluster {
   /** Groups of this cluster, fixed at its creation. Buyers live in the first. */
@@ -137,6 +153,8 @@ export interface Cluster {
   read<Args, Answer>(this: object, read: Read<Args, Answer>, args: Args): Promise<Answer>
   /** Makes later reads of a group show all that is committed now. Absent where they always do. */
   readBarrier?(this: object, groupId: GroupId): Promise<void>
+  /** Absent where the replicas are in this process. */
+  readonly presence?: Presence
   /** The state nodes, and the servers, monitors and tools that are connected to them. Rejects with `ClusterError`. */
   processes(this: object): Promise<readonly ClusterProcess[]>
   status(this: object): ClusterStatus

@@ -16,6 +16,7 @@ import {
   signedIn,
   signInCode,
   signInMethods,
+  watchersBody,
 } from '../page-answers.ts'
 import type { Operation } from './operation.ts'
 
@@ -52,6 +53,14 @@ export const pageOperations = {
     summary: 'A page with the Open Graph tags of an auction, which redirects browsers to it',
     status: 200,
     mediaTypes: ['text/html'],
+    refusals: ['auction_not_found'],
+  },
+  countWatchers: {
+    method: 'GET',
+    path: '/auctions/:id/watchers',
+    summary: 'How many are watching an auction now',
+    status: 200,
+    answer: watchersBody,
     refusals: ['auction_not_found'],
   },
 

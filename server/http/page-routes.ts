@@ -8,7 +8,7 @@
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
 import { detailsOf } from '../../protocol/lot-details.ts'
-import type { ServersBody } from '../../protocol/page-answers.ts'
+import type { ServersBody, WatchersBody } from '../../protocol/page-answers.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 import type { Admission } from '../access/admission.ts'
 import { hasRole } from '../access/auth.ts'
@@ -23,9 +23,10 @@ interface PageContext {
   readonly admission: Admission
   readonly cluster: Cluster
   readonly config: ServerConfig
+  readonly watchersOf: (auctionId: AuctionId) => Promise<number>
 }
 
-export function pageHandlers({ admission, cluster, config }: PageContext) {
+export function pageHandlers({ admission, cluster, config, watchersOf }: PageContext) {
   return {
     showConnection: ({ address, request }) => jsonAnswer(200, { address, ...admission.proxyOf(request) }),
     shareAuction: async ({ params, request }) => {
@@ -41,6 +42,14 @@ export function pageHandlers({ admission, cluster, config }: PageContext) {
       // Never the Host header: a client could poison a shared cache with it.
       const house = config.publicUrl ?? (request.path.endsWith('/') ? '../..' : '..')
       return { status: 200, headers, body: previewOf(wireView(view), house) }
+    },
+    countWatchers: async ({ params }) => {
+      const auctionId = params['id'] as AuctionId
+      const view = isId(auctionId) ? await cluster.read(reads.auction, { auctionId }) : undefined
+      if (view === undefined) return problemAnswer('auction_not_found')
+      // In sealed, Dutch and reverse auctions the number of rivals changes what one should bid.
+      if (view.format !== 'english') return jsonAnswer(200, {} satisfies WatchersBody)
+      return jsonAnswer(200, { watchers: await watchersOf(auctionId) } satisfies WatchersBody)
     },
     showBuyer: async ({ identity, params }) => {
       const buyerId = params['id'] as SubjectId

@@ -90,6 +90,8 @@ export interface RouteContext extends ReportContext {
   readonly webhookSecretOf?: (signer: string) => string
   /** Orders after a sale. Absent: this house has none. */
   readonly orderDesk?: () => OrderDesk | undefined
+  /** Sockets that watch an auction, on all servers. */
+  readonly watchersOf: (auctionId: AuctionId) => Promise<number>
   /** Informs the conductor of a deadline, which may be sooner than those it knows. */
   readonly dueAt: (auctionId: AuctionId, atMs: number) => void
 }

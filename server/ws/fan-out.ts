@@ -80,6 +80,11 @@ export class FanOut {
     return this.#subscriptionCount
   }
 
+  /** The auctions that have subscriptions here. */
+  get topics(): ReadonlyMap<AuctionId, Pick<Topic, 'subscriptions'>> {
+    return this.#topics
+  }
+
   get isFull(): boolean {
     return this.#subscriptionCount >= this.#context.subscriptionsMax
   }

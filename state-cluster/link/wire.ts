@@ -6,7 +6,7 @@
  * events that an answer shows before it sends the answer. Invariant: a decoder returns a whole, checked value or
  * throws `malformed`; codes never change their meaning. Source: docs/spec.md LINK1 to LINK4, COMPAT6, COMPAT7.
  */
-import type { GroupId, ServerId } from '../../protocol/ids.ts'
+import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import {
   any,
   bytes,
@@ -19,6 +19,7 @@ import {
   list,
   message,
   optional,
+  pair,
   record,
   text,
   type UnionCodec,
@@ -29,7 +30,13 @@ import {
   word,
 } from '../../wire/codec.ts'
 import { packed, understood, unpacked, unpackTuple } from '../../wire/tuples.ts'
-import type { BatchOutcome, ClusterErrorCode, ClusterStatus, FeedBatch } from '../cluster.ts'
+import {
+  type BatchOutcome,
+  type ClusterErrorCode,
+  type ClusterStatus,
+  type FeedBatch,
+  presenceAuctionsMax,
+} from '../cluster.ts'
 import { decodeEvent, encodeEvent, replyCodec } from '../machine/index.ts'
 import { groupIdMax } from '../peers/raft-codec.ts'
 import { batchBytesMax, batchCommandsMax } from '../replica/command-batch.ts'
@@ -76,6 +83,11 @@ const readIndex = variant('readIndex', 6, ofGroup)
 const members = variant('members', 7, ofGroup)
 const change = variant('change', 8, { ...ofGroup, change: memberChange })
 const clients = variant('clients', 9, { id: count })
+const reportWatchers = variant('reportWatchers', 10, {
+  id: count,
+  counts: list(pair(id<AuctionId>(), integer(0, 2 ** 32)), presenceAuctionsMax),
+})
+const countWatchers = variant('countWatchers', 11, { id: count, auctionId: id<AuctionId>() })
 
 export type Request =
   | VariantOf<typeof propose>
@@ -87,6 +99,8 @@ export type Request =
   | VariantOf<typeof members>
   | VariantOf<typeof change>
   | VariantOf<typeof clients>
+  | VariantOf<typeof reportWatchers>
+  | VariantOf<typeof countWatchers>
 
 const requests: UnionCodec<Request> = union<Request>('link request', [
   propose,
@@ -98,6 +112,8 @@ const requests: UnionCodec<Request> = union<Request>('link request', [
   members,
   change,
   clients,
+  reportWatchers,
+  countWatchers,
 ])
 
 export function encodeRequest(request: Request): Uint8Array {

@@ -26,6 +26,7 @@ import {
   type ClusterStatus,
   type FeedBatch,
   type FeedGap,
+  type Presence,
   replyOf,
 } from '../../cluster.ts'
 import { groupOf, groupsOfRead } from '../../groups.ts'
@@ -264,6 +265,21 @@ class Remote implements RemoteCluster, NodeLinkOwner {
       ...away.map(({ nodeId }) => ({ name: `state:${nodeId}` })),
       ...all.values(),
     ]
+  }
+
+  readonly presence: Presence = {
+    report: (counts) =>
+      this.#reads.request({
+        target: () => this.#leaders.of(0 as GroupId),
+        encode: (id) => encodeRequest({ type: 'reportWatchers', id, counts }),
+        decode: () => undefined,
+      }),
+    elsewhere: (auctionId) =>
+      this.#reads.request({
+        target: () => this.#leaders.of(0 as GroupId),
+        encode: (id) => encodeRequest({ type: 'countWatchers', id, auctionId }),
+        decode: count.decode,
+      }),
   }
 
   /** The figures are from the last status of the preferred node; `ready` is current. */

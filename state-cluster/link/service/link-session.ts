@@ -5,7 +5,7 @@
  * everything that it shows. The waiting bytes are bounded: a client that does not read is not read from, and its
  * position in a feed costs nothing. A client that is too far behind gets a gap. Source: docs/spec.md LINK4 to LINK10.
  */
-import type { GroupId } from '../../../protocol/ids.ts'
+import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
 import type { CancelTimer, Clock } from '../../../runtime/clock.ts'
 import type { Connection, ConnectionHandlers } from '../../../wire/connection.ts'
 import { TransportError } from '../../../wire/errors.ts'
@@ -50,6 +50,8 @@ export class LinkSession implements ConnectionHandlers {
   readonly name: string
   /** Numbers of the features that its build knows. */
   readonly features: readonly number[]
+  /** Its last report of `Presence`, and when that came (monotonic ms). */
+  watchers = { atMs: 0, counts: new Map<AuctionId, number>() }
   /** The last index sent, for each feed that this client follows. */
   readonly #positions = new Map<GroupId, number>()
   /** Replies that wait for room, or for earlier batches of the feeds. */

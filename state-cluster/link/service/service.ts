@@ -7,7 +7,7 @@
  * ends; a read is never older than the index that it asks for. Source: docs/spec.md LINK1 to LINK12, LINK15, COMPAT6 to
  * COMPAT9.
  */
-import { type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
+import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import type { Clock } from '../../../runtime/clock.ts'
 import type { RoleOwner } from '../../../wire/acceptor.ts'
 import { any, count, knownHere } from '../../../wire/codec.ts'
@@ -18,7 +18,7 @@ import { type Hello, principalOf, type Refusal } from '../../../wire/handshake.t
 import { frameKinds } from '../../../wire/kinds.ts'
 import type { Timing } from '../../../wire/timing.ts'
 import { malformed, understood } from '../../../wire/tuples.ts'
-import { ClusterError } from '../../cluster.ts'
+import { ClusterError, presenceReportMs } from '../../cluster.ts'
 import { groupsOfRead } from '../../groups.ts'
 import { type Command, featureNameOf, readOfCode } from '../../machine/index.ts'
 import { readBatch } from '../../replica/command-batch.ts'
@@ -242,6 +242,13 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
       case 'clients':
         session.reply(encodeDone(request.id, clientsAnswer, [...this.#sessions]))
         return
+      case 'reportWatchers':
+        session.watchers = { atMs: this.clock.monotonicMs(), counts: new Map(request.counts) }
+        session.reply(encodeDone(request.id, any, null))
+        return
+      case 'countWatchers':
+        session.reply(encodeDone(request.id, count, this.#watchersBesides(session, request.auctionId)))
+        return
       case 'status':
         session.reply(
           encodeDone(request.id, statusAnswer, {
@@ -305,6 +312,15 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     const index = await this.#backend.readIndex(groupId)
     if (index === undefined) return encodeFailure(id, 'not_leader', this.#backend.leader(groupId))
     return encodeDone(id, count, index)
+  }
+
+  #watchersBesides(asker: LinkSession, auctionId: AuctionId): number {
+    const oldestMs = this.clock.monotonicMs() - 3 * presenceReportMs
+    return sumOf(this.#sessions, (session) =>
+      session === asker || session.watchers.atMs < oldestMs
+        ? 0
+        : (session.watchers.counts.get(auctionId) ?? 0),
+    )
   }
 
   #members(id: number, groupId: GroupId): Uint8Array {
