@@ -19,6 +19,7 @@ import type { Following, RequestKind } from '../following.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { Tally } from '../tally.ts'
 import { clusterFault, problemAnswer, rateAnswer } from './answers.ts'
+import { compressed } from './compression.ts'
 import type { Content, Outcome, Route } from './route.ts'
 
 export interface HttpContext {
@@ -323,9 +324,10 @@ function kindOf({ id, operation: { allow, method } }: Route): RequestKind {
 }
 
 function handled(route: Route, call: Parameters<Route['handle']>[0], body: Content): Outcome {
+  const encoded = (answer: HttpAnswer): HttpAnswer => compressed(route.id, call.request, answer)
   try {
     const outcome = route.handle(call, body)
-    return outcome instanceof Promise ? outcome.catch(faultAnswer) : outcome
+    return outcome instanceof Promise ? outcome.then(encoded, faultAnswer) : encoded(outcome)
   } catch (error) {
     return faultAnswer(error)
   }

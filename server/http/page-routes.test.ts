@@ -150,3 +150,40 @@ it('PAGE8 a search reads a bounded part for each page, and misses nothing', asyn
     expect.objectContaining({ id, item: { images: [{ url: '/pictures/b.jpg' }] } }),
   ])
 })
+
+describe('public answers', () => {
+  it('PAGE12 count the sockets that watch an English auction, and no other', async () => {
+    const { house } = await open()
+    const ids = [await house.createAuction(), await house.createAuction({ format: 'sealed' })]
+    for (const client of [await house.client(), await house.client()])
+      for (const auctionId of ids) await client.ask({ type: 'subscribe', auctionId })
+    const answers = await Promise.all([...ids, 'none'].map((id) => house.ask(`/auctions/${id}/watchers`)))
+    expect(answers.map(({ body }) => body['code'] ?? body)).toEqual([
+      { watchers: 2 },
+      {},
+      'auction_not_found',
+    ])
+  })
+
+  it('HTTP33 are compressed when they are long and the client accepts it, and private ones never', async () => {
+    const { house } = await open()
+    const ids: string[] = []
+    while (ids.length < 40) ids.push(await house.createAuction())
+    const get = (path: string, accepted: string) =>
+      fetch(house.server.url + path, {
+        headers: { 'accept-encoding': accepted, authorization: `Bearer ${house.operatorToken}` },
+      })
+    const [zipped, plain] = [await get('/auctions', 'br, gzip'), await get('/auctions', 'gzip;q=0')]
+    expect([zipped, plain].map(({ headers }) => headers.get('content-encoding'))).toEqual(['gzip', null])
+    for (const { headers } of [zipped, plain]) expect(headers.get('vary')).toContain('Accept-Encoding')
+    const text = await plain.text()
+    expect(await zipped.text()).toBe(text)
+    expect(Number(zipped.headers.get('content-length'))).toBeLessThan(text.length / 5)
+    expect((await get(`/auctions/${ids[0]}`, 'gzip')).headers.get('content-encoding')).toBeNull()
+    for (const auctionId of ids)
+      await house.ask(`/auctions/${auctionId}/cancel`, { token: house.operatorToken, body: {} })
+    const acts = await get('/streams/house', 'gzip')
+    expect((await acts.text()).length).toBeGreaterThan(4_096)
+    expect(acts.headers.get('content-encoding')).toBeNull()
+  })
+})

@@ -10,6 +10,7 @@ import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
 import { extname, join, sep } from 'node:path'
 import type { HttpAnswer, HttpRequest } from '../carrier/socket.ts'
+import { acceptsGzip } from './compression.ts'
 
 const contentTypes: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -140,9 +141,7 @@ function pageOf(path: string, bytes: Uint8Array, zipped: Uint8Array | undefined)
 }
 
 function answer(page: Page, request: HttpRequest): HttpAnswer {
-  const isZipped =
-    page.zipped !== undefined &&
-    /\bgzip\b(?!\s*;\s*q=0(\.0*)?\s*(,|$))/i.test(request.header('accept-encoding'))
+  const isZipped = page.zipped !== undefined && acceptsGzip(request)
   const etag = `"${page.etag}${isZipped ? '-gzip' : ''}"`
   const headers = {
     ...page.headers,
