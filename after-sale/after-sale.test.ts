@@ -11,8 +11,8 @@ import type { Bus } from './bus/bus.ts'
 import { directBus } from './bus/direct.ts'
 import { listenForCarrier } from './delivery/webhook.ts'
 import { localDesk } from './desk.ts'
+import { BuiltInParty } from './kit/built-in-party.ts'
 import { startEmbedded } from './kit/embedded.ts'
-import { Ledger } from './kit/ledger.ts'
 import type { Party, Reply, Request } from './kit/party.ts'
 import { orderIdOf, type Sale } from './orders/bridge.ts'
 import type { UnpaidPolicy } from './orders/unpaid.ts'
@@ -75,7 +75,7 @@ describe.skipIf(!hasPostgres)('after the sale', () => {
       request.state === 'delivering' && (request.facts.order?.hammer ?? 0) % 300 === 0
         ? { answer: 'refused', reason: 'no such address' }
         : allDone(request)
-    const provider = new Ledger({ url: urls.ledger, clock: systemClock, decide })
+    const provider = new BuiltInParty({ url: urls.ledger, clock: systemClock, decide })
     onTestFinished(() => provider.close())
     // The provider took the money, and the answer was lost.
     const payments: Party = {

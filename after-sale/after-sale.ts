@@ -13,7 +13,7 @@ import type { Bus, Subscriptions } from './bus/bus.ts'
 import { directBus } from './bus/direct.ts'
 import { delivery } from './delivery/machine.ts'
 import { distribution } from './distribution/machine.ts'
-import { Ledger } from './kit/ledger.ts'
+import { BuiltInParty } from './kit/built-in-party.ts'
 import { Loop } from './kit/loop.ts'
 import type { Machine } from './kit/machine.ts'
 import type { Party, Reply, Request } from './kit/party.ts'
@@ -97,7 +97,7 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
     const own =
       name === 'orders'
         ? { migrations: ordersMigrations, onPublish: recordUnpaid }
-        : { party: parties[name] ?? (await startLedger(start, options)) }
+        : { party: parties[name] ?? (await startBuiltInParty(start, options)) }
     running[name] = await run(start, name, () =>
       Service.start({
         machine,
@@ -129,15 +129,15 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
   return running
 }
 
-function startLedger(
+function startBuiltInParty(
   start: StartService,
   { clock, decide = allDone, urlOf }: AfterSaleOptions,
 ): Promise<Party> {
   return start({
     ...deadlines,
     name: 'ledger',
-    start: async () => new Ledger({ url: urlOf('ledger'), clock, decide }),
-    stop: (ledger) => ledger.close(),
+    start: async () => new BuiltInParty({ url: urlOf('ledger'), clock, decide }),
+    stop: (party) => party.close(),
   })
 }
 

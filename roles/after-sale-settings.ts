@@ -3,6 +3,7 @@
  *
  * Invariant: reading them loads no after-sale code. Source: docs/after-sale.md.
  */
+import type { DatabaseName } from '../after-sale/index.ts'
 import { choice, configSection, flag, integer, isHttpUrl, list, text } from '../runtime/config.ts'
 
 const dayMs = 24 * 3_600_000
@@ -18,7 +19,7 @@ const databaseOf = (whose: string) => ({
 
 const partyOf = (whose: string) => ({
   is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
-  doc: `Address of the ${whose} (docs/integrate.md); not set: a built-in ledger that moves nothing`,
+  doc: `Address of the ${whose} (docs/integrate.md); not set: a built-in provider that moves nothing`,
 })
 
 export const afterSaleSection = configSection(
@@ -33,7 +34,7 @@ export const afterSaleSection = configSection(
     distributionDatabaseUrl: databaseOf('distribution'),
     deliveryDatabaseUrl: databaseOf('delivery'),
     reportingDatabaseUrl: databaseOf('reporting'),
-    ledgerDatabaseUrl: databaseOf('the built-in ledger of payments, stock and parcels'),
+    providersDatabaseUrl: databaseOf('the built-in providers of payments, stock and parcels'),
     paymentsUrl: partyOf('payment provider'),
     distributionUrl: partyOf('warehouse'),
     deliveryUrl: partyOf('carrier'),
@@ -94,6 +95,10 @@ export const afterSaleSection = configSection(
     },
   ],
 )
+
+/** The setting that has the address of a database. That of the built-in providers is called `ledger` in data folders. */
+export const settingOfDatabase = (name: DatabaseName) =>
+  `${name === 'ledger' ? 'providers' : name}DatabaseUrl` as const
 
 const required = ['orders', 'payments', 'distribution', 'delivery']
 

@@ -21,7 +21,12 @@ import type { ConfigOf } from '../runtime/config.ts'
 import type { Logger } from '../runtime/logger.ts'
 import type { StartService } from '../runtime/services.ts'
 import type { Cluster } from '../state-cluster/index.ts'
-import { type afterSaleSection, serviceEntry, type servicesSection } from './after-sale-settings.ts'
+import {
+  type afterSaleSection,
+  serviceEntry,
+  type servicesSection,
+  settingOfDatabase,
+} from './after-sale-settings.ts'
 import type { FollowedOrders } from './followed-orders.ts'
 import type { RoleParts } from './role.ts'
 import { salesSource } from './sales-source.ts'
@@ -59,7 +64,7 @@ export async function startOrders(
 ): Promise<Desk> {
   const { clock, config, dataDir, logger } = options
   const { consumerNames, databaseNames, directBus, localDesk, startEmbedded } = await loadAfterSale()
-  const urls = new Map(databaseNames.map((name) => [name, config[`${name}DatabaseUrl`]]))
+  const urls = new Map(databaseNames.map((name) => [name, config[settingOfDatabase(name)]]))
   const missing = databaseNames.filter((name) => urls.get(name) === undefined)
   // Reporting is optional, so a house with external databases does not get a server for it alone.
   if (missing.some((name) => name !== 'reporting')) {

@@ -5,6 +5,7 @@
  * Invariant: the process starts and waits while its database, the broker or another service is down.
  * Source: docs/after-sale.md; docs/spec.md AFTER19.
  */
+
 import { randomBytes } from 'node:crypto'
 import type { ConsumerName, DatabaseName } from '../after-sale/index.ts'
 import { ConfigError, configSection, integer, type LoadedConfig, text } from '../runtime/config.ts'
@@ -13,7 +14,7 @@ import { connectCluster } from '../state-cluster/index.ts'
 import { type TcpOptions, tcpDial } from '../wire/tcp.ts'
 import { systemTiming } from '../wire/timing.ts'
 import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './after-sale.ts'
-import { afterSaleSection, servicesSection } from './after-sale-settings.ts'
+import { afterSaleSection, servicesSection, settingOfDatabase } from './after-sale-settings.ts'
 import { followClusterKeys, keysService } from './cluster-keys.ts'
 import { openHealth } from './health.ts'
 import { defineRole, type Role, type RoleOptions } from './role.ts'
@@ -70,9 +71,9 @@ function checkSettings(name: ConsumerName, { afterSale, services }: Options['con
   if (
     name !== 'orders' &&
     name !== 'reporting' &&
-    (afterSale[`${name}Url`] ?? afterSale.ledgerDatabaseUrl) === undefined
+    (afterSale[`${name}Url`] ?? afterSale.providersDatabaseUrl) === undefined
   )
-    problems.push(`set ${prefix}_URL, or MARTILLO_LEDGER_DATABASE_URL for the built-in ledger`)
+    problems.push(`set ${prefix}_URL, or MARTILLO_PROVIDERS_DATABASE_URL for the built-in provider`)
   if (problems.length > 0) throw new ConfigError(problems)
 }
 
@@ -85,7 +86,7 @@ async function run(name: ConsumerName, options: Options, connect?: (start: Start
     const parts = { clock, logger, metrics, config: config.afterSale, cluster: link?.cluster }
     const peers = await openPeers(start, config.services, logger)
     const bus = (await openBroker(start, parts, [...peers.keys()])) ?? new HttpBus(peers, subscriptions)
-    const urlOf = (database: DatabaseName): string => config.afterSale[`${database}DatabaseUrl`] as string
+    const urlOf = (database: DatabaseName): string => config.afterSale[settingOfDatabase(database)] as string
     const running = await startConfigured(start, parts, { names: [name], bus, urlOf })
     const token = config.services.afterSaleToken as string
     const { url } = await open(start, 'port', () =>

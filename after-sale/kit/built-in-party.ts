@@ -20,17 +20,17 @@ const tables: Migration = `
     at_ms bigint not null
   )`
 
-export interface LedgerOptions {
+export interface BuiltInPartyOptions {
   readonly url: string
   readonly clock: Clock
   readonly decide: (request: Request) => Reply
 }
 
-export class Ledger implements Party {
+export class BuiltInParty implements Party {
   readonly #database: Database
-  readonly #options: LedgerOptions
+  readonly #options: BuiltInPartyOptions
 
-  constructor(options: LedgerOptions) {
+  constructor(options: BuiltInPartyOptions) {
     this.#options = options
     this.#database = new Database({ url: options.url, migrations: [tables] })
   }
