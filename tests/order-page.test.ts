@@ -3,8 +3,9 @@
  * account. Left out, and said so, where Chromium is not installed or no PostgreSQL runs.
  */
 import { chmodSync } from 'node:fs'
-import { createServer } from 'node:http'
+import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { json } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hasPostgres } from '../after-sale/testing/postgres.ts'
 import type { AuctionId, SubjectId } from '../protocol/ids.ts'
@@ -23,14 +24,26 @@ const carrier = createServer((request, response) => {
   const body = carrierStatus === 422 ? '{"reason":"no such address"}' : '{"trackingNumber":"MX-1"}'
   request.resume().on('end', () => response.writeHead(carrierStatus).end(body))
 })
+/** Buyers whose payments are refused. */
+const broke = new Set<string>()
+const bank = createServer(async (request, response) => {
+  const { order } = (await json(request)) as { readonly order: { readonly buyerId: string } }
+  response.writeHead(broke.has(order.buyerId) ? 402 : 200).end()
+})
 
 beforeAll(async () => {
   if (!here) return
   // The database server may run as another user.
   chmodSync(dataDir, 0o755)
-  await new Promise<void>((resolve) => carrier.listen(0, '127.0.0.1', resolve))
-  const { port } = carrier.address() as AddressInfo
-  const env = { MARTILLO_DELIVERY_URL: `http://127.0.0.1:${port}` }
+  const urlOf = async (server: Server): Promise<string> => {
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  }
+  const env = {
+    MARTILLO_DELIVERY_URL: await urlOf(carrier),
+    MARTILLO_PAYMENTS_URL: await urlOf(bank),
+    MARTILLO_SECOND_CHANCE_MS: '3600000',
+  }
   house = await startHouse({ dataDir, args: ['--after-sale'], env })
   browser = await openChromium()
 })
@@ -38,6 +51,7 @@ afterAll(async () => {
   await browser?.close()
   await house?.stop()
   carrier.close()
+  bank.close()
   removeFolder(dataDir)
 })
 
@@ -130,6 +144,43 @@ test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is 
   await all.goto(`${house.url}/#/account`)
   await all.getByRole('region', { name: 'Orders of the house' }).getByText('Cancelled').waitFor()
 })
+
+test.runIf(here)(
+  'PAGE12 PAGE13 the underbidder sees who else watches, and later buys the unpaid lot',
+  async () => {
+    carrierStatus = 200
+    const operator = houseHttp(house.url, house.operatorToken())
+    const { id: auctionId } = await operator.createAuction({
+      title: 'A globe',
+      openingBid: 100,
+      durationMs: 3_600_000,
+    })
+    const register = (name: string) => operator.registerBuyer({ name, interests: [] })
+    const [second, first] = [await register('Cy'), await register('Di')]
+    broke.add(first.id)
+    const [cy, di] = [await pageOf(second.token), await pageOf(first.token)]
+    for (const page of [di, cy]) {
+      await page.goto(`${house.url}/#/auction/${auctionId}`)
+      await page.getByRole('heading', { name: 'A globe' }).waitFor()
+    }
+    await cy.getByText('2 watching').waitFor()
+    await houseHttp(house.url, second.token).placeBid({ auctionId, amount: 1_000 })
+    await houseHttp(house.url, first.token).placeBid({ auctionId, amount: 2_000 })
+    await operator.direct(auctionId, 'close', {})
+    await cy.getByText('2 watching').waitFor({ state: 'hidden' })
+
+    await cy.goto(`${house.url}/#/account`)
+    const offers = cy.getByRole('region', { name: 'A second chance' })
+    await offers.getByRole('button', { name: 'Accept A globe' }).click()
+    await cy.getByRole('dialog').getByRole('button', { name: 'Go back' }).click()
+    expect(await houseHttp(house.url, second.token).offers()).toMatchObject({ offers: [{ status: 'open' }] })
+    expect(await fits(cy)).toBe(true)
+    await offers.getByRole('button', { name: 'Accept A globe' }).click()
+    await cy.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
+    await cy.getByRole('region', { name: 'What you bought' }).getByText('Delivered').waitFor()
+    expect(await offers.isVisible()).toBe(false)
+  },
+)
 
 test.runIf(!here)('left out: Chromium or PostgreSQL is missing', () => {
   expect(here).toBe(false)

@@ -15,6 +15,7 @@ import { ordersPanel, sidesOf } from './orders-panel.ts'
 import { ownBids } from './own-bids.ts'
 import { form as actionForm, panel as titledPanel } from './panels.ts'
 import { stopPush } from './push.ts'
+import { secondChances } from './second-chances.ts'
 import { tagsOf } from './sell-form.ts'
 import { nameOf } from './shell.ts'
 import { startOidc } from './sign-in.ts'
@@ -28,7 +29,9 @@ export function accountPage(app: App): View {
     identity === undefined
       ? []
       : [
-          ...(identity.roles.includes('bidder') ? [ownBids(app), costsPanel(app, identity)] : []),
+          ...(identity.roles.includes('bidder')
+            ? [secondChances(app), ownBids(app), costsPanel(app, identity)]
+            : []),
           ...sidesOf(identity).map((side) => ordersPanel(app, identity, side)),
         ]
   return {

@@ -2,7 +2,7 @@
  * The time left until a moment, as text that grows finer near the end.
  * Invariant: the text never shows more time than is left; a second is shown until it has passed entirely.
  */
-import { t } from './text.ts'
+import { plural, t } from './text.ts'
 
 export type Urgency = 'calm' | 'soon' | 'now' | 'over'
 
@@ -79,12 +79,12 @@ function two(value: number): string {
 }
 
 const units = {
-  day: [t`day`, t`days`],
-  hour: [t`hour`, t`hours`],
-  minute: [t`minute`, t`minutes`],
-  second: [t`second`, t`seconds`],
+  day: { one: t`day`, other: t`days` },
+  hour: { one: t`hour`, other: t`hours` },
+  minute: { one: t`minute`, other: t`minutes` },
+  second: { one: t`second`, other: t`seconds` },
 } as const
 
 function count(value: number, unit: keyof typeof units): string {
-  return `${value} ${units[unit][value === 1 ? 0 : 1]}`
+  return `${value} ${plural(value, units[unit])}`
 }

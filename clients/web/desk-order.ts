@@ -61,6 +61,6 @@ function noteOf(lot: AuctionView): string {
   const { currency, hammerPrice, openingBid, status } = lot
   if (hammerPrice != null) return money(hammerPrice, currency)
   return status === 'scheduled' && !isEnded(lot)
-    ? `from ${money(openingBid, currency)}`
+    ? t`from ${money(openingBid, currency)}`
     : statusInWords(status)
 }

@@ -10,7 +10,7 @@ import { houseUrlOf } from './route.ts'
 import { t } from './text.ts'
 import { setWatched, watchedIds } from './watch-list.ts'
 
-export function lotActions(app: App, id: AuctionId): HTMLElement {
+export function lotActions(app: App, id: AuctionId, watchers: HTMLElement): HTMLElement {
   const small = { class: 'button button-small' }
   const watch = button(
     t`Watch`,
@@ -40,5 +40,6 @@ export function lotActions(app: App, id: AuctionId): HTMLElement {
     { class: 'lot-actions' },
     watch,
     button(t`Copy link`, () => void share(), small, icon('link')),
+    watchers,
   )
 }

@@ -7,7 +7,7 @@ import type { AuctionView } from '../../protocol/auction-view.ts'
 import { isEnded } from '../core/index.ts'
 import { countdown } from './countdown.ts'
 import { h, setAttribute, setText, show } from './dom.ts'
-import { t } from './text.ts'
+import { plural, t } from './text.ts'
 import { momentInWords } from './words.ts'
 
 export interface LotClock {
@@ -60,5 +60,5 @@ function noteOf(auction: AuctionView, serverNowMs: number): string {
 }
 
 function extendedWords(times: number): string {
-  return times === 1 ? t`Extended once` : t`Extended ${times} times`
+  return plural(times, { one: t`Extended once`, other: t`Extended ${times} times` })
 }

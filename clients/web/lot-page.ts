@@ -20,6 +20,7 @@ import { isStale } from './lot-model.ts'
 import { lotOrders } from './lot-orders.ts'
 import type { LotRequests } from './lot-requests.ts'
 import { lotTerms } from './lot-terms.ts'
+import { lotWatchers } from './lot-watchers.ts'
 import { offersPanel } from './offers-panel.ts'
 import { paddlePanel } from './paddle-panel.ts'
 import { priceAnnouncer } from './price-announcer.ts'
@@ -66,7 +67,8 @@ function lotParts(
   { said, visit }: Saleroom,
 ): LotParts {
   const { session, identity } = app
-  const heading = lotHeading(lotOfId(auctionId)?.number, lotActions(app, auctionId))
+  const watchers = lotWatchers(app)
+  const heading = lotHeading(lotOfId(auctionId)?.number, lotActions(app, auctionId, watchers.element))
   const bidding = biddingPanel(app, requests, visit)
   const paddle = visit && paddlePanel(app, visit)
   const orders = lotOrders(app)
@@ -124,6 +126,7 @@ function lotParts(
       offers.update(auction)
       orders.update(auction, state.you)
       terms.update(auction)
+      watchers.update(auction)
       show(receipt, (state.you?.status ?? 'none') !== 'none')
       drawDesk(auction)
       // An answer may have changed what the bidder owes, or say that it is no longer admitted.
@@ -144,6 +147,7 @@ function lotParts(
       offers.leave()
       orders.leave()
       announcer.leave()
+      watchers.leave()
     },
   }
 }

@@ -9,7 +9,7 @@ import { countdown } from './countdown.ts'
 import { h } from './dom.ts'
 import { money } from './money-text.ts'
 import { type TermRow, termRows, termsList } from './terms-list.ts'
-import { t } from './text.ts'
+import { plural, t } from './text.ts'
 import { momentInWords, unitsOf } from './words.ts'
 
 export interface LotTerms {
@@ -39,7 +39,9 @@ function rowsOf(auction: AuctionView): TermRow[] {
     softClose && [t`Soft close`, softCloseWords(softClose)],
     showsRanks(auction) ? [t`Bidders see`, t`Their own place among the bids, no price`] : undefined,
     ...hiddenRows(auction),
-    extensions === 0 ? undefined : [t`Extended`, extensions === 1 ? t`once` : t`${extensions} times`],
+    extensions === 0
+      ? undefined
+      : [t`Extended`, plural(extensions, { one: t`once`, other: t`${extensions} times` })],
     [t`Sold by`, auction.sellerId],
   ]
   return rows.filter((row) => row !== undefined)

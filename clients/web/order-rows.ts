@@ -30,7 +30,7 @@ export function orderRow(order: SaleOrderBody, lookUp: AuctionLookup): HTMLEleme
     href: hashOf({ page: 'order', id }),
     title,
     amount: h('span', { class: 'row-price' }, money(total, currency)),
-    when: `${isEnded(order) ? '' : 'since '}${momentInWords(last)}`,
+    when: isEnded(order) ? momentInWords(last) : t`since ${momentInWords(last)}`,
     mark: { text: orderInWords(order), status: colours[state] ?? 'none' },
   })
 }

@@ -1,5 +1,5 @@
 /**
- * Asks the house again and again, for the pages of operators.
+ * Polls the house for what no event reports.
  *
  * Invariant: one question is open at a time, none is asked while the tab is hidden, and no answer is shown after the stop.
  */
@@ -14,10 +14,12 @@ interface Polled<Answer> {
   show(answer: Answer): void
   fail(sentence: string): void
   isPaused?(): boolean
+  /** Until the next question. Default: 1.5 s. */
+  pauseMs?(): number
 }
 
 /** Returns how to stop. */
-export function poll<Answer>({ ask, fail, isPaused, show }: Polled<Answer>): () => void {
+export function poll<Answer>({ ask, fail, isPaused, pauseMs, show }: Polled<Answer>): () => void {
   let isStopped = false
   async function once(): Promise<void> {
     try {
@@ -32,7 +34,7 @@ export function poll<Answer>({ ask, fail, isPaused, show }: Polled<Answer>): () 
   async function loop(): Promise<void> {
     for (let isFirst = true; !isStopped; isFirst = false) {
       if (isFirst || !(document.hidden || isPaused?.())) await once()
-      await new Promise((resolve) => setTimeout(resolve, pollMs))
+      await new Promise((resolve) => setTimeout(resolve, pauseMs?.() ?? pollMs))
     }
   }
   void loop()

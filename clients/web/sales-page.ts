@@ -8,7 +8,7 @@ import { type App, sentenceFor, type View } from './app.ts'
 import { chargesInWords } from './bill-words.ts'
 import { button, h, setText, show } from './dom.ts'
 import { hashOf } from './route.ts'
-import { t } from './text.ts'
+import { plural, t } from './text.ts'
 import { momentInWords } from './words.ts'
 
 const pageSize = 1_000
@@ -82,7 +82,12 @@ function saleCard({ http }: App, sale: SaleBody): HTMLElement {
     h('h2', { class: 'card-title' }, title),
     place !== undefined && h('p', { class: 'card-tags' }, place),
     h('p', { class: 'hint card-figures' }, chargesInWords(charges, currency)),
-    h('div', { class: 'card-foot' }, h('span', {}, lots === 1 ? t`1 lot` : t`${lots} lots`), begins),
+    h(
+      'div',
+      { class: 'card-foot' },
+      h('span', {}, plural(lots, { one: t`1 lot`, other: t`${lots} lots` })),
+      begins,
+    ),
   )
   http.lots(id, { limit: 1 }).then(
     ({ lots: [first] }) => {

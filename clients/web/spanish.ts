@@ -4,6 +4,21 @@
  * Invariant: every text of the page is here with the same values, and no other (scripts/page-texts.test.ts).
  */
 export const spanish: Readonly<Record<string, string>> = {
+  // Watchers and second chances
+  '{0} watching': '{0} mirando',
+  'since {0}': 'desde {0}',
+  'from {0}': 'desde {0}',
+  'A second chance': 'Una segunda oportunidad',
+  'The winner did not pay, and your bid was next.': 'Quien ganó no pagó, y tu puja era la siguiente.',
+  '{0} in all, if you accept by {1}': '{0} en total, si aceptas antes del {1}',
+  Accept: 'Aceptar',
+  Decline: 'Rechazar',
+  'Buy “{0}” for {1} in all?': '¿Comprar «{0}» por {1} en total?',
+  'Decline “{0}”? It will not be offered to you again.': '¿Rechazar «{0}»? No se te volverá a ofrecer.',
+  'You bought it. Your order appears here in a moment.':
+    'Lo compraste. Tu pedido aparecerá aquí en un momento.',
+  'The offer is declined.': 'La oferta quedó rechazada.',
+  'The offer has expired.': 'La oferta ha vencido.',
   // Proofs
   '(Rule {0})': '(Regla {0})',
   'A later bid went beyond your limit.': 'Una puja posterior superó tu límite.',

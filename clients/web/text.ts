@@ -67,3 +67,13 @@ export function t(parts: TemplateStringsArray, ...values: readonly (string | num
   const key = parts.reduce((text, part, at) => `${text}{${at - 1}}${part}`)
   return translated(key).replace(/\{(\d)\}/g, (_, at) => String(values[Number(at)]))
 }
+
+const pluralRules = new Intl.PluralRules(language)
+
+/** The text for a count, by the plural rules of the page's language. A form that is not given falls back to `other`. */
+export function plural(
+  count: number,
+  forms: Partial<Record<Intl.LDMLPluralRule, string>> & { readonly other: string },
+): string {
+  return forms[pluralRules.select(count)] ?? forms.other
+}

@@ -4,7 +4,7 @@
  */
 import type { BookPhase, Side } from '../../protocol/exchange.ts'
 import { sentenceFor } from './app.ts'
-import { locale, t } from './text.ts'
+import { locale, plural, t } from './text.ts'
 
 const texts = {
   markets: t`Markets`,
@@ -43,7 +43,8 @@ const texts = {
   quantityFault: t`A whole number of lots.`,
   priceFault: t`That is no price here.`,
   tickFault: (tick: string) => t`Prices here are multiples of ${tick}.`,
-  rests: (lots: number) => (lots === 1 ? t`1 lot waits in the book.` : t`${lots} lots wait in the book.`),
+  rests: (lots: number) =>
+    plural(lots, { one: t`1 lot waits in the book.`, other: t`${lots} lots wait in the book.` }),
   done: t`Done: nothing of it waits.`,
   decided: t`This was decided while the answer was lost. If it is not among your orders or trades, place it again.`,
   notKnown: t`No answer yet. The same order is sent again; it counts once.`,

@@ -8,7 +8,7 @@ import { areBidsSealed, factsOfFormat } from '../../protocol/formats.ts'
 import type { FrameErrorCode } from '../../protocol/frame-errors.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import type { ProblemCode } from '../../protocol/problems.ts'
-import { locale, t } from './text.ts'
+import { locale, plural, t } from './text.ts'
 
 export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> = {
   bid_too_low: t`Somebody was faster: the asking bid is higher now.`,
@@ -139,7 +139,7 @@ export function bidsInWords(
 ): string {
   const { bidCount: count } = auction
   if (isSecret(auction)) return t`Bids are sealed`
-  return count === 0 ? t`No bids yet` : count === 1 ? t`1 bid` : t`${count} bids`
+  return count === 0 ? t`No bids yet` : plural(count, { one: t`1 bid`, other: t`${count} bids` })
 }
 
 /** Made once: that costs far more than using it, and a busy lot shows its dates at every bid. */
