@@ -1,60 +1,74 @@
 /**
- * Runs a script in several processes at the same time.
+ * Runs batches of a script's work in several processes at the same time.
  *
- * Each has arguments of its own. For work that computes alone in its thread, such as the seeds of the simulator.
+ * For work that computes alone in its thread, such as the seeds of the simulator. A worker stays for batch after batch,
+ * because a new process is several times slower until its code is compiled.
  * Invariant: records come in the order of the batches, however long each takes; an end of this process ends all.
  */
-import { spawn } from 'node:child_process'
-import { createInterface } from 'node:readline'
+import { fork } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
+const workerFlag = '--batch-worker'
+/** Runs make much short-lived garbage, and the other processors have workers of their own. */
+const workerNodeFlags = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--single-threaded-gc']
+
+export type BatchRecord = Record<string, unknown>
 
 export interface BatchOptions {
-  /** Path from the project's root: `scripts/sim.ts`. */
+  /** Path from the project's root: `scripts/sim.ts`. It must call `serveBatches` where `isBatchWorker`. */
   readonly script: string
-  /** The arguments of each batch. The script prints one line of JSON a record. */
+  /** The arguments of each batch. */
   readonly batches: readonly (readonly string[])[]
   /** How many processes run at the same time. */
   readonly workers: number
-  readonly onRecord: (record: Record<string, unknown>) => void
+  readonly onRecord: (record: BatchRecord) => void
 }
 
-/** Resolves when all have ended. Throws where one ended with anything but 0 or 1, which both mean that it ran. */
+export const isBatchWorker = process.argv.includes(workerFlag)
+
+/** Resolves when all batches are done. Rejects if a worker ends before that. */
 export async function runBatches({ script, batches, workers, onRecord }: BatchOptions): Promise<void> {
-  const records: Record<string, unknown>[][] = batches.map(() => [])
-  const ended = new Set<number>()
+  const done = new Map<number, readonly BatchRecord[]>()
   let begun = 0
-  let printed = 0
-  const work = async (): Promise<void> => {
-    while (begun < batches.length) {
-      const at = begun++
-      await runBatch(script, batches[at] as readonly string[], (record) => records[at]?.push(record))
-      ended.add(at)
-      for (; ended.has(printed); printed++) for (const record of records[printed] ?? []) onRecord(record)
-    }
-  }
-  await Promise.all(Array.from({ length: workers }, work))
+  let reported = 0
+  const work = (): Promise<void> =>
+    new Promise((resolve, reject) => {
+      const child = fork('scripts/bundled.mjs', [script, workerFlag], {
+        cwd: root,
+        execArgv: workerNodeFlags,
+      })
+      const kill = (): boolean => child.kill()
+      let at: number | undefined
+      process.once('exit', kill)
+      child.on('message', (records: readonly BatchRecord[]) => {
+        if (at !== undefined) done.set(at, records)
+        for (; done.has(reported); done.delete(reported++)) done.get(reported)?.forEach(onRecord)
+        at = begun < batches.length ? begun++ : undefined
+        if (at === undefined) child.disconnect()
+        else child.send(batches[at] as readonly string[])
+      })
+      child.once('error', reject)
+      child.once('exit', (code, signal) => {
+        process.off('exit', kill)
+        if (code === 0 && at === undefined) resolve()
+        else reject(new Error(`${script} ${batches[at ?? -1]?.join(' ') ?? ''} ended with ${signal ?? code}`))
+      })
+    })
+  await Promise.all(Array.from({ length: Math.min(workers, batches.length) }, work))
 }
 
-function runBatch(
-  script: string,
-  args: readonly string[],
-  onRecord: (record: Record<string, unknown>) => void,
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, ['scripts/bundled.mjs', script, ...args], {
-      cwd: root,
-      stdio: ['ignore', 'pipe', 'inherit'],
-    })
-    const kill = (): boolean => child.kill()
-    process.once('exit', kill)
-    createInterface({ input: child.stdout }).on('line', (line) => onRecord(JSON.parse(line)))
-    child.once('error', reject)
-    child.once('close', (code, signal) => {
-      process.off('exit', kill)
-      if (code === 0 || code === 1) resolve()
-      else reject(new Error(`${script} ${args.join(' ')} ended with ${signal ?? code}`))
-    })
+/** The worker's side: runs each batch that the parent sends. A batch that throws ends the process. */
+export function serveBatches(run: (args: string[]) => Promise<readonly BatchRecord[]>): void {
+  process.on('message', (args: string[]) => {
+    run(args).then(
+      (records) => process.send?.(records),
+      (error: unknown) => {
+        console.error(error)
+        process.exit(2)
+      },
+    )
   })
+  // Asks for the first batch.
+  process.send?.([])
 }

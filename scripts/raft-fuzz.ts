@@ -13,7 +13,7 @@ import { type FuzzResult, fuzz } from '../state-cluster/raft/fuzz/driver.ts'
 import { describeFaults, faultNamed, noFault } from '../state-cluster/raft/fuzz/faults.ts'
 import type { EpisodeOptions } from '../state-cluster/raft/fuzz/options.ts'
 import { productionNodes } from '../state-cluster/replica/fuzz/production-nodes.ts'
-import { runBatches } from './batches.ts'
+import { type BatchRecord, isBatchWorker, runBatches, serveBatches } from './batches.ts'
 
 const help = `Usage: npm run --silent raft:fuzz -- [--seed N] [--seeds K] [--steps N] [--fault NAME] [--consequences]
        [--episodes] [--workers N] [--json]
@@ -50,10 +50,14 @@ interface Options {
   readonly consequences: boolean
 }
 
-async function main(): Promise<number> {
+/** Writes a record, as JSON or as its text. */
+type Print = (record: BatchRecord, text: string) => void
+
+async function main(args: string[], printRecord?: Print): Promise<number> {
   let options: Options
   try {
     const { values } = parseArgs({
+      args,
       options: {
         seed: { type: 'string', default: '1' },
         seeds: { type: 'string' },
@@ -89,7 +93,12 @@ async function main(): Promise<number> {
     process.stderr.write(`${(error as Error).message}\n\n${help}`)
     return 2
   }
-  return options.seeds === undefined ? await run(options) : await runMany(options, options.seeds)
+  const print: Print =
+    printRecord ??
+    ((record, text) => process.stdout.write(`${options.json ? JSON.stringify(record) : text}\n`))
+  return options.seeds === undefined
+    ? await run(options, print)
+    : await runMany(options, options.seeds, print)
 }
 
 function number(text: string, option: string): number {
@@ -99,14 +108,14 @@ function number(text: string, option: string): number {
   return value
 }
 
-async function run({ seed, steps, fault: name, json, episodes, consequences }: Options): Promise<number> {
+async function run(
+  { seed, steps, fault: name, episodes, consequences }: Options,
+  print: Print,
+): Promise<number> {
   const fault = name === noFault.name ? noFault : faultNamed(name)
   if (fault === undefined) {
     process.stderr.write(`there is no fault ${name}; there are:\n${describeFaults()}`)
     return 2
-  }
-  const print = (record: Record<string, unknown>, text: string): void => {
-    process.stdout.write(json ? `${JSON.stringify(record)}\n` : `${text}\n`)
   }
   print({ event: 'start', seed, steps, fault: name }, `seed ${seed}, steps ${steps}, fault ${name}`)
   let current: EpisodeOptions | null = null
@@ -134,10 +143,10 @@ async function run({ seed, steps, fault: name, json, episodes, consequences }: O
 }
 
 /** Runs with many seeds, several at the same time. */
-async function runMany(options: Options, seeds: number): Promise<number> {
-  const { seed: first, steps, fault, json, consequences, workers } = options
+async function runMany(options: Options, seeds: number, print: Print): Promise<number> {
+  const { seed: first, steps, fault, consequences, workers } = options
   const batches = Array.from({ length: seeds }, (_, at) => [
-    ...['--seed', String(first + at), '--steps', String(steps), '--fault', fault, '--json'],
+    ...['--seed', String(first + at), '--steps', String(steps), '--fault', fault],
     ...(consequences ? ['--consequences'] : []),
   ])
   const counts: Record<string, number> = {}
@@ -151,12 +160,12 @@ async function runMany(options: Options, seeds: number): Promise<number> {
     if (violation !== null) violations += 1
     const outcome = violation === null ? 'no violation' : `VIOLATION: ${violation.message}\nagain: ${again}`
     const text = `seed ${seed}: ${done} steps, trace hash ${traceHash}, ${outcome}`
-    process.stdout.write(json ? `${JSON.stringify({ ...record, seed })}\n` : `${text}\n`)
+    print({ ...record, seed }, text)
     seed += 1
   }
   await runBatches({ script: 'scripts/raft-fuzz.ts', batches, workers, onRecord })
   const end = { event: 'seeds', seeds, steps, counts, violations }
-  process.stdout.write(json ? `${JSON.stringify(end)}\n` : `${seeds} seeds, ${violations} violations\n`)
+  print(end, `${seeds} seeds, ${violations} violations`)
   return violations === 0 ? 0 : 1
 }
 
@@ -177,4 +186,11 @@ function describe(result: FuzzResult, options: EpisodeOptions | null, again: str
   ].join('\n')
 }
 
-process.exitCode = await main()
+async function runBatch(args: string[]): Promise<readonly BatchRecord[]> {
+  const records: BatchRecord[] = []
+  if ((await main(args, (record) => records.push(record))) === 2) throw new Error('the options are wrong')
+  return records
+}
+
+if (isBatchWorker) serveBatches(runBatch)
+else process.exitCode = await main(process.argv.slice(2))

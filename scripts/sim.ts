@@ -14,7 +14,7 @@ import { type FaultName, faultNames } from '../sim/options.ts'
 import { type Plant, plantNamed, plants } from '../sim/planted.ts'
 import { type RunRequest, type RunResult, run } from '../sim/run.ts'
 import { settlePromises } from '../sim/settle-promises.ts'
-import { runBatches } from './batches.ts'
+import { type BatchRecord, isBatchWorker, runBatches, serveBatches } from './batches.ts'
 
 const help = `Usage: npm run --silent sim -- [--seed N] [--seeds K | --planted] [--plant NAME | --world NAME] [--minutes M]
        [--fault NAME]… [--history FILE] [--workers N] [--json]
@@ -57,7 +57,7 @@ process.on('unhandledRejection', (error) => failRun(error))
 async function main(): Promise<number> {
   let options: Options | undefined
   try {
-    options = parse()
+    options = parse(process.argv.slice(2))
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n\n${help}`)
     return 2
@@ -68,8 +68,9 @@ async function main(): Promise<number> {
   return await runOne(options)
 }
 
-function parse(): Options | undefined {
+function parse(args: string[]): Options | undefined {
   const { values } = parseArgs({
+    args,
     options: {
       seed: { type: 'string', default: '1' },
       seeds: { type: 'string' },
@@ -201,12 +202,9 @@ function describe({ counts, violation, ...rest }: RunResult, command: string): s
   ].join('\n')
 }
 
-/** Most seeds that a process plays before the next takes over: enough that its start costs nothing. */
-const seedsOfBatchMax = 5
-
 /** The options that every batch gets. */
 function shared({ minutes, faults, plant, world }: Options): string[] {
-  const args = ['--json', '--workers', '1', '--minutes', String(minutes)]
+  const args = ['--minutes', String(minutes)]
   for (const fault of faults?.length === 0 ? ['none'] : (faults ?? [])) args.push('--fault', fault)
   if (plant !== undefined) args.push('--plant', plant.name)
   if (world !== undefined) args.push('--world', world.name)
@@ -232,12 +230,11 @@ async function runMany(options: Options, count: number): Promise<number> {
   }
   if (workers === 1) await playSeeds(options, count, onRecord)
   else {
-    const batches: string[][] = []
-    const seedsOfBatch = Math.min(seedsOfBatchMax, Math.ceil(count / workers))
-    for (let seed = first; seed < first + count; seed += seedsOfBatch) {
-      const seeds = Math.min(seedsOfBatch, first + count - seed)
-      batches.push([...shared(options), '--seed', String(seed), '--seeds', String(seeds)])
-    }
+    const batches = Array.from({ length: count }, (_, at) => [
+      ...shared(options),
+      '--seed',
+      String(first + at),
+    ])
     await runBatches({ script: 'scripts/sim.ts', batches, workers, onRecord })
   }
   const counts = Object.fromEntries([...totals].sort(([a], [b]) => (a < b ? -1 : 1)))
@@ -317,4 +314,14 @@ function describePlanted(record: Record<string, unknown>): string {
   return `${what}, but WITHOUT IT TOO: ${violation?.rule}: ${violation?.facts}\nagain: ${world}`
 }
 
-process.exitCode = await main()
+/** One seed, or the hunt for one planted fault. */
+async function runBatch(args: string[]): Promise<readonly BatchRecord[]> {
+  const options = parse(args) as Options
+  if (options.isPlanted) return [await findOne(options, options.plant as Plant)]
+  const records: BatchRecord[] = []
+  await playSeeds(options, 1, (record) => records.push(record))
+  return records
+}
+
+if (isBatchWorker) serveBatches(runBatch)
+else process.exitCode = await main()

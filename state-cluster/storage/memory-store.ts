@@ -328,7 +328,8 @@ function closedError(): StoreError {
 }
 
 function textOf(key: Uint8Array): string {
-  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')
+  // Keys are short, and asking a short array for its buffer moves it out of the heap, which costs more than this.
+  return String.fromCharCode.apply(null, key as unknown as number[])
 }
 
 function bytesOf(text: string): Uint8Array {

@@ -97,9 +97,9 @@ export class Episode {
 
   /** The last things that happened, oldest first. */
   recentTrace(): string[] {
-    return this.#trace.map(
-      ([what, id, message]) => `${what} ${id}${message === null ? '' : ` ${show(message)}`}`,
-    )
+    return this.#trace
+      .slice(-traceLength)
+      .map(([what, id, message]) => `${what} ${id}${message === null ? '' : ` ${show(message)}`}`)
   }
 
   /** Something happens from outside, and then network and disks move on a bit. */
@@ -517,7 +517,7 @@ export class Episode {
     const status = this.#nodes[id - 1]?.raft?.basicStatus()
     if (status !== undefined) this.#hash.add(status.term * 1009 + status.commit)
     this.#trace.push([what, id, message])
-    if (this.#trace.length > traceLength) this.#trace.shift()
+    if (this.#trace.length >= 8 * traceLength) this.#trace.splice(0, 7 * traceLength)
   }
 
   #nodeConfig(id: number): NodeConfig {
