@@ -67,9 +67,40 @@ function partsOfBid(bid: BidPlaced): Parts {
   }
 }
 
+/** How the latest event of a type is written: its field names as they came, and sorted, each with its text. */
+interface Layout {
+  readonly names: readonly string[]
+  readonly fields: readonly { readonly at: number; readonly label: string }[]
+}
+
+/** By the type of event. Sorting and quoting the names of each order's events cost more than hashing them. */
+const layouts = new Map<string, Layout>()
+
+function layoutOf(type: string, names: readonly string[]): Layout {
+  const known = layouts.get(type)
+  if (known?.names.length === names.length && names.every((name, at) => name === known.names[at]))
+    return known
+  const fields = names.toSorted().map((name) => ({ at: names.indexOf(name), label: `${quoted(name)}:` }))
+  layouts.set(type, { names, fields })
+  return { names, fields }
+}
+
+/** `canonical`, for an event. */
+function canonicalEvent(event: StreamEvent): string {
+  const values: readonly unknown[] = Object.values(event)
+  let text = ''
+  for (const { at, label } of layoutOf(event.type, Object.keys(event)).fields) {
+    const value = values[at]
+    if (value !== undefined)
+      text += (text === '' ? '{' : ',') + label + (typeof value === 'number' ? value : canonical(value))
+  }
+  return `${text}}`
+}
+
 export function quickPartsOf(event: StreamEvent): Parts {
   if (event.type === 'bid_placed') return partsOfBid(event)
-  if (event.type !== 'outbid' || event.askingBid === undefined) return partsOf(event)
+  if (event.type !== 'outbid' || event.askingBid === undefined)
+    return splitSecrets(event).open === event ? { open: canonicalEvent(event) } : partsOf(event)
   return {
     open: `{"askingBid":${event.askingBid},"atMs":${event.atMs},"auctionId":${quoted(event.auctionId)},"bidderId":${quoted(event.bidderId)},"epoch":${event.epoch},"price":${event.price},"seq":${event.seq},"type":"outbid"}`,
   }
