@@ -12,6 +12,7 @@ import type { AuctionId, SubjectId } from '../protocol/ids.ts'
 import { houseHttp } from './bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from './browser.ts'
 import { type House, removeFolder, startHouse, temporaryFolder } from './processes.ts'
+import { findingsOn } from './views.ts'
 
 const here = hasChromium() && hasPostgres
 const dataDir = temporaryFolder()
@@ -174,7 +175,7 @@ test.runIf(here)(
     await offers.getByRole('button', { name: 'Accept A globe' }).click()
     await cy.getByRole('dialog').getByRole('button', { name: 'Go back' }).click()
     expect(await houseHttp(house.url, second.token).offers()).toMatchObject({ offers: [{ status: 'open' }] })
-    expect(await fits(cy)).toBe(true)
+    expect(await findingsOn(cy)).toEqual([])
     await offers.getByRole('button', { name: 'Accept A globe' }).click()
     await cy.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
     await cy.getByRole('region', { name: 'What you bought' }).getByText('Delivered').waitFor()

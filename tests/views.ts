@@ -125,6 +125,8 @@ export async function furnish(house: House): Promise<Views> {
     ['sale', `sale/${id}?sort=closing`, 'Catalogue', 'Catálogo'],
     ['account', 'account', 'Totals by sale', 'Totales por remate', 'summary'],
     ['order', `order/${order}`, 'Delivered', 'Entregado'],
+    ['receipt', `receipt/${second}`, 'Save this receipt', 'Guardar este comprobante'],
+    ['verify', 'verify', 'Check the proof', 'Comprobar la prueba'],
     ['markets', 'markets', 'No trade yet', 'Sin operaciones'],
     ['book', 'book/nyx%3Agold', 'Order book', 'Libro de órdenes'],
   ]
@@ -135,11 +137,17 @@ export async function furnish(house: House): Promise<Views> {
     ['office', 'office', 'What you sold', 'Nuevo remate'],
     ['manage', `manage/${id}`, 'Pending', 'Pendiente'],
   ]
+  const ofOperator: readonly View[] = [
+    ['house', 'house', 'Running', 'En servicio'],
+    ['audit', `audit/${second}`, 'Export with proofs', 'Exportar con pruebas'],
+    ['logs', 'logs', 'server_listening', 'server_listening'],
+    ['reports', 'reports', 'No report has run', 'ningún informe'],
+  ]
   return new Map([
     ['', [['sign-in', 'account', 'Your name', 'Tu nombre']]],
     [buyerToken, ofBuyer],
     [sellerToken, ofSeller],
-    [house.operatorToken(), [['house', 'house', 'Running', 'En servicio']]],
+    [house.operatorToken(), ofOperator],
   ])
 }
 
