@@ -33,7 +33,7 @@ const coreFiles = ['campaign', 'candidate', 'follower', 'leader', 'log', 'quorum
 const help = `Usage: npm run --silent mutants -- [--file PATH]… [--set writer|core|all] [--sample N] [--workers N] [--quick] [--json]
 
 Changes the code that keeps acknowledged bids in small ways, one at a time, and runs unit tests, the random driver of
-the Raft core and the simulator on each. What passes all of them is alive, and is printed. Takes an hour or more.
+the Raft core and the simulator on each. What passes all of them is alive, and is printed. Takes ten minutes or more.
 
 Options:
   --file PATH   mutate this file; may be given again
@@ -146,49 +146,43 @@ function copyOf(folder: string): string {
   return folder
 }
 
-/** How long each check takes without a mutant, in ms. Throws where one fails: then nothing can be said. */
-async function baseline(
-  { folder, checker }: Copy,
-  files: readonly string[],
-  checks: Checks,
-): Promise<Map<string, number>> {
-  const tookMs = new Map<string, number>()
-  for (const file of files) {
-    for (const check of checks(folder, file)) {
-      const key = keyOf(check)
-      if (tookMs.has(key)) continue
-      const beganMs = performance.now()
-      const outcome = await checker.run(check, join(folder, file), 600_000)
-      if (outcome !== 'passed') throw new TypeError(`without a mutant, ${check.name} of ${file} ${outcome}`)
-      tookMs.set(key, performance.now() - beganMs)
-      process.stderr.write(`${check.name} of ${file}: ${Math.round(performance.now() - beganMs)} ms\n`)
-    }
-  }
+/** How long each check takes without a mutant, in ms, by `keyOf`. */
+type Baselines = Map<string, number>
+
+/**
+ * Measures a check when the first mutant reaches it: few get as far as the slow ones. The copy must have no mutant in it.
+ * Throws where the check fails, because then it says nothing about a mutant.
+ */
+async function baselineOf({ checker }: Copy, check: Check, path: string, known: Baselines): Promise<number> {
+  const beganMs = performance.now()
+  const outcome = await checker.run(check, path, 600_000)
+  if (outcome !== 'passed') throw new TypeError(`without a mutant, ${check.name} of ${path} ${outcome}`)
+  const tookMs = performance.now() - beganMs
+  known.set(keyOf(check), tookMs)
+  process.stderr.write(`${check.name}, without a mutant: ${Math.round(tookMs)} ms\n`)
   return tookMs
 }
 
 const isAccepted = (job: Job): boolean => accepted.some((one) => isFor(job, one))
 
 async function killerOf(
-  { folder, checker }: Copy,
+  copy: Copy,
   job: Job,
   checks: Checks,
-  tookMs: Map<string, number>,
+  baselines: Baselines,
 ): Promise<string | undefined> {
-  const path = join(folder, job.file)
-  writeFileSync(path, mutated(job.source, job.mutant))
-  try {
-    const all = checks(folder, job.file)
-    // One that may live has passed them all before; the nearest tests show whether its reason still holds.
-    for (const check of isAccepted(job) ? all.slice(0, 1) : all) {
-      const timeoutMs = 10_000 + 5 * (tookMs.get(keyOf(check)) ?? 0)
-      const outcome = await checker.run(check, path, timeoutMs)
-      if (outcome !== 'passed') return outcome === 'failed' ? check.name : `${check.name}, timed out`
-    }
-    return undefined
-  } finally {
-    writeFileSync(path, job.source)
+  const path = join(copy.folder, job.file)
+  const all = checks(copy.folder, job.file)
+  // One that may live has passed them all before; the nearest tests show whether its reason still holds.
+  for (const check of isAccepted(job) ? all.slice(0, 1) : all) {
+    const tookMs = baselines.get(keyOf(check)) ?? (await baselineOf(copy, check, path, baselines))
+    writeFileSync(path, mutated(job.source, job.mutant))
+    const outcome = await copy.checker
+      .run(check, path, 10_000 + 5 * tookMs)
+      .finally(() => writeFileSync(path, job.source))
+    if (outcome !== 'passed') return outcome === 'failed' ? check.name : `${check.name}, timed out`
   }
+  return undefined
 }
 
 function describe({ file, mutant }: Job): string {
@@ -211,12 +205,13 @@ async function test(jobs: readonly Job[], options: Options, scratch: string): Pr
 
 async function testIn(copies: readonly Copy[], jobs: readonly Job[], options: Options): Promise<Result[]> {
   const checks: Checks = options.quick ? (...place) => checksOf(...place).slice(0, 1) : checksOf
-  const tookMs = await baseline(copies[0] as Copy, options.files, checks)
   const results: Result[] = []
   const left = [...jobs]
   const work = async (copy: Copy): Promise<void> => {
+    // Each copy has its own: the first run of a check in it compiles, and takes longest.
+    const baselines: Baselines = new Map()
     for (let job = left.shift(); job !== undefined; job = left.shift()) {
-      const killedBy = await killerOf(copy, job, checks, tookMs)
+      const killedBy = await killerOf(copy, job, checks, baselines)
       const result = { ...job, killedBy, accepted: accepted.find((one) => isFor(job as Job, one)) }
       results.push(result)
       if (killedBy === undefined && !options.json) console.log(`alive  ${describe(job)}`)

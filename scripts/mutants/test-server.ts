@@ -20,8 +20,12 @@ const vitest = await createVitest('test', {
   maxWorkers: 1,
 })
 
+/** The file of the last request. Its mutant is still in the cache, and would fail the tests of the next file's mutants. */
+let lastChanged: string | undefined
+
 async function answer({ changed, tests }: TestRequest): Promise<TestAnswer> {
-  vitest.invalidateFile(changed)
+  for (const file of new Set([changed, lastChanged ?? changed])) vitest.invalidateFile(file)
+  lastChanged = changed
   const files = await vitest.globTestSpecifications([...tests])
   const { testModules, unhandledErrors } = await vitest.runTestSpecifications(files)
   // It lists those of earlier runs too.
