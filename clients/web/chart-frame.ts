@@ -5,8 +5,8 @@
  */
 import 'uplot/dist/uPlot.min.css'
 import uPlot from 'uplot'
-import { h } from './dom.ts'
-import { locale } from './text.ts'
+import { h, setAttribute } from './dom.ts'
+import { locale, t } from './text.ts'
 
 export interface ChartFrame {
   readonly element: HTMLElement
@@ -42,6 +42,8 @@ export function chartFrame(
     element,
     show(next) {
       data = next
+      // Axes without data would have made-up values.
+      setAttribute(element, 'data-empty', data[0].length === 0 ? t`Nothing to show yet` : undefined)
       if (plot === undefined) draw()
       else plot.setData(data)
     },

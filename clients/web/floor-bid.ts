@@ -50,7 +50,7 @@ export function floorBid(
     'form',
     { class: 'floor-bid', 'aria-label': t`Bid from the room` },
     h('div', {}, h('label', { for: 'floor-paddle', class: 'field-label' }, t`Paddle`), paddle),
-    h('div', {}, h('label', { for: 'floor-amount', class: 'field-label' }, t`Bids`), amount.element),
+    h('div', {}, h('label', { for: 'floor-amount', class: 'field-label' }, t`Amount`), amount.element),
     send,
     note,
   )

@@ -58,6 +58,7 @@ function formatRows(auction: AuctionView): TermRow[] {
       ],
     ]
   }
+  if (format === 'reverse') return [[t`Who wins`, t`The lowest bid`]]
   const units = unitsOf(auction)
   const prices: Readonly<Record<string, string>> = {
     sealed: t`Your own bid`,

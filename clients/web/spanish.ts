@@ -124,6 +124,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'All lots': 'Todos los lotes',
   'All of it now, or nothing': 'Todo ahora, o nada',
   All: 'Todas',
+  Amount: 'Importe',
+  'Nothing to show yet': 'Aún no hay nada que mostrar',
+  'Who wins': 'Quién gana',
+  'The lowest bid': 'La puja más baja',
   Amounts: 'Importes',
   'An address that begins with http:// or https://.': 'Una dirección que empiece por http:// o https://.',
   'An amount in {0} with at most {1} digits after the point.':

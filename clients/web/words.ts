@@ -155,7 +155,8 @@ export function momentInWords(atMs: number): string {
     minute: '2-digit',
     timeZoneName: 'short',
   })
-  return momentFormat.format(atMs)
+  // A line may break after the date, not within the time ("7:06 p. m. UTC").
+  return momentFormat.format(atMs).replace(/\d+:\d\d.*/, (time) => time.replaceAll(' ', '\u00a0'))
 }
 
 /** A time of today to the second, in the reader's own language and zone. */
