@@ -7,12 +7,13 @@ import { decodeEntry, encodeEntry, type MachineEntry } from './commands.ts'
 import type { Command, PublicEvent } from './domain.ts'
 import { buyerKind } from './domains/buyers/buyers.ts'
 import { exchange } from './domains/exchange/index.ts'
+import { exposureOf, limitOf } from './domains/sales/admission.ts'
 import type { Applied } from './events.ts'
 import { groupKind } from './group.ts'
 import { type Limits, limits } from './limits.ts'
 import { outboxRowKind } from './outbox.ts'
 import { requestRowKinds } from './request-log.ts'
-import { rows, stateHash, takeDirty } from './state.ts'
+import { rows, type State, stateHash, takeDirty } from './state.ts'
 import { isPublic, rejectionCodes } from './tables.ts'
 import { restored } from './testing/restored.ts'
 import { Sale, terms } from './testing/sale.ts'
@@ -93,6 +94,23 @@ class Watcher {
   }
 }
 
+/** What each paddle may owe, and its limit. */
+function exposuresOf({ sales }: State) {
+  const paddles = sales.after(undefined, sales.size).flatMap((sale) => sale.paddles)
+  return new Map(paddles.map((paddle) => [paddle, { owed: exposureOf(paddle), limit: limitOf(paddle) }]))
+}
+
+/** PADDLE3. A limit may fall below what is owed, so only rises count, in entries that change no limit. */
+function expectWithinLimits(
+  before: ReturnType<typeof exposuresOf>,
+  state: State,
+  { commands }: MachineEntry,
+): void {
+  if (commands.some(({ type }) => type === 'admit_bidder' || type === 'record_deposit')) return
+  for (const [paddle, { limit, owed }] of exposuresOf(state))
+    if (owed > (before.get(paddle)?.owed ?? 0)) expect(owed).toBeLessThanOrEqual(limit)
+}
+
 function copyOf(entry: MachineEntry): MachineEntry {
   return decodeEntry(encodeEntry(entry))
 }
@@ -114,13 +132,16 @@ describe('random streams of commands', () => {
         const watcher = new Watcher((id) => group.state.auctions.get(id)?.format.direction === 'falling')
         for (let i = 0; i < 150; i++) {
           const entry = stream.next()
+          const exposures = exposuresOf(group.state)
           const { replies, events } = group.apply(entry)
+          expectWithinLimits(exposures, group.state, entry)
           expect(replies).toHaveLength(entry.commands.length)
           watcher.see(events, entry.atMs)
           expect(violationsOf(group.state)).toEqual([])
         }
       }),
-      { numRuns: 60 },
+      // In the example a paddle loses its own limit, and the sale's is below what it owes.
+      { numRuns: 60, examples: [[142_961_195, limits]] },
     )
   })
 

@@ -1,11 +1,12 @@
 /**
  * Checks the sales of a state, for the simulator and tests.
  *
+ * Limits are not checked here, because one may be lowered below what is owed: fuzz.test.ts and the simulator check each rise.
  * Invariant: a check reads the state and never changes it. Costs O(sales × lots).
  * Source: docs/spec.md PADDLE3; docs/design.md "What must never happen".
  */
 import type { DomainState } from '../../domain.ts'
-import { claimOn, exposureOf, limitOf } from './admission.ts'
+import { claimOn } from './admission.ts'
 import type { Sale } from './sales.ts'
 
 export function violationsOfSales(state: DomainState): string[] {
@@ -48,10 +49,6 @@ function violationsOf({ auctions }: DomainState, sale: Sale): string[] {
     const paid = sale.deposits.filter((one) => one.paddle === paddle)
     const sum = paid.reduce((so, { amount, kind }) => so + (kind === 'received' ? amount : -amount), 0)
     if (sum !== paddle.deposit || sum < 0) say(`the deposits of paddle ${paddle.number} do not add up`)
-    // A limit may be lowered below what is owed already, and a deposit given back once nothing more can be: then no bid can add to it.
-    const isBound = paddle.limit === undefined && (sale.terms.deposit === undefined || claimed > 0)
-    if (isBound && exposureOf(paddle) > limitOf(paddle))
-      say(`paddle ${paddle.number} owes more than its limit`)
   })
   return violations
 }
