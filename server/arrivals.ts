@@ -20,37 +20,41 @@ export interface ArrivalsOptions {
 
 export class Arrivals {
   readonly #options: ArrivalsOptions
-  readonly #unopened: Set<GroupId>
-  #lookedMs = Number.NEGATIVE_INFINITY
+  /** Groups that are not known to have a ledger, and when the feed last made this ask (monotonic ms). */
+  readonly #unopened: Map<GroupId, number>
 
   constructor(options: ArrivalsOptions) {
     this.#options = options
-    this.#unopened = new Set(options.cluster.groups)
+    this.#unopened = new Map(options.cluster.groups.map((groupId) => [groupId, Number.NEGATIVE_INFINITY]))
   }
 
   /** Asks which groups have opened their ledger. Never rejects. */
-  async look(): Promise<void> {
+  async look(groups: readonly GroupId[] = this.#options.cluster.groups): Promise<void> {
     const { cluster, fault } = this.#options
     try {
-      for (const groupId of this.#unopened)
+      for (const groupId of groups)
         if ((await cluster.read(reads.house, { groupId })).hasLedger) this.#unopened.delete(groupId)
     } catch (error) {
       if (!(error instanceof ClusterError)) fault(error, 'arrivals')
     }
   }
 
+  /** The feed of a group brought something. A new auction comes this way, ahead of its first bid. */
+  fed(groupId: GroupId): void {
+    const lookedMs = this.#unopened.get(groupId)
+    if (lookedMs === undefined) return
+    const nowMs = this.#options.clock.monotonicMs()
+    if (nowMs - lookedMs < lookEveryMs) return
+    this.#unopened.set(groupId, nowMs)
+    void this.look([groupId])
+  }
+
   /** Of a bid that has just been read. */
   of(auctionId: AuctionId): Arrival | undefined {
     const { clock, cluster, houseTime, serverId } = this.#options
-    if (this.#unopened.size === 0 || !this.#unopened.has(cluster.groupOf(auctionId))) {
-      const wallMs = wholeMs(clock.nowMs())
-      return { serverId, atMs: wholeMs(houseTime.corrected(wallMs)), wallMs }
-    }
-    if (clock.monotonicMs() - this.#lookedMs >= lookEveryMs) {
-      this.#lookedMs = clock.monotonicMs()
-      void this.look()
-    }
-    return undefined
+    if (this.#unopened.size > 0 && this.#unopened.has(cluster.groupOf(auctionId))) return undefined
+    const wallMs = wholeMs(clock.nowMs())
+    return { serverId, atMs: wholeMs(houseTime.corrected(wallMs)), wallMs }
   }
 }
 

@@ -468,6 +468,7 @@ class Server {
         this.#fanOut.deliver(batch)
         this.#streams.deliver(batch)
         this.#books.deliver(batch)
+        this.#arrivals.fed(batch.groupId)
         group.observe(batch)
       },
       // Events and private frames are missing, so all sockets are closed and their clients resume.
