@@ -15,7 +15,7 @@ import { t } from './text.ts'
 const pauseMsMin = 10_000
 const pauseMsPerWatcher = 100
 
-export function lotWatchers({ http }: App) {
+export function lotWatchers({ http, session }: App) {
   const element = h('span', { class: 'hint lot-watchers' })
   let count = 0
   let stop: (() => void) | undefined
@@ -41,6 +41,7 @@ export function lotWatchers({ http }: App) {
           ask: () => http.get<WatchersBody>(`/auctions/${encodeURIComponent(auction.id)}/watchers`),
           show: showCount,
           fail: () => setText(element, ''),
+          isPaused: () => !session.isLive,
           pauseMs: () => Math.max(pauseMsMin, count * pauseMsPerWatcher),
         })
     },

@@ -173,6 +173,8 @@ function render(): void {
   main.replaceChildren(view.element)
 }
 
+// Views place the scroll position themselves. The browser would restore it a frame or more later, over theirs.
+history.scrollRestoration = 'manual'
 document.documentElement.lang = language
 const skip = document.querySelector('.skip')
 skip?.replaceChildren(t`Skip to the content`)
