@@ -10,7 +10,7 @@ const folder = new URL('..', import.meta.url)
 const listed = {
   Start: ['index', 'tutorial'],
   Guides: ['web', 'command-line', 'embedding', 'after-sale', 'exchange', 'running', 'running-behind-a-proxy'],
-  Internals: ['design', 'raft', 'sim', 'experiments', 'style'],
+  Internals: ['design', 'raft', 'sim', 'performance', 'experiments', 'style'],
 }
 const others = readdirSync(folder)
   .flatMap((file) => /^(.+)\.md$/.exec(file)?.[1] ?? [])
