@@ -16,17 +16,19 @@ import { keyOfPage, pageOf } from './by-ordinal.ts'
 
 export function archiveDue(context: ApplyContext): void {
   const { auctions, house, limits } = context.state
-  const { ended, justEnded } = auctions
+  const { ended, justArchived, justEnded } = auctions
   const endedBeforeMs = context.atMs - house.archiveAfterMs
   let rowsLeft = limits.archivedRowsPerEntry
   for (const auction of justEnded) rowsLeft += rowCountOf(auction)
   justEnded.length = 0
+  if (justArchived.size > 0) justArchived.clear()
   while (rowsLeft > 0) {
     const auction = ended.peek()
     const isDue = ended.peekDueMs() < endedBeforeMs || ended.size > limits.endedAuctionsMax
     if (auction === undefined || !isDue) return
     rowsLeft -= rowCountOf(auction)
     archive(context, auction)
+    justArchived.set(auction.id, auction)
   }
 }
 

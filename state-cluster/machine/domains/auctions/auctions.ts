@@ -45,6 +45,8 @@ export class Auctions {
   private readonly tags: Tags
   /** Those that the present entry has ended, in order. */
   readonly justEnded: Auction[] = []
+  /** Archived at the end of the latest entry. The ledger records that entry afterwards, and may need them. */
+  readonly justArchived = new Map<AuctionId, Auction>()
   private readonly archived: Archive
   private readonly group: Group
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { StreamEvent } from '../../domain.ts'
+import { limits } from '../../limits.ts'
 import { reads } from '../../reads.ts'
 import { Sale } from '../../testing/sale.ts'
 import { Stream } from '../../testing/streams.ts'
@@ -27,6 +28,19 @@ it('LEDGER1: a ledger begins with the entry that opens it, once; before it nothi
   sale.group.restart()
   expect(sale.state.ledger).toMatchObject({ isOpen: true, seed: 'first', base: 1 })
   expect(dossierOf(sale)).toEqual([])
+})
+
+it('LEDGER4: an auction that is archived by the entry that closes it has its bids and that act recorded', () => {
+  const sale = new Sale({ ...limits, endedAuctionsMax: 0 })
+  sale.ask({ type: 'open_ledger', seed: 'first' })
+  sale.auction('a1', { format: 'sealed' })
+  sale.accept('ann', 300)
+  sale.manage('close_auction')
+  expect(sale.state.auctions.inMemory('a1' as AuctionId)).toBeUndefined()
+  expect(dossierOf(sale).slice(2)).toMatchObject([
+    { type: 'bid_unsealed', amount: 300 },
+    { type: 'act_filed' },
+  ])
 })
 
 it('LEDGER4: terms and creator are recorded at once, sealed bids only at the close', () => {

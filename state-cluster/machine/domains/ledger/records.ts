@@ -18,14 +18,19 @@ export function recordEntry(context: ApplyContext): void {
   for (let at = 0, end = events.length; at < end; at++) {
     const event = events[at]
     if (event?.type === 'act_done') fileAct(context, event, state.group.eventsMade + 1 + at)
-    else if (event?.type === 'bids_opened') unseal(context, state.auctions.inMemory(event.auctionId))
+    else if (event?.type === 'bids_opened') unseal(context, auctionOf(context, event.auctionId))
   }
+}
+
+/** One that ends while too many have may leave memory with the same entry. */
+function auctionOf({ state: { auctions } }: ApplyContext, id: AuctionId): Auction | undefined {
+  return auctions.inMemory(id) ?? auctions.justArchived.get(id)
 }
 
 function fileAct(context: ApplyContext, facts: ActFacts, actAt: number): void {
   const { act, object = '' } = facts
-  const { atMs, state } = context
-  const auction = state.auctions.inMemory(object as AuctionId)
+  const { atMs } = context
+  const auction = auctionOf(context, object as AuctionId)
   if (auction !== undefined) {
     if (act === 'create_auction') recordTerms(context, auction)
     context.publish({ type: 'act_filed', auctionId: auction.id, atMs, actAt })
