@@ -92,6 +92,14 @@ export function withManyRequests(drawn: SimOptions): SimOptions {
   }
 }
 
+/** Retries overtake their first copy in a paused server. The rows of these formats do not show an earlier bid. */
+export function withPausedServers(drawn: SimOptions): SimOptions {
+  const rates = { ...drawn.rates, serverPause: 6, blackout: 0, partition: 0 }
+  const open = { managesPerMinute: 1, auctionsPerMinute: 2, durationMs: [90_000, 120_000] } as const
+  const busy = { bidders: 3, bidsPerSecond: 60, rushesPerMinute: 0 }
+  return { ...drawn, ...open, ...busy, rates, servers: 2, formats: ['sealed', 'multi_unit'] }
+}
+
 /** Servers that often die, under monitors that are often paused when they should act. */
 export function withBusyMonitors(drawn: SimOptions): SimOptions {
   const rates = { ...drawn.rates, monitorPause: 12, serverCrash: 8, partition: 6, blackout: 0 }

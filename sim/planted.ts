@@ -57,6 +57,7 @@ import {
   withManyCheckpoints,
   withManyRequests,
   withOldCopies,
+  withPausedServers,
   withPowerCuts,
   withQuickArchives,
   withQuickRemovals,
@@ -249,6 +250,22 @@ export const plants: readonly Plant[] = [
       const { ageMs: _, ...fresh } = command
       return fresh as Command
     }),
+  },
+  {
+    name: 'held-up-request-looks-new',
+    description: 'what waited in the sockets of a paused server is proposed without an age',
+    needs: ['serverPause'],
+    tune: withPausedServers,
+    backend(backend) {
+      const seen = new Set<number>()
+      const planted = (batch: CommandBatch): CommandBatch => {
+        const sum = crc32(batch.bytes)
+        const isRepeat = seen.has(sum)
+        seen.add(sum)
+        return isRepeat ? batch : { ...batch, ageMs: 0 }
+      }
+      return { ...backend, propose: (groupId, batches) => backend.propose(groupId, batches.map(planted)) }
+    },
   },
   {
     name: 'last-request-not-kept',

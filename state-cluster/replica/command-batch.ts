@@ -37,7 +37,7 @@ const entryHeaderBytes = 16
 export interface CommandBatch {
   readonly count: number
   readonly bytes: Uint8Array
-  /** How long ago it was first sent, at least; 0: this is the first time. */
+  /** How long ago it reached its server; 0: just now, and it is sent for the first time. */
   readonly ageMs: number
   /** Its only command, where that is one that may not be repeated. */
   readonly alone: Command | undefined

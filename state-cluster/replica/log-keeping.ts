@@ -74,8 +74,9 @@ export class LogKeeping {
   #neededAfter({ id, match }: Progress, firstIndex: number, tick: number): number {
     const sent = this.#options.sentTo(id)
     if (sent?.isUnderWay !== true && this.#isSilent(id, tick)) return Number.POSITIVE_INFINITY
-    // Since its election this leader has not heard what the member has: perhaps all that is here.
-    if (sent === undefined && match === 0) return firstIndex - 1
+    // Since its election this leader has not heard what the member has: it may need more than is here, and
+    // a node with a longer log may lead when it is back.
+    if (sent === undefined && match === 0) return 0
     const has = Math.max(match, sent?.index ?? 0)
     return has < firstIndex - 1 ? Number.POSITIVE_INFINITY : has
   }

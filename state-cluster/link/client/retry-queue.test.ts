@@ -102,12 +102,17 @@ class World {
   readonly counts = { repeat: 0, unknown: 0 }
   #turns: (() => void)[] = []
   #bids = 0
+  #pausedMs = 0
 
   constructor(queueMax: number) {
     this.leader = new StallingLeader(this, queueMax)
     const timing = {
       ...systemTiming,
-      clock: this.clock,
+      clock: {
+        nowMs: () => this.clock.nowMs(),
+        monotonicMs: () => this.clock.monotonicMs() + this.#pausedMs,
+        setTimer: (delayMs: number, fire: () => void) => this.clock.setTimer(delayMs, fire),
+      },
       afterTurn: (run: () => void) => void this.#turns.push(run),
       random: () => 0.5,
     }
@@ -148,6 +153,11 @@ class World {
       await this.run(1)
     }
     this.lead(this.leader, 2)
+  }
+
+  /** Time passes, and no timer fires. */
+  pause(ms: number): void {
+    this.#pausedMs += ms
   }
 
   async run(ms: number): Promise<void> {
@@ -272,6 +282,29 @@ describe('batches of one request', () => {
     expect(first.map(({ ageMs }) => ageMs)).toEqual([0, 0])
     expect(again[0]?.ageMs).toBeGreaterThan(1)
     expect(again[1]?.ageMs).toBe(0)
+  })
+
+  it('LINK17: a batch that waited long for a leader carries its age', async () => {
+    const world = new World(0)
+    world.leader.isStalled = false
+    world.leaders.drop(world.leader as unknown as NodeLink)
+    world.bid(1)
+    await world.run(700)
+    await world.bidsOfTurns(1)
+    await world.run(10)
+    expect(world.leader.requests.flat().map(({ ageMs }) => ageMs)).toEqual([701, 0])
+  })
+
+  it('LINK17: what is read in the second after a pause of the process is as old as the pause', async () => {
+    const world = new World(0)
+    world.leader.isStalled = false
+    await world.run(1_000)
+    world.pause(60_000)
+    for (let bid = 0; bid < 3; bid++) {
+      world.bid(1)
+      await world.run(600)
+    }
+    expect(world.leader.requests.flat().map(({ ageMs }) => ageMs)).toEqual([60_001, 60_601, 0])
   })
 
   it('LINK6: a command that may not be repeated does not keep the others of its turn from it', async () => {

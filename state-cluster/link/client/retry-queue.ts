@@ -10,7 +10,7 @@
  * A batch is written once: a repeat is the same bytes, with the batch's age beside them. It counts once, because each of
  * its commands does. Invariant: every batch settles once, at the latest at its deadline; it is `unavailable`,
  * `overloaded` or `unsupported` only if it was certainly not proposed; the waiting commands are bounded. Source:
- * docs/spec.md LINK5 to LINK7, LINK12, LINK13, LINK15.
+ * docs/spec.md LINK5 to LINK7, LINK12, LINK13, LINK15, LINK17.
  */
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { CancelTimer } from '../../../runtime/clock.ts'
@@ -25,6 +25,7 @@ import { batchBytesMax, batchCommandsMax, type CommandBatch } from '../../replic
 import { encodeRequest, type Failure, proposeAnswer, type ReplyBody } from '../wire.ts'
 import type { Leaders } from './leaders.ts'
 import type { NodeLink } from './node-link.ts'
+import { heldUpMsMin, PauseWatch } from './pause-watch.ts'
 import { RepeatPace } from './repeat-pace.ts'
 
 export interface ProposalLimits {
@@ -53,7 +54,8 @@ export type CountLink = (what: 'repeat' | 'unknown', count: number) => void
 interface Pending extends CommandBatch {
   /** The number of the batch in this queue, rising. */
   readonly order: number
-  readonly proposedMs: number
+  /** The earliest time at which its commands may have reached this process. */
+  readonly arrivedMs: number
   readonly deadlineMs: number
   readonly settle: (outcome: BatchOutcome) => void
   /** The last attempt, while it is open. */
@@ -99,6 +101,7 @@ export class RetryQueue {
   readonly #leaders: Leaders
   readonly #noteIndex: (groupId: GroupId, index: number) => void
   readonly #count: CountLink
+  readonly #pauses: PauseWatch
   readonly #lanes = new Map<GroupId, Lane>()
   /** In order of deadline. */
   readonly #pending = new Set<Pending>()
@@ -118,6 +121,7 @@ export class RetryQueue {
     this.#leaders = leaders
     this.#noteIndex = noteIndex
     this.#count = count
+    this.#pauses = new PauseWatch(timing.clock)
   }
 
   /** Commands without an outcome. */
@@ -176,6 +180,7 @@ export class RetryQueue {
       this.#settle(pending, pending.isUncertain || pending.attempt !== undefined ? 'unknown' : 'stopped')
     }
     this.#cancelSweep?.()
+    this.#pauses.close()
     this.#lanes.clear()
     this.#attempts.clear()
   }
@@ -217,7 +222,7 @@ export class RetryQueue {
       const pending: Pending = {
         ...batch,
         order: ++this.#lastOrder,
-        proposedMs,
+        arrivedMs: this.#pauses.earliestArrivalMs(proposedMs),
         deadlineMs: proposedMs + this.#limits.proposalTimeoutMs,
         settle: written.settle,
         attempt: undefined,
@@ -388,9 +393,10 @@ export class RetryQueue {
   }
 }
 
-/** A repeat says how old it is, so that it is never taken for a first sending. */
-function ageOf({ isUncertain, proposedMs }: Pending, nowMs: number): number {
-  return isUncertain ? Math.max(1, Math.ceil(nowMs - proposedMs)) : 0
+/** A repeat carries its age, and so does a batch that was held up: another copy of its commands may be in the log. */
+function ageOf({ isUncertain, arrivedMs }: Pending, nowMs: number): number {
+  const ageMs = Math.max(1, Math.ceil(nowMs - arrivedMs))
+  return isUncertain || ageMs >= heldUpMsMin ? ageMs : 0
 }
 
 /** Throws CodecError where the answer does not belong to these batches. */
