@@ -108,9 +108,10 @@ function offeredOf(report: BidReport, factor: number, peakPerSecond: number): Of
 function missedOf(offered: readonly Offered[], rare: Rare): readonly string[] {
   const [calm] = offered as readonly [Offered]
   const missed = [...missedZeros(rare)]
-  for (const [at, { factor, goodput, committed, refusal }] of offered.entries()) {
+  for (const [at, { closed, factor, goodput, committed, refusal }] of offered.entries()) {
     const where = at > 0 && factor === calmFactor ? `${factor} times, afterwards` : `${factor} times`
     if (goodput < goodputMin) missed.push(`${where}: ${goodput} of the peak, at least ${goodputMin}`)
+    if (closed > 0) missed.push(`${where}: ${closed} sockets were closed instead of being answered`)
     const waitMsMax = waitTimesMax * calm.committed.p99Ms
     if (committed.p99Ms > waitMsMax)
       missed.push(

@@ -228,12 +228,38 @@ function withoutNulls(value: Readonly<Record<string, unknown>>): Readonly<Record
   return Object.fromEntries(Object.entries(value).filter(([, one]) => one !== null))
 }
 
-/** The id of a frame that asks for a bid; `undefined` for any other value. Its other fields are not looked at. */
-export function idOfBid(value: unknown): FrameId | undefined {
-  if (!isRecord(value) || (value['type'] !== 'place_bid' && value['type'] !== 'buy_now')) return undefined
+const commandTypes: ReadonlySet<unknown> = new Set<ClientFrameType>([
+  'place_bid',
+  'buy_now',
+  'place_order',
+  'replace_order',
+  'batch_orders',
+])
+
+/** The id of a frame that places a bid or an order; `undefined` for any other value. Its other fields are not looked at. */
+export function idOfCommand(value: unknown): FrameId | undefined {
+  if (!isRecord(value) || !commandTypes.has(value['type'])) return undefined
   const id = value['id']
   const isId = typeof id === 'string' ? id.length <= frameIdLengthMax : Number.isSafeInteger(id)
   return isId ? (id as FrameId) : undefined
+}
+
+const bidHead = Uint8Array.from('{"type":"place_bid","id":', (letter) => letter.charCodeAt(0))
+const zero = 0x30
+const comma = 0x2c
+const safeDigitsMax = 15
+
+/** The id of a JSON bid that begins with its type and a whole-number id, as our clients write it; else `undefined`. */
+export function leadingIdOfBid(bytes: Uint8Array): number | undefined {
+  let at = 0
+  for (; at < bidHead.length; at++) if (bytes[at] !== bidHead[at]) return undefined
+  let id = 0
+  for (; bytes[at] !== comma; at++) {
+    const digit = (bytes[at] ?? 0) - zero
+    if (digit < 0 || digit > 9 || at - bidHead.length === safeDigitsMax) return undefined
+    id = 10 * id + digit
+  }
+  return at > bidHead.length ? id : undefined
 }
 
 function replyOf(value: Readonly<Record<string, unknown>>): { readonly replyTo?: FrameId } {

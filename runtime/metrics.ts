@@ -72,14 +72,27 @@ export function createMetrics(options: { readonly withProcess: boolean }): Metri
     counter(metric) {
       assertName(metric.name, ['total'])
       const labels = closedLabels(metric.labels)
-      const counter = new Counter({
-        name: metric.name,
-        help: metric.help,
-        labelNames: labels.names,
-        registers: [registry],
-      })
-      for (const set of labels.sets) counter.inc(set, 0)
-      return { add: (amount, given) => counter.inc(labels.close(given), amount) }
+      // The library hashes the labels at every increment, which is too slow for the path of a bid.
+      const added = new Float64Array(labels.sets.length)
+      registry.registerMetric(
+        new Counter({
+          name: metric.name,
+          help: metric.help,
+          labelNames: labels.names,
+          registers: [],
+          collect() {
+            for (const [at, set] of labels.sets.entries()) this.inc(set, added[at])
+            added.fill(0)
+          },
+        }),
+      )
+      return {
+        add(amount, given) {
+          assert(amount >= 0 && amount < Number.POSITIVE_INFINITY, 'a counter rises by a finite amount')
+          const at = labels.indexOf(given)
+          added[at] = (added[at] as number) + amount
+        },
+      }
     },
     gauge(metric) {
       assertName(metric.name, units)
@@ -133,28 +146,32 @@ interface ClosedLabels {
   readonly names: string[]
   /** Every combination of values. */
   readonly sets: readonly Record<string, string>[]
-  /** The given values, each replaced by `other` where it is not in its list. */
+  /** The place in `sets` of the given values; one that is not in its list counts as `other`. */
+  indexOf(given: Readonly<Record<string, string>> | undefined): number
+  /** That set itself. */
   close(given: Readonly<Record<string, string>> | undefined): Record<string, string>
 }
 
 function closedLabels(labels: LabelValues | undefined): ClosedLabels {
-  const lists = Object.entries(labels ?? {}).map(([name, values]) => ({
-    name,
-    values: new Set([...values, 'other']),
-  }))
+  const lists = Object.entries(labels ?? {}).map(([name, given]) => {
+    const values = [...new Set([...given, 'other'])]
+    const places = new Map<string | undefined, number>(values.map((value, at) => [value, at]))
+    return { name, values, places, other: values.indexOf('other') }
+  })
   let sets: Record<string, string>[] = [{}]
   for (const { name, values } of lists)
-    sets = sets.flatMap((set) => [...values].map((value) => ({ ...set, [name]: value })))
+    sets = sets.flatMap((set) => values.map((value) => ({ ...set, [name]: value })))
   assert(sets.length <= labelSetsMax, `a metric has at most ${labelSetsMax} series`)
+  const indexOf: ClosedLabels['indexOf'] = (given) => {
+    let index = 0
+    for (const { name, other, places } of lists)
+      index = index * places.size + (places.get(given?.[name]) ?? other)
+    return index
+  }
   return {
     names: lists.map(({ name }) => name),
     sets,
-    close: (given) =>
-      Object.fromEntries(
-        lists.map(({ name, values }) => {
-          const value = given?.[name]
-          return [name, value !== undefined && values.has(value) ? value : 'other']
-        }),
-      ),
+    indexOf,
+    close: (given) => sets[indexOf(given)] as Record<string, string>,
   }
 }

@@ -38,11 +38,22 @@ describe('the bids that may wait', () => {
     expect(refused()).toBe(0)
     run(5_000, { offered: 50, answered: 5 })
     run(5_000, { offered: 50, answered: 5 })
-    expect(most()).toBeLessThanOrEqual(5 * 1_200)
-    expect(most()).toBeGreaterThan(5 * 800)
+    expect(most()).toBeLessThanOrEqual(5 * 240)
+    expect(most()).toBeGreaterThan(5 * 160)
     run(2_000, { offered: 0, answered: 5 })
     run(2_000, { offered: 4, answered: 5 })
     expect(refused()).toBe(0)
+  })
+
+  test('LOAD1: a burst waits instead of being refused, however quiet it was before', () => {
+    const { run, refused, waiting } = scene()
+    run(60_000, { offered: 0.2, answered: 5 })
+    for (let burst = 0; burst < 3; burst++) {
+      run(5, { offered: 700, answered: 5 })
+      expect(refused()).toBe(0)
+      run(1_500, { offered: 1, answered: 5 })
+      expect([refused(), waiting()]).toEqual([0, 0])
+    }
   })
 
   test('LOAD1: a few may wait for a house that is very slow', () => {
@@ -71,11 +82,11 @@ describe('the bids that may wait', () => {
 
   test('LOAD3: the measure follows the house', () => {
     const { run, most } = scene()
-    run(5_000, { offered: 60, answered: 40 })
+    run(8_000, { offered: 60, answered: 40 })
     run(1_000, { offered: 60, answered: 40 })
-    expect(most()).toBeGreaterThan(40 * 800)
+    expect(most()).toBeGreaterThan(40 * 160)
     run(20_000, { offered: 60, answered: 4 })
     run(1_000, { offered: 60, answered: 4 })
-    expect(most()).toBeLessThan(4 * 1_300)
+    expect(most()).toBeLessThan(4 * 260)
   })
 })

@@ -1,20 +1,27 @@
 /**
  * Decides whether another bid may wait for its outcome.
  *
- * As many may wait as the house has lately answered within a second. A longer queue answers nobody sooner: its bids only
- * wait until their clients have given up. Beyond it a bid is refused at once and may be sent again. While nothing is
- * answered (a new leader is elected, a majority is away), more of them wait for the house to come back.
+ * The bound is on waiting time, at the rate at which the house has lately answered. A burst may form a long queue, because
+ * that drains by itself. A queue that stands is kept short: its length would add delay and no throughput. While nothing is
+ * answered (a new leader is elected, a majority is away), more bids wait for the house to come back.
  *
- * Invariant: few enough bids wait in any case, however slow the house has been.
- * Source: docs/spec.md LOAD1 to LOAD3; the bound on waiting time instead of length is that of CoDel (RFC 8289).
+ * Invariant: the queue is bounded, however slow the house has been.
+ * Source: docs/spec.md LOAD1 to LOAD3; CoDel (RFC 8289) for the difference between a burst and a standing queue.
  */
 import type { Clock } from '../runtime/clock.ts'
 
-/** How long a bid may wait for those before it. */
-const waitMsMax = 1_000
+/** A queue is long when a bid would wait this long. In a standing queue no bid waits longer. */
+const targetMs = 200
+/** A queue stands when it has been long for this time … */
+const standingMs = 2_000
+/** … without being short for this time. */
+const calmMs = 250
+/** How long a bid of a burst may wait. Up to `burstBids`, twice as long. */
+const burstMs = 500
+const burstBids = 4_000
 /** So many may wait in any case. */
 const waitingMin = 256
-/** Before anything was measured, a millisecond. */
+/** Answers a millisecond, before anything was measured. */
 const firstRate = 4
 const windowMs = 100
 /** Part of a window's rate in the next estimate. */
@@ -24,18 +31,20 @@ const silenceMs = 250
 /** During a silence a bid may wait for so long. */
 const silentWaitMsMax = 2_000
 
+/** All times are monotonic ms. */
 export class Backlog {
   readonly #clock: Clock
   #waiting = 0
-  /** Answers a millisecond, while bids waited all the time. */
+  /** Answers a millisecond that the house is capable of. */
   #rate = firstRate
-  /** Monotonic ms. */
   #windowFromMs = 0
   #answered = 0
-  /** In this window there was a moment without a waiting bid, or a silence: its rate says nothing. */
-  #isIdle = true
-  /** Of the last answer, or when the first of those that wait came. Monotonic ms. */
+  #hadSilence = false
+  /** Of the last answer, or when the first of those that wait came. */
   #heardMs = 0
+  /** Since when the queue has been long, and when it was last seen so. */
+  #longFromMs = 0
+  #longMs = Number.NEGATIVE_INFINITY
 
   constructor(clock: Clock) {
     this.#clock = clock
@@ -43,9 +52,16 @@ export class Backlog {
 
   /** Another bid would wait for too long. */
   get isFull(): boolean {
-    if (this.#waiting < waitingMin) return false
-    const isSilent = this.#clock.monotonicMs() - this.#heardMs >= silenceMs
-    return this.#waiting >= this.#rate * (isSilent ? silentWaitMsMax : waitMsMax)
+    if (!this.#isLong) return false
+    const nowMs = this.#clock.monotonicMs()
+    this.#noteLong(nowMs)
+    const rate = this.#rate
+    const isStanding = nowMs - this.#longFromMs >= standingMs
+    const waitMs = isStanding ? targetMs : Math.max(burstMs, Math.min(burstBids / rate, 2 * burstMs))
+    // The room grows no faster than the house answers: a long turn of this process looks like a silence too.
+    const silentMs = nowMs - this.#heardMs
+    const extraMs = silentMs >= silenceMs ? silentMs : 0
+    return this.#waiting >= rate * Math.min(waitMs + extraMs, silentWaitMsMax)
   }
 
   /** A bid waits. */
@@ -57,16 +73,31 @@ export class Backlog {
   /** So many were answered at once. */
   remove(count: number): void {
     const nowMs = this.#clock.monotonicMs()
-    const sinceMs = nowMs - this.#heardMs
+    if (this.#isLong) this.#noteLong(nowMs)
+    if (nowMs - this.#heardMs >= silenceMs) this.#hadSilence = true
     this.#heardMs = nowMs
     this.#waiting -= count
     this.#answered += count
-    if (sinceMs >= silenceMs || this.#waiting === 0) this.#isIdle = true
-    const passedMs = nowMs - this.#windowFromMs
-    if (passedMs < windowMs) return
-    if (!this.#isIdle) this.#rate += weight * (this.#answered / passedMs - this.#rate)
+    if (nowMs - this.#windowFromMs >= windowMs) this.#endWindow(nowMs)
+  }
+
+  get #isLong(): boolean {
+    return this.#waiting >= waitingMin && this.#waiting >= this.#rate * targetMs
+  }
+
+  #noteLong(nowMs: number): void {
+    if (nowMs - this.#longMs >= calmMs) this.#longFromMs = nowMs
+    this.#longMs = nowMs
+  }
+
+  #endWindow(nowMs: number): void {
+    const fromMs = this.#windowFromMs
+    const rate = this.#answered / (nowMs - fromMs)
+    // A low rate shows the capacity only if work was waiting all the time.
+    const wasSaturated = this.#longFromMs <= fromMs && this.#longMs >= fromMs && !this.#hadSilence
+    if (wasSaturated || rate > this.#rate) this.#rate += weight * (rate - this.#rate)
     this.#windowFromMs = nowMs
     this.#answered = 0
-    this.#isIdle = this.#waiting === 0
+    this.#hadSilence = false
   }
 }

@@ -12,6 +12,9 @@ import type { Watcher } from './watcher.ts'
 
 /** What is still under way at the end gets so long to be answered. */
 const graceMs = 5_000
+/** A socket that an overloaded server has closed comes back after a pause. Its bids are not sent meanwhile. */
+const overloadedCode = 1013
+const reconnectMs = 1_000
 const firstAmount = 1_000_000
 /** More than the greatest increment. */
 const amountStep = 20_000
@@ -27,10 +30,10 @@ interface Answer {
 }
 
 interface Bidder {
-  readonly socket: FrameSocket
+  /** Absent while it is closed. */
+  socket: FrameSocket | undefined
   /** When each bid under way was due, by its number. */
   readonly waiting: Map<number, number>
-  isOpen: boolean
 }
 
 type OnAnswer = (bidder: Bidder, waitMs: number, answer: Answer) => void
@@ -41,6 +44,8 @@ export class Bidders {
   readonly #amounts = new Map<string, number>()
   #bidCount = 0
   #closedCount = 0
+  /** Bids whose socket closed before their answer. */
+  #lostCount = 0
   #onAnswer: OnAnswer = () => undefined
 
   async connect({ urls, operatorToken, dialect, bidders: count }: ConnectOrder): Promise<void> {
@@ -48,17 +53,24 @@ export class Bidders {
       const at = this.#all.length
       const url = urls[at % urls.length] as string
       const token = operatorToken === undefined ? undefined : await tokenOf(url, operatorToken, `load-${at}`)
-      const socket = await openSocket(
-        { url, token, dialect },
-        {
-          text: (bytes, from, to) => this.#answered(bidder, JSON.parse(bytes.toString('utf8', from, to))),
-          closed: () => {
-            bidder.isOpen = false
-            this.#closedCount += 1
+      const bidder: Bidder = { socket: undefined, waiting: new Map() }
+      const open = async (): Promise<void> => {
+        bidder.socket = await openSocket(
+          { url, token, dialect },
+          {
+            text: (bytes, from, to) => this.#answered(bidder, answerOf(bytes, from, to)),
+            closed: (code) => {
+              bidder.socket = undefined
+              this.#closedCount += 1
+              this.#lostCount += bidder.waiting.size
+              bidder.waiting.clear()
+              if (code === overloadedCode) openLater()
+            },
           },
-        },
-      )
-      const bidder: Bidder = { socket, waiting: new Map(), isOpen: true }
+        )
+      }
+      const openLater = (): void => void setTimeout(() => open().catch(openLater), reconnectMs)
+      await open()
       this.#all.push(bidder)
     }
   }
@@ -86,6 +98,7 @@ export class Bidders {
     let sent = 0
     let lateMsMax = 0
     const next = (bidder: Bidder, dueMs: number): void => {
+      if (bidder.socket === undefined) return
       this.#bid(bidder, auctionIds[sent % auctionIds.length] as string, dueMs)
       sent += 1
     }
@@ -101,7 +114,7 @@ export class Bidders {
       const nowMs = performance.now()
       if (nowMs > endMs) return
       tally.add(answer, waitMs, nowMs)
-      if (first.length > 0 && bidder.isOpen) follow(bidder, nowMs)
+      if (first.length > 0) follow(bidder, nowMs)
     }
     if ('inFlight' in pace) {
       if (pace.inFlight > this.#all.length) throw new Error('fewer bidders than bids in flight')
@@ -109,13 +122,14 @@ export class Bidders {
       await until(() => performance.now() >= endMs)
     } else {
       const beganMs = performance.now()
+      let turn = 0
       await until(() => {
         const nowMs = performance.now()
         const due = Math.floor(((Math.min(nowMs, endMs) - beganMs) * pace.perSecond) / 1_000)
-        while (sent < due) {
-          const dueMs = beganMs + (1_000 * sent) / pace.perSecond
+        for (; turn < due; turn++) {
+          const dueMs = beganMs + (1_000 * turn) / pace.perSecond
           lateMsMax = Math.max(lateMsMax, nowMs - dueMs)
-          next(this.#all[sent % this.#all.length] as Bidder, dueMs)
+          next(this.#all[turn % this.#all.length] as Bidder, dueMs)
         }
         return nowMs >= endMs
       })
@@ -128,7 +142,8 @@ export class Bidders {
     const underWay = (): number => this.#all.reduce((sum, { waiting }) => sum + waiting.size, 0)
     const endMs = performance.now() + graceMs
     await until(() => underWay() === 0 || performance.now() >= endMs)
-    const unanswered = underWay()
+    const unanswered = underWay() + this.#lostCount
+    this.#lostCount = 0
     for (const { waiting } of this.#all) waiting.clear()
     return unanswered
   }
@@ -138,7 +153,7 @@ export class Bidders {
     this.#amounts.set(auctionId, amount)
     const id = ++this.#bidCount
     waiting.set(id, dueMs)
-    socket.send(
+    socket?.send(
       `{"type":"place_bid","id":${id},"auctionId":"${auctionId}","amount":${amount},"requestId":"load-${id}"}`,
     )
   }
@@ -150,6 +165,26 @@ export class Bidders {
     bidder.waiting.delete(replyTo)
     this.#onAnswer(bidder, performance.now() - dueMs, answer)
   }
+}
+
+const errorHead = Buffer.from('{"type":"error","replyTo":')
+const overloadedTail = Buffer.from(',"code":"overloaded"')
+
+/** An overloaded server refuses more bids than this process could parse as JSON. */
+function answerOf(bytes: Buffer, from: number, to: number): Answer {
+  if (holds(bytes, from, errorHead)) {
+    let at = from + errorHead.length
+    let replyTo = 0
+    for (; at < to && bytes[at] !== overloadedTail[0]; at++)
+      replyTo = 10 * replyTo + (bytes[at] as number) - 0x30
+    if (holds(bytes, at, overloadedTail)) return { type: 'error', replyTo, code: 'overloaded' }
+  }
+  return JSON.parse(bytes.toString('utf8', from, to))
+}
+
+function holds(bytes: Buffer, from: number, part: Buffer): boolean {
+  for (let at = 0; at < part.length; at++) if (bytes[from + at] !== part[at]) return false
+  return true
 }
 
 /** Counts the answers of one order. */

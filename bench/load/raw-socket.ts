@@ -11,7 +11,6 @@ import type { Socket } from 'node:net'
 const opcodes = { text: 1, close: 8, ping: 9, pong: 10 } as const
 const final = 0x80
 const masked = 0x80
-const maskLength = 4
 const length16 = 126
 const length64 = 127
 
@@ -23,10 +22,12 @@ export interface RawSocketEvents {
 }
 
 export class RawSocket {
+  /** Sockets with frames of this turn. */
+  static readonly #due: RawSocket[] = []
   readonly #socket: Socket
   readonly #events: RawSocketEvents
   #rest: Buffer
-  #isCorked = false
+  #unsent = ''
   #closeCode = 1006
 
   /** Rejects where the server does not agree to a WebSocket. Without a token it is a stranger's. */
@@ -73,31 +74,29 @@ export class RawSocket {
 
   /** `message`: ASCII, shorter than 64 KiB. */
   send(message: string): void {
-    this.#write(opcodes.text, Buffer.from(message, 'latin1'))
+    this.#write(opcodes.text, message)
   }
 
   close(): void {
     this.#socket.destroy()
   }
 
-  #write(opcode: number, payload: Buffer): void {
-    if (!this.#isCorked) {
-      this.#isCorked = true
-      this.#socket.cork()
-      process.nextTick(() => {
-        this.#isCorked = false
-        this.#socket.uncork()
-      })
+  /** `payload`: one byte a character. */
+  #write(opcode: number, payload: string): void {
+    if (this.#unsent === '' && RawSocket.#due.push(this) === 1) process.nextTick(RawSocket.#flushAll)
+    const { length } = payload
+    const head =
+      length < length16
+        ? String.fromCharCode(final | opcode, masked | length, 0, 0, 0, 0)
+        : String.fromCharCode(final | opcode, masked | length16, length >> 8, length & 0xff, 0, 0, 0, 0)
+    this.#unsent += head + payload
+  }
+
+  static #flushAll(): void {
+    for (const one of RawSocket.#due.splice(0)) {
+      one.#socket.write(one.#unsent, 'latin1')
+      one.#unsent = ''
     }
-    const isShort = payload.length < length16
-    const head = isShort ? 2 : 4
-    const frame = Buffer.allocUnsafe(head + maskLength + payload.length)
-    frame[0] = final | opcode
-    frame[1] = masked | (isShort ? payload.length : length16)
-    if (!isShort) frame.writeUInt16BE(payload.length, 2)
-    frame.writeUInt32BE(0, head)
-    payload.copy(frame, head + maskLength)
-    this.#socket.write(frame)
   }
 
   #read(chunk: Buffer): void {
@@ -114,7 +113,7 @@ export class RawSocket {
 
   #take(opcode: number, bytes: Buffer, from: number, to: number): void {
     if (opcode === opcodes.text) this.#events.text(bytes, from, to)
-    else if (opcode === opcodes.ping) this.#write(opcodes.pong, bytes.subarray(from, to))
+    else if (opcode === opcodes.ping) this.#write(opcodes.pong, bytes.toString('latin1', from, to))
     else if (opcode === opcodes.close && to - from >= 2) this.#closeCode = bytes.readUInt16BE(from)
   }
 }

@@ -289,7 +289,7 @@ const exhaust = chapter<{
       at > 0 && factor === calm ? `${factor} again` : `${factor}`
     return {
       title: 'Far too many bids',
-      measured: `First the peak of a house, then 0.9 to 20 times as many bids as that, whatever was answered, and 0.9 times again.`,
+      measured: `First the peak of a house, then 0.9 to 20 times as many bids as that, whatever was answered, and 0.9 times again. A socket that the server closes (1013) sends nothing for a second, so less is offered than was due.`,
       picture: {
         kind: 'lines',
         title: 'Committed in a second',
@@ -308,6 +308,7 @@ const exhaust = chapter<{
         'p99 ms',
         'refusals, p99 ms',
         'no answer',
+        'sockets closed',
       ],
       rows: houses.flatMap(({ kind, offered }) =>
         offered.map((one, at) => [
@@ -318,6 +319,7 @@ const exhaust = chapter<{
           one.committedPerSecond === 0 ? null : one.committed.p99Ms,
           Object.keys(one.refused).length === 0 ? null : one.refusal.p99Ms,
           one.unanswered,
+          one.closed,
         ]),
       ),
       limits: houses.map(({ kind, offered }) => {

@@ -56,6 +56,8 @@ export class KeyedBuckets {
   readonly #rate: Rate
   readonly #keysMax: number
   readonly #buckets = new Map<string, TokenBucket>()
+  /** The last entry of the map: the frames of one socket come in a row. */
+  #newest: { readonly key: string; readonly bucket: TokenBucket } | undefined
 
   constructor(rate: Rate, keysMax: number) {
     this.#rate = rate
@@ -76,12 +78,14 @@ export class KeyedBuckets {
   }
 
   #bucketOf(key: string, nowMs: number): TokenBucket {
+    if (this.#newest?.key === key) return this.#newest.bucket
     let bucket = this.#buckets.get(key)
     if (bucket === undefined) {
       if (this.#buckets.size >= this.#keysMax) this.#forgetOldest()
       bucket = new TokenBucket(this.#rate, nowMs)
     } else this.#buckets.delete(key)
     this.#buckets.set(key, bucket)
+    this.#newest = { key, bucket }
     return bucket
   }
 

@@ -19,7 +19,7 @@ const bodies = {
 }
 
 describe.each(Object.entries(bodies))('POST %s', (wanted, fields) => {
-  test('LOAD1: beyond what the house answers in a second one is refused before it is proposed', async () => {
+  test('LOAD1: beyond the bound of the backlog one is refused before it is proposed', async () => {
     const body = JSON.stringify(fields)
     const clock = new ManualClock()
     const cluster = new MemoryCluster(clock)

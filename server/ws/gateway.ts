@@ -6,12 +6,11 @@
  * code of the contract. Source: docs/protocol.md, "WebSocket"; RFC 6455; docs/spec.md RATE, FLOW, AUTH.
  */
 import { randomBytes } from 'node:crypto'
-import {
-  type ClientFrame,
-  type ClientFrameHandlers,
-  type FrameRead,
-  type FrameRefused,
-  idOfBid,
+import type {
+  ClientFrame,
+  ClientFrameHandlers,
+  FrameRead,
+  FrameRefused,
 } from '../../protocol/client-frames.ts'
 import type { CloseCode } from '../../protocol/close-codes.ts'
 import { decodeClientBinary, decodeClientText } from '../../protocol/decode.ts'
@@ -34,8 +33,9 @@ import { problemAnswer, rateAnswer } from '../http/answers.ts'
 import { Tally } from '../tally.ts'
 import type { Books } from './books.ts'
 import type { FanOut, Published } from './fan-out.ts'
+import { LoadShedder } from './load-shedder.ts'
 import type { Orders } from './orders.ts'
-import { type FaultContext, refuse, refuseByFault, tooBusy } from './refuse.ts'
+import { type FaultContext, refuse, refuseByFault } from './refuse.ts'
 import { type SessionContext, SocketSession } from './socket-session.ts'
 import type { StreamReaders } from './stream-readers.ts'
 
@@ -73,6 +73,7 @@ export class Gateway {
   /** Sessions whose token is being verified. */
   readonly #waiting = new Set<SocketSession>()
   readonly #open: Tally
+  readonly #shedder: LoadShedder
   #isDraining = false
   /** When sessions were checked last (monotonic ms). */
   #tendedMs: number
@@ -81,6 +82,7 @@ export class Gateway {
     this.#context = context
     this.#sessionContext = { ...context, closing: (session) => this.#leave(session) }
     this.#open = new Tally(context.clock)
+    this.#shedder = new LoadShedder(context.metrics, context.clock.monotonicMs())
     this.#tendedMs = context.clock.monotonicMs()
   }
 
@@ -150,7 +152,7 @@ export class Gateway {
   }
 
   message(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
-    const { backlog, clock, isEnding, tokens, metrics } = this.#context
+    const { clock, tokens, metrics } = this.#context
     if (!session.isOpen) return
     if (bytes.length > frameBytesMax) {
       this.#context.metrics.frameErrors.add(1, { code: 'frame_too_large' })
@@ -173,13 +175,22 @@ export class Gateway {
       session.close(4401)
       return
     }
-    const waitMs = hasRole(identity, 'operator') ? 0 : this.#take(session, bytes.length, nowMs)
+    const isOperator = hasRole(identity, 'operator')
+    const waitMs = isOperator ? 0 : this.#take(session, bytes.length, nowMs)
     if (waitMs > 0 && session.strikes.take(nowMs) > 0) {
       session.close(4429)
       return
     }
-    const isBusy = backlog.isFull && !isEnding()
-    if (waitMs === 0 && isBusy && this.#refuseBid(session, bytes, isBinary)) return
+    const { refusalCount } = session
+    this.#answer(session, bytes, isBinary, waitMs)
+    if (session.refusalCount !== refusalCount && !isOperator) this.#shedder.charge(session, nowMs)
+  }
+
+  /** `waitMs`: by how much the frame is beyond the rate. */
+  #answer(session: SocketSession, bytes: Uint8Array, isBinary: boolean, waitMs: number): void {
+    const { backlog, config, isEnding } = this.#context
+    const isFull = backlog.isFull || session.commandCount >= config.commandsPerSocketMax
+    if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
     const read = this.#decode(session, bytes, isBinary)
     if (waitMs > 0) this.#holdBack(session, read, waitMs)
     else if (read.ok) this.#handle(session, read.frame)
@@ -344,20 +355,6 @@ export class Gateway {
     const entry = this.#context.admission.socketOpened(session.identity, session.address)
     if (entry === 'server_full') return 1013
     return entry === 'address_full' ? 4429 : 'admitted'
-  }
-
-  /**
-   * Refuses a frame that is a bid before it is checked, which costs more than all else that a refusal does. Gives whether it
-   * was one.
-   */
-  #refuseBid(session: SocketSession, bytes: Uint8Array, isBinary: boolean): boolean {
-    if (isBinary !== (session.subprotocol === msgpackSubprotocol)) return false
-    const read = isBinary ? readMsgpack(bytes) : readJson(text.decode(bytes))
-    const id = read.ok ? idOfBid(read.value) : undefined
-    if (id === undefined) return false
-    this.#context.metrics.bids.add(1, { outcome: tooBusy.code })
-    refuse(session, id, tooBusy)
-    return true
   }
 
   #decode(session: SocketSession, bytes: Uint8Array, isBinary: boolean): FrameRead {

@@ -68,6 +68,8 @@ export class SocketSession {
   readonly tradingEpochs = new Map<string, number>()
   /** Commands in progress. */
   commandCount = 0
+  /** Errors and rejections that it was sent. */
+  refusalCount = 0
   /** When the current frame arrived (epoch ms). */
   receivedAtMs = 0
   /** When the client last sent something (monotonic ms). */
@@ -133,8 +135,10 @@ export class SocketSession {
 
   /** Sends a frame by the end of this turn, or when the client reads. Never dropped while the session lives. */
   send(frame: EncodedFrame): void {
-    if (!this.isOpen) return
-    const message = this.subprotocol === jsonSubprotocol ? frame.json() : frame.msgpack()
+    if (this.isOpen) this.#enqueue(this.#messageOf(frame))
+  }
+
+  #enqueue(message: string | Uint8Array): void {
     this.#queue.push(message)
     this.#queuedBytes += message.length
     if (this.#isFlushDue) return
@@ -143,6 +147,21 @@ export class SocketSession {
       this.#isFlushDue = false
       this.flush()
     })
+  }
+
+  /** As `send`, without the queue where it is empty. For answers from within a read, which the carrier gathers itself. */
+  answerNow(frame: EncodedFrame): void {
+    const socket = this.#socket
+    if (socket === undefined || !this.isOpen) return
+    const hasRoom = this.#queue.length === 0 && socket.bufferedBytes <= this.#context.bufferedBytesMax
+    const message = this.#messageOf(frame)
+    if (!(hasRoom && socket.send(message))) this.#enqueue(message)
+  }
+
+  #messageOf(frame: EncodedFrame): string | Uint8Array {
+    const { type } = frame.frame
+    if (type === 'error' || type === 'bid_rejected' || type === 'order_rejected') this.refusalCount += 1
+    return this.subprotocol === jsonSubprotocol ? frame.json() : frame.msgpack()
   }
 
   /** Sends the waiting frames, as far as the client reads; closes the session if the rest exceeds its bound. */

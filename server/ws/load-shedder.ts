@@ -1,0 +1,88 @@
+/**
+ * Refuses bids and orders for which there is no room, and bounds the time that refusals of any kind take.
+ *
+ * A WebSocket cannot be told to pause, so every frame must be read. If frames arrive faster than they can be refused, each
+ * turn of the event loop is longer than the last, and nothing else runs. So refusing has a share of the thread; beyond it,
+ * sockets that send many frames at once are closed with 1013, and their clients come back later.
+ *
+ * Invariant: a refused frame is not proposed. A client that waits for its answers is never closed, nor is one that floods
+ * alone: the rate of its socket bounds it.
+ * Source: docs/spec.md LOAD1, LOAD4.
+ */
+import { type FrameId, idOfCommand, leadingIdOfBid } from '../../protocol/client-frames.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
+import { readJson } from '../../protocol/json.ts'
+import { readMsgpack } from '../../protocol/msgpack.ts'
+import { msgpackSubprotocol } from '../../protocol/subprotocols.ts'
+import { TokenBucket } from '../access/token-bucket.ts'
+import type { ServerMetrics } from '../metrics.ts'
+import { tooBusy } from './refuse.ts'
+import type { SocketSession } from './socket-session.ts'
+
+/** Milliseconds of refusing. The burst keeps a turn well below the 500 ms after which a link counts as silent. */
+const refusalTime = { perSecond: 350, burst: 100 }
+/** A longer gap between two refusals is other work, or a pause. */
+const refusalMsMax = 0.1
+/** Frames of one socket in one read that show that it does not wait for answers. */
+const floodFrames = 8
+/** No more than this counts of one socket's read, so it takes a crowd to use the time up. */
+const runMsMax = 5
+
+const text = new TextDecoder()
+const overloaded = { outcome: tooBusy.code }
+const jsonTail = `,${JSON.stringify(tooBusy).slice(1)}`
+
+export class LoadShedder {
+  readonly #metrics: ServerMetrics
+  readonly #time: TokenBucket
+  /** The last refusal (monotonic ms). */
+  #refusedMs = Number.NEGATIVE_INFINITY
+  /** The refusals of one socket in a row. */
+  #run = { sessionId: '', count: 0, fromMs: 0 }
+
+  constructor(metrics: ServerMetrics, nowMs: number) {
+    this.#metrics = metrics
+    this.#time = new TokenBucket(refusalTime, nowMs)
+  }
+
+  /** Refuses a frame that is a bid or an order, without checking its fields. Returns whether it was one. */
+  refuse(session: SocketSession, bytes: Uint8Array, isBinary: boolean): boolean {
+    if (isBinary !== (session.subprotocol === msgpackSubprotocol)) return false
+    const id = idOf(bytes, isBinary)
+    if (id === undefined) return false
+    this.#metrics.bids.add(1, overloaded)
+    session.answerNow(refusalOf(id))
+    return true
+  }
+
+  /** Counts the time of a frame that was read at `nowMs` and refused, and closes its session if that is too much. */
+  charge(session: SocketSession, nowMs: number): void {
+    const tookMs = nowMs - this.#refusedMs
+    this.#refusedMs = nowMs
+    const follows = tookMs <= refusalMsMax
+    if (!follows || session.id !== this.#run.sessionId)
+      this.#run = { sessionId: session.id, count: 0, fromMs: nowMs }
+    this.#run.count += 1
+    if (!follows || nowMs - this.#run.fromMs > runMsMax) return
+    const isOver = this.#time.take(nowMs, tookMs) > 0
+    // Commands under way keep their socket: their work is done in any case.
+    if (isOver && this.#run.count >= floodFrames && session.commandCount === 0) session.close(1013)
+  }
+}
+
+function idOf(bytes: Uint8Array, isBinary: boolean): FrameId | undefined {
+  const id = isBinary ? undefined : leadingIdOfBid(bytes)
+  if (id !== undefined) return id
+  const read = isBinary ? readMsgpack(bytes) : readJson(text.decode(bytes))
+  return read.ok ? idOfCommand(read.value) : undefined
+}
+
+function refusalOf(replyTo: FrameId): EncodedFrame {
+  const encoded = encodeServerFrame({ type: 'error', replyTo, code: tooBusy.code, message: tooBusy.message })
+  if (typeof replyTo !== 'number') return encoded
+  return {
+    frame: encoded.frame,
+    msgpack: encoded.msgpack,
+    json: () => `{"type":"error","replyTo":${replyTo}${jsonTail}`,
+  }
+}
