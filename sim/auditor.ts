@@ -18,7 +18,6 @@ import type {
 import { ArchiveRule, isOfArchive } from './archive-rule.ts'
 import { type Checks, isSame } from './checks.ts'
 import { ExchangeRule, isOfExchange } from './exchange-rule.ts'
-import { FallingPrice, type FallingTerms } from './falling-price.ts'
 import {
   alias,
   areLawful,
@@ -26,6 +25,7 @@ import {
   byPressure,
   committedTo,
   dueOf,
+  fallingPriceOf,
   hasEnded,
   hiddenIn,
   type ModelLot,
@@ -486,9 +486,8 @@ export class Auditor {
   }
 
   #opened(lot: ModelLot): void {
-    const { formatTerms, openingBid } = lot.terms
-    if (lot.terms.format === 'dutch')
-      lot.falling = new FallingPrice(formatTerms as unknown as FallingTerms, openingBid, this.#atMs)
+    const falling = fallingPriceOf(lot, this.#atMs)
+    if (falling !== undefined) lot.falling = falling
     this.#emit(lot, { type: 'auction_opened', closesAt: lot.closesAt, schedule: lot.falling?.schedule })
     this.#tellSale(lot)
     this.#bidForAbsent(lot)
@@ -1191,7 +1190,10 @@ export class Auditor {
     const byOpening = [...lots].sort((a, b) => a.opensAt - b.opensAt || a.ordinal - b.ordinal)
     for (const lot of byOpening) {
       if (lot.status !== 'scheduled' || lot.opensAt > this.#atMs) continue
-      if (this.#atMs - lot.opensAt > outageThresholdMs || lot.closesAt <= this.#atMs)
+      const isTooShort =
+        lot.closesAt <= this.#atMs ||
+        fallingPriceOf(lot, this.#atMs)?.at(lot.closesAt - 1).fallsAt !== undefined
+      if (this.#atMs - lot.opensAt > outageThresholdMs || isTooShort)
         lot.closesAt = this.#atMs + lot.terms.durationMs
       lot.status = 'open'
       this.#opened(lot)
@@ -1200,6 +1202,11 @@ export class Auditor {
     const byDue = [...lots].sort((a, b) => dueOf(a) - dueOf(b) || a.ordinal - b.ordinal)
     for (const lot of byDue) {
       if (lot.status !== 'open') continue
+      this.#checks.hold(
+        dueOf(lot) <= lot.closesAt,
+        'the auditor agrees',
+        () => `the price of ${lot.id} falls after its close`,
+      )
       if (lot.closesAt <= this.#atMs) this.#close(lot)
       else lot.falling?.noteDue(this.#atMs)
     }

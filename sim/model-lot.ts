@@ -7,7 +7,7 @@
  * Source: docs/spec.md, "Auctions".
  */
 import type { AuctionStatus, AuctionTerms } from '../state-cluster/machine/index.ts'
-import type { FallingPrice } from './falling-price.ts'
+import { FallingPrice, type FallingTerms } from './falling-price.ts'
 import { type Twin, type TwinLot, type TwinOffer, twinOf } from './twins.ts'
 import type { UnitSale } from './unit-sale.ts'
 
@@ -130,6 +130,12 @@ export function standingOf(
 /** When an open auction falls due: at its next price, or at its close. */
 export function dueOf({ closesAt, falling }: ModelLot): number {
   return falling?.dueAt ?? closesAt
+}
+
+/** The price of a lot that opens at `atMs`, in a format where it falls. */
+export function fallingPriceOf({ terms }: ModelLot, atMs: number): FallingPrice | undefined {
+  if (terms.format !== 'dutch') return undefined
+  return new FallingPrice(terms.formatTerms as unknown as FallingTerms, terms.openingBid, atMs)
 }
 
 /** Open auctions by when they fall due, then scheduled ones by their opening, then paused ones. */

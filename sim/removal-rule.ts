@@ -42,7 +42,8 @@ interface Ended {
 export class RemovalRule {
   readonly #checks: Checks
   readonly #kept = new Map<string, Ended>()
-  readonly removed = new Set<string>()
+  /** Each with the position of its end. */
+  readonly removed = new Map<string, number>()
   /** All that ended at positions up to here is removed. */
   removedTo = 0
 
@@ -84,7 +85,7 @@ export class RemovalRule {
       const isOld = ended.atMs <= event.untilMs && ended.atMs < atMs - historyForMs
       this.#expect(moment, isOld && !isInMemory(id), `removes ${id} before its time`)
       this.#kept.delete(id)
-      this.removed.add(id)
+      this.removed.set(id, ended.position)
     }
     const isPublished =
       oldestOutboxMs > event.untilMs || event.untilMs < atMs - historyForMs - historyHeldMsMax

@@ -382,15 +382,11 @@ class Simulation {
   }
 
   /** A replica that has no more to remove has nothing of what was removed by its last checkpoint. */
-  #auditRemoval(host: string, applied: AppliedState, removed: ReadonlySet<string>): void {
-    const { archive, auction, dossier, ended } = streamCodes
-    const endings = applied.eventsAfter({ kind: ended, key: '' }, applied.removableTo, 1_000_000)
-    const since = new Set(
-      endings.flatMap(({ event }) => (event.type === 'auction_ended' ? event.auctionId : [])),
-    )
-    for (const key of removed) {
-      // Only the next checkpoint lets it go.
-      if (since.has(key as AuctionId)) continue
+  #auditRemoval(host: string, applied: AppliedState, removed: ReadonlyMap<string, number>): void {
+    const { archive, auction, dossier } = streamCodes
+    for (const [key, position] of removed) {
+      // Only the next checkpoint lets it go, and a node that has left the group gets none.
+      if (position > applied.removableTo) continue
       const events = [auction, dossier].flatMap((kind) => applied.eventsAfter({ kind, key }, 0, 1))
       const [trace, ...more] = applied.eventsAfter({ kind: archive, key }, 0, 2)
       this.#context.checks.hold(

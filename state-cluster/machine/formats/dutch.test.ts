@@ -36,6 +36,20 @@ describe('a Dutch auction', () => {
     expect(one.view()).toMatchObject({ status: 'passed', askingBid: 2_000 })
   })
 
+  it.each([
+    [999, 36_000],
+    [1_000, 37_000],
+  ])('DUTCH5, OPEN3: opened %i ms late, it reaches its floor before it closes', (lateMs, closesAfterMs) => {
+    const one = sale({ opensAtMs: startMs + 5_000, durationMs: 31_000 })
+    one.runTo(startMs + 4_900)
+    one.pass(100 + lateMs).conduct()
+    expect(one.view()).toMatchObject({ status: 'open', closesAt: startMs + closesAfterMs })
+    one.runTo(startMs + closesAfterMs - 1)
+    expect(one.view()).toMatchObject({ status: 'open', askingBid: 2_000 })
+    one.runTo(startMs + closesAfterMs)
+    expect(one.view().status).toBe('passed')
+  })
+
   it('DUTCH3: while it is paused the price stands, and then has the time that was left', () => {
     const one = sale()
     one.runTo(startMs + 2_400)

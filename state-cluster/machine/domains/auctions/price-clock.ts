@@ -7,7 +7,12 @@
  * Invariant: a new schedule is always in the event that brings it, so that clients compute the machine's price.
  * Source: docs/spec.md DUTCH2–DUTCH5.
  */
-import { continued, nextFallAfter, type PriceSchedule } from '../../../../protocol/price-schedule.ts'
+import {
+  continued,
+  nextFallAfter,
+  type PriceSchedule,
+  stepsToFloor,
+} from '../../../../protocol/price-schedule.ts'
 import type { ApplyContext } from '../../domain.ts'
 import type { Auction } from './auction.ts'
 
@@ -31,6 +36,12 @@ function setSchedule({ atMs, state }: ApplyContext, auction: Auction, schedule: 
   state.changes.touch(auction)
   auction.owner.schedule(auction)
   return { schedule }
+}
+
+/** When an auction that opens at `atMs` comes to its floor; `atMs` in formats without a clock. */
+export function lastPriceAtMs(auction: Auction, atMs: number): number {
+  const schedule = auction.format.schedule?.(auction, atMs)
+  return schedule === undefined ? atMs : atMs + stepsToFloor(schedule) * schedule.stepMs
 }
 
 /** Starts the clock at the opening, in formats that have one. */

@@ -14,7 +14,7 @@
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
 import { close, open } from '../auctions/lifecycle.ts'
-import { moveClockOn } from '../auctions/price-clock.ts'
+import { lastPriceAtMs, moveClockOn } from '../auctions/price-clock.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
 import type { Conduct } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
@@ -42,14 +42,14 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }
 }
 
-/** An auction that opens late by more than the outage threshold gets its whole duration (OPEN3). */
+/** An auction that opens late by more than the outage threshold, or too late to run, gets its whole duration (OPEN3). */
 function openScheduled(context: ApplyContext, server: Server, batch: Batch): void {
   const { settings } = context.state.house
   for (;;) {
     const auction = server.openings.peek()
     if (auction === undefined || auction.opensAtMs > context.atMs || !batch.take()) return
     const isLate = context.atMs - auction.opensAtMs > settings.outageThresholdMs
-    if (isLate || auction.closesAtMs <= context.atMs)
+    if (isLate || auction.closesAtMs <= lastPriceAtMs(auction, context.atMs))
       auction.closesAtMs = context.atMs + auction.terms.durationMs
     open(context, auction)
     placeAbsenteeBids(context, auction)
