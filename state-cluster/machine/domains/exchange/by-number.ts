@@ -1,13 +1,16 @@
 /**
  * The orders of one session of an account, sorted by number.
  *
- * It knows the highest number that was used. Most searches are for one of the latest, so they begin at the end. However a trader chooses its numbers, it slows down nobody:
- * a hash table would have let it. Leaves to its user that numbers differ.
+ * It knows the highest number that was used. Most searches are for one of the latest, so they begin at the end. However a
+ * trader chooses its numbers, it slows down nobody: a hash table would have let it. Leaves to its user that numbers differ.
  *
  * Invariant: `entries` has the number of each item in the place before it.
  * Source: docs/spec.md ORDER1.
  */
 import { fail } from '../../assert.ts'
+
+/** Up to here a loop is quicker than `splice`. `copyWithin` is far slower than both: V8 has no fast path for it. */
+const shiftedMax = 16
 
 interface Numbered {
   readonly number: number
@@ -37,18 +40,19 @@ export class ByNumber<Item extends Numbered> {
   add(item: Item): void {
     const { entries } = this
     const place = this.placeOf(item.number)
-    entries.push(item.number, item)
-    if (place === entries.length - 2) return
-    entries.copyWithin(place + 2, place, entries.length - 2)
-    entries[place] = item.number
-    entries[place + 1] = item
+    if (place === entries.length) entries.push(item.number, item)
+    else entries.splice(place, 0, item.number, item)
   }
 
   remove(item: Item): void {
     const { entries } = this
     const place = this.placeOf(item.number)
     if (entries[place + 1] !== item) fail('what is removed was there', { number: item.number })
-    if (place < entries.length - 2) entries.copyWithin(place, place + 2)
+    if (entries.length - place > shiftedMax) {
+      entries.splice(place, 2)
+      return
+    }
+    for (let at = place + 2; at < entries.length; at++) entries[at - 2] = entries[at] as number | Item
     entries.pop()
     entries.pop()
   }
