@@ -24,7 +24,7 @@ import { jsonSubprotocol, msgpackSubprotocol, readOffer } from '../../protocol/s
 import type { Clock } from '../../runtime/clock.ts'
 import type { Admission } from '../access/admission.ts'
 import { bearerToken, hasRole, type TokenCheck, type Tokens } from '../access/auth.ts'
-import { TokenBucket } from '../access/token-bucket.ts'
+import { type Rate, TokenBucket } from '../access/token-bucket.ts'
 import type { Backlog } from '../backlog.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../carrier/socket.ts'
 import type { ServerConfig } from '../config.ts'
@@ -74,6 +74,7 @@ export class Gateway {
   readonly #waiting = new Set<SocketSession>()
   readonly #open: Tally
   readonly #shedder: LoadShedder
+  readonly #frameRate: Rate
   #isDraining = false
   /** When sessions were checked last (monotonic ms). */
   #tendedMs: number
@@ -82,6 +83,7 @@ export class Gateway {
     this.#context = context
     this.#sessionContext = { ...context, closing: (session) => this.#leave(session) }
     this.#open = new Tally(context.clock)
+    this.#frameRate = { perSecond: context.config.framesPerSecond, burst: context.config.framesBurst }
     this.#shedder = new LoadShedder(context.metrics, context.clock.monotonicMs())
     this.#tendedMs = context.clock.monotonicMs()
   }
@@ -92,7 +94,7 @@ export class Gateway {
 
   /** Decides about an upgrade. A bad token gets a close code later: browsers hide the status of a refused upgrade. */
   upgrade(request: HttpRequest): UpgradeDecision<SocketSession> {
-    const { clock, tokens, admission, config, metrics } = this.#context
+    const { clock, tokens, admission, metrics } = this.#context
     const header = request.header('sec-websocket-protocol')
     const { subprotocol, token: offered } = readOffer(header)
     if (subprotocol === undefined && header !== '') {
@@ -119,7 +121,7 @@ export class Gateway {
         asksAuthority: check instanceof Promise && tokens.asksAuthority(token ?? ''),
         ...(check === undefined ? {} : { check }),
         nowMs,
-        frames: new TokenBucket({ perSecond: config.framesPerSecond, burst: config.framesBurst }, nowMs),
+        frames: new TokenBucket(this.#frameRate, nowMs),
         strikes: new TokenBucket(strikeRate, nowMs),
       },
       this.#sessionContext,

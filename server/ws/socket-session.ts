@@ -60,12 +60,6 @@ export class SocketSession {
   /** Limits the frames beyond the rate that are still answered. */
   readonly strikes: TokenBucket
   readonly subscriptions = new Map<AuctionId, SubscriptionOf<SocketSession>>()
-  /** For each auction and stream, the last `subscribe` or `unsubscribe` in progress. */
-  readonly turns = new Map<string, Promise<void>>()
-  /** Books that it watches. */
-  readonly books = new Set<string>()
-  /** Of each market and session in which its orders end with it: the epoch. */
-  readonly tradingEpochs = new Map<string, number>()
   /** Commands in progress. */
   commandCount = 0
   /** Errors and rejections that it was sent. */
@@ -85,6 +79,10 @@ export class SocketSession {
   #isFlushDue = false
   /** Set while there is no room for a close frame. */
   #closing: CloseCode | undefined
+  // Made at their first use: an empty one takes 200 bytes, and most sockets need none.
+  #turns: Map<string, Promise<void>> | undefined
+  #books: Set<string> | undefined
+  #tradingEpochs: Map<string, number> | undefined
 
   constructor(start: SessionStart, context: SessionContext) {
     this.id = start.id
@@ -99,6 +97,24 @@ export class SocketSession {
     this.heardMs = start.nowMs
     this.readMs = start.nowMs
     this.#context = context
+  }
+
+  /** For each auction and stream, the last `subscribe` or `unsubscribe` in progress. */
+  get turns(): Map<string, Promise<void>> {
+    this.#turns ??= new Map()
+    return this.#turns
+  }
+
+  /** Books that it watches. */
+  get books(): Set<string> {
+    this.#books ??= new Set()
+    return this.#books
+  }
+
+  /** Of each market and session in which its orders end with it: the epoch. */
+  get tradingEpochs(): Map<string, number> {
+    this.#tradingEpochs ??= new Map()
+    return this.#tradingEpochs
   }
 
   attach(socket: Socket): void {
