@@ -198,7 +198,7 @@ export class SimNode {
 
   /** The network under its replicas: watched, and worse than a connection is. */
   #around(process: Process, { clock }: Timing, transport: HostTransport): HostTransport {
-    const { network, plant, groups, wires, nodes } = this.#context
+    const { network, plant, groups, wires, nodes, world } = this.#context
     const planted = plant?.messages?.(clock) ?? ((message: Message) => message)
     return {
       send: (groupId, given) => {
@@ -206,9 +206,13 @@ export class SimNode {
         if (message === undefined || !this.#maySend(groupId, message)) return
         const receiver = nodes[message.to - 1]?.disk
         const { asideCount } = receiver ?? {}
+        const sentMs = world.elapsedMs
         network.disturb(process, () => {
           // A connection ends with its process: what is late never reaches a folder that was made meanwhile.
-          if (receiver?.asideCount === asideCount) transport.send(groupId, message)
+          if (receiver?.asideCount !== asideCount) return
+          // Nor does it wait for a connection, which a node with a lost folder gets once it was removed.
+          if (receiver?.damage !== 'folderLost' || world.elapsedMs === sentMs)
+            transport.send(groupId, message)
         })
       },
       sendClocks: (nodeId, body) => {

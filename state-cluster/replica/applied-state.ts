@@ -36,7 +36,13 @@ import {
   takeFinished,
 } from '../machine/index.ts'
 import type { ConfState, Entry } from '../raft/index.ts'
-import { Checkpointer, loadRows, pieceRowsDefault, writeOfCheckpoint } from '../storage/checkpoint.ts'
+import {
+  Checkpointer,
+  loadRows,
+  type Pace,
+  pieceRowsDefault,
+  writeOfCheckpoint,
+} from '../storage/checkpoint.ts'
 import type { LogPosition } from '../storage/disk-log.ts'
 import { History, type HistoryCodec } from '../storage/history.ts'
 import { corrupt, partsOfRowName } from '../storage/layout.ts'
@@ -45,12 +51,6 @@ import { type Store, StoreError, type StoreWrite } from '../storage/store.ts'
 
 /** So many pieces of changed rows stay with the machine: most rows of a busy auction change again soon. */
 const piecesLeft = 256
-/**
- * Ahead of a checkpoint, each turn takes this part of the changed rows, or a piece. After `gatherTurnsMax` turns only those
- * are left that changed in the last few, however fast they change.
- */
-const gatherPart = 1 / 32
-const gatherTurnsMax = 128
 /** How often `onProgress` is called while rows load. */
 const progressEvery = 10_000
 
@@ -142,8 +142,8 @@ export class AppliedState {
   #removableTo: number
   /** Bytes of log entries applied since the last checkpoint began. */
   #bytesSinceCheckpoint = 0
-  /** Turns since then that took rows ahead. */
-  #gatherTurns = 0
+  /** Changed rows that the last turn left, once rows are taken ahead of a checkpoint. */
+  #gatherLeft: number | undefined
   /** Of the state that was released. */
   #lastHash: string | undefined
 
@@ -288,20 +288,22 @@ export class AppliedState {
   }
 
   /**
-   * Takes some changed rows over from the machine, ahead of a checkpoint, so that no single turn has to take all. A row
-   * that changes again is taken again, so it is not done before a checkpoint is due. Gives whether that may begin.
+   * Takes some changed rows over from the machine, ahead of a checkpoint, so that no single turn has to take all: a piece,
+   * and twice as many as have changed since the last call, so it ends under any load. A row that changes again is taken
+   * again, so it is not done before a checkpoint is due. Gives whether that may begin.
    */
   gatherAhead(): boolean {
     const count = dirtyCount(this.state)
-    if (count <= this.#pieceRows || this.#gatherTurns >= gatherTurnsMax) return true
-    this.#gatherTurns += 1
-    this.#gather(takeDirty(this.state, Math.max(this.#pieceRows, Math.ceil(count * gatherPart))))
+    const share = this.#pieceRows + 2 * Math.max(0, count - (this.#gatherLeft ?? count))
+    if (count <= share) return true
+    this.#gather(takeDirty(this.state, share))
+    this.#gatherLeft = count - share
     return false
   }
 
   /** Begins a checkpoint of the state as it is now; see `Checkpointer.run`. */
-  checkpoint(onHeld: (position: LogPosition) => void): Promise<void> {
-    this.#gatherTurns = 0
+  checkpoint(onHeld: (position: LogPosition) => void, pace?: Pace): Promise<void> {
+    this.#gatherLeft = undefined
     this.#gather(takeDirty(this.state))
     const { position } = this
     const removedTo = this.#state.retention.removed.position
@@ -316,6 +318,7 @@ export class AppliedState {
         this.#removableTo = removedTo
         onHeld(position)
       },
+      pace,
     )
   }
 

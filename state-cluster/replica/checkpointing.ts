@@ -2,17 +2,22 @@
  * Checkpoints, log compaction and removal of history of one replica, in the background.
  * Invariant: one piece of work runs at a time; the log is compacted only up to a checkpoint that is durable; a failure
  * is reported once. What a checkpoint is, is up to applied-state.ts; the replica decides when to look for work.
- * Source: docs/spec.md STORE7, STORE8, STORE16, STORE23, ARCHIVE5.
+ * Source: docs/spec.md STORE7, STORE8, STORE16, STORE23, STORE24, ARCHIVE5.
  */
 
+import type { Timing } from '../../wire/timing.ts'
 import type { DiskLog } from '../storage/disk-log.ts'
 import type { Store, StoreWrite } from '../storage/store.ts'
 import type { AppliedState } from './applied-state.ts'
+import { CheckpointPacer } from './checkpoint-pacer.ts'
 import type { HistoryRemoval } from './history-removal.ts'
 import type { ReplicaSettings } from './settings.ts'
 
 /** Entries that one commit of compaction removes. */
 const compactionEntriesMax = 1_000
+
+/** With so many times what begins a checkpoint, its rows are gathered at full speed. */
+const overdueTimes = 2
 
 /** So many times what begins a checkpoint may wait in memory before entries are slowed down … */
 const unsavedTimesFree = 8
@@ -21,15 +26,23 @@ const slowdownMs = 25
 /** … up to this. */
 const slowdownMsMax = 250
 
+type Unsaved = Pick<AppliedState, 'unsavedCount' | 'bytesSinceCheckpoint'>
+type Thresholds = Pick<ReplicaSettings, 'checkpointBytes' | 'checkpointRows'>
+
+/** What waits for a checkpoint, in times of what begins one. */
+function timesDue(
+  { unsavedCount, bytesSinceCheckpoint }: Unsaved,
+  { checkpointBytes, checkpointRows }: Thresholds,
+): number {
+  return Math.max(unsavedCount / checkpointRows, bytesSinceCheckpoint / checkpointBytes)
+}
+
 /**
  * How long entries wait before they are written. The log is quicker than the state's way to the disk, and what waits there is
  * in memory. Where it is too much, commands come more slowly, until both are level.
  */
-export function slowdownMsOf(
-  { unsavedCount, bytesSinceCheckpoint }: Pick<AppliedState, 'unsavedCount' | 'bytesSinceCheckpoint'>,
-  { checkpointBytes, checkpointRows }: Pick<ReplicaSettings, 'checkpointBytes' | 'checkpointRows'>,
-): number {
-  const times = Math.max(unsavedCount / checkpointRows, bytesSinceCheckpoint / checkpointBytes)
+export function slowdownMsOf(unsaved: Unsaved, thresholds: Thresholds): number {
+  const times = timesDue(unsaved, thresholds)
   return Math.min(slowdownMsMax, Math.ceil(slowdownMs * Math.max(0, times - unsavedTimesFree)))
 }
 
@@ -38,6 +51,7 @@ export interface CheckpointingOptions {
   readonly log: DiskLog
   readonly removal: HistoryRemoval
   readonly settings: ReplicaSettings
+  readonly timing: Timing
   /** As it is now: a snapshot replaces it. */
   readonly applied: () => AppliedState
   /** The log after this index stays for others. */
@@ -57,6 +71,8 @@ export class Checkpointing {
   #beganAtTick = 0
   #removedAtTick = 0
   #work: Promise<void> | undefined
+  /** Of the last checkpoint. */
+  #pacer: CheckpointPacer | undefined
   #isStopped = false
 
   constructor(options: CheckpointingOptions) {
@@ -75,6 +91,12 @@ export class Checkpointing {
   /** The next look makes a checkpoint, due or not. */
   want(): void {
     this.#isWanted = true
+    this.hurry()
+  }
+
+  /** A checkpoint that is under way goes on at full speed. */
+  hurry(): void {
+    this.#pacer?.hurry()
   }
 
   /**
@@ -83,25 +105,29 @@ export class Checkpointing {
    */
   look(tick: number): void {
     if (this.#work !== undefined) return
-    const { checkpointRows, checkpointBytes, checkpointMs, tickMs } = this.#options.settings
+    const { settings } = this.#options
+    const { checkpointMs, tickMs } = settings
     const applied = this.#options.applied()
     const unsaved = applied.unsavedCount
     const isDue =
       this.#isWanted ||
-      unsaved >= checkpointRows ||
-      applied.bytesSinceCheckpoint >= checkpointBytes ||
+      timesDue(applied, settings) >= 1 ||
       (unsaved > 0 && (tick - this.#beganAtTick) * tickMs >= checkpointMs)
     if (!isDue) {
       if (tick > this.#removedAtTick) this.#removeSome(tick)
       return
     }
     if (!applied.gatherAhead()) {
-      this.#options.again()
+      // Otherwise the next entry or tick is soon enough.
+      if (this.#isWanted || timesDue(applied, settings) >= overdueTimes) this.#options.again()
       return
     }
     this.#beganAtTick = tick
+    const nextDue = () => timesDue(applied, settings)
+    this.#pacer = new CheckpointPacer({ timing: this.#options.timing, total: unsaved, nextDue })
+    if (this.#isWanted) this.hurry()
     this.#isWanted = false
-    this.#keepBusy(this.#checkpointAndCompact())
+    this.#keepBusy(this.#checkpointAndCompact(this.#pacer))
     this.#options.began()
   }
 
@@ -114,11 +140,12 @@ export class Checkpointing {
   /** Begins no further piece of work. */
   stop(): void {
     this.#isStopped = true
+    this.hurry()
   }
 
-  async #checkpointAndCompact(): Promise<void> {
+  async #checkpointAndCompact({ pace }: CheckpointPacer): Promise<void> {
     const { store, log, applied, keepAfter } = this.#options
-    await applied().checkpoint((position) => log.checkpointed(position))
+    await applied().checkpoint((position) => log.checkpointed(position), pace)
     for (;;) {
       const writes = this.#isStopped ? undefined : log.compaction(compactionEntriesMax, keepAfter())
       if (writes === undefined) break

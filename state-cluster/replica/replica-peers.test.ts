@@ -238,7 +238,8 @@ describe('snapshots between replicas', () => {
         })
       await bench.until(() => {
         const { firstIndex, checkpointIndex, appliedIndex } = replica.status()
-        const isSaved = checkpointIndex === appliedIndex
+        // An empty entry for comparing states may follow a checkpoint (GUARD1).
+        const isSaved = replica.applied.unsavedCount === 0 && checkpointIndex >= appliedIndex - 1
         return done === end && isSaved && firstIndex > away.replica.status().lastIndex + 1
       })
       return away

@@ -185,6 +185,7 @@ export class Replica {
       log: this.#log,
       removal: this.#removal,
       settings,
+      timing,
       applied,
       keepAfter: () => this.#keepAfter(),
       began: () => this.#compareStates(),
@@ -735,7 +736,9 @@ export class Replica {
   /** The core takes on a snapshot's members at once, so everything older must have been applied. */
   #stepHeldSnapshot(): void {
     const held = this.#heldSnapshot
-    if (held === undefined || this.#applyQueue.length > 0 || this.#checkpointing.isBusy) return
+    if (held === undefined) return
+    this.#checkpointing.hurry()
+    if (this.#applyQueue.length > 0 || this.#checkpointing.isBusy) return
     const { term, lead } = this.#raft.basicStatus()
     // Who sent it leads no more. What it holds is committed in any term, so it is as good as from the present leader,
     // whose own would be another whole transfer.

@@ -84,11 +84,19 @@ interface PieceBounds {
 
 /** Rows with one commit of a checkpoint, unless a test has more to see with fewer. */
 export const pieceRowsDefault = 128
-/** Rows and blocks that are packed in one turn. A block that becomes full is deflated, which takes up to half a millisecond. */
+/** Rows and blocks that are packed in one turn, where nothing else sets the pace. */
 const packedPerTurn = 64
 
 /** Lets other work of the process go on. */
 type Pause = () => Promise<void>
+
+/** Called after each block of events and each row, with how many events and rows it had. A promise means: wait for it. */
+export type Pace = (count: number) => Promise<void> | undefined
+
+function steadily(pause: Pause): Pace {
+  let steps = 0
+  return () => (++steps % packedPerTurn === 0 ? pause() : undefined)
+}
 
 const boundsFor = (rows: number): PieceBounds => ({
   rows,
@@ -274,7 +282,12 @@ export class Checkpointer {
    * the events up to there. `onHeld` is called when it counts; the promise resolves when its rows are in their
    * places. Rejects with StoreError. Not to be called while one runs.
    */
-  run(position: CheckpointPosition, events: PendingEvents, onHeld: () => void): Promise<void> {
+  run(
+    position: CheckpointPosition,
+    events: PendingEvents,
+    onHeld: () => void,
+    pace = steadily(this.#pause),
+  ): Promise<void> {
     const gathered = this.#gathered
     this.#gathered = new Map()
     this.#gatheredCount = 0
@@ -282,7 +295,7 @@ export class Checkpointer {
       const rows = await this.#named(gathered)
       const share = Math.ceil((rows.length + events.count + 1) / this.#bounds.changes)
       await this.#moveRest()
-      const eventsInOrder = new Pieces(events, this.#bounds, this.#pause)
+      const eventsInOrder = new Pieces(events, this.#bounds, pace)
       let piece = await eventsInOrder.take(share)
       if (eventsInOrder.areTaken && rows.length + piece.length <= this.#bounds.rows) {
         const record = { ...position, pieceCount: 0 }
@@ -301,7 +314,7 @@ export class Checkpointer {
       await this.#store.commit([encodeRecord(this.#groupId, record)])
       this.#record = record
       onHeld()
-      await this.#moveRows(rows, share)
+      await this.#moveRows(rows, share, { pace })
     })
   }
 
@@ -312,7 +325,7 @@ export class Checkpointer {
   async #moveRest(): Promise<void> {
     if (this.#record.pieceCount === 0) return
     const rows = [...stagedPieces(this.#store, this.#groupId)].flat()
-    await this.#moveRows(rows, Math.ceil(rows.length / this.#bounds.changes), false)
+    await this.#moveRows(rows, Math.ceil(rows.length / this.#bounds.changes), { mayStop: false })
   }
 
   /** The process is stopping: what holds is enough, rows may move to their places after the next start. */
@@ -357,14 +370,19 @@ export class Checkpointer {
     return number
   }
 
-  async #moveRows(rows: readonly NamedRow[], share: number, mayStop = true): Promise<void> {
+  async #moveRows(
+    rows: readonly NamedRow[],
+    share: number,
+    { mayStop = true, pace = steadily(this.#pause) } = {},
+  ): Promise<void> {
     const countMax = this.#bounds.rows * share
     for (let from = 0; from < rows.length; from += countMax) {
       if (mayStop && this.#isHurried) return
       const writes: StoreWrite[] = []
       for (const row of rows.slice(from, from + countMax)) {
         writes.push(this.#rowWrite(row))
-        if (writes.length % packedPerTurn === 0) await this.#pause()
+        const wait = pace(1)
+        if (wait !== undefined) await wait
       }
       await this.#store.commit(writes)
     }
@@ -388,13 +406,13 @@ export class Checkpointer {
 class Pieces {
   readonly #writes: Iterator<EventsWrite>
   readonly #bounds: PieceBounds
-  readonly #pause: Pause
+  readonly #pace: Pace
   areTaken = false
 
-  constructor({ writes }: PendingEvents, bounds: PieceBounds, pause: Pause) {
+  constructor({ writes }: PendingEvents, bounds: PieceBounds, pace: Pace) {
     this.#writes = writes[Symbol.iterator]()
     this.#bounds = bounds
-    this.#pause = pause
+    this.#pace = pace
   }
 
   async take(share: number): Promise<StoreWrite[]> {
@@ -410,7 +428,8 @@ class Pieces {
       piece.push({ key, value })
       eventCount += next.value.eventCount
       byteCount += key.length + (value?.length ?? 0)
-      if (piece.length % packedPerTurn === 0) await this.#pause()
+      const wait = this.#pace(next.value.eventCount)
+      if (wait !== undefined) await wait
     }
     return piece
   }
