@@ -236,11 +236,11 @@ describe('snapshots between replicas', () => {
         void replica.propose(createAuction(made)).then(() => {
           done += 1
         })
+      await bench.until(() => done === end)
+      const { appliedIndex } = replica.status()
       await bench.until(() => {
-        const { firstIndex, checkpointIndex, appliedIndex } = replica.status()
-        // An empty entry for comparing states may follow a checkpoint (GUARD1).
-        const isSaved = replica.applied.unsavedCount === 0 && checkpointIndex >= appliedIndex - 1
-        return done === end && isSaved && firstIndex > away.replica.status().lastIndex + 1
+        const { firstIndex, checkpointIndex } = replica.status()
+        return checkpointIndex >= appliedIndex && firstIndex > away.replica.status().lastIndex + 1
       })
       return away
     }
