@@ -96,7 +96,14 @@ export function withManyRequests(drawn: SimOptions): SimOptions {
 export function withPausedServers(drawn: SimOptions): SimOptions {
   const rates = { ...drawn.rates, serverPause: 6, blackout: 0, partition: 0 }
   const open = { managesPerMinute: 1, auctionsPerMinute: 2, durationMs: [90_000, 120_000] } as const
-  const busy = { bidders: 3, bidsPerSecond: 60, rushesPerMinute: 0 }
+  const busy = {
+    bidders: 90,
+    bidsPerSecond: 70,
+    rushesPerMinute: 0,
+    buyers: 0,
+    isUpgraded: false,
+    holdsSales: false,
+  }
   return { ...drawn, ...open, ...busy, rates, servers: 2, formats: ['sealed', 'multi_unit'] }
 }
 
