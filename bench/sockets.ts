@@ -1,13 +1,16 @@
 /**
  * Bench: what a socket costs a house that has ten thousand of them.
  *
- * Strangers who are connected and ask for nothing. Invariant: memory of files does not count. dist/ must be built.
+ * Strangers who are connected and ask for nothing. Invariant: neither garbage nor memory of files counts. dist/ must be built.
  */
 import { LoadedHouse } from './load/house.ts'
 
 const socketCounts = [2_500, 5_000, 7_500, 10_000]
 const restMs = 3_000
 const bytesMax = 4_096
+/** V8 grows and shrinks its heap by tens of megabytes when it likes, which is more than all the sockets take. */
+const withoutGarbage =
+  '--max-semi-space-size=1 --expose-gc --import=data:text/javascript,setInterval(gc,1000).unref()'
 
 export interface SocketFigures {
   readonly passed: boolean
@@ -18,7 +21,7 @@ export interface SocketFigures {
 }
 
 export async function sockets(): Promise<SocketFigures> {
-  const house = await LoadedHouse.open('one process', 0)
+  const house = await LoadedHouse.open('one process', 0, { env: { NODE_OPTIONS: withoutGarbage } })
   const rest = () => new Promise((resolve) => setTimeout(resolve, restMs))
   try {
     await rest()
