@@ -11,13 +11,13 @@
 import type { Clock } from '../runtime/clock.ts'
 
 /** A queue is long when a bid would wait this long. In a standing queue no bid waits longer. */
-const targetMs = 200
+const standingWaitMsMax = 200
 /** A queue stands when it has been long for this time … */
 const standingMs = 2_000
 /** … without being short for this time. */
 const calmMs = 250
 /** How long a bid of a burst may wait. Up to `burstBids`, twice as long. */
-const burstMs = 500
+const burstMsMax = 500
 const burstBids = 4_000
 /** So many may wait in any case. */
 const waitingMin = 256
@@ -57,7 +57,9 @@ export class Backlog {
     this.#noteLong(nowMs)
     const rate = this.#rate
     const isStanding = nowMs - this.#longFromMs >= standingMs
-    const waitMs = isStanding ? targetMs : Math.max(burstMs, Math.min(burstBids / rate, 2 * burstMs))
+    const waitMs = isStanding
+      ? standingWaitMsMax
+      : Math.max(burstMsMax, Math.min(burstBids / rate, 2 * burstMsMax))
     // The room grows no faster than the house answers: a long turn of this process looks like a silence too.
     const silentMs = nowMs - this.#heardMs
     const extraMs = silentMs >= silenceMs ? silentMs : 0
@@ -82,7 +84,7 @@ export class Backlog {
   }
 
   get #isLong(): boolean {
-    return this.#waiting >= waitingMin && this.#waiting >= this.#rate * targetMs
+    return this.#waiting >= waitingMin && this.#waiting >= this.#rate * standingWaitMsMax
   }
 
   #noteLong(nowMs: number): void {

@@ -19,6 +19,7 @@ import {
   type AuctionView,
   type Command,
   type CreateAuction,
+  featureNumbers,
   formats,
   knownFeatures,
   type Reply,
@@ -523,12 +524,19 @@ export class Workload {
             { outageThresholdMs: 4_000, increments: { EUR: [{ from: 0, step: 130 }] } },
           ]),
         },
-        features: knownFeatures.filter(() => random.chance(0.5)),
+        features: this.#someFeatures(),
         ...(random.chance(0.2) ? { expected: 'none' } : {}),
         ...(groupId === 0 && { by: { subject: 'operator' as SubjectId } }),
       },
       () => this.#context.counts.add('configures'),
     )
+  }
+
+  /** `dutch_floor` comes with the formats: the auditor has no model of a Dutch auction without it. */
+  #someFeatures(): readonly number[] {
+    const { auction_formats: ofFormats, dutch_floor: ofFloor } = featureNumbers
+    const drawn = knownFeatures.filter((feature) => feature !== ofFloor && this.#random.chance(0.5))
+    return drawn.includes(ofFormats) ? [...drawn, ofFloor].sort((x, y) => x - y) : drawn
   }
 
   #bid(lot = this.#lot()): void {

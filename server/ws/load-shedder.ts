@@ -1,7 +1,7 @@
 /**
- * Refuses bids and orders for which there is no room, and bounds the time that refusals of any kind take.
+ * Refuses bids and orders without room, and bounds the time that all refusals take.
  *
- * A WebSocket cannot be told to pause, so every frame must be read. If frames arrive faster than they can be refused, each
+ * uWebSockets.js cannot pause a WebSocket, so every frame must be read. If frames arrive faster than they can be refused, each
  * turn of the event loop is longer than the last, and nothing else runs. So refusing has a share of the thread; beyond it,
  * sockets that send many frames at once are closed with 1013, and their clients come back later.
  *
@@ -22,7 +22,7 @@ import type { SocketSession } from './socket-session.ts'
 /** Milliseconds of refusing. The burst keeps a turn well below the 500 ms after which a link counts as silent. */
 const refusalTime = { perSecond: 350, burst: 100 }
 /** A longer gap between two refusals is other work, or a pause. */
-const refusalMsMax = 0.1
+const otherWorkMs = 0.1
 /** Frames of one socket in one read that show that it does not wait for answers. */
 const floodFrames = 8
 /** No more than this counts of one socket's read, so it takes a crowd to use the time up. */
@@ -59,7 +59,7 @@ export class LoadShedder {
   charge(session: SocketSession, nowMs: number): void {
     const tookMs = nowMs - this.#refusedMs
     this.#refusedMs = nowMs
-    const follows = tookMs <= refusalMsMax
+    const follows = tookMs <= otherWorkMs
     if (!follows || session.id !== this.#run.sessionId)
       this.#run = { sessionId: session.id, count: 0, fromMs: nowMs }
     this.#run.count += 1

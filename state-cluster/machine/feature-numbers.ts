@@ -19,4 +19,6 @@ export const featureNumbers = {
   traces: 5,
   /** A Merkle tree over the journal, with the terms of auctions, the arrival of bids and the charges of sales. */
   ledger: 6,
+  /** A Dutch auction that opens too late to reach its floor gets its whole duration. */
+  dutch_floor: 7,
 } as const satisfies Readonly<Record<string, number>>

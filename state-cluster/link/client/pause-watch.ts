@@ -1,8 +1,9 @@
 /**
- * Notices that this process was paused, and says how old a request may be that it reads afterwards.
+ * Notices a pause of this process, and dates the requests that are read after it.
  *
  * While a server is paused, requests wait in its sockets, and their clients send them again to other servers. The first
  * copy then reaches the log last, so it must not look new.
+ * Invariant: a pause of `heldUpMsMin` or more is noticed, whether a timer or a request comes first after it.
  * Source: docs/spec.md LINK17, REQUEST9.
  */
 import type { CancelTimer, Clock } from '../../../runtime/clock.ts'

@@ -49,7 +49,10 @@ function openScheduled(context: ApplyContext, server: Server, batch: Batch): voi
     const auction = server.openings.peek()
     if (auction === undefined || auction.opensAtMs > context.atMs || !batch.take()) return
     const isLate = context.atMs - auction.opensAtMs > settings.outageThresholdMs
-    if (isLate || auction.closesAtMs <= lastPriceAtMs(auction, context.atMs))
+    const needsUntilMs = context.state.group.has('dutch_floor')
+      ? lastPriceAtMs(auction, context.atMs)
+      : context.atMs
+    if (isLate || auction.closesAtMs <= needsUntilMs)
       auction.closesAtMs = context.atMs + auction.terms.durationMs
     open(context, auction)
     placeAbsenteeBids(context, auction)
