@@ -236,6 +236,8 @@ test.runIf(here)(
     const page = await open(`#/sale/${id}`)
     await page.locator('[aria-setsize="400"]').first().waitFor()
     expect(await page.locator('.row').count()).toBeLessThan(30)
+    const duration = "getComputedStyle(document.querySelector('.virtual')).transitionDuration"
+    expect(await page.evaluate(duration), 'its height is measured as soon as it is set').toBe('0s')
     await page.getByLabel('Search the lots').fill('SAXON')
     await page.reload()
     await page.locator('[aria-setsize="100"]').first().waitFor()
