@@ -14,12 +14,12 @@ import type { AuctionId, RequestId, SaleId, SubjectId } from '../protocol/ids.ts
 import { defaultIncrements } from '../protocol/money.ts'
 import type { Random } from '../runtime/random.ts'
 import type { ClusterErrorCode } from '../state-cluster/cluster.ts'
+import { featureNumbers } from '../state-cluster/machine/feature-numbers.ts'
 import {
   type AuctionTerms,
   type AuctionView,
   type Command,
   type CreateAuction,
-  featureNumbers,
   formats,
   knownFeatures,
   type Reply,
