@@ -228,17 +228,9 @@ function withoutNulls(value: Readonly<Record<string, unknown>>): Readonly<Record
   return Object.fromEntries(Object.entries(value).filter(([, one]) => one !== null))
 }
 
-const commandTypes: ReadonlySet<unknown> = new Set<ClientFrameType>([
-  'place_bid',
-  'buy_now',
-  'place_order',
-  'replace_order',
-  'batch_orders',
-])
-
-/** The id of a frame that places a bid or an order; `undefined` for any other value. Its other fields are not looked at. */
-export function idOfCommand(value: unknown): FrameId | undefined {
-  if (!isRecord(value) || !commandTypes.has(value['type'])) return undefined
+/** The id of a frame that asks for a bid; `undefined` for any other value. Its other fields are not looked at. */
+export function idOfBid(value: unknown): FrameId | undefined {
+  if (!isRecord(value) || (value['type'] !== 'place_bid' && value['type'] !== 'buy_now')) return undefined
   const id = value['id']
   const isId = typeof id === 'string' ? id.length <= frameIdLengthMax : Number.isSafeInteger(id)
   return isId ? (id as FrameId) : undefined

@@ -61,7 +61,6 @@ describe('refusals of an overloaded server', () => {
     ['{"type":"place_bid","id":1e3,"amount":5}', 1_000],
     ['{"type":"place_bid","id":4}', 4],
     ['{"id": "a\\"b", "type": "buy_now"}', 'a"b'],
-    ['{"type":"place_order","id":5}', 5],
   ])('LOAD1: %s is answered by its id', (text, replyTo) => {
     const client = new Client('one')
     expect(newShedder().refuse(client.session, Buffer.from(text), false)).toBe(true)
@@ -76,6 +75,7 @@ describe('refusals of an overloaded server', () => {
 
   test.each([
     '{"type":"subscribe","id":1,"auctionId":"lot"}',
+    '{"type":"place_order","id":5}',
     '{"type":"place_bid","id":,"amount":5}',
     '{"type":"place_bid","id":9007199254740993,"amount":5}',
     '{"type":"place_bid","id":12',

@@ -1,5 +1,5 @@
 /**
- * Refuses bids and orders without room, and bounds the time that all refusals take.
+ * Refuses bids without room, and bounds the time that all refusals take.
  *
  * uWebSockets.js cannot pause a WebSocket, so every frame must be read. If frames arrive faster than they can be refused, each
  * turn of the event loop is longer than the last, and nothing else runs. So refusing has a share of the thread; beyond it,
@@ -9,7 +9,7 @@
  * alone: the rate of its socket bounds it.
  * Source: docs/spec.md LOAD1, LOAD4.
  */
-import { type FrameId, idOfCommand, leadingIdOfBid } from '../../protocol/client-frames.ts'
+import { type FrameId, idOfBid, leadingIdOfBid } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import { readJson } from '../../protocol/json.ts'
 import { readMsgpack } from '../../protocol/msgpack.ts'
@@ -45,7 +45,7 @@ export class LoadShedder {
     this.#time = new TokenBucket(refusalTime, nowMs)
   }
 
-  /** Refuses a frame that is a bid or an order, without checking its fields. Returns whether it was one. */
+  /** Refuses a frame that is a bid, without checking its fields. Returns whether it was one. */
   refuse(session: SocketSession, bytes: Uint8Array, isBinary: boolean): boolean {
     if (isBinary !== (session.subprotocol === msgpackSubprotocol)) return false
     const id = idOf(bytes, isBinary)
@@ -55,7 +55,7 @@ export class LoadShedder {
     return true
   }
 
-  /** Counts the time of a frame that was read at `nowMs` and refused, and closes its session if that is too much. */
+  /** Counts the time of a frame that was read at `nowMs` (monotonic) and refused, and closes its session if that is too much. */
   charge(session: SocketSession, nowMs: number): void {
     const tookMs = nowMs - this.#refusedMs
     this.#refusedMs = nowMs
@@ -74,7 +74,7 @@ function idOf(bytes: Uint8Array, isBinary: boolean): FrameId | undefined {
   const id = isBinary ? undefined : leadingIdOfBid(bytes)
   if (id !== undefined) return id
   const read = isBinary ? readMsgpack(bytes) : readJson(text.decode(bytes))
-  return read.ok ? idOfCommand(read.value) : undefined
+  return read.ok ? idOfBid(read.value) : undefined
 }
 
 function refusalOf(replyTo: FrameId): EncodedFrame {
