@@ -6,7 +6,15 @@
  * Source: Raft dissertation §3.4, §3.10, §9.6.
  */
 import type { Raft } from './raft.ts'
-import { EMPTY_BYTES, type MessageType, newMessage } from './types.ts'
+import {
+  EMPTY_BYTES,
+  EMPTY_ENTRIES,
+  type Entry,
+  type Message,
+  type MessageType,
+  NONE,
+  newMessage,
+} from './types.ts'
 
 export type CampaignType = 'CampaignPreElection' | 'CampaignElection' | 'CampaignTransfer'
 
@@ -43,6 +51,7 @@ export function campaign(r: Raft, type: CampaignType): void {
     if (id !== r.id) {
       m.index = lastIndex
       m.logTerm = lastTerm
+      m.entries = lastCommitted(r)
       m.context = type === 'CampaignTransfer' ? TRANSFER_CONTEXT : EMPTY_BYTES
     }
     r.send(m)
@@ -51,6 +60,25 @@ export function campaign(r: Raft, type: CampaignType): void {
 
 export function voteRespType(request: MessageType): MessageType {
   return request === 'MsgPreVote' ? 'MsgPreVoteResp' : 'MsgVoteResp'
+}
+
+/** The `entries` of a request for a vote, or of its answer: the last committed entry, without its data. */
+export function lastCommitted({ log, settings }: Raft): readonly Entry[] {
+  if (!settings.commitInVotes) return EMPTY_ENTRIES
+  return [{ type: 'EntryNormal', term: log.term(log.committed), index: log.committed, data: EMPTY_BYTES }]
+}
+
+/**
+ * Commits the entry that a request for a vote, or an answer, names, if the log has it. A commit holds in every term.
+ *
+ * A configuration is in force when applied. Without a leader, this is the only way to learn that a change is
+ * committed: that a node which refuses its vote has left, or that the learner with the longest log may campaign.
+ * Source: tikv/raft-rs, "fast-forward commit by vote".
+ */
+export function commitByVote(r: Raft, { entries: [last] }: Message): void {
+  if (last === undefined || r.state === 'StateLeader' || !r.log.matchTerm(last.index, last.term)) return
+  r.log.commitTo(last.index)
+  if (r.state !== 'StateFollower' && hasUnappliedConfChanges(r)) r.becomeFollower(r.term, NONE)
 }
 
 /** A node that has not applied a committed change might elect itself by a quorum that is no longer one. */

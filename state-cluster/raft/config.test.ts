@@ -22,6 +22,7 @@ describe('settingsOf', () => {
       disableProposalForwarding: false,
       disableConfChangeValidation: false,
       stepDownOnRemoval: false,
+      commitInVotes: false,
     })
     expect(settingsOf(config({ maxSizePerMsg: 100 })).maxCommittedSizePerReady).toBe(100)
     expect(settingsOf(config({ maxSizePerMsg: 0 })).maxSizePerMsg).toBe(0)

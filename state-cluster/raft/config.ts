@@ -66,6 +66,11 @@ export interface Config {
   disableConfChangeValidation?: boolean
   /** A leader that is removed, or becomes a learner, steps down when it applies that change. Default false. */
   stepDownOnRemoval?: boolean
+  /**
+   * Requests for votes, and their answers, name the sender's last committed entry, and the receiver commits it too.
+   * Without this, a leader that dies during a change of members can leave a majority that elects nobody. Default false.
+   */
+  commitInVotes?: boolean
 }
 
 export type Settings = Readonly<Required<Config>>
@@ -88,6 +93,7 @@ export function settingsOf(config: Config): Settings {
     disableProposalForwarding: config.disableProposalForwarding ?? false,
     disableConfChangeValidation: config.disableConfChangeValidation ?? false,
     stepDownOnRemoval: config.stepDownOnRemoval ?? false,
+    commitInVotes: config.commitInVotes ?? false,
   }
   const { id, electionTick, heartbeatTick, maxInflightMsgs, maxInflightBytes } = settings
   const isPositive = (value: number): boolean => Number.isSafeInteger(value) && value > 0

@@ -1,12 +1,12 @@
 /**
  * The one way into a node: a message or a tick. Sorts out terms and votes, then leaves it to the role.
  *
- * Invariant: a message of an older term changes nothing but an applied snapshot; one of a newer term makes
+ * Invariant: a message of an older term changes nothing but an applied snapshot and the commit index; a newer term makes
  * this node a follower of that term before anything else, except for pre-votes, which commit nobody to
  * anything. A node votes once a term, and only for a log that is at least as complete as its own.
  * Source: Raft dissertation §3.3, §3.4, §3.6.1, §4.2.3, §9.6; etcd-io/raft.
  */
-import { hup, isTransferContext, voteRespType } from './campaign.ts'
+import { commitByVote, hup, isTransferContext, lastCommitted, voteRespType } from './campaign.ts'
 import { stepCandidate } from './candidate.ts'
 import { encodeConfChange } from './confchange-codec.ts'
 import type { StepError } from './errors.ts'
@@ -18,6 +18,7 @@ import { EMPTY_BYTES, type Entry, type Message, NONE, newMessage, type Snapshot 
 
 /** Handles a message. Answers null, or why it was refused. */
 export function step(r: Raft, m: Message): StepError | null {
+  if (isOfElection(m)) commitByVote(r, m)
   if (m.term > r.term) {
     if (isRefusedByLease(r, m)) return null
     if (changesTerm(m)) r.becomeFollower(m.term, isFromLeader(m) ? m.from : NONE)
@@ -110,6 +111,10 @@ function changesTerm(m: Message): boolean {
   return m.type !== 'MsgPreVote' && !(m.type === 'MsgPreVoteResp' && !m.reject)
 }
 
+function isOfElection({ type }: Message): boolean {
+  return type === 'MsgVote' || type === 'MsgVoteResp' || type === 'MsgPreVote' || type === 'MsgPreVoteResp'
+}
+
 function isFromLeader(m: Message): boolean {
   return m.type === 'MsgApp' || m.type === 'MsgHeartbeat' || m.type === 'MsgSnap'
 }
@@ -140,6 +145,7 @@ function answerVote(r: Raft, m: Message): void {
   // A granted pre-vote repeats the term that was asked for: the own one would look outdated to the candidate.
   answer.term = isGranted ? m.term : r.term
   answer.reject = !isGranted
+  answer.entries = lastCommitted(r)
   r.send(answer)
   if (isGranted && m.type === 'MsgVote') {
     r.electionElapsed = 0

@@ -140,6 +140,7 @@ export function raftSettingsOf(settings: ReplicaSettings): Omit<Config, 'id' | '
     preVote: true,
     disableProposalForwarding: true,
     stepDownOnRemoval: true,
+    commitInVotes: true,
   }
 }
 

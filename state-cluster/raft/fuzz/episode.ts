@@ -25,6 +25,10 @@ const bootstrapIndex = 10
 const calmRounds = 400
 /** Moves within which a healed group has to have nothing left to do while no time goes by. */
 const calmMoves = 50_000
+/** Moves that a change of members gets before its leader dies. */
+const changeMoves = 300
+/** How often that happens at the end of an episode. */
+const leadersLost = 8
 
 /** How the sending of a snapshot ended; its sender needs a report. */
 interface SnapshotReport {
@@ -93,6 +97,10 @@ export class Episode {
     }
     while (this.steps < steps) await this.#step()
     await this.#comeToRest()
+    for (let lost = 0; lost < leadersLost; lost++) {
+      await this.#loseLeader()
+      await this.#comeToRest()
+    }
   }
 
   /** The last things that happened, oldest first. */
@@ -108,10 +116,14 @@ export class Episode {
     this.#happen(this.#drawEvent())
     await this.#settle()
     for (let moves = this.#random.below(this.#options.pace + 1); moves > 0; moves--) {
-      if (this.#random.chance(0.35)) this.#deliver()
-      else this.#work(this.#random.pick(this.#nodes))
+      this.#move()
       await this.#settle()
     }
+  }
+
+  #move(): void {
+    if (this.#random.chance(0.35)) this.#deliver()
+    else this.#work(this.#random.pick(this.#nodes))
   }
 
   /** Waits for what follows without a disk, where nodes run code that is asynchronous. */
@@ -375,34 +387,99 @@ export class Episode {
 
   // ── The end ────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Heals everything and lets time go by evenly, until all members agree and have applied the same. */
-  async #comeToRest(): Promise<void> {
+  /** The leader dies during a change of members and stays down: if a quorum lives, it has to elect another. */
+  async #loseLeader(): Promise<void> {
+    const leader = this.#leader()
+    if (leader === undefined) return
+    await this.#beginChange(leader)
+    leader.crash()
+    this.#note('crash', leader.id)
+    this.#inFlight = this.#inFlight.filter(({ from }) => from !== leader.id)
+    this.#heal(leader)
+    for (let round = 0; round < calmRounds; round++) {
+      await this.#drain()
+      if (this.#leader() !== undefined || !this.#hasLiveQuorum()) return
+      await this.#tickAll()
+    }
+    this.#count('episodesWedged')
+    if (!this.#mustElect) return
+    throw new Violation(
+      'progress',
+      `a quorum elected nobody in ${calmRounds} rounds: ${this.#describeNodes()}`,
+    )
+  }
+
+  /** Proposes a change. Once it is committed, the leader's messages reach one node only, which gets ahead. */
+  async #beginChange(leader: DriverNode): Promise<void> {
+    const { raft } = leader
+    if (raft === null) return
+    const ahead = this.#random.pick(this.#nodes.filter((node) => node !== leader))
+    this.#isCalm = false
+    if (this.#random.chance(0.5)) this.#changeMembers(leader)
+    else {
+      const { voters } = raft.status().config
+      const type =
+        voters.has(ahead.id) && voters.incoming.size > 1 ? 'ConfChangeRemoveNode' : 'ConfChangeAddNode'
+      raft.proposeConfChange({ type, nodeId: ahead.id, context: new Uint8Array(0) })
+    }
+    const index = raft.lastIndex
+    for (let moves = 0; moves < changeMoves && ahead.machine.index < index; moves++) {
+      if (raft.basicStatus().commit >= index) this.#cut[leader.id] = ~(1 << ahead.id)
+      if (this.#random.chance(0.15)) this.#propose(leader)
+      this.#move()
+      await this.#settle()
+    }
+  }
+
+  #heal(dead?: DriverNode): void {
     this.#isCalm = true
     this.#cut.fill(0)
-    for (const node of this.#nodes) if (!node.isUp) this.#restart(node)
+    for (const node of this.#nodes) if (!node.isUp && node !== dead) this.#restart(node)
+  }
+
+  async #tickAll(): Promise<void> {
+    for (const node of this.#nodes.filter(({ isUp }) => isUp)) {
+      this.steps++
+      this.#note('tick', node.id)
+      node.tick()
+    }
+    await this.#settle()
+  }
+
+  /** Whether the nodes that are up are a quorum of their newest configuration. */
+  #hasLiveQuorum(): boolean {
+    const live = this.#nodes.filter(({ isUp }) => isUp)
+    // Nobody asks a learner for a vote, so a change that only learners know of may stay unknown.
+    const asked = live.filter(({ id, machine }) => !machine.confState.learners.includes(id))
+    if (asked.length === 0) return false
+    const isMajority = (ids: readonly number[]): boolean =>
+      ids.length === 0 || 2 * live.filter(({ id }) => ids.includes(id)).length > ids.length
+    return [newestOf(live), newestOf(asked)].every(
+      ({ machine: { confState } }) =>
+        confState.voters.length > 0 && isMajority(confState.voters) && isMajority(confState.votersOutgoing),
+    )
+  }
+
+  /** Without these two options a group can be left without a leader: docs/raft.md, duties 17 and 18. */
+  get #mustElect(): boolean {
+    return this.#options.preVote && this.#options.commitInVotes
+  }
+
+  /** Heals everything and lets time go by evenly, until all members agree and have applied the same. */
+  async #comeToRest(): Promise<void> {
+    this.#heal()
     for (let round = 0; round < calmRounds; round++) {
       await this.#drain()
       if (this.#isAtRest()) {
         this.#count('episodesAtRest')
         return
       }
-      for (const node of this.#nodes) {
-        this.steps++
-        this.#note('tick', node.id)
-        node.tick()
-      }
+      await this.#tickAll()
       this.#nudge(round)
       await this.#settle()
     }
-    if (this.#isWedged()) {
-      this.#count('episodesWedged')
-      return
-    }
-    // Without pre-vote a node that is behind in term may never learn it: see docs/raft.md.
-    if (!this.#options.preVote) {
-      this.#count('episodesWithoutRest')
-      return
-    }
+    this.#count('episodesWithoutRest')
+    if (!this.#mustElect) return
     throw new Violation(
       'progress',
       `the healed group did not come to rest within ${calmRounds} rounds: ${this.#describeNodes()}`,
@@ -415,7 +492,7 @@ export class Episode {
       isBusy = false
       while (this.#reports.length > 0) this.#report()
       for (const node of this.#nodes) {
-        for (let what = node.work(); what !== null; what = node.work()) {
+        for (let what = node.work(); what !== null && moves <= calmMoves; what = node.work()) {
           moves++
           this.#note(what, node.id)
           isBusy = true
@@ -428,7 +505,11 @@ export class Episode {
         this.#deliver()
         await this.#settle()
       }
-      if (moves > calmMoves) throw new Violation('progress', `messages did not end within ${calmMoves} moves`)
+      if (moves > calmMoves)
+        throw new Violation(
+          'progress',
+          `work did not end within ${calmMoves} moves: ${this.#describeNodes()}`,
+        )
     }
   }
 
@@ -449,35 +530,13 @@ export class Episode {
 
   /** Members as the node with the newest applied configuration sees them. */
   #isMember(node: DriverNode): boolean {
-    const newest = this.#nodes.reduce((best, other) =>
-      other.machine.index > best.machine.index ? other : best,
-    )
-    const { voters, votersOutgoing, learners } = newest.machine.confState
+    const { voters, votersOutgoing, learners } = newestOf(this.#nodes).machine.confState
     return [...voters, ...votersOutgoing, ...learners].includes(node.id)
   }
 
   #leader(): DriverNode | undefined {
     const leaders = this.#nodes.filter(({ raft }) => raft?.basicStatus().raftState === 'StateLeader')
     return leaders.sort((a, b) => (b.raft?.basicStatus().term ?? 0) - (a.raft?.basicStatus().term ?? 0))[0]
-  }
-
-  /**
-   * Whether nobody can win an election, which configurations that take effect when applied (and not when appended,
-   * as in the paper) allow for: a leader that leaves, or becomes a learner, may be the only one to have the end of its
-   * log, and the only one to know that it left. The others still need its vote, which it must refuse; and itself it
-   * may not campaign. docs/raft.md says how a caller avoids it: leadership is transferred before its holder leaves.
-   */
-  #isWedged(): boolean {
-    return this.#nodes.every(({ raft }) => {
-      if (raft === null || !coreOf(raft).promotable()) return true
-      const { log, trk } = coreOf(raft)
-      const votes = new Map<number, boolean>()
-      for (const other of this.#nodes) {
-        if (other.raft === null) continue
-        votes.set(other.id, coreOf(other.raft).log.isUpToDate(log.lastIndex(), log.lastTerm()))
-      }
-      return trk.config.voters.voteResult(votes) !== 'VoteWon'
-    })
   }
 
   #describeNodes(): string {
@@ -530,6 +589,7 @@ export class Episode {
       preVote: o.preVote,
       checkQuorum: o.checkQuorum,
       stepDownOnRemoval: o.stepDownOnRemoval,
+      commitInVotes: o.commitInVotes,
       disableProposalForwarding: o.disableProposalForwarding,
       maxSizePerMsg: o.maxSizePerMsg,
       maxInflightMsgs: o.maxInflightMsgs,
@@ -538,6 +598,10 @@ export class Episode {
       maxUncommittedEntriesSize: o.maxUncommittedEntriesSize,
     }
   }
+}
+
+function newestOf(nodes: readonly DriverNode[]): DriverNode {
+  return nodes.reduce((best, other) => (other.machine.index > best.machine.index ? other : best))
 }
 
 function bootstrapSnapshot(voters: number): Snapshot {

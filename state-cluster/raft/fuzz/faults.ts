@@ -88,6 +88,15 @@ const faults: readonly Fault[] = [
       if (message.type === 'MsgSnap' && raft.log.hasNextOrInProgressSnapshot()) raft.vote = NONE
     },
   },
+  {
+    name: 'votes-without-commit',
+    description: 'only a leader spreads the commit index, so its death during a change can end all elections',
+    started: (node) => {
+      const raft = coreOf(node)
+      const send = raft.send.bind(raft)
+      raft.send = (message) => send(message.type.includes('Vote') ? { ...message, entries: [] } : message)
+    },
+  },
 ]
 
 export const faultNames: readonly string[] = faults.map(({ name }) => name)

@@ -39,6 +39,7 @@ export interface EpisodeOptions {
   readonly preVote: boolean
   readonly checkQuorum: boolean
   readonly stepDownOnRemoval: boolean
+  readonly commitInVotes: boolean
   readonly disableProposalForwarding: boolean
   readonly electionTick: number
   readonly maxSizePerMsg: number
@@ -93,6 +94,7 @@ export function drawOptions(random: Random): EpisodeOptions {
     preVote: random.chance(0.4),
     checkQuorum: random.chance(0.4),
     stepDownOnRemoval: random.chance(0.5),
+    commitInVotes: random.chance(0.85),
     disableProposalForwarding: random.chance(0.2),
     electionTick: 3 + random.below(8),
     maxSizePerMsg,

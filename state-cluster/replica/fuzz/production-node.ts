@@ -378,8 +378,8 @@ export class ProductionNode implements DriverNode {
   checkpoint(): boolean {
     const life = this.#life
     if (life === null || !this.#mayCheckpoint()) return false
-    if (this.machine.index <= this.#checkpointIndex) return false
     this.#wantsCheckpoint = false
+    if (this.machine.index <= this.#checkpointIndex) return false
     this.#isCheckpointing = true
     const number = this.#lifeNumber
     this.#writeCheckpoint(life, { ...this.machine }).then(
