@@ -125,7 +125,7 @@ export class Bidders {
       let turn = 0
       await until(() => {
         const nowMs = performance.now()
-        const due = Math.floor(((Math.min(nowMs, endMs) - beganMs) * pace.perSecond) / 1_000)
+        const due = Math.ceil(((Math.min(nowMs, endMs) - beganMs) * pace.perSecond) / 1_000)
         for (; turn < due; turn++) {
           const dueMs = beganMs + (1_000 * turn) / pace.perSecond
           lateMsMax = Math.max(lateMsMax, nowMs - dueMs)

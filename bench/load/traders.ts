@@ -71,7 +71,7 @@ export class Traders {
     let lateMsMax = 0
     await until(() => {
       const nowMs = performance.now()
-      const due = Math.floor((Math.min(nowMs - beganMs, ms) * perSecond) / 1_000)
+      const due = Math.ceil((Math.min(nowMs - beganMs, ms) * perSecond) / 1_000)
       for (; sent < due; sent++) {
         const dueMs = beganMs + (1_000 * sent) / perSecond
         lateMsMax = Math.max(lateMsMax, nowMs - dueMs)
