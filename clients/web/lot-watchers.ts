@@ -16,7 +16,7 @@ const pauseMsMin = 10_000
 const pauseMsPerWatcher = 100
 
 export function lotWatchers({ http, session }: App) {
-  const element = h('span', { class: 'hint lot-watchers' })
+  const element = h('span', { class: 'hint' })
   let count = 0
   let stop: (() => void) | undefined
 

@@ -1,9 +1,9 @@
 /**
  * Compresses the long lists that browsers load, such as a page of a catalogue.
  *
- * It runs on the event loop, because the thread pool also syncs the log. At the fastest level it costs about as much as
- * making the JSON did. Invariant: only public lists are compressed, so no secret shares a
- * compression context with text from a request. Source: RFC 9110 §12.5.3; docs/spec.md HTTP33.
+ * It runs on the event loop, because the thread pool also syncs the log.
+ * Invariant: only public lists are compressed, so no secret shares a compression context with text from a request.
+ * Source: RFC 9110 §12.5.3; docs/spec.md HTTP33.
  */
 import { constants, gzipSync } from 'node:zlib'
 import type { OperationId } from '../../protocol/operations/index.ts'

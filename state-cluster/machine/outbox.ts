@@ -298,8 +298,9 @@ export class Outbox implements OutboxPort {
     const records: OutboxRecord[] = []
     for (const item of value) {
       if (item === null) continue
-      const { auctionId, price, recipient, seq, trace, ...known } = row.decode(item)
-      records.push({ ...known, auctionId, seq, recipient, price, trace, isGone: false })
+      // Spelled out, in the order of `add`: a spread gives each record a hidden class of its own.
+      const { atMs, auctionId, kind, number, owner, price, recipient, seq, trace } = row.decode(item)
+      records.push({ number, owner, kind, atMs, auctionId, seq, recipient, price, trace, isGone: false })
     }
     this.log.load(records)
   }

@@ -128,9 +128,25 @@ export function termsOf(interned: Interned, id: AuctionId, value: readonly unkno
 
 /** An auction without its bidders. */
 export function auctionOf(terms: Terms, owner: Owner, row: ValueOf<typeof auctionRow>): Auction {
-  const { highBidder: _, ownerId: _id, winner: _winner, schedule, nextMs = 0, ...read } = row
-  const auction = Object.assign(new Auction(terms, owner, read), read)
-  if (schedule !== undefined) auction.clock = { schedule, nextMs }
+  // Field by field: a start does this a million times, and `Object.assign` took a tenth of it.
+  const auction = new Auction(terms, owner, row)
+  auction.epoch = row.epoch
+  auction.seq = row.seq
+  auction.pausedAtMs = row.pausedAtMs
+  auction.extensions = row.extensions
+  auction.softExtensions = row.softExtensions
+  auction.bidCount = row.bidCount
+  auction.price = row.price
+  auction.hammerPrice = row.hammerPrice
+  auction.managedA = row.managedA
+  auction.managedB = row.managedB
+  auction.managedSeq = row.managedSeq
+  auction.endedAtMs = row.endedAtMs
+  auction.endedPosition = row.endedPosition
+  auction.allocations = row.allocations
+  auction.lot = row.lot
+  auction.isRevealing = row.isRevealing === true
+  if (row.schedule !== undefined) auction.clock = { schedule: row.schedule, nextMs: row.nextMs ?? 0 }
   return auction
 }
 
