@@ -23,6 +23,7 @@ describe('settingsOf', () => {
       disableConfChangeValidation: false,
       stepDownOnRemoval: false,
       commitInVotes: false,
+      unansweredCommits: false,
     })
     expect(settingsOf(config({ maxSizePerMsg: 100 })).maxCommittedSizePerReady).toBe(100)
     expect(settingsOf(config({ maxSizePerMsg: 0 })).maxSizePerMsg).toBe(0)

@@ -71,6 +71,11 @@ export interface Config {
    * Without this, a leader that dies during a change of members can leave a majority that elects nobody. Default false.
    */
   commitInVotes?: boolean
+  /**
+   * An append that only brings the commit index is not acknowledged. That saves a quarter of the messages of an entry
+   * that travels alone. Default false.
+   */
+  unansweredCommits?: boolean
 }
 
 export type Settings = Readonly<Required<Config>>
@@ -94,6 +99,7 @@ export function settingsOf(config: Config): Settings {
     disableConfChangeValidation: config.disableConfChangeValidation ?? false,
     stepDownOnRemoval: config.stepDownOnRemoval ?? false,
     commitInVotes: config.commitInVotes ?? false,
+    unansweredCommits: config.unansweredCommits ?? false,
   }
   const { id, electionTick, heartbeatTick, maxInflightMsgs, maxInflightBytes } = settings
   const isPositive = (value: number): boolean => Number.isSafeInteger(value) && value > 0

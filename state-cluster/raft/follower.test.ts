@@ -188,3 +188,42 @@ describe('a follower and requests', () => {
     expect(() => coreOf(group.node(2)).becomeFollower(1, 0)).toThrow(AssertionError)
   })
 })
+
+describe('with unansweredCommits', () => {
+  const led = (): TestGroup => {
+    const group = new TestGroup({ voters: [1, 2, 3], config: { unansweredCommits: true } })
+    group.elect(1)
+    group.sent.length = 0
+    return group
+  }
+
+  it('an entry is acknowledged once, and every node learns its commit at once', () => {
+    const group = led()
+    group.node(1).propose(Uint8Array.of(1))
+    group.settle()
+    expect(group.sent.filter(({ type }) => type === 'MsgAppResp').map(({ from }) => from)).toEqual([2, 3])
+    expect([1, 2, 3].map((id) => group.node(id).basicStatus().commit)).toEqual([3, 3, 3])
+  })
+
+  it('a follower that missed the entry refuses the commit, and gets both', () => {
+    const group = led()
+    group.node(1).propose(Uint8Array.of(1))
+    group.handleReady(1)
+    group.messages = group.messages.filter(({ to }) => to !== 3)
+    group.settle()
+    expect(group.node(3).basicStatus().commit).toBe(3)
+  })
+
+  it('an acknowledgement that was lost is asked for again after a heartbeat', () => {
+    const group = led()
+    const matchOfThird = () => group.node(1).status().progress.get(3)?.match
+    group.isLost = ({ from }) => from === 3
+    group.node(1).propose(Uint8Array.of(1))
+    group.settle()
+    expect(matchOfThird()).toBe(2)
+    group.isolate()
+    group.tick(1)
+    group.settle()
+    expect(matchOfThird()).toBe(3)
+  })
+})

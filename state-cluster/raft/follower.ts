@@ -64,7 +64,8 @@ export function handleAppendEntries(r: Raft, m: Message): void {
   const lastNew = log.maybeAppend(m.index, m.logTerm, m.entries, m.commit)
   if (lastNew !== NOT_APPENDED) {
     answer.index = lastNew
-    r.send(answer)
+    // See `Raft.sendCommit`.
+    if (m.context.length === 0) r.send(answer)
     return
   }
   // The hint skips what cannot agree: entries here with a higher term than the leader has at m.index, or at

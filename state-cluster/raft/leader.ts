@@ -155,9 +155,9 @@ function handleAcceptance(r: Raft, m: Message, pr: Progress): void {
   // An acknowledgement of what is committed already commits nothing more.
   if (pr.match > r.log.committed && r.maybeCommit()) {
     releasePendingReads(r)
-    r.bcastAppend()
+    for (const peer of r.trk.peers) if (peer.id !== r.id) r.sendCommit(peer)
   } else if (pr.id !== r.id && pr.canBumpCommit(r.log.committed)) {
-    r.sendAppend(pr)
+    r.sendCommit(pr)
   }
   if (pr.id !== r.id) {
     // Room in the window, or a probe that succeeded, may allow for several messages.

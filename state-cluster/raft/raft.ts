@@ -219,11 +219,17 @@ export class Raft {
     this.maybeSendAppend(pr, true)
   }
 
+  /** As `sendAppend`, for a new commit index. If an earlier acknowledgement was lost, a heartbeat asks again. */
+  sendCommit(pr: Progress): void {
+    const hasAll = pr.state === 'StateReplicate' && pr.next > this.log.lastIndex()
+    this.maybeSendAppend(pr, true, hasAll && this.settings.unansweredCommits ? NO_ANSWER : EMPTY_BYTES)
+  }
+
   /**
    * As `sendAppend`; without entries only if `sendIfEmpty`. Returns whether anything was sent. A follower that
    * lacks what is compacted gets a snapshot.
    */
-  maybeSendAppend(pr: Progress, sendIfEmpty: boolean): boolean {
+  maybeSendAppend(pr: Progress, sendIfEmpty: boolean, context = EMPTY_BYTES): boolean {
     if (pr.isPaused()) return false
     const { log } = this
     const { next } = pr
@@ -247,6 +253,7 @@ export class Raft {
     m.logTerm = prevTerm
     m.entries = entries
     m.commit = log.committed
+    m.context = context
     this.send(m)
     pr.sentEntries(entries.length, isEmpty ? 0 : payloadsSize(entries))
     pr.sentCommit = log.committed
@@ -438,3 +445,5 @@ export class Raft {
 }
 
 const NO_ENTRIES: readonly Entry[] = []
+/** The context of a MsgApp that needs no acknowledgement; others have none. */
+const NO_ANSWER: Uint8Array = Uint8Array.of(1)

@@ -631,7 +631,7 @@ export class Replica {
   #turn(): void {
     this.#leading.proposeQueued()
     this.#drain()
-    // Events of earlier turns: their replies have left, and new entries are on their way to the disk.
+    // Before applying, so that it hashes events of earlier turns, which are answered.
     this.#applied.ledger?.hashBatch()
     this.#stepHeldSnapshot()
     const batch = this.#applyQueue.shift()

@@ -141,6 +141,7 @@ export function raftSettingsOf(settings: ReplicaSettings): Omit<Config, 'id' | '
     disableProposalForwarding: true,
     stepDownOnRemoval: true,
     commitInVotes: true,
+    unansweredCommits: true,
   }
 }
 

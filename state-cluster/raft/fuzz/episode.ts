@@ -590,6 +590,7 @@ export class Episode {
       checkQuorum: o.checkQuorum,
       stepDownOnRemoval: o.stepDownOnRemoval,
       commitInVotes: o.commitInVotes,
+      unansweredCommits: o.unansweredCommits,
       disableProposalForwarding: o.disableProposalForwarding,
       maxSizePerMsg: o.maxSizePerMsg,
       maxInflightMsgs: o.maxInflightMsgs,

@@ -40,6 +40,7 @@ export interface EpisodeOptions {
   readonly checkQuorum: boolean
   readonly stepDownOnRemoval: boolean
   readonly commitInVotes: boolean
+  readonly unansweredCommits: boolean
   readonly disableProposalForwarding: boolean
   readonly electionTick: number
   readonly maxSizePerMsg: number
@@ -95,6 +96,7 @@ export function drawOptions(random: Random): EpisodeOptions {
     checkQuorum: random.chance(0.4),
     stepDownOnRemoval: random.chance(0.5),
     commitInVotes: random.chance(0.85),
+    unansweredCommits: random.chance(0.7),
     disableProposalForwarding: random.chance(0.2),
     electionTick: 3 + random.below(8),
     maxSizePerMsg,
