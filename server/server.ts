@@ -56,6 +56,7 @@ import { frameHandlers } from './ws/frame-handlers.ts'
 import { Gateway } from './ws/gateway.ts'
 import { Orders } from './ws/orders.ts'
 import { refuse } from './ws/refuse.ts'
+import { sectionSockets } from './ws/sections.ts'
 import type { SocketSession } from './ws/socket-session.ts'
 import { StreamReaders } from './ws/stream-readers.ts'
 
@@ -275,6 +276,8 @@ class Server {
       clock: this.#houseTime,
       subscriptionsMax: config.subscriptionsMax,
       publish: (topic, message) => this.#edge?.publish(topic, message),
+      sectionSockets,
+      afterTurn: setImmediate,
       // The carrier sweeps at the end of each turn, so after two more turns all earlier messages are handed over.
       afterSweep: (work) => setImmediate(() => setImmediate(work)),
       readFailed: this.#readFailed,

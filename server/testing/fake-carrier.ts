@@ -114,12 +114,17 @@ export class FakeSocket implements Socket {
 
   /** The client reads all waiting messages. */
   read(): void {
-    const messages = this.unread
-    this.unread = []
-    for (const message of messages) this.received.push(JSON.parse(message) as Record<string, unknown>)
-    if (this.isClosed || (messages.length === 0 && !this.owesDrain)) return
+    const count = this.readUnreported()
+    if (this.isClosed || (count === 0 && !this.owesDrain)) return
     this.owesDrain = false
     this.carrier.events.drained(this)
+  }
+
+  /** As `read`, without `drained`. Returns how many it read. */
+  readUnreported(): number {
+    const messages = this.unread.splice(0)
+    for (const message of messages) this.received.push(JSON.parse(message) as Record<string, unknown>)
+    return messages.length
   }
 
   /** A write uses the room of a reading client before `drained` is called, as in the real carrier. */

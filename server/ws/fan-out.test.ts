@@ -15,6 +15,7 @@ import { FakeCarrier, type FakeSocket } from '../testing/fake-carrier.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'
 import { openAuction, sessionOn } from '../testing/sessions.ts'
 import { FanOut } from './fan-out.ts'
+import { waitingMessages } from './sections.ts'
 import type { SocketSession } from './socket-session.ts'
 
 const limit = 600
@@ -44,23 +45,26 @@ class Bench {
       this.fanOut.leave(this.sessionOf(socket))
     },
   })
-  readonly fanOut = new FanOut({
-    cluster: this.cluster,
-    clock: this.clock,
-    subscriptionsMax: 1000,
-    publish: (topic, message) => this.carrier.publish(topic, message),
-    afterSweep: (work) => this.#afterSweeps.push({ work, sweeps: 2 }),
-    readFailed: (session, replyTo, error) => {
-      this.failures.push(error)
-      if (replyTo === undefined) session.close(1011)
-      else session.send(encodeServerFrame({ type: 'error', replyTo, code: 'unavailable', message: '' }))
-    },
-    resynced: () => {
-      this.resyncs += 1
-    },
-  })
+  readonly fanOut: FanOut
 
-  constructor() {
+  constructor(sectionSockets = 128) {
+    this.fanOut = new FanOut({
+      cluster: this.cluster,
+      clock: this.clock,
+      subscriptionsMax: 1000,
+      publish: (topic, message) => this.carrier.publish(topic, message),
+      sectionSockets,
+      afterTurn: (work) => this.#afterSweeps.push({ work, sweeps: 1 }),
+      afterSweep: (work) => this.#afterSweeps.push({ work, sweeps: 2 }),
+      readFailed: (session, replyTo, error) => {
+        this.failures.push(error)
+        if (replyTo === undefined) session.close(1011)
+        else session.send(encodeServerFrame({ type: 'error', replyTo, code: 'unavailable', message: '' }))
+      },
+      resynced: () => {
+        this.resyncs += 1
+      },
+    })
     this.cluster.subscribe(0 as GroupId, (batch) => this.fanOut.deliver(batch))
   }
 
@@ -336,7 +340,7 @@ describe('fan-out', () => {
     expect(first.received[0]).toMatchObject({ type: 'subscribed', seq: 1 })
     for (const { received } of others) expect(received).toMatchObject([{ type: 'subscribed', seq: 2 }])
     await bench.bid(a)
-    await bench.turn()
+    for (const _ of others) bench.sweep()
     for (const socket of [first, ...others]) expect(follow(socket, a)).toEqual({ lastSeq: 3, resyncs: 0 })
   })
 
@@ -630,78 +634,170 @@ describe('fan-out', () => {
 
   test('FLOW8 in any order of actions nobody sees a gap or a repeat without a resync, and all end up to date', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 120 }), async (steps) => {
-        const bench = new Bench()
-        const auctions = [await bench.auction('a'), await bench.auction('b')]
-        const sockets = [0, 1, 2, 3].map(() => bench.connect())
-        let open = (): void => undefined
-        const asked: AuctionId[] = []
+      fc.asyncProperty(
+        fc.array(step, { minLength: 10, maxLength: 120 }),
+        fc.constantFrom(1, 2, 128),
+        async (steps, size) => {
+          const bench = new Bench(size)
+          const auctions = [await bench.auction('a'), await bench.auction('b')]
+          const sockets = [0, 1, 2, 3].map(() => bench.connect())
+          let open = (): void => undefined
+          const asked: AuctionId[] = []
+          for (const [what, at, which] of steps) {
+            const socket = sockets[at] as FakeSocket
+            const auctionId = auctions[which] as AuctionId
+            const session = bench.sessionOf(socket)
+            if (what === 'bid') await bench.bid(auctionId)
+            else if (what === 'join')
+              void bench.fanOut.subscribe(session, asked.push(auctionId) - 1, auctionId, undefined)
+            else if (what === 'resume') {
+              const { lastSeq } = socket.isReading ? follow(socket, auctionId) : { lastSeq: 0 }
+              if (!session.subscriptions.has(auctionId))
+                void bench.fanOut.subscribe(session, asked.push(auctionId) - 1, auctionId, {
+                  epoch: 1,
+                  seq: lastSeq,
+                })
+            } else if (what === 'leave') {
+              if (bench.fanOut.unsubscribe(session, auctionId))
+                session.send({
+                  frame: {} as never,
+                  json: () => JSON.stringify({ type: 'unsubscribed', auctionId }),
+                  msgpack: () => new Uint8Array(),
+                })
+            } else if (what === 'stop') socket.isReading = false
+            else if (what === 'free') socket.isReading = true
+            else if (what === 'feed') {
+              if (which === 0) bench.cluster.holdFeed()
+              else bench.cluster.releaseFeed()
+            } else if (what === 'outage') {
+              bench.cluster.readFailure =
+                which === 0 ? new ClusterError('unavailable', 'no leader') : undefined
+            } else if (what === 'read') {
+              socket.isReading = true
+              socket.read()
+            } else if (what === 'sweep') bench.sweep()
+            else if (what === 'turn') await bench.turn()
+            else {
+              open()
+              const gate = new Promise<void>((resolve) => {
+                open = resolve
+              })
+              bench.cluster.readGate = which === 0 ? gate : Promise.resolve()
+              bench.cluster.answerGate = which === 0 ? Promise.resolve() : gate
+            }
+          }
+          open()
+          bench.cluster.readFailure = undefined
+          bench.cluster.readGate = Promise.resolve()
+          bench.cluster.answerGate = Promise.resolve()
+          bench.cluster.releaseFeed()
+          for (let round = 0; round < 10; round += 1) {
+            await bench.turn()
+            for (const socket of sockets) {
+              socket.isReading = true
+              socket.read()
+            }
+          }
+          for (const socket of sockets)
+            for (const auctionId of auctions) {
+              const { lastSeq } = follow(socket, auctionId)
+              const session = bench.sessionOf(socket)
+              if (!session.isOpen) continue
+              expect(session.subscriptions.has(auctionId)).toBe(isWatching(socket, auctionId, asked))
+              if (!session.subscriptions.has(auctionId)) continue
+              expect(lastSeq).toBe((await bench.cluster.read(reads.auction, { auctionId }))?.seq)
+            }
+          expect(bench.failures.every((error) => error instanceof ClusterError)).toBe(true)
+        },
+      ),
+      { numRuns: 400 },
+    )
+  })
+})
+
+describe('a large audience', () => {
+  /** Live sockets in sections of two; the last belongs to the bidder who leads. */
+  async function audience(count: number) {
+    const bench = new Bench(2)
+    const a = await bench.auction('a')
+    const last = { subject: 'last', roles: ['bidder'] } as unknown as Identity
+    const sockets = Array.from({ length: count }, (_, at) =>
+      bench.connect(at === count - 1 ? last : undefined),
+    )
+    for (const socket of sockets) await bench.fanOut.subscribe(bench.sessionOf(socket), 1, a, undefined)
+    await bench.bid(a, 'last')
+    for (const _ of sockets) bench.sweep()
+    const before = follow(sockets[0] as FakeSocket, a).lastSeq
+    /** How many events each has got since. */
+    const got = () => sockets.map((socket) => follow(socket, a).lastSeq - before)
+    return { bench, a, sockets, got }
+  }
+
+  test('FLOW13 a turn writes to one section, which gets all that came meanwhile; an outbid bidder does not wait', async () => {
+    const { a, bench, got, sockets } = await audience(8)
+    await bench.bid(a)
+    bench.sweep()
+    expect(got()).toEqual([1, 1, 0, 0, 0, 0, 1, 1])
+    expect(sockets[7]?.received.slice(-2).map(({ type }) => type)).toEqual(['bid_placed', 'outbid'])
+    await bench.bid(a)
+    bench.sweep()
+    expect(got()).toEqual([1, 1, 1, 1, 0, 0, 1, 1])
+    bench.sweep()
+    expect(got()).toEqual([1, 1, 1, 1, 2, 2, 1, 1])
+    for (let turn = 0; turn < 3; turn++) bench.sweep()
+    expect(got()).toEqual(sockets.map(() => 2))
+  })
+
+  test('FLOW13 a session that is seated in a waiting section gets nothing of what its snapshot had', async () => {
+    const { a, bench, sockets } = await audience(8)
+    sockets[5]?.end(1000)
+    await bench.bid(a)
+    const late = bench.connect()
+    await bench.fanOut.subscribe(bench.sessionOf(late), 1, a, undefined)
+    await bench.bid(a)
+    for (const _ of sockets) bench.sweep()
+    expect(late.received.map(({ type }) => type)).toEqual(['subscribed', 'bid_placed'])
+  })
+
+  test('FLOW13 no section falls further behind than its bound', async () => {
+    const { a, bench, got } = await audience(8)
+    for (let bids = 0; bids < waitingMessages; bids++) await bench.bid(a)
+    bench.carrier.sweep()
+    expect(got().slice(2, 6)).toEqual([1, 1, 1, 1].map(() => waitingMessages))
+  })
+
+  test('FLOW13 slow readers and late joiners in waiting sections see no gap and no repeat', async () => {
+    const step = fc.tuple(
+      fc.constantFrom('bid', 'bid', 'bid', 'sweep', 'stop', 'room', 'read', 'join'),
+      fc.nat(5),
+      fc.nat(1),
+    )
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { minLength: 80, maxLength: 160 }), async (steps) => {
+        const { a, bench, sockets } = await audience(6)
+        const auctions = [a, await bench.auction('b')]
         for (const [what, at, which] of steps) {
-          const socket = sockets[at] as FakeSocket
-          const auctionId = auctions[which] as AuctionId
-          const session = bench.sessionOf(socket)
+          const [socket, auctionId] = [sockets[at] as FakeSocket, auctions[which] as AuctionId]
           if (what === 'bid') await bench.bid(auctionId)
-          else if (what === 'join')
-            void bench.fanOut.subscribe(session, asked.push(auctionId) - 1, auctionId, undefined)
-          else if (what === 'resume') {
-            const { lastSeq } = socket.isReading ? follow(socket, auctionId) : { lastSeq: 0 }
-            if (!session.subscriptions.has(auctionId))
-              void bench.fanOut.subscribe(session, asked.push(auctionId) - 1, auctionId, {
-                epoch: 1,
-                seq: lastSeq,
-              })
-          } else if (what === 'leave') {
-            if (bench.fanOut.unsubscribe(session, auctionId))
-              session.send({
-                frame: {} as never,
-                json: () => JSON.stringify({ type: 'unsubscribed', auctionId }),
-                msgpack: () => new Uint8Array(),
-              })
-          } else if (what === 'stop') socket.isReading = false
-          else if (what === 'free') socket.isReading = true
-          else if (what === 'feed') {
-            if (which === 0) bench.cluster.holdFeed()
-            else bench.cluster.releaseFeed()
-          } else if (what === 'outage') {
-            bench.cluster.readFailure = which === 0 ? new ClusterError('unavailable', 'no leader') : undefined
-          } else if (what === 'read') {
-            socket.isReading = true
-            socket.read()
-          } else if (what === 'sweep') bench.sweep()
-          else if (what === 'turn') await bench.turn()
-          else {
-            open()
-            const gate = new Promise<void>((resolve) => {
-              open = resolve
-            })
-            bench.cluster.readGate = which === 0 ? gate : Promise.resolve()
-            bench.cluster.answerGate = which === 0 ? Promise.resolve() : gate
-          }
+          else if (what === 'sweep') bench.sweep()
+          else if (what === 'stop') socket.isReading = false
+          // The real carrier reports room only in a later turn.
+          else if (what === 'room') socket.readUnreported()
+          else if (what === 'read') socket.read()
+          else if (!bench.sessionOf(socket).subscriptions.has(auctionId))
+            await bench.fanOut.subscribe(bench.sessionOf(socket), 2, auctionId, undefined)
         }
-        open()
-        bench.cluster.readFailure = undefined
-        bench.cluster.readGate = Promise.resolve()
-        bench.cluster.answerGate = Promise.resolve()
-        bench.cluster.releaseFeed()
-        for (let round = 0; round < 6; round += 1) {
-          await bench.turn()
-          for (const socket of sockets) {
-            socket.isReading = true
-            socket.read()
-          }
+        for (let round = 0; round < 10; round++) {
+          bench.sweep()
+          for (const socket of sockets) socket.read()
         }
         for (const socket of sockets)
-          for (const auctionId of auctions) {
-            const { lastSeq } = follow(socket, auctionId)
-            const session = bench.sessionOf(socket)
-            if (!session.isOpen) continue
-            expect(session.subscriptions.has(auctionId)).toBe(isWatching(socket, auctionId, asked))
-            if (!session.subscriptions.has(auctionId)) continue
-            expect(lastSeq).toBe((await bench.cluster.read(reads.auction, { auctionId }))?.seq)
-          }
-        expect(bench.failures.every((error) => error instanceof ClusterError)).toBe(true)
+          for (const auctionId of bench.sessionOf(socket).subscriptions.keys())
+            expect(follow(socket, auctionId).lastSeq).toBe(
+              (await bench.cluster.read(reads.auction, { auctionId }))?.seq,
+            )
       }),
-      { numRuns: 400 },
+      { numRuns: 200 },
     )
   })
 })

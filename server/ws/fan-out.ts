@@ -2,7 +2,8 @@
  * Delivers the events of the feed to the sockets that watch.
  *
  * A subscription becomes live between two events, never during a read, so nothing is buffered for it and nothing is
- * sent twice. `subscription.ts` draws its stages; sockets and their queues are in `socket-session.ts`. Invariant:
+ * sent twice. `subscription.ts` draws its stages; sockets and their queues are in `socket-session.ts`, and
+ * `sections.ts` decides in which turn a socket gets an event. Invariant:
  * after its snapshot, or after a `since` that was resumed, a subscription gets every public event once, in order of
  * `seq`; a `resync` replaces the events that a slow reader does not get. Source: docs/protocol.md, "WebSocket";
  * docs/spec.md FLOW.
@@ -31,30 +32,22 @@ import { hasRole } from '../access/auth.ts'
 import { privateEventFrame, publicEventFrame, wireStanding, wireView } from '../frames.ts'
 import { missingAuction } from '../http/missing-auction.ts'
 import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'
+import { type Published, type Section, Sections, type SectionsContext } from './sections.ts'
 import { SharedRead } from './shared-read.ts'
 import type { SocketSession } from './socket-session.ts'
-import type { SubscriptionOf, TopicOf } from './subscription.ts'
+import type { Audience, SubscriptionOf, TopicOf } from './subscription.ts'
 
 type Subscription = SubscriptionOf<SocketSession>
 type Topic = TopicOf<SocketSession>
-
-/** A message to a topic, by its event, or by the first event that a `resync` replaces. */
-export interface Published {
-  readonly auctionId: AuctionId
-  readonly seq: number
-}
 
 /** How many events a slow reader gets when it reads again; usually the latest price and its context. */
 const rejoinedMax = 4
 const replayPageMax = 256
 
-export interface FanOutContext {
+export interface FanOutContext extends Omit<SectionsContext, 'settleDropped'> {
   readonly cluster: Cluster
   readonly clock: Clock
   readonly subscriptionsMax: number
-  readonly publish: (topic: string, message: string | Uint8Array) => void
-  /** Calls `work` once everything published so far has been handed to the sockets. */
-  readonly afterSweep: (work: () => void) => void
   /** A read of the cluster failed. Answers the frame; ends the session if it was answered before. */
   readonly readFailed: (session: SocketSession, replyTo: FrameId | undefined, error: unknown) => void
   /** Called when a slow reader gets a `resync` instead of events. */
@@ -66,14 +59,12 @@ export class FanOut {
   readonly #topics = new Map<AuctionId, Topic>()
   readonly #sessionsOf = new Map<string, Set<SocketSession>>()
   readonly #dropped = new Map<SocketSession, Published>()
+  readonly #sections: Sections
   #subscriptionCount = 0
-  /** Publications that the carrier may still hold, oldest first: those before the last sweep, and those since. */
-  #leaving: Published[] = []
-  #published: Published[] = []
-  #isSweepPending = false
 
   constructor(context: FanOutContext) {
     this.#context = context
+    this.#sections = new Sections({ ...context, settleDropped: () => this.#settleDropped() })
   }
 
   get subscriptionCount(): number {
@@ -102,6 +93,8 @@ export class FanOut {
   leave(session: SocketSession): void {
     for (const subscription of [...session.subscriptions.values()]) this.#end(subscription)
     this.#dropped.delete(session)
+    if (session.section !== undefined) this.#sections.vacate(session.section)
+    session.section = undefined
     const { identity } = session
     if (identity === undefined) return
     const sessions = this.#sessionsOf.get(identity.subject)
@@ -285,6 +278,7 @@ export class FanOut {
       const frame = encodeServerFrame(privateEventFrame(event))
       for (const session of sessions) session.send(frame)
     }
+    this.#sections.sweep()
   }
 
   /** The carrier dropped a published message of this session, and maybe later ones of the same sweep. */
@@ -310,8 +304,7 @@ export class FanOut {
         auctionId,
         subscriptions: new Set(),
         joiners: new Set(),
-        liveJson: 0,
-        liveMsgpack: 0,
+        audiences: new Map(),
         lastSeq: 0,
         lastEpoch: 0,
         tail,
@@ -418,9 +411,11 @@ export class FanOut {
   }
 
   #publishFrame(topic: Topic, frame: EncodedFrame, seq: number): void {
-    if (topic.liveJson + topic.liveMsgpack > 0) this.#note({ auctionId: topic.auctionId, seq })
-    if (topic.liveJson > 0) this.#context.publish(topicName(topic, true), frame.json())
-    if (topic.liveMsgpack > 0) this.#context.publish(topicName(topic, false), frame.msgpack())
+    const { auctionId } = topic
+    for (const [name, { count, isJson, section }] of topic.audiences) {
+      const message = isJson ? frame.json() : frame.msgpack()
+      this.#sections.add(section, { auctionId, seq, topic: name, message }, count)
+    }
   }
 
   /** The feed itself left events out (the link was away too long): every live subscription gets a `resync`. */
@@ -479,19 +474,25 @@ export class FanOut {
 
   #startLive(subscription: Subscription): void {
     const { session, topic } = subscription
-    const isJson = session.subprotocol === jsonSubprotocol
-    if (isJson) topic.liveJson += 1
-    else topic.liveMsgpack += 1
-    session.subscribe(topicName(topic, isJson))
+    session.section ??= this.#sections.seat()
+    const { section } = session
+    // What waits there is older than this subscription.
+    section.release()
+    const name = topicName(subscription)
+    const audience = topic.audiences.get(name) ?? { section, isJson: isJson(session), count: 0 }
+    audience.count += 1
+    topic.audiences.set(name, audience)
+    session.subscribe(name)
     subscription.stage = 'live'
   }
 
   #stopLive(subscription: Subscription): void {
     const { session, topic } = subscription
-    const isJson = session.subprotocol === jsonSubprotocol
-    if (isJson) topic.liveJson -= 1
-    else topic.liveMsgpack -= 1
-    session.unsubscribe(topicName(topic, isJson))
+    const name = topicName(subscription)
+    const audience = topic.audiences.get(name) as Audience
+    audience.count -= 1
+    if (audience.count === 0) topic.audiences.delete(name)
+    session.unsubscribe(name)
   }
 
   /**
@@ -501,12 +502,9 @@ export class FanOut {
    */
   #settleDropped(): void {
     if (this.#dropped.size === 0) return
-    const published = [...this.#leaving, ...this.#published]
     for (const [session, first] of this.#dropped) {
-      const at = published.findIndex(
-        ({ auctionId, seq }) => auctionId === first.auctionId && seq === first.seq,
-      )
-      const missed = published.slice(Math.max(0, at))
+      if (session.section === undefined) continue
+      const missed = this.#sections.missedFrom(session.section, first)
       for (const subscription of session.subscriptions.values()) {
         if (subscription.stage !== 'live') continue
         const { topic } = subscription
@@ -519,23 +517,6 @@ export class FanOut {
       }
     }
     this.#dropped.clear()
-  }
-
-  /** Records a publication until the carrier has certainly handed it over. */
-  #note(published: Published): void {
-    this.#published.push(published)
-    if (!this.#isSweepPending) this.#rotateAfterSweep()
-  }
-
-  #rotateAfterSweep(): void {
-    this.#isSweepPending = true
-    this.#context.afterSweep(() => {
-      this.#settleDropped()
-      this.#isSweepPending = false
-      this.#leaving = this.#published
-      this.#published = []
-      if (this.#leaving.length > 0) this.#rotateAfterSweep()
-    })
   }
 }
 
@@ -553,8 +534,11 @@ function see(subscription: Subscription, event: Position | undefined): void {
   if (event !== undefined && event.seq > (subscription.seen?.seq ?? 0)) subscription.seen = event
 }
 
-function topicName(topic: Topic, isJson: boolean): string {
-  return `${isJson ? 'j' : 'm'}${topic.auctionId}`
+const isJson = (session: SocketSession): boolean => session.subprotocol === jsonSubprotocol
+
+/** Of a session that has a seat. */
+function topicName({ session, topic }: Subscription): string {
+  return `${(session.section as Section).number}${isJson(session) ? 'j' : 'm'}${topic.auctionId}`
 }
 
 function tailEvent(event: PublicEvent): TailEvent {

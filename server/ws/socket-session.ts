@@ -14,6 +14,7 @@ import type { Identity, TokenCheck } from '../access/auth.ts'
 import type { Holder } from '../access/budget.ts'
 import type { TokenBucket } from '../access/token-bucket.ts'
 import type { Socket } from '../carrier/socket.ts'
+import type { Section } from './sections.ts'
 import type { SubscriptionOf } from './subscription.ts'
 
 /** Shared by all sessions. */
@@ -60,6 +61,8 @@ export class SocketSession {
   /** Limits the frames beyond the rate that are still answered. */
   readonly strikes: TokenBucket
   readonly subscriptions = new Map<AuctionId, SubscriptionOf<SocketSession>>()
+  /** From its first live subscription on. Released before anything is sent here, so that nothing overtakes an event. */
+  section: Section | undefined
   /** Commands in progress. */
   commandCount = 0
   /** Errors and rejections that it was sent. */
@@ -169,6 +172,7 @@ export class SocketSession {
   answerNow(frame: EncodedFrame): void {
     const socket = this.#socket
     if (socket === undefined || !this.isOpen) return
+    this.section?.release()
     const hasRoom = this.#queue.length === 0 && socket.bufferedBytes <= this.#context.bufferedBytesMax
     const message = this.#messageOf(frame)
     if (!(hasRoom && socket.send(message))) this.#enqueue(message)
@@ -184,6 +188,7 @@ export class SocketSession {
   flush(): void {
     const socket = this.#socket
     if (socket === undefined || this.#queue.length === 0) return
+    this.section?.release()
     socket.cork(() => {
       const sent = this.#sendRest(socket)
       for (const message of this.#queue.splice(0, sent)) this.#queuedBytes -= message.length
@@ -215,6 +220,7 @@ export class SocketSession {
   close(code: CloseCode): void {
     const socket = this.#socket
     if (socket === undefined) return
+    this.section?.release()
     if (this.#closing === undefined) socket.cork(() => this.#sendRest(socket))
     this.#closing = code
     this.#queue = []

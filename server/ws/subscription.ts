@@ -7,6 +7,7 @@
 import type { AuctionId } from '../../protocol/ids.ts'
 import type { AuctionView, OwnSince, Position, PrivateEvent } from '../../state-cluster/index.ts'
 import type { EventTail } from './event-tail.ts'
+import type { Section } from './sections.ts'
 import type { SharedRead } from './shared-read.ts'
 
 /**
@@ -14,7 +15,7 @@ import type { SharedRead } from './shared-read.ts'
  *   reading ──► replaying ⇄ blocked            reading: the snapshot or the history is being read
  *                   │          (client slow)   replaying: missed events are sent page by page
  *                   ▼                          waiting: up to date; the next event makes it live
- *     lagging ◄── waiting ──► live             live: the carrier publishes to it, one sweep a turn
+ *     lagging ◄── waiting ──► live             live: the carrier publishes to it, with its section
  *        │  ▲                   │              lagging: did not read; gets the latest when it does
  *        │  └───────────────────┘ dropped
  *        └──────────────────────► live
@@ -36,14 +37,21 @@ export interface SubscriptionOf<Session> {
   owed: PrivateEvent[]
 }
 
+/** The live subscriptions to an auction that share a section and an encoding. */
+export interface Audience {
+  readonly section: Section
+  readonly isJson: boolean
+  count: number
+}
+
 /** An auction that at least one session is subscribed to. */
 export interface TopicOf<Session> {
   readonly auctionId: AuctionId
   readonly subscriptions: Set<SubscriptionOf<Session>>
   /** The subscriptions that are neither live nor lagging, and follow the feed here. */
   readonly joiners: Set<SubscriptionOf<Session>>
-  liveJson: number
-  liveMsgpack: number
+  /** The live subscriptions, by the carrier's topic. */
+  readonly audiences: Map<string, Audience>
   /** 0 before the first event since the topic began. */
   lastSeq: number
   lastEpoch: number

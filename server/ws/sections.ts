@@ -1,0 +1,159 @@
+/**
+ * Spreads the sweep over a large audience across turns of the event loop.
+ *
+ * Writing one event to 10,000 sockets takes some 70 ms, and bids must not wait for that. So sessions sit in sections, each
+ * with carrier topics of its own, and a turn publishes to about one full section. A section gets all that came since its
+ * last turn, in one write for each socket.
+ *
+ * Invariant: a socket gets its frames in the order that it would without sections, because its section is released before
+ * anything else is sent to it. Source: docs/spec.md FLOW13.
+ */
+import type { AuctionId } from '../../protocol/ids.ts'
+
+/** Sockets of a section, and of a turn: about a millisecond of writing. */
+export const sectionSockets = 128
+/** A section with so many messages does not wait for its turn: where watchers cannot keep up, bids slow down instead. */
+export const waitingMessages = 32
+
+/** A message to a topic, by its event, or by the first event that a `resync` replaces. */
+export interface Published {
+  readonly auctionId: AuctionId
+  readonly seq: number
+}
+
+interface Publication extends Published {
+  readonly topic: string
+  readonly message: string | Uint8Array
+}
+
+export interface SectionsContext {
+  readonly sectionSockets: number
+  readonly publish: (topic: string, message: string | Uint8Array) => void
+  /** Calls `work` in the next turn of the event loop, or at the end of this one. */
+  readonly afterTurn: (work: () => void) => void
+  /** Calls `work` once everything published so far has been handed to the sockets. */
+  readonly afterSweep: (work: () => void) => void
+  /** Unsubscribes the sockets for which the carrier has dropped a message. */
+  readonly settleDropped: () => void
+}
+
+export interface Section {
+  /** Begins the names of its topics. */
+  readonly number: number
+  /** Publishes what waits for it. */
+  readonly release: () => void
+  size: number
+  waiting: Publication[]
+  /** Subscribers of the waiting messages; a socket counts for each. */
+  deliveries: number
+  /** What the carrier may still hold, oldest first: from before the last sweep, and since. */
+  leaving: Published[]
+  published: Published[]
+}
+
+export class Sections {
+  readonly #context: SectionsContext
+  readonly #withRoom = new Set<Section>()
+  /** Those for which something waits, the longest first. */
+  readonly #due = new Set<Section>()
+  readonly #overdue = new Set<Section>()
+  /** Those of which the carrier may hold something. */
+  readonly #unswept = new Set<Section>()
+  #count = 0
+  #isTurnDue = false
+  #isSweepAwaited = false
+
+  constructor(context: SectionsContext) {
+    this.#context = context
+  }
+
+  /** A seat for one session. Sections are used again, so there are no more than the most sessions have needed. */
+  seat(): Section {
+    const [section = this.#open()] = this.#withRoom
+    section.size += 1
+    if (section.size === this.#context.sectionSockets) this.#withRoom.delete(section)
+    return section
+  }
+
+  vacate(section: Section): void {
+    section.size -= 1
+    this.#withRoom.add(section)
+  }
+
+  /** Adds a message for so many subscribers. `sweep` must follow in this turn. */
+  add(section: Section, publication: Publication, subscribers: number): void {
+    section.waiting.push(publication)
+    section.deliveries += subscribers
+    this.#due.add(section)
+    if (section.waiting.length === waitingMessages) this.#overdue.add(section)
+  }
+
+  /** Releases the sections that are overdue, and begins a sweep over the others unless one is under way. */
+  sweep(): void {
+    for (const section of this.#overdue) this.#release(section)
+    if (this.#isTurnDue) return
+    let sockets = 0
+    for (const section of this.#due) {
+      if (sockets >= this.#context.sectionSockets) break
+      sockets += Math.min(section.size, section.deliveries)
+      this.#release(section)
+    }
+    if (this.#due.size === 0) return
+    this.#isTurnDue = true
+    this.#context.afterTurn(() => {
+      this.#isTurnDue = false
+      this.sweep()
+    })
+  }
+
+  /** The message that the carrier dropped for a socket of this section, and all that were added since. */
+  missedFrom({ leaving, published, waiting }: Section, first: Published): readonly Published[] {
+    const all = [...leaving, ...published, ...waiting]
+    const at = all.findIndex(({ auctionId, seq }) => auctionId === first.auctionId && seq === first.seq)
+    return all.slice(Math.max(0, at))
+  }
+
+  #open(): Section {
+    const section: Section = {
+      number: this.#count++,
+      release: () => this.#release(section),
+      size: 0,
+      waiting: [],
+      deliveries: 0,
+      leaving: [],
+      published: [],
+    }
+    this.#withRoom.add(section)
+    return section
+  }
+
+  #release(section: Section): void {
+    const { waiting } = section
+    if (waiting.length === 0) return
+    section.waiting = []
+    section.deliveries = 0
+    section.published = section.published.concat(waiting)
+    this.#due.delete(section)
+    this.#overdue.delete(section)
+    this.#unswept.add(section)
+    for (const { message, topic } of waiting) {
+      this.#context.settleDropped()
+      this.#context.publish(topic, message)
+    }
+    if (!this.#isSweepAwaited) this.#forgetAfterSweep()
+  }
+
+  #forgetAfterSweep(): void {
+    this.#isSweepAwaited = true
+    this.#context.afterSweep(() => {
+      this.#context.settleDropped()
+      this.#isSweepAwaited = false
+      for (const section of this.#unswept) {
+        section.leaving = section.published
+        section.published = []
+        if (section.leaving.length === 0) this.#unswept.delete(section)
+      }
+      if (this.#unswept.size > 0) this.#forgetAfterSweep()
+    })
+  }
+}
