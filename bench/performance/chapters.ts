@@ -168,7 +168,7 @@ const fanout = chapter<Pick<FanoutFigures, 'samples' | 'rounds' | 'seconds' | 'l
     return {
       title: 'Watchers of one auction',
       measured: `Bids on one auction, 64 at once, and what arrived at its watchers, beside servers that publish without rules, disks or
-a cluster. Then one bid after the other, each of which waits behind the events of the one before. Medians of ${rounds} rounds
+a cluster. Then one bid after the other, while the events of those before are still being written. Medians of ${rounds} rounds
 of ${seconds} s for each part.`,
       picture: {
         kind: 'bars',
@@ -360,7 +360,7 @@ const scale = chapter<Pick<ScaleFigures, 'few' | 'many' | 'missed'>>(
       one.waits.p50Ms,
       one.waits.p99Ms,
     ]),
-    limits: [],
+    limits: ['A start decodes every row into objects on one thread, and all of them stay on the heap.'],
   }),
 )
 

@@ -37,7 +37,7 @@ export function svgOf({ kind, title, placeName, places, series, isLogarithmic = 
     color: colours,
     title: { text: title, textStyle: { fontSize: 15 } },
     legend: { bottom: 0, data: series.map(({ name }) => name) },
-    grid: { left: 16, right: 24, top: 48, bottom: 64, containLabel: true },
+    grid: { left: 16, right: 24, top: 48, bottom: 64 },
     xAxis: { type: 'category', data: [...places], name: placeName, nameLocation: 'middle', nameGap: 26 },
     yAxis: { type: isLogarithmic ? 'log' : 'value' },
     series: series.map(({ name, values }) => ({

@@ -759,6 +759,13 @@ describe('a large audience', () => {
     expect(late.received.map(({ type }) => type)).toEqual(['subscribed', 'bid_placed'])
   })
 
+  test('FLOW13 closing a session publishes nothing, because it may happen inside a callback of the carrier', async () => {
+    const { a, bench, sockets } = await audience(8)
+    await bench.bid(a)
+    bench.sessionOf(sockets[4] as FakeSocket).close(4429)
+    expect(sockets[5]?.pending).toEqual([])
+  })
+
   test('FLOW13 no section falls further behind than its bound', async () => {
     const { a, bench, got } = await audience(8)
     for (let bids = 0; bids < waitingMessages; bids++) await bench.bid(a)

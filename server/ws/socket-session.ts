@@ -220,7 +220,8 @@ export class SocketSession {
   close(code: CloseCode): void {
     const socket = this.#socket
     if (socket === undefined) return
-    this.section?.release()
+    // Its section is not released: this may run in a callback where the carrier defers a publish, which would
+    // reorder the events of the others. The client resumes.
     if (this.#closing === undefined) socket.cork(() => this.#sendRest(socket))
     this.#closing = code
     this.#queue = []
