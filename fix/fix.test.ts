@@ -333,7 +333,17 @@ describe('connections', () => {
     await silent.until(() => silent.isClosed, 'the close')
     expect(silent.got[0]?.type).toBe(type.logon)
     expect(silent.all(type.testRequest)).toHaveLength(1)
-    expect(silent.all(type.heartbeat).length).toBeGreaterThan(0)
+  })
+
+  test('FIX7 a client that only sends heartbeats gets heartbeats', async () => {
+    const idle = connect()
+    idle.send(type.logon, [tag.encryptMethod, 0], [tag.heartBtInt, 1], [tag.password, tokens.ann])
+    const beats = setInterval(() => idle.send(type.heartbeat), 200)
+    try {
+      await idle.until(() => idle.all(type.heartbeat)[0], 'a heartbeat')
+    } finally {
+      clearInterval(beats)
+    }
   })
 
   test('FIX1 with a certificate nothing but TLS is spoken', async () => {

@@ -87,7 +87,7 @@ describe('raft:fuzz', () => {
   })
 
   it('names its faults, and refuses others', () => {
-    expect(run('raft-fuzz.ts', '--fault', 'list').out.trimEnd().split('\n')).toHaveLength(5)
+    expect(run('raft-fuzz.ts', '--fault', 'list').out.trimEnd().split('\n')).toHaveLength(6)
     expect(run('raft-fuzz.ts', '--fault', 'none-such').status).toBe(2)
     expect(run('raft-fuzz.ts', '--seed', 'x').status).toBe(2)
   })
