@@ -430,6 +430,7 @@ export class Auditor {
     if (command.expected !== undefined) return { ok: false, code: 'state_changed' }
     this.#settings = { ...command.settings }
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.ledger)
+    this.#requests.hasLastingRefusals ||= command.features.includes(featureNumbers.lasting_refusals)
     this.#actOfOperator({ act: command.type }, command.by)
     return { ok: true, type: 'done' }
   }

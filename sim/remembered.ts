@@ -74,7 +74,11 @@ const remembered: readonly string[] = [
   'reveal_late',
 ]
 
+/** … and with the feature `lasting_refusals`. */
+const rememberedLater: readonly string[] = ['buy_now_gone', 'amount_invalid']
+
 export class RememberedRequests {
+  hasLastingRefusals = false
   readonly #accepted = new Map<string, Entry>()
   #recent: Entry[] = []
   #refused: Entry[] = []
@@ -123,7 +127,8 @@ export class RememberedRequests {
   note(request: RequestOf, reply: Reply, atMs: number, place: string | undefined): void {
     const entry = { ...request, reply, atMs }
     if (!reply.ok) {
-      if (request.content !== undefined && !remembered.includes(reply.code)) return
+      const codes = this.hasLastingRefusals ? [...remembered, ...rememberedLater] : remembered
+      if (request.content !== undefined && !codes.includes(reply.code)) return
       this.#refused = withinBounds([...this.#refused, entry], simLimits.refusalsPerSubjectMax)
       this.#refused = this.#refused.slice(-simLimits.refusalsMax)
       return

@@ -532,11 +532,14 @@ export class Workload {
     )
   }
 
-  /** `dutch_floor` comes with the formats: the auditor has no model of a Dutch auction without it. */
+  /** A feature that mends another comes with it: without it the rules that are checked here do not hold. */
   #someFeatures(): readonly number[] {
-    const { auction_formats: ofFormats, dutch_floor: ofFloor } = featureNumbers
-    const drawn = knownFeatures.filter((feature) => feature !== ofFloor && this.#random.chance(0.5))
-    return drawn.includes(ofFormats) ? [...drawn, ofFloor].sort((x, y) => x - y) : drawn
+    const mended = new Map<number, number>([
+      [featureNumbers.dutch_floor, featureNumbers.auction_formats],
+      [featureNumbers.lasting_refusals, featureNumbers.sales],
+    ])
+    const drawn = knownFeatures.filter((feature) => !mended.has(feature) && this.#random.chance(0.5))
+    return knownFeatures.filter((feature) => drawn.includes(mended.get(feature) ?? feature))
   }
 
   #bid(lot = this.#lot()): void {

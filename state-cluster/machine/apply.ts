@@ -91,7 +91,7 @@ function answerOnce(
   if (reply.ok) {
     rules.noteLast(state, command, key, reply)
     requests.remember({ subject, requestId, digest, atMs, reply })
-  } else if (mayTurn(reply.code)) refusals.remember({ subject, requestId, digest, atMs, reply })
+  } else if (mayTurn(reply.code, state.group)) refusals.remember({ subject, requestId, digest, atMs, reply })
   return reply
 }
 

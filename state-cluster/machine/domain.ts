@@ -259,8 +259,11 @@ export interface StreamRules {
 
 export interface Rejection {
   readonly code: number
-  /** Whether a late copy of the same request could be accepted: then the refusal is remembered (REQUEST7). */
-  readonly mayTurn: boolean
+  /**
+   * Whether a late copy of the same request could be accepted: then the refusal is remembered (REQUEST7). A feature: it is
+   * remembered once that is on.
+   */
+  readonly mayTurn: boolean | FeatureName
 }
 
 export interface OutboxKindRules {

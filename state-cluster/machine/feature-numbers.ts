@@ -21,4 +21,6 @@ export const featureNumbers = {
   ledger: 6,
   /** A Dutch auction that opens too late to reach its floor gets its whole duration. */
   dutch_floor: 7,
+  /** Refusals that a retracted bid could turn are remembered. */
+  lasting_refusals: 8,
 } as const satisfies Readonly<Record<string, number>>

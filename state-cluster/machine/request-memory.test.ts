@@ -66,9 +66,9 @@ describe('request ids', () => {
     const { requests, refusals } = one.state
     const { size } = requests
     for (let i = 0; i < 50; i++) {
+      one.bid('bob', -1, 'max', 'a1', `wrong-${i}`)
       for (const bidder of ['bob', 'eve', 'kim', 'lea']) one.bid(bidder, 1, 'max', 'a1', `low-${i}`)
       one.bid('bob', 500, 'max', 'a9', `nowhere-${i}`)
-      one.bid('bob', -1, 'max', 'a1', `wrong-${i}`)
     }
     expect(requests.size).toBe(size)
     expect(refusals.size).toBe(6)

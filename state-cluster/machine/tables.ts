@@ -37,6 +37,7 @@ import {
   type StreamRules,
 } from './domain.ts'
 import { domains } from './domains/registry.ts'
+import type { Group } from './group.ts'
 
 /** The trunk's own rejections. */
 const rejections: Readonly<Record<string, Rejection>> = {
@@ -105,8 +106,9 @@ export function definitionOf(type: string): CommandDefinition | undefined {
 }
 
 /** Whether a late copy of a request that was refused so could be accepted. */
-export function mayTurn(code: RejectionCode): boolean {
-  return rejectionRules.get(code)?.mayTurn === true
+export function mayTurn(code: RejectionCode, group: Pick<Group, 'has'>): boolean {
+  const rule = rejectionRules.get(code)?.mayTurn ?? false
+  return typeof rule === 'boolean' ? rule : group.has(rule)
 }
 
 export const commandCodec: Codec<Command> = union('command', commands)

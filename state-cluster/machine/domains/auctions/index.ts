@@ -144,11 +144,12 @@ export const auctions: Domain = {
     auction_closed: { code: 66, mayTurn: true },
     already_leading: { code: 67, mayTurn: true },
     not_paused: { code: 68, mayTurn: true },
+    // A bid is retracted: the offer is back, and the price is below an asking bid that was too low.
+    buy_now_gone: { code: 71, mayTurn: 'lasting_refusals' },
+    amount_invalid: { code: 72, mayTurn: 'lasting_refusals' },
     // Judged by the request itself, or by what never changes.
     auction_not_found: { code: 69, mayTurn: false },
     own_auction: { code: 70, mayTurn: false },
-    buy_now_gone: { code: 71, mayTurn: false },
-    amount_invalid: { code: 72, mayTurn: false },
     not_a_bidder: { code: 73, mayTurn: false },
     not_the_seller: { code: 74, mayTurn: false },
     auction_exists: { code: 75, mayTurn: false },

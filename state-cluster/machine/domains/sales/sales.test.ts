@@ -374,6 +374,28 @@ describe('the auctioneer', () => {
     expect(page(0, 10, '999')).toEqual([])
   })
 
+  it('REQUEST7: what was refused because of a bid stays refused when that bid is taken back', () => {
+    const room = new Room()
+    room.lot('1', { buyNow: 5_000 })
+    room.enter('ann', 'bob')
+    const auctionId = lot('1') as AuctionId
+    room.accept('ann', 500, 'max', auctionId)
+    const buy: Command = { type: 'buy_now', ...room.by('bob'), auctionId }
+    const ask: Command = {
+      type: 'set_asking_bid',
+      ...room.by('abe'),
+      operator: false,
+      auctionId,
+      amount: 100,
+    }
+    const refusals = [{ code: 'buy_now_gone' }, { code: 'amount_invalid' }]
+    expect([room.ask(buy), room.ask(ask)]).toMatchObject(refusals)
+    expect(room.restart().clerk('retract_bid', '1')).toMatchObject({ ok: true })
+    expect([room.ask(buy), room.ask(ask)]).toMatchObject(refusals)
+    expect(room.ask({ ...ask, ...room.by('abe') })).toMatchObject({ ok: true })
+    expect(room.ask({ ...buy, ...room.by('bob') })).toMatchObject({ ok: true })
+  })
+
   it('CLERK4: also the only bid, and a raise of the own maximum', () => {
     const room = opened()
     const id = lot('1')
