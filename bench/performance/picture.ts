@@ -36,10 +36,11 @@ export function svgOf({ kind, title, placeName, places, series, isLogarithmic = 
     backgroundColor: '#ffffff',
     color: colours,
     title: { text: title, textStyle: { fontSize: 15 } },
-    legend: { bottom: 0, data: series.map(({ name }) => name) },
-    grid: { left: 16, right: 24, top: 48, bottom: 64 },
+    legend: { bottom: 0, itemWidth: 14, itemGap: 22, data: series.map(({ name }) => name) },
+    grid: { left: 84, right: 24, top: 48, bottom: 64 },
     xAxis: { type: 'category', data: [...places], name: placeName, nameLocation: 'middle', nameGap: 26 },
-    yAxis: { type: isLogarithmic ? 'log' : 'value' },
+    // Bars on a logarithmic axis would start at 1, and smaller ones hang down.
+    yAxis: isLogarithmic ? { type: 'log', ...(kind === 'bars' && { startValue: 0.01 }) } : { type: 'value' },
     series: series.map(({ name, values }) => ({
       type: kind === 'bars' ? 'bar' : 'line',
       name,
