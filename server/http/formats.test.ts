@@ -19,7 +19,9 @@ describe('formats over HTTP', () => {
     ).toMatchObject({
       status: 201,
     })
-    expect(house.cluster.applied.at(-1)).not.toHaveProperty('quantity')
+    const bids = house.cluster.applied.filter(({ type }) => type === 'place_bid')
+    expect(bids.at(-1)).toMatchObject({ auctionId, amount: 900 })
+    expect(bids.at(-1)).not.toHaveProperty('quantity')
     group.features = features
   })
 

@@ -704,7 +704,8 @@ describe('failures behind the edge', () => {
     const proposed: Command[] = []
     const { propose } = house.cluster
     house.cluster.propose = async (groupId, command) => {
-      proposed.push(command)
+      // The server's own pulses pass here too.
+      if (command.type === 'place_bid') proposed.push(command)
       if ('ageMs' in command) return { ok: false, code: 'outcome_unknown' }
       return await propose.call(house.cluster, groupId, command)
     }
