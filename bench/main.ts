@@ -79,6 +79,11 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./exchange.ts')).exchange(options),
   },
   {
+    name: 'mass-cancel',
+    description: 'a hundred traders cancel half a million orders at one moment, beside bids (needs a build)',
+    run: async (options) => (await import('./mass-cancel.ts')).massCancel(options),
+  },
+  {
     name: 'stalls',
     description: 'the longest event-loop turns of a cluster under load, and what filled them (needs a build)',
     run: async (options) => (await import('./stalls.ts')).stalls(options),

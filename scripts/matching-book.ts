@@ -43,6 +43,8 @@ class Reporter implements Clearing {
     this.report = report
   }
 
+  searched(): void {}
+
   trade(taker: Order, maker: Order, price: number, quantity: number): void {
     this.report(`1,${this.seq},${price},${quantity},${maker.number},${taker.number}`)
   }

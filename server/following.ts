@@ -7,7 +7,7 @@
 import type { GroupId } from '../protocol/ids.ts'
 import type { Clock } from '../runtime/clock.ts'
 import { isFollowed, type Span, type Traces } from '../runtime/traces.ts'
-import type { Cluster } from '../state-cluster/index.ts'
+import { type Cluster, type Command, laneOf } from '../state-cluster/index.ts'
 
 export const followedPerSecondMax = 100
 
@@ -55,6 +55,11 @@ export class Following {
 }
 
 /** Where a request is followed: the next command of this turn for the group gives its context to what it causes. */
-export function followNext(cluster: Pick<Cluster, 'add'>, groupId: GroupId, span: Span | undefined): void {
-  if (span !== undefined) cluster.add(groupId, { type: 'mark_trace', trace: span.context }, 1)
+export function followNext(
+  cluster: Pick<Cluster, 'add'>,
+  groupId: GroupId,
+  next: Command,
+  span: Span | undefined,
+): void {
+  if (span !== undefined) cluster.add(groupId, { type: 'mark_trace', trace: span.context }, 1, laneOf(next))
 }

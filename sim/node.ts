@@ -269,17 +269,19 @@ export class SimNode {
 
   /** The machine, watched, and with its planted fault, if any. */
   #machine(process: Process, groupId: GroupId): Machine {
-    const { groups, plant } = this.#context
+    const { counts, groups, plant } = this.#context
     const machine = plant?.machine?.(lowMachine, process.timing.clock) ?? lowMachine
     return {
       ...machine,
       apply(state, entry, index) {
         const applied = machine.apply(state, entry, index)
         const outboxSize = state.outbox.size
+        if (applied.replies.length < entry.commands.length)
+          counts.add(applied.replies.length === 0 ? 'entries.passed' : 'entries.cut')
         groups[groupId]?.ledger.applied(
           process.name,
           index,
-          entry,
+          { ...entry, commands: entry.commands.slice(0, applied.replies.length) },
           { ...applied, outboxSize },
           stateHash(state),
         )

@@ -16,6 +16,7 @@ import { type Command, type Limits, limits, type Reply } from '../state-cluster/
  */
 export const simLimits: Limits = {
   ...limits,
+  workPerEntryMax: 6,
   requestWindowMs: 45_000,
   requestsPerSubjectMax: 24,
   // So few that a pause of a server lets as many pass.

@@ -537,6 +537,7 @@ export class Workload {
     const mended = new Map<number, number>([
       [featureNumbers.dutch_floor, featureNumbers.auction_formats],
       [featureNumbers.lasting_refusals, featureNumbers.sales],
+      [featureNumbers.bounded_entries, featureNumbers.exchange],
     ])
     const drawn = knownFeatures.filter((feature) => !mended.has(feature) && this.#random.chance(0.5))
     return knownFeatures.filter((feature) => drawn.includes(mended.get(feature) ?? feature))

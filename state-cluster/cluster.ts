@@ -7,7 +7,7 @@
  */
 
 import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
-import type { Command, Deadline, Read, Reply, StreamEvent } from './machine/index.ts'
+import type { Command, Deadline, Lane, Read, Reply, StreamEvent } from './machine/index.ts'
 
 export type ClusterErrorCode =
   /** No leader is reachable: nothing was proposed. Retry later. */
@@ -128,9 +128,9 @@ export interface Cluster {
   /**
    * Proposes a command with the others of this turn of the event loop: they travel as one batch, and have one promise.
    * For those who propose much; `propose` does the same for a single command. The next `followers` commands of this turn
-   * are in the same batch, and so in the same log entry.
+   * are in the same batch. A batch has one lane: `lane` is given for a command that belongs to those that follow it.
    */
-  add(this: object, groupId: GroupId, command: Command, followers?: number): Added
+  add(this: object, groupId: GroupId, command: Command, followers?: number, lane?: Lane): Added
   /** Resolves when the command is durable on a quorum and applied. Rejects with `ClusterError`. */
   propose(this: object, groupId: GroupId, command: Command): Promise<Reply>
 

@@ -17,6 +17,7 @@ export {
   isPublic,
   keyOfEvent,
   knownFeatures,
+  laneOf,
   lotFault,
   proofsPerReadMax,
   reads,

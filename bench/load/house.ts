@@ -45,7 +45,7 @@ export interface HouseOptions {
 export class LoadedHouse {
   readonly kind: HouseKind
   readonly load: LoadProcess
-  readonly #urls: readonly string[]
+  readonly urls: readonly string[]
   readonly operatorToken: string
   /** Each with its name. */
   readonly processes: readonly Named[]
@@ -60,7 +60,7 @@ export class LoadedHouse {
         load,
         await (kind === 'cluster' ? ofCluster(options) : ofOneProcess(options)),
       )
-      await load.connect({ urls: house.#urls, operatorToken: house.operatorToken, bidders })
+      await load.connect({ urls: house.urls, operatorToken: house.operatorToken, bidders })
       return house
     } catch (error) {
       load.stop()
@@ -71,7 +71,7 @@ export class LoadedHouse {
   private constructor(kind: HouseKind, load: LoadProcess, processes: Processes) {
     this.kind = kind
     this.load = load
-    this.#urls = processes.urls
+    this.urls = processes.urls
     this.operatorToken = processes.operatorToken
     this.processes = processes.all
     this.#metrics = processes.metrics
@@ -80,7 +80,7 @@ export class LoadedHouse {
 
   /** Of its first server. */
   get url(): string {
-    return this.#urls[0] as string
+    return this.urls[0] as string
   }
 
   /** Of all its processes together, in ms; `undefined` where the system does not say. */
@@ -123,7 +123,7 @@ export class LoadedHouse {
   }
 
   async #create(at: number, endsAt: number): Promise<string> {
-    const answer = await fetch(`${this.#urls[at % this.#urls.length]}/auctions`, {
+    const answer = await fetch(`${this.urls[at % this.urls.length]}/auctions`, {
       method: 'POST',
       headers: { authorization: `Bearer ${this.operatorToken}`, 'content-type': 'application/json' },
       body: JSON.stringify({
@@ -140,7 +140,7 @@ export class LoadedHouse {
   /** Traders in pairs, with a market for them. */
   async openMarket(traders: number): Promise<void> {
     await openMarket(this.url, this.operatorToken, traders)
-    const [urls, operatorToken] = [this.#urls, this.operatorToken]
+    const [urls, operatorToken] = [this.urls, this.operatorToken]
     await this.load.connectTraders({ urls, operatorToken, traders })
   }
 
@@ -151,7 +151,7 @@ export class LoadedHouse {
 
   /** Strangers, who can only watch. */
   async connect(sockets: number): Promise<void> {
-    await this.load.connect({ urls: this.#urls, bidders: sockets })
+    await this.load.connect({ urls: this.urls, bidders: sockets })
   }
 
   /** One session sees what happens to these auctions. */

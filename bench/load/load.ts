@@ -8,11 +8,13 @@ import { Child } from '../child.ts'
 import type {
   BidOrder,
   BidReport,
+  CancelReport,
   ConnectOrder,
   CountReport,
   EndsReport,
   GatherOrder,
   Order,
+  QuoteOrder,
   TradeOrder,
   TradeReport,
   TradersOrder,
@@ -69,6 +71,14 @@ export class LoadProcess {
 
   async trade(order: Omit<TradeOrder, 'order'>): Promise<TradeReport> {
     return await this.#child.ask<TradeReport>({ order: 'trade', ...order } satisfies Order)
+  }
+
+  async quote(order: Omit<QuoteOrder, 'order'>): Promise<void> {
+    await this.#child.ask({ order: 'quote', ...order } satisfies Order)
+  }
+
+  async cancel(): Promise<CancelReport> {
+    return await this.#child.ask<CancelReport>({ order: 'cancel' } satisfies Order)
   }
 
   stop(): void {

@@ -80,9 +80,22 @@ export interface TradeOrder {
   readonly ms: number
 }
 
+/** Opens sessions of traders, each of whom places so many orders that rest. */
+export interface QuoteOrder extends Omit<TradersOrder, 'order'> {
+  readonly order: 'quote'
+  readonly orders: number
+}
+
+/** All of those traders cancel all their orders at once. */
+export interface CancelOrder {
+  readonly order: 'cancel'
+}
+
 export type Order =
   | TradersOrder
   | TradeOrder
+  | QuoteOrder
+  | CancelOrder
   | ConnectOrder
   | WatchOrder
   | BidOrder
@@ -137,6 +150,16 @@ export interface TradeReport {
   readonly closed: number
   readonly lateMsMax: number
   readonly cpuMs: number
+}
+
+export interface CancelReport {
+  /** Until a trader has seen all its orders end. */
+  readonly waits: Spread
+  /** Orders whose end their trader has not seen. */
+  readonly withoutNotice: number
+  /** Errors by code; the request was sent again. */
+  readonly refused: Readonly<Record<string, number>>
+  readonly closed: number
 }
 
 export interface EndsReport {

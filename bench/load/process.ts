@@ -6,6 +6,7 @@
 import type { Fault } from '../child.ts'
 import { Bidders } from './bidders.ts'
 import { Crowd } from './crowd.ts'
+import { MarketMakers } from './market-makers.ts'
 import type { Order } from './orders.ts'
 import { Traders } from './traders.ts'
 import { Watcher } from './watcher.ts'
@@ -13,6 +14,7 @@ import { Watcher } from './watcher.ts'
 const bidders = new Bidders()
 const crowd = new Crowd()
 const traders = new Traders()
+const marketMakers = new MarketMakers()
 let watcher: Watcher | undefined
 
 async function follow(order: Order): Promise<object> {
@@ -33,6 +35,11 @@ async function follow(order: Order): Promise<object> {
       return {}
     case 'trade':
       return await traders.trade(order)
+    case 'quote':
+      await marketMakers.quote(order)
+      return {}
+    case 'cancel':
+      return await marketMakers.cancel()
     case 'gather':
       await crowd.gather(order)
       return {}

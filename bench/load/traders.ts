@@ -1,8 +1,8 @@
 /**
  * Traders on WebSockets, in pairs.
  *
- * One sells, the other buys, each pair in a book of its own. So the n-th order of one meets the n-th of the other, whichever comes first, and their notices belong together. Orders leave
- * when they are due, whatever was answered.
+ * One sells, the other buys, each pair in a book of its own and one lot at a time. So the n-th fill of one and the n-th of the
+ * other are one trade, also where some orders were refused. Orders leave when they are due, whatever was answered.
  *
  * Invariant: a trade counts from the moment when the later of its two orders was due until both traders have their notice, so
  * that a stall shows in all that it holds up (coordinated omission). Source: docs/exchange.md.
@@ -20,11 +20,29 @@ const retryMs = 500
 
 const clearId = 0
 
+/** One trader of a pair, in one round. */
+interface Side {
+  /** When each of its orders was due, by number. */
+  readonly dueMs: Map<number, number>
+  /** The same of those that are filled, in order. */
+  readonly filled: number[]
+  refused: number
+}
+
 interface Pair {
-  /** Trades that were begun. */
+  /** The last number of both traders. */
   count: number
-  /** By number: when its later order was due, and how many notices are still to come. */
-  readonly open: Map<number, { readonly dueMs: number; missing: number }>
+  /** Seller and buyer. */
+  sides: readonly [Side, Side]
+}
+
+const newSide = (): Side => ({ dueMs: new Map(), filled: [], refused: 0 })
+
+/** Trades that must come of the orders that were not refused, and of which a side has no notice. */
+function underWayOf({ sides }: Pair): number {
+  const expected = Math.min(...sides.map(({ dueMs, refused }) => dueMs.size - refused))
+  const fills = sides.map(({ filled }) => filled.length)
+  return Math.max(expected, ...fills) - Math.min(...fills)
 }
 
 export class Traders {
@@ -40,7 +58,7 @@ export class Traders {
     while (this.#sockets.length < traders) {
       const at = this.#sockets.length
       const url = urls[at % urls.length] as string
-      if (at % 2 === 0) this.#pairs.push({ count: 0, open: new Map() })
+      if (at % 2 === 0) this.#pairs.push({ count: 0, sides: [newSide(), newSide()] })
       const pair = this.#pairs[at >> 1] as Pair
       const token = await tokenOf(url, operatorToken, traderOf(at))
       let isFollowing = false
@@ -48,7 +66,7 @@ export class Traders {
         text: (bytes, from, to) => {
           const text = bytes.toString('latin1', from, to)
           if (text.includes('"orders_cancelled"')) this.#uncleared.delete(at)
-          else if (isFollowing) this.#see(pair, text)
+          else if (isFollowing) this.#see(pair, at % 2 === 1, text)
           else isFollowing = text.includes('"stream_subscribed"')
         },
         closed: () => {
@@ -105,32 +123,33 @@ export class Traders {
     const isBuyer = at % 2 === 1
     if (!isBuyer) pair.count++
     const number = pair.count
-    if (isBuyer) pair.open.set(number, { dueMs, missing: 2 })
+    pair.sides[isBuyer ? 1 : 0].dueMs.set(number, dueMs)
     this.#sockets[2 * place + Number(isBuyer)]?.send(
       `{"type":"place_order","id":${number},"bookId":"${bookOf(place)}","number":${number},"side":"${isBuyer ? 'buy' : 'sell'}","price":1000,"quantity":1}`,
     )
   }
 
-  #see({ open }: Pair, text: string): void {
+  #see({ sides: [seller, buyer] }: Pair, isBuyer: boolean, text: string): void {
+    const [own, other] = isBuyer ? [buyer, seller] : [seller, buyer]
     if (text.includes('"order_filled"')) {
-      const number = Number(/"number":(\d+)/.exec(text)?.[1])
-      const trade = open.get(number)
-      if (trade === undefined || --trade.missing > 0) return
-      open.delete(number)
-      this.#waits.push(performance.now() - trade.dueMs)
+      const dueMs = own.dueMs.get(Number(/"number":(\d+)/.exec(text)?.[1]))
+      if (dueMs === undefined) return
+      const otherDueMs = other.filled[own.filled.push(dueMs) - 1]
+      if (otherDueMs !== undefined) this.#waits.push(performance.now() - Math.max(dueMs, otherDueMs))
     } else if (text.includes('"order_rejected"') || text.startsWith('{"type":"error"')) {
       const code = /"code":"(\w+)"/.exec(text)?.[1] ?? 'error'
       this.#refused[code] = (this.#refused[code] ?? 0) + 1
+      own.refused++
     }
   }
 
   /** Resolves with how many trades did not reach both. */
   async #rest(): Promise<number> {
-    const underWay = (): number => this.#pairs.reduce((sum, { open }) => sum + open.size, 0)
+    const underWay = (): number => this.#pairs.reduce((sum, pair) => sum + underWayOf(pair), 0)
     const endMs = performance.now() + graceMs
     await until(() => underWay() === 0 || performance.now() >= endMs)
     const missing = underWay()
-    for (const { open } of this.#pairs) open.clear()
+    for (const pair of this.#pairs) pair.sides = [newSide(), newSide()]
     return missing
   }
 

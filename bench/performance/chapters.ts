@@ -10,6 +10,7 @@ import type { ExchangeFigures } from '../exchange.ts'
 import type { ExhaustFigures } from '../exhaust.ts'
 import type { FanoutFigures } from '../fanout.ts'
 import type { LatencyFigures } from '../latency.ts'
+import type { MassCancelFigures } from '../mass-cancel.ts'
 import type { Spread } from '../report.ts'
 import type { ScaleFigures } from '../scale.ts'
 import type { SocketFigures } from '../sockets.ts'
@@ -440,11 +441,39 @@ ${servers} servers, with three state nodes and their disks.`,
   },
 )
 
+const massCancel = chapter<MassCancelFigures>(
+  z.object({
+    traders: count,
+    orders: count,
+    cancels: z.looseObject({ waits: spread, refused: z.record(z.string(), count) }),
+    bids: z.looseObject({ waits: spread }),
+    missed,
+  }) as unknown as z.ZodType<MassCancelFigures>,
+  ({ bids, cancels, orders, traders }) => {
+    const named = {
+      'until a trader has seen all its orders end': cancels.waits,
+      'bids meanwhile': bids.waits,
+    }
+    const repeats = Object.values(cancels.refused).reduce((sum, times) => sum + times, 0)
+    return {
+      title: 'A mass cancel',
+      measured: `${traders} traders cancelled ${orders.toLocaleString('en')} orders at one moment, while bids went on in the same group.`,
+      picture: spreadPicture('Bids meanwhile', { bids: bids.waits }),
+      heads: spreadHeads,
+      rows: Object.entries(named).map(([name, waits]) => spreadRow(name, waits)),
+      limits: [
+        `A cancellation that has waited for five seconds gets an error, and is sent again: ${repeats} times.`,
+      ],
+    }
+  },
+)
+
 /** In the order of the page. */
 export const chapters: Readonly<Record<string, Write>> = {
   commit,
   latency,
   exchange,
+  'mass-cancel': massCancel,
   exhaust,
   fanout,
   close,

@@ -8,6 +8,7 @@ import type { ConsumersFigures } from '../experiments/consumers.ts'
 import type { ReplicasFigures } from '../experiments/replicas.ts'
 import type { FanoutFigures } from '../fanout.ts'
 import type { LatencyFigures } from '../latency.ts'
+import type { MassCancelFigures } from '../mass-cancel.ts'
 import type { Spread } from '../report.ts'
 import type { ScaleFigures } from '../scale.ts'
 import type { SocketFigures } from '../sockets.ts'
@@ -68,6 +69,13 @@ const figures = {
       },
     ],
   } satisfies ExchangeFigures,
+  'mass-cancel': {
+    ...good,
+    traders: 100,
+    orders: 500_000,
+    cancels: { waits, withoutNotice: 0, refused: { outcome_unknown: 3 }, closed: 0 },
+    bids: { waits, silenceMsMax: 9, refused: {}, closed: 0, unanswered: 0 },
+  } satisfies MassCancelFigures,
   consumers: {
     receiverMs: 180,
     buyers: 100,

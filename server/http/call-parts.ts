@@ -25,7 +25,7 @@ export function requestOf({ requestId, ageMs }: Call): { requestId: Call['reques
 /** `span`: of the request, where that is followed. Rejects with `ClusterError`. */
 export function propose(cluster: Cluster, groupId: number, command: Command, span?: Span): Promise<Reply> {
   const group = groupId as Cluster['groups'][number]
-  followNext(cluster, group, span)
+  followNext(cluster, group, command, span)
   return cluster.propose(group, command)
 }
 

@@ -46,8 +46,8 @@ interface Waiting extends Asked<ClientFrame> {
 
 export class Commands {
   readonly #context: CommandContext
-  /** The batch of the last command, and those that wait for it. */
-  #last: { readonly batch: Batch; readonly waiting: Waiting[] } | undefined
+  /** Of the batches that have no outcome yet. */
+  readonly #waiting = new Map<Batch, Waiting[]>()
 
   constructor(context: CommandContext) {
     this.#context = context
@@ -75,11 +75,12 @@ export class Commands {
   }
 
   #waitingFor(batch: Batch): Waiting[] {
-    if (this.#last?.batch === batch) return this.#last.waiting
+    const known = this.#waiting.get(batch)
+    if (known !== undefined) return known
     const waiting: Waiting[] = []
-    this.#last = { batch, waiting }
+    this.#waiting.set(batch, waiting)
     void batch.outcome.then((outcome) => {
-      if (this.#last?.batch === batch) this.#last = undefined
+      this.#waiting.delete(batch)
       this.#context.backlog.remove(waiting.length)
       for (const one of waiting)
         this.#end(one, typeof outcome === 'string' ? outcome : (outcome[one.at] as Reply))

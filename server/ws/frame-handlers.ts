@@ -288,8 +288,9 @@ function bid(
   else {
     const span = following.begin(frame.type, frame.traceparent)
     const groupId = cluster.groupOf(auctionId)
-    followNext(cluster, groupId, span)
-    const added = cluster.add(groupId, commandOf(identity.subject))
+    const command = commandOf(identity.subject)
+    followNext(cluster, groupId, command, span)
+    const added = cluster.add(groupId, command)
     commands.wait(session, frame, added, span === undefined ? answer : followed(answer, span))
   }
 }

@@ -8,6 +8,7 @@
  */
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import {
+  added,
   any,
   bytes,
   type Codec,
@@ -37,7 +38,7 @@ import {
   type FeedBatch,
   presenceAuctionsMax,
 } from '../cluster.ts'
-import { decodeEvent, encodeEvent, replyCodec } from '../machine/index.ts'
+import { decodeEvent, encodeEvent, laneCodec, replyCodec } from '../machine/index.ts'
 import { groupIdMax } from '../peers/raft-codec.ts'
 import { batchBytesMax, batchCommandsMax } from '../replica/command-batch.ts'
 import type { LeaderView } from '../replica/feed.ts'
@@ -63,6 +64,8 @@ const batch = message('batch', {
   ageMs: count,
   /** For `readBatch`. */
   bytes: bytes(batchBytesMax),
+  /** Absent: 0. */
+  lane: added(laneCodec),
 })
 
 const ofGroup = { id: count, groupId }

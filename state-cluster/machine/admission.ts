@@ -11,7 +11,7 @@
  */
 import { isIdText } from '../../wire/codec.ts'
 import type { Command, RequestedCommand } from './domain.ts'
-import type { Group } from './group.ts'
+import type { Group, Lane } from './group.ts'
 import { digestOf } from './request-memory.ts'
 import type { RefusedRequest } from './requested.ts'
 import { definitionOf } from './tables.ts'
@@ -20,6 +20,10 @@ import { definitionOf } from './tables.ts'
 export function mayRepeat(command: Command): boolean {
   const definition = definitionOf(command.type)
   return definition?.request !== undefined || definition?.mayRepeat === true
+}
+
+export function laneOf(command: Command): Lane {
+  return definitionOf(command.type)?.lane ?? 0
 }
 
 /** Whether every replica can apply it. */

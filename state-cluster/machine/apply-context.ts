@@ -19,6 +19,8 @@ import type { State } from './state.ts'
 
 const noServers: readonly ServerId[] = []
 const noTraces: readonly string[] = []
+/** To look at so many items takes about as long as an event does, with its history, its hash and its way to the servers. */
+const itemsPerEvent = 32
 
 export class EntryContext implements ApplyContext {
   readonly state: State
@@ -33,6 +35,7 @@ export class EntryContext implements ApplyContext {
   /** That of the command under way, and that of the next one. */
   private trace: string | undefined
   private nextTrace: string | undefined
+  private searchedItems = 0
 
   constructor(state: State, atMs: number) {
     this.state = state
@@ -42,6 +45,15 @@ export class EntryContext implements ApplyContext {
   publish(event: StreamEvent): void {
     this.events.push(event)
     if (this.trace !== undefined) this.traced?.push({ trace: this.trace, event })
+  }
+
+  searched(items: number): void {
+    this.searchedItems += items
+  }
+
+  /** What the entry has done so far, in events. */
+  get work(): number {
+    return this.events.length + Math.floor(this.searchedItems / itemsPerEvent)
   }
 
   queue(facts: OutboxFacts): void {

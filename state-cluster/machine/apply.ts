@@ -6,7 +6,7 @@
  *
  * Invariant: the result depends on the state, the entry and what earlier entries published (past.ts), so replicas that
  * applied the same entries are equal.
- * Source: docs/spec.md ENTRY1–ENTRY3, REQUEST1, REQUEST2, REQUEST5–REQUEST8; docs/design.md "Two pure cores and one shell".
+ * Source: docs/spec.md ENTRY1–ENTRY3, ENTRY5, REQUEST1, REQUEST2, REQUEST5–REQUEST8; docs/design.md "Two pure cores and one shell".
  */
 import { EntryContext } from './apply-context.ts'
 import { fail } from './assert.ts'
@@ -36,7 +36,7 @@ const atEndOfEntry = domains.flatMap(({ endEntry }) => (endEntry === undefined ?
  * the state must not be used after that.
  */
 export function apply(state: State, entry: MachineEntry): Applied {
-  const { atMs, commands } = entry
+  const { atMs } = entry
   const { group } = state
   if (entry.version !== entryVersion) fail('the entry version is known', { version: entry.version })
   if (!Number.isSafeInteger(atMs) || atMs < group.lastAtMs || atMs > stampMsMax)
@@ -45,14 +45,10 @@ export function apply(state: State, entry: MachineEntry): Applied {
   group.lastAtMs = atMs
   const context = new EntryContext(state, atMs)
   for (const beginEntry of atBeginOfEntry) beginEntry(context, silentMs)
-  const replies: Reply[] = []
-  for (const command of commands) {
-    context.beginCommand()
-    replies.push(answer(context, command))
-  }
+  const replies = answerInOrder(context, entry)
   context.beginCommand()
-  state.requests.expire(context.atMs, expiryPerEntry + 2 * commands.length)
-  state.refusals.expire(context.atMs, expiryPerEntry + 2 * commands.length)
+  state.requests.expire(context.atMs, expiryPerEntry + 2 * replies.length)
+  state.refusals.expire(context.atMs, expiryPerEntry + 2 * replies.length)
   for (const endEntry of atEndOfEntry) endEntry(context)
   const { events, gained, outboxCount, traced, traces } = context
   const firstPosition = group.eventsMade + 1
@@ -60,6 +56,37 @@ export function apply(state: State, entry: MachineEntry): Applied {
   state.changes.touch(group)
   state.changes.endEntry()
   return { replies, events, firstPosition, outboxCount, gained, traces, traced }
+}
+
+/**
+ * Answers commands until the entry has done its share of work. The leader proposes the others again. Entries that it had
+ * proposed in that lane before it knew of the cut run no command, so none overtakes another.
+ */
+function answerInOrder(context: EntryContext, { bounded, commands }: MachineEntry): readonly Reply[] {
+  const { group, limits } = context.state
+  const replies: Reply[] = []
+  if (bounded !== undefined && bounded.cuts < group.cutsIn(bounded.lane)) return replies
+  let last: Command | undefined
+  /** Before the commands of the last subject. They have a share of their own, so that others do not cut a batch of orders. */
+  let workBefore = 0
+  for (const command of commands) {
+    const { work } = context
+    const follows = last !== undefined && isOfOneSubject(last, command)
+    const isDone = last !== undefined && work - (follows ? workBefore : 0) >= limits.workPerEntryMax
+    if (isDone && bounded !== undefined) {
+      group.noteCut(bounded.lane)
+      break
+    }
+    if (!follows) workBefore = work
+    last = command
+    context.beginCommand()
+    replies.push(answer(context, command))
+  }
+  return replies
+}
+
+function isOfOneSubject(one: Command, other: Command): boolean {
+  return 'subject' in one && 'subject' in other && one.subject === other.subject
 }
 
 /** Commands with a request id count once. The others carry an epoch, or may be repeated without harm. */

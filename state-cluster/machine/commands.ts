@@ -5,10 +5,11 @@
  *
  * Invariant: `decodeEntry(encodeEntry(entry))` equals `entry`, except that −0 becomes 0. Data that does not fit throws
  * `CodecError`; half a command is never returned.
- * Source: docs/design.md "Life of a bid"; docs/spec.md ENTRY1, REQUEST9.
+ * Source: docs/design.md "Life of a bid"; docs/spec.md ENTRY1, ENTRY5, REQUEST9.
  */
 import { corrupt, count, list, type Plain, record, type ValueOf } from '../../wire/codec.ts'
 import type { Command } from './domain.ts'
+import { laneCodec } from './group.ts'
 import { commandCodec } from './tables.ts'
 
 /** One Raft entry. `atMs` never falls from entry to entry but after a `shift_clock`. */
@@ -17,10 +18,16 @@ export interface MachineEntry {
   readonly version: number
   readonly atMs: number
   readonly commands: readonly Command[]
+  /** Absent: all of its commands run, however much work they are. */
+  readonly bounded?: Bounded
 }
 
-/** An entry as the log holds it; a command is `[code, field …]`. `entryAges` follow where a batch was sent again. */
-export type EntryTuple = readonly [version: number, atMs: number, commands: readonly Plain[]]
+/** The lane of an entry that may be cut, and how many cuts in it the leader knew of. */
+export const entryBounded = record('bounded', { lane: laneCodec, cuts: count })
+export type Bounded = ValueOf<typeof entryBounded>
+
+/** An entry as the log holds it; a command is `[code, field …]`. `entryAges` and `entryBounded` follow where there are any. */
+export type EntryTuple = readonly [version: number, atMs: number, commands: readonly Plain[], ...Plain[]]
 
 const commands = list(commandCodec)
 
@@ -28,23 +35,28 @@ const commands = list(commandCodec)
 export const entryAges = list(record('age', { from: count, to: count, ageMs: count }))
 
 export function encodeEntry(entry: MachineEntry): EntryTuple {
-  return [entry.version, entry.atMs, entry.commands.map(encodeCommand)]
+  const { version, atMs, bounded } = entry
+  const encoded = entry.commands.map(encodeCommand)
+  return bounded === undefined
+    ? [version, atMs, encoded]
+    : [version, atMs, encoded, [], entryBounded.encode(bounded)]
 }
 
 /** Throws `CodecError`. The version is not checked here: `apply` does that. */
 export function decodeEntry(value: unknown): MachineEntry {
-  if (!Array.isArray(value) || value.length < 3 || value.length > 4)
-    return corrupt('entry: not a tuple of 3 or 4')
-  const entry = {
-    version: count.decode(value[0]),
-    atMs: count.decode(value[1]),
-    commands: commands.decode(value[2]),
-  }
-  return value.length === 3 ? entry : { ...entry, commands: aged(entry.commands, entryAges.decode(value[3])) }
+  if (!Array.isArray(value) || value.length < 3 || value.length > 5)
+    return corrupt('entry: not a tuple of 3 to 5')
+  const version = count.decode(value[0])
+  const atMs = count.decode(value[1])
+  const fresh = commands.decode(value[2])
+  const all = value.length === 3 ? fresh : aged(fresh, entryAges.decode(value[3]))
+  if (value.length < 5) return { version, atMs, commands: all }
+  return { version, atMs, commands: all, bounded: entryBounded.decode(value[4]) }
 }
 
 /** The time on the way from server to leader, added to the age that the sender of a request gave. */
 function aged(all: readonly Command[], ages: ValueOf<typeof entryAges>): readonly Command[] {
+  if (ages.length === 0) return all
   const result = [...all]
   for (const { from, to, ageMs } of ages) {
     if (to > result.length) corrupt('entry: an age of commands that are not there')

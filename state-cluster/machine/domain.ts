@@ -11,7 +11,7 @@ import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { type Plain, type RecordOf, record, type Shape, type Variant } from '../../wire/codec.ts'
 import type { Changes, Row, Stored } from './changes.ts'
 import type { FeatureName } from './features.ts'
-import type { Group } from './group.ts'
+import type { Group, Lane } from './group.ts'
 import type { Limits } from './limits.ts'
 import type { Lanes } from './plain.ts'
 import type { RefusedRequest } from './requested.ts'
@@ -153,6 +153,8 @@ export interface ApplyContext {
   /** Events of this entry, in order of happening. */
   readonly events: readonly StreamEvent[]
   publish(event: StreamEvent): void
+  /** Notes that so many items were looked at. It counts against the bound of the entry, as events do. */
+  searched(items: number): void
   /** An outbox entry, for its owner to publish. */
   queue(facts: OutboxFacts): void
   /** What the next command puts into the outbox has this trace context. */
@@ -218,6 +220,8 @@ export interface CommandDefinition<C extends Command = Command> extends Variant<
   readonly request?: RequestRules<C>
   /** Of a command without a request id: proposed again, it does no harm. Absent: it is proposed once, alone in its batch. */
   readonly mayRepeat?: true
+  /** Absent: 0. */
+  readonly lane?: Lane
 }
 
 /** A command that has a request id. */

@@ -14,7 +14,7 @@ import { eventCodec, streamRulesOf, streamRulesOfTuple } from './tables.ts'
 
 /** The result of applying one entry. */
 export interface Applied {
-  /** One for each command, in order. */
+  /** One for each command that ran, in order. The others are for the leader to propose again (ENTRY5). */
   readonly replies: readonly Reply[]
   /** Their positions in the history of the group follow each other, from `firstPosition` on. */
   readonly events: readonly StreamEvent[]

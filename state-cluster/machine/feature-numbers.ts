@@ -23,4 +23,6 @@ export const featureNumbers = {
   dutch_floor: 7,
   /** Refusals that a retracted bid could turn are remembered. */
   lasting_refusals: 8,
+  /** An entry stops when it has done much work, and the leader proposes its other commands again. */
+  bounded_entries: 9,
 } as const satisfies Readonly<Record<string, number>>

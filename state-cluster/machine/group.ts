@@ -5,11 +5,15 @@
  * house's settings to domains/house.
  *
  * Invariant: the running numbers only rise, and `lastAtMs` falls by `shift_clock` alone.
- * Source: docs/spec.md ENTRY2, HOUSE2, OUTBOX1, REQUEST4.
+ * Source: docs/spec.md ENTRY2, ENTRY5, HOUSE2, OUTBOX1, REQUEST4.
  */
-import { count, list, type Plain, record } from '../../wire/codec.ts'
+import { added, type Codec, count, integer, list, type Plain, record } from '../../wire/codec.ts'
 import { Stored } from './changes.ts'
 import { type FeatureName, featureNumberOf } from './features.ts'
+
+/** Commands of one lane keep their order. Those of the other may pass them, so neither waits behind the other's work. */
+export type Lane = 0 | 1
+export const laneCodec = integer(0, 1) as Codec<Lane>
 
 export const groupKind = 0
 
@@ -24,6 +28,7 @@ const row = record('group', {
   outboxEntriesDropped: count,
   shifts: count,
   features: list(count),
+  cuts: added(list(count)),
 })
 
 export class Group extends Stored {
@@ -42,11 +47,21 @@ export class Group extends Stored {
   shifts = 0
   /** Switched on, in rising order. */
   features: readonly number[] = []
+  /** By lane: how many entries stopped before their last command. Empty before the first. */
+  cuts: readonly number[] = []
 
   /** Whether a change of behaviour is switched on. */
   has(feature: FeatureName): boolean {
     const number = featureNumberOf(feature)
     return number !== undefined && this.features.includes(number)
+  }
+
+  cutsIn(lane: Lane): number {
+    return this.cuts[lane] ?? 0
+  }
+
+  noteCut(lane: Lane): void {
+    this.cuts = ([0, 1] as const).map((one) => this.cutsIn(one) + Number(one === lane))
   }
 
   rowKind(): number {
@@ -59,7 +74,7 @@ export class Group extends Stored {
 
   /** Every entry changes it, so it is spelled out. */
   rowValue(): readonly Plain[] {
-    return [
+    const value = [
       this.lastAtMs,
       this.eventsMade,
       this.requestsMade,
@@ -70,6 +85,8 @@ export class Group extends Stored {
       this.shifts,
       this.features,
     ]
+    if (this.cuts.length > 0) value.push(this.cuts)
+    return value
   }
 
   /** Throws `CodecError`. */

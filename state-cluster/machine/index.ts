@@ -9,16 +9,19 @@
  * Invariant: nothing that is exported here reads a clock, draws a random number or does I/O.
  * Source: docs/design.md "Two pure cores and one shell"; docs/style.md "Purity".
  */
-export { isApplicable, mayRepeat, refusalOf, refusalOfNewer } from './admission.ts'
+
+export { isApplicable, laneOf, mayRepeat, refusalOf, refusalOfNewer } from './admission.ts'
 export { apply, entryVersion } from './apply.ts'
 export type { Row, RowChange } from './changes.ts'
 export {
+  type Bounded,
   decodeCommand,
   decodeEntry,
   type EntryTuple,
   encodeCommand,
   encodeEntry,
   entryAges,
+  entryBounded,
   type MachineEntry,
 } from './commands.ts'
 export type {
@@ -104,6 +107,7 @@ export {
 export type { ExportCursor } from './exports/scan.ts'
 export { FeatureUnknownError, featureNameOf, featureNumberOf, knownFeatures } from './features.ts'
 export { formats } from './formats/registry.ts'
+export { type Lane, laneCodec } from './group.ts'
 export { type Limits, limits, stampMsMax } from './limits.ts'
 export { type OutboxEntry, outboxEntry as outboxEntryCodec, outboxPage } from './outbox.ts'
 export type { Read, ReadScope, ReadSource } from './read.ts'

@@ -13,6 +13,9 @@ const dayMs = 86_400_000
 export const stampMsMax = 4_000_000_000_000_000
 
 export interface Limits {
+  /** Events of one entry, and searches that take as long. Once it has done so much, its other commands wait for the next one. */
+  readonly workPerEntryMax: number
+
   /** Auctions of a group in memory. At the bound `create_auction` is refused: `limit_exceeded`. */
   readonly auctionsMax: number
   /** So many of them may have ended. With more, those that ended first are archived before their time … */
@@ -160,6 +163,7 @@ export interface Limits {
 }
 
 export const limits: Limits = {
+  workPerEntryMax: 10_000,
   auctionsMax: 2_000_000,
   endedAuctionsMax: 300_000,
   archivedRowsPerEntry: 64,

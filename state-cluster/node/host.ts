@@ -28,7 +28,7 @@ import {
 } from '../cluster.ts'
 import { groupCountMax, groupOf, groupsOf, groupsOfRead } from '../groups.ts'
 import type { LedgerAlarm } from '../ledger/cosigner.ts'
-import { type Command, knownFeatures, type Read, type Reply, stats } from '../machine/index.ts'
+import { type Command, knownFeatures, type Lane, type Read, type Reply, stats } from '../machine/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
 import { PeerClocks } from '../peers/peer-clocks.ts'
 import type { PeerTransport } from '../peers/peer-transport.ts'
@@ -393,8 +393,8 @@ export class ReplicaHost implements Cluster {
     return groupOf(auctionId, this.groups.length)
   }
 
-  add(groupId: GroupId, command: Command, followers = 0): Added {
-    return this.replica(groupId).add(command, followers)
+  add(groupId: GroupId, command: Command, followers = 0, lane?: Lane): Added {
+    return this.replica(groupId).add(command, followers, lane)
   }
 
   propose(groupId: GroupId, command: Command): Promise<Reply> {

@@ -1,14 +1,14 @@
 /**
  * Writes the commands of one turn for one group into batches.
  *
- *   add ─► the last batch, or a new one ──end of the turn: take──► bytes, and a promise for all of them
+ *   add ─► the last batch of its lane, or a new one ──end of the turn: take──► bytes, and a promise for all of them
  *
  * Who takes them sends or queues them, and settles them. Invariant: a command that cannot be read again is refused
- * alone, and the others travel; a command that may not be repeated travels alone; batches keep the order of the calls.
+ * alone, and the others travel; a command that may not be repeated travels alone; the batches of a lane keep the order of the calls.
  * Source: docs/spec.md LINK5, LINK15, STORE11, STORE18.
  */
 import type { Batch, BatchOutcome } from '../cluster.ts'
-import { type Command, mayRepeat, type Rejected } from '../machine/index.ts'
+import { type Command, type Lane, laneOf, mayRepeat, type Rejected } from '../machine/index.ts'
 import {
   batchBytesMax,
   batchCommandsMax,
@@ -24,11 +24,13 @@ export class WrittenBatch implements Batch {
   settle: (outcome: BatchOutcome) => void = () => undefined
   /** Its only command, where that is one that may not be repeated. */
   readonly alone: Command | undefined
+  readonly lane: Lane
   #commands: Uint8Array[] = []
   #count = 0
   #byteLength = batchHeaderBytes
 
-  constructor(alone: Command | undefined) {
+  constructor(alone: Command | undefined, lane: Lane) {
+    this.lane = lane
     this.alone = alone
     this.outcome = new Promise((resolve) => {
       this.settle = resolve
@@ -53,7 +55,7 @@ export class WrittenBatch implements Batch {
   written(): CommandBatch {
     const bytes = batchOf(this.#commands)
     this.#commands = []
-    return { count: this.#count, bytes, ageMs: 0, alone: this.alone }
+    return { count: this.#count, bytes, ageMs: 0, alone: this.alone, lane: this.lane }
   }
 }
 
@@ -68,6 +70,7 @@ interface BatchLimits {
 export class BatchWriter {
   readonly #limits: BatchLimits
   #batches: WrittenBatch[] = []
+  #lastByLane: WrittenBatch[] = []
   #count = 0
   #byteLength = 0
 
@@ -86,16 +89,21 @@ export class BatchWriter {
   }
 
   /**
-   * Adds a command to the last batch, or to a new one, unless there are more commands or bytes of them than `room` has.
+   * Adds a command to the last batch of its lane, or to a new one, unless there are more commands or bytes of them than `room` has.
    * So many `followers`, small ones that may be repeated, are sure to find a place in the same batch.
    */
-  add(command: Command, room: BatchLimits, followers = 0): WrittenBatch | Rejected | 'overloaded' {
+  add(
+    command: Command,
+    room: BatchLimits,
+    followers = 0,
+    lane = laneOf(command),
+  ): WrittenBatch | Rejected | 'overloaded' {
     if (this.#count + followers >= room.commandsMax) return 'overloaded'
     const bytes = encodeForLog(command)
     if ('ok' in bytes) return bytes
     const bytesAhead = bytes.length + followers * followerBytesMax
     if (this.#byteLength + bytesAhead > room.bytesMax) return 'overloaded'
-    const batch = this.#batchFor(command, 1 + followers, bytesAhead)
+    const batch = this.#batchFor(command, lane, 1 + followers, bytesAhead)
     batch.push(bytes)
     this.#count += 1
     this.#byteLength += bytes.length
@@ -107,16 +115,18 @@ export class BatchWriter {
     const batches = this.#batches
     if (batches.length === 0) return batches
     this.#batches = []
+    this.#lastByLane = []
     this.#count = 0
     this.#byteLength = 0
     return batches
   }
 
-  #batchFor(command: Command, commands: number, bytes: number): WrittenBatch {
-    const last = this.#batches.at(-1)
+  #batchFor(command: Command, lane: Lane, commands: number, bytes: number): WrittenBatch {
+    const last = this.#lastByLane[lane]
     const isAlone = !mayRepeat(command)
     if (last !== undefined && !isAlone && this.#hasSpace(last, commands, bytes)) return last
-    const next = new WrittenBatch(isAlone ? command : undefined)
+    const next = new WrittenBatch(isAlone ? command : undefined, lane)
+    this.#lastByLane[lane] = next
     this.#batches.push(next)
     return next
   }

@@ -4,20 +4,24 @@
  *   batch   | 0xdc | count, 2 bytes | command | command | …
  *   entry   | 0x93 | version | stamp | 0xdd | count of all, 4 bytes | the commands of each batch, as they came |
  *           | 0x94 | … the same, and after it the ages of the batches that were sent again                      |
+ *           | 0x95 | … the same, and last its lane and the cuts in it                                          |
  *
  * Both are MessagePack: a batch is a list of commands, an entry the tuple of machine/commands.ts. Writing batches is left
  * to batch-writer.ts, the check of each command to command-bytes.ts, and how many batches make an entry to leading.ts.
  *
- * Invariant: a batch goes into one entry, whole, or into none, and its commands are not written again; one that not every
+ * Invariant: a batch goes into one entry, whole, or into none, and its commands are not encoded again; one that not every
  * replica can apply has its refusal in its place. Source: docs/spec.md LINK15, STORE10, STORE18, COMPAT7, COMPAT8;
  * docs/design.md "Life of a bid".
  */
 import { corrupt } from '../../wire/codec.ts'
 import {
+  type Bounded,
   type Command,
   encodeCommand,
   entryAges,
+  entryBounded,
   entryVersion,
+  type Lane,
   mayRepeat,
   refusalOf,
   refusalOfNewer,
@@ -33,6 +37,7 @@ export const batchBytesMax = 1024 * 1024
 /** Before the commands. */
 export const batchHeaderBytes = 3
 const entryHeaderBytes = 16
+const noAges = new Uint8Array([0x90])
 
 export interface CommandBatch {
   readonly count: number
@@ -41,6 +46,7 @@ export interface CommandBatch {
   readonly ageMs: number
   /** Its only command, where that is one that may not be repeated. */
   readonly alone: Command | undefined
+  readonly lane: Lane
 }
 
 /**
@@ -51,6 +57,7 @@ export function readBatch(
   bytes: Uint8Array,
   ageMs: number,
   admits: (command: Command) => boolean,
+  lane: Lane = 0,
 ): CommandBatch {
   const count = bytes[0] === 0xdc ? (bytes[1] as number) * 256 + (bytes[2] as number) : 0
   if (!(count >= 1 && count <= batchCommandsMax))
@@ -84,21 +91,33 @@ export function readBatch(
   }
   if (end !== bytes.length) corrupt(`a batch whose ${count} commands end at ${end} of ${bytes.length} bytes`)
   const admitted = parts.length === 0 ? bytes : joined([...parts, bytes.subarray(keptFrom)])
-  return { count, bytes: admitted, ageMs, alone }
+  return { count, bytes: admitted, ageMs, alone, lane }
 }
 
 /** The bytes of a batch of these commands. */
 export function batchOf(commands: readonly Uint8Array[]): Uint8Array {
-  const count = commands.length
-  return joined([new Uint8Array([0xdc, count >> 8, count & 0xff]), ...commands])
+  return joined([headerOf(commands.length), ...commands])
 }
 
+/** The bytes of a batch without its first `count` commands, of which it has more. */
+export function batchAfter(bytes: Uint8Array, count: number): Uint8Array {
+  const left = (bytes[1] as number) * 256 + (bytes[2] as number) - count
+  let from = batchHeaderBytes
+  for (let place = 0; place < count; place++) from = commandAt(bytes, from).end
+  return joined([headerOf(left), bytes.subarray(from)])
+}
+
+const headerOf = (count: number): Uint8Array => new Uint8Array([0xdc, count >> 8, count & 0xff])
+
 /** The data of an entry with the commands of these batches, in order. */
-export function entryOf(atMs: number, batches: readonly CommandBatch[]): Uint8Array {
+export function entryOf(atMs: number, batches: readonly CommandBatch[], bounded?: Bounded): Uint8Array {
   const ages = agesOf(batches)
+  const tail: Uint8Array[] = []
+  if (ages !== undefined || bounded !== undefined) tail.push(ages ?? noAges)
+  if (bounded !== undefined) tail.push(packTogether(entryBounded.encode(bounded)))
   const header = new Uint8Array(entryHeaderBytes)
   const view = new DataView(header.buffer)
-  view.setUint8(0, ages === undefined ? 0x93 : 0x94)
+  view.setUint8(0, 0x93 + tail.length)
   view.setUint8(1, entryVersion)
   view.setUint8(2, 0xcb)
   view.setFloat64(3, atMs)
@@ -107,8 +126,7 @@ export function entryOf(atMs: number, batches: readonly CommandBatch[]): Uint8Ar
     12,
     batches.reduce((sum, { count }) => sum + count, 0),
   )
-  const parts = [header, ...batches.map(({ bytes }) => bytes.subarray(batchHeaderBytes))]
-  return joined(ages === undefined ? parts : [...parts, ages])
+  return joined([header, ...batches.map(({ bytes }) => bytes.subarray(batchHeaderBytes)), ...tail])
 }
 
 /** `undefined` where all were sent for the first time. */

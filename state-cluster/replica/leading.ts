@@ -9,7 +9,7 @@
  * leader's own: the features of a new group, the opening of its ledger, or the timeline of a house that was restored or recovered. The replica has
  * the turns and what is committed, batch-writer.ts and command-batch.ts the bytes, pending-commands.ts who waits,
  * stamp-clock.ts the time.
- * Source: docs/spec.md STORE10 to STORE12, STORE14, STORE18, TIME1, TIME2, TIMELINE3, HOUSE3, COMPAT8.
+ * Source: docs/spec.md STORE10 to STORE12, STORE14, STORE18, ENTRY6, ENTRY8, TIME1, TIME2, TIMELINE3, HOUSE3, COMPAT8.
  */
 
 import type { Clock } from '../../runtime/clock.ts'
@@ -22,6 +22,8 @@ import {
   entryVersion,
   featureNumberOf,
   isApplicable,
+  type Lane,
+  laneOf,
   type Reply,
   refusalOf,
   stampMsMax,
@@ -31,12 +33,13 @@ import type { RawNode } from '../raft/index.ts'
 import { pack } from '../storage/pack.ts'
 import type { AppliedState } from './applied-state.ts'
 import { BatchWriter } from './batch-writer.ts'
-import { batchBytesMax, batchCommandsMax, type CommandBatch, entryOf } from './command-batch.ts'
+import { batchAfter, batchBytesMax, batchCommandsMax, type CommandBatch, entryOf } from './command-batch.ts'
 import { type PendingBatch, PendingCommands } from './pending-commands.ts'
 import type { ReplicaSettings } from './settings.ts'
 import type { StampClock } from './stamp-clock.ts'
 
-interface Waiting extends CommandBatch, PendingBatch<Reply> {}
+/** `untilMs`: `untilTick` by the monotonic clock. */
+type Waiting = CommandBatch & PendingBatch<Reply> & { readonly untilMs: number }
 
 export interface LeadingOptions {
   readonly raft: RawNode
@@ -70,6 +73,8 @@ export class Leading {
   /** The first entry of this leader's term; when it is applied, so is all that was before. */
   #leadsFrom: number | undefined
   #lastStampMs = 0
+  /** Of the last entry: the lanes take turns. */
+  #lastLane: Lane = 0
   /** The entry by which this leader shifts house time: a stamp made before it is applied would not fit after it. */
   #shiftIndex = 0
   /** The entry by which this leader begins the group or its timeline. */
@@ -82,7 +87,7 @@ export class Leading {
   constructor(options: LeadingOptions) {
     this.#options = options
     const { commandsPerEntryMax, entryBytesMax } = options.settings
-    this.pending = new PendingCommands(options.settings)
+    this.pending = new PendingCommands(options.settings, restOf)
     this.#writer = new BatchWriter({
       commandsMax: Math.min(batchCommandsMax, commandsPerEntryMax),
       bytesMax: Math.min(batchBytesMax, entryBytesMax),
@@ -109,13 +114,13 @@ export class Leading {
   }
 
   /** Adds a command of this process to the batch of this turn. */
-  add(command: Command, followers: number): Added {
+  add(command: Command, followers: number, lane = laneOf(command)): Added {
     if (!this.isLeader) return 'unavailable'
     const isApplicable = this.#isApplicable(command)
     if (!isApplicable && !this.isReady) return 'unavailable'
     const { commandsLeft, bytesLeft } = this.pending
     const room = { commandsMax: commandsLeft, bytesMax: bytesLeft }
-    return this.#writer.add(isApplicable ? command : refusalOf(command), room, followers)
+    return this.#writer.add(isApplicable ? command : refusalOf(command), room, followers, lane)
   }
 
   /** Whether a command of another process may enter the log, and not its refusal. See `LinkBackend`. */
@@ -169,7 +174,17 @@ export class Leading {
   #queue(batch: CommandBatch, settle: (outcome: BatchOutcome) => void): void {
     const { proposalTimeoutMs, tickMs } = this.#options.settings
     const untilTick = this.#tick + Math.ceil(proposalTimeoutMs / tickMs)
-    this.pending.add({ ...batch, byteLength: batch.bytes.length, untilTick, settle })
+    const untilMs = this.#options.clock.monotonicMs() + proposalTimeoutMs
+    this.pending.add({ ...batch, byteLength: batch.bytes.length, untilTick, untilMs, settle })
+  }
+
+  /** See `PendingCommands.applied`. */
+  applied(index: number, term: number, replies: readonly Reply[], isCut = false): void {
+    this.pending.applied(index, term, replies, isCut)
+    if (!isCut) return
+    // Long turns make ticks slow, and a command that goes from entry to entry would outlive the age that it gives.
+    const nowMs = this.#options.clock.monotonicMs()
+    this.pending.dropQueued(({ untilMs }) => untilMs <= nowMs)
   }
 
   /** Raft may have another role than before. */
@@ -208,13 +223,20 @@ export class Leading {
     if (!this.knowsTime || !this.#hasTime()) return
     this.#begin()
     if (!this.isReady) return
+    const { group } = this.#options.applied().state
+    // Older replicas cannot read an entry that says its lane.
+    const hasLanes = group.has('bounded_entries')
     while (pending.queued.length > 0 && pending.inFlightEntriesOf(raft.term) < settings.entriesInFlightMax) {
-      const batches = firstEntryOf(pending.queued, settings)
+      if (hasLanes) pending.prefer(1 - this.#lastLane)
+      const { lane } = pending.queued[0] as Waiting
+      const batches = firstEntryOf(pending.queued, settings, hasLanes ? lane : undefined)
       const isShift = isShiftClock(batches[0])
       if (this.#isShifting || (isShift && pending.inFlightEntriesOf(raft.term) > 0)) return
       const atMs = this.#stampMs()
+      const bounded = hasLanes ? { lane, cuts: group.cutsIn(lane) } : undefined
       // Dropped while leadership is handed over, or while too much is uncommitted: it stays queued.
-      if (raft.propose(entryOf(atMs, batches)) !== null) return
+      if (raft.propose(entryOf(atMs, batches, bounded)) !== null) return
+      this.#lastLane = lane
       this.#lastStampMs = isShift ? 0 : atMs
       if (isShift) this.#shiftIndex = raft.lastIndex
       pending.proposed(batches.length, raft.lastIndex, raft.term)
@@ -297,20 +319,27 @@ export class Leading {
   }
 }
 
+function restOf(batch: Waiting, count: number): Waiting {
+  const bytes = batchAfter(batch.bytes, count)
+  return { ...batch, count: batch.count - count, bytes, byteLength: bytes.length }
+}
+
 const isShiftClock = (batch: CommandBatch | undefined): boolean => batch?.alone?.type === 'shift_clock'
 
 /**
- * The first batches, as many as fit one entry: one at least. A command that shifts house time has an entry of its own,
+ * The first batches, as many as fit one entry and are of its lane, if it has one: one at least. A command that shifts house time has an entry of its own,
  * because the entries before and after it are stamped by different times.
  */
 function firstEntryOf(
   queued: readonly Waiting[],
   { commandsPerEntryMax, entryBytesMax }: ReplicaSettings,
+  lane: Lane | undefined,
 ): readonly Waiting[] {
   let taken = 0
   let commands = 0
   let bytes = 0
   for (const batch of queued) {
+    if (lane !== undefined && batch.lane !== lane) break
     commands += batch.count
     bytes += batch.byteLength
     const fits = commands <= commandsPerEntryMax && bytes <= entryBytesMax && !isShiftClock(batch)

@@ -9,6 +9,13 @@ type Fate = { answer?: number | string | readonly number[] | undefined }
 
 type Pending = PendingCommands<PendingBatch<number>, number>
 
+/** A command takes a byte. */
+const restOf = (batch: PendingBatch<number>, count: number): PendingBatch<number> => ({
+  ...batch,
+  count: batch.count - count,
+  byteLength: batch.byteLength - count,
+})
+
 /** Asks for space first, as leading.ts does. */
 function add(pending: Pending, byteLength: number, untilTick = 10, count = 1): Fate {
   const fate: Fate = {}
@@ -22,8 +29,46 @@ function add(pending: Pending, byteLength: number, untilTick = 10, count = 1): F
 }
 
 describe('pending commands', () => {
+  it('ENTRY6: a cut queues again what is in flight in its lane, also where nobody waits for the entry itself', () => {
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
+    const late = add(pending, 3, 1, 3)
+    pending.proposed(1, 5, 1)
+    const passed = add(pending, 2, 10, 2)
+    pending.proposed(1, 6, 1)
+    pending.add({ count: 1, byteLength: 1, lane: 1, untilTick: 10, settle: () => undefined })
+    pending.proposed(1, 7, 1)
+    pending.expire(1)
+    pending.applied(5, 1, [1], true)
+    expect([late.answer, pending.queuedCommands, pending.inFlightCommands]).toEqual(['unknown', 2, 1])
+    pending.proposed(1, 8, 1)
+    pending.applied(6, 1, [])
+    pending.applied(7, 1, [2])
+    pending.applied(8, 1, [3], true)
+    pending.proposed(1, 9, 1)
+    pending.applied(9, 1, [4])
+    expect([passed.answer, pending.commandsLeft, pending.bytesLeft]).toEqual([[3, 4], 20, 100])
+  })
+
+  it('ENTRY6: the rest of a batch that finds no entry in time makes all of it unknown', () => {
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
+    const fate = add(pending, 3, 1, 3)
+    pending.proposed(1, 5, 1)
+    pending.applied(5, 1, [1], true)
+    pending.expire(1)
+    expect([fate.answer, pending.unknownCount, pending.bytesLeft]).toEqual(['unknown', 3, 100])
+  })
+
+  it('ENTRY5: an entry that ran nothing, after a cut within a snapshot, was not proposed', () => {
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
+    const fate = add(pending, 1)
+    pending.proposed(1, 6, 1)
+    pending.skipTo(5, 1)
+    pending.applied(6, 1, [])
+    expect([fate.answer, pending.commandsLeft]).toEqual(['unavailable', 20])
+  })
+
   it('STORE11: commands in flight count in bytes until they are answered', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const first = add(pending, 60)
     pending.proposed(1, 5, 1)
     const second = add(pending, 40)
@@ -41,7 +86,7 @@ describe('pending commands', () => {
   })
 
   it('STORE11: it counts what is queued, in flight, in flight in a term, and unknown', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const counts = (term: number): readonly number[] => [
       pending.queuedCommands,
       pending.inFlightCommands,
@@ -71,10 +116,13 @@ describe('pending commands', () => {
   })
 
   it('STORE11: what is in flight counts against the bound on commands', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>({
-      commandsMax: 3,
-      commandBytesMax: 100,
-    })
+    const pending = new PendingCommands<PendingBatch<number>, number>(
+      {
+        commandsMax: 3,
+        commandBytesMax: 100,
+      },
+      restOf,
+    )
     const fates = [add(pending, 1), add(pending, 1)]
     pending.proposed(2, 1, 1)
     fates.push(add(pending, 1), add(pending, 1))
@@ -82,7 +130,7 @@ describe('pending commands', () => {
   })
 
   it('STORE10: proposals that do not rise by term and index end the replica', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     for (let at = 0; at < 3; at++) add(pending, 1)
     pending.proposed(1, 5, 1)
     pending.proposed(1, 6, 1)
@@ -91,7 +139,7 @@ describe('pending commands', () => {
   })
 
   it('STORE10: an entry settles by its own term and index', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const [first, second, third] = [add(pending, 1), add(pending, 1), add(pending, 1)]
     pending.proposed(1, 5, 1)
     pending.proposed(1, 6, 1)
@@ -106,7 +154,7 @@ describe('pending commands', () => {
   })
 
   it('STORE10: each batch of an entry gets the replies to its own commands', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const counts = [2, 1, 3, 4]
     const fates = counts.map((count) => add(pending, 10, 10, count))
     expect([pending.queuedCommands, pending.commandsLeft, pending.bytesLeft]).toEqual([10, 10, 60])
@@ -121,7 +169,7 @@ describe('pending commands', () => {
   })
 
   it('STORE10: an entry of a later term at the same index settles its own, and the earlier is not proposed', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const [earlier, own] = [add(pending, 1), add(pending, 1)]
     pending.proposed(1, 6, 1)
     pending.proposed(1, 6, 2)
@@ -130,7 +178,7 @@ describe('pending commands', () => {
   })
 
   it('STORE10: a snapshot settles what it covers, by index and by term', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const [covered, later] = [add(pending, 1), add(pending, 1)]
     pending.proposed(1, 5, 2)
     pending.proposed(1, 6, 2)
@@ -141,10 +189,13 @@ describe('pending commands', () => {
   })
 
   it('STORE11: time runs out at its tick, queued or in flight, and bounds count up to the last one', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>({
-      commandsMax: 2,
-      commandBytesMax: 100,
-    })
+    const pending = new PendingCommands<PendingBatch<number>, number>(
+      {
+        commandsMax: 2,
+        commandBytesMax: 100,
+      },
+      restOf,
+    )
     const [early, late] = [add(pending, 50, 3), add(pending, 50, 4)]
     const refused = add(pending, 0, 4)
     expect(refused.answer).toBe('overloaded')
@@ -166,7 +217,7 @@ describe('pending commands', () => {
   })
 
   it('STORE10: where the replica ends, what was queued gets its reason and what was in flight is unknown', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const inFlight = add(pending, 1)
     pending.proposed(1, 1, 1)
     const queued = add(pending, 1)
@@ -176,7 +227,7 @@ describe('pending commands', () => {
   })
 
   it('STORE10: where the replica leads no more, what was queued is unavailable at once, and the rest waits', () => {
-    const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+    const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
     const [proposed, queued, last] = [add(pending, 1), add(pending, 2), add(pending, 3)]
     pending.proposed(1, 5, 1)
     pending.dropQueued()
@@ -198,7 +249,7 @@ describe('pending commands', () => {
     )
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-        const pending = new PendingCommands<PendingBatch<number>, number>(limits)
+        const pending = new PendingCommands<PendingBatch<number>, number>(limits, restOf)
         const waiting: { fate: Fate; bytes: number; count: number }[] = []
         let tick = 0
         let index = 1

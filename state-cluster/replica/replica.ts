@@ -20,6 +20,7 @@ import {
   deadlinesOf,
   fedPartOf,
   knownFeatures,
+  type Lane,
   type Reply,
 } from '../machine/index.ts'
 import { clockBoundMs, ownWallClock, type WallClocks } from '../peers/peer-clocks.ts'
@@ -293,10 +294,10 @@ export class Replica {
   }
 
   /** Proposes a command of this process, with the others of this turn. */
-  add(command: Command, followers = 0): Added {
+  add(command: Command, followers = 0, lane?: Lane): Added {
     if (this.#end) return this.#end.code
     this.#deferTurn()
-    return this.#leading.add(command, followers)
+    return this.#leading.add(command, followers, lane)
   }
 
   /** Resolves with the reply when the command is committed and applied. Rejects with ClusterError. */
@@ -765,15 +766,24 @@ export class Replica {
 
   // ── Applying ─────────────────────────────────────────────────────────────────────────────────────────
 
-  /** MsgStorageApply: all of its entries, then its responses, then what they brought is reported. */
+  /**
+   * MsgStorageApply: its entries, then its responses, then what they brought is reported. Few bytes can be much work, so the
+   * entries after as many events as one entry may make wait for the next turn.
+   */
   #applyBatch(message: Message): void {
     const { isReady: wasReady, knowsTime: knewTime } = this.#leading
+    const { group, limits } = this.#applied.state
+    const { cuts, eventsMade } = group
+    let count = 0
     for (const entry of message.entries) {
       this.#applyEntry(entry)
       this.#noteHash(entry)
+      count++
+      if (group.cuts !== cuts || group.eventsMade - eventsMade >= limits.workPerEntryMax) break
     }
     this.#feed.applied(this.#applied.appliedIndex)
-    this.#deliver(message.responses)
+    if (count === message.entries.length) this.#deliver(message.responses)
+    else this.#applyQueue.unshift({ ...message, entries: message.entries.slice(count) })
     const done = this.#applied.appliedIndex
     if (done <= this.#replayUpTo) this.#onProgress?.({ phase: 'entries', done, total: this.#replayUpTo })
     if (!knewTime && this.#leading.knowsTime) this.#checkClock()
@@ -788,27 +798,28 @@ export class Replica {
     if (entry.type !== 'EntryNormal') {
       const { beside, confState } = this.#members.apply(entry)
       this.#checkpointing.want()
-      if (beside === undefined) {
-        this.#applied.pass(entry, confState)
-        this.#leading.pending.applied(index, term, [])
-      } else this.#report(entry, this.#applied.applyBeside(entry, confState, beside), [])
+      if (beside === undefined) this.#applied.pass(entry, confState)
+      else this.#report(entry, this.#applied.applyBeside(entry, confState, beside))
+      this.#leading.applied(index, term, [])
       return
     }
     if (entry.data.length === 0) {
       this.#applied.pass(entry)
-      this.#leading.pending.applied(index, term, [])
+      this.#leading.applied(index, term, [])
       this.#members.passed(entry)
       return
     }
+    const { group } = this.#applied.state
+    const { cuts } = group
     const applied = this.#applied.apply(entry)
-    this.#report(entry, applied, applied.replies)
+    this.#leading.applied(index, term, applied.replies, group.cuts !== cuts)
+    this.#report(entry, applied)
   }
 
-  /** Settles the commands of an entry, and gives the feed what came of it. */
-  #report({ index, term }: Entry, applied: Applied, replies: readonly Reply[]): void {
+  /** Gives the feed what came of an entry. */
+  #report({ index }: Entry, applied: Applied): void {
     const { events: all, firstPosition, outboxCount, gained, traces } = applied
     this.#stampClock.applied(this.#applied.state.group.lastAtMs)
-    this.#leading.pending.applied(index, term, replies)
     if (traces.length > 0) {
       const { isLeader } = this.#leading
       const atMs = this.#applied.state.group.lastAtMs

@@ -30,7 +30,7 @@ import {
   replyOf,
 } from '../../cluster.ts'
 import { groupOf, groupsOfRead } from '../../groups.ts'
-import type { Command, Read, Reply } from '../../machine/index.ts'
+import type { Command, Lane, Read, Reply } from '../../machine/index.ts'
 import type { LeaderView } from '../../replica/feed.ts'
 import type { ChangeOutcome, MemberChange } from '../../replica/membership.ts'
 import type { Member } from '../backend.ts'
@@ -216,8 +216,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     return groupOf(auctionId, this.groups.length)
   }
 
-  add(groupId: GroupId, command: Command, followers = 0): Added {
-    return this.#proposals.add(groupId, command, followers)
+  add(groupId: GroupId, command: Command, followers = 0, lane?: Lane): Added {
+    return this.#proposals.add(groupId, command, followers, lane)
   }
 
   propose(groupId: GroupId, command: Command): Promise<Reply> {

@@ -19,7 +19,7 @@ import { TransportError } from '../../../wire/errors.ts'
 import type { Timing } from '../../../wire/timing.ts'
 import { understood } from '../../../wire/tuples.ts'
 import type { Added, BatchOutcome } from '../../cluster.ts'
-import type { Command } from '../../machine/index.ts'
+import type { Command, Lane } from '../../machine/index.ts'
 import { BatchWriter } from '../../replica/batch-writer.ts'
 import { batchBytesMax, batchCommandsMax, type CommandBatch } from '../../replica/command-batch.ts'
 import { encodeRequest, type Failure, proposeAnswer, type ReplyBody } from '../wire.ts'
@@ -68,7 +68,7 @@ interface Pending extends CommandBatch {
 }
 
 /** The batches of one group. */
-interface Lane {
+interface GroupQueue {
   readonly groupId: GroupId
   /** The commands of this turn. */
   readonly writer: BatchWriter
@@ -85,7 +85,7 @@ interface Lane {
 }
 
 interface Attempt {
-  readonly lane: Lane
+  readonly queue: GroupQueue
   readonly node: NodeLink
   readonly term: number
   readonly sentMs: number
@@ -102,7 +102,7 @@ export class RetryQueue {
   readonly #noteIndex: (groupId: GroupId, index: number) => void
   readonly #count: CountLink
   readonly #pauses: PauseWatch
-  readonly #lanes = new Map<GroupId, Lane>()
+  readonly #queues = new Map<GroupId, GroupQueue>()
   /** In order of deadline. */
   readonly #pending = new Set<Pending>()
   /** In order of sending. */
@@ -127,21 +127,21 @@ export class RetryQueue {
   /** Commands without an outcome. */
   get count(): number {
     let count = this.#commands
-    for (const { writer } of this.#lanes.values()) count += writer.count
+    for (const { writer } of this.#queues.values()) count += writer.count
     return count
   }
 
   /** Adds a command to the batch that this turn sends to the group's leader. */
-  add(groupId: GroupId, command: Command, followers = 0): Added {
+  add(groupId: GroupId, command: Command, followers = 0, lane?: Lane): Added {
     if (this.#closed) return 'stopped'
-    const lane = this.#laneOf(groupId)
-    const { writer } = lane
+    const queue = this.#queueOf(groupId)
+    const { writer } = queue
     // Once a turn is often enough.
-    if (writer.count === 0 && this.#isLeaderless(lane)) return 'unavailable'
+    if (writer.count === 0 && this.#isLeaderless(queue)) return 'unavailable'
     const { commandsMax, commandBytesMax } = this.#limits
     this.flushSoon()
     const room = { commandsMax: commandsMax - this.#commands, bytesMax: commandBytesMax - this.#bytes }
-    return writer.add(command, room, followers)
+    return writer.add(command, room, followers, lane)
   }
 
   /** After this turn, sends the batches of groups with a known leader. */
@@ -150,45 +150,45 @@ export class RetryQueue {
     this.#flushAwaited = true
     this.#timing.afterTurn(() => {
       this.#flushAwaited = false
-      for (const lane of this.#lanes.values()) this.#flush(lane)
+      for (const queue of this.#queues.values()) this.#flush(queue)
     })
   }
 
   /** Open attempts at another node are repeated at the new leader, if there is one and they may be repeated. */
   leaderChanged(groupId: GroupId): void {
     const leader = this.#leaders.of(groupId)
-    const lane = this.#laneOf(groupId)
+    const queue = this.#queueOf(groupId)
     // Notes since when there is none, too.
-    this.#isLeaderless(lane)
+    this.#isLeaderless(queue)
     if (leader === undefined) return
     const term = this.#leaders.termOf(groupId)
-    if (term !== lane.term) lane.pace.open()
-    lane.term = term
+    if (term !== queue.term) queue.pace.open()
+    queue.term = term
     for (const attempt of this.#attempts) {
-      if (attempt.lane === lane && attempt.node !== leader) this.#giveUp(attempt)
+      if (attempt.queue === queue && attempt.node !== leader) this.#giveUp(attempt)
     }
     this.flushSoon()
   }
 
   close(): void {
     this.#closed = true
-    for (const lane of this.#lanes.values()) {
-      lane.pace.open()
-      this.#endBatches(lane)
+    for (const queue of this.#queues.values()) {
+      queue.pace.open()
+      this.#endBatches(queue)
     }
     for (const pending of this.#pending) {
       this.#settle(pending, pending.isUncertain || pending.attempt !== undefined ? 'unknown' : 'stopped')
     }
     this.#cancelSweep?.()
     this.#pauses.close()
-    this.#lanes.clear()
+    this.#queues.clear()
     this.#attempts.clear()
   }
 
-  #laneOf(groupId: GroupId): Lane {
-    let lane = this.#lanes.get(groupId)
-    if (lane === undefined) {
-      lane = {
+  #queueOf(groupId: GroupId): GroupQueue {
+    let queue = this.#queues.get(groupId)
+    if (queue === undefined) {
+      queue = {
         groupId,
         writer: new BatchWriter(),
         fresh: [],
@@ -198,25 +198,25 @@ export class RetryQueue {
         term: 0,
         leaderlessSinceMs: undefined,
       }
-      this.#lanes.set(groupId, lane)
+      this.#queues.set(groupId, queue)
     }
-    return lane
+    return queue
   }
 
   /** Whether a group has had no leader for longer than an election takes: its majority is away. */
-  #isLeaderless(lane: Lane): boolean {
-    if (this.#leaders.of(lane.groupId) !== undefined) {
-      lane.leaderlessSinceMs = undefined
+  #isLeaderless(queue: GroupQueue): boolean {
+    if (this.#leaders.of(queue.groupId) !== undefined) {
+      queue.leaderlessSinceMs = undefined
       return false
     }
     const nowMs = this.#timing.clock.monotonicMs()
-    lane.leaderlessSinceMs ??= nowMs
-    return nowMs - lane.leaderlessSinceMs >= this.#limits.leaderlessMs
+    queue.leaderlessSinceMs ??= nowMs
+    return nowMs - queue.leaderlessSinceMs >= this.#limits.leaderlessMs
   }
 
   /** The turn is over: what was added in it waits to be sent. */
-  #endBatches(lane: Lane): void {
-    for (const written of lane.writer.take()) {
+  #endBatches(queue: GroupQueue): void {
+    for (const written of queue.writer.take()) {
       const proposedMs = this.#timing.clock.monotonicMs()
       const batch = written.written()
       const pending: Pending = {
@@ -233,49 +233,53 @@ export class RetryQueue {
       this.#pending.add(pending)
       this.#commands += batch.count
       this.#bytes += batch.bytes.length
-      lane.fresh.push(pending)
+      queue.fresh.push(pending)
     }
     if (this.#pending.size > 0) this.#sweepLater()
   }
 
-  #flush(lane: Lane): void {
-    this.#endBatches(lane)
-    const node = this.#leaders.of(lane.groupId)
+  #flush(queue: GroupQueue): void {
+    this.#endBatches(queue)
+    const node = this.#leaders.of(queue.groupId)
     if (node === undefined) return
-    if (node !== lane.node) lane.pace.open()
-    lane.node = node
-    if (lane.pace.isOpen || lane.pace.mayTry) lane.repeats.sort((a, b) => a.order - b.order)
-    if (lane.pace.isOpen) this.#sendAll(lane, lane.repeats, node)
-    this.#sendAll(lane, lane.fresh, node)
-    if (!lane.pace.isOpen) this.#repeat(lane, node)
+    if (node !== queue.node) queue.pace.open()
+    queue.node = node
+    if (queue.pace.isOpen || queue.pace.mayTry) queue.repeats.sort((a, b) => a.order - b.order)
+    if (queue.pace.isOpen) this.#sendAll(queue, queue.repeats, node)
+    this.#sendAll(queue, queue.fresh, node)
+    if (!queue.pace.isOpen) this.#repeat(queue, node)
   }
 
-  #sendAll(lane: Lane, queue: Pending[], node: NodeLink): void {
-    while (queue.length > 0) {
-      const [taken, batches] = nextRequest(queue)
-      if (batches.length > 0 && this.#send(lane, node, batches) === undefined) return
-      queue.splice(0, taken)
+  #sendAll(queue: GroupQueue, waiting: Pending[], node: NodeLink): void {
+    while (waiting.length > 0) {
+      const [taken, batches] = nextRequest(waiting)
+      if (batches.length > 0 && this.#send(queue, node, batches) === undefined) return
+      waiting.splice(0, taken)
     }
   }
 
   /** Sends one request to a leader in trouble, if the pace allows it. */
-  #repeat(lane: Lane, node: NodeLink): void {
-    if (!lane.pace.mayTry) return
-    const [taken, batches] = nextRequest(lane.repeats)
+  #repeat(queue: GroupQueue, node: NodeLink): void {
+    if (!queue.pace.mayTry) return
+    const [taken, batches] = nextRequest(queue.repeats)
     if (batches.length > 0) {
-      const attempt = this.#send(lane, node, batches)
+      const attempt = this.#send(queue, node, batches)
       if (attempt === undefined) return
-      lane.pace.tries(attempt)
-    } else lane.pace.open()
-    lane.repeats.splice(0, taken)
+      queue.pace.tries(attempt)
+    } else queue.pace.open()
+    queue.repeats.splice(0, taken)
   }
 
   /** `undefined`: the node has no room. */
-  #send(lane: Lane, node: NodeLink, batches: readonly Pending[]): Attempt | undefined {
-    const { groupId, term } = lane
+  #send(queue: GroupQueue, node: NodeLink, batches: readonly Pending[]): Attempt | undefined {
+    const { groupId, term } = queue
     const sentMs = this.#timing.clock.monotonicMs()
-    const attempt: Attempt = { lane, node, term, sentMs, batches }
-    const sent = batches.map((pending) => ({ ageMs: ageOf(pending, sentMs), bytes: pending.bytes }))
+    const attempt: Attempt = { queue, node, term, sentMs, batches }
+    const sent = batches.map((pending) => ({
+      ageMs: ageOf(pending, sentMs),
+      bytes: pending.bytes,
+      ...(pending.lane !== 0 && { lane: pending.lane }),
+    }))
     const taken = node.request(
       (id) => encodeRequest({ type: 'propose', id, groupId, batches: sent }),
       (outcome) => this.#answered(attempt, outcome),
@@ -287,16 +291,16 @@ export class RetryQueue {
   }
 
   #answered(attempt: Attempt, outcome: ReplyBody | TransportError): void {
-    const { lane, node, batches } = attempt
+    const { queue, node, batches } = attempt
     if (outcome instanceof TransportError) {
       this.#lost(attempt)
       this.#failed(attempt, batches, 'unknown')
     } else if (outcome.type === 'failed') {
-      if (outcome.leader !== undefined) this.#leaders.set(node, lane.groupId, outcome.leader)
+      if (outcome.leader !== undefined) this.#leaders.set(node, queue.groupId, outcome.leader)
       this.#failed(attempt, batches, outcome.failure)
     } else {
       const { index, outcomes } = understood(() => outcomesOf(batches, outcome.answer))
-      this.#noteIndex(lane.groupId, index)
+      this.#noteIndex(queue.groupId, index)
       for (const [at, pending] of batches.entries()) {
         const replies = outcomes[at] as BatchOutcome | Failure
         if (typeof replies === 'string') this.#failed(attempt, [pending], replies)
@@ -304,8 +308,8 @@ export class RetryQueue {
       }
     }
     this.#attempts.delete(attempt)
-    lane.pace.answered(attempt)
-    if (lane.repeats.length > 0) this.flushSoon()
+    queue.pace.answered(attempt)
+    if (queue.repeats.length > 0) this.flushSoon()
   }
 
   /** The connection ended, perhaps because of these commands, so none of them is sent to a third node. */
@@ -330,10 +334,10 @@ export class RetryQueue {
       else again.push(pending)
     }
     if (again.length === 0 || this.#closed) return
-    const { lane, node, term } = attempt
-    lane.repeats.push(...again)
+    const { queue, node, term } = attempt
+    queue.repeats.push(...again)
     this.#count('repeat', commandsIn(again))
-    if (node === lane.node && term === lane.term) lane.pace.trouble(attempt)
+    if (node === queue.node && term === queue.term) queue.pace.trouble(attempt)
     this.flushSoon()
   }
 
@@ -360,7 +364,7 @@ export class RetryQueue {
       if (pending.deadlineMs > nowMs) break
       this.#settle(pending, pending.isUncertain || pending.attempt !== undefined ? 'unknown' : 'unavailable')
     }
-    for (const lane of this.#lanes.values()) if (this.#isLeaderless(lane)) this.#refuseWaiting(lane)
+    for (const queue of this.#queues.values()) if (this.#isLeaderless(queue)) this.#refuseWaiting(queue)
     if (this.#pending.size < size) this.#forgetSettled()
     for (const attempt of this.#attempts) {
       if (attempt.sentMs + this.#limits.attemptTimeoutMs > nowMs) break
@@ -369,15 +373,15 @@ export class RetryQueue {
   }
 
   /** Refuses what waits and was certainly not proposed; the rest may still be committed, and waits. */
-  #refuseWaiting(lane: Lane): void {
-    for (const pending of [...lane.fresh, ...lane.repeats])
+  #refuseWaiting(queue: GroupQueue): void {
+    for (const pending of [...queue.fresh, ...queue.repeats])
       if (!pending.isUncertain && pending.attempt === undefined) this.#settle(pending, 'unavailable')
   }
 
   #forgetSettled(): void {
-    for (const lane of this.#lanes.values()) {
-      lane.fresh = lane.fresh.filter((pending) => !pending.isSettled)
-      lane.repeats = lane.repeats.filter((pending) => !pending.isSettled)
+    for (const queue of this.#queues.values()) {
+      queue.fresh = queue.fresh.filter((pending) => !pending.isSettled)
+      queue.repeats = queue.repeats.filter((pending) => !pending.isSettled)
     }
   }
 
@@ -415,7 +419,7 @@ function commandsIn(batches: readonly Pending[]): number {
   return batches.reduce((sum, { count }) => sum + count, 0)
 }
 
-/** How many of the first batches fit one request, and which of them are not settled. */
+/** How many of the first batches fit one request, and which of them are not settled. It has one answer, so it has one lane. */
 function nextRequest(queue: readonly Pending[]): [taken: number, batches: Pending[]] {
   const batches: Pending[] = []
   let commands = 0
@@ -425,7 +429,8 @@ function nextRequest(queue: readonly Pending[]): [taken: number, batches: Pendin
     if (!pending.isSettled) {
       commands += pending.count
       bytes += pending.bytes.length
-      if (batches.length > 0 && (commands > batchCommandsMax || bytes > batchBytesMax)) break
+      const fits = commands <= batchCommandsMax && bytes <= batchBytesMax && pending.lane === batches[0]?.lane
+      if (batches.length > 0 && !fits) break
       batches.push(pending)
     }
     taken++

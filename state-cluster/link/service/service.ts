@@ -274,8 +274,8 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
   async #propose(request: Extract<Request, { type: 'propose' }>): Promise<Uint8Array> {
     const { groupId } = request
     const admits = (command: Command): boolean => this.#backend.admits(groupId, command)
-    const batches = request.batches.map(({ ageMs, bytes }) =>
-      understood(() => readBatch(bytes, ageMs, admits)),
+    const batches = request.batches.map(({ ageMs, bytes, lane }) =>
+      understood(() => readBatch(bytes, ageMs, admits, lane)),
     )
     const outcome = await this.#backend.propose(groupId, batches)
     if (outcome.kind === 'not_leader') return encodeFailure(request.id, 'not_leader', outcome)

@@ -231,7 +231,7 @@ export class ProductionNode implements DriverNode {
       log,
       raft,
       writer,
-      pending: new PendingCommands(limits),
+      pending: new PendingCommands(limits, (proposal) => proposal),
       election: new FastElection({ nodeId: this.id, raft, timing, run }),
     }
     this.#isStarting = false

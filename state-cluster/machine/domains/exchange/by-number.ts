@@ -4,12 +4,12 @@
  * It knows the highest number that was used. Most searches are for one of the latest, so they begin at the end. However a
  * trader chooses its numbers, it slows down nobody: a hash table would have let it. Leaves to its user that numbers differ.
  *
- * Invariant: `entries` has the number of each item in the place before it.
+ * Invariant: `entries` has the number of each item in the place before it, and at most as many holes as items.
  * Source: docs/spec.md ORDER1.
  */
 import { fail } from '../../assert.ts'
 
-/** Up to here a loop is quicker than `splice`. `copyWithin` is far slower than both: V8 has no fast path for it. */
+/** An item further from the end leaves a hole: to close it each time makes a mass cancel quadratic. */
 const shiftedMax = 16
 
 interface Numbered {
@@ -20,28 +20,33 @@ export class ByNumber<Item extends Numbered> {
   /** The highest number that was used; 0: none. */
   last = 0
   /** number, item, number, item …: side by side, because a search waits for memory most of its time. */
-  private readonly entries: (number | Item)[] = []
+  private readonly entries: (number | Item | undefined)[] = []
+  private holes = 0
 
   get size(): number {
-    return this.entries.length >> 1
+    return (this.entries.length >> 1) - this.holes
   }
 
   *items(): Generator<Item> {
     const { entries } = this
-    for (let at = 1; at < entries.length; at += 2) yield entries[at] as Item
+    for (let at = 1; at < entries.length; at += 2) if (entries[at] !== undefined) yield entries[at] as Item
   }
 
   find(number: number): Item | undefined {
     const { entries } = this
     const place = this.placeOf(number)
-    return entries[place] === number ? (entries[place + 1] as Item) : undefined
+    return entries[place] === number ? (entries[place + 1] as Item | undefined) : undefined
   }
 
   add(item: Item): void {
     const { entries } = this
     const place = this.placeOf(item.number)
     if (place === entries.length) entries.push(item.number, item)
-    else entries.splice(place, 0, item.number, item)
+    else if (entries[place + 1] === undefined) {
+      entries[place] = item.number
+      entries[place + 1] = item
+      this.holes--
+    } else entries.splice(place, 0, item.number, item)
   }
 
   remove(item: Item): void {
@@ -49,12 +54,26 @@ export class ByNumber<Item extends Numbered> {
     const place = this.placeOf(item.number)
     if (entries[place + 1] !== item) fail('what is removed was there', { number: item.number })
     if (entries.length - place > shiftedMax) {
-      entries.splice(place, 2)
-      return
+      entries[place + 1] = undefined
+      this.holes++
+    } else {
+      for (let at = place + 2; at < entries.length; at++) entries[at - 2] = entries[at]
+      entries.pop()
+      entries.pop()
     }
-    for (let at = place + 2; at < entries.length; at++) entries[at - 2] = entries[at] as number | Item
-    entries.pop()
-    entries.pop()
+    if (this.holes > this.size) this.closeHoles()
+  }
+
+  private closeHoles(): void {
+    const { entries } = this
+    let to = 0
+    for (let at = 0; at < entries.length; at += 2) {
+      if (entries[at + 1] === undefined) continue
+      entries[to++] = entries[at]
+      entries[to++] = entries[at + 1]
+    }
+    entries.length = to
+    this.holes = 0
   }
 
   /** The place of the first entry whose number is not lower. */

@@ -55,12 +55,11 @@ export function endOrders(
   isMeant: (order: Order) => boolean,
 ): number {
   const settlement = new Settlement(context)
-  let count = 0
-  for (const order of account.sortedOrders()) {
-    if (!isMeant(order)) continue
+  context.searched(account.orderCount)
+  const orders = account.sortedOrders(isMeant)
+  for (const order of orders) {
     context.state.changes.touch(order.book)
     end(settlement, order, reason)
-    count++
   }
-  return count
+  return orders.length
 }

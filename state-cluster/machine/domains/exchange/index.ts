@@ -50,7 +50,7 @@ declare module '../../domain.ts' {
 }
 
 /** Of every command. */
-const ofExchange = { feature: () => 'exchange' as const }
+const ofExchange = { feature: () => 'exchange' as const, lane: 1 } as const
 const mayRepeat = { ...ofExchange, mayRepeat: true } as const
 // No command here has a request id, so no refusal is remembered. `quantity_invalid` is that of auctions.
 const mayTurn = false

@@ -30,6 +30,8 @@ export interface Clearing {
   meetingsLeft: number
   /** Whether orders may be there whose time is over. */
   readonly hasExpired: boolean
+  /** So many orders were looked at without a change. */
+  searched(orders: number): void
   /** Neither order has the quantity any more. One that is filled is in no queue. */
   trade(taker: Order, maker: Order, price: number, quantity: number): void
   /** The order rests from now on: in the book, or until its stop price. */
@@ -65,6 +67,7 @@ function refusalOfTaker(book: Book, order: Order, clearing: Clearing): MatchingR
     if (!isTaking || against.count <= clearing.meetingsLeft || meetsFew(order, clearing)) return undefined
   } else if (!isTaking) return 'not_filled'
   const { isWhole, meetings } = survey(book, order, clearing)
+  clearing.searched(meetings)
   if (meetings > clearing.meetingsLeft) return 'limit_exceeded'
   return order.rules.force === 'fok' && !isWhole ? 'not_filled' : undefined
 }

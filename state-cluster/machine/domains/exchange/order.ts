@@ -126,11 +126,12 @@ export class Account extends Stored {
     return this.allOrders().map(({ last }) => last)
   }
 
-  /** In order of time. */
-  sortedOrders(): Order[] {
-    return this.allOrders()
-      .flatMap((orders) => [...orders.items()])
-      .sort((x, y) => x.ordinal - y.ordinal)
+  /** Those that are meant, in order of time. */
+  sortedOrders(isMeant: (order: Order) => boolean = () => true): Order[] {
+    const meant: Order[] = []
+    for (const orders of this.allOrders())
+      for (const order of orders.items()) if (isMeant(order)) meant.push(order)
+    return meant.sort((x, y) => x.ordinal - y.ordinal)
   }
 
   private placeOf(asset: number): number {

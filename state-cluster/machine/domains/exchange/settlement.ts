@@ -31,6 +31,10 @@ export class Settlement implements Clearing {
     return this.context.state.exchange.due.peekDueMs() <= this.atMs
   }
 
+  searched(orders: number): void {
+    this.context.searched(orders)
+  }
+
   /** Takes what the order needs out of what its account has. The caller has checked that it is there. */
   hold(order: Order): void {
     const { account, book, need } = order
