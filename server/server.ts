@@ -45,6 +45,7 @@ import { loadPages, type Pages } from './http/pages.ts'
 import type { SearchLogs } from './http/report-routes.ts'
 import { routes } from './http/routes.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
+import { ReadQueue } from './read-queue.ts'
 import { Revocations } from './revocations.ts'
 import { Tally } from './tally.ts'
 import { type OpenedTokens, openTokens } from './tokens.ts'
@@ -59,6 +60,7 @@ import { refuse } from './ws/refuse.ts'
 import { sectionSockets } from './ws/sections.ts'
 import type { SocketSession } from './ws/socket-session.ts'
 import { StreamReaders } from './ws/stream-readers.ts'
+import { Sweeps } from './ws/sweeps.ts'
 
 /** Time for the last bytes to be sent before connections are dropped. */
 const closeGraceMs = 5000
@@ -135,6 +137,8 @@ class Server {
   readonly #watchers: WatcherCounts
   readonly #streams: StreamReaders
   readonly #books: Books
+  /** For what clients ask: its reads take turns. */
+  readonly #clusterOfClients: Cluster
   readonly #gateway: Gateway
   readonly #http: Http
   readonly #groups: readonly GroupDuties[]
@@ -187,17 +191,22 @@ class Server {
       onLatency: (seconds) => this.#exportPace.observe(seconds),
     })
     this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
+    const readQueue = new ReadQueue(cluster, clock)
+    this.#clusterOfClients = readQueue.cluster
+    const sweeps = new Sweeps(setImmediate)
     this.#fanOut = this.#newFanOut()
     const { topics } = this.#fanOut
     this.#watchers = new WatcherCounts({ presence: cluster.presence, clock, topics, fault: this.#fault })
     this.#streams = new StreamReaders({
-      cluster,
+      clusterFor: ({ key, network }) => ({ read: readQueue.readOf(network ?? key) }),
+      sweeps,
       pause: () => new Promise((resolve) => setImmediate(resolve)),
       sleep: (ms) => sleep(clock, ms),
       readFailed: this.#readFailed,
     })
     this.#books = new Books({
-      cluster,
+      cluster: this.#clusterOfClients,
+      sweeps,
       afterTurn: (work) => setImmediate(work),
       sleep: (ms) => sleep(clock, ms),
       nowMs: () => this.#houseTime.nowMs(),
@@ -270,9 +279,9 @@ class Server {
   // ── Parts ──────────────────────────────────────────────────────────────────────────────────────────
 
   #newFanOut(): FanOut {
-    const { cluster, config } = this.#options
+    const { config } = this.#options
     return new FanOut({
-      cluster,
+      cluster: this.#clusterOfClients,
       clock: this.#houseTime,
       subscriptionsMax: config.subscriptionsMax,
       publish: (topic, message) => this.#edge?.publish(topic, message),
@@ -380,7 +389,7 @@ class Server {
       page,
       routes: routes({
         ...shared,
-        cluster,
+        cluster: this.#clusterOfClients,
         registry,
         notifications: this.#options.notifications,
         logger: this.#options.logger,

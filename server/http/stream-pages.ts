@@ -119,7 +119,7 @@ export function placesFrom(
  * timeline, or later than the last event. Rejects with `ClusterError`.
  */
 export async function readPage(
-  cluster: Cluster,
+  cluster: Pick<Cluster, 'read'>,
   stream: Stream,
   after: readonly Place[],
   limit: number,
@@ -135,7 +135,7 @@ export async function readPage(
 }
 
 async function readAll(
-  cluster: Cluster,
+  cluster: Pick<Cluster, 'read'>,
   { groups, key, kind }: Stream,
   after: readonly Place[],
   { fromMs = 0, limit, toMs = Number.POSITIVE_INFINITY }: Omit<Wanted, 'type'> & { readonly limit: number },
@@ -163,7 +163,10 @@ async function readAll(
 }
 
 /** The places after the last event that there is. Rejects with `ClusterError`. */
-export function endOf(cluster: Cluster, { groups, key, kind }: Stream): Promise<readonly Place[]> {
+export function endOf(
+  cluster: Pick<Cluster, 'read'>,
+  { groups, key, kind }: Stream,
+): Promise<readonly Place[]> {
   return Promise.all(
     groups.map(async (groupId) => {
       const page = await cluster.read(reads.stream, { groupId, kind, key, limit: 1 })

@@ -9,8 +9,9 @@ import { type Command, reads } from '../../state-cluster/index.ts'
 import { FakeCarrier, type FakeSocket } from '../testing/fake-carrier.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'
 import { sessionOn } from '../testing/sessions.ts'
-import { Books } from './books.ts'
+import { Books, type BooksContext } from './books.ts'
 import type { SocketSession } from './socket-session.ts'
+import { Sweeps } from './sweeps.ts'
 
 const group = 0 as GroupId
 const bookId = 'm:gold'
@@ -46,7 +47,8 @@ class Bench {
     },
     closed: () => undefined,
   })
-  readonly books = new Books({
+  readonly books: Books
+  readonly #context: Omit<BooksContext, 'sweeps'> = {
     cluster: {
       groupOf: () => group,
       read: (read, args) => {
@@ -59,10 +61,11 @@ class Bench {
     nowMs: () => this.clock.nowMs(),
     monotonicMs: () => this.clock.monotonicMs(),
     readFailed: (_session, _replyTo, error) => this.failures.push(error),
-  })
+  }
   #number = 0
 
-  constructor() {
+  constructor(turnCost?: number) {
+    this.books = new Books({ ...this.#context, sweeps: new Sweeps(setImmediate, turnCost) })
     this.cluster.subscribe(
       group,
       (batch) => this.books.deliver(batch),
@@ -181,8 +184,10 @@ test('TRADER4 clients read slowly, come and go: each has the levels of the house
   await fc.assert(
     fc.asyncProperty(
       fc.array(fc.tuple(fc.constantFrom(...moves), fc.nat(5)), { minLength: 5, maxLength: 25 }),
-      async (chosen) => {
-        const bench = new Bench()
+      // With the least, each turn writes to one socket.
+      fc.constantFrom(1, undefined),
+      async (chosen, turnCost) => {
+        const bench = new Bench(turnCost)
         await bench.open()
         await bench.trade(80)
         const depthOf = new Map(depths.map((depth) => [bench.connect(depth), depth]))
@@ -247,4 +252,24 @@ test('TRADER4 a stranger who comes and goes does not have the book read each tim
   bench.books.tend()
   bench.connect(1)
   expect(bench.pages, 'long after the last one went').toBe(2)
+})
+
+test('FLOW14 a crowd of watchers is written to over many turns, and what changes meanwhile comes as one change', async () => {
+  const bench = new Bench()
+  await bench.open()
+  await bench.trade(50)
+  const crowd = Array.from({ length: 1_000 }, () => bench.connect(10))
+  await bench.settle()
+  const reached = (): number => crowd.filter(({ session }) => session.queuedBytes > 0).length
+  await bench.trade(20)
+  await new Promise((resolve) => setImmediate(resolve))
+  await new Promise((resolve) => setImmediate(resolve))
+  expect(reached()).toBeGreaterThan(0)
+  expect(reached()).toBeLessThan(400)
+  const late = bench.connect(10)
+  for (let turn = 0; turn < 4; turn++) await bench.trade(20)
+  await bench.settle()
+  const levels = await bench.levels(10)
+  for (const one of [...crowd, late]) expect([one.wrong, levelsOf(one)]).toEqual([0, levels])
+  expect(crowd[0]?.socket.received.filter(({ type }) => type === 'book_changed')).toHaveLength(2)
 })

@@ -3,11 +3,12 @@
  *
  *   reading ──► live       reading: pages of orders come in, and events wait
  *      ▲  ◄──────┘         live: after a turn with events, what has changed is computed once for each depth
+ *                          and swept to the watchers; what changes meanwhile is in the next sweep
  *
  * Every order of a watched book is in memory here, so that levels need no read. It stays for a while when nobody watches any
  * more: a stranger who comes and goes does not have it read each time. Who needs every event follows the stream of the book
  * (stream-readers.ts). Invariant: a socket that has read all has the same levels as this server; one that reads slowly
- * gets the latest levels in place of what it missed. Source: docs/exchange.md, "Market data"; docs/spec.md TRADER4.
+ * gets the latest levels in place of what it missed. Source: docs/exchange.md, "Market data"; docs/spec.md TRADER4, FLOW14.
  */
 import type { FrameId } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
@@ -24,6 +25,7 @@ import {
 import { bookEventBody, isBookEvent, placeOf, restingOrder } from '../exchange-frames.ts'
 import { refuse } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
+import { type Sweep, type Sweeps, socketCost } from './sweeps.ts'
 
 /** Orders of one read. */
 const pageOrders = 4_096
@@ -43,6 +45,7 @@ export interface BooksContext {
   readonly cluster: Pick<Cluster, 'groupOf' | 'read'>
   /** Calls `work` when this turn of the event loop is over. */
   readonly afterTurn: (work: () => void) => void
+  readonly sweeps: Sweeps
   readonly sleep: (ms: number) => Promise<void>
   readonly nowMs: () => number
   readonly monotonicMs: () => number
@@ -56,13 +59,21 @@ interface Watcher {
   asked: FrameId[]
   /** It does not read: it gets the latest levels once it does. */
   isBehind: boolean
+  /** `Shown.changes` of the levels that it has; -1: it needs them whole. */
+  changes: number
 }
 
-/** What all who read well have of one depth. */
-interface Shown {
+/** The best levels of a book at one moment. */
+interface Top extends Pick<OrderBook, 'lastPrice' | 'phase' | 'seq'> {
   bids: Levels
   asks: Levels
+}
+
+/** What all who read well have of one depth, once the sweep is over. */
+interface Shown extends Top {
   changes: number
+  /** The last of them. */
+  change?: EncodedFrame
   watchers: number
 }
 
@@ -79,6 +90,7 @@ interface Watched {
   hasNewPhase: boolean
   trades: [number, number, Side][]
   isDue: boolean
+  isSwept: boolean
 }
 
 export class Books {
@@ -99,12 +111,12 @@ export class Books {
     this.#publish(watched)
     const before = watched.watchers.get(session)
     if (before !== undefined) forgetDepth(watched, before.depth)
-    const watcher = { depth, asked: [...(before?.asked ?? []), replyTo], isBehind: false }
+    const watcher = { depth, asked: [...(before?.asked ?? []), replyTo], isBehind: false, changes: -1 }
     watched.watchers.set(session, watcher)
     session.books.add(bookId)
     const shown = watched.shown.get(depth)
     if (shown === undefined)
-      watched.shown.set(depth, { ...levelsOf(watched.book, depth), changes: 0, watchers: 1 })
+      watched.shown.set(depth, { ...topOf(watched.book, depth), changes: 0, watchers: 1 })
     else shown.watchers++
     if (watched.isLive) this.#show(watched, session, watcher)
     if (known === undefined) void this.#read(watched)
@@ -178,7 +190,14 @@ export class Books {
         unwatchedMs: 0,
         shown: new Map(),
       },
-      ...{ book: new OrderBook(), isLive: false, hasNewPhase: false, trades: [], isDue: false },
+      ...{
+        book: new OrderBook(),
+        isLive: false,
+        hasNewPhase: false,
+        trades: [],
+        isDue: false,
+        isSwept: false,
+      },
     }
     this.#books.set(id, watched)
     return watched
@@ -279,19 +298,21 @@ export class Books {
     if (watched.isLive || !book.isReady) return
     watched.isLive = true
     watched.trades = []
-    for (const [depth, one] of shown) Object.assign(one, levelsOf(book, depth))
-    for (const [session, watcher] of watchers) this.#show(watched, session, watcher)
+    for (const [depth, one] of shown) Object.assign(one, topOf(book, depth))
+    for (const watcher of watchers.values()) watcher.changes = -1
+    watched.isDue = true
+    this.#publish(watched)
   }
 
-  /** The levels as they are, after the answers that are due. */
-  #show({ book, id: bookId, shown }: Watched, session: SocketSession, watcher: Watcher): void {
+  /** The levels of the last sweep, after the answers that are due. */
+  #show({ id: bookId, shown }: Watched, session: SocketSession, watcher: Watcher): void {
     const { asked, depth } = watcher
     for (const replyTo of asked)
       session.send(encodeServerFrame({ type: 'book_subscribed', replyTo, bookId, depth }))
     watcher.asked = []
     watcher.isBehind = false
-    const { asks, bids } = shown.get(depth) as Shown
-    const { lastPrice, phase, seq } = book
+    const { asks, bids, changes, lastPrice, phase, seq } = shown.get(depth) as Shown
+    watcher.changes = changes
     const serverTime = this.#context.nowMs()
     const of = { bookId, depth, seq, serverTime, phase, lastPrice, checksum: checksumOf(bids, asks) }
     session.send(encodeServerFrame({ type: 'book_snapshot', ...of, bids: copyOf(bids), asks: copyOf(asks) }))
@@ -299,41 +320,63 @@ export class Books {
 
   /** What has changed since the last time, to all who watch and read well. */
   #publish(watched: Watched): void {
-    if (!watched.isDue) return
+    if (!watched.isDue || watched.isSwept) return
+    watched.isSwept = true
+    this.#context.sweeps.add(this.#sweep(watched))
+  }
+
+  *#sweep(watched: Watched): Sweep {
+    while (watched.isDue && watched.isLive) {
+      watched.isDue = false
+      for (const [depth, shown] of watched.shown) this.#change(watched, depth, shown)
+      watched.trades = []
+      watched.hasNewPhase = false
+      yield socketCost * watched.shown.size
+      for (const [session, watcher] of watched.watchers) yield this.#bring(watched, session, watcher)
+    }
     watched.isDue = false
-    if (!watched.isLive) return
-    const frames = new Map<number, EncodedFrame | undefined>()
-    for (const [depth, before] of watched.shown) frames.set(depth, this.#changeOf(watched, depth, before))
-    watched.trades = []
-    watched.hasNewPhase = false
-    for (const [session, watcher] of watched.watchers) {
-      const frame = frames.get(watcher.depth)
-      if (frame === undefined || watcher.isBehind) continue
-      session.send(frame)
-      if (session.queuedBytes < flushedBytes) continue
+    watched.isSwept = false
+  }
+
+  /** Sends a watcher what it lacks. Returns the cost. */
+  #bring(watched: Watched, session: SocketSession, watcher: Watcher): number {
+    const { change, changes } = watched.shown.get(watcher.depth) as Shown
+    if (!watched.isLive || watcher.changes === changes) return 1
+    if (watcher.changes === -1) {
+      this.#show(watched, session, watcher)
+      return socketCost + watcher.depth
+    }
+    if (watcher.isBehind) return 1
+    watcher.changes = changes
+    session.send(change as EncodedFrame)
+    if (session.queuedBytes >= flushedBytes) {
       session.flush()
       watcher.isBehind = !session.hasRoom
     }
+    return socketCost + 1
   }
 
-  #changeOf(watched: Watched, depth: number, before: Shown): EncodedFrame | undefined {
+  /** Brings one depth up to the book. */
+  #change(watched: Watched, depth: number, shown: Shown): void {
     const { book, hasNewPhase, id: bookId } = watched
     const trades = watched.trades.slice(-tradesMax)
-    const after = levelsOf(book, depth)
-    const bids = copyOf(changesOf(before.bids, after.bids))
-    const asks = copyOf(changesOf(before.asks, after.asks))
-    if (bids.length + asks.length + trades.length === 0 && !hasNewPhase) return undefined
-    Object.assign(before, after, { changes: before.changes + 1 })
+    const after = topOf(book, depth)
+    const bids = copyOf(changesOf(shown.bids, after.bids))
+    const asks = copyOf(changesOf(shown.asks, after.asks))
+    Object.assign(shown, after)
+    if (bids.length + asks.length + trades.length === 0 && !hasNewPhase) return
+    shown.changes += 1
     const serverTime = this.#context.nowMs()
-    return encodeServerFrame({
+    shown.change = encodeServerFrame({
       ...{ type: 'book_changed', bookId, depth, seq: book.seq, serverTime, bids, asks, trades },
       ...(hasNewPhase && { phase: book.phase }),
-      ...(before.changes % changesPerChecksum === 0 && { checksum: checksumOf(after.bids, after.asks) }),
+      ...(shown.changes % changesPerChecksum === 0 && { checksum: checksumOf(after.bids, after.asks) }),
     })
   }
 }
 
-const levelsOf = (book: OrderBook, depth: number): Pick<Shown, 'asks' | 'bids'> => ({
+const topOf = (book: OrderBook, depth: number): Top => ({
+  ...{ lastPrice: book.lastPrice, phase: book.phase, seq: book.seq },
   bids: book.levels('buy', depth),
   asks: book.levels('sell', depth),
 })

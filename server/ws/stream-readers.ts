@@ -2,14 +2,14 @@
  * Delivers streams to the sockets that follow them.
  *
  *   reading ──► live        reading: pages are read from the cursor on, as fast as the client takes them
- *      ▲  ◄──────┘          live: events of the feed are sent at once; back to reading where the client is slow
+ *      ▲  ◄──────┘          live: events of the feed are sent; back to reading where the client, or this server, is slow
  *
- * Leaves who may read what, and pages, to `http/stream-pages.ts`. Invariant: a follower gets every event after its cursor
- * once, those of a group in their order. It becomes live only when its last page reaches as far as the feed has come.
- * Source: docs/protocol.md, "Streams"; docs/spec.md STREAM5.
+ * A stream with few followers is sent at once, one with many by a sweep. Leaves who may read what, and pages, to `http/stream-pages.ts`. Invariant: a follower gets every event after its cursor
+ * once, those of a group in their order. It becomes live only when its last page and recent-feed.ts reach as far as the feed has come.
+ * Source: docs/protocol.md, "Streams"; docs/spec.md STREAM5, STREAM7, FLOW14.
  */
 import type { FrameId } from '../../protocol/client-frames.ts'
-import { encodeServerFrame } from '../../protocol/encode.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { type Place, writeCursor } from '../../protocol/streams.ts'
 import {
@@ -20,9 +20,12 @@ import {
   type StreamEvent,
   streamKindOf,
 } from '../../state-cluster/index.ts'
+import type { Holder } from '../access/budget.ts'
 import { streamEventBody } from '../frames.ts'
 import { cursorUnknown, endOf, missingStream, readPage, type Stream } from '../http/stream-pages.ts'
+import { RecentFeed } from './recent-feed.ts'
 import type { SocketSession } from './socket-session.ts'
+import { type Sweep, type Sweeps, socketCost } from './sweeps.ts'
 
 /** Events of a page. */
 const pageEvents = 256
@@ -30,11 +33,17 @@ const pageEvents = 256
 const flushedBytes = 4 * 1024
 /** Before a read is repeated that the cluster did not answer. */
 const retryMs = 500
+/** A stream with more followers is sent by a sweep. */
+const fewFollowers = 4
+/** Events that wait for sweeps. Beyond, the followers of a stream read them from the cluster. */
+export const unsweptEventsMax = 65_536
 
 const noPlace = { code: 'cursor_unknown', message: cursorUnknown } as const
 
 export interface StreamReadersContext {
-  readonly cluster: Cluster
+  /** For the reads of one holder, which take turns with those of others. */
+  readonly clusterFor: (holder: Holder) => Pick<Cluster, 'read'>
+  readonly sweeps: Sweeps
   /** Resolves when others have had their turns: a read of this process takes none by itself. */
   readonly pause: () => Promise<void>
   readonly sleep: (ms: number) => Promise<void>
@@ -51,15 +60,40 @@ interface Follower {
   /** Until when (epoch ms) the client knows that what it missed is removed. */
   removedUntilMs: number
   stage: 'reading' | 'blocked' | 'live' | 'ended'
+  /** While it is live: how many of the events that waited in its audience are behind it. */
+  swept: number
 }
+
+/** An event of the feed. */
+interface Fed {
+  readonly groupId: GroupId
+  readonly position: number
+  readonly event: StreamEvent
+  /** The last frame that was made of it: most followers get the same. */
+  sent?: { readonly name: string; readonly cursor: string; readonly frame: EncodedFrame }
+}
+
+/** The followers of one stream. */
+interface Audience {
+  readonly followers: Set<Follower>
+  /** Events that some have yet to get, and how many have waited here before them. */
+  waiting: Fed[]
+  dropped: number
+  isSwept: boolean
+}
+
+const endOfWaiting = ({ dropped, waiting }: Audience): number => dropped + waiting.length
 
 export class StreamReaders {
   readonly #context: StreamReadersContext
   readonly #bySession = new Map<SocketSession, Map<string, Follower>>()
   /** By kind and key. */
-  readonly #byStream = new Map<string, Set<Follower>>()
-  /** Position of the last event of each group that the feed has brought. */
-  readonly #fed = new Map<GroupId, number>()
+  readonly #byStream = new Map<string, Audience>()
+  readonly #recent = new RecentFeed()
+  /** Followers that are catching up. */
+  #readingCount = 0
+  /** Events that wait in all audiences. */
+  #waitingCount = 0
 
   constructor(context: StreamReadersContext) {
     this.#context = context
@@ -81,9 +115,17 @@ export class StreamReaders {
     { name, stream, after }: { name: string; stream: Stream; after: readonly Place[] | undefined },
   ): Promise<void> {
     this.unfollow(session, name)
-    const follower: Follower = { session, name, stream, places: [], removedUntilMs: 0, stage: 'reading' }
+    const follower: Follower = {
+      session,
+      name,
+      stream,
+      places: [],
+      removedUntilMs: 0,
+      stage: 'reading',
+      swept: 0,
+    }
     this.#add(follower)
-    const { cluster } = this.#context
+    const cluster = this.#context.clusterFor(session.holder)
     try {
       const missing = await missingStream(cluster, stream)
       // One event tells whether the house has this place.
@@ -129,27 +171,70 @@ export class StreamReaders {
       if (follower.stage === 'blocked' && session.hasRoom) void this.#catchUp(follower)
   }
 
-  deliver({ events, firstPosition, groupId }: FeedBatch): void {
+  deliver(batch: FeedBatch): void {
+    const { events, firstPosition, groupId } = batch
     if (events.length === 0) return
-    this.#fed.set(groupId, firstPosition + events.length - 1)
+    this.#recent.add(batch, this.#readingCount > 0)
     if (this.#byStream.size === 0) return
+    const due: Audience[] = []
     for (const [at, event] of events.entries()) {
-      const followers = this.#byStream.get(streamKeyOf(streamKindOf(event), keyOfEvent(event)))
-      for (const follower of followers ?? []) this.#deliver(follower, groupId, firstPosition + at, event)
+      const audience = this.#byStream.get(streamKeyOf(streamKindOf(event), keyOfEvent(event)))
+      if (audience === undefined) continue
+      const fed = { groupId, position: firstPosition + at, event }
+      if (!audience.isSwept && audience.followers.size <= fewFollowers) {
+        for (const follower of audience.followers) this.#deliver(follower, fed)
+        continue
+      }
+      audience.waiting.push(fed)
+      if (++this.#waitingCount > unsweptEventsMax) this.#drop(audience, endOfWaiting(audience))
+      if (!audience.isSwept) due.push(audience)
+      audience.isSwept = true
     }
+    for (const audience of due) this.#context.sweeps.add(this.#sweep(audience))
   }
 
-  #deliver(follower: Follower, groupId: GroupId, position: number, event: StreamEvent): void {
-    const { places, stream } = follower
+  /** Each follower gets all that has come since its last turn, in one write. */
+  *#sweep(audience: Audience): Sweep {
+    for (let sweptTo = -1; sweptTo < endOfWaiting(audience); this.#drop(audience, sweptTo)) {
+      sweptTo = endOfWaiting(audience)
+      for (const follower of audience.followers) {
+        const end = endOfWaiting(audience)
+        while (follower.stage === 'live' && follower.swept < end) {
+          const fed = audience.waiting[follower.swept++ - audience.dropped]
+          if (fed === undefined) void this.#catchUp(follower)
+          else this.#deliver(follower, fed)
+          yield 1
+        }
+        yield follower.stage === 'live' ? socketCost : 1
+      }
+    }
+    audience.isSwept = false
+  }
+
+  /** Forgets the waiting events up to this count. */
+  #drop(audience: Audience, upTo: number): void {
+    const count = Math.max(0, upTo - audience.dropped)
+    audience.waiting = audience.waiting.slice(count)
+    audience.dropped += count
+    this.#waitingCount -= count
+  }
+
+  #deliver(follower: Follower, fed: Fed): void {
+    const { name, places, stream } = follower
+    const { event, groupId, position } = fed
     const at = stream.groups.indexOf(groupId)
     const place = places[at]
     if (follower.stage !== 'live' || place === undefined || position <= place.position) return
-    places[at] = { ...place, position }
-    this.#send(follower, event)
+    places[at] = { timeline: place.timeline, position }
+    const cursor = writeCursor(places)
+    if (fed.sent?.cursor !== cursor || fed.sent.name !== name)
+      fed.sent = { name, cursor, frame: frameOf(name, cursor, event) }
+    this.#send(follower, fed.sent.frame)
   }
 
   async #catchUp(follower: Follower): Promise<void> {
     follower.stage = 'reading'
+    this.#readingCount += 1
     try {
       for (;;) {
         const page = await this.#page(follower)
@@ -157,21 +242,21 @@ export class StreamReaders {
         if (page === undefined) throw new Error(`the stream ${follower.name} has lost its place`)
         for (const { event, places } of page.events) {
           follower.places = [...places]
-          this.#send(follower, event, page.removedUntilMs)
+          const removed = removedSince(follower, page.removedUntilMs)
+          this.#send(follower, frameOf(follower.name, writeCursor(places), event, removed))
           // The rest of the page is read again when the client reads.
           if (follower.stage !== 'reading') return
         }
         follower.places = [...page.places]
-        if (page.isEnd && this.#isAtEndOfFeed(follower)) {
-          follower.stage = 'live'
-          return
-        }
+        if (page.isEnd && this.#goLive(follower)) return
         await this.#context.pause()
       }
     } catch (error) {
       if (hasEnded(follower)) return
       this.#end(follower)
       this.#context.readFailed(follower.session, undefined, error)
+    } finally {
+      this.#readingCount -= 1
     }
   }
 
@@ -179,7 +264,8 @@ export class StreamReaders {
   async #page(follower: Follower): ReturnType<typeof readPage> {
     for (;;)
       try {
-        return await readPage(this.#context.cluster, follower.stream, follower.places, pageEvents)
+        const cluster = this.#context.clusterFor(follower.session.holder)
+        return await readPage(cluster, follower.stream, follower.places, pageEvents)
       } catch (error) {
         if (!(error instanceof ClusterError && error.retryable)) throw error
         await this.#context.sleep(retryMs)
@@ -187,42 +273,53 @@ export class StreamReaders {
       }
   }
 
-  /** What the feed has brought beyond the last page must be read: it was not sent while this was not live. */
-  #isAtEndOfFeed({ places, stream }: Follower): boolean {
-    return stream.groups.every((groupId, at) => (this.#fed.get(groupId) ?? 0) <= (places[at]?.position ?? 0))
+  /** Sends what the feed has brought beyond the last page. False: that is no longer here, and must be read. */
+  #goLive(follower: Follower): boolean {
+    const { places, stream } = follower
+    const missed = stream.groups.map((groupId, at) => this.#recent.after(groupId, places[at]?.position ?? 0))
+    if (missed.includes(undefined)) return false
+    follower.stage = 'live'
+    follower.swept = endOfWaiting(this.#byStream.get(keyOf(follower)) as Audience)
+    for (const { events, firstPosition, groupId } of missed.flat() as readonly FeedBatch[])
+      for (const [at, event] of events.entries())
+        if (keyOfEvent(event) === stream.key && streamKindOf(event) === stream.kind)
+          this.#deliver(follower, { groupId, position: firstPosition + at, event })
+    return true
   }
 
-  /** Sends an event with the place after it. The follower is blocked from then on if the client does not read. */
-  #send(follower: Follower, event: StreamEvent, removedUntilMs = 0): void {
-    const { name, places, session } = follower
-    const cursor = writeCursor(places)
-    const removed = removedSince(follower, removedUntilMs)
-    const body = streamEventBody(event)
-    session.send(encodeServerFrame({ type: 'stream_event', stream: name, cursor, event: body, ...removed }))
+  /** The follower is blocked from then on if the client does not read. */
+  #send(follower: Follower, frame: EncodedFrame): void {
+    const { session } = follower
+    session.send(frame)
     if (session.queuedBytes < flushedBytes) return
     session.flush()
     if (!session.hasRoom && follower.stage !== 'ended') follower.stage = 'blocked'
   }
 
   #add(follower: Follower): void {
-    const { name, session, stream } = follower
+    const { name, session } = follower
     const own = this.#bySession.get(session)
     if (own === undefined) this.#bySession.set(session, new Map([[name, follower]]))
     else own.set(name, follower)
-    const key = streamKeyOf(stream.kind, stream.key)
-    const followers = this.#byStream.get(key)
-    if (followers === undefined) this.#byStream.set(key, new Set([follower]))
-    else followers.add(follower)
+    const key = keyOf(follower)
+    const audience = this.#byStream.get(key) ?? {
+      followers: new Set(),
+      waiting: [],
+      dropped: 0,
+      isSwept: false,
+    }
+    audience.followers.add(follower)
+    this.#byStream.set(key, audience)
   }
 
   #end(follower: Follower): void {
-    const { name, session, stream } = follower
+    const { name, session } = follower
     follower.stage = 'ended'
     const own = this.#bySession.get(session)
     own?.delete(name)
     if (own?.size === 0) this.#bySession.delete(session)
-    const key = streamKeyOf(stream.kind, stream.key)
-    const followers = this.#byStream.get(key)
+    const key = keyOf(follower)
+    const followers = this.#byStream.get(key)?.followers
     followers?.delete(follower)
     if (followers?.size === 0) this.#byStream.delete(key)
   }
@@ -232,13 +329,30 @@ function streamKeyOf(kind: string, key: string): string {
   return `${kind}/${key}`
 }
 
+const keyOf = ({ stream }: Follower): string => streamKeyOf(stream.kind, stream.key)
+
+/** An event with the place after it. */
+function frameOf(stream: string, cursor: string, event: StreamEvent, removed: Removed = {}): EncodedFrame {
+  return encodeServerFrame({
+    type: 'stream_event',
+    stream,
+    cursor,
+    event: streamEventBody(event),
+    ...removed,
+  })
+}
+
 /** Checked after every await: the session may have ended, or no longer follow. */
 function hasEnded(follower: Follower): boolean {
   return follower.stage === 'ended'
 }
 
+interface Removed {
+  readonly removedUntil?: number
+}
+
 /** What a frame says of events before it that were removed, unless an earlier one has said it. */
-function removedSince(follower: Follower, removedUntilMs: number): { readonly removedUntil?: number } {
+function removedSince(follower: Follower, removedUntilMs: number): Removed {
   if (removedUntilMs <= follower.removedUntilMs) return {}
   follower.removedUntilMs = removedUntilMs
   return { removedUntil: removedUntilMs }

@@ -53,6 +53,7 @@ import { readMeta, type StoreMeta, writeOfMeta } from '../storage/meta.ts'
 import type { Store, StoreStats, StoreView } from '../storage/store.ts'
 import { type ClockNote, ClockWatch, offsetsOf } from './clock-watch.ts'
 import { Cosigning } from './cosigning.ts'
+import { ReadTurns } from './read-turns.ts'
 import { type StallKind, StallWatch } from './stall-watch.ts'
 import { gatherTurns } from './turns.ts'
 
@@ -279,6 +280,7 @@ export class ReplicaHost implements Cluster {
   readonly #lock: FolderLock
   readonly #onFatal: FatalHandler
   readonly #stalls: StallWatch | undefined
+  readonly #readTurns: ReadTurns
   #closing: Promise<void> | undefined
 
   /** Loads every group's checkpoint, one after the other. Rejects with StoreError. */
@@ -317,6 +319,7 @@ export class ReplicaHost implements Cluster {
     this.#owner = owner
     this.groups = groupsOf(meta.groupCount)
     this.timing = timing
+    this.#readTurns = new ReadTurns(timing)
     this.replicas = replicas
     this.clocks = clocks
     this.#store = store
@@ -422,7 +425,11 @@ export class ReplicaHost implements Cluster {
     })
   }
 
-  async read<Args, Answer>(read: Read<Args, Answer>, args: Args): Promise<Answer> {
+  read<Args, Answer>(read: Read<Args, Answer>, args: Args): Promise<Answer> {
+    return this.#readTurns.run(() => this.#readNow(read, args))
+  }
+
+  #readNow<Args, Answer>(read: Read<Args, Answer>, args: Args): Answer {
     const groups = groupsOfRead(read, args, this.groups)
     if (groups === undefined) throw new ClusterError('unavailable', 'there is no such group')
     const [first] = groups

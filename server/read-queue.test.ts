@@ -1,0 +1,74 @@
+import { describe, expect, test } from 'vitest'
+import type { AuctionId, GroupId } from '../protocol/ids.ts'
+import { ManualClock } from '../runtime/clock.ts'
+import { type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
+import { pageReadsMax, queuedReadMsMax, queuedReadsMax, ReadQueue } from './read-queue.ts'
+
+/** A cluster whose reads end when the test says so. */
+class Bench {
+  readonly clock = new ManualClock()
+  readonly asked: string[] = []
+  readonly #ends: ((error?: Error) => void)[] = []
+  readonly #read = (_: unknown, { key }: { readonly key: string }): Promise<string> => {
+    this.asked.push(key)
+    return new Promise((resolve, reject) =>
+      this.#ends.push((error) => (error ? reject(error) : resolve(key))),
+    )
+  }
+  readonly queue = new ReadQueue({ read: this.#read } as unknown as Cluster, this.clock)
+
+  /** Each resolves with its asker, or with the code of its error. */
+  ask(asker: string, count: number): Promise<unknown>[] {
+    const args = { groupId: 0 as GroupId, kind: 'auction', key: asker, limit: 1 } as const
+    const own = { read: this.queue.readOf(asker) }
+    return Array.from({ length: count }, () => own.read(reads.stream, args).catch(({ code }) => code))
+  }
+
+  async end(count: number, error?: Error): Promise<void> {
+    for (const end of this.#ends.splice(0, count)) end(error)
+    await new Promise((resolve) => setImmediate(resolve))
+  }
+}
+
+describe('LOAD6 reads of pages', () => {
+  test('a few are under way, askers take turns, and a read of one item passes by', async () => {
+    const bench = new Bench()
+    const [first, second] = bench.ask('flood', 1_000)
+    void bench.ask('ann', 2)
+    expect(bench.asked.splice(0)).toHaveLength(pageReadsMax)
+    await bench.end(1, new ClusterError('unavailable', 'made on purpose'))
+    await bench.end(4)
+    expect(bench.asked.splice(0)).toEqual(['flood', 'ann', 'flood', 'ann', 'flood'])
+    expect([await first, await second]).toEqual(['unavailable', 'flood'])
+    void bench.queue.cluster.read(reads.auction, { auctionId: 'a' as AuctionId })
+    expect(bench.asked).toHaveLength(1)
+  })
+
+  test('of one asker the newest goes first', async () => {
+    const bench = new Bench()
+    const done: number[] = []
+    for (const [at, read] of bench.ask('ann', pageReadsMax + 3).entries()) void read.then(() => done.push(at))
+    await bench.end(pageReadsMax)
+    await bench.end(3)
+    expect(done.slice(pageReadsMax)).toEqual([2, 1, 0].map((at) => pageReadsMax + at))
+  })
+
+  test('a full queue refuses the asker that filled it, and not another one', async () => {
+    const bench = new Bench()
+    const flood = bench.ask('flood', pageReadsMax + queuedReadsMax + 1)
+    void bench.ask('ann', 1)
+    expect(await flood.at(-1)).toBe('overloaded')
+    await bench.end(2)
+    expect(bench.asked).toContain('ann')
+  })
+
+  test('those that have waited for too long are refused without a read', async () => {
+    const bench = new Bench()
+    const late = bench.ask('flood', pageReadsMax + 3).slice(pageReadsMax)
+    bench.clock.advance(queuedReadMsMax)
+    void bench.ask('flood', 1)
+    await bench.end(1)
+    expect(await Promise.all(late)).toEqual(['overloaded', 'overloaded', 'overloaded'])
+    expect(bench.asked).toHaveLength(pageReadsMax + 1)
+  })
+})

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest'
+import { type Sweep, Sweeps } from './sweeps.ts'
+
+test('FLOW14 a turn does its share, and a small sweep does not wait for the end of a large one', () => {
+  const deferred: (() => void)[] = []
+  const sweeps = new Sweeps((work) => deferred.push(work), 8)
+  let steps = ''
+  function* sweep(name: string, count: number): Sweep {
+    for (let step = 0; step < count; step++) {
+      steps += name
+      yield 1
+    }
+  }
+  sweeps.add(sweep('L', 20))
+  sweeps.add(sweep('s', 3))
+  while (deferred.length > 0) {
+    steps += ' '
+    deferred.shift()?.()
+  }
+  expect(steps.trim()).toBe('LLLLLLLL LLssLLsLL LLLLLL')
+  sweeps.add(sweep('n', 1))
+  expect(steps.at(-1), 'an idle turn begins at once').toBe('n')
+})
