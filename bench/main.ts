@@ -84,6 +84,11 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./mass-cancel.ts')).massCancel(options),
   },
   {
+    name: 'strangers',
+    description: 'bids beside crowds without a token who follow, watch and read all they may (needs a build)',
+    run: async (options) => (await import('./strangers.ts')).strangers(options),
+  },
+  {
     name: 'stalls',
     description: 'the longest event-loop turns of a cluster under load, and what filled them (needs a build)',
     run: async (options) => (await import('./stalls.ts')).stalls(options),

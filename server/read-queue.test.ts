@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { AuctionId, GroupId } from '../protocol/ids.ts'
 import { ManualClock } from '../runtime/clock.ts'
 import { type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
-import { pageReadsMax, queuedReadMsMax, queuedReadsMax, ReadQueue } from './read-queue.ts'
+import { queuedReadMsMax, queuedReadsMax, ReadQueue, readSlotsMax } from './read-queue.ts'
 
 /** A cluster whose reads end when the test says so. */
 class Bench {
@@ -18,8 +18,8 @@ class Bench {
   readonly queue = new ReadQueue({ read: this.#read } as unknown as Cluster, this.clock)
 
   /** Each resolves with its asker, or with the code of its error. */
-  ask(asker: string, count: number): Promise<unknown>[] {
-    const args = { groupId: 0 as GroupId, kind: 'auction', key: asker, limit: 1 } as const
+  ask(asker: string, count: number, limit = 1): Promise<unknown>[] {
+    const args = { groupId: 0 as GroupId, kind: 'auction', key: asker, limit } as const
     const own = { read: this.queue.readOf(asker) }
     return Array.from({ length: count }, () => own.read(reads.stream, args).catch(({ code }) => code))
   }
@@ -35,7 +35,7 @@ describe('LOAD6 reads of pages', () => {
     const bench = new Bench()
     const [first, second] = bench.ask('flood', 1_000)
     void bench.ask('ann', 2)
-    expect(bench.asked.splice(0)).toHaveLength(pageReadsMax)
+    expect(bench.asked.splice(0)).toHaveLength(readSlotsMax)
     await bench.end(1, new ClusterError('unavailable', 'made on purpose'))
     await bench.end(4)
     expect(bench.asked.splice(0)).toEqual(['flood', 'ann', 'flood', 'ann', 'flood'])
@@ -44,18 +44,28 @@ describe('LOAD6 reads of pages', () => {
     expect(bench.asked).toHaveLength(1)
   })
 
+  test.each([
+    [64, 64],
+    [256, 16],
+    [10_000, 4],
+  ])('of pages of %i items, %i are under way', (limit, count) => {
+    const bench = new Bench()
+    void bench.ask('flood', 100, limit)
+    expect(bench.asked).toHaveLength(count)
+  })
+
   test('of one asker the newest goes first', async () => {
     const bench = new Bench()
     const done: number[] = []
-    for (const [at, read] of bench.ask('ann', pageReadsMax + 3).entries()) void read.then(() => done.push(at))
-    await bench.end(pageReadsMax)
+    for (const [at, read] of bench.ask('ann', readSlotsMax + 3).entries()) void read.then(() => done.push(at))
+    await bench.end(readSlotsMax)
     await bench.end(3)
-    expect(done.slice(pageReadsMax)).toEqual([2, 1, 0].map((at) => pageReadsMax + at))
+    expect(done.slice(readSlotsMax)).toEqual([2, 1, 0].map((at) => readSlotsMax + at))
   })
 
   test('a full queue refuses the asker that filled it, and not another one', async () => {
     const bench = new Bench()
-    const flood = bench.ask('flood', pageReadsMax + queuedReadsMax + 1)
+    const flood = bench.ask('flood', readSlotsMax + queuedReadsMax + 1)
     void bench.ask('ann', 1)
     expect(await flood.at(-1)).toBe('overloaded')
     await bench.end(2)
@@ -64,11 +74,11 @@ describe('LOAD6 reads of pages', () => {
 
   test('those that have waited for too long are refused without a read', async () => {
     const bench = new Bench()
-    const late = bench.ask('flood', pageReadsMax + 3).slice(pageReadsMax)
+    const late = bench.ask('flood', readSlotsMax + 3).slice(readSlotsMax)
     bench.clock.advance(queuedReadMsMax)
     void bench.ask('flood', 1)
     await bench.end(1)
     expect(await Promise.all(late)).toEqual(['overloaded', 'overloaded', 'overloaded'])
-    expect(bench.asked).toHaveLength(pageReadsMax + 1)
+    expect(bench.asked).toHaveLength(readSlotsMax + 1)
   })
 })

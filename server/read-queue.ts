@@ -8,17 +8,19 @@
  * Invariant: an asker waits for one read of each other asker, however many those have queued. Source: docs/spec.md LOAD6.
  */
 import type { Clock } from '../runtime/clock.ts'
-import { type Cluster, ClusterError } from '../state-cluster/index.ts'
+import { type Cluster, ClusterError, type Read, reads } from '../state-cluster/index.ts'
 
-/** Pages that are being read. */
-export const pageReadsMax = 16
-/** With so many waiting, only askers with fewer than `pageReadsMax` get a place. */
+/** For reads that are under way. One takes a slot for so many items that it asks for, and at most a quarter of all. */
+export const readSlotsMax = 64
+const itemsPerSlot = 64
+/** With so many waiting, only askers with fewer than `readSlotsMax` get a place. */
 export const queuedReadsMax = 20_000
 export const queuedReadMsMax = 5_000
 
 interface Queued {
   /** Monotonic ms. */
   readonly untilMs: number
+  readonly slots: number
   readonly run: () => Promise<void>
   readonly reject: (error: ClusterError) => void
 }
@@ -31,7 +33,7 @@ export class ReadQueue {
   /** By asker; whose turn it is comes first. */
   readonly #queued = new Map<string, Queued[]>()
   #queuedCount = 0
-  #running = 0
+  #slotsTaken = 0
 
   constructor(cluster: Cluster, clock: Clock) {
     this.#cluster = cluster
@@ -45,7 +47,7 @@ export class ReadQueue {
       return new Promise((resolve, reject) => {
         const untilMs = this.#clock.monotonicMs() + queuedReadMsMax
         const run = async (): Promise<void> => resolve(await this.#cluster.read(read, args))
-        this.#add(asker ?? `read ${read.code}`, { untilMs, run, reject })
+        this.#add(asker ?? `read ${read.code}`, { untilMs, slots: slotsOf(read, args), run, reject })
       })
     }
   }
@@ -71,7 +73,7 @@ export class ReadQueue {
 
   #add(asker: string, one: Queued): void {
     const own = this.#queued.get(asker) ?? []
-    if (this.#queuedCount >= queuedReadsMax && own.length >= pageReadsMax) {
+    if (this.#queuedCount >= queuedReadsMax && own.length >= readSlotsMax) {
       one.reject(tooMany())
       return
     }
@@ -83,7 +85,7 @@ export class ReadQueue {
 
   #runQueued(): void {
     for (const [asker, own] of this.#queued) {
-      if (this.#running === pageReadsMax) return
+      if (this.#slotsTaken >= readSlotsMax) return
       const nowMs = this.#clock.monotonicMs()
       const inTime = own.findIndex(({ untilMs }) => untilMs > nowMs)
       const late = own.splice(0, inTime === -1 ? own.length : inTime)
@@ -100,15 +102,23 @@ export class ReadQueue {
     }
   }
 
-  async #run({ reject, run }: Queued): Promise<void> {
-    this.#running += 1
+  async #run({ reject, run, slots }: Queued): Promise<void> {
+    this.#slotsTaken += slots
     await run().catch(reject)
-    this.#running -= 1
+    this.#slotsTaken -= slots
     this.#runQueued()
   }
 }
 
 /** A read that says how much it wants may want much. */
-function isOfPage(args: unknown): boolean {
+function isOfPage(args: unknown): args is { readonly limit: number; readonly first?: number } {
   return typeof args === 'object' && args !== null && 'limit' in args
+}
+
+function slotsOf<Args>({ code, shrink }: Read<Args, unknown>, args: Args): number {
+  // Every bidder of a dead server asks for its own events at once, and few have any.
+  if (!isOfPage(args) || code === reads.ownSince.code) return 1
+  // Where an answer can be too long, its items are whole auctions or rows of reports.
+  const items = (args.first ?? args.limit) * (shrink === undefined ? 1 : 8)
+  return Math.min(readSlotsMax / 4, Math.ceil(items / itemsPerSlot) || 1)
 }

@@ -15,6 +15,7 @@ import type {
   GatherOrder,
   Order,
   QuoteOrder,
+  StrangersOrder,
   TradeOrder,
   TradeReport,
   TradersOrder,
@@ -79,6 +80,11 @@ export class LoadProcess {
 
   async cancel(): Promise<CancelReport> {
     return await this.#child.ask<CancelReport>({ order: 'cancel' } satisfies Order)
+  }
+
+  /** They go on until `stop`. */
+  async beginStrangers(order: Omit<StrangersOrder, 'order'>): Promise<void> {
+    await this.#child.ask({ order: 'strangers', ...order } satisfies Order)
   }
 
   stop(): void {

@@ -91,11 +91,23 @@ export interface CancelOrder {
   readonly order: 'cancel'
 }
 
+/** So many clients without a token. Each sends these frames, or asks for this path again and again. */
+export interface StrangersOrder {
+  readonly order: 'strangers'
+  readonly url: string
+  readonly count: number
+  readonly frames?: readonly string[]
+  /** The first frame is sent again with each answer. */
+  readonly isRepeated?: boolean
+  readonly path?: string
+}
+
 export type Order =
   | TradersOrder
   | TradeOrder
   | QuoteOrder
   | CancelOrder
+  | StrangersOrder
   | ConnectOrder
   | WatchOrder
   | BidOrder

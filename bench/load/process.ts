@@ -8,6 +8,7 @@ import { Bidders } from './bidders.ts'
 import { Crowd } from './crowd.ts'
 import { MarketMakers } from './market-makers.ts'
 import type { Order } from './orders.ts'
+import { beginStrangers } from './strangers.ts'
 import { Traders } from './traders.ts'
 import { Watcher } from './watcher.ts'
 
@@ -40,6 +41,9 @@ async function follow(order: Order): Promise<object> {
       return {}
     case 'cancel':
       return await marketMakers.cancel()
+    case 'strangers':
+      await beginStrangers(order)
+      return {}
     case 'gather':
       await crowd.gather(order)
       return {}

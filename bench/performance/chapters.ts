@@ -15,6 +15,7 @@ import type { Spread } from '../report.ts'
 import type { ScaleFigures } from '../scale.ts'
 import type { SocketFigures } from '../sockets.ts'
 import type { StallFigures } from '../stalls.ts'
+import type { StrangersFigures } from '../strangers.ts'
 import type { Picture } from './picture.ts'
 import { checked, type Result } from './results.ts'
 
@@ -468,6 +469,27 @@ const massCancel = chapter<MassCancelFigures>(
   },
 )
 
+const strangers = chapter<StrangersFigures>(
+  z.object({
+    bidsPerSecond: count,
+    crowds: z.array(z.looseObject({ strangers: z.string(), bids: spread })),
+    missed,
+  }) as unknown as z.ZodType<StrangersFigures>,
+  ({ bidsPerSecond, crowds }) => {
+    const byWait = crowds.toSorted((one, other) => one.bids.p99Ms - other.bids.p99Ms)
+    const ends = { best: byWait[0]?.bids, worst: byWait.at(-1)?.bids } as Record<string, Spread>
+    return {
+      title: 'Bids beside strangers',
+      measured: `${bidsPerSecond} bids a second, while clients without a token came from one address, asked the same server for all that its
+limits allow, and dropped their connections.`,
+      picture: spreadPicture('How long a bid took', ends),
+      heads: spreadHeads,
+      rows: crowds.map(({ bids, strangers: name }) => spreadRow(name, bids)),
+      limits: ['The strangers read all that they got, on the same processors.'],
+    }
+  },
+)
+
 /** In the order of the page. */
 export const chapters: Readonly<Record<string, Write>> = {
   commit,
@@ -475,6 +497,7 @@ export const chapters: Readonly<Record<string, Write>> = {
   exchange,
   'mass-cancel': massCancel,
   exhaust,
+  strangers,
   fanout,
   close,
   scale,

@@ -13,6 +13,7 @@ import type { Spread } from '../report.ts'
 import type { ScaleFigures } from '../scale.ts'
 import type { SocketFigures } from '../sockets.ts'
 import type { StallFigures } from '../stalls.ts'
+import type { StrangersFigures } from '../strangers.ts'
 import { pageFile, readFolder } from './files.ts'
 import { type PageKind, pageOf, pages } from './page.ts'
 import { readResults } from './results.ts'
@@ -76,6 +77,12 @@ const figures = {
     cancels: { waits, withoutNotice: 0, refused: { outcome_unknown: 3 }, closed: 0 },
     bids: { waits, silenceMsMax: 9, refused: {}, closed: 0, unanswered: 0 },
   } satisfies MassCancelFigures,
+  strangers: {
+    passed: true,
+    missed: [],
+    bidsPerSecond: 500,
+    crowds: [{ strangers: 'nobody', bids: waits, failed: 0, rare: {} }],
+  } satisfies StrangersFigures,
   consumers: {
     receiverMs: 180,
     buyers: 100,

@@ -699,6 +699,26 @@ describe('tokens over HTTP', () => {
 })
 
 describe('failures behind the edge', () => {
+  test('LOAD6 long pages are read a few at a time, and all are answered', async () => {
+    const auctionId = await house.createAuction()
+    const read = house.cluster.read.bind(house.cluster)
+    let [underWay, most] = [0, 0]
+    house.cluster.read = async (which, args) => {
+      if (which.code !== reads.events.code) return await read(which, args)
+      most = Math.max(most, ++underWay)
+      // Long enough for the others to come, and no harm where they do not.
+      await new Promise((resolve) => setTimeout(resolve, 50))
+      underWay -= 1
+      return await read(which, args)
+    }
+    const asked = Array.from({ length: 20 }, () => house.ask(`/auctions/${auctionId}/bids?limit=1000`))
+    const answers = await Promise.all(asked)
+    house.cluster.read = read
+    expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]))
+    expect(most).toBeGreaterThan(0)
+    expect(most).toBeLessThanOrEqual(4)
+  })
+
   test('REQUEST9 a repeat says its age, and one whose answer is forgotten is 409 without Retry-After', async () => {
     const auctionId = await house.createAuction()
     const proposed: Command[] = []

@@ -312,6 +312,31 @@ describe('fan-out', () => {
     for (const socket of sockets) expect(follow(socket, a)).toEqual({ lastSeq: 5, resyncs: 0 })
   })
 
+  test.each([true, false])(
+    'LOAD6 a long resume reads each page once (nodes know how: %s)',
+    async (isKnown) => {
+      const bench = new Bench()
+      const a = await bench.auction('a')
+      for (let count = 0; count < 600; count += 1) await bench.bid(a)
+      let longest = 0
+      const read = bench.cluster.read.bind(bench.cluster)
+      bench.cluster.read = async (which, args) => {
+        if (!isKnown && 'first' in (args as object))
+          throw new ClusterError('unsupported', 'of a newer version')
+        const answer = await read(which, args)
+        if (Array.isArray(answer)) longest = Math.max(longest, answer.length)
+        return answer
+      }
+      const socket = bench.connect()
+      void bench.fanOut.subscribe(bench.sessionOf(socket), 1, a, { epoch: 1, seq: 1 })
+      for (let turn = 0; turn < 10; turn += 1) await bench.turn()
+      await bench.bid(a)
+      await bench.turn()
+      expect(follow(socket, a)).toEqual({ lastSeq: 602, resyncs: 0 })
+      expect(longest).toBe(isKnown ? 256 + 17 : 600)
+    },
+  )
+
   test('FLOW12 those who join at once share snapshots, none of them older than its subscribe', async () => {
     const bench = new Bench()
     const a = await bench.auction('a')

@@ -237,12 +237,18 @@ export class FanOut {
     return read
   }
 
+  /** The first page of the events after `since`, and the latest of them. */
   async #missed(topic: Topic, since: Position): Promise<readonly PublicEvent[] | undefined> {
-    const missed = await this.#context.cluster.read(reads.eventsSince, {
-      auctionId: topic.auctionId,
-      since,
-      limit: resumedEventsMax,
-    })
+    const { cluster } = this.#context
+    const all = { auctionId: topic.auctionId, since, limit: resumedEventsMax }
+    const missed = await cluster
+      .read(reads.eventsSince, { ...all, first: replayPageMax, last: eventsMax + 1 })
+      .catch((error: unknown) => {
+        // Nodes of release 0.2.0 give all or nothing.
+        if (error instanceof ClusterError && error.code === 'unsupported')
+          return cluster.read(reads.eventsSince, all)
+        throw error
+      })
     // Events since the beginning may be of an earlier timeline, whose positions the tail must not take for its own.
     if (missed !== undefined && since.seq > 0) {
       const [before, latest] = [missed.slice(0, -eventsMax).at(-1), missed.slice(-eventsMax)]

@@ -35,10 +35,12 @@ import type { Books } from './books.ts'
 import type { FanOut } from './fan-out.ts'
 import { LoadShedder } from './load-shedder.ts'
 import type { Orders } from './orders.ts'
+import { PacedFrames } from './paced-frames.ts'
 import { type FaultContext, refuse, refuseByFault } from './refuse.ts'
 import type { Published } from './sections.ts'
 import { type SessionContext, SocketSession } from './socket-session.ts'
 import type { StreamReaders } from './stream-readers.ts'
+import { Sweeps } from './sweeps.ts'
 
 export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultContext {
   readonly config: ServerConfig
@@ -75,6 +77,9 @@ export class Gateway {
   readonly #waiting = new Set<SocketSession>()
   readonly #open: Tally
   readonly #shedder: LoadShedder
+  readonly #paced = new PacedFrames(new Sweeps(setImmediate), (session, frame) =>
+    this.#handle(session, frame),
+  )
   readonly #frameRate: Rate
   #isDraining = false
   /** When sessions were checked last (monotonic ms). */
@@ -196,7 +201,7 @@ export class Gateway {
     if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
     const read = this.#decode(session, bytes, isBinary)
     if (waitMs > 0) this.#holdBack(session, read, waitMs)
-    else if (read.ok) this.#handle(session, read.frame)
+    else if (read.ok) this.#paced.take(session, read.frame)
     else this.#refuseFrame(session, read)
   }
 
@@ -270,6 +275,7 @@ export class Gateway {
   /** The session gets nothing more of what it watches and follows, and what ends with it ends. */
   #leave(session: SocketSession): void {
     const { books, fanOut, orders, streams } = this.#context
+    this.#paced.leave(session)
     fanOut.leave(session)
     streams.leave(session)
     books.leave(session)

@@ -1,7 +1,7 @@
 /**
- * Spreads the writes to followers of streams and watchers of books across turns of the event loop.
+ * Spreads work for many sockets across turns of the event loop.
  *
- * Strangers decide how many of them there are, and bids must not wait for that. Watchers of auctions have sections.ts.
+ * Strangers decide how many follow a stream, watch a book or subscribe, and bids must not wait for that. Watchers of auctions have sections.ts.
  * Invariant: a turn costs about `turnCost`, and sweeps take turns, so a small one does not wait for the end of a large one.
  * Source: docs/spec.md FLOW14.
  */

@@ -5,7 +5,17 @@
  * Source: docs/spec.md AUCTION5, AUCTION7, LIST1, LIST2, LINK1.
  */
 import { type AuctionId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
-import { type Codec, corrupt, count, id, list, message, optional, record } from '../../../../wire/codec.ts'
+import {
+  added,
+  type Codec,
+  corrupt,
+  count,
+  id,
+  list,
+  message,
+  optional,
+  record,
+} from '../../../../wire/codec.ts'
 import type { PrivateEvent, PublicEvent } from '../../domain.ts'
 import { decodeEvent, decodeHistory, encodeEvent, encodeHistory } from '../../events.ts'
 import { type Read, type ReadSource, readLimit, readOfGroup } from '../../read.ts'
@@ -176,14 +186,21 @@ const position = record('position', { epoch: count, seq: count })
 
 /**
  * Events after `since`, or `undefined` where it cannot be honoured (unknown auction, another epoch's history,
- * a position beyond the end, or more than `limit` events missed): the reader then takes a snapshot.
+ * a position beyond the end, or more than `limit` events missed): the reader then takes a snapshot. With `first` and
+ * `last`, those between so many at each end are left out.
  */
 const eventsSince = readOfGroup({
   code: 68,
-  args: record('events since', { auctionId: id<AuctionId>(), since: position, limit: readLimit }),
+  args: record('events since', {
+    auctionId: id<AuctionId>(),
+    since: position,
+    limit: readLimit,
+    first: added(readLimit),
+    last: added(readLimit),
+  }),
   answer: optional(history),
   scope: ofAuction,
-  run(source, { auctionId, limit, since }) {
+  run(source, { auctionId, first = eventsMax, last: atEnd = 0, limit, since }) {
     const seq = seqOf(source, auctionId)
     if (seq === undefined || since.seq > seq || seq - since.seq > Math.min(limit, eventsMax)) return undefined
     if (since.seq > 0) {
@@ -196,7 +213,12 @@ const eventsSince = readOfGroup({
       const epochMax = next?.epoch ?? (auction === undefined ? 0 : epochOf(state, auction))
       if (last === undefined || since.epoch < last.epoch || since.epoch > epochMax) return undefined
     }
-    return source.events(auctionId, since.seq + 1, seq + 1)
+    const firstTo = Math.min(seq, since.seq + first) + 1
+    const lastFrom = Math.max(firstTo, seq + 1 - atEnd)
+    return [
+      ...source.events(auctionId, since.seq + 1, firstTo),
+      ...source.events(auctionId, lastFrom, seq + 1),
+    ]
   },
 })
 

@@ -1,0 +1,110 @@
+/**
+ * Bench: bids beside strangers who ask for as much as the limits of one address allow.
+ *
+ * One crowd after the other comes, stays and goes, at the server that takes the bids. Invariant: it passes only where every bid was committed, none
+ * waited for a second, and nothing happened that must not (docs/spec.md RARE1). dist/ must be built.
+ */
+import { setTimeout } from 'node:timers/promises'
+import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
+import { LoadProcess } from './load/load.ts'
+import { bookOf } from './load/market.ts'
+import type { StrangersOrder } from './load/orders.ts'
+import type { BenchOptions, Spread } from './report.ts'
+
+const bidders = 64
+const bidsPerSecond = 500
+const ordersPerSecond = 200
+const auctionCount = 2_000
+const waitMsMax = 1_000
+/** Bids go on for so long after a crowd has dropped its connections. */
+const leavingMs = 2_000
+
+type Crowd = Omit<StrangersOrder, 'order' | 'url'>
+
+/** `busy` has the bids; `long` has nearly as many events as a subscription may resume. */
+function crowdsOf([busy, long, ...others]: readonly string[]): Readonly<Record<string, Crowd>> {
+  const frame = (type: string, fields: object): string => JSON.stringify({ type, id: 1, ...fields })
+  const stream = `auction/${busy}`
+  const book = frame('subscribe_book', { bookId: bookOf(0), depth: 100 })
+  const resume = frame('subscribe', { auctionId: long, since: { epoch: 0, seq: 0 } })
+  return {
+    nobody: { count: 0 },
+    '10,000 follow a stream': { count: 10_000, frames: [frame('subscribe_stream', { stream })] },
+    '10,000 follow it from its beginning': {
+      count: 10_000,
+      frames: [frame('subscribe_stream', { stream, since: '0' })],
+    },
+    '10,000 watch a book': { count: 10_000, frames: [book] },
+    '1,000 ask for a book again and again': { count: 1_000, frames: [book], isRepeated: true },
+    '1,000 resume an auction from its beginning': { count: 1_000, frames: [resume], isRepeated: true },
+    '200 watch 2,000 auctions each': {
+      count: 200,
+      frames: others.map((auctionId) => frame('subscribe', { auctionId })),
+    },
+    '200 ask for the time 20,000 times each': {
+      count: 200,
+      frames: Array(20_000).fill(frame('sync_time', { t0: 1 })),
+    },
+    '1,000 read pages of a stream': { count: 1_000, path: `/streams/auction/${long}?limit=1000` },
+    '1,000 read pages of bids': { count: 1_000, path: `/auctions/${long}/bids?limit=1000` },
+    '1,000 read the catalogue': { count: 1_000, path: '/auctions?limit=1000' },
+    '1,000 search it': { count: 1_000, path: '/auctions?q=nothing' },
+    '1,000 read candles': { count: 1_000, path: `/books/${bookOf(0)}/candles` },
+  }
+}
+
+export interface BesideCrowd {
+  readonly strangers: string
+  readonly bids: Spread
+  /** Bids that were refused or not answered. */
+  readonly failed: number
+  readonly rare: Rare
+}
+
+export interface StrangersFigures {
+  readonly passed: boolean
+  readonly bidsPerSecond: number
+  readonly crowds: readonly BesideCrowd[]
+  readonly missed: readonly string[]
+}
+
+/** `seconds`: 10 by default, beside each crowd. */
+export async function strangers({ seconds = 10 }: BenchOptions): Promise<StrangersFigures> {
+  const house = await LoadedHouse.open('cluster', 0)
+  const bidding = await LoadProcess.start()
+  try {
+    const { operatorToken, url, urls } = house
+    const ids = await house.createAuctions(auctionCount + 2)
+    await bidding.connect({ urls, operatorToken, bidders })
+    await bidding.bid({ auctionIds: ids.slice(0, 2), ms: 9_000, pace: { perSecond: 2_000 } })
+    await house.openMarket(2)
+    const crowds: BesideCrowd[] = []
+    for (const [name, crowd] of Object.entries(crowdsOf(ids))) {
+      const before = await house.rare()
+      const load = await LoadProcess.start()
+      const ms = 1_000 * seconds + leavingMs
+      const [{ committed, refused, unanswered, waits }] = await Promise.all([
+        bidding.bid({ auctionIds: ids.slice(0, 1), ms, pace: { perSecond: bidsPerSecond } }),
+        house.load.trade({ ms, perSecond: ordersPerSecond }),
+        Promise.all([load.beginStrangers({ url, ...crowd }), setTimeout(1_000 * seconds)]).finally(() =>
+          load.stop(),
+        ),
+      ])
+      const failed = Object.values(refused).reduce((sum, count) => sum + count, unanswered)
+      crowds.push({ strangers: name, bids: waits, failed, rare: roseFrom(before, await house.rare()) })
+      process.stderr.write(
+        `strangers: ${name}: ${committed} bids, p50 ${waits.p50Ms} ms, p99 ${waits.p99Ms} ms\n`,
+      )
+    }
+    const missed = crowds.flatMap(missedBeside)
+    return { passed: missed.length === 0, bidsPerSecond, crowds, missed }
+  } finally {
+    bidding.stop()
+    await house.close()
+  }
+}
+
+function missedBeside({ bids, failed, rare, strangers: name }: BesideCrowd): readonly string[] {
+  const late = bids.maxMs > waitMsMax ? [`a bid waited ${bids.maxMs} ms, at most ${waitMsMax}`] : []
+  return [...missedZeros({ ...rare, 'bids that failed': failed }), ...late].map((line) => `${name}: ${line}`)
+}

@@ -1,0 +1,76 @@
+/**
+ * Spreads frames that are no bids or orders across turns of the event loop.
+ *
+ * uWebSockets.js reads all that its sockets have sent in one turn. A few hundred sockets that each subscribe to thousands of
+ * auctions would make that turn last for seconds. Bids and orders pass by: backlog.ts bounds them.
+ * Invariant: the paced frames of a session are handled in their order, and sessions take turns. Source: docs/spec.md LOAD7.
+ */
+import type { ClientFrame } from '../../protocol/client-frames.ts'
+import type { SocketSession } from './socket-session.ts'
+import type { Sweep, Sweeps } from './sweeps.ts'
+
+/** Of all sessions. Beyond, one that has `ownPacedFramesMax` waiting is closed. */
+export const pacedFramesMax = 50_000
+export const ownPacedFramesMax = 64
+/** Of a subscription with its answer, in the units of sweeps.ts. */
+const frameCost = 16
+
+const pacedTypes: ReadonlySet<ClientFrame['type']> = new Set([
+  ...(['subscribe', 'unsubscribe', 'subscribe_stream', 'unsubscribe_stream'] as const),
+  ...(['subscribe_book', 'unsubscribe_book', 'sync_time'] as const),
+])
+
+interface Waiting {
+  readonly frame: ClientFrame
+  readonly receivedAtMs: number
+}
+
+export class PacedFrames {
+  readonly #sweeps: Sweeps
+  readonly #handle: (session: SocketSession, frame: ClientFrame) => void
+  readonly #waiting = new Map<SocketSession, Set<Waiting>>()
+  #count = 0
+
+  /** `handle` does not throw. */
+  constructor(sweeps: Sweeps, handle: (session: SocketSession, frame: ClientFrame) => void) {
+    this.#sweeps = sweeps
+    this.#handle = handle
+  }
+
+  /** Handles the frame within this call, unless it is paced and the turn has no room. */
+  take(session: SocketSession, frame: ClientFrame): void {
+    if (!pacedTypes.has(frame.type)) {
+      this.#handle(session, frame)
+      return
+    }
+    const known = this.#waiting.get(session)
+    const own = known ?? new Set()
+    if (this.#count >= pacedFramesMax && own.size >= ownPacedFramesMax) {
+      session.close(1013)
+      return
+    }
+    own.add({ frame, receivedAtMs: session.receivedAtMs })
+    this.#count += 1
+    if (known !== undefined) return
+    this.#waiting.set(session, own)
+    this.#sweeps.add(this.#sweep(session, own))
+  }
+
+  /** The session has ended. */
+  leave(session: SocketSession): void {
+    const own = this.#waiting.get(session)
+    this.#count -= own?.size ?? 0
+    own?.clear()
+  }
+
+  *#sweep(session: SocketSession, own: Set<Waiting>): Sweep {
+    for (const one of own) {
+      own.delete(one)
+      this.#count -= 1
+      session.receivedAtMs = one.receivedAtMs
+      this.#handle(session, one.frame)
+      yield frameCost
+    }
+    this.#waiting.delete(session)
+  }
+}
