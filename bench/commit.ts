@@ -3,9 +3,10 @@
  *
  * All of them run for the whole bench and are measured in turn, round by round, so that what else the machine does hits them
  * alike. Figures are medians of the rounds. dist/ must be built.
- * Invariant: it passes only where nothing happened that must not happen to healthy nodes.
+ * Invariant: it passes only where its targets are reached, and nothing happened that must not happen to healthy nodes.
  */
 import { spawnSync } from 'node:child_process'
+import { missedTargets } from './commit-targets.ts'
 import type { Contender, Peer } from './contender.ts'
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import { etcd } from './peers/etcd.ts'
@@ -50,7 +51,7 @@ export async function commit(options: BenchOptions): Promise<CommitFigures> {
     const before = await house.rare()
     const samples = await inTurn(contenders, { inFlightCounts, rounds, seconds, say })
     const rare = roseFrom(before, await house.rare())
-    const missed = missedZeros(rare)
+    const missed = [...missedZeros(rare), ...missedTargets(samples)]
     return { passed: missed.length === 0, rounds, seconds, samples, leftOut, rare, missed }
   } finally {
     for (const contender of contenders) await contender.close()

@@ -1,5 +1,5 @@
 /**
- * Bench: a hundred traders cancel half a million orders at one moment, while bids go on.
+ * Bench: a hundred traders cancel half a million orders at once, beside bids.
  *
  * Invariant: it passes only where every trader has seen the end of each of its orders on the socket that it had, and nothing
  * happened that must not (docs/spec.md RARE1). dist/ must be built.

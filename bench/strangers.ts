@@ -1,5 +1,5 @@
 /**
- * Bench: bids beside strangers who ask for as much as the limits of one address allow.
+ * Bench: bids beside strangers who ask for all that one address may.
  *
  * One crowd after the other comes, stays and goes, at the server that takes the bids. Invariant: it passes only where every bid was committed, none
  * waited for a second, and nothing happened that must not (docs/spec.md RARE1). dist/ must be built.
@@ -47,6 +47,8 @@ function crowdsOf([busy, long, ...others]: readonly string[]): Readonly<Record<s
     },
     '1,000 read pages of a stream': { count: 1_000, path: `/streams/auction/${long}?limit=1000` },
     '1,000 read pages of bids': { count: 1_000, path: `/auctions/${long}/bids?limit=1000` },
+    '2,000 read an auction': { count: 2_000, path: `/auctions/${busy}` },
+    '2,000 ask for one that is not there': { count: 2_000, path: '/auctions/nothing' },
     '1,000 read the catalogue': { count: 1_000, path: '/auctions?limit=1000' },
     '1,000 search it': { count: 1_000, path: '/auctions?q=nothing' },
     '1,000 read candles': { count: 1_000, path: `/books/${bookOf(0)}/candles` },

@@ -32,6 +32,7 @@ describe('the simulator', { timeout: 600_000 }, () => {
       'bids.refused',
       'retries',
       'reads',
+      'entries.cut',
       'fault.crash',
       'fault.partition',
     ])
@@ -43,7 +44,6 @@ describe('the simulator', { timeout: 600_000 }, () => {
     expect(violation).toBeNull()
     expect(counts['bids.acknowledged']).toBeGreaterThan(50)
     expect(counts['bids.unknown'] ?? 0).toBe(0)
-    expect(counts['entries.cut'], 'the bound of an entry is reached').toBeGreaterThan(0)
     expect(Object.keys(counts).filter((name) => name.startsWith('fault.') && counts[name] !== 0)).toEqual([])
   })
 

@@ -63,6 +63,9 @@ function row(side: 'buy' | 'sell', choose: (price: number) => void) {
     lots,
     total,
   )
+  // Empty until the first levels come.
+  element.disabled = true
+  element.setAttribute('aria-hidden', 'true')
   element.addEventListener('click', () => {
     if (level !== undefined) choose(level.price)
   })

@@ -3,8 +3,7 @@
  *
  *   batch   | 0xdc | count, 2 bytes | command | command | …
  *   entry   | 0x93 | version | stamp | 0xdd | count of all, 4 bytes | the commands of each batch, as they came |
- *           | 0x94 | … the same, and after it the ages of the batches that were sent again                      |
- *           | 0x95 | … the same, and last its lane and the cuts in it                                          |
+ *           | 0x94 | … the same, then the ages of batches that were sent again; 0x95: then its lane and cuts    |
  *
  * Both are MessagePack: a batch is a list of commands, an entry the tuple of machine/commands.ts. Writing batches is left
  * to batch-writer.ts, the check of each command to command-bytes.ts, and how many batches make an entry to leading.ts.

@@ -1,5 +1,5 @@
 /**
- * Commands of traders whose orders rest, for tests of the work that an entry may do.
+ * Commands of traders whose orders rest, for tests of cuts.
  *
  * Invariant: no quote trades with another. A quote makes two events, and so does its end.
  */

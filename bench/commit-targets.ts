@@ -1,0 +1,56 @@
+/**
+ * What the bench `commit` is to reach, as ratios to what ran beside it.
+ *
+ * Invariant: a target is judged only where both of its figures were measured.
+ */
+import type { Figure } from './rounds.ts'
+
+const [hot, many] = ['one auction', '1000 auctions']
+const cpuMicrosMax = 60
+
+interface Target {
+  readonly inFlight: number
+  /** Default both ways to load the house. */
+  readonly names?: readonly string[]
+  readonly figure: 'perSecond' | 'p50Ms' | 'p99Ms'
+  /** At least so many times the rate of `peer`, or at most so many times its wait. */
+  readonly times: number
+  readonly peer: string
+}
+
+const targets: readonly Target[] = [
+  { inFlight: 1, figure: 'p50Ms', times: 1.3, peer: 'etcd' },
+  { inFlight: 64, figure: 'perSecond', times: 2.5, peer: 'etcd' },
+  { inFlight: 64, figure: 'p99Ms', times: 0.5, peer: 'etcd' },
+  { inFlight: 256, figure: 'perSecond', times: 3, peer: 'etcd' },
+  { inFlight: 256, figure: 'perSecond', times: 0.6, peer: 'prototype' },
+  { inFlight: 256, names: [hot], figure: 'perSecond', times: 20, peer: 'postgres, one auction' },
+  { inFlight: 256, names: [many], figure: 'perSecond', times: 0.85, peer: hot },
+]
+
+const words = { perSecond: 'the rate', p50Ms: 'the p50', p99Ms: 'the p99' } as const
+
+/** A line for each target that is missed. */
+export function missedTargets(samples: readonly Figure[]): readonly string[] {
+  const find = (name: string, inFlight: number): Figure | undefined =>
+    samples.find((one) => one.name === name && one.inFlight === inFlight)
+  const missed: string[] = []
+  for (const { figure, inFlight, names = [hot, many], peer, times } of targets)
+    for (const name of names) {
+      const [own, other] = [find(name, inFlight), find(peer, inFlight)]
+      if (own === undefined || other === undefined) continue
+      const ratio = own[figure] / other[figure]
+      const isRate = figure === 'perSecond'
+      if (isRate ? ratio >= times : ratio <= times) continue
+      const asked = `${isRate ? 'at least' : 'at most'} ${times}`
+      missed.push(
+        `${name}, ${inFlight} in flight: ${ratio.toFixed(2)} times ${words[figure]} of ${peer}, ${asked}`,
+      )
+    }
+  for (const name of [hot, many]) {
+    const cpuMicros = find(name, 256)?.cpuMicros ?? 0
+    if (cpuMicros > cpuMicrosMax)
+      missed.push(`${name}, 256 in flight: ${cpuMicros} µs a bid, at most ${cpuMicrosMax}`)
+  }
+  return missed
+}
