@@ -58,6 +58,7 @@ export async function exchange({ seconds = 60 }: BenchOptions): Promise<Exchange
 /** Trades for so long at this rate. */
 export async function tradeAt(house: LoadedHouse, perMinute: number, seconds: number): Promise<AtRate> {
   const perSecond = perMinute / 60
+  await house.load.clear()
   const before = await house.rare()
   const report = await house.load.trade({ perSecond, ms: seconds * 1_000 })
   return { ordersPerMinute: perMinute, ...report, rare: roseFrom(before, await house.rare()) }

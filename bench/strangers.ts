@@ -82,6 +82,7 @@ export async function strangers({ seconds = 10 }: BenchOptions): Promise<Strange
     await house.openMarket(2)
     const crowds: BesideCrowd[] = []
     for (const [name, crowd] of Object.entries(crowdsOf(ids))) {
+      await house.load.clear()
       const before = await house.rare()
       const load = await LoadProcess.start()
       const ms = 1_000 * seconds + leavingMs

@@ -74,6 +74,11 @@ export class LoadProcess {
     return await this.#child.ask<TradeReport>({ order: 'trade', ...order } satisfies Order)
   }
 
+  /** Between two rounds of `trade`, where the first may have had refusals. */
+  async clear(): Promise<void> {
+    await this.#child.ask({ order: 'clear' } satisfies Order)
+  }
+
   async quote(order: Omit<QuoteOrder, 'order'>): Promise<void> {
     await this.#child.ask({ order: 'quote', ...order } satisfies Order)
   }

@@ -80,6 +80,11 @@ export interface TradeOrder {
   readonly ms: number
 }
 
+/** Cancels what the last round has left. */
+export interface ClearOrder {
+  readonly order: 'clear'
+}
+
 /** Opens sessions of traders, each of whom places so many orders that rest. */
 export interface QuoteOrder extends Omit<TradersOrder, 'order'> {
   readonly order: 'quote'
@@ -105,6 +110,7 @@ export interface StrangersOrder {
 export type Order =
   | TradersOrder
   | TradeOrder
+  | ClearOrder
   | QuoteOrder
   | CancelOrder
   | StrangersOrder

@@ -36,6 +36,9 @@ async function follow(order: Order): Promise<object> {
       return {}
     case 'trade':
       return await traders.trade(order)
+    case 'clear':
+      await traders.clear()
+      return {}
     case 'quote':
       await marketMakers.quote(order)
       return {}

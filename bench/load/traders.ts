@@ -102,14 +102,13 @@ export class Traders {
     const { user, system } = process.cpuUsage(cpuBefore)
     const seconds = Math.round(performance.now() - beganMs) / 1_000
     const withoutNotice = await this.#rest()
-    await this.#clear()
     return {
       seconds,
       orders: sent,
       withoutNotice,
       trades: this.#waits.length,
       waits: spreadOf(this.#waits),
-      refused: this.#refused,
+      refused: { ...this.#refused },
       closed: this.#closedCount - closedBefore,
       lateMsMax: Math.round(lateMsMax),
       cpuMs: Math.round((user + system) / 1_000),
@@ -154,7 +153,7 @@ export class Traders {
   }
 
   /** Where one order of a pair was refused, the other one rests: it would meet an order of the next round. */
-  async #clear(): Promise<void> {
+  async clear(): Promise<void> {
     for (const at of this.#sockets.keys()) this.#uncleared.add(at)
     let askedMs = Number.NEGATIVE_INFINITY
     await until(() => {
