@@ -62,6 +62,7 @@ function rareCounters(metrics: Metrics): (event: NodeRareEvent) => void {
     'slowdowns',
     'Times that entries waited for a state behind on its way to the disk.',
   )
+  const cuts = counter('entries_cut', 'Entries with so much work that some commands waited for the next.')
   const unknown = counter('unknown_outcomes', 'Commands of which it is not known whether they count.')
   const stalls = labelled('stalls', 'Times that disk or event loop stood still for 500 ms or more.', {
     kind: stallKinds,
@@ -95,6 +96,8 @@ function rareCounters(metrics: Metrics): (event: NodeRareEvent) => void {
         return handovers.add(1)
       case 'slowdown':
         return slowdowns.add(1)
+      case 'entry_cut':
+        return cuts.add(1)
       case 'unknown_outcomes':
         return unknown.add(event.count)
       case 'stall':

@@ -2,8 +2,8 @@
  * Bounds the reads of pages that clients cause.
  *
  * Anybody may ask for pages of history on thousands of sockets. Sent on at once, they would fill the link that bids take too.
- * So a few are under way at a time, and askers take turns. Of one asker the newest goes first: its followers then reach
- * the feed one after the other, where in turns all would fall behind together. The server's own duties pass by.
+ * So a few are under way at a time, and askers take turns. An asker's newest read goes first, so that its followers catch up
+ * one at a time: served evenly, all would fall behind together. The server's own duties do not use this queue.
  *
  * Invariant: an asker waits for one read of each other asker, however many those have queued. Source: docs/spec.md LOAD6.
  */

@@ -4,8 +4,9 @@
  *   reading ──► live        reading: pages are read from the cursor on, as fast as the client takes them
  *      ▲  ◄──────┘          live: events of the feed are sent; back to reading where the client, or this server, is slow
  *
- * A stream with few followers is sent at once, one with many by a sweep. Leaves who may read what, and pages, to `http/stream-pages.ts`. Invariant: a follower gets every event after its cursor
- * once, those of a group in their order. It becomes live only when its last page and recent-feed.ts reach as far as the feed has come.
+ * A stream with few followers is sent at once, one with many by a sweep. Leaves who may read what, and pages, to
+ * `http/stream-pages.ts`. Invariant: a follower gets every event after its cursor once, those of a group in their order. It
+ * becomes live only when its last page and recent-feed.ts reach as far as the feed has come.
  * Source: docs/protocol.md, "Streams"; docs/spec.md STREAM5, STREAM7, FLOW14.
  */
 import type { FrameId } from '../../protocol/client-frames.ts'

@@ -85,11 +85,15 @@ describe('entries that are cut', () => {
 
   it('ENTRY8 a command of an auction passes the cancellations that were there before it', async () => {
     const { bench, leader, ran } = await opened()
+    const rareBefore = bench.rare.length
     for (const command of cancels) leader.replica.add(command)
     while (ran().length === 0) await bench.step()
     leader.replica.add(createAuction(1))
     await bench.settle()
     expect(ran()).toHaveLength(cancels.length + 1)
+    expect(bench.rare.slice(rareBefore).map(({ event, nodeId }) => [nodeId, event.type])).toEqual(
+      cancels.slice(1).map(() => [leader.id, 'entry_cut']),
+    )
     expect(ran().findIndex(({ type }) => type === 'create_auction')).toBeLessThanOrEqual(2)
   })
 

@@ -327,8 +327,8 @@ function restOf(batch: Waiting, count: number): Waiting {
 const isShiftClock = (batch: CommandBatch | undefined): boolean => batch?.alone?.type === 'shift_clock'
 
 /**
- * The first batches, as many as fit one entry and are of its lane, if it has one: one at least. A command that shifts house time has an entry of its own,
- * because the entries before and after it are stamped by different times.
+ * The first batches, as many as fit one entry and are of its lane, if it has one: one at least. A command that shifts house
+ * time has an entry of its own, because the entries before and after it are stamped by different times.
  */
 function firstEntryOf(
   queued: readonly Waiting[],

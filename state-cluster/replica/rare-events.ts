@@ -29,5 +29,7 @@ export type RareEvent =
   | { readonly type: 'handover'; readonly to: number }
   /** Entries wait for `ms` before they are written, because the state falls behind on its way to the disk. */
   | { readonly type: 'slowdown'; readonly ms: number }
+  /** An entry of this leader had more work than it may do. */
+  | { readonly type: 'entry_cut'; readonly index: number }
   /** Commands whose callers cannot know whether they count. */
   | { readonly type: 'unknown_outcomes'; readonly count: number }

@@ -812,7 +812,9 @@ export class Replica {
     const { group } = this.#applied.state
     const { cuts } = group
     const applied = this.#applied.apply(entry)
-    this.#leading.applied(index, term, applied.replies, group.cuts !== cuts)
+    const isCut = group.cuts !== cuts
+    if (isCut && this.#leading.isReady) this.#note({ type: 'entry_cut', index })
+    this.#leading.applied(index, term, applied.replies, isCut)
     this.#report(entry, applied)
   }
 
