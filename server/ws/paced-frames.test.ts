@@ -18,7 +18,7 @@ class Bench {
       this.closed.push(`${id} ${code}`)
       this.frames.leave(session)
     }
-    const session = { id, close } as unknown as SocketSession
+    const session = { id, close, isOpen: true } as unknown as SocketSession
     for (let at = 0; at < count; at++) {
       session.receivedAtMs = at
       this.frames.take(session, { type, id: at } as ClientFrame)
@@ -46,6 +46,14 @@ describe('LOAD7 frames that are no bids or orders', () => {
     expect(bench.handled.filter(({ name }) => name === 'flood')).toEqual(
       Array.from({ length: 1_000 }, (_, id) => ({ name: 'flood', id, receivedAtMs: id })),
     )
+  })
+
+  test('those of a session that has ended are not handled', () => {
+    const bench = new Bench()
+    Object.assign(bench.flood('flood', 1_000), { isOpen: false })
+    const { length } = bench.handled
+    for (let turn = 0; turn < 20; turn++) bench.turn()
+    expect(bench.handled).toHaveLength(length)
   })
 
   test('while too many wait, a session that adds many is closed, and one that has ended leaves room', () => {

@@ -56,7 +56,7 @@ export class PacedFrames {
     this.#sweeps.add(this.#sweep(session, own))
   }
 
-  /** The session has ended. */
+  /** The session has ended: its frames leave room for others. */
   leave(session: SocketSession): void {
     const own = this.#waiting.get(session)
     this.#count -= own?.size ?? 0
@@ -68,7 +68,7 @@ export class PacedFrames {
       own.delete(one)
       this.#count -= 1
       session.receivedAtMs = one.receivedAtMs
-      this.#handle(session, one.frame)
+      if (session.isOpen) this.#handle(session, one.frame)
       yield frameCost
     }
     this.#waiting.delete(session)

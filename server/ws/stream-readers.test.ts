@@ -194,6 +194,11 @@ test('FLOW14 a crowd of followers is written to over many turns, and each gets e
   await bench.bid(5)
   for (let round = 0; round < 10; round++) await bench.turn()
   for (const socket of [...crowd, ...late]) expect(seqsOf(socket)).toEqual(upTo(21))
+  await bench.gather(1)
+  const reads = vi.spyOn(bench.cluster, 'read')
+  await bench.bid(1)
+  for (let round = 0; round < 10; round++) await bench.turn()
+  expect(reads, 'one that joins after a sweep is live too').not.toHaveBeenCalled()
 })
 
 test('FLOW14 where too many events wait for a sweep, followers read them from the cluster', async () => {

@@ -4,7 +4,7 @@ import { type Command, laneOf, restoring } from '../machine/index.ts'
 import { limits } from '../machine/limits.ts'
 import { cancelUpTo, openingOf, quote } from '../machine/testing/quotes.ts'
 import { auctionMachine } from './applied-state.ts'
-import { defaultReplicaSettings } from './settings.ts'
+import { defaultReplicaSettings, type ReplicaSettings } from './settings.ts'
 import { type Node, ReplicaBench } from './testing/replica-bench.ts'
 import { createAuction, enlistServer } from './testing/workload.ts'
 
@@ -13,8 +13,8 @@ const workPerEntryMax = 20
 const ordersEach = 10
 
 /** Three replicas with a low bound; every trader has so many orders that to cancel them is all that an entry may do. */
-async function opened(seed = 1) {
-  const bench = await ReplicaBench.make([1, 2, 3], {}, seed)
+async function opened(seed = 1, settings: Partial<ReplicaSettings> = {}) {
+  const bench = await ReplicaBench.make([1, 2, 3], settings, seed)
   /** By index. */
   const ran = new Map<number, readonly Command[]>()
   bench.machine = {
@@ -95,6 +95,14 @@ describe('entries that are cut', () => {
       cancels.slice(1).map(() => [leader.id, 'entry_cut']),
     )
     expect(ran().findIndex(({ type }) => type === 'create_auction')).toBeLessThanOrEqual(2)
+  })
+
+  it('ENTRY8 where both lanes have many entries to come, they take turns', async () => {
+    const { bench, leader, ran } = await opened(1, { commandsPerEntryMax: 1 })
+    for (const command of cancels.slice(0, 3)) leader.replica.add(command)
+    for (const at of [1, 2, 3]) leader.replica.add(createAuction(at))
+    await bench.settle()
+    expect(ran().map(laneOf)).toEqual([0, 1, 0, 1, 0, 1])
   })
 
   it('ENTRY6 a batch of which a part has run is unknown, not refused, when its leader gives way', async () => {

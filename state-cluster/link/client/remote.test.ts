@@ -1,9 +1,10 @@
-import { afterEach, describe, expect, it } from 'vitest'
+import { afterEach, describe, expect, it, vi } from 'vitest'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { tcpDial } from '../../../wire/tcp.ts'
 import { until } from '../../../wire/testing/fixtures.ts'
 import { testIdentity } from '../../../wire/testing/tls.ts'
 import { reads } from '../../machine/index.ts'
+import { cancelUpTo } from '../../machine/testing/quotes.ts'
 import { createAuction, FakeCluster, placeBid, registerBuyer } from '../testing/fake-cluster.ts'
 import {
   addressesOf,
@@ -24,6 +25,18 @@ const untilRefused = { refusedMsMax: 0, startTimeoutMs: 600_000 }
 afterEach(closeAll)
 
 describe('the cluster link', () => {
+  it('ENTRY8: orders and other commands of one turn travel in requests of their own, with their lanes', async () => {
+    const state = await openNodes(1, 1)
+    const cluster = await openLink(addressesOf(state))
+    const proposed = vi.spyOn(state.fake.node(1), 'propose')
+    const commands = [cancelUpTo('ann', 1), createAuction(lot), cancelUpTo('bob', 1), registerBuyer('eve')]
+    const replies = await Promise.all(commands.map((command) => cluster.propose(zero, command)))
+    expect(replies.map(({ ok }) => ok)).toEqual([false, true, false, true])
+    expect(
+      proposed.mock.calls.map(([, batches]) => batches.map(({ count, lane }) => ({ count, lane }))),
+    ).toEqual([[{ count: 2, lane: 1 }], [{ count: 2, lane: 0 }]])
+  })
+
   it('LINK1: finds nodes, cluster and groups, and answers every read as the state has it', async () => {
     const state = await openNodes(3, 1)
     const cluster = await openLink(addressesOf(state))
