@@ -154,7 +154,7 @@ export class Traders {
 
   /** Where one order of a pair was refused, the other one rests: it would meet an order of the next round. */
   async clear(): Promise<void> {
-    for (const at of this.#sockets.keys()) this.#uncleared.add(at)
+    for (const at of this.#sockets.keys()) if (this.#pairs[at >> 1]?.count !== 0) this.#uncleared.add(at)
     let askedMs = Number.NEGATIVE_INFINITY
     await until(() => {
       const nowMs = performance.now()
