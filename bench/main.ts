@@ -84,6 +84,11 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./mass-cancel.ts')).massCancel(options),
   },
   {
+    name: 'failover',
+    description: 'a server dies with 5,000 bidders, and another one takes them in (needs a build)',
+    run: async (options) => (await import('./failover.ts')).failover(options),
+  },
+  {
     name: 'strangers',
     description: 'bids beside crowds without a token who follow, watch and read all they may (needs a build)',
     run: async (options) => (await import('./strangers.ts')).strangers(options),

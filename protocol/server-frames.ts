@@ -345,7 +345,18 @@ export const serverFrames = {
     closesAt: instantMs.exactOptional(),
   }),
   time: z
-    .strictObject({ type: z.literal('time'), replyTo, t0: z.number(), t1: z.number(), t2: z.number() })
+    .strictObject({
+      type: z.literal('time'),
+      replyTo,
+      t0: z.number(),
+      t1: z.number(),
+      t2: z.number(),
+      spreadMs: count
+        .exactOptional()
+        .describe(
+          'Of a server with many sessions: if this one is lost, come back at a random moment within so long',
+        ),
+    })
     .describe(
       "`t0` of the question; `t1` when it came in, `t2` when this left, by the server's clock (epoch ms)",
     ),

@@ -24,6 +24,7 @@ import { passingTraces, type Traces } from '../runtime/traces.ts'
 import { type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
 import { Admission } from './access/admission.ts'
 import type { Tokens } from './access/auth.ts'
+import type { Holder } from './access/budget.ts'
 import { keepOperatorToken, operatorFile } from './access/secrets.ts'
 import { Arrivals } from './arrivals.ts'
 import { Backlog } from './backlog.ts'
@@ -52,7 +53,7 @@ import { type OpenedTokens, openTokens } from './tokens.ts'
 import { warmUp } from './warm-up.ts'
 import { Books } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
-import { FanOut } from './ws/fan-out.ts'
+import { FanOut, type FanOutContext } from './ws/fan-out.ts'
 import { frameHandlers } from './ws/frame-handlers.ts'
 import { Gateway } from './ws/gateway.ts'
 import { Orders } from './ws/orders.ts'
@@ -194,11 +195,12 @@ class Server {
     const readQueue = new ReadQueue(cluster, clock)
     this.#clusterOfClients = readQueue.cluster
     const sweeps = new Sweeps(setImmediate)
-    this.#fanOut = this.#newFanOut()
+    const clusterFor = ({ key, network }: Holder) => ({ read: readQueue.readOf(network ?? key) })
+    this.#fanOut = this.#newFanOut(clusterFor)
     const { topics } = this.#fanOut
     this.#watchers = new WatcherCounts({ presence: cluster.presence, clock, topics, fault: this.#fault })
     this.#streams = new StreamReaders({
-      clusterFor: ({ key, network }) => ({ read: readQueue.readOf(network ?? key) }),
+      clusterFor,
       sweeps,
       pause: () => new Promise((resolve) => setImmediate(resolve)),
       sleep: (ms) => sleep(clock, ms),
@@ -278,10 +280,11 @@ class Server {
 
   // ── Parts ──────────────────────────────────────────────────────────────────────────────────────────
 
-  #newFanOut(): FanOut {
+  #newFanOut(clusterFor: FanOutContext['clusterFor']): FanOut {
     const { config } = this.#options
     return new FanOut({
       cluster: this.#clusterOfClients,
+      clusterFor,
       clock: this.#houseTime,
       subscriptionsMax: config.subscriptionsMax,
       publish: (topic, message) => this.#edge?.publish(topic, message),
@@ -330,6 +333,7 @@ class Server {
         commands,
         arrivals: this.#arrivals,
         following: this.#following,
+        sessionCount: () => this.#gateway.sessionCount,
         limits: config,
       }),
       bufferedBytesMax: config.bufferedBytesMax,

@@ -15,6 +15,8 @@ import type {
   GatherOrder,
   Order,
   QuoteOrder,
+  ReturnReport,
+  SaleroomOrder,
   StrangersOrder,
   TradeOrder,
   TradeReport,
@@ -85,6 +87,14 @@ export class LoadProcess {
 
   async cancel(): Promise<CancelReport> {
     return await this.#child.ask<CancelReport>({ order: 'cancel' } satisfies Order)
+  }
+
+  async seat(order: Omit<SaleroomOrder, 'order'>): Promise<void> {
+    await this.#child.ask({ order: 'seat', ...order } satisfies Order)
+  }
+
+  async lose(pid: number): Promise<ReturnReport> {
+    return await this.#child.ask<ReturnReport>({ order: 'lose', pid } satisfies Order)
   }
 
   /** They go on until `stop`. */

@@ -107,7 +107,37 @@ export interface StrangersOrder {
   readonly path?: string
 }
 
+/** So many bidders at the first server, who know the others. Each bids on some of the auctions and watches them. */
+export interface SaleroomOrder {
+  readonly order: 'seat'
+  readonly urls: readonly string[]
+  readonly operatorToken: string
+  readonly auctionIds: readonly string[]
+  readonly bidders: number
+  readonly lotsEach: number
+}
+
+/** Kills their server, and waits until they are back. */
+export interface LoseOrder {
+  readonly order: 'lose'
+  readonly pid: number
+}
+
+export interface ReturnReport {
+  /** Until all lots of a bidder were current again. */
+  readonly current: Spread
+  /** Until those who bid at once had their answers. */
+  readonly bids: Spread
+  readonly notBack: number
+  /** Connections beyond one for each. */
+  readonly furtherAttempts: number
+  /** Frames that were answered with an error. */
+  readonly refused: number
+}
+
 export type Order =
+  | SaleroomOrder
+  | LoseOrder
   | TradersOrder
   | TradeOrder
   | ClearOrder

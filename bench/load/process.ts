@@ -8,6 +8,7 @@ import { Bidders } from './bidders.ts'
 import { Crowd } from './crowd.ts'
 import { MarketMakers } from './market-makers.ts'
 import type { Order } from './orders.ts'
+import { Saleroom } from './saleroom.ts'
 import { beginStrangers } from './strangers.ts'
 import { Traders } from './traders.ts'
 import { Watcher } from './watcher.ts'
@@ -16,6 +17,7 @@ const bidders = new Bidders()
 const crowd = new Crowd()
 const traders = new Traders()
 const marketMakers = new MarketMakers()
+const saleroom = new Saleroom()
 let watcher: Watcher | undefined
 
 async function follow(order: Order): Promise<object> {
@@ -47,6 +49,11 @@ async function follow(order: Order): Promise<object> {
     case 'strangers':
       await beginStrangers(order)
       return {}
+    case 'seat':
+      await saleroom.seat(order)
+      return {}
+    case 'lose':
+      return await saleroom.lose(order.pid)
     case 'gather':
       await crowd.gather(order)
       return {}

@@ -8,6 +8,7 @@ import type { CloseFigures } from '../close.ts'
 import type { CommitFigures } from '../commit.ts'
 import type { ExchangeFigures } from '../exchange.ts'
 import type { ExhaustFigures } from '../exhaust.ts'
+import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
 import type { LatencyFigures } from '../latency.ts'
 import type { MassCancelFigures } from '../mass-cancel.ts'
@@ -469,6 +470,32 @@ const massCancel = chapter<MassCancelFigures>(
   },
 )
 
+const failover = chapter<FailoverFigures>(
+  z.object({
+    bidders: count,
+    lotsEach: count,
+    moved: z.looseObject({ current: spread, bids: spread }),
+    residentBids: spread,
+    missed,
+  }) as unknown as z.ZodType<FailoverFigures>,
+  ({ bidders, lotsEach, moved, residentBids }) => {
+    const named = {
+      'until all lots of a bidder are current': moved.current,
+      'until one that bids at once has its answer': moved.bids,
+      'bids at the other server': residentBids,
+    }
+    return {
+      title: 'A full server dies',
+      measured: `A server was killed with ${bidders.toLocaleString('en')} bidders, who each watched ${lotsEach} lots that they had bid on. One other
+server took them all in.`,
+      picture: spreadPicture('Bids meanwhile', { moved: moved.bids, 'at the other server': residentBids }),
+      heads: spreadHeads,
+      rows: Object.entries(named).map(([name, waits]) => spreadRow(name, waits)),
+      limits: ['All clients ran in one process, on the same processors.'],
+    }
+  },
+)
+
 const strangers = chapter<StrangersFigures>(
   z.object({
     bidsPerSecond: count,
@@ -496,6 +523,7 @@ export const chapters: Readonly<Record<string, Write>> = {
   latency,
   exchange,
   'mass-cancel': massCancel,
+  failover,
   exhaust,
   strangers,
   fanout,

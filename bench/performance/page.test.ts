@@ -6,6 +6,7 @@ import type { ExchangeFigures } from '../exchange.ts'
 import type { ExhaustFigures } from '../exhaust.ts'
 import type { ConsumersFigures } from '../experiments/consumers.ts'
 import type { ReplicasFigures } from '../experiments/replicas.ts'
+import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
 import type { LatencyFigures } from '../latency.ts'
 import type { MassCancelFigures } from '../mass-cancel.ts'
@@ -77,6 +78,13 @@ const figures = {
     cancels: { waits, withoutNotice: 0, refused: { outcome_unknown: 3 }, closed: 0 },
     bids: { waits, silenceMsMax: 9, refused: {}, closed: 0, unanswered: 0 },
   } satisfies MassCancelFigures,
+  failover: {
+    ...good,
+    bidders: 5_000,
+    lotsEach: 4,
+    moved: { current: waits, bids: waits, notBack: 0, furtherAttempts: 0, refused: 0 },
+    residentBids: waits,
+  } satisfies FailoverFigures,
   strangers: {
     passed: true,
     missed: [],

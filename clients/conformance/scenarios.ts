@@ -142,6 +142,28 @@ const connecting: readonly Scenario[] = [
     },
   },
   {
+    title: 'CLIENT45 the clients of a full server spread their return, and a bid does not wait for that',
+    async play(house, driver) {
+      driver.tell({ do: 'connect', url: house.url })
+      // The pause is random: now and then it is short.
+      for (let pauseMs = 0, round = 0; pauseMs < 3_000; round += 1) {
+        ok(round < 12, 'it comes again at once')
+        const line = await house.line()
+        line.spread = { spreadMs: 15_000 }
+        line.hello()
+        await driver.hear('state', { name: 'open' })
+        await moment(1_100)
+        line.drop()
+        pauseMs = Number((await driver.hear('state', { name: 'reconnecting' })).retryInMs)
+      }
+      const bidMs = performance.now()
+      driver.tell(bid)
+      const next = await house.greeted()
+      ok(next.openedMs - bidMs < 2_900, 'the bid waited')
+      await next.next('place_bid')
+    },
+  },
+  {
     title: 'CLIENT13 the time of the house is known, whatever this machine says',
     async play(house, driver) {
       driver.tell({ do: 'connect', url: house.url })

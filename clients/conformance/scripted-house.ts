@@ -72,6 +72,8 @@ export class Line {
   readonly openedMs = performance.now()
   /** What the clock of the house is ahead of this machine. */
   aheadMs = 0
+  /** What a house with many sessions adds to `time`. */
+  spread: { readonly spreadMs?: number } = {}
   /** Whether the house answers `sync_time`. */
   isHeard = true
   readonly #socket: WebSocket
@@ -90,7 +92,7 @@ export class Line {
 
   #tellTime({ id: replyTo, t0 }: Sent): void {
     const nowMs = Date.now() + this.aheadMs
-    this.send({ type: 'time', replyTo, t0: Number(t0), t1: nowMs, t2: nowMs })
+    this.send({ type: 'time', replyTo, t0: Number(t0), t1: nowMs, t2: nowMs, ...this.spread })
   }
 
   send(frame: ServerFrame | Readonly<Record<string, unknown>>): void {

@@ -2,7 +2,7 @@
  * The pauses between connection attempts: exponential backoff with jitter.
  * Each pause doubles up to a top, and half of it is random, so that a thousand clients that lost one server do not
  * return at one moment. Invariant: a pause is at least half of its step and at most the top. The one exception is
- * `soon`, at most 50 ms, for a client whose sound connection ended.
+ * `soon`, for a client whose sound connection ended.
  */
 import type { Random } from './ports.ts'
 
@@ -35,9 +35,9 @@ export class Backoff {
     return Math.round(step / 2 + (step / 2) * this.#random())
   }
 
-  /** The wait before the first attempt after a connection that had held, in ms: short, and never twice in a row. */
-  soon(): number {
-    return Math.round(soonMsMax * this.#random())
+  /** The wait before the first attempt after a connection that had held, in ms: below `spreadMs`, and never twice in a row. */
+  soon(spreadMs = soonMsMax): number {
+    return Math.round(Math.min(spreadMs, this.#options.topMs) * this.#random())
   }
 
   reset(): void {

@@ -36,7 +36,7 @@ export interface SessionOptions {
   readonly attemptsMax?: number
   /** The same before the very first `hello`. Default: `attemptsMax`. */
   readonly firstAttemptsMax?: number
-  /** An attempt without a `hello` for this long has failed. Default 10,000, with `otherUrls` 2,000. */
+  /** An attempt without a `hello` for this long has failed. Default 10,000. With `otherUrls` the socket has 2,000 to open. */
   readonly helloTimeoutMs?: number
   /** A bid that is not answered for this long, over all sockets, is given up. Default 60,000. */
   readonly bidPatienceMs?: number

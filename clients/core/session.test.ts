@@ -103,11 +103,74 @@ describe('connecting', () => {
     expect(states.at(-1)).toMatchObject({ retryInMs: 188 })
     clock.advance(188)
     expect(transport.last.url).toBe('ws://127.0.0.1:8080/ws')
-    transport.last.accept()
     clock.advance(1_999)
     expect(transport.last.closedByClient).toBeUndefined()
     clock.advance(1)
     expect(transport.last.closedByClient).toBeDefined()
+  })
+
+  it('CLIENT17 a server that has opened the socket has ten seconds for its hello', () => {
+    const { clock, transport } = start({ otherUrls: ['http://127.0.0.1:8081'] })
+    transport.last.accept()
+    clock.advance(9_999)
+    expect(transport.sockets.map(({ closedByClient }) => closedByClient)).toEqual([undefined])
+    clock.advance(1)
+    expect(transport.last.closedByClient).toBeDefined()
+  })
+
+  describe('CLIENT45 the clients of a full server', () => {
+    function crowded(spreadMs = 4_000) {
+      const opened = open()
+      opened.transport.last.push({ type: 'time', replyTo: 0, t0: 0, t1: 0, t2: 0, spreadMs })
+      opened.clock.advance(1_000)
+      return opened
+    }
+    const order = { type: 'cancel_orders', marketId: 'm', session: 0, upTo: 1 } as const
+    const acts = {
+      'a bid': (session: Session) => session.placeBid({ auctionId, amount: 500 }),
+      'an order': (session: Session) => session.trade(order),
+    }
+
+    it.each([
+      [4_000, 2_000],
+      [1e9, 7_500],
+    ])('asked for %i ms, come back within so long and the longest pause', (spreadMs, retryInMs) => {
+      const { states, transport } = crowded(spreadMs)
+      transport.last.drop()
+      expect(states.at(-1)).toMatchObject({ retryInMs })
+    })
+
+    it.each(Object.entries(acts))('%s ends the pause, and no later one', (_, act) => {
+      const { clock, session, transport } = crowded()
+      transport.last.drop()
+      act(session).catch(() => undefined)
+      expect(transport.sockets).toHaveLength(2)
+      transport.last.drop()
+      act(session).catch(() => undefined)
+      expect(transport.sockets).toHaveLength(2)
+      clock.advance(2_000)
+      expect(transport.sockets).toHaveLength(3)
+      session.close()
+    })
+
+    it('one with an unanswered bid does not wait, nor one that a drain has spread', () => {
+      const bidding = crowded()
+      acts['a bid'](bidding.session).catch(() => undefined)
+      bidding.transport.last.drop()
+      const drained = crowded()
+      drained.transport.last.push({ type: 'drain', graceMs: 0 })
+      drained.clock.advance(1)
+      expect([bidding, drained].map(({ states }) => states.at(-1)?.retryInMs)).toEqual([25, 25])
+      bidding.session.close()
+    })
+
+    it('a bid does not hurry a house that is overloaded', () => {
+      const { session, transport } = crowded()
+      transport.last.drop(1013)
+      acts['a bid'](session).catch(() => undefined)
+      expect(transport.sockets).toHaveLength(1)
+      session.close()
+    })
   })
 
   it('CLIENT17 a server that hangs with a bid is left for the next one; a server that is only quiet is kept', () => {
@@ -362,6 +425,16 @@ describe('bids', () => {
     clock.advance(40)
     clock.advance(40)
     expect(asked()).toEqual(ids.filter((_, at) => at !== 20))
+  })
+
+  it('CLIENT18 no more than 48 watches wait for their answers', () => {
+    const { clock, transport, session } = open()
+    for (let at = 0; at < 100; at += 1) session.watch(`a${at}` as typeof auctionId, () => undefined)
+    clock.advance(1_000)
+    const asked = transport.last.sentOf('subscribe')
+    expect(asked).toHaveLength(48)
+    for (const { id } of asked.slice(0, 2)) transport.last.push(subscribed(id))
+    expect(transport.last.sentOf('subscribe')).toHaveLength(50)
   })
 
   it('CLIENT8 one that the house could not decide is sent again after a pause', async () => {

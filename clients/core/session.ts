@@ -40,7 +40,8 @@ import { TimeSync } from './time-sync.ts'
 import type { CurrentListener, WatchListener } from './watch.ts'
 
 const helloTimeoutMsDefault = 10_000
-const helloTimeoutMsWithOthers = 2_000
+/** Where other servers are known. */
+const openTimeoutMs = 2_000
 /** A connection that was open for this long was sound: its loss does not count against the next one. */
 const steadyMs = 1_000
 const bidPatienceMsDefault = 60_000
@@ -96,6 +97,10 @@ export class Session {
   #samplesLeft = 0
   /** Attempts in a row that brought no `hello`. */
   #failures = 0
+  /** As the server last asked: over how long its clients are to come back when they lose it. */
+  #spreadMs: number | undefined
+  /** The next attempt waits for its moment in that time; a bid does not. */
+  #isSpread = false
   /** Timers that end with the socket. */
   readonly #timers = new Set<() => void>()
 
@@ -242,6 +247,7 @@ export class Session {
   trade(request: OrderRequest): Promise<OrderOutcome> {
     if (this.#state.name === 'closed') return Promise.reject(this.#closedError(this.#state.reason))
     const id = this.#frameId()
+    if (this.#isSpread) this.#reconnectNow()
     return this.#bids.place(id, { ...request, id } as OrderFrame)
   }
 
@@ -252,6 +258,7 @@ export class Session {
     const id = this.#frameId()
     const requestId = given ?? (this.#options.newId() as RequestId)
     if (this.#state.name === 'closed') return Promise.reject(this.#closedError(this.#state.reason))
+    if (this.#isSpread) this.#reconnectNow()
     return this.#bids.place(id, frameOf({ id, requestId }))
   }
 
@@ -324,16 +331,21 @@ export class Session {
   #connect(): void {
     const { transport, clock } = this.#options
     const url = this.#urls[this.#urlAt % this.#urls.length] as string
+    this.#isSpread = false
     this.#generation += 1
     const generation = this.#generation
     const isCurrent = (): boolean => generation === this.#generation
     const token = this.#options.token?.()
     const offered = [this.#codec.subprotocol, ...(token === undefined ? [] : [bearerSubprotocol(token)])]
-    const patienceMs = this.#urls.length > 1 ? helloTimeoutMsWithOthers : helloTimeoutMsDefault
-    this.#later(this.#options.helloTimeoutMs ?? patienceMs, () => this.#lose('connection_lost'))
+    const { helloTimeoutMs = helloTimeoutMsDefault } = this.#options
+    this.#later(helloTimeoutMs, () => this.#lose('connection_lost'))
+    // A server that has opened the socket lives. It may have thousands of tokens to verify first.
+    let isOpened = false
+    if (this.#urls.length > 1) this.#later(openTimeoutMs, () => isOpened || this.#lose('connection_lost'))
     this.#receivedMs = clock.monotonicMs()
     this.#socket = transport.open(socketUrl(url), offered, {
       onOpen: (subprotocol) => {
+        isOpened = true
         if (isCurrent() && subprotocol !== this.#codec.subprotocol) this.#end('not_a_house')
       },
       onMessage: (data) => {
@@ -405,7 +417,11 @@ export class Session {
     this.#urlAt += 1
     const wasSteady =
       this.#state.name === 'open' && this.#options.clock.monotonicMs() - this.#openedMs >= steadyMs
-    const retryInMs = wasSteady && !isLate ? this.#backoff.soon() : this.#backoff.next(isLate)
+    const isSoon = wasSteady && !isLate
+    // A drain has spread its clients already.
+    const spreadMs = reason === 'drain' || this.#bids.size > 0 ? undefined : this.#spreadMs
+    this.#isSpread = isSoon && spreadMs !== undefined
+    const retryInMs = isSoon ? this.#backoff.soon(spreadMs) : this.#backoff.next(isLate)
     this.#later(retryInMs, () => this.#connect())
     this.#enter({ name: this.#wasOpen ? 'reconnecting' : 'connecting', reason, retryInMs })
   }
@@ -557,6 +573,7 @@ export class Session {
   }
 
   #onTime(frame: ServerFrameOf<'time'>): void {
+    this.#spreadMs = frame.spreadMs
     if (this.#probe?.id !== frame.replyTo) return
     this.#time.add(this.#probe.sentMs, this.#options.clock.monotonicMs(), frame.t1, frame.t2)
     this.#probe = undefined

@@ -13,6 +13,8 @@ import { type CurrentListener, Watch, type WatchListener } from './watch.ts'
 
 const subscribesMax = 16
 const turnMs = 40
+/** A server under a flood closes sockets that have more than 64 such frames waiting (LOAD7). */
+const unansweredMax = 48
 /** The pause before a `subscribe` is repeated where the house names none. */
 const repeatMs = 500
 
@@ -133,7 +135,7 @@ export class Subscriptions {
   /** Subscribes as many as this turn allows. The first of a turn starts the timer of the next. */
   #subscribeWaiting(): void {
     for (const watch of this.#waiting) {
-      if (this.#left === 0) return
+      if (this.#left === 0 || this.#unanswered.size >= unansweredMax) return
       this.#waiting.delete(watch)
       if (this.#watches.get(watch.auctionId) !== watch) continue
       this.#left -= 1
@@ -160,6 +162,7 @@ export class Subscriptions {
     const auctionId = this.#unanswered.get(replyTo as number)
     if (auctionId === undefined) return undefined
     this.#unanswered.delete(replyTo as number)
+    this.#subscribeWaiting()
     return this.#watches.get(auctionId)
   }
 }

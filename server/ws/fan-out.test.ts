@@ -50,6 +50,7 @@ class Bench {
   constructor(sectionSockets = 128) {
     this.fanOut = new FanOut({
       cluster: this.cluster,
+      clusterFor: () => this.cluster,
       clock: this.clock,
       subscriptionsMax: 1000,
       publish: (topic, message) => this.carrier.publish(topic, message),

@@ -29,6 +29,7 @@ import {
   type Standing,
 } from '../../state-cluster/index.ts'
 import { hasRole } from '../access/auth.ts'
+import type { Holder } from '../access/budget.ts'
 import { privateEventFrame, publicEventFrame, wireStanding, wireView } from '../frames.ts'
 import { missingAuction } from '../http/missing-auction.ts'
 import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'
@@ -45,7 +46,10 @@ const rejoinedMax = 4
 const replayPageMax = 256
 
 export interface FanOutContext extends Omit<SectionsContext, 'settleDropped'> {
+  /** For reads that all watchers of an auction share. */
   readonly cluster: Cluster
+  /** For those of one session, which wait for the turn of this holder. */
+  readonly clusterFor: (holder: Holder) => Pick<Cluster, 'read'>
   readonly clock: Clock
   readonly subscriptionsMax: number
   /** A read of the cluster failed. Answers the frame; ends the session if it was answered before. */
@@ -129,7 +133,8 @@ export class FanOut {
           if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since)) return
         }
       }
-      const missed = since === undefined ? undefined : await this.#readFor(topic, this.#missed(topic, since))
+      const missed =
+        since === undefined ? undefined : await this.#readFor(topic, this.#missed(subscription, since))
       if (hasEnded(subscription)) return
       if (since !== undefined && missed !== undefined) {
         this.#resume(subscription, replyTo, since)
@@ -186,7 +191,7 @@ export class FanOut {
   ): Promise<OwnSince | undefined> | undefined {
     const { identity } = session
     if (identity === undefined || !hasRole(identity, 'bidder')) return undefined
-    return this.#context.cluster.read(reads.ownSince, {
+    return this.#context.clusterFor(session.holder).read(reads.ownSince, {
       auctionId,
       bidderId: identity.subject,
       fromSeq: seq,
@@ -238,8 +243,11 @@ export class FanOut {
   }
 
   /** The first page of the events after `since`, and the latest of them. */
-  async #missed(topic: Topic, since: Position): Promise<readonly PublicEvent[] | undefined> {
-    const { cluster } = this.#context
+  async #missed(
+    { session, topic }: Subscription,
+    since: Position,
+  ): Promise<readonly PublicEvent[] | undefined> {
+    const cluster = this.#context.clusterFor(session.holder)
     const all = { auctionId: topic.auctionId, since, limit: resumedEventsMax }
     const missed = await cluster
       .read(reads.eventsSince, { ...all, first: replayPageMax, last: eventsMax + 1 })
@@ -388,7 +396,7 @@ export class FanOut {
   async #page(subscription: Subscription): Promise<readonly PublicEvent[]> {
     const { fromSeq: afterSeq, session, topic } = subscription
     try {
-      return await this.#context.cluster.read(reads.events, {
+      return await this.#context.clusterFor(session.holder).read(reads.events, {
         auctionId: topic.auctionId,
         afterSeq,
         limit: replayPageMax,

@@ -43,7 +43,20 @@ export interface FrameContext extends CommandContext {
   readonly following: Following
   /** Whether new bids are refused, because the sockets are about to be closed. */
   readonly isEnding: () => boolean
+  readonly sessionCount: () => number
   readonly limits: { readonly subscriptionsPerSocketMax: number; readonly commandsPerSocketMax: number }
+}
+
+/** The rate at which another server takes in the sessions of this one, and still answers its own bidders. */
+const returnsPerSecond = 4_000
+/** Clients spread over so long without being asked. */
+const spreadMsMin = 50
+const spreadMsMax = 10_000
+
+/** Only the client can pace its return: a server reads all waiting connections before anything else goes on. */
+function spreadOf(sessionCount: number): { readonly spreadMs?: number } {
+  const spreadMs = Math.min(spreadMsMax, Math.round((1_000 * sessionCount) / returnsPerSecond))
+  return spreadMs > spreadMsMin ? { spreadMs } : {}
 }
 
 export function frameHandlers(
@@ -100,7 +113,8 @@ export function frameHandlers(
     sync_time(session, frame) {
       const t1 = session.receivedAtMs
       const t2 = clock.nowMs()
-      session.send(encodeServerFrame({ type: 'time', replyTo: frame.id, t0: frame.t0, t1, t2 }))
+      const spread = spreadOf(context.sessionCount())
+      session.send(encodeServerFrame({ type: 'time', replyTo: frame.id, t0: frame.t0, t1, t2, ...spread }))
     },
   }
 }

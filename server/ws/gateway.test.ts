@@ -31,6 +31,18 @@ describe('the session', () => {
     expect(bidder.frames[0]?.['sessionId']).not.toBe(watcher.frames[0]?.['sessionId'])
   })
 
+  test('FLOW15 a server with many sessions asks them to spread their return', async () => {
+    const full = await TestHouse.open()
+    try {
+      const first = await full.client()
+      expect(await first.ask({ type: 'sync_time', t0: 0 })).not.toHaveProperty('spreadMs')
+      await Promise.all(Array.from({ length: 239 }, () => full.client()))
+      expect(await first.ask({ type: 'sync_time', t0: 0 })).toMatchObject({ spreadMs: 60 })
+    } finally {
+      await full.close()
+    }
+  })
+
   test('SESSION2 the first subprotocol that the house knows is taken; with none offered it is JSON', async () => {
     const chosen = async (...subprotocols: string[]) => (await client({ subprotocols })).socket.protocol
     expect(await chosen('other', msgpackSubprotocol, jsonSubprotocol)).toBe(msgpackSubprotocol)

@@ -46,6 +46,18 @@ const laterThan = (history: History<Event>, position: number, upTo: number, limi
 const seqs = (events: readonly Event[]): number[] => events.map((one) => one.seq)
 
 describe('history', () => {
+  it('STORE9: a block that was read before is read anew once it has grown, or is gone', async () => {
+    const { store, history } = makeHistory()
+    for (const seq of [1, 2]) {
+      add(history, a, seq)
+      await store.commit([...history.freeze().writes])
+      history.thaw()
+      expect(seqs(read(history, a, 1, seq + 1))).toHaveLength(seq)
+    }
+    await store.commit([{ key: eventBlockKey(groupId, a, 0), value: undefined }])
+    expect(() => read(history, a, 1, 3)).toThrow('it is not there')
+  })
+
   it('STORE9: disk, checkpoint under way and memory read as one, without gap or repeat', async () => {
     const { store, history, open } = makeHistory()
     for (let seq = 1; seq <= 10; seq++) add(history, a, seq)

@@ -14,6 +14,7 @@
  */
 
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
+import { LRUCache } from 'lru-cache'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { EventsWrite, PendingEvents } from './checkpoint.ts'
 import { fromColumns, type Tuple, toColumns } from './columns.ts'
@@ -81,6 +82,8 @@ const eventsPerBlock = 64
 /** So many events are deflated before their block is full: it is written again with every checkpoint until then. */
 const eventsPerChunk = 32
 const headLength = 5
+/** Some 10 MB. All watchers of an auction resume from the same few blocks. Any reader can fill it; the oldest then goes. */
+const decodedBlocksMax = 512
 /** What would inflate to more is not deflated. */
 const inflatedBytesMax = 2 ** 20
 /** A window of 4 KiB holds a block; the default's memory would be taken and given back for each. */
@@ -97,6 +100,8 @@ export class History<Event> {
   #frozen: Pending<Event> = new Map()
   #fresh: Pending<Event> = new Map()
   #freshCount = 0
+  /** By block number and stream. */
+  readonly #decoded = new LRUCache<string, DecodedBlock>({ max: decodedBlocksMax })
 
   constructor(reader: StoreReader, groupId: GroupId, codec: HistoryCodec<Event>) {
     this.#reader = reader
@@ -217,17 +222,30 @@ export class History<Event> {
     const out: Placed<Event>[] = []
     if (from >= to) return out
     let expected = from
-    for (const { number, tuples } of this.#blocks(stream, blockOf(from), blockOf(to - 1) + 1)) {
-      if (number !== blockOf(expected)) break
+    while (expected < to) {
+      const tuples = this.#tuplesOf(stream, blockOf(expected))
       const first = placeInBlock(expected)
       for (const tuple of tuples.slice(first, first + to - expected)) {
         out.push(this.#eventOf(stream, expected, tuple))
         expected += 1
       }
-      if (placeInBlock(expected) !== 0) break
+      if (tuples.length < eventsPerBlock) break
     }
     if (expected < to) throw corrupt(`event ${expected} of ${nameOfStream(stream)}`, 'it is not there')
     return out
+  }
+
+  /** None where the block is missing. A decoded block is used again only while the disk has the same bytes. */
+  #tuplesOf(stream: StreamId, number: number): readonly unknown[] {
+    const key = eventBlockKey(this.#groupId, stream, number)
+    const value = this.#reader.get(key)
+    if (value === undefined) return []
+    const name = `${number} ${stream.kind} ${stream.key}`
+    const known = this.#decoded.get(name)
+    if (known !== undefined && Buffer.compare(known.value, value) === 0) return known.tuples
+    const { tuples } = blockIn(stream, { key, value })
+    this.#decoded.set(name, { value, tuples })
+    return tuples
   }
 
   #fromDiskAfter(stream: StreamId, after: number, before: number, limit: number): Placed<Event>[] {
@@ -368,6 +386,11 @@ const slotOf = (place: number): Slot => ({ number: blockOf(place), at: placeInBl
 
 interface Block {
   readonly number: number
+  readonly tuples: readonly unknown[]
+}
+
+interface DecodedBlock {
+  readonly value: Uint8Array
   readonly tuples: readonly unknown[]
 }
 

@@ -28,10 +28,11 @@ from .watches import Frame, Watch
 SUBPROTOCOL = "martillo.v1.json"
 MESSAGE_BYTES_MAX = 16 * 1024 * 1024
 HELLO_S = 10.0
-HELLO_WITH_OTHERS_S = 2.0
+OPEN_WITH_OTHERS_S = 2.0
 STEADY_MS = 1_000
 SYNC_BURST = 4
 SUBSCRIBES_MAX = 16
+UNANSWERED_MAX = 48
 TURN_S = 0.04
 QUIET_MS = 500
 REPEAT_S = 0.5
@@ -90,6 +91,8 @@ class Session:
         self._frame_id = 0
         self._was_open = False
         self._opened_ms = 0.0
+        self._spread_s: float | None = None
+        self._has_bid = asyncio.Event()
         self._is_first = asyncio.Event()
         self._runner: asyncio.Task[None] | None = None
         self._is_closing = False
@@ -152,6 +155,7 @@ class Session:
         if self.state.name == "closed":
             raise self._closed()
         request = request_id or str(uuid.uuid4())
+        self._has_bid.set()
         return await self._bids.place({"type": kind, "id": self._next_id(), **fields, "requestId": request})
 
     # Connecting and losing connections.
@@ -169,11 +173,26 @@ class Session:
                 self._end(lost.reason)
                 return
             is_late = lost.retry == "later"
-            pause_s = self._backoff.soon() if was_steady and not is_late else self._backoff.next(is_late)
+            is_soon = was_steady and not is_late
+            # A drain has spread its clients already.
+            spread_s = self._spread_s if is_soon and lost.reason != "drain" and len(self._bids) == 0 else None
+            pause_s = self._backoff.soon(spread_s) if is_soon else self._backoff.next(is_late)
             name = "reconnecting" if self._was_open else "connecting"
             self._enter(State(name, lost.reason, pause_s * 1000))
             attempt += 1
-            await asyncio.sleep(pause_s)
+            if spread_s is None:
+                await asyncio.sleep(pause_s)
+            else:
+                await self._until_bid(pause_s)
+
+    async def _until_bid(self, pause_s: float) -> None:
+        """A pause that a bid ends."""
+        self._has_bid.clear()
+        timer = asyncio.get_running_loop().call_later(pause_s, self._has_bid.set)
+        try:
+            await self._has_bid.wait()
+        finally:
+            timer.cancel()
 
     async def _connection(self, url: str) -> _Lost:
         """One socket, from its opening to its loss."""
@@ -186,7 +205,7 @@ class Session:
     async def _socket(self, url: str) -> None:
         token = self._token() if callable(self._token) else self._token
         offered = [SUBPROTOCOL, *([] if token is None else [f"bearer.{token}"])]
-        patience_s = HELLO_S if len(self._urls) == 1 else HELLO_WITH_OTHERS_S
+        patience_s = HELLO_S if len(self._urls) == 1 else OPEN_WITH_OTHERS_S
         self._received_ms = monotonic_ms()
         address = f"{re.sub('^http', 'ws', url).rstrip('/')}/ws"
         began = asyncio.get_running_loop().time()
@@ -212,7 +231,8 @@ class Session:
             raise _Lost("not_a_house", "never")
         self._lost = asyncio.get_running_loop().create_future()
         self._outbox = asyncio.Queue()
-        self._later(patience_s - (asyncio.get_running_loop().time() - began), self._check_hello)
+        # A server that has opened the socket lives. It may have thousands of tokens to verify first.
+        self._later(HELLO_S - (asyncio.get_running_loop().time() - began), self._check_hello)
         tasks = [asyncio.create_task(self._read(socket)), asyncio.create_task(self._write(socket, self._outbox))]
         try:
             await asyncio.wait([self._lost, *tasks], return_when=asyncio.FIRST_COMPLETED)
@@ -327,7 +347,7 @@ class Session:
         elif kind in ("bid_accepted", "bid_rejected"):
             self._bids.answered(frame)
         elif kind in ("subscribed", "resumed"):
-            watch = self._asked.pop(frame["replyTo"], None)
+            watch = self._answered(frame["replyTo"])
             if watch is not None and self._watches.get(watch.auction_id) is watch:
                 watch.subscribed(frame) if kind == "subscribed" else watch.resumed()
         elif kind == "time":
@@ -368,7 +388,7 @@ class Session:
     def _on_error(self, error: Frame) -> None:
         if self._bids.failed(error):
             return
-        watch = self._asked.pop(error.get("replyTo", 0), None)
+        watch = self._answered(error.get("replyTo", 0))
         if watch is None or self._watches.get(watch.auction_id) is not watch:
             return
         if error["code"] in RETRIED_ERRORS:
@@ -386,7 +406,7 @@ class Session:
 
     def _subscribe_waiting(self) -> None:
         for auction_id, watch in list(self._waiting.items()):
-            if self._left == 0:
+            if self._left == 0 or len(self._asked) >= UNANSWERED_MAX:
                 return
             del self._waiting[auction_id]
             if self._watches.get(auction_id) is not watch:
@@ -395,6 +415,11 @@ class Session:
             self._subscribe(watch)
             if self._left == SUBSCRIBES_MAX - 1:
                 self._later(TURN_S, self._next_turn)
+
+    def _answered(self, frame_id: Any) -> Watch | None:
+        watch = self._asked.pop(frame_id, None)
+        self._subscribe_waiting()
+        return watch
 
     def _next_turn(self) -> None:
         self._left = SUBSCRIBES_MAX
@@ -416,6 +441,7 @@ class Session:
         self._send({"type": "sync_time", "id": self._probe[0], "t0": time.time() * 1000})
 
     def _on_time(self, frame: Frame) -> None:
+        self._spread_s = frame["spreadMs"] / 1000 if "spreadMs" in frame else None
         if self._probe is None or self._probe[0] != frame["replyTo"]:
             return
         self._clock.add(self._probe[1], frame["t1"], frame["t2"])

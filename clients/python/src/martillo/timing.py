@@ -28,9 +28,9 @@ class Backoff:
         self._attempt += 1
         return step / 2 + step / 2 * random.random()
 
-    def soon(self) -> float:
-        """For the first attempt after a connection that had held."""
-        return SOON_S * random.random()
+    def soon(self, spread_s: float | None = None) -> float:
+        """For the first attempt after a connection that had held. `spread_s`: as a server with many sessions has asked."""
+        return min(spread_s or SOON_S, TOP_S) * random.random()
 
     def reset(self) -> None:
         self._attempt = 0

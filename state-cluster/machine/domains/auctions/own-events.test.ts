@@ -79,4 +79,45 @@ describe("a bidder's own events", () => {
     expect(ownOf(sale, 'ann', (own?.seq ?? 0) + 1)).toBeUndefined()
     expect(ownOf(sale, 'zoe', 1)).toEqual({ seq: own?.seq, you: { status: 'none' }, events: [] })
   })
+
+  /** Ann is outbid on `a1` and on `a2` by turns: so often on each, and a millisecond passes where it says so. */
+  function dealing(runs: readonly (readonly [times: number, isLater: boolean])[]): Sale {
+    const sale = new Sale()
+    sale.enlist()
+    for (const id of ['a1', 'a2']) sale.auction(id, { openingBid: 10, increments: [{ from: 0, step: 1 }] })
+    let amount = 100
+    for (const [at, [times, isLater]] of runs.entries()) {
+      if (isLater) sale.pass(1)
+      for (let time = 0; time < times; time += 1)
+        for (const bidder of ['ann', 'bob']) {
+          amount += 2
+          sale.accept(bidder, amount, 'max', at % 2 === 0 ? 'a1' : 'a2')
+        }
+    }
+    return sale
+  }
+
+  it('AUCTION7: misses none among the events of other auctions, whether those have the same stamp or not', () => {
+    const runs = fc.array(fc.tuple(fc.constantFrom(1, 2, 63, 64, 65, 140), fc.boolean()), {
+      minLength: 1,
+      maxLength: 7,
+    })
+    fc.assert(
+      fc.property(runs, fc.nat(), (drawn, from) => {
+        const sale = dealing(drawn)
+        const fromSeq = from % (sale.view().seq + 1)
+        const outbids = sale.events.filter((event) => event.type === 'outbid')
+        const owed = outbids.filter(
+          (event) => event.auctionId === 'a1' && event.bidderId === 'ann' && event.seq >= fromSeq,
+        )
+        expect(ownOf(sale, 'ann', fromSeq)?.events).toEqual(owed)
+      }),
+      { numRuns: 60 },
+    )
+  })
+
+  it('AUCTION7: reads little of a busy account for a quiet lot', () => {
+    const sale = dealing([1, 1_000, 1, 1_000].map((times) => [times, true]))
+    expect(ownOf(sale, 'ann', 1, 400)?.events.map(({ seq }) => seq)).toEqual([3, 5])
+  })
 })

@@ -10,7 +10,7 @@
  * Source: docs/spec.md AUCTION7.
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
-import type { PrivateEvent } from '../../domain.ts'
+import type { PrivateEvent, StreamEvent } from '../../domain.ts'
 import type { ReadSource } from '../../read.ts'
 import { isPrivate, streamCodes } from '../../tables.ts'
 import { keptAfter } from '../retention/reads.ts'
@@ -24,9 +24,12 @@ interface OwnQuery {
   readonly limit: number
 }
 
+/** Events of an account that are read at once: a block of its history. */
+const pageEvents = 64
+
 /**
- * The standing of a bidder, and its private events whose `seq` is not below `fromSeq`; none of them where its account has
- * more than `limit` events since. `undefined`: this state has no event `fromSeq` yet.
+ * The standing of a bidder, and its private events whose `seq` is not below `fromSeq`; none of them where more than `limit`
+ * events of its account would have to be read. `undefined`: this state has no event `fromSeq` yet.
  */
 export function ownSince(
   source: ReadSource,
@@ -37,14 +40,33 @@ export function ownSince(
   const { seq } = auction
   const bidder = auction.bidderOf(bidderId)
   if (bidder === undefined) return { seq, you: { status: 'none' }, events: [] }
-  const account = { kind: streamCodes.account, key: bidderId }
-  const position = source.positionOf(auctionId, Math.max(1, fromSeq))
-  const { events: since } = keptAfter(source, account, position, limit + 1)
-  const events = since
-    .map(({ event }) => event)
+  const events = accountBeside(source, { auctionId, bidderId, fromSeq, limit })
     .filter((event): event is PrivateEvent => isPrivate(event) && event.auctionId === auctionId)
     // The standing has the rank that it is by now, and offers are in the ranking.
     .filter(({ type }) => type !== 'ranked' && type !== 'offer_made')
-  if (since.length > limit) events.length = 0
   return { seq, you: standingAt(auction, bidder, source.state.group.lastAtMs), events }
+}
+
+/**
+ * The events of an account that follow public events of the auction in their entries, and some others. Private events are
+ * among those, so the rest of the account is skipped: a dealer has thousands of events between two bids on a quiet lot.
+ */
+function accountBeside(source: ReadSource, { auctionId, bidderId, fromSeq, limit }: OwnQuery): StreamEvent[] {
+  const account = { kind: streamCodes.account, key: bidderId }
+  const lastSeq = source.state.auctions.get(auctionId)?.seq ?? 0
+  const found: StreamEvent[] = []
+  let seq = Math.max(1, fromSeq)
+  let after = source.positionOf(auctionId, seq)
+  for (;;) {
+    const { events: page } = keptAfter(source, account, after, pageEvents)
+    if (found.push(...page.map(({ event }) => event)) > limit) return []
+    const last = page[pageEvents - 1]
+    if (last === undefined) return found
+    after = last.position
+    // An entry has one stamp.
+    if (last.event.atMs === source.events(auctionId, seq, seq + 1)[0]?.atMs) continue
+    if (seq === lastSeq) return found
+    seq += 1
+    after = Math.max(after, source.positionOf(auctionId, seq))
+  }
 }

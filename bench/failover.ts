@@ -1,0 +1,74 @@
+/**
+ * Bench: a server dies with thousands of bidders, and another one takes them in.
+ *
+ * Invariant: it passes only where all are back with their first attempt, none was refused, and the bidders who were at the
+ * other server all along never waited for so long that their client would have left it (docs/spec.md CLIENT17). dist/ must
+ * be built.
+ */
+import { setTimeout } from 'node:timers/promises'
+import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
+import { LoadProcess } from './load/load.ts'
+import type { ReturnReport } from './load/orders.ts'
+import type { BenchOptions, Spread } from './report.ts'
+
+const bidders = 5_000
+const lotsEach = 4
+const lots = 200
+const residents = 16
+const bidsPerSecond = 100
+/** Long enough for a checkpoint of the first bids, and for every client to have asked for the time again. */
+const settleMs = 8_000
+const waitMsMax = 1_000
+
+export interface FailoverFigures {
+  readonly passed: boolean
+  readonly bidders: number
+  readonly lotsEach: number
+  readonly moved: ReturnReport
+  /** Of bidders who were at the other server all along. */
+  readonly residentBids: Spread
+  readonly rare: Rare
+  readonly missed: readonly string[]
+}
+
+/** `seconds`: for how long the bidders at the other server go on; 10 by default. */
+export async function failover({ seconds = 10 }: BenchOptions): Promise<FailoverFigures> {
+  const house = await LoadedHouse.open('cluster', 0, { servers: 2 })
+  const saleroom = await LoadProcess.start()
+  try {
+    const { operatorToken, urls } = house
+    const [own = '', ...auctionIds] = await house.createAuctions(lots + 1)
+    await house.load.connect({ urls: urls.slice(1), operatorToken, bidders: residents })
+    process.stderr.write(`failover: ${bidders} bidders take their seats\n`)
+    await saleroom.seat({ urls, operatorToken, auctionIds, bidders, lotsEach })
+    const bidFor = (ms: number) =>
+      house.load.bid({ auctionIds: [own], ms, pace: { perSecond: bidsPerSecond } })
+    await bidFor(settleMs)
+    const before = await house.rare()
+    const pid = house.processes.find(({ name }) => name === 'server-1')?.pid as number
+    const [{ closed, refused, unanswered, waits }, moved] = await Promise.all([
+      bidFor(1_000 * seconds),
+      setTimeout(100).then(() => saleroom.lose(pid)),
+    ])
+    const rare = roseFrom(before, await house.rare())
+    const missed = [
+      ...missedZeros({
+        ...rare,
+        'bidders who are not back': moved.notBack,
+        'further attempts to connect': moved.furtherAttempts,
+        'frames refused': moved.refused,
+        'failed bids at the other server': Object.values(refused).reduce(
+          (sum, count) => sum + count,
+          unanswered + closed,
+        ),
+      }),
+      ...(waits.maxMs > waitMsMax
+        ? [`a bid at the other server waited ${waits.maxMs} ms, at most ${waitMsMax}`]
+        : []),
+    ]
+    return { passed: missed.length === 0, bidders, lotsEach, moved, residentBids: waits, rare, missed }
+  } finally {
+    saleroom.stop()
+    await house.close()
+  }
+}
