@@ -2,7 +2,7 @@
  * Bench: a state node with a million open auctions, beside one with a thousand.
  *
  * It kills the node, starts it again on its folder, and bids on all auctions in turn. dist/ must be built.
- * Invariant: the folders are what a node would have written that took the same bids; memory of files does not count.
+ * Invariant: the folders are what a node would have written that took the same commands; memory of files does not count.
  */
 import { join } from 'node:path'
 import { seededBid, seedFolders } from '../state-cluster/node/seed-folder.ts'
@@ -15,7 +15,6 @@ import { ownBytesOf } from './usage.ts'
 
 const fewAuctions = 1_000
 const manyAuctions = 1_000_000
-const bidsPerAuction = 1
 const inFlight = 64
 const warmUpMs = 3_000
 const bidMs = 10_000
@@ -61,12 +60,12 @@ async function nodeWith(wanted: number): Promise<NodeFigures> {
   const dataDir = join(folder, 'node-1')
   const note = (text: string): void => void process.stderr.write(`scale: ${text}\n`)
   try {
-    const events = bidsPerAuction * auctions
     const seeded = await seedFolders({
       dataDirs: new Map([[1, dataDir]]),
       cluster: 'martillo',
       auctions,
-      events,
+      // Their openings: no auction has a bid yet.
+      events: auctions,
       note,
     })
     const cluster = await TestCluster.open({ nodes: 1, servers: 0, dataDirOf: () => dataDir })

@@ -44,12 +44,22 @@ const unhashedMax = 8_192
 
 /** An object that is one row. Only `Changes` writes the five fields. */
 export abstract class Stored {
-  flags = 0
-  laneA = 0
-  laneB = 0
+  declare flags: number
+  declare laneA: number
+  declare laneB: number
   /** Its places among the objects that wait to be hashed and to be saved, while it is there. */
-  unhashedAt = 0
-  unsavedAt = 0
+  declare unhashedAt: number
+  declare unsavedAt: number
+
+  constructor() {
+    // Not as class fields: with so many subclasses V8 defines each of those through its runtime, for every object.
+    this.flags = 0
+    this.laneA = 0
+    this.laneB = 0
+    this.unhashedAt = 0
+    this.unsavedAt = 0
+  }
+
   /** The stable code of its kind: storage keys contain it, and it seeds the hash. */
   abstract rowKind(): number
   abstract rowKey(): string

@@ -32,6 +32,7 @@ import {
   streamOfBlockKey,
 } from './layout.ts'
 import { packTogether, unpack } from './pack.ts'
+import { allocate } from './slab.ts'
 import type { StoreReader, StoreRow, StoreWrite } from './store.ts'
 
 export interface HistoryCodec<Event> {
@@ -502,8 +503,8 @@ function tuplesIn(stream: StreamId, chunks: readonly Chunk[]): readonly Tuple[] 
 }
 
 function blockOfChunks(chunks: readonly Chunk[]): Uint8Array {
-  const bytes = new Uint8Array(chunks.reduce((sum, chunk) => sum + headLength + chunk.bytes.length, 0))
-  const view = new DataView(bytes.buffer)
+  const bytes = allocate(chunks.reduce((sum, chunk) => sum + headLength + chunk.bytes.length, 0))
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   let at = 0
   for (const chunk of chunks) {
     view.setUint8(at, chunk.isDeflated ? chunk.count : 0)

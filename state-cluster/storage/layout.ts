@@ -8,6 +8,7 @@
 import type { GroupId } from '../../protocol/ids.ts'
 import { crc32 } from '../../runtime/checksum.ts'
 import type { Entry, EntryType, HardState } from '../raft/index.ts'
+import { allocate } from './slab.ts'
 import { StoreError, type StoreRange } from './store.ts'
 
 /** Reserved for the environment itself: no group has this number. */
@@ -56,7 +57,7 @@ const u48Length = 6
 const checksumLength = 4
 
 function prefixed(groupId: number, tag: number, restLength: number): Uint8Array {
-  const key = new Uint8Array(headLength + restLength)
+  const key = allocate(headLength + restLength)
   key[0] = groupId >>> 8
   key[1] = groupId & 0xff
   key[2] = tag
@@ -154,7 +155,7 @@ export const numberOfKey = (key: Uint8Array): number => readU48(key, headLength)
 
 /** The row key: kind:u8 and ASCII text. */
 export function rowName(kind: number, text: string): Uint8Array {
-  const name = new Uint8Array(1 + text.length)
+  const name = allocate(1 + text.length)
   name[0] = kind
   for (let i = 0; i < text.length; i++) name[i + 1] = text.charCodeAt(i)
   return name
@@ -298,7 +299,7 @@ export function keyAfter(key: Uint8Array): Uint8Array {
 
 /** A value with room for its checksum in front; `seal` fills that in. */
 function unsealed(restLength: number): Uint8Array {
-  return new Uint8Array(checksumLength + restLength)
+  return allocate(checksumLength + restLength)
 }
 
 function seal(key: Uint8Array, value: Uint8Array): Uint8Array {

@@ -15,6 +15,7 @@ import { CommitQueue } from './commit-queue.ts'
 import { checkDataFile, isMade, markMade } from './data-file.ts'
 import { type AskDiskSpace, askDiskSpace, SpaceWatch } from './disk-space.ts'
 import { makeFolder, syncFolder } from './folder.ts'
+import { allocate } from './slab.ts'
 import type { Store, StoreRange, StoreReader, StoreRow, StoreStats, StoreView, StoreWrite } from './store.ts'
 import { storeError } from './store-error.ts'
 
@@ -189,9 +190,15 @@ class LmdbStore implements Store {
   }
 }
 
+/** V8 keeps arrays up to this length on its heap, and moves them off it when they are asked for their `buffer`. */
+const onHeapBytes = 64
+
 /** lmdb-js gives copies, but as Buffers, whose `slice` is no copy. */
 function plain(bytes: Uint8Array): Uint8Array {
-  return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
+  if (bytes.length > onHeapBytes) return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
+  const copy = allocate(bytes.length)
+  copy.set(bytes)
+  return copy
 }
 
 function read(

@@ -11,7 +11,7 @@ import { corrupt } from '../../../../wire/codec.ts'
 import type { Row } from '../../changes.ts'
 import type { DomainState, RowLoader } from '../../domain.ts'
 import { Server } from '../owners/servers.ts'
-import { type Auction, auctionKind, type Bidder, isFinal, type Terms, termsKind } from './auction.ts'
+import { type Auction, auctionKind, type Bidder, isFinal, Terms, termsKind } from './auction.ts'
 import { madeKind } from './made.ts'
 import { auctionOf, auctionRow, bidderAt, bidderOf, termsOf } from './rows.ts'
 
@@ -27,9 +27,8 @@ interface Bids {
 
 export class AuctionLoader implements RowLoader {
   private readonly state: DomainState
-  /** Terms and auctions that were read, until their bidders are there too. */
-  private readonly terms = new Map<string, Terms>()
-  private readonly auctions = new Map<string, Auction>()
+  /** By id: the terms, then the auction, until its bidders are there too. */
+  private readonly read = new Map<string, Auction | Terms>()
   private readonly bids = new Map<Auction, Bids>()
   /** Owners without a row; known once every row of a server was read. */
   private readonly departed = new Map<ServerId, Server>()
@@ -42,15 +41,15 @@ export class AuctionLoader implements RowLoader {
     if (kind === madeKind) return this.loadMade(value)
     if (kind === auctionKind) return this.loadAuction(key, value, isLast)
     if (kind !== termsKind) return this.loadBidder(key, value)
-    this.terms.set(key, termsOf(this.state.interned, key as AuctionId, value))
+    this.read.set(key, termsOf(this.state.interned, key as AuctionId, value))
     return true
   }
 
   /** Links bidders, high bidders and winners, and adds the auctions. */
   *finish(): Generator<void> {
     const { auctions } = this.state
-    if (this.auctions.size !== this.terms.size) corrupt('rows: terms without an auction')
-    for (const auction of this.auctions.values()) {
+    for (const auction of this.read.values()) {
+      if (auction instanceof Terms) return corrupt('rows: terms without an auction')
       const { ordinal } = auction
       if (ordinal < 1 || ordinal > auctions.made.auctions || auctions.at(ordinal) !== undefined)
         corrupt('rows: an auction in a place that is not its own')
@@ -83,15 +82,15 @@ export class AuctionLoader implements RowLoader {
   private loadAuction(key: string, value: readonly unknown[], isLast: boolean): boolean {
     const row = auctionRow.decode(value)
     const { highBidder, ownerId, winner } = row
-    const terms = this.terms.get(key)
+    const terms = this.read.get(key)
     const owner =
       this.state.servers.get(ownerId) ??
       (isLast && isFinal(row.status) ? this.departedOwner(ownerId) : undefined)
-    if (terms === undefined || owner === undefined) return false
+    if (!(terms instanceof Terms) || owner === undefined) return false
     const auction = auctionOf(terms, owner, row)
     if (highBidder !== undefined || winner !== undefined)
       this.bids.set(auction, { highBidder, winner, bidders: [] })
-    this.auctions.set(key, auction)
+    this.read.set(key, auction)
     return true
   }
 
@@ -116,8 +115,8 @@ export class AuctionLoader implements RowLoader {
     const alias = Number(key.slice(slash + 1))
     if (!Number.isSafeInteger(alias) || alias < 1 || alias > aliasMax)
       corrupt('rows: a bidder without an alias')
-    const auction = this.auctions.get(key.slice(0, slash))
-    if (auction === undefined) return false
+    const auction = this.read.get(key.slice(0, slash))
+    if (auction === undefined || auction instanceof Terms) return false
     const bids = this.bids.get(auction) ?? this.withoutLeader(auction)
     bids.bidders[alias - 1] = bidderOf(this.state.interned, auction, alias, value)
     return true
