@@ -90,7 +90,8 @@ const benches: readonly Bench[] = [
   },
   {
     name: 'strangers',
-    description: 'bids beside crowds without a token who follow, watch and read all they may (needs a build)',
+    description:
+      'bids beside crowds who follow, watch, read and bid late as much as they may (needs a build)',
     run: async (options) => (await import('./strangers.ts')).strangers(options),
   },
   {

@@ -4,7 +4,10 @@
  * One crowd after the other comes, stays and goes, at the server that takes the bids. Invariant: it passes only where every bid was committed, none
  * waited for a second, and nothing happened that must not (docs/spec.md RARE1). dist/ must be built.
  */
+import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
+import { removeFolder, temporaryFolder } from '../tests/processes.ts'
+import { largeLots, seedArchive, smallLots } from './load/archive.ts'
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import { LoadProcess } from './load/load.ts'
 import { bookOf } from './load/market.ts'
@@ -27,6 +30,11 @@ function crowdsOf([busy, long, ...others]: readonly string[]): Readonly<Record<s
   const stream = `auction/${busy}`
   const book = frame('subscribe_book', { bookId: bookOf(0), depth: 100 })
   const resume = frame('subscribe', { auctionId: long, since: { epoch: 0, seq: 0 } })
+  const bidsOn = (lots: readonly string[]): Crowd => {
+    const bid = (at: number) => ({ auctionId: lots[at % lots.length], amount: 1, requestId: `late-${at}` })
+    const frames = Array.from({ length: 1_500 }, (_, at) => frame('place_bid', bid(at)))
+    return { count: 1, frames, isRegistered: true, isRepeated: true }
+  }
   return {
     nobody: { count: 0 },
     '10,000 follow a stream': { count: 10_000, frames: [frame('subscribe_stream', { stream })] },
@@ -45,13 +53,18 @@ function crowdsOf([busy, long, ...others]: readonly string[]): Readonly<Record<s
       count: 200,
       frames: Array(20_000).fill(frame('sync_time', { t0: 1 })),
     },
-    '1,000 read pages of a stream': { count: 1_000, path: `/streams/auction/${long}?limit=1000` },
-    '1,000 read pages of bids': { count: 1_000, path: `/auctions/${long}/bids?limit=1000` },
-    '2,000 read an auction': { count: 2_000, path: `/auctions/${busy}` },
-    '2,000 ask for one that is not there': { count: 2_000, path: '/auctions/nothing' },
-    '1,000 read the catalogue': { count: 1_000, path: '/auctions?limit=1000' },
-    '1,000 search it': { count: 1_000, path: '/auctions?q=nothing' },
-    '1,000 read candles': { count: 1_000, path: `/books/${bookOf(0)}/candles` },
+    '1,000 read pages of a stream': { count: 1_000, paths: [`/streams/auction/${long}?limit=1000`] },
+    '1,000 read pages of bids': { count: 1_000, paths: [`/auctions/${long}/bids?limit=1000`] },
+    '2,000 read an auction': { count: 2_000, paths: [`/auctions/${busy}`] },
+    '2,000 ask for one that is not there': { count: 2_000, paths: ['/auctions/nothing'] },
+    '1,000 read the catalogue': { count: 1_000, paths: ['/auctions?limit=1000'] },
+    '1,000 search it': { count: 1_000, paths: ['/auctions?q=nothing'] },
+    '1,000 read candles': { count: 1_000, paths: [`/books/${bookOf(0)}/candles`] },
+    '2,000 read large archived auctions': { count: 2_000, paths: largeLots.map((id) => `/auctions/${id}`) },
+    '1,000 list those that were sold': { count: 1_000, paths: ['/auctions?status=sold&limit=4'] },
+    '1,000 list them by a tag that none has': { count: 1_000, paths: ['/auctions?tag=nothing&limit=1'] },
+    'one registers, and bids on large archived auctions': bidsOn(largeLots),
+    'one registers, and bids on small ones': bidsOn(smallLots),
   }
 }
 
@@ -72,7 +85,18 @@ export interface StrangersFigures {
 
 /** `seconds`: 10 by default, beside each crowd. */
 export async function strangers({ seconds = 10 }: BenchOptions): Promise<StrangersFigures> {
-  const house = await LoadedHouse.open('cluster', 0)
+  const folder = temporaryFolder()
+  try {
+    await seedArchive(folder)
+    return await beside(folder, seconds)
+  } finally {
+    removeFolder(folder)
+  }
+}
+
+async function beside(folder: string, seconds: number): Promise<StrangersFigures> {
+  const dataDirOf = (name: string) => (name.startsWith('node-') ? join(folder, name) : undefined)
+  const house = await LoadedHouse.open('cluster', 0, { dataDirOf })
   const bidding = await LoadProcess.start()
   try {
     const { operatorToken, url, urls } = house

@@ -4,6 +4,9 @@ import { ManualClock } from '../runtime/clock.ts'
 import { type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
 import { queuedReadMsMax, queuedReadsMax, ReadQueue, readSlotsMax } from './read-queue.ts'
 
+/** What an asker gets that is alone. */
+const ownSlots = readSlotsMax / 2
+
 /** A cluster whose reads end when the test says so. */
 class Bench {
   readonly clock = new ManualClock()
@@ -30,18 +33,24 @@ class Bench {
   }
 }
 
-describe('LOAD6 reads of pages', () => {
-  test('a few are under way, askers take turns, and a read of one item passes by', async () => {
+describe('LOAD6 reads of clients', () => {
+  test('a few are under way, and askers take turns', async () => {
     const bench = new Bench()
-    const [first, second] = bench.ask('flood', 1_000)
+    const [first, second] = Array.from({ length: readSlotsMax }, (_, at) => bench.ask(`${at}`, 1)).flat()
+    void bench.ask('flood', 1_000)
     void bench.ask('ann', 2)
     expect(bench.asked.splice(0)).toHaveLength(readSlotsMax)
     await bench.end(1, new ClusterError('unavailable', 'made on purpose'))
-    await bench.end(4)
+    await bench.end(6)
     expect(bench.asked.splice(0)).toEqual(['flood', 'ann', 'flood', 'ann', 'flood'])
-    expect([await first, await second]).toEqual(['unavailable', 'flood'])
-    void bench.queue.cluster.read(reads.auction, { auctionId: 'a' as AuctionId })
-    expect(bench.asked).toHaveLength(1)
+    expect([await first, await second]).toEqual(['unavailable', '1'])
+  })
+
+  test('askers whose reads do not end leave slots to the others', () => {
+    const bench = new Bench()
+    const askers = ['one', 'two', 'three', 'ann']
+    for (const asker of askers) void bench.ask(asker, 1_000)
+    expect(askers.map((asker) => bench.asked.filter((key) => key === asker).length)).toEqual([64, 32, 16, 8])
   })
 
   test.each([
@@ -57,28 +66,38 @@ describe('LOAD6 reads of pages', () => {
   test('of one asker the newest goes first', async () => {
     const bench = new Bench()
     const done: number[] = []
-    for (const [at, read] of bench.ask('ann', readSlotsMax + 3).entries()) void read.then(() => done.push(at))
-    await bench.end(readSlotsMax)
+    for (const [at, read] of bench.ask('ann', ownSlots + 3).entries()) void read.then(() => done.push(at))
+    await bench.end(ownSlots)
     await bench.end(3)
-    expect(done.slice(readSlotsMax)).toEqual([2, 1, 0].map((at) => readSlotsMax + at))
+    expect(done.slice(ownSlots)).toEqual([2, 1, 0].map((at) => ownSlots + at))
+  })
+
+  test('of reads of one thing 256 are under way; those that clients share keep their order', async () => {
+    const bench = new Bench()
+    const done: number[] = []
+    for (let at = 0; at < 259; at++)
+      void bench.queue.cluster.read(reads.auction, { auctionId: 'a' as AuctionId }).then(() => done.push(at))
+    expect(bench.asked).toHaveLength(256)
+    await bench.end(256)
+    await bench.end(3)
+    expect(done.slice(256)).toEqual([256, 257, 258])
   })
 
   test('a full queue refuses the asker that filled it, and not another one', async () => {
     const bench = new Bench()
-    const flood = bench.ask('flood', readSlotsMax + queuedReadsMax + 1)
+    const flood = bench.ask('flood', ownSlots + queuedReadsMax + 1)
     void bench.ask('ann', 1)
     expect(await flood.at(-1)).toBe('overloaded')
-    await bench.end(2)
     expect(bench.asked).toContain('ann')
   })
 
   test('those that have waited for too long are refused without a read', async () => {
     const bench = new Bench()
-    const late = bench.ask('flood', readSlotsMax + 3).slice(readSlotsMax)
+    const late = bench.ask('flood', ownSlots + 3).slice(ownSlots)
     bench.clock.advance(queuedReadMsMax)
     void bench.ask('flood', 1)
     await bench.end(1)
     expect(await Promise.all(late)).toEqual(['overloaded', 'overloaded', 'overloaded'])
-    expect(bench.asked).toHaveLength(readSlotsMax + 1)
+    expect(bench.asked).toHaveLength(ownSlots + 1)
   })
 })

@@ -1,8 +1,8 @@
 /**
- * Bounds the reads of pages that clients cause.
+ * Bounds the reads that clients cause.
  *
  * Anybody may ask for pages of history on thousands of sockets. Sent on at once, they would fill the link that bids take too.
- * So a few are under way at a time, and askers take turns. An asker's newest read goes first, so that its followers catch up
+ * So a few are under way at a time, and askers take turns. A client's newest read goes first, so that its followers catch up
  * one at a time: served evenly, all would fall behind together. The server's own duties do not use this queue.
  *
  * Invariant: an asker waits for one read of each other asker, however many those have queued. Source: docs/spec.md LOAD6.
@@ -10,22 +10,31 @@
 import type { Clock } from '../runtime/clock.ts'
 import { type Cluster, ClusterError, type Read, reads } from '../state-cluster/index.ts'
 
-/** For reads that are under way. One takes a slot for so many items that it asks for, and at most a quarter of all. */
-export const readSlotsMax = 64
+/**
+ * For reads that are under way. One takes a slot for so many items that it asks for, and at most `slotsPerReadMax`. An asker
+ * gets further ones only while it holds fewer than are free, so those whose reads are slow leave some to the others.
+ */
+export const readSlotsMax = 128
+const slotsPerReadMax = 16
 const itemsPerSlot = 64
-/** With so many waiting, only askers with fewer than `readSlotsMax` get a place. */
+/** Of a read of one thing. All slots together are half of what a link has in progress. */
+const slotsOfOne = 1 / 4
+/** With so many waiting, only askers with fewer than `ownQueuedReadsMax` get a place. */
 export const queuedReadsMax = 20_000
+const ownQueuedReadsMax = 64
 export const queuedReadMsMax = 5_000
 
 interface Queued {
   /** Monotonic ms. */
   readonly untilMs: number
   readonly slots: number
+  /** Its asker is a kind of read that all clients share, so they keep their order. */
+  readonly isShared: boolean
   readonly run: () => Promise<void>
   readonly reject: (error: ClusterError) => void
 }
 
-const tooMany = (): ClusterError => new ClusterError('overloaded', 'too many pages are being read')
+const tooMany = (): ClusterError => new ClusterError('overloaded', 'too much is being read')
 
 export class ReadQueue {
   readonly #cluster: Cluster
@@ -33,23 +42,24 @@ export class ReadQueue {
   /** By asker; whose turn it is comes first. */
   readonly #queued = new Map<string, Queued[]>()
   #queuedCount = 0
-  #slotsTaken = 0
+  #slotsFree = readSlotsMax
+  /** Of askers that hold some. */
+  readonly #slotsHeld = new Map<string, number>()
 
   constructor(cluster: Cluster, clock: Clock) {
     this.#cluster = cluster
     this.#clock = clock
   }
 
-  /** As `Cluster.read`, in the turn of this asker. Without one, each kind of page counts as an asker, and other reads pass by. */
+  /** As `Cluster.read`, in the turn of this asker. Without one, each kind of read counts as an asker. */
   readOf(asker?: string): Cluster['read'] {
-    return (read, args) => {
-      if (asker === undefined && !isOfPage(args)) return this.#cluster.read(read, args)
-      return new Promise((resolve, reject) => {
+    return (read, args) =>
+      new Promise((resolve, reject) => {
         const untilMs = this.#clock.monotonicMs() + queuedReadMsMax
         const run = async (): Promise<void> => resolve(await this.#cluster.read(read, args))
-        this.#add(asker ?? `read ${read.code}`, { untilMs, slots: slotsOf(read, args), run, reject })
+        const queued = { untilMs, slots: slotsOf(read, args), isShared: asker === undefined, run, reject }
+        this.#add(asker ?? `read ${read.code}`, queued)
       })
-    }
   }
 
   /** The cluster, with its reads through this queue. */
@@ -73,7 +83,7 @@ export class ReadQueue {
 
   #add(asker: string, one: Queued): void {
     const own = this.#queued.get(asker) ?? []
-    if (this.#queuedCount >= queuedReadsMax && own.length >= readSlotsMax) {
+    if (this.#queuedCount >= queuedReadsMax && own.length >= ownQueuedReadsMax) {
       one.reject(tooMany())
       return
     }
@@ -85,12 +95,13 @@ export class ReadQueue {
 
   #runQueued(): void {
     for (const [asker, own] of this.#queued) {
-      if (this.#slotsTaken >= readSlotsMax) return
+      if (this.#slotsFree <= 0) return
+      if ((this.#slotsHeld.get(asker) ?? 0) >= this.#slotsFree) continue
       const nowMs = this.#clock.monotonicMs()
       const inTime = own.findIndex(({ untilMs }) => untilMs > nowMs)
       const late = own.splice(0, inTime === -1 ? own.length : inTime)
-      const newest = own.pop()
-      this.#queuedCount -= late.length + (newest === undefined ? 0 : 1)
+      const next = own[0]?.isShared === true ? own.shift() : own.pop()
+      this.#queuedCount -= late.length + (next === undefined ? 0 : 1)
       // To the end of the map, where this loop meets it again.
       this.#queued.delete(asker)
       if (own.length > 0) this.#queued.set(asker, own)
@@ -98,15 +109,22 @@ export class ReadQueue {
         const error = tooMany()
         for (const { reject } of late) reject(error)
       }
-      if (newest !== undefined) void this.#run(newest)
+      if (next !== undefined) void this.#run(asker, next)
     }
   }
 
-  async #run({ reject, run, slots }: Queued): Promise<void> {
-    this.#slotsTaken += slots
+  async #run(asker: string, { reject, run, slots }: Queued): Promise<void> {
+    this.#hold(asker, slots)
     await run().catch(reject)
-    this.#slotsTaken -= slots
+    this.#hold(asker, -slots)
     this.#runQueued()
+  }
+
+  #hold(asker: string, slots: number): void {
+    const held = (this.#slotsHeld.get(asker) ?? 0) + slots
+    if (held === 0) this.#slotsHeld.delete(asker)
+    else this.#slotsHeld.set(asker, held)
+    this.#slotsFree -= slots
   }
 }
 
@@ -117,8 +135,9 @@ function isOfPage(args: unknown): args is { readonly limit: number; readonly fir
 
 function slotsOf<Args>({ code, shrink }: Read<Args, unknown>, args: Args): number {
   // Every bidder of a dead server asks for its own events at once, and few have any.
-  if (!isOfPage(args) || code === reads.ownSince.code) return 1
+  if (code === reads.ownSince.code) return 1
+  if (!isOfPage(args)) return slotsOfOne
   // Where an answer can be too long, its items are whole auctions or rows of reports.
   const items = (args.first ?? args.limit) * (shrink === undefined ? 1 : 8)
-  return Math.min(readSlotsMax / 4, Math.ceil(items / itemsPerSlot) || 1)
+  return Math.min(slotsPerReadMax, Math.ceil(items / itemsPerSlot) || 1)
 }

@@ -4,7 +4,7 @@
  * Leaves to the auditor what is answered about them: it knows every auction for ever, archived or not.
  *
  * Invariant: it shares no code with the machine, and looks at all auctions again with every entry.
- * Source: docs/spec.md ARCHIVE1, ARCHIVE2.
+ * Source: docs/spec.md ARCHIVE1, ARCHIVE2, ARCHIVE8.
  */
 import type { StreamEvent } from '../state-cluster/machine/index.ts'
 import type { Checks } from './checks.ts'
@@ -39,6 +39,11 @@ export class ArchiveRule {
   /** Ended, and in memory. */
   readonly #kept = new Set<EndedLot>()
   archivedCount = 0
+  /** Whether the feature `paced_archive` is on. */
+  isPaced = false
+  busyCount = 0
+  /** Until when commands on archived auctions have used their share. */
+  #usedUntilMs = 0
 
   constructor(checks: Checks) {
     this.#checks = checks
@@ -55,6 +60,20 @@ export class ArchiveRule {
   /** Whether it has ended and is in memory. */
   isKept(id: string): boolean {
     return [...this.#kept].some((lot) => lot.id === id)
+  }
+
+  /** Whether a command on this auction finds the archive busy. `undefined`: it never was, or is removed. */
+  isBusyFor(lot: EndedLot | undefined, atMs: number): boolean {
+    const isInMemory = lot !== undefined && (lot.endedAt === undefined || this.#kept.has(lot))
+    if (isInMemory || !this.isPaced) return false
+    if (this.#usedUntilMs - atMs > simLimits.archiveBurstMs) {
+      this.busyCount += 1
+      return true
+    }
+    const rows = lot === undefined ? 0 : 2 + lot.offers.length
+    if (rows > 0)
+      this.#usedUntilMs = Math.max(this.#usedUntilMs, atMs) + Math.ceil(rows / simLimits.archiveRowsPerMs)
+    return false
   }
 
   /** `events`: those of the archive in one entry. */

@@ -225,6 +225,9 @@ export class Auditor {
       return known.content === undefined || known.content === request.content
         ? known.reply
         : { ok: false, code: 'duplicate_request_differs' }
+    const isOfAuction = 'auctionId' in command && command.type !== 'create_auction'
+    if (isOfAuction && this.archive.isBusyFor(this.#lotOf(command.auctionId), this.#atMs))
+      return { ok: false, code: 'outcome_unknown', isBusy: true }
     const isRemoved = 'auctionId' in command && this.removal.removed.has(command.auctionId)
     const place = isRemoved ? undefined : placeOf(command)
     const last = place === undefined ? undefined : requests.lastAt(place, request)
@@ -430,6 +433,7 @@ export class Auditor {
     if (command.expected !== undefined) return { ok: false, code: 'state_changed' }
     this.#settings = { ...command.settings }
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.ledger)
+    this.archive.isPaced ||= command.features.includes(featureNumbers.paced_archive)
     this.#requests.hasLastingRefusals ||= command.features.includes(featureNumbers.lasting_refusals)
     this.#actOfOperator({ act: command.type }, command.by)
     return { ok: true, type: 'done' }

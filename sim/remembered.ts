@@ -26,6 +26,8 @@ export const simLimits: Limits = {
   serversMax: 8,
   endedAuctionsMax: 8,
   archivedRowsPerEntry: 4,
+  archiveRowsPerMs: 1 / 64,
+  archiveBurstMs: 200,
   outboxPerSubjectMax: 4,
   historyForMsMin: 1_000,
   historyStepMs: 1_000,

@@ -424,6 +424,7 @@ class Simulation {
       history.log(groupId, ledger.entries)
       counts.add('exchange.trades', auditor.exchange.tradeCount)
       counts.add('auctions.archived', auditor.archive.archivedCount)
+      counts.add('archive.busy', auditor.archive.busyCount)
       counts.add('auctions.removed', auditor.removal.removed.size)
     }
     return {

@@ -538,6 +538,7 @@ export class Workload {
       [featureNumbers.dutch_floor, featureNumbers.auction_formats],
       [featureNumbers.lasting_refusals, featureNumbers.sales],
       [featureNumbers.bounded_entries, featureNumbers.exchange],
+      [featureNumbers.paced_archive, featureNumbers.sales],
     ])
     const drawn = knownFeatures.filter((feature) => !mended.has(feature) && this.#random.chance(0.5))
     return knownFeatures.filter((feature) => drawn.includes(mended.get(feature) ?? feature))

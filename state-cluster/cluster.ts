@@ -98,9 +98,16 @@ export function isBatch(added: Added): added is Batch {
 /** The reply to the command that was added last. Rejects with `ClusterError`. */
 export async function replyOf(added: Added): Promise<Reply> {
   const at = isBatch(added) ? added.count - 1 : 0
-  const outcome = isBatch(added) ? await added.outcome : added
+  const outcome = outcomeAt(isBatch(added) ? await added.outcome : added, at)
   if (typeof outcome === 'string') throw new ClusterError(outcome, errorTexts[outcome])
-  return 'ok' in outcome ? outcome : (outcome[at] as Reply)
+  return outcome
+}
+
+/** What became of the command at a place in its batch. One that the machine had no time for is to be sent again. */
+export function outcomeAt(outcome: BatchOutcome | Reply, at: number): Reply | ClusterErrorCode {
+  if (typeof outcome === 'string') return outcome
+  const reply = 'ok' in outcome ? outcome : (outcome[at] as Reply)
+  return !reply.ok && reply.isBusy === true ? 'unknown' : reply
 }
 
 /** Auctions in one report of `Presence`. It bounds what a server can make a state node remember. */

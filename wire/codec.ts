@@ -264,7 +264,8 @@ function tupleOf<S extends Shape>(what: string, shape: S, mayGrow: boolean): Rec
         tuple.push((codecs[at] as Codec<unknown>).encode(field))
         if (field !== undefined && at >= least) end = tuple.length
       }
-      tuple.length = end
+      // Setting a length calls into V8's runtime.
+      if (end < tuple.length) tuple.length = end
       return tuple
     },
     take(tuple, from, begun = {}) {

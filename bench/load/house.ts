@@ -40,6 +40,8 @@ export interface HouseOptions {
   readonly servers?: number
   /** Of a cluster: whether it has a queue and a notifier. One process always delivers. */
   readonly hasNotifier?: boolean
+  /** Of a cluster: the data folder of a process, where it is not to begin empty. */
+  readonly dataDirOf?: (name: string) => string | undefined
 }
 
 export class LoadedHouse {
@@ -178,8 +180,8 @@ interface Processes {
   readonly close: () => Promise<unknown>
 }
 
-async function ofCluster({ env = {}, hasNotifier = false, servers = 1 }: HouseOptions): Promise<Processes> {
-  const cluster = await TestCluster.open({ nodes: 3, servers, env, hasNotifier })
+async function ofCluster(options: HouseOptions): Promise<Processes> {
+  const cluster = await TestCluster.open({ nodes: 3, servers: 1, hasNotifier: false, ...options })
   return {
     urls: cluster.serverUrls,
     operatorToken: cluster.operatorToken(),

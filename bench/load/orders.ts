@@ -96,15 +96,17 @@ export interface CancelOrder {
   readonly order: 'cancel'
 }
 
-/** So many clients without a token. Each sends these frames, or asks for this path again and again. */
+/** So many clients from one address. Each sends these frames, or they ask for these paths in turn, again and again. */
 export interface StrangersOrder {
   readonly order: 'strangers'
   readonly url: string
   readonly count: number
   readonly frames?: readonly string[]
-  /** The first frame is sent again with each answer. */
+  /** With each answer the next frame is sent again. */
   readonly isRepeated?: boolean
-  readonly path?: string
+  /** Each registers first, as anybody may. Otherwise they have no token. */
+  readonly isRegistered?: boolean
+  readonly paths?: readonly string[]
 }
 
 /** So many bidders at the first server, who know the others. Each bids on some of the auctions and watches them. */

@@ -1,5 +1,5 @@
 /**
- * Clients without a token who ask for much, from one address.
+ * Clients who ask for much, from one address.
  *
  * Invariant: they read all that they get, and go on until their process ends.
  */
@@ -13,23 +13,28 @@ const openedAtOnce = 64
 export async function beginStrangers({
   count,
   frames = [],
+  isRegistered,
   isRepeated,
-  path,
+  paths,
   url,
 }: StrangersOrder): Promise<void> {
-  if (path !== undefined) {
+  if (paths !== undefined) {
+    let asked = 0
     const agent = new Agent({ keepAlive: true })
     const ask = (): void => {
+      const path = paths[asked++ % paths.length] as string
       get(new URL(path, url), { agent }, (answer) => answer.resume().on('end', ask)).on('error', ask)
     }
     for (let at = 0; at < count; at++) ask()
     return
   }
   const open = async (): Promise<RawSocket> => {
-    const socket: RawSocket = await RawSocket.open(new URL('/ws', url), undefined, {
+    let answered = 0
+    const token = isRegistered === true ? await register(url) : undefined
+    const socket: RawSocket = await RawSocket.open(new URL('/ws', url), token, {
       text: (bytes, from, to) => {
         if (isRepeated === true && bytes.subarray(from, Math.min(to, from + 48)).includes('"replyTo"'))
-          socket.send(frames[0] as string)
+          socket.send(frames[answered++ % frames.length] as string)
       },
       closed: () => undefined,
     })
@@ -41,4 +46,11 @@ export async function beginStrangers({
     sockets.push(...(await Promise.all(Array.from({ length }, open))))
   }
   for (const socket of sockets) for (const frame of frames) socket.send(frame)
+}
+
+async function register(url: string): Promise<string> {
+  const headers = { 'content-type': 'application/json' }
+  const answer = await fetch(new URL('/buyers', url), { method: 'POST', headers, body: '{"name":"Mallory"}' })
+  if (!answer.ok) throw new Error(`no buyer: ${answer.status} ${await answer.text()}`)
+  return ((await answer.json()) as { readonly token: string }).token
 }

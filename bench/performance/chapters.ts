@@ -507,7 +507,7 @@ const strangers = chapter<StrangersFigures>(
     const ends = { best: byWait[0]?.bids, worst: byWait.at(-1)?.bids } as Record<string, Spread>
     return {
       title: 'Bids beside strangers',
-      measured: `${bidsPerSecond} bids a second, while clients without a token came from one address, asked the same server for all that its
+      measured: `${bidsPerSecond} bids a second, while strangers came from one address, asked the same server for all that its
 limits allow, and dropped their connections.`,
       picture: spreadPicture('How long a bid took', ends),
       heads: spreadHeads,

@@ -14,6 +14,7 @@ import {
   type Batch,
   type ClusterErrorCode,
   isBatch,
+  outcomeAt,
   type Reply,
 } from '../../state-cluster/index.ts'
 import type { Backlog } from '../backlog.ts'
@@ -82,8 +83,7 @@ export class Commands {
     void batch.outcome.then((outcome) => {
       this.#waiting.delete(batch)
       this.#context.backlog.remove(waiting.length)
-      for (const one of waiting)
-        this.#end(one, typeof outcome === 'string' ? outcome : (outcome[one.at] as Reply))
+      for (const one of waiting) this.#end(one, outcomeAt(outcome, one.at))
     })
     return waiting
   }

@@ -357,7 +357,9 @@ export class FanOut {
   async #standing(session: SocketSession, auctionId: AuctionId): Promise<Standing | undefined> {
     const { identity } = session
     if (identity === undefined || !hasRole(identity, 'bidder')) return undefined
-    return this.#context.cluster.read(reads.standing, { auctionId, bidderId: identity.subject })
+    return this.#context
+      .clusterFor(session.holder)
+      .read(reads.standing, { auctionId, bidderId: identity.subject })
   }
 
   #replay(subscription: Subscription, events: readonly PublicEvent[]): void {

@@ -43,6 +43,25 @@ describe('the session', () => {
     }
   })
 
+  test('ARCHIVE8 a bid that found the archive busy may be sent again', async () => {
+    const busy = await TestHouse.open()
+    try {
+      busy.cluster.state.group.archiveBusyUntilMs = Number.MAX_SAFE_INTEGER
+      const token = await busy.tokenFor('ann', 'bidder')
+      const bid = { auctionId: 'gone', amount: 500, requestId: 'late' }
+      const answer = await (await busy.client({ token })).ask({ type: 'place_bid', ...bid })
+      expect([answer['type'], answer['code'], answer['final']]).toEqual([
+        'error',
+        'outcome_unknown',
+        undefined,
+      ])
+      const overHttp = await busy.ask('/bids', { token, body: { auctionId: 'gone', amount: 500 } })
+      expect(overHttp).toMatchObject({ status: 503, body: { code: 'outcome_unknown' } })
+    } finally {
+      await busy.close()
+    }
+  })
+
   test('SESSION2 the first subprotocol that the house knows is taken; with none offered it is JSON', async () => {
     const chosen = async (...subprotocols: string[]) => (await client({ subprotocols })).socket.protocol
     expect(await chosen('other', msgpackSubprotocol, jsonSubprotocol)).toBe(msgpackSubprotocol)

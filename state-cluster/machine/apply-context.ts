@@ -87,6 +87,7 @@ export class EntryContext implements ApplyContext {
     this.atMs = toMs
     group.lastAtMs = toMs
     group.shifts++
+    group.archiveBusyUntilMs = 0
     for (const domain of domains) domain.shiftClock?.(this, fromMs)
     requests.shift(fromMs, toMs)
     refusals.shift(fromMs, toMs)

@@ -12,6 +12,7 @@ import { EntryContext } from './apply-context.ts'
 import { fail } from './assert.ts'
 import type { MachineEntry } from './commands.ts'
 import type { Command, CommandDefinition, Reply, RequestedCommand, RequestRules } from './domain.ts'
+import { paceArchive } from './domains/auctions/archive-pace.ts'
 import { domains } from './domains/registry.ts'
 import type { Applied } from './events.ts'
 import { stampMsMax } from './limits.ts'
@@ -108,7 +109,7 @@ function answerOnce(
   const { subject, requestId } = command
   const id = idHash(requestId)
   const digest = digestOf(definition, rules, command)
-  const known = context.knownReply(command, id.a, digest)
+  const known = context.knownReply(command, id.a, digest) ?? paceArchive(context, command)
   if (known !== undefined) return known
   const key = keyOf(command, rules, digest, id)
   const last = rules.lastReply(context, command, key)

@@ -80,6 +80,8 @@ export interface Rejected {
   readonly askingBid?: number
   readonly closesAt?: number
   readonly seq?: number
+  /** Of `outcome_unknown`: there was no time to look, and a repeat may be decided (ARCHIVE8). */
+  readonly isBusy?: true
 }
 
 export type Accepted = ReplyTypes[keyof ReplyTypes]

@@ -25,4 +25,6 @@ export const featureNumbers = {
   lasting_refusals: 8,
   /** An entry stops when it has done much work, and the leader proposes its other commands again. */
   bounded_entries: 9,
+  /** Commands on archived auctions get a share of the time; beyond it they are to be sent again. */
+  paced_archive: 10,
 } as const satisfies Readonly<Record<string, number>>

@@ -29,6 +29,7 @@ const row = record('group', {
   shifts: count,
   features: list(count),
   cuts: added(list(count)),
+  archiveBusyUntilMs: added(count),
 })
 
 export class Group extends Stored {
@@ -49,6 +50,8 @@ export class Group extends Stored {
   features: readonly number[] = []
   /** By lane: how many entries stopped before their last command. Empty before the first. */
   cuts: readonly number[] = []
+  /** When the commands on archived auctions so far are paid for, in house time (archive-pace.ts); 0 before the first. */
+  archiveBusyUntilMs = 0
 
   /** Whether a change of behaviour is switched on. */
   has(feature: FeatureName): boolean {
@@ -85,7 +88,8 @@ export class Group extends Stored {
       this.shifts,
       this.features,
     ]
-    if (this.cuts.length > 0) value.push(this.cuts)
+    if (this.archiveBusyUntilMs > 0) value.push(this.cuts, this.archiveBusyUntilMs)
+    else if (this.cuts.length > 0) value.push(this.cuts)
     return value
   }
 

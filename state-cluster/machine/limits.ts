@@ -22,6 +22,12 @@ export interface Limits {
   readonly endedAuctionsMax: number
   /** … by at least so many rows with each entry, and as many as ended in it. */
   readonly archivedRowsPerEntry: number
+  /** A page of auctions ends when its archived ones have so many rows. */
+  readonly archivedRowsPerPage: number
+  /** Commands may read so many rows of archived auctions in a millisecond of house time: about a tenth of a processor … */
+  readonly archiveRowsPerMs: number
+  /** … and those of so many milliseconds at once. */
+  readonly archiveBurstMs: number
   /** At the bound a new buyer displaces one that never bid, or is refused: `limit_exceeded`. */
   readonly buyersMax: number
   /** So many of them are for operators: registrations by others meet the bound earlier. */
@@ -167,6 +173,9 @@ export const limits: Limits = {
   auctionsMax: 2_000_000,
   endedAuctionsMax: 300_000,
   archivedRowsPerEntry: 64,
+  archivedRowsPerPage: 20_000,
+  archiveRowsPerMs: 50,
+  archiveBurstMs: 400,
   buyersMax: 1_000_000,
   buyersReserved: 50_000,
   displacedAfterMs: 600_000,

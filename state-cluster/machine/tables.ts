@@ -8,8 +8,10 @@
  * Source: docs/spec.md ENTRY1; domain.ts.
  */
 import {
+  added,
   type Codec,
   count,
+  mark,
   optional,
   record,
   type UnionCodec,
@@ -120,13 +122,14 @@ const rejected = record('rejection', {
   askingBid: optional(count),
   closesAt: optional(count),
   seq: optional(count),
+  isBusy: added(mark),
 })
 const acceptedCodec = union('reply', [
   accepted('done', 0, {}),
   ...joined<Variant<Accepted>>((domain) => domain.replies),
 ])
 
-/** `[1, code, askingBid, closesAt, seq]` refused, or `[code, …]` by the accepted reply's own. */
+/** `[1, code, askingBid, closesAt, seq, isBusy]` refused, or `[code, …]` by the accepted reply's own. */
 export const replyCodec: Codec<Reply> = {
   encode(reply) {
     return reply.ok ? acceptedCodec.encode(reply) : rejected.encode(reply, refusedCode)

@@ -60,7 +60,7 @@ async function madeHouse(bench: NodeBench) {
   const answers = await answersOf(house)
   const copy: Uint8Array[] = []
   for await (const bytes of node.backup()) copy.push(bytes)
-  return { answers, copy }
+  return { answers, copy, house }
 }
 
 it('ARCHIVE3 and BACKUP2: a restored house answers for archived auctions, also when it starts again', async () => {
@@ -85,6 +85,33 @@ it('ARCHIVE3 and BACKUP2: a restored house answers for archived auctions, also w
     }
   } finally {
     await house?.close()
+    await bench.close()
+  }
+})
+
+it('ARCHIVE8, LOAD8: a flood on the archive is refused in part, and a live auction is not', async () => {
+  const bench = new NodeBench()
+  try {
+    const { house } = await madeHouse(bench)
+    await house.propose(group, createAuction(count))
+    const outcomesOf = async (asked: readonly Promise<unknown>[]) => {
+      const outcomes = await Promise.all(
+        asked.map((one) =>
+          one.then(
+            () => 'answered',
+            ({ code }) => code,
+          ),
+        ),
+      )
+      return [new Set(outcomes.slice(0, -1)), outcomes.at(-1)]
+    }
+    const bids = Array.from({ length: 900 }, (_, at) => house.propose(group, placeBid(100 + at, at % count)))
+    const liveBid = house.propose(group, placeBid(1_000, count))
+    expect(await outcomesOf([...bids, liveBid])).toEqual([new Set(['answered', 'unknown']), 'answered'])
+    const lists = Array.from({ length: 900 }, () => house.read(reads.auctions, { limit: 1 }))
+    const liveRead = house.read(reads.auction, { auctionId: auctionIdOf(count) })
+    expect(await outcomesOf([...lists, liveRead])).toEqual([new Set(['answered', 'overloaded']), 'answered'])
+  } finally {
     await bench.close()
   }
 })

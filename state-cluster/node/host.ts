@@ -426,20 +426,24 @@ export class ReplicaHost implements Cluster {
   }
 
   read<Args, Answer>(read: Read<Args, Answer>, args: Args): Promise<Answer> {
-    return this.#readTurns.run(() => this.#readNow(read, args))
+    // Exports are paced by their server.
+    return this.#readTurns.run((isArchiveOpen) =>
+      this.#readNow(read, args, isArchiveOpen || read.isBulk === true),
+    )
   }
 
-  #readNow<Args, Answer>(read: Read<Args, Answer>, args: Args): Answer {
+  #readNow<Args, Answer>(read: Read<Args, Answer>, args: Args, isArchiveOpen: boolean): Answer {
     const groups = groupsOfRead(read, args, this.groups)
     if (groups === undefined) throw new ClusterError('unavailable', 'there is no such group')
-    const [first] = groups
-    // Within the call, so that a fault of the disk is reported by the replica.
-    if (groups.length === 1)
-      return this.replica(first as GroupId).read((applied) => read.run([applied], args))
-    return read.run(
-      groups.map((groupId) => this.replica(groupId).read((applied) => applied)),
-      args,
-    )
+    const sources = groups.map((groupId) => this.replica(groupId).read((applied) => applied))
+    const run = () => read.run(sources, args)
+    for (const source of sources) source.isArchiveOpen = isArchiveOpen
+    try {
+      // Within the call, so that a fault of the disk is reported by the replica.
+      return groups.length === 1 ? this.replica(groups[0] as GroupId).read(run) : run()
+    } finally {
+      for (const source of sources) source.isArchiveOpen = true
+    }
   }
 
   /** This node: as a `Cluster` of its own it has no others. */

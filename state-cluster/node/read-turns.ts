@@ -2,26 +2,80 @@
  * Gives reads a share of each turn of the event loop.
  *
  * A page of history takes a millisecond or more. A few hundred in one turn would hold up Raft until followers elect another
- * leader. Invariant: reads run in the order in which they came, and at least one in each turn. Callers bound how many wait.
- * Source: docs/spec.md LOAD5.
+ * leader. A read of archived auctions may take fifty, so those wait in a queue of their own and get half of the time.
+ * Invariant: reads of one queue run in the order in which they came, and at least one runs in each turn. Callers bound how
+ * many wait in the first. Source: docs/spec.md LOAD5, LOAD8.
  */
+import { sleep } from '../../runtime/clock.ts'
 import type { Timing } from '../../wire/timing.ts'
+import { ClusterError } from '../cluster.ts'
+import { archiveNeeded } from '../replica/applied-state.ts'
 
 /** After so long since the first read of a turn, the others wait for the next. */
 const turnMs = 2
+/** Well below what a link has in progress, so that they never keep its commands out. Anybody can fill it. */
+const archiveReadsMax = 256
+const archiveWaitMsMax = 2_000
+
+const tooBusy = (): ClusterError =>
+  new ClusterError('overloaded', 'too many archived auctions are being read')
 
 export class ReadTurns {
   readonly #timing: Pick<Timing, 'afterTurn' | 'clock'>
   readonly #waiting: (() => void)[] = []
   /** Monotonic ms; `undefined` until this turn has a read. */
   #untilMs: number | undefined
+  #archiveReads = 0
+  /** Resolves when the last of them has run, and the pause after it is over. */
+  #archiveFree: Promise<unknown> = Promise.resolve()
+  /** The part of those pauses that was too short for a timer. */
+  #owedMs = 0
 
   constructor(timing: Pick<Timing, 'afterTurn' | 'clock'>) {
     this.#timing = timing
   }
 
-  /** Runs `read` within this call if the turn has time left. Rejects with what it throws. */
-  run<Answer>(read: () => Answer): Promise<Answer> {
+  /**
+   * Runs `read` within this call if the turn has time left. Where it throws `archiveNeeded`, it runs again later with the
+   * archive open. Rejects with whatever else it throws, or with ClusterError `overloaded`.
+   */
+  run<Answer>(read: (isArchiveOpen: boolean) => Answer): Promise<Answer> {
+    return this.#inTurn(() => {
+      try {
+        return read(false)
+      } catch (error) {
+        if (error !== archiveNeeded) throw error
+        return this.#ofArchive(() => read(true))
+      }
+    })
+  }
+
+  #ofArchive<Answer>(read: () => Answer): Promise<Answer> {
+    const { clock } = this.#timing
+    if (this.#archiveReads >= archiveReadsMax) throw tooBusy()
+    this.#archiveReads += 1
+    const untilMs = clock.monotonicMs() + archiveWaitMsMax
+    const timed = (): Answer => {
+      this.#archiveReads -= 1
+      const beganMs = clock.monotonicMs()
+      if (beganMs > untilMs) throw tooBusy()
+      try {
+        return read()
+      } finally {
+        this.#owedMs += clock.monotonicMs() - beganMs
+      }
+    }
+    const pause = (): Promise<void> | undefined => {
+      const ms = Math.floor(this.#owedMs)
+      this.#owedMs -= ms
+      return ms === 0 ? undefined : sleep(clock, ms)
+    }
+    const answer = this.#archiveFree.then(() => this.#inTurn(timed))
+    this.#archiveFree = answer.then(pause, pause)
+    return answer
+  }
+
+  #inTurn<Answer>(read: () => Answer | Promise<Answer>): Promise<Answer> {
     return new Promise((resolve, reject) => {
       this.#waiting.push(() => {
         try {

@@ -128,10 +128,15 @@ export class EntryError extends Error {
   }
 }
 
+/** One for all: a crowd causes it thousands of times a second, and nobody reads its stack. */
+export const archiveNeeded: Error = new Error('this read needs the archive')
+
 export class AppliedState {
   #state: State
   readonly checkpointer: Checkpointer
   readonly history: History<StreamEvent>
+  /** While this is false, a read that needs what has left memory throws `archiveNeeded`. */
+  isArchiveOpen = true
   readonly #disk: { readonly reader: Store; readonly groupId: GroupId }
   #ledger: Ledger | undefined
   readonly #machine: Machine
@@ -159,7 +164,11 @@ export class AppliedState {
     }
     this.history = new History<StreamEvent>(store, groupId, historyCodec)
     state.past.connect({
-      eventsAfter: (stream, position, limit) => this.eventsAfter(stream, position, limit),
+      eventsAfter: (stream, position, limit) => {
+        if (this.isArchiveOpen) return this.eventsAfter(stream, position, limit)
+        if (this.history.has(stream)) throw archiveNeeded
+        return []
+      },
       keyFrom: (kind, from) => this.history.keyFrom(kind, from),
     })
     this.#disk = { reader: store, groupId }

@@ -175,7 +175,19 @@ export class Leading {
     const { proposalTimeoutMs, tickMs } = this.#options.settings
     const untilTick = this.#tick + Math.ceil(proposalTimeoutMs / tickMs)
     const untilMs = this.#options.clock.monotonicMs() + proposalTimeoutMs
-    this.pending.add({ ...batch, byteLength: batch.bytes.length, untilTick, untilMs, settle })
+    // Spelled out: a spread gives each batch a shape of its own, and slows all code that reads it.
+    const { ageMs, alone, bytes, count, lane } = batch
+    this.pending.add({
+      count,
+      bytes,
+      ageMs,
+      alone,
+      lane,
+      byteLength: bytes.length,
+      untilTick,
+      untilMs,
+      settle,
+    })
   }
 
   /** See `PendingCommands.applied`. */

@@ -193,6 +193,11 @@ export class History<Event> {
     return out
   }
 
+  /** Whether a stream has events, in memory or on the disk. Decodes nothing. */
+  has(stream: StreamId): boolean {
+    return this.#runsOf(stream).length > 0 || this.#lastRow(stream, blocksEnd) !== undefined
+  }
+
   /** The events of a stored block. Throws StoreError `corrupt`. */
   eventsIn(row: StoreRow): readonly Placed<Event>[] {
     const stream = streamOfBlockKey(row.key)

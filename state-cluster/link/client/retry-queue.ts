@@ -220,7 +220,12 @@ export class RetryQueue {
       const proposedMs = this.#timing.clock.monotonicMs()
       const batch = written.written()
       const pending: Pending = {
-        ...batch,
+        // Spelled out: a spread gives each batch a shape of its own, and slows all code that reads it.
+        count: batch.count,
+        bytes: batch.bytes,
+        ageMs: batch.ageMs,
+        alone: batch.alone,
+        lane: batch.lane,
         order: ++this.#lastOrder,
         arrivedMs: this.#pauses.earliestArrivalMs(proposedMs),
         deadlineMs: proposedMs + this.#limits.proposalTimeoutMs,

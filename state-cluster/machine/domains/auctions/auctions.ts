@@ -14,10 +14,11 @@ import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { Changes } from '../../changes.ts'
 import type { DomainState } from '../../domain.ts'
 import type { Group } from '../../group.ts'
+import type { Limits } from '../../limits.ts'
 import { OrderedSet } from '../../ordered-set.ts'
 import { addOrdinal, type OrdinalsByStatus, type Tags } from '../buyers/tags.ts'
 import { DueHeap } from '../owners/due.ts'
-import { Archive } from './archive.ts'
+import { Archive, rowCountOf } from './archive.ts'
 import { type Auction, type Bidder, isFinal } from './auction.ts'
 import { ByBidder } from './by-bidder.ts'
 import { ByOrdinal } from './by-ordinal.ts'
@@ -49,12 +50,14 @@ export class Auctions {
   readonly justArchived = new Map<AuctionId, Auction>()
   private readonly archived: Archive
   private readonly group: Group
+  private readonly limits: Limits
 
   constructor(state: DomainState) {
     this.changes = state.changes
     this.tags = state.tags
     this.archived = new Archive(state)
     this.group = state.group
+    this.limits = state.limits
   }
 
   /** How many are in memory. */
@@ -70,6 +73,22 @@ export class Auctions {
   /** `undefined` also where it has left memory: then it has ended. */
   inMemory(id: AuctionId): Auction | undefined {
     return this.byId.get(id)
+  }
+
+  /**
+   * Those that can be read, for a page. It stops when the archived ones have `archivedRowsPerPage` rows; `count` says how
+   * many of the ids it has looked at.
+   */
+  page(ids: readonly AuctionId[]): { readonly found: readonly Auction[]; readonly count: number } {
+    const found: Auction[] = []
+    let count = 0
+    for (let rows = 0; count < ids.length && rows < this.limits.archivedRowsPerPage; count++) {
+      const auction = this.get(ids[count] as AuctionId)
+      if (auction === undefined) continue
+      found.push(auction)
+      if (!this.byId.has(auction.id)) rows += rowCountOf(auction)
+    }
+    return { found, count }
   }
 
   /** When an auction ended (epoch ms) whose history was removed since. */

@@ -10,6 +10,7 @@
  * in memory, and a bounded number of reads for the others: where it ends early for that, it has a cursor.
  * Source: docs/spec.md AUCTION5, ARCHIVE4, LIST2.
  */
+import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { DomainState, StreamEvent } from '../../domain.ts'
 import { mergeAfter, type OrderedSet } from '../../ordered-set.ts'
 import { type Auction, isFinal } from './auction.ts'
@@ -41,17 +42,16 @@ export function auctionPage(state: DomainState, query: AuctionQuery): AuctionPag
     before: inMemory[countMax - 1] ?? Number.POSITIVE_INFINITY,
     countMax: Math.min(countMax, archivedMax),
   })
-  const found = new Map<number, () => Auction | undefined>()
-  for (const ordinal of inMemory) if (ordinal <= upTo) found.set(ordinal, () => state.auctions.at(ordinal))
-  for (const { auctionId, ordinal } of archived) found.set(ordinal, () => state.auctions.get(auctionId))
-  const ordinals = [...found.keys()].sort((one, other) => one - other)
-  const hasMore = ordinals.length > query.limit
-  ordinals.length = Math.min(ordinals.length, query.limit)
-  const auctions = ordinals.flatMap((ordinal) => {
-    const auction = found.get(ordinal)?.()
-    return auction === undefined ? [] : [viewOf(state, auction)]
-  })
-  if (hasMore) return { auctions, next: String(ordinals.at(-1)) }
+  const ids = new Map<number, AuctionId>()
+  for (const ordinal of inMemory)
+    if (ordinal <= upTo) ids.set(ordinal, (state.auctions.at(ordinal) as Auction).id)
+  for (const { auctionId, ordinal } of archived) ids.set(ordinal, auctionId)
+  const ordinals = [...ids.keys()].sort((one, other) => one - other)
+  const { count, found } = state.auctions.page(
+    ordinals.slice(0, query.limit).map((ordinal) => ids.get(ordinal) as AuctionId),
+  )
+  const auctions = found.map((auction) => viewOf(state, auction))
+  if (count < ordinals.length) return { auctions, next: String(ordinals[count - 1]) }
   return upTo < state.auctions.made.auctions ? { auctions, next: String(upTo) } : { auctions }
 }
 

@@ -16,6 +16,7 @@ import {
   record,
   text,
 } from '../../../../wire/codec.ts'
+import type { DomainState } from '../../domain.ts'
 import { readLimit, readOfGroup } from '../../read.ts'
 import { aliasOf } from '../auctions/auction.ts'
 import { alias } from '../auctions/events.ts'
@@ -64,10 +65,11 @@ const sales = readOfGroup({
 })
 
 /** The lots of a page, and the number of the last one where there may be more. */
-function pageOf(sale: Sale, after: string | undefined, limit: number) {
+function pageOf({ auctions }: DomainState, sale: Sale, after: string | undefined, limit: number) {
   const ids = sale.lotsAfter(after, limit)
-  const last = ids.length === limit ? lotOfId(ids[limit - 1] as AuctionId) : undefined
-  return { ids, next: last === undefined ? {} : { next: last.number } }
+  const { count, found } = auctions.page(ids)
+  const last = count === limit || count < ids.length ? lotOfId(ids[count - 1] as AuctionId) : undefined
+  return { lots: found, next: last === undefined ? {} : { next: last.number } }
 }
 
 /** Lots in the order of the catalogue. One whose history was removed is left out. */
@@ -84,12 +86,8 @@ const lots = readOfGroup({
   run({ state }, { after, limit, saleId }) {
     const found = state.sales.get(saleId)
     if (found === undefined) return undefined
-    const { ids, next } = pageOf(found, after, limit)
-    const lots = ids.flatMap((one) => {
-      const auction = state.auctions.get(one)
-      return auction === undefined ? [] : [viewOf(state, auction)]
-    })
-    return { lots, ...next }
+    const { lots, next } = pageOf(state, found, after, limit)
+    return { lots: lots.map((lot) => viewOf(state, lot)), ...next }
   },
 })
 
@@ -174,14 +172,13 @@ const purchases = readOfGroup({
   run({ state }, { after, limit, paddle: wanted, saleId }) {
     const found = state.sales.get(saleId)
     if (found === undefined) return undefined
-    const { ids, next } = pageOf(found, after, limit)
-    const purchases = ids.flatMap((one) => {
-      const { hammerPrice, terms, winner } = state.auctions.get(one) ?? {}
+    const { lots, next } = pageOf(state, found, after, limit)
+    const purchases = lots.flatMap(({ hammerPrice, terms, winner }) => {
       const paddle = winner && found.paddleOf(winner.id)
       if (paddle === undefined || hammerPrice === undefined || (wanted ?? paddle.number) !== paddle.number)
         return []
-      const lot = lotOfId(one)?.number ?? ''
-      const own = terms?.lotTerms?.fee === undefined ? {} : { lotFee: terms.lotTerms.fee }
+      const lot = lotOfId(terms.id)?.number ?? ''
+      const own = terms.lotTerms?.fee === undefined ? {} : { lotFee: terms.lotTerms.fee }
       return [{ lot, paddle: paddle.number, bidderId: paddle.bidderId, hammerPrice, ...own }]
     })
     return { purchases, ...next }
