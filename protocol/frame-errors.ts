@@ -45,3 +45,20 @@ export const frameErrors = {
 } as const satisfies Readonly<Record<string, FrameErrorMeaning>>
 
 export type FrameErrorCode = keyof typeof frameErrors
+
+type Retried = {
+  [Code in FrameErrorCode]: (typeof frameErrors)[Code]['retry'] extends true ? Code : never
+}[FrameErrorCode]
+
+/** Apart from the table, so that clients do not carry its titles. The type keeps the two alike. */
+const retried: Readonly<Record<Retried, true>> = {
+  rate_limited: true,
+  unavailable: true,
+  outcome_unknown: true,
+  overloaded: true,
+  draining: true,
+  internal: true,
+}
+
+/** The `retry` of a code; false for one that this version does not know. */
+export const isRetried = (code: string): boolean => Object.hasOwn(retried, code)

@@ -72,11 +72,14 @@ describe('LOAD6 reads of clients', () => {
     expect(done.slice(ownSlots)).toEqual([2, 1, 0].map((at) => ownSlots + at))
   })
 
-  test('of reads of one thing 256 are under way; those that clients share keep their order', async () => {
+  test('of reads of one thing 256 are under way; those of requests keep their order', async () => {
     const bench = new Bench()
     const done: number[] = []
     for (let at = 0; at < 259; at++)
-      void bench.queue.cluster.read(reads.auction, { auctionId: 'a' as AuctionId }).then(() => done.push(at))
+      void bench.queue
+        .clusterOf('ann')
+        .read(reads.auction, { auctionId: 'a' as AuctionId })
+        .then(() => done.push(at))
     expect(bench.asked).toHaveLength(256)
     await bench.end(256)
     await bench.end(3)

@@ -2,8 +2,7 @@
  * Bounds the reads that clients cause.
  *
  * Anybody may ask for pages of history on thousands of sockets. Sent on at once, they would fill the link that bids take too.
- * So a few are under way at a time, and askers take turns. A client's newest read goes first, so that its followers catch up
- * one at a time: served evenly, all would fall behind together. The server's own duties do not use this queue.
+ * So a few are under way at a time, and askers take turns. The server's own duties do not use this queue.
  *
  * Invariant: an asker waits for one read of each other asker, however many those have queued. Source: docs/spec.md LOAD6.
  */
@@ -28,8 +27,8 @@ interface Queued {
   /** Monotonic ms. */
   readonly untilMs: number
   readonly slots: number
-  /** Its asker is a kind of read that all clients share, so they keep their order. */
-  readonly isShared: boolean
+  /** The same for all reads of an asker. */
+  readonly first: 'newest' | 'oldest'
   readonly run: () => Promise<void>
   readonly reject: (error: ClusterError) => void
 }
@@ -51,26 +50,23 @@ export class ReadQueue {
     this.#clock = clock
   }
 
-  /** As `Cluster.read`, in the turn of this asker. Without one, each kind of read counts as an asker. */
-  readOf(asker?: string): Cluster['read'] {
-    return (read, args) =>
-      new Promise((resolve, reject) => {
-        const untilMs = this.#clock.monotonicMs() + queuedReadMsMax
-        const run = async (): Promise<void> => resolve(await this.#cluster.read(read, args))
-        const queued = { untilMs, slots: slotsOf(read, args), isShared: asker === undefined, run, reject }
-        this.#add(asker ?? `read ${read.code}`, queued)
-      })
+  /**
+   * As `Cluster.read`, for the sockets of a client. Its newest read goes first, so that its followers catch up one at a
+   * time: served evenly, all would fall behind together.
+   */
+  readOf(client: string): Cluster['read'] {
+    return this.#reading('newest', `sockets ${client}`)
   }
 
-  /** The cluster, with its reads through this queue. */
-  get cluster(): Cluster {
+  /** The cluster for the requests of a client, whose reads keep their order. Without one, each kind of read is an asker. */
+  clusterOf(client?: string): Cluster {
     const cluster = this.#cluster
     const { groups, presence } = cluster
     return {
       groups,
       ...(presence && { presence }),
       ...(cluster.readBarrier && { readBarrier: async (groupId) => await cluster.readBarrier?.(groupId) }),
-      read: this.readOf(),
+      read: this.#reading('oldest', client && `requests ${client}`),
       groupOf: (auctionId) => cluster.groupOf(auctionId),
       add: (groupId, command, followers, lane) => cluster.add(groupId, command, followers, lane),
       propose: (groupId, command) => cluster.propose(groupId, command),
@@ -79,6 +75,15 @@ export class ReadQueue {
       status: () => cluster.status(),
       close: () => cluster.close(),
     }
+  }
+
+  #reading(first: Queued['first'], asker: string | undefined): Cluster['read'] {
+    return (read, args) =>
+      new Promise((resolve, reject) => {
+        const untilMs = this.#clock.monotonicMs() + queuedReadMsMax
+        const run = async (): Promise<void> => resolve(await this.#cluster.read(read, args))
+        this.#add(asker ?? `read ${read.code}`, { untilMs, slots: slotsOf(read, args), first, run, reject })
+      })
   }
 
   #add(asker: string, one: Queued): void {
@@ -100,7 +105,7 @@ export class ReadQueue {
       const nowMs = this.#clock.monotonicMs()
       const inTime = own.findIndex(({ untilMs }) => untilMs > nowMs)
       const late = own.splice(0, inTime === -1 ? own.length : inTime)
-      const next = own[0]?.isShared === true ? own.shift() : own.pop()
+      const next = own[0]?.first === 'oldest' ? own.shift() : own.pop()
       this.#queuedCount -= late.length + (next === undefined ? 0 : 1)
       // To the end of the map, where this loop meets it again.
       this.#queued.delete(asker)

@@ -138,7 +138,8 @@ class Server {
   readonly #watchers: WatcherCounts
   readonly #streams: StreamReaders
   readonly #books: Books
-  /** For what clients ask: its reads take turns. */
+  readonly #readQueue: ReadQueue
+  /** For what several clients ask together: its reads take turns by their kind. */
   readonly #clusterOfClients: Cluster
   readonly #gateway: Gateway
   readonly #http: Http
@@ -192,10 +193,10 @@ class Server {
       onLatency: (seconds) => this.#exportPace.observe(seconds),
     })
     this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
-    const readQueue = new ReadQueue(cluster, clock)
-    this.#clusterOfClients = readQueue.cluster
+    this.#readQueue = new ReadQueue(cluster, clock)
+    this.#clusterOfClients = this.#readQueue.clusterOf()
     const sweeps = new Sweeps(setImmediate)
-    const clusterFor = ({ key, network }: Holder) => ({ read: readQueue.readOf(network ?? key) })
+    const clusterFor = ({ key, network }: Holder) => ({ read: this.#readQueue.readOf(network ?? key) })
     this.#fanOut = this.#newFanOut(clusterFor)
     const { topics } = this.#fanOut
     this.#watchers = new WatcherCounts({ presence: cluster.presence, clock, topics, fault: this.#fault })
@@ -390,6 +391,7 @@ class Server {
     return new Http({
       ...shared,
       following: this.#following,
+      clusterFor: ({ key, network }) => this.#readQueue.clusterOf(network ?? key),
       page,
       routes: routes({
         ...shared,

@@ -4,7 +4,7 @@
  * Leaves to the auditor what is answered about them: it knows every auction for ever, archived or not.
  *
  * Invariant: it shares no code with the machine, and looks at all auctions again with every entry.
- * Source: docs/spec.md ARCHIVE1, ARCHIVE2, ARCHIVE8.
+ * Source: docs/spec.md ARCHIVE1, ARCHIVE2, ARCHIVE9.
  */
 import type { StreamEvent } from '../state-cluster/machine/index.ts'
 import type { Checks } from './checks.ts'

@@ -6,7 +6,7 @@
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
 import type { bookDepths, Side } from '../../protocol/exchange.ts'
-import { type FrameErrorCode, frameErrors } from '../../protocol/frame-errors.ts'
+import { type FrameErrorCode, isRetried } from '../../protocol/frame-errors.ts'
 import { LevelBook } from '../../protocol/order-book.ts'
 import type { ServerFrameOf } from '../../protocol/server-frames.ts'
 
@@ -91,7 +91,7 @@ export class BookWatches {
       ({ askedId }) => askedId !== undefined && askedId === replyTo,
     )
     if (watch === undefined) return false
-    if (frameErrors[code]?.retry === true)
+    if (isRetried(code))
       this.#options.later(retryAfterMs, () => {
         if (this.#watches.get(watch.bookId) === watch) this.#subscribe(watch)
       })

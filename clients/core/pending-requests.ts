@@ -5,7 +5,7 @@
  * reports when a socket is open.
  */
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
-import { frameErrors } from '../../protocol/frame-errors.ts'
+import { isRetried } from '../../protocol/frame-errors.ts'
 import type { ServerFrameOf } from '../../protocol/server-frames.ts'
 import { ClientError } from './errors.ts'
 import type { Clock, Random } from './ports.ts'
@@ -122,7 +122,7 @@ export class PendingRequests {
       return true
     }
     // An unknown code of a later house means that trying again does not help.
-    if (frameErrors[error.code]?.retry === true) this.#retryLater(bid, error.retryAfterMs)
+    if (isRetried(error.code)) this.#retryLater(bid, error.retryAfterMs)
     else
       this.#take(error.replyTo)?.settle(
         new ClientError('frame_refused', error.message, { frameCode: error.code }),

@@ -6,7 +6,7 @@
  * Source: docs/protocol.md, "Streams"; spec CLIENT24.
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
-import { type FrameErrorCode, frameErrors } from '../../protocol/frame-errors.ts'
+import { type FrameErrorCode, isRetried } from '../../protocol/frame-errors.ts'
 import type { ServerFrameOf, StreamEventBody } from '../../protocol/server-frames.ts'
 import type { Random } from './ports.ts'
 
@@ -97,7 +97,7 @@ export class Streams {
   onError({ code, message, replyTo, retryAfterMs }: ServerFrameOf<'error'>): boolean {
     const follower = this.#answered(replyTo)
     if (follower === undefined) return false
-    if (frameErrors[code]?.retry === true) {
+    if (isRetried(code)) {
       this.#options.later(retryAfterMs ?? Math.round(repeatMs * (1 + this.#options.random())), () =>
         this.#subscribe(follower),
       )

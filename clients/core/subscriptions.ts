@@ -5,7 +5,7 @@
  * One auction's order of events is kept by `watch.ts`. Source: spec CLIENT10 to CLIENT12, CLIENT18.
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
-import { frameErrors } from '../../protocol/frame-errors.ts'
+import { isRetried } from '../../protocol/frame-errors.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../protocol/server-frames.ts'
 import type { Random } from './ports.ts'
@@ -114,7 +114,7 @@ export class Subscriptions {
   onError(error: ServerFrameOf<'error'>): boolean {
     const watch = this.#answered(error.replyTo)
     if (watch === undefined) return false
-    if (frameErrors[error.code]?.retry === true) {
+    if (isRetried(error.code)) {
       const delayMs = error.retryAfterMs ?? Math.round(repeatMs * (1 + this.#options.random()))
       this.#options.later(delayMs, () => {
         if (this.#watches.get(watch.auctionId) === watch) this.#subscribe(watch)

@@ -11,7 +11,7 @@ import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { pageBytesMax } from '../../protocol/limits.ts'
 import { detailsOf, thumbnailOf } from '../../protocol/lot-details.ts'
 import { hasWords, searchTextOf } from '../../protocol/search.ts'
-import { type AuctionView, type Cluster, reads, type Standing } from '../../state-cluster/index.ts'
+import { type AuctionView, reads, type Standing } from '../../state-cluster/index.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import { wireView } from '../frames.ts'
 import { jsonAnswer } from './answers.ts'
@@ -46,10 +46,7 @@ function pictured(view: AuctionView): AuctionView {
   return { ...brief(view), ...(image && { item: JSON.stringify({ images: [{ url: thumbnailOf(image) }] }) }) }
 }
 
-export async function listAuctions(
-  cluster: Cluster,
-  { query }: Call<HttpQueryOf<'auctions'>>,
-): Promise<HttpAnswer> {
+export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auctions'>>): Promise<HttpAnswer> {
   const { currency, item, order, q, status, tag, ...part } = query
   if (order !== undefined && (status ?? 'open') !== 'open')
     return invalid('order=closing has open auctions alone: leave status out')
@@ -74,10 +71,10 @@ export async function listAuctions(
 }
 
 /** Of the token's subject. */
-export async function listOwnBids(cluster: Cluster, call: Call<HttpQueryOf<'ownBids'>>): Promise<HttpAnswer> {
+export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>): Promise<HttpAnswer> {
   const { subject: bidderId } = identityOf(call)
   const page = await pageOf(call.query, async (one) => {
-    const { auctions, ...rest } = await cluster.read(reads.ownBids, { ...one, bidderId })
+    const { auctions, ...rest } = await call.cluster.read(reads.ownBids, { ...one, bidderId })
     return { ...rest, auctions: auctions.map(({ auction, you }) => [brief(auction), you]) }
   })
   return jsonAnswer(200, page)

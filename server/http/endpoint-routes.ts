@@ -25,15 +25,15 @@ type Endpoint = NonNullable<BuyerView['endpoints']>[number]
 export function endpointHandlers(context: EndpointContext) {
   return {
     listEndpoints: (call) =>
-      withBuyer(context, call, ({ endpoints = [] }) => {
+      withBuyer(call, ({ endpoints = [] }) => {
         const answer: EndpointsBody = { endpoints: endpoints.map((one) => endpointBody(one)) }
         return jsonAnswer(200, answer)
       }),
-    setEndpoint: (call, body) => withBuyer(context, call, (buyer) => setEndpoint(context, call, buyer, body)),
+    setEndpoint: (call, body) => withBuyer(call, (buyer) => setEndpoint(context, call, buyer, body)),
     rotateEndpoint: (call, { formerForMs }) =>
-      withBuyer(context, call, (buyer) => rotate(context, call, buyer, formerForMs)),
+      withBuyer(call, (buyer) => rotate(context, call, buyer, formerForMs)),
     removeEndpoint: (call) =>
-      withBuyer(context, call, async ({ id }) => {
+      withBuyer(call, async ({ id }) => {
         const reply = await decide(context, { type: 'remove_endpoint', buyerId: id, endpointId: idOf(call) })
         return reply ?? { status: 204, headers: {}, body: '' }
       }),
@@ -43,7 +43,6 @@ export function endpointHandlers(context: EndpointContext) {
 const idOf = (call: Call): string => call.params['endpoint'] ?? ''
 
 async function withBuyer(
-  { cluster }: EndpointContext,
   call: Call,
   answer: (buyer: BuyerView) => HttpAnswer | Promise<HttpAnswer>,
 ): Promise<HttpAnswer> {
@@ -51,7 +50,7 @@ async function withBuyer(
   const id = call.params['id'] as SubjectId
   if (!hasRole(identity, 'operator') && identity.subject !== id)
     return problemAnswer('role_missing', { detail: 'webhooks are for their buyer and for operators' })
-  const buyer = isId(id) ? await cluster.read(reads.buyer, { buyerId: id }) : undefined
+  const buyer = isId(id) ? await call.cluster.read(reads.buyer, { buyerId: id }) : undefined
   return buyer === undefined
     ? problemAnswer('not_found', { detail: 'there is no such buyer: register it first' })
     : await answer(buyer)
@@ -96,7 +95,7 @@ async function rotate(
   const next = { ...terms, secret: known.secret + 1 }
   const refused = await decide(context, { type: 'set_endpoint', buyerId, endpointId, ...next, formerForMs })
   if (refused !== undefined) return refused
-  const now = await context.cluster.read(reads.buyer, { buyerId })
+  const now = await call.cluster.read(reads.buyer, { buyerId })
   const endpoint = now?.endpoints?.find(({ id }) => id === endpointId) ?? { ...known, ...next }
   return jsonAnswer(200, withSecret(context, buyerId, endpoint, endpointBody(endpoint)))
 }

@@ -66,14 +66,14 @@ function marketHandlers({ cluster }: ExchangeContext) {
   const act = (marketId: string, command: Command, status = 200): Promise<HttpAnswer> =>
     decided(cluster, marketId, command, status)
   return {
-    listMarkets: () => listMarkets(cluster),
+    listMarkets: (call) => listMarkets(call.cluster),
     createMarket: (call, { feesTo, id, reason }) =>
       act(id, { type: 'create_market', marketId: id, feesTo, by: senderOf(call, reason) }, 201),
     createBook: (call, { id, reason, ...terms }) =>
       act(marketOf(id), { type: 'create_book', bookId: id, terms, by: senderOf(call, reason) }, 201),
-    showBook: (call) => showBook(cluster, call),
-    listOrders: (call) => listOrders(cluster, call),
-    listCandles: (call) => listCandles(cluster, candles, call),
+    showBook,
+    listOrders,
+    listCandles: (call) => listCandles(candles, call),
     changePhase: (call, { phase, reason, reference }) => {
       const bookId = call.params['id'] as string
       const given = reference === undefined ? {} : { reference }
@@ -101,10 +101,9 @@ function marketHandlers({ cluster }: ExchangeContext) {
 }
 
 function orderHandlers(context: ExchangeContext) {
-  const { cluster } = context
   return {
-    showOwnAccount: (call) => showAccount(cluster, call),
-    showAccount: (call) => showAccount(cluster, call),
+    showOwnAccount: showAccount,
+    showAccount,
     placeOrder: (call, body) => order(context, call, { type: 'place_order', ...body }),
     replaceOrder: (call, body) => order(context, call, { type: 'replace_order', ...body }),
     cancelOrder: (call, body) => order(context, call, { type: 'cancel_order', ...body }),
@@ -129,10 +128,11 @@ async function listMarkets(cluster: Cluster): Promise<HttpAnswer> {
   return jsonAnswer(200, answer)
 }
 
-async function showBook(
-  cluster: Cluster,
-  { params, query: { depth } }: Call<HttpQueryOf<'book'>>,
-): Promise<HttpAnswer> {
+async function showBook({
+  cluster,
+  params,
+  query: { depth },
+}: Call<HttpQueryOf<'book'>>): Promise<HttpAnswer> {
   const bookId = params['id']
   const book = isId(bookId) ? await cluster.read(reads.book, { bookId, depth }) : undefined
   if (book === undefined) return problemAnswer('book_not_found')
@@ -140,10 +140,11 @@ async function showBook(
   return jsonAnswer(200, answer)
 }
 
-async function listOrders(
-  cluster: Cluster,
-  { params, query: { after: given, limit } }: Call<HttpQueryOf<'orders'>>,
-): Promise<HttpAnswer> {
+async function listOrders({
+  cluster,
+  params,
+  query: { after: given, limit },
+}: Call<HttpQueryOf<'orders'>>): Promise<HttpAnswer> {
   const bookId = params['id']
   const after = given === undefined ? undefined : readPlace(given)
   if (given !== undefined && after === undefined) return invalid('after must be the `next` of a page')
@@ -161,9 +162,8 @@ async function listOrders(
 }
 
 async function listCandles(
-  cluster: Cluster,
   candles: Candles,
-  { params, query: { limit } }: Call<HttpQueryOf<'candles'>>,
+  { cluster, params, query: { limit } }: Call<HttpQueryOf<'candles'>>,
 ): Promise<HttpAnswer> {
   const bookId = params['id']
   const book = isId(bookId) ? await cluster.read(reads.book, { bookId, depth: 0 }) : undefined
@@ -181,10 +181,12 @@ function readPlace(text: string): OrderPlace | undefined {
   return side !== undefined && Number.isSafeInteger(place.price + place.orderId) ? place : undefined
 }
 
-async function showAccount(
-  cluster: Cluster,
-  { identity, params, query: { after, limit } }: Call<HttpQueryOf<'numbered'>>,
-): Promise<HttpAnswer> {
+async function showAccount({
+  cluster,
+  identity,
+  params,
+  query: { after, limit },
+}: Call<HttpQueryOf<'numbered'>>): Promise<HttpAnswer> {
   const { market: marketId, subject = identity?.subject } = params
   if (identity === undefined) return problemAnswer('token_missing')
   if (subject !== identity.subject && !hasRole(identity, 'operator'))

@@ -10,7 +10,7 @@ import { type Clock, systemClock } from '../../runtime/clock.ts'
 import { ClusterError, type Command, reads } from '../../state-cluster/index.ts'
 import { Admission } from '../access/admission.ts'
 import { ann, bob, house, openOneHouse, seller } from '../testing/one-house.ts'
-import { type Answer, TestHouse } from '../testing/test-server.ts'
+import { type Answer, eventually, TestHouse } from '../testing/test-server.ts'
 
 openOneHouse()
 
@@ -717,6 +717,24 @@ describe('failures behind the edge', () => {
     expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]))
     expect(most).toBeGreaterThan(0)
     expect(most).toBeLessThanOrEqual(4)
+  })
+
+  test('LOAD6 the reads of one client do not wait for those of another', async () => {
+    const [slow, quick] = [await house.createAuction(), await house.createAuction()]
+    const read = house.cluster.read.bind(house.cluster)
+    const held: (() => void)[] = []
+    house.cluster.read = async (which, args) => {
+      if (which.code === reads.events.code && JSON.stringify(args).includes(slow))
+        await new Promise<void>((resolve) => held.push(resolve))
+      return await read(which, args)
+    }
+    const flood = Array.from({ length: 20 }, () => house.ask(`/auctions/${slow}/bids`))
+    await eventually(() => held.length === 4)
+    const answer = await house.ask(`/auctions/${quick}/bids`, { token: ann })
+    house.cluster.read = read
+    for (const release of held) release()
+    await Promise.all(flood)
+    expect(answer.status).toBe(200)
   })
 
   test('REQUEST9 a repeat says its age, and one whose answer is forgotten is 409 without Retry-After', async () => {

@@ -20,7 +20,7 @@ import type { ServerMetrics } from '../metrics.ts'
 import { Tally } from '../tally.ts'
 import { clusterFault, problemAnswer, rateAnswer } from './answers.ts'
 import { compressed } from './compression.ts'
-import type { Content, Outcome, Route } from './route.ts'
+import type { Call, Content, Outcome, Route } from './route.ts'
 
 export interface HttpContext {
   readonly config: ServerConfig
@@ -30,6 +30,7 @@ export interface HttpContext {
   readonly metrics: ServerMetrics
   readonly routes: readonly Route[]
   readonly following: Following
+  readonly clusterFor: (holder: Holder) => Call['cluster']
   /** A page of the web client, or `undefined` when there is none at this path. */
   readonly page: (request: HttpRequest) => HttpAnswer | undefined
 }
@@ -252,7 +253,8 @@ export class Http {
     if (ageMs === undefined)
       return problemAnswer('field_invalid', { detail: 'Idempotency-Age is an integer of milliseconds' })
     const query = new URLSearchParams(request.query)
-    const first = { request, params, query, identity, address, requestId }
+    const cluster = this.#context.clusterFor(admission.holder(identity, address))
+    const first = { request, params, query, identity, address, requestId, cluster }
     const call = ageMs === 0 ? first : { ...first, ageMs }
     const span =
       isProbe === true

@@ -72,7 +72,7 @@ export function ledgerHandlers(context: LedgerContext): Pick<Handlers, keyof typ
     readAudit: admitted((call) => ledger.audit(call)),
     showReceipt: admitted((call) => ledger.receipt(call)),
     showOutcome: admitted((call) => ledger.outcome(call)),
-    showBuyerData: admitted((call) => buyerData(context.cluster, call)),
+    showBuyerData: admitted((call) => buyerData(call.cluster, call)),
   }
 }
 

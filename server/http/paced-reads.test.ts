@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import type { Clock } from '../../runtime/clock.ts'
-import type { Cluster } from '../../state-cluster/index.ts'
+import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 import { PacedReads, pacedCallsMax, pacedCallsPerAskerMax } from './paced-reads.ts'
 
 /** Each read takes 5 ms, and a timer moves the clock. */
 function bench() {
-  const state = { nowMs: 0, reads: 0, isDown: false }
+  const state = { nowMs: 0, reads: 0, isDown: false, refusedRead: 0 }
   const clock: Clock = {
     nowMs: () => state.nowMs,
     monotonicMs: () => state.nowMs,
@@ -19,6 +19,7 @@ function bench() {
     state.reads += 1
     state.nowMs += 5
     if (state.isDown) throw new Error('down')
+    if (state.reads === state.refusedRead) throw new ClusterError('overloaded', 'made on purpose')
   }
   const paced = new PacedReads({ read } as Pick<Cluster, 'read'>, clock)
   const readMany = () =>
@@ -35,6 +36,13 @@ it('LEDGER13: a flood of reads gets a third of the time, and one failure ends al
   expect(state.reads).toBe(101)
   state.isDown = false
   expect((await readMany()).every(({ status }) => status === 'fulfilled')).toBe(true)
+})
+
+it('LEDGER13: a read that is refused takes no other with it', async () => {
+  const { readMany, state } = bench()
+  state.refusedRead = 3
+  const refused = (await readMany()).flatMap(({ status }, at) => (status === 'rejected' ? [at] : []))
+  expect(refused).toEqual([2])
 })
 
 it('LEDGER13: one asker cannot fill the queue, and many cannot keep an auditor out', async () => {

@@ -5,7 +5,7 @@
  * part of a bounded queue. Source: docs/spec.md LEDGER13.
  */
 import { type Clock, sleep } from '../../runtime/clock.ts'
-import type { Cluster } from '../../state-cluster/index.ts'
+import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 
 export const pacedCallsMax = 256
 export const pacedCallsPerAskerMax = 8
@@ -50,10 +50,13 @@ export class PacedReads {
       this.#owedMs += pausePerBusyMs * (this.#clock.monotonicMs() - sinceMs)
       return found
     })
-    // Those in the queue fail with it: each would otherwise wait for a time-out of its own.
-    this.#last = answer
-    answer.catch(() => {
-      if (this.#last === answer) this.#last = Promise.resolve()
+    // Those in the queue fail with it: each would otherwise wait for a time-out of its own. A refusal concerns one read.
+    const last = answer.catch((error: unknown) => {
+      if (!(error instanceof ClusterError && error.code === 'overloaded')) throw error
+    })
+    this.#last = last
+    last.catch(() => {
+      if (this.#last === last) this.#last = Promise.resolve()
     })
     return answer
   }

@@ -9,7 +9,7 @@ import type { AuctionView } from '../../protocol/auction-view.ts'
 import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
 import { detailsOf } from '../../protocol/lot-details.ts'
 import type { ServersBody, WatchersBody } from '../../protocol/page-answers.ts'
-import { type Cluster, reads } from '../../state-cluster/index.ts'
+import { reads } from '../../state-cluster/index.ts'
 import type { Admission } from '../access/admission.ts'
 import { hasRole } from '../access/auth.ts'
 import type { ServerConfig } from '../config.ts'
@@ -21,15 +21,14 @@ const summaryLength = 200
 
 interface PageContext {
   readonly admission: Admission
-  readonly cluster: Cluster
   readonly config: ServerConfig
   readonly watchersOf: (auctionId: AuctionId) => Promise<number>
 }
 
-export function pageHandlers({ admission, cluster, config, watchersOf }: PageContext) {
+export function pageHandlers({ admission, config, watchersOf }: PageContext) {
   return {
     showConnection: ({ address, request }) => jsonAnswer(200, { address, ...admission.proxyOf(request) }),
-    shareAuction: async ({ params, request }) => {
+    shareAuction: async ({ cluster, params, request }) => {
       const auctionId = params['id'] as AuctionId
       const view = isId(auctionId) ? await cluster.read(reads.auction, { auctionId }) : undefined
       if (view === undefined) return problemAnswer('auction_not_found')
@@ -43,7 +42,7 @@ export function pageHandlers({ admission, cluster, config, watchersOf }: PageCon
       const house = config.publicUrl ?? (request.path.endsWith('/') ? '../..' : '..')
       return { status: 200, headers, body: previewOf(wireView(view), house) }
     },
-    countWatchers: async ({ params }) => {
+    countWatchers: async ({ cluster, params }) => {
       const auctionId = params['id'] as AuctionId
       const view = isId(auctionId) ? await cluster.read(reads.auction, { auctionId }) : undefined
       if (view === undefined) return problemAnswer('auction_not_found')
@@ -51,7 +50,7 @@ export function pageHandlers({ admission, cluster, config, watchersOf }: PageCon
       if (view.format !== 'english') return jsonAnswer(200, {} satisfies WatchersBody)
       return jsonAnswer(200, { watchers: await watchersOf(auctionId) } satisfies WatchersBody)
     },
-    showBuyer: async ({ identity, params }) => {
+    showBuyer: async ({ cluster, identity, params }) => {
       const buyerId = params['id'] as SubjectId
       if (!hasRole(identity, 'operator') && identity?.subject !== buyerId)
         return problemAnswer('role_missing', { detail: 'a profile is for its buyer and for operators' })
@@ -61,7 +60,7 @@ export function pageHandlers({ admission, cluster, config, watchersOf }: PageCon
       const { endpoint, id, interests, name } = buyer
       return jsonAnswer(200, { id, name, interests, endpoint })
     },
-    listServers: async () => {
+    listServers: async ({ cluster }) => {
       const groups = cluster.status().groups.map(async ({ groupId, ready }) => {
         const known = ready ? (await cluster.read(reads.owners, { groupId })).servers : []
         const servers = known.map(({ auctions, serverId, standing }) => ({

@@ -10,6 +10,7 @@ import type { RequestId } from '../../protocol/ids.ts'
 import { type OperationId, type OperationOf, operations } from '../../protocol/operations/index.ts'
 import type { Operation } from '../../protocol/operations/operation.ts'
 import type { Span } from '../../runtime/traces.ts'
+import type { Cluster } from '../../state-cluster/index.ts'
 import type { Identity } from '../access/auth.ts'
 import type { HttpAnswer, HttpRequest } from '../carrier/socket.ts'
 import { problemAnswer } from './answers.ts'
@@ -23,6 +24,8 @@ export interface Call<Query = unknown> {
   readonly identity: Identity | undefined
   /** The client's address, by the trusted proxies. */
   readonly address: string
+  /** Its reads wait for the turn of this client, so the floods of others do not hold them up. */
+  readonly cluster: Cluster
   /** The same for a retry with the same `Idempotency-Key`. */
   readonly requestId: RequestId
   /** Of a retry: how long ago the first one was sent (`Idempotency-Age`). */

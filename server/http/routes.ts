@@ -155,8 +155,8 @@ function houseHandlers(context: RouteContext) {
       }),
     shiftClock: (call, { reason, to }) => shiftClock(cluster, to, senderOf(call, reason)),
 
-    readStream: (call) => readStream(context, call),
-    readStreamOf: (call) => readStream(context, call),
+    readStream,
+    readStreamOf: readStream,
   } satisfies Partial<Handlers>
 }
 
@@ -185,7 +185,7 @@ function lotHandlers(context: RouteContext) {
 
 function bidHandlers(context: RouteContext) {
   return {
-    listOwnBids: (call) => listOwnBids(context.cluster, call),
+    listOwnBids,
     placeBid: (call, { auctionId, amount, kind = 'max', ...units }) =>
       bid(context, call, auctionId, (subject) => ({
         type: 'place_bid',
@@ -241,16 +241,15 @@ function bidHandlers(context: RouteContext) {
 }
 
 function auctionHandlers(context: RouteContext) {
-  const { cluster } = context
   const manage =
     (type: 'close_auction' | 'cancel_auction' | 'pause_auction' | 'resume_auction') =>
     (call: Call, terms: HttpBodyOf<'manageAuction'>): Outcome =>
       change(context, call, (base) => ({ type, ...base, ...conditionsOf(terms) }))
   return {
-    listAuctions: (call) => listAuctions(cluster, call),
+    listAuctions,
     createAuction: (call, body) => createAuction(context, call, body),
-    showAuction: (call) => withAuction(call, (id) => showAuction(context, call, id)),
-    listBids: (call) => withAuction(call, (id) => listBids(context, call, id)),
+    showAuction: (call) => withAuction(call, (id) => showAuction(call, id)),
+    listBids: (call) => withAuction(call, (id) => listBids(call, id)),
 
     closeAuction: manage('close_auction'),
     cancelAuction: manage('cancel_auction'),
@@ -455,15 +454,14 @@ async function createAuction(
   }
   const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
-  const view = await viewOf(cluster, auctionId)
+  const view = await viewOf(call.cluster, auctionId)
   context.dueAt(auctionId, view.status === 'scheduled' ? view.opensAt : view.closesAt)
   return jsonAnswer(201, wireView(view), { Location: `/auctions/${auctionId}` })
 }
 
-async function showAuction({ cluster }: RouteContext, call: Call, auctionId: AuctionId): Promise<HttpAnswer> {
+async function showAuction({ cluster, identity }: Call, auctionId: AuctionId): Promise<HttpAnswer> {
   const view = await cluster.read(reads.auction, { auctionId })
   if (view === undefined) return missingAnswer(await missingAuction(cluster, auctionId))
-  const { identity } = call
   const isBidder = identity !== undefined && hasRole(identity, 'bidder')
   const you = isBidder
     ? await cluster.read(reads.standing, { auctionId, bidderId: identity.subject })
@@ -480,11 +478,9 @@ async function showAuction({ cluster }: RouteContext, call: Call, auctionId: Auc
 
 /** Pages over the auction's events, so a page may have fewer bids than its limit, or none. */
 async function listBids(
-  { cluster }: RouteContext,
-  call: Call<HttpQueryOf<'bids'>>,
+  { cluster, identity, query: { after, limit } }: Call<HttpQueryOf<'bids'>>,
   auctionId: AuctionId,
 ): Promise<HttpAnswer> {
-  const { after, limit } = call.query
   if ((await cluster.read(reads.auction, { auctionId })) === undefined)
     return missingAnswer(await missingAuction(cluster, auctionId))
   const bids: BidPlaced[] = []
@@ -499,14 +495,15 @@ async function listBids(
   const shown = bids.slice(0, limit)
   const last = shown.at(-1)
   const answer: BidsBody = {
-    bids: shown.map((event) => bidEntry(event, call.identity?.subject)),
+    bids: shown.map((event) => bidEntry(event, identity?.subject)),
     ...(bids.length > limit && last !== undefined ? { next: last.seq } : {}),
   }
   return jsonAnswer(200, answer)
 }
 
 /** A page of a stream; a reader that asks on from `next` tails it. */
-async function readStream({ cluster }: RouteContext, call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer> {
+async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer> {
+  const { cluster } = call
   const { id, kind } = call.params
   const name = readStreamName(id === undefined ? `${kind}` : `${kind}/${id}`)
   if (name === undefined) return problemAnswer('not_found', { detail: 'there is no such stream' })
@@ -561,7 +558,9 @@ async function bid(
     metrics.bidSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
   }
   if (!reply.ok) {
-    const view = isShortOfAskingBid(reply.code) ? await cluster.read(reads.auction, { auctionId }) : undefined
+    const view = isShortOfAskingBid(reply.code)
+      ? await call.cluster.read(reads.auction, { auctionId })
+      : undefined
     return rejectionAnswer(reply, { bidCount: view?.bidCount })
   }
   assert(reply.type === 'bid', 'the reply to a bid is a bid')
@@ -612,7 +611,7 @@ function change(
     const command = commandOf({ subject: identity.subject, ...requestOf(call), auctionId, operator })
     const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
     if (!reply.ok) return rejectionAnswer(reply)
-    return jsonAnswer(200, wireView(await viewOf(cluster, auctionId)))
+    return jsonAnswer(200, wireView(await viewOf(call.cluster, auctionId)))
   })
 }
 

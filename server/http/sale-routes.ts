@@ -53,14 +53,13 @@ type CreateAuction = (
 const lotsPerPage = 100
 
 export function saleHandlers(context: SaleContext, createAuction: CreateAuction) {
-  const { cluster } = context
   return {
     createSale: (call, body) => createSale(context, call, body),
-    listSales: (call) => listSales(cluster, call),
-    showSale: (call) => withSale(cluster, call, (sale) => jsonAnswer(200, saleBody(sale))),
-    removeSale: (call) => removeSale(cluster, call),
+    listSales: (call) => listSales(call.cluster, call),
+    showSale: (call) => withSale(call.cluster, call, (sale) => jsonAnswer(200, saleBody(sale))),
+    removeSale: (call) => removeSale(call.cluster, call),
     createLot: (call, { lot, lotFee, related, ...body }) =>
-      withSale(cluster, call, ({ id, terms }) => {
+      withSale(call.cluster, call, ({ id, terms }) => {
         const { currency = terms.currency, format = 'english' } = body
         const detail = lotFault({ currency, format }, terms)
         return detail === undefined
@@ -71,15 +70,15 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
             )
           : problemAnswer('terms_invalid', { detail })
       }),
-    listLots: (call) => withSale(cluster, call, ({ id }) => listLots(cluster, call, id)),
-    enterSale: (call) => enterSale(cluster, call),
+    listLots: (call) => withSale(call.cluster, call, ({ id }) => listLots(call.cluster, call, id)),
+    enterSale: (call) => enterSale(call.cluster, call),
     showPaddle: (call) =>
-      withSale(cluster, call, ({ id }) => showPaddle(cluster, id, identityOf(call).subject)),
-    admitBidder: (call, body) => admitBidder(cluster, call, body),
-    listPaddles: (call) => listPaddles(cluster, call),
-    recordDeposit: (call, body) => recordDeposit(cluster, call, body),
-    listDeposits: (call) => listDeposits(cluster, call),
-    listPurchases: (call) => listPurchases(cluster, call),
+      withSale(call.cluster, call, ({ id }) => showPaddle(call.cluster, id, identityOf(call).subject)),
+    admitBidder: (call, body) => admitBidder(call.cluster, call, body),
+    listPaddles: (call) => listPaddles(call.cluster, call),
+    recordDeposit: (call, body) => recordDeposit(call.cluster, call, body),
+    listDeposits: (call) => listDeposits(call.cluster, call),
+    listPurchases: (call) => listPurchases(call.cluster, call),
   } satisfies Partial<Handlers>
 }
 
@@ -105,7 +104,7 @@ async function createSale(
   const command = { type: 'create_sale', subject, ...requestOf(call), saleId, terms } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
-  const sale = await cluster.read(reads.sale, { saleId })
+  const sale = await call.cluster.read(reads.sale, { saleId })
   // Its maker may have removed it since.
   if (sale === undefined) return problemAnswer('sale_not_found')
   return jsonAnswer(201, saleBody(sale), { Location: `/sales/${saleId}` })

@@ -43,7 +43,7 @@ describe('the session', () => {
     }
   })
 
-  test('ARCHIVE8 a bid that found the archive busy may be sent again', async () => {
+  test('ARCHIVE9 a bid that found the archive busy may be sent again', async () => {
     const busy = await TestHouse.open()
     try {
       busy.cluster.state.group.archiveBusyUntilMs = Number.MAX_SAFE_INTEGER

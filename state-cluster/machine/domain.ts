@@ -80,7 +80,7 @@ export interface Rejected {
   readonly askingBid?: number
   readonly closesAt?: number
   readonly seq?: number
-  /** Of `outcome_unknown`: there was no time to look, and a repeat may be decided (ARCHIVE8). */
+  /** Of `outcome_unknown`: there was no time to look, and a repeat may be decided (ARCHIVE9). */
   readonly isBusy?: true
 }
 

@@ -89,7 +89,7 @@ it('ARCHIVE3 and BACKUP2: a restored house answers for archived auctions, also w
   }
 })
 
-it('ARCHIVE8, LOAD8: a flood on the archive is refused in part, and a live auction is not', async () => {
+it('ARCHIVE9, LOAD8: a flood on the archive is refused in part, and a live auction is not', async () => {
   const bench = new NodeBench()
   try {
     const { house } = await madeHouse(bench)

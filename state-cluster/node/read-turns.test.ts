@@ -67,6 +67,13 @@ describe('LOAD8 reads of the archive', () => {
     expect(await all([read(600), read(600), read(600)])).toEqual([0, 1_200, 'overloaded'])
   })
 
+  it('are refused at once where those before them are likely to take a second', async () => {
+    const { all, read } = start()
+    await all(Array.from({ length: 20 }, () => read(40)))
+    const answers = await all(Array.from({ length: 20 }, () => read(40)))
+    expect(answers.indexOf('overloaded')).toBe(13)
+  })
+
   it('are refused at once while 256 wait, and not afterwards', async () => {
     const { all, read } = start()
     const answers = await all(Array.from({ length: 258 }, () => read(0)))

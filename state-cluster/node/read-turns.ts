@@ -15,7 +15,10 @@ import { archiveNeeded } from '../replica/applied-state.ts'
 const turnMs = 2
 /** Well below what a link has in progress, so that they never keep its commands out. Anybody can fill it. */
 const archiveReadsMax = 256
+/** One that would have to wait for half as long is refused at once: it would hold a slot of its server meanwhile. */
 const archiveWaitMsMax = 2_000
+/** The weight of the latest read in the average time of one. */
+const latestWeight = 1 / 4
 
 const tooBusy = (): ClusterError =>
   new ClusterError('overloaded', 'too many archived auctions are being read')
@@ -30,6 +33,7 @@ export class ReadTurns {
   #archiveFree: Promise<unknown> = Promise.resolve()
   /** The part of those pauses that was too short for a timer. */
   #owedMs = 0
+  #averageMs = 0
 
   constructor(timing: Pick<Timing, 'afterTurn' | 'clock'>) {
     this.#timing = timing
@@ -52,7 +56,9 @@ export class ReadTurns {
 
   #ofArchive<Answer>(read: () => Answer): Promise<Answer> {
     const { clock } = this.#timing
-    if (this.#archiveReads >= archiveReadsMax) throw tooBusy()
+    // Each is followed by a pause.
+    const waitMs = this.#archiveReads * 2 * this.#averageMs
+    if (this.#archiveReads >= archiveReadsMax || waitMs > archiveWaitMsMax / 2) throw tooBusy()
     this.#archiveReads += 1
     const untilMs = clock.monotonicMs() + archiveWaitMsMax
     const timed = (): Answer => {
@@ -62,7 +68,9 @@ export class ReadTurns {
       try {
         return read()
       } finally {
-        this.#owedMs += clock.monotonicMs() - beganMs
+        const ms = clock.monotonicMs() - beganMs
+        this.#owedMs += ms
+        this.#averageMs += latestWeight * (ms - this.#averageMs)
       }
     }
     const pause = (): Promise<void> | undefined => {

@@ -28,7 +28,7 @@ function late(sale: Sale, count: number, auctionId = 'a1'): readonly string[] {
   })
 }
 
-describe('ARCHIVE8 commands on archived auctions', () => {
+describe('ARCHIVE9 commands on archived auctions', () => {
   it('get a burst, then their share of the time, and save up no more than the burst', () => {
     const sale = archived()
     expect(late(sale, 4)).toEqual([closed, closed, closed, busy])
