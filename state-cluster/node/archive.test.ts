@@ -78,9 +78,11 @@ it('ARCHIVE3 and BACKUP2: a restored house answers for archived auctions, also w
           throw error
         },
       })
-      expect(await answersOf(house)).toEqual(answers)
+      // A read closes the archive while it runs, and the command after it needs that open.
+      await house.read(reads.house, { groupId: group })
       const again = { ...createAuction(7), subject: 'eve' as SubjectId, requestId }
       expect(await house.propose(group, again)).toEqual({ ok: false, code: 'auction_exists' })
+      expect(await answersOf(house)).toEqual(answers)
       await house.close()
     }
   } finally {
@@ -111,6 +113,10 @@ it('ARCHIVE9, LOAD8: a flood on the archive is refused in part, and a live aucti
     const lists = Array.from({ length: 900 }, () => house.read(reads.auctions, { limit: 1 }))
     const liveRead = house.read(reads.auction, { auctionId: auctionIdOf(count) })
     expect(await outcomesOf([...lists, liveRead])).toEqual([new Set(['answered', 'overloaded']), 'answered'])
+    const unknown = Array.from({ length: 900 }, (_, at) =>
+      house.read(reads.auction, { auctionId: auctionIdOf(1_000 + at) }),
+    )
+    expect(await outcomesOf(unknown)).toEqual([new Set(['answered']), 'answered'])
   } finally {
     await bench.close()
   }

@@ -116,6 +116,14 @@ describe("a bidder's own events", () => {
     )
   })
 
+  it('AUCTION7: finds one that comes late in the entry of its public event', () => {
+    const sale = dealing([1, 200].map((times) => [times, false]))
+    const at = sale.events.findIndex(({ type }) => type === 'outbid')
+    const late = sale.events.splice(at, 1)
+    sale.events.push(...late)
+    expect(ownOf(sale, 'ann', 3)?.events).toEqual(late)
+  })
+
   it('AUCTION7: reads little of a busy account for a quiet lot', () => {
     const sale = dealing([1, 1_000, 1, 1_000].map((times) => [times, true]))
     expect(ownOf(sale, 'ann', 1, 400)?.events.map(({ seq }) => seq)).toEqual([3, 5])

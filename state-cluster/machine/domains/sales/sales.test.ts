@@ -915,3 +915,15 @@ describe('the auctioneer', () => {
     room.check()
   })
 })
+
+it('ARCHIVE4: a page of lots ends when its archived ones have many rows, and the next one goes on there', () => {
+  const room = new Room({}, { ...limits, endedAuctionsMax: 0, archivedRowsPerPage: 4 })
+  for (const number of ['1', '2', '3']) {
+    room.lot(number)
+    room.manage('cancel_auction', 'sam', lot(number))
+  }
+  const first = saleReads.lots.run([room.group.source], { saleId, limit: 10 })
+  const second = saleReads.lots.run([room.group.source], { saleId, limit: 10, after: '2' })
+  expect(first).toMatchObject({ lots: [{ id: lot('1') }, { id: lot('2') }], next: '2' })
+  expect([second?.lots.length, second?.next]).toEqual([1, undefined])
+})
