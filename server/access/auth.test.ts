@@ -1,6 +1,6 @@
-import { createHmac, randomBytes, webcrypto } from 'node:crypto'
+import { createHmac, randomBytes } from 'node:crypto'
 import { exportJWK, exportSPKI, generateKeyPair, type JWK, SignJWT } from 'jose'
-import { beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
+import { beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../runtime/clock.ts'
 import { silentLogger } from '../../runtime/logger.ts'
@@ -532,23 +532,4 @@ describe('verified tokens', () => {
     expect(tokens.verify(a as string)).not.toBeInstanceOf(Promise)
     expect(tokens.verify(b as string)).toBeInstanceOf(Promise)
   })
-})
-
-test('AUTH19 of many new tokens a few are verified at a time, and all in the end', async () => {
-  const tokens = tokensWith()
-  const subjects = Array.from({ length: 100 }, (_, at) => `bidder-${at}` as SubjectId)
-  const issued = await Promise.all(subjects.map((subject) => tokens.issue(subject, ['bidder'], 60)))
-  const verify = webcrypto.subtle.verify.bind(webcrypto.subtle)
-  const underWay = { now: 0, most: 0 }
-  const spy = vi.spyOn(webcrypto.subtle, 'verify').mockImplementation(async (...args) => {
-    underWay.now += 1
-    underWay.most = Math.max(underWay.most, underWay.now)
-    const isValid = await verify(...args)
-    underWay.now -= 1
-    return isValid
-  })
-  const checks = await Promise.all(issued.map(({ token }) => tokens.verify(token)))
-  spy.mockRestore()
-  expect(checks.map((check) => check.ok && check.identity.subject)).toEqual(subjects)
-  expect(underWay.most).toBe(16)
 })

@@ -22,7 +22,6 @@ import {
   jwtVerify,
   SignJWT,
 } from 'jose'
-import pLimit from 'p-limit'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { tokenLengthMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/server-frames.ts'
@@ -105,8 +104,6 @@ const houseIssuer = 'martillo'
 const earlyMsMax = 300_000
 /** So many published keys are tried for one token. */
 const triedKeysMax = 16
-/** Tokens of the house that are verified at a time. The bidders of a dead server all bring one that is new here. */
-const checksMax = 16
 
 /** What a token says, or why it is refused. `key`: the one of the house that signed it. */
 type Read = { readonly payload: JWTPayload; readonly key?: HouseKey } | { readonly refused: TokenCheck }
@@ -127,7 +124,6 @@ export class Tokens {
   readonly #keyOf = new WeakMap<Identity, HouseKey>()
   readonly #authorityKeys: KeySource<readonly JWTVerifyGetKey[]> | undefined
   readonly #verified = new Map<string, Identity>()
-  readonly #inTurn = pLimit(checksMax)
   #authorityFailed: () => void = () => undefined
   #revokedAllMs = 0
   #revoked: ReadonlyMap<SubjectId, number> = new Map()
@@ -164,6 +160,11 @@ export class Tokens {
     this.#verified.delete(token)
     this.#verified.set(token, known)
     return { ok: true, identity: known }
+  }
+
+  /** Whether `verify` answers from its cache. */
+  isKnown(token: string): boolean {
+    return this.#verified.has(token)
   }
 
   /** Whether verifying the token may take as long as its authority takes to give its keys. */
@@ -241,9 +242,7 @@ export class Tokens {
     const algorithm = algorithmOf(token)
     if (algorithm === undefined) return refused('the token is malformed')
     const isOwn = algorithm === 'HS256'
-    const read = isOwn
-      ? await this.#inTurn(() => this.#readOwn(token))
-      : await this.#readOutside(token, algorithm)
+    const read = isOwn ? await this.#readOwn(token) : await this.#readOutside(token, algorithm)
     if ('refused' in read) return read.refused
     const identity = isOwn ? this.#ownIdentity(read) : this.#outsideIdentity(read.payload)
     if (identity === undefined) return refused('the subject of the token is not usable here')

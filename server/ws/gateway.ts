@@ -25,6 +25,7 @@ import type { Clock } from '../../runtime/clock.ts'
 import type { Admission } from '../access/admission.ts'
 import { bearerToken, hasRole, type TokenCheck, type Tokens } from '../access/auth.ts'
 import { type Rate, TokenBucket } from '../access/token-bucket.ts'
+import { TokenQueue } from '../access/token-queue.ts'
 import type { Backlog } from '../backlog.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../carrier/socket.ts'
 import type { ServerConfig } from '../config.ts'
@@ -77,6 +78,7 @@ export class Gateway {
   readonly #waiting = new Set<SocketSession>()
   readonly #open: Tally
   readonly #shedder: LoadShedder
+  readonly #newTokens: TokenQueue
   readonly #paced = new PacedFrames(new Sweeps(setImmediate), (session, frame) =>
     this.#handle(session, frame),
   )
@@ -89,6 +91,7 @@ export class Gateway {
     this.#context = context
     this.#sessionContext = { ...context, closing: (session) => this.#leave(session) }
     this.#open = new Tally(context.clock)
+    this.#newTokens = new TokenQueue(context.tokens, context.admission.heldBytes)
     this.#frameRate = { perSecond: context.config.framesPerSecond, burst: context.config.framesBurst }
     this.#shedder = new LoadShedder(context.metrics, context.clock.monotonicMs())
     this.#tendedMs = context.clock.monotonicMs()
@@ -109,8 +112,9 @@ export class Gateway {
     }
     const authorization = request.header('authorization')
     const token = authorization === '' ? offered : (bearerToken(authorization) ?? '')
-    const check = token === undefined ? undefined : tokens.verify(token)
-    const known = check !== undefined && !(check instanceof Promise) && check.ok ? check.identity : undefined
+    const cached = token !== undefined && tokens.isKnown(token) ? tokens.verify(token) : undefined
+    const known =
+      cached !== undefined && !(cached instanceof Promise) && cached.ok ? cached.identity : undefined
     const address = admission.addressOf(request)
     const nowMs = clock.monotonicMs()
     const waitMs = admission.request(known, address, nowMs)
@@ -118,13 +122,21 @@ export class Gateway {
       metrics.rateLimited.add(1, { what: 'request' })
       return { accept: false, answer: rateAnswer(waitMs) }
     }
+    const holder = admission.holder(undefined, address)
+    const isNew = token !== undefined && cached === undefined
+    const asksAuthority = isNew && tokens.asksAuthority(token)
+    const check = !isNew
+      ? cached
+      : asksAuthority
+        ? tokens.verify(token)
+        : this.#newTokens.verify(token, holder)
     const session = new SocketSession(
       {
         id: randomBytes(9).toString('base64url'),
         subprotocol: subprotocol ?? jsonSubprotocol,
         address,
-        holder: admission.holder(undefined, address),
-        asksAuthority: check instanceof Promise && tokens.asksAuthority(token ?? ''),
+        holder,
+        asksAuthority,
         ...(check === undefined ? {} : { check }),
         nowMs,
         frames: new TokenBucket(this.#frameRate, nowMs),
