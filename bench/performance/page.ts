@@ -29,6 +29,7 @@ const performanceHead = `# Performance
 
 \`npm run bench:report\` makes this page of the result files in \`bench/results/\`: every figure was printed by the command that
 stands with it. House, load and whatever is measured beside it shared the machine, so figures hold as proportions.
+The machines differ in speed, so compare figures within a section, not between sections.
 `
 
 const experimentsHead = `# Experiments
