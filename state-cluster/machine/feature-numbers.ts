@@ -27,4 +27,6 @@ export const featureNumbers = {
   bounded_entries: 9,
   /** Commands on archived auctions get a share of the time; beyond it they are to be sent again. */
   paced_archive: 10,
+  /** Absentee bids left before a lot opens are resolved together, so the highest one wins. */
+  first_run_fixes: 11,
 } as const satisfies Readonly<Record<string, number>>
