@@ -63,7 +63,7 @@ describe('kept releases', () => {
 
   test('COMPAT5: docs/compatibility.md names the formats of this build and all features', () => {
     const page = readFileSync(join(root, 'docs/compatibility.md'), 'utf8')
-    const table = [...page.matchAll(/^\| (\d+\.\d+\.\d+) \| (\d+) \| (\d+) \| (\d+) \| (.+) \|$/gm)]
+    const table = [...page.matchAll(/^\| (\d+\.\d+\.\d+) \| \w+ \| (\d+) \| (\d+) \| (\d+) \| (.+) \|$/gm)]
     const [, , ofFolder, ofBackup, ofLink] = (table.at(-1) ?? []).map(Number)
     const meta = { clusterId: 'c', nodeId: 1, groupCount: 1, incarnation: 'i', isFounding: false }
     const [format] = unpack(decodeBytes(metaKey, writeOfMeta(meta).value as Uint8Array, 'meta')) as [number]
