@@ -6,11 +6,14 @@
  * Invariant: a rule of biome.json that no longer fires fails this test. Source: docs/style.md.
  */
 import { spawnSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { beforeAll, expect, it } from 'vitest'
-import { readText, root } from './rooms.ts'
+
+const root = fileURLToPath(new URL('..', import.meta.url))
+const readText = (path: string): string => readFileSync(join(root, path), 'utf8')
 
 const config = JSON.parse(readText('biome.json')) as {
   overrides: {
