@@ -13,7 +13,7 @@ const quote = 0x22
 const backslash = 0x5c
 
 /** Whether brackets outside strings open more than `levelsMax` levels. Right for all text that is JSON. */
-function isTooDeep(text: string, levelsMax: number): boolean {
+export function isTooDeep(text: string, levelsMax: number): boolean {
   if (text.length <= levelsMax) return false
   let depth = 0
   let isInString = false

@@ -3,8 +3,9 @@
  * Invariant: a setting means the same in every role that has it. An address that cannot be one is refused before
  * anything starts. Source: docs/style.md, "Configuration".
  */
-import { readFile } from 'node:fs/promises'
+
 import { fileURLToPath } from 'node:url'
+import { readSmallFile } from '../runtime/bounded-file.ts'
 import { checkCertificates } from '../runtime/certificates.ts'
 import type { Clock } from '../runtime/clock.ts'
 import {
@@ -237,7 +238,7 @@ export async function tcpOptionsOf(config: KeySettings): Promise<TcpOptions> {
 /** The text of a file that a setting names. Rejects with SettingFileError. */
 export async function textOf(path: string): Promise<string> {
   try {
-    return await readFile(path, 'utf8')
+    return readSmallFile(path)
   } catch (cause) {
     const why = cause instanceof Error ? cause.message : String(cause)
     throw new SettingFileError(`cannot read ${path}: ${why}`, { cause })

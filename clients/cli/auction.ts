@@ -9,6 +9,7 @@ import { auctionFormats } from '../../protocol/formats.ts'
 import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
 import type { AuctionsQuery } from '../../protocol/http-queries.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
+import { readJson } from '../../protocol/json.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import { systemClock } from '../../runtime/clock.ts'
 import {
@@ -202,11 +203,10 @@ function readSoftClose(text: string): { windowMs: number; extensionMs: number; a
 }
 
 function readItem(text: string): NonNullable<HttpRequestOf<'createAuction'>['item']> | null {
-  try {
-    return JSON.parse(text)
-  } catch {
-    throw usageFailure(`not JSON: ${clip(text, 60)} (write --item as '{"year": 1968}')`)
-  }
+  const read = readJson(text)
+  if (read.ok) return read.value as ReturnType<typeof readItem>
+  if (read.code === 'too_deep') throw usageFailure(`--item is nested too deeply: ${read.message}`)
+  throw usageFailure(`not JSON: ${clip(text, 60)} (write --item as '{"year": 1968}')`)
 }
 
 function readTerms(options: CreateOptions): HttpRequestOf<'createAuction'> {

@@ -93,11 +93,7 @@ function readFlowsOf(file: string): readonly Flow[] {
   try {
     return readFlows(file)
   } catch (error) {
-    if (
-      error instanceof FlowError ||
-      error instanceof SyntaxError ||
-      (error as { code?: string }).code !== undefined
-    )
+    if (error instanceof FlowError || (error as { code?: string }).code !== undefined)
       throw usageFailure(`${file}: ${(error as Error).message}`)
     throw error
   }

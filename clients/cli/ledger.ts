@@ -4,7 +4,8 @@
  * `martillo verify` checks them later, without the house. Invariant: a checkpoint that is kept in a file is replaced only
  * by one that is proven to extend it. Source: docs/ledger.md; docs/spec.md LEDGER7, LEDGER8, AUDIT1.
  */
-import { readFile, rename, writeFile } from 'node:fs/promises'
+import { existsSync } from 'node:fs'
+import { rename, writeFile } from 'node:fs/promises'
 import { type Command, Option } from 'commander'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { ConsistencyBody, LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
@@ -26,6 +27,7 @@ import { ProgressLine } from './progress-line.ts'
 import { asProof, policyText, timelineText, withKeyOption } from './proofs.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { plain, table } from './text.ts'
+import { readSmallTextFile } from './text-file.ts'
 
 interface Options extends TargetOptions {
   readonly key?: readonly string[]
@@ -109,9 +111,7 @@ async function showCheckpoint(options: Options, io: Io): Promise<void> {
   if (fork !== undefined)
     invalid(`node ${fork.nodeId} has signed two roots for one size; GET /ledger has both`)
   if (options.keep !== undefined) {
-    const kept = await readFile(options.keep, 'utf8').catch((error: NodeJS.ErrnoException) => {
-      if (error.code !== 'ENOENT') throw usageFailure(`cannot read ${options.keep}: ${error.message}`)
-    })
+    const kept = existsSync(options.keep) ? readSmallTextFile(options.keep) : undefined
     const old = kept === undefined ? head : readCheckpoint(kept).checkpoint
     // A node that lags answers with an older head. The house must still prove the kept one.
     if (old.size > head.size) await proveGrowth(http, latest.group, head, old)

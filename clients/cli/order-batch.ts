@@ -16,7 +16,7 @@ import type { HouseHttp } from '../core/index.ts'
 import { readQuantityOf } from './exchange-text.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
-import { readTextFile } from './text-file.ts'
+import { readSmallTextFile } from './text-file.ts'
 import { readInteger } from './values.ts'
 
 export interface BatchOptions {
@@ -34,7 +34,7 @@ export async function sendBatch(
   io: Io,
 ): Promise<void> {
   const { quote } = await http.book(bookId, 0)
-  const text = readTextFile(file, undefined)
+  const text = readSmallTextFile(file)
   const firstNumber = number === undefined ? await nextNumber(http, bookId) : positive('--number', number)
   const requests = readBatch(text, file, quote, firstNumber)
   const { answers } = await http.batch({ bookId, requests })

@@ -3,11 +3,12 @@
  *
  * Invariant: a wrong key option is wrong usage (2), and a proof that does not hold is a refusal (1). Source: docs/spec.md LEDGER9.
  */
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
 import { readPolicy } from '../../protocol/ledger/checkpoint.ts'
 import { detailsOf, type OpenedEntry } from '../../protocol/ledger/entry.ts'
 import { ProofError } from '../../protocol/ledger/primitives.ts'
+import { readSmallFile } from '../../runtime/bounded-file.ts'
 import { sha256 } from '../../runtime/signatures.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { plain } from './text.ts'
@@ -24,7 +25,7 @@ export function withKeyOption(command: Command): Command {
 export function policyText(keys: readonly string[]): string {
   try {
     const text = keys
-      .map((key) => (key.includes('+') && !existsSync(key) ? key : readFileSync(key, 'utf8')))
+      .map((key) => (key.includes('+') && !existsSync(key) ? key : readSmallFile(key)))
       .join('\n')
     readPolicy(sha256, text)
     return text

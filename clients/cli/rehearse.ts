@@ -15,7 +15,7 @@ import { type AuctionResult, rehearse } from './rehearsal/rehearsal.ts'
 import { auctionJson, resultsText, summaryOf } from './rehearsal/report.ts'
 import { type RuleOptions, readRules } from './rehearsal/rules.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { readTextFile } from './text-file.ts'
+import { readSmallTextFile, readTextFile } from './text-file.ts'
 import { readInteger } from './values.ts'
 
 interface RehearseOptions extends TargetOptions, RuleOptions {
@@ -95,7 +95,11 @@ async function runRehearsal(file: string, options: RehearseOptions, io: Io): Pro
   const increments =
     options.increments === undefined
       ? undefined
-      : readIncrementsFile(readTextFile(options.increments, options.encoding), options.increments, currency)
+      : readIncrementsFile(
+          readSmallTextFile(options.increments, options.encoding),
+          options.increments,
+          currency,
+        )
   const rules = readRules(options, () => readDays(readTextFile(file, options.encoding), file))
   const target = new Target(options, io)
   const operatorToken = await target.requireManagingToken()

@@ -3,23 +3,27 @@
  * Invariant: no byte is replaced on the way: a byte-order mark or the named encoding decides, UTF-8 otherwise, and
  * text that is damaged ends the run (2) with file and line. Source: WHATWG Encoding; spec CLI14.
  */
-import { readFileSync, statSync } from 'node:fs'
-import { CliFailure, usageFailure } from './failure.ts'
+import { FileTooLargeError, readBoundedFile, smallFileBytesMax } from '../../runtime/bounded-file.ts'
+import { usageFailure } from './failure.ts'
 
 const fileBytesMax = 256 * 1024 * 1024
 const lineEnd = 0x0a
 
 /** The text of a file, without its byte-order mark. `encoding` is a label of the WHATWG, as `windows-1252`. */
 export function readTextFile(file: string, encoding: string | undefined): string {
-  return decodeText(readBytes(file), file, encoding)
+  return decodeText(readBytes(file, fileBytesMax), file, encoding)
 }
 
-function readBytes(file: string): Uint8Array {
+/** Like `readTextFile`, for a file that is always short: a table of increments, a batch of orders, a checkpoint. */
+export function readSmallTextFile(file: string, encoding?: string): string {
+  return decodeText(readBytes(file, smallFileBytesMax), file, encoding)
+}
+
+function readBytes(file: string, bytesMax: number): Uint8Array {
   try {
-    if (statSync(file).size > fileBytesMax) throw usageFailure(`${file}: larger than ${fileBytesMax} bytes`)
-    return readFileSync(file)
+    return readBoundedFile(file, bytesMax)
   } catch (error) {
-    if (error instanceof CliFailure) throw error
+    if (error instanceof FileTooLargeError) throw usageFailure(`${file}: ${error.message}`)
     throw usageFailure(`cannot read ${file}: ${error instanceof Error ? error.message : String(error)}`)
   }
 }

@@ -4,6 +4,7 @@
  * Node and browsers pass their own SHA-256 and Ed25519, so that both run the same verifier.
  * Invariant: every byte string has one base64 form; any other is refused. Source: RFC 4648 §3.5, §4.
  */
+import { readJson } from '../json.ts'
 
 // Node and browsers have these, but this folder is compiled without the types of either.
 declare function atob(text: string): string
@@ -29,6 +30,9 @@ export class ProofError extends Error {
 export function invalid(why: string): never {
   throw new ProofError(why)
 }
+
+/** Far more levels of arrays and objects than any event has. */
+const levelsMax = 64
 
 const encoder = new TextEncoder()
 
@@ -58,11 +62,9 @@ export function fromDecimal(text: string, what: string): number {
 
 /** Throws `ProofError`, which names `what`. */
 export function fromJson(text: string, what: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return invalid(`${what} is not JSON`)
-  }
+  const read = readJson(text, levelsMax)
+  if (read.ok) return read.value
+  return invalid(read.code === 'too_deep' ? `${what} is nested too deeply` : `${what} is not JSON`)
 }
 
 export const isTexts = (value: unknown): value is readonly string[] =>

@@ -8,6 +8,8 @@
 export const partBytes = 8 * 1024 * 1024
 
 export const manifestSuffix = '.manifest.json'
+/** A larger file is not a manifest. */
+export const manifestBytesMax = 4 * 1024 * 1024
 
 export interface Part {
   readonly sha256: string

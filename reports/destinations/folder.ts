@@ -4,10 +4,10 @@
  * Invariant: a part is on the disk when `put` resolves.
  */
 import { createHash } from 'node:crypto'
-import { constants, existsSync } from 'node:fs'
+import { constants, existsSync, statSync } from 'node:fs'
 import { open, rename, rm } from 'node:fs/promises'
 import { fileMode, readText, writeAtomically } from '../files.ts'
-import { type Destination, manifestSuffix, partBytes } from './destination.ts'
+import { type Destination, manifestBytesMax, manifestSuffix, partBytes } from './destination.ts'
 
 /** Small synced writes keep the disk responsive for a house that shares it. */
 const stepBytes = 256 * 1024
@@ -59,7 +59,11 @@ export function folderDestination(path: string): Destination {
     abort: () => rm(partial, { force: true }),
     exists: async () => existsSync(path),
     read: async () => (existsSync(path) ? bytesOf(path) : undefined),
-    readManifest: async () => readText(`${path}${manifestSuffix}`),
+    async readManifest() {
+      const manifest = `${path}${manifestSuffix}`
+      const stats = statSync(manifest, { throwIfNoEntry: false })
+      return stats?.isFile() === true && stats.size <= manifestBytesMax ? readText(manifest) : undefined
+    },
     writeManifest: async (text) => writeAtomically(`${path}${manifestSuffix}`, text),
   }
 }

@@ -8,9 +8,7 @@ import { createHash } from 'node:crypto'
 import { S3 } from '@aws-sdk/client-s3'
 import { boundedText } from '../../runtime/bounded-text.ts'
 import { ReportError } from '../report.ts'
-import { type Destination, manifestSuffix } from './destination.ts'
-
-const manifestBytesMax = 4 * 1024 * 1024
+import { type Destination, manifestBytesMax, manifestSuffix } from './destination.ts'
 
 function unlessMissing(error: Error): undefined {
   if (['NoSuchKey', 'NoSuchUpload', 'NotFound'].includes(error.name)) return undefined

@@ -6,6 +6,7 @@
  */
 import { z } from 'zod'
 import { currency } from '../../protocol/fields.ts'
+import { readJson } from '../../protocol/json.ts'
 import { columnsOf } from '../report.ts'
 import { checked, type Source } from '../source.ts'
 
@@ -23,7 +24,9 @@ export const rates: Source = {
   columns: columnsOf({ rate_base: 'text', rate: 'text' }),
   refreshMs: 6 * 3_600_000,
   parse(text) {
-    const { base, rates: byDate } = checked(series, JSON.parse(text), 'the document')
+    const json = readJson(text)
+    if (!json.ok) throw new Error(`the document: ${json.message}`)
+    const { base, rates: byDate } = checked(series, json.value, 'the document')
     const dates = new Map(Object.keys(byDate).map((date) => [Date.parse(date) / dayMs, date]))
     return ([time, code]) => {
       if (code === base) return { cells: [base, '1'], place: '/base' }

@@ -4,9 +4,8 @@
  * It is here and not among the clients because it replays auctions by the machine's rules, and opens folders.
  * Invariant: it ends with 0 only if every path is proven, and says what it could not replay. Source: docs/spec.md LEDGER9 to LEDGER11.
  */
-import { createReadStream, type Stats } from 'node:fs'
-import { access, constants, readFile, stat } from 'node:fs/promises'
-import { createInterface } from 'node:readline'
+import type { Stats } from 'node:fs'
+import { access, constants, stat } from 'node:fs/promises'
 import {
   asProof,
   CliFailure,
@@ -18,7 +17,7 @@ import {
   printLine,
   timelineText,
 } from '../../clients/cli/index.ts'
-import { verifyBundle } from '../../protocol/ledger/bundle.ts'
+import { type Verified, verifyBundle } from '../../protocol/ledger/bundle.ts'
 import {
   forkBetween,
   type Policy,
@@ -28,11 +27,14 @@ import {
 import type { LedgerEvent, OpenedEntry } from '../../protocol/ledger/entry.ts'
 import { base64, invalid } from '../../protocol/ledger/primitives.ts'
 import { verifyText } from '../../protocol/ledger/verify.ts'
+import { FileTooLargeError, readBoundedFile, readBoundedLines } from '../../runtime/bounded-file.ts'
 import { nodePrimitives, sha256 } from '../../runtime/signatures.ts'
 import { checkFolder, replayAuction, StoreError, type StreamEvent } from '../../state-cluster/index.ts'
 
 /** A larger file can only be a bundle, and is read line by line. */
 const wholeBytesMax = 2 ** 24
+/** A pipe has no size to decide by, so it is read whole. */
+const pipedBytesMax = 2 ** 28
 
 type Say = (text: string, facts: object) => void
 
@@ -70,19 +72,23 @@ interface FileOptions {
   readonly earlier: readonly SignedCheckpoint[]
 }
 
+async function readProof(path: string, { size }: Stats, policy: Policy): Promise<Verified> {
+  try {
+    return size > wholeBytesMax
+      ? await verifyBundle(nodePrimitives, policy, readBoundedLines(path, wholeBytesMax))
+      : await verifyText(nodePrimitives, policy, readBoundedFile(path, pipedBytesMax).toString('utf8'))
+  } catch (error) {
+    if (!(error instanceof FileTooLargeError)) throw error
+    return invalid(`${error.message}, so this is not a receipt, a checkpoint or a bundle`)
+  }
+}
+
 async function verifyFile(
   path: string,
   { earlier, policy, stats }: FileOptions,
   say: Say,
 ): Promise<readonly SignedCheckpoint[]> {
-  const { checkpoints, digest, entries } =
-    stats.size > wholeBytesMax
-      ? await verifyBundle(
-          nodePrimitives,
-          policy,
-          createInterface({ input: createReadStream(path), crlfDelay: Infinity }),
-        )
-      : await verifyText(nodePrimitives, policy, await readFile(path, 'utf8'))
+  const { checkpoints, digest, entries } = await readProof(path, stats, policy)
   for (const checkpoint of checkpoints) {
     const { origin, size } = checkpoint
     const liars = earlier.map((other) => forkBetween(other, checkpoint)).find((names) => names !== undefined)

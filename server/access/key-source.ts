@@ -6,7 +6,7 @@
  * fetch runs at a time, bounded in bytes and time, and fetches that bring nothing new become rare, so that nobody makes
  * the house ask without end. Source: docs/spec.md AUTH4, AUTH15; RFC 7517 §5.
  */
-import { readFile } from 'node:fs/promises'
+import { readSmallFile } from '../../runtime/bounded-file.ts'
 import { type Clock, sleep } from '../../runtime/clock.ts'
 import type { Logger } from '../../runtime/logger.ts'
 
@@ -166,5 +166,5 @@ export function fromUrl(url: string): LoadKeys {
 }
 
 export function fromFile(path: string): LoadKeys {
-  return () => readFile(path, 'utf8')
+  return async () => readSmallFile(path)
 }

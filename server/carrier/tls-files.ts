@@ -4,7 +4,7 @@
  * When it is read again is `server.ts`'s matter. Invariant: a pair that cannot be served never reaches a
  * carrier, however the files were written. Source: docs/spec.md TLS1, TLS2.
  */
-import { readFile } from 'node:fs/promises'
+import { readSmallFile } from '../../runtime/bounded-file.ts'
 import { checkCertificates } from '../../runtime/certificates.ts'
 
 export interface TlsFiles {
@@ -28,7 +28,7 @@ export class TlsFilesError extends Error {
 export async function readTls(files: TlsFiles): Promise<TlsPair> {
   const { certFile, keyFile } = files
   try {
-    const [cert, key] = await Promise.all([certFile, keyFile].map((file) => readFile(file, 'utf8')))
+    const [cert, key] = [certFile, keyFile].map(readSmallFile)
     const pair = { ...files, cert: cert as string, key: key as string }
     checkCertificates(pair)
     return pair

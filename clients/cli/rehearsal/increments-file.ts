@@ -4,6 +4,7 @@
  * /auctions takes it (minor units). Invariant: only a lawful table is returned; anything else ends the run (2).
  * Source: docs/protocol.md, "Command line"; spec CLI15.
  */
+import { readJson } from '../../../protocol/json.ts'
 import { type IncrementBand, type IncrementTable, incrementTableFault } from '../../../protocol/money.ts'
 import { usageFailure } from '../failure.ts'
 import { readAmount, readIncrements, readStep } from '../values.ts'
@@ -23,17 +24,13 @@ export function readIncrementsFile(text: string, file: string, currency: string)
 }
 
 function jsonTable(text: string, file: string): IncrementBand[] {
-  try {
-    const bands: unknown = JSON.parse(text)
-    if (Array.isArray(bands))
-      return bands.map(({ from, step, stepBasisPoints }) => ({
-        from,
-        step,
-        ...(stepBasisPoints !== undefined && { stepBasisPoints }),
-      }))
-  } catch {
-    // Below.
-  }
+  const read = readJson(text)
+  if (read.ok && Array.isArray(read.value) && !read.value.includes(null))
+    return read.value.map(({ from, step, stepBasisPoints }) => ({
+      from,
+      step,
+      ...(stepBasisPoints !== undefined && { stepBasisPoints }),
+    }))
   throw usageFailure(`${file}: not a table of increments (as [{"from": 0, "step": 50}], in minor units)`)
 }
 

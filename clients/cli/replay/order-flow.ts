@@ -10,7 +10,8 @@
  * Invariant: a message's number is its place in the flow, from 0. Source: Flash One's matching-engine benchmark (MIT).
  */
 import { spawnSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readJson } from '../../../protocol/json.ts'
+import { readBoundedFile } from '../../../runtime/bounded-file.ts'
 
 export interface FlowMessage {
   readonly type: 'new' | 'cancel' | 'modify'
@@ -34,6 +35,11 @@ export interface Flow {
 export class FlowError extends Error {
   override readonly name = 'FlowError'
 }
+
+const workloadBytesMax = 2 ** 31 - 1
+/** Cases are parsed whole, which takes many times their size in memory. */
+const casesBytesMax = 32 * 1024 * 1024
+const generatedMessagesMax = 5_000_000
 
 const headerBytes = 16
 const recordBytes = 40
@@ -84,6 +90,8 @@ function madeBy(text: string): readonly CaseMessage[] {
   const numbers = sentence.exec(text)?.slice(1).map(Number)
   if (numbers === undefined) throw new FlowError(`not a sentence that makes messages: ${text}`)
   const [count = 0, price = 0, id = 0, qty = 0, limit = 0] = numbers
+  if (count > generatedMessagesMax)
+    throw new FlowError(`a case may generate at most ${generatedMessagesMax} messages, not ${count}`)
   const sells = Array.from(
     { length: count },
     (_, at): CaseMessage => ({ type: 'new', side: 'sell', ioc: false, qty: 1, id: at + 1, price }),
@@ -91,8 +99,12 @@ function madeBy(text: string): readonly CaseMessage[] {
   return [...sells, { type: 'new', side: 'buy', ioc: true, qty, id, price: limit }]
 }
 
-function caseOf(line: string): Flow {
-  const { generate = '', messages = madeBy(generate), name, sha256 } = JSON.parse(line) as Case
+function caseOf(line: string, at: number): Flow {
+  const read = readJson(line)
+  if (!read.ok) throw new FlowError(`line ${at + 1}: ${read.message}`)
+  const { generate = '', messages = madeBy(String(generate)), name, sha256 } = Object(read.value) as Case
+  if (!Array.isArray(messages) || !messages.every((message) => types.includes(message?.type)))
+    throw new FlowError(`line ${at + 1}: messages must be a list of objects of type ${types.join(', ')}`)
   return {
     name,
     ...(sha256 !== undefined && { sha256 }),
@@ -106,13 +118,13 @@ function caseOf(line: string): Flow {
 
 /** The flows of a file: `.jsonl` has cases, anything else is a workload; `.xz` is unpacked by the tool of that name. */
 export function readFlows(path: string): readonly Flow[] {
-  const bytes = path.endsWith('.xz') ? unpacked(path) : readFileSync(path)
-  if (!path.endsWith('.jsonl')) return [workload(bytes)]
-  return bytes.toString('utf8').trim().split('\n').map(caseOf)
+  if (path.endsWith('.xz')) return [workload(unpacked(path))]
+  if (!path.endsWith('.jsonl')) return [workload(readBoundedFile(path, workloadBytesMax))]
+  return readBoundedFile(path, casesBytesMax).toString('utf8').trim().split('\n').map(caseOf)
 }
 
 function unpacked(path: string): Buffer {
-  const { error, status, stderr, stdout } = spawnSync('xz', ['-dc', path], { maxBuffer: 2 ** 31 })
+  const { error, status, stderr, stdout } = spawnSync('xz', ['-dc', path], { maxBuffer: workloadBytesMax })
   if (error !== undefined) throw new FlowError(`xz is needed to read ${path}: ${error.message}`)
   if (status !== 0) throw new FlowError(`xz could not read ${path}: ${stderr.toString('utf8').trim()}`)
   return stdout

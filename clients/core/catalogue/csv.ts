@@ -16,6 +16,10 @@ export interface CsvFault {
   readonly fault: string
 }
 
+/** In characters. A longer record is a fault, so that one line cannot use up the memory. */
+const recordLengthMax = 1024 * 1024
+const tooLong = `the line is longer than ${recordLengthMax} characters`
+
 /** Reads records one by one. After a fault it continues with the next line. */
 export function* csvLines(text: string): Generator<CsvRecord | CsvFault> {
   const { separator, start } = separatorOf(text)
@@ -48,17 +52,20 @@ function recordAt(text: string, from: number, line: number, separator: string): 
   const fields: string[] = []
   let at = from
   let nextLine = line + 1
+  const limit = from + recordLengthMax
   for (;;) {
     if (text[at] === '"') {
       const end = quotedEnd(text, at)
       if (end === undefined) return { line, fault: 'a quoted field is not closed' }
+      if (end > limit) return { line, fault: tooLong }
       const field = text.slice(at + 1, end).replaceAll('""', '"')
       fields.push(field)
       nextLine += field.split('\n').length - 1
       at = end + 1
     } else {
       let end = at
-      while (end < text.length && text[end] !== separator && text[end] !== '\n') end += 1
+      while (end < text.length && end <= limit && text[end] !== separator && text[end] !== '\n') end += 1
+      if (end > limit) return { line, fault: tooLong }
       const field = text.slice(at, end).replace(/\r$/, '')
       if (field.includes('"')) return { line, fault: 'a quote in a field that is not quoted' }
       fields.push(field)
@@ -75,7 +82,7 @@ function recordAt(text: string, from: number, line: number, separator: string): 
 function separatorOf(text: string): { readonly separator: string; readonly start: number } {
   const named = /^sep=([,;\t])\r?\n/i.exec(text)
   if (named !== null) return { separator: named[1] as string, start: named[0].length }
-  const firstLine = /^[^\n]*/.exec(text)?.[0].replace(/"[^"]*"/g, '') ?? ''
+  const firstLine = /^[^\n]*/.exec(text.slice(0, recordLengthMax))?.[0].replace(/"[^"]*"/g, '') ?? ''
   const count = (separator: string): number => firstLine.split(separator).length
   const separator = [',', ';', '\t'].reduce((most, one) => (count(one) > count(most) ? one : most))
   return { separator, start: 0 }

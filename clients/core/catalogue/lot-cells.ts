@@ -7,6 +7,7 @@
  * Invariant: the cells of a lot give the same lot. Source: docs/protocol.md, "What a lot is"; spec CLI41.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { readJson } from '../../../protocol/json.ts'
 import { detailsOf } from '../../../protocol/lot-details.ts'
 import { amountText } from '../amounts.ts'
 
@@ -40,11 +41,8 @@ const linesOf = (text: string): string[] =>
 /** Text that is no list of images is refused with the lot. */
 function imagesOf(text: string): unknown {
   if (!text.startsWith('[')) return text.split(/\s+/).map((url) => ({ url }))
-  try {
-    return JSON.parse(text)
-  } catch {
-    return text
-  }
+  const read = readJson(text)
+  return read.ok ? read.value : text
 }
 
 export function cellsOf({ currency, item }: AuctionView): Readonly<Record<string, string>> {

@@ -8,7 +8,8 @@
  */
 import { buyNowFault, ownTermsFault } from '../../../protocol/formats.ts'
 import { type HttpRequestOf, readHttpBody } from '../../../protocol/http-bodies.ts'
-import { durationMsMax, lotsPerSaleMax } from '../../../protocol/limits.ts'
+import { isTooDeep } from '../../../protocol/json.ts'
+import { depthMax, durationMsMax, lotsPerSaleMax } from '../../../protocol/limits.ts'
 import { amountFault, parseAmount } from '../amounts.ts'
 import { csvLines } from './csv.ts'
 import { itemOf } from './lot-cells.ts'
@@ -56,6 +57,11 @@ export const termColumns: readonly string[] = [
   ...resultColumns,
 ]
 
+/** Reading stops after this many lots, so that a huge file is refused quickly. */
+const entriesMax = 10 * lotsPerSaleMax
+/** JSON is parsed whole, so its values are counted first. This allows 500 for each lot of the largest sale. */
+const jsonValuesMax = 500 * lotsPerSaleMax
+
 interface Entry {
   /** Where it stands, as `FILE:12`. */
   readonly place: string
@@ -70,6 +76,10 @@ export function readCatalogue(text: string, file: string, plan: LotPlan): Catalo
   const numbers = new Set<unknown>()
   const checked: Entry[] = []
   for (const entry of entries) {
+    if (checked.length === entriesMax)
+      throw new CatalogueError(
+        `${file}: more than ${entriesMax} lots, and a sale has at most ${lotsPerSaleMax}`,
+      )
     const { faults: own, lot, place } = withImages(entry, plan)
     const { opensAt, softClose } = plan
     const whole = {
@@ -141,7 +151,23 @@ function termsFault({
   return own ?? (format === 'english' ? buyNowFault({ buyNow, openingBid, reserve }) : undefined)
 }
 
+/** Counts commas, and so overestimates a little where texts contain them. */
+function hasTooManyValues(json: string): boolean {
+  let at = -1
+  for (let count = 0; count < jsonValuesMax; count += 1) {
+    at = json.indexOf(',', at + 1)
+    if (at === -1) return false
+  }
+  return true
+}
+
 function* jsonEntries(text: string, file: string): Generator<Entry> {
+  if (hasTooManyValues(text)) throw new CatalogueError(`${file}: more than ${jsonValuesMax} JSON values`)
+  // The list itself is one level more than a request may have.
+  if (isTooDeep(text, depthMax + 1))
+    throw new CatalogueError(
+      `${file}: nested too deeply: a lot has at most ${depthMax} levels of arrays and objects`,
+    )
   let lots: readonly unknown[]
   try {
     lots = JSON.parse(text)
