@@ -39,7 +39,7 @@ import { isOfProof } from './proof-rule.ts'
 import { namesWhatItMade, RememberedRequests, type RequestOf, simLimits } from './remembered.ts'
 import { isOfRemoval, RemovalRule } from './removal-rule.ts'
 import { type ModelSale, mayLead, SaleBook } from './sale-book.ts'
-import { type Twin, twinOf } from './twins.ts'
+import { sortAbsenteeBids, type Twin, twinOf } from './twins.ts'
 import { UnitSale } from './unit-sale.ts'
 
 /** Near a close, which means within this, servers pulse more often … */
@@ -500,7 +500,12 @@ export class Auditor {
 
   /** Who has left a maximum bids now, and hears how it stands. */
   #bidForAbsent(lot: ModelLot): void {
-    const left = [...lot.left]
+    const capped = [...lot.left].map(([bidder, amount]): [string, number] => [
+      bidder,
+      Math.min(amount, this.sales.publicHeadroom(lot, bidder)),
+    ])
+    const left = sortAbsenteeBids(lot.terms, capped)
+    lot.isOpening = true
     lot.left.clear()
     for (const { bidder } of lot.offers) this.#requests.leave(`bidder ${lot.id} ${bidder}`)
     for (const [bidder, amount] of left) {
@@ -509,6 +514,7 @@ export class Auditor {
       if (!this.#bid({ type: 'place_bid', ...command } as Extract<Command, { type: 'place_bid' }>).ok)
         this.#emitPrivate(lot, 'outbid', bidder, lot.price ?? lot.terms.openingBid, lot.twin.askingBid(lot))
     }
+    lot.isOpening = false
     const leader = lot.twin.highBid(lot)
     if (left.length > 0 && leader !== undefined)
       this.#emitPrivate(lot, 'leading', leader.bidder, lot.price as number, lot.twin.askingBid(lot))
@@ -522,8 +528,8 @@ export class Auditor {
     const { openingBid } = lot.terms
     if (amount < openingBid) return { ok: false, code: 'bid_too_low', askingBid: openingBid, seq: lot.seq }
     if (this.sales.isBeyondLimit(lot, subject, amount)) return { ok: false, code: 'over_limit' }
-    // The last one is the latest.
-    lot.left.delete(subject)
+    // A changed amount moves to the end of the order; an unchanged one keeps its place.
+    if (lot.left.get(subject) !== amount) lot.left.delete(subject)
     lot.left.set(subject, amount)
     if (!lot.offers.some(({ bidder }) => bidder === subject))
       lot.offers.push({ bidder: subject, max: 0, reachedAt: 0 })
@@ -582,6 +588,7 @@ export class Auditor {
       return { ok: false, code: refusal as 'bid_too_low', askingBid, seq: lot.seq }
     }
     if (
+      !lot.isOpening &&
       this.sales.isBeyondLimit(lot, subject, lot.offers.find(({ bidder }) => bidder === subject)?.max ?? 0)
     ) {
       putBack(lot, bids)

@@ -68,11 +68,13 @@ export class EventRules {
     switch (event.type) {
       case 'bid_placed': {
         const isOwnRaise = event.bidder === seen.highBidder && event.highBidder === seen.highBidder
+        const isAbsenteeTie =
+          event.secret.requestId.startsWith('absentee-') && event.bidder !== event.highBidder
         const isFalling = this.#falling.has(event.auctionId)
         const [lower, upper] = isFalling ? [event.price, seen.price] : [seen.price, event.price]
         const isFirst = seen.price === -1
         checks.hold(
-          isFirst || lower < upper || (isOwnRaise && lower === upper),
+          isFirst || lower < upper || ((isOwnRaise || isAbsenteeTie) && lower === upper),
           'price is monotone',
           () => `${facts()} after a price of ${seen.price}`,
         )

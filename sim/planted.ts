@@ -818,15 +818,14 @@ export const plants: readonly Plant[] = [
   },
   {
     name: 'absentee-bids-out-of-order',
-    description:
-      'maxima that were left on a lot before it opens are made as bids in the order of their amounts',
+    description: 'of equal absentee bids, the one that was left last takes the lead',
     needs: [],
     tune: withSales,
     machine: withCommands((state, command) => {
       if (command.type !== 'conduct' && command.type !== 'open_lot') return command
       for (const auction of state.auctions.all())
         if (auction.status === 'scheduled')
-          for (const bidder of auction.bidders) if (bidder.order > 0) bidder.order = 1 + bidder.maxBid
+          for (const bidder of auction.bidders) if (bidder.order > 0) bidder.order = 1_000 - bidder.alias
       return command
     }),
   },

@@ -213,6 +213,19 @@ export class SaleBook {
     return owed(sale, subject, lot) + amount > limitOf(sale, paddle)
   }
 
+  /** What the bidder's limit leaves for this lot when its other lots count at their public prices. */
+  publicHeadroom(lot: SaleLot, subject: string): number {
+    const sale = this.ofLot(lot)
+    const paddle = sale?.paddles.find(({ bidder }) => bidder === subject)
+    if (sale === undefined || paddle === undefined) return Number.MAX_SAFE_INTEGER
+    const priceOf = (one: SaleLot): number => {
+      if (isOver(one)) return one.winner === subject ? (one.hammerPrice ?? 0) : 0
+      return !one.twin.isSealed && one.twin.highBid(one)?.bidder === subject ? (one.price ?? 0) : 0
+    }
+    const others = sale.lots.filter((one) => one !== lot)
+    return others.reduce((left, one) => left - priceOf(one), limitOf(sale, paddle))
+  }
+
   /** Paddles that may owe more than their limit. One that was set for a bidder may be below what it owed by then. */
   overdrawn(): string[] {
     return this.all.flatMap((sale) =>

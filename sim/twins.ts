@@ -28,6 +28,8 @@ export interface TwinLot {
   clockPrice?: number
   /** What the auctioneer of a sale asks for, until the next bid. */
   askedFor?: number | undefined
+  /** Absentee bids are being placed: each has to reach only the opening bid. */
+  isOpening?: boolean
 }
 
 export interface Twin {
@@ -92,14 +94,22 @@ function askingBid(lot: TwinLot): number {
   return lot.askedFor ?? (lot.price === undefined ? lot.terms.openingBid : plusStep(lot, lot.price))
 }
 
+/** The order in which absentee bids are placed: by rung, and on one rung the bid that must lead comes first. */
+export function sortAbsenteeBids(terms: AuctionTerms, bids: readonly [string, number][]): [string, number][] {
+  const rung = (amount: number): number =>
+    amount < terms.openingBid ? 0 : Math.max(terms.openingBid, lower(terms, amount))
+  return [...bids].sort(([, a], [, b]) => rung(a) - rung(b) || b - a)
+}
+
 function placeEnglish(lot: TwinLot, bidder: string, offered: number, kind: BidKind): string | undefined {
   const before = highest(lot.offers)
-  const asking = askingBid(lot)
+  const asking = lot.isOpening ? lot.terms.openingBid : askingBid(lot)
   let amount = lower(lot.terms, offered)
   if (offered >= asking && amount < asking) amount = asking
   const isHighBidder = before?.bidder === bidder
   if (isHighBidder && amount <= (before?.max ?? 0)) return 'already_leading'
-  if (isHighBidder ? kind === 'exact' && amount < asking : amount < asking || amount <= (lot.price ?? -1))
+  const toPass = lot.isOpening ? -1 : (lot.price ?? -1)
+  if (isHighBidder ? kind === 'exact' && amount < asking : amount < asking || amount <= toPass)
     return 'bid_too_low'
 
   lot.bidCount += 1

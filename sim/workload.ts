@@ -539,6 +539,7 @@ export class Workload {
       [featureNumbers.lasting_refusals, featureNumbers.sales],
       [featureNumbers.bounded_entries, featureNumbers.exchange],
       [featureNumbers.paced_archive, featureNumbers.sales],
+      [featureNumbers.first_run_fixes, featureNumbers.sales],
     ])
     const drawn = knownFeatures.filter((feature) => !mended.has(feature) && this.#random.chance(0.5))
     return knownFeatures.filter((feature) => drawn.includes(mended.get(feature) ?? feature))
@@ -561,7 +562,9 @@ export class Workload {
       return
     }
     const kind = random.chance(0.25) ? 'exact' : 'max'
-    const amount = this.#amount(lot)
+    // Absentee bids often repeat an amount, the bidder's own or a rival's, so that ties are tested.
+    const isRepeat = lot.left.size > 0 && random.chance(0.3)
+    const amount = isRepeat ? random.pick([...lot.left.values()]) : this.#amount(lot)
     const quantity = lot.units === undefined ? {} : { quantity: random.below(20) }
     this.#submit(subject, { type: 'place_bid', subject, requestId, auctionId, amount, kind, ...quantity })
   }

@@ -27,6 +27,9 @@ export const featureNumbers = {
   bounded_entries: 9,
   /** Commands on archived auctions get a share of the time; beyond it they are to be sent again. */
   paced_archive: 10,
-  /** Absentee bids left before a lot opens are resolved together, so the highest one wins. */
+  /**
+   * Absentee bids left before a lot opens are resolved together, so the highest one wins. Commands of a sale's staff are
+   * decided without regard to hidden amounts, so a refusal reveals none.
+   */
   first_run_fixes: 11,
 } as const satisfies Readonly<Record<string, number>>

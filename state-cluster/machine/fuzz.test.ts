@@ -88,7 +88,8 @@ class Watcher {
     const isOwnRaise = event.bidder === last.highBidder && event.highBidder === last.highBidder
     const onward = this.isFalling(event.auctionId) ? -1 : 1
     const moved = last.price === -1 ? 1 : (event.price - last.price) * onward
-    expect(isOwnRaise ? moved >= 0 : moved > 0).toBe(true)
+    const isAbsenteeTie = event.secret.requestId.startsWith('absentee-') && event.bidder !== event.highBidder
+    expect(isOwnRaise || isAbsenteeTie ? moved >= 0 : moved > 0).toBe(true)
     expect((event.askingBid - event.price) * onward).toBeGreaterThanOrEqual(0)
     return { price: event.price, highBidder: event.highBidder }
   }

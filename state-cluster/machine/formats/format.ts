@@ -61,6 +61,8 @@ export interface BidFacts {
   readonly kind: BidKind
   /** Where many units are sold: how many; 1 unless given. */
   readonly quantity?: number | undefined
+  /** An absentee bid, placed as its lot opens. It has to reach only the opening bid, because no asking bid was known. */
+  readonly isAbsentee?: boolean
   /** The time of the auction's clock, which may stand still. */
   readonly atMs: number
 }

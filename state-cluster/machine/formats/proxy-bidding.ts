@@ -4,8 +4,8 @@
  * A bidder names a limit, and Martillo bids for it, one step beyond the others: up to a maximum where buyers bid, down to
  * a minimum where suppliers do. Leaves what else differs to english.ts and reverse.ts.
  *
- * Invariant: the price never passes the high bidder's limit; an accepted bid of another bidder moves the price on; at equal
- * limits the earlier one leads.
+ * Invariant: the price never passes the high bidder's limit; an accepted bid of another bidder moves the price on, unless it is
+ * an absentee bid that ties with the price; at equal limits the earlier one leads.
  * Source: docs/spec.md BID3–BID10, BID14, RESERVE1–RESERVE3, REVERSE1–REVERSE3.
  */
 import { type Amount, rungAtOrAbove, rungAtOrBelow, stepDown, stepUp } from '../../../protocol/money.ts'
@@ -57,9 +57,10 @@ export function proxyBidding(direction: Format['direction']): Bidding {
     return { isAccepted: true, leads: true, price: withReserve(auction, maxBid, price), maxBid, ends: false }
   }
 
-  function decideBid(auction: AuctionFacts, { amount: offered, bidder, kind }: BidFacts): BidDecision {
+  function decideBid(auction: AuctionFacts, bid: BidFacts): BidDecision {
+    const { amount: offered, bidder, isAbsentee = false, kind } = bid
     const { highBidder, price } = auction
-    const asking = askingBid(auction)
+    const asking = isAbsentee ? auction.terms.openingBid : askingBid(auction)
     const amount = countedAs(auction, offered, asking)
     if (highBidder === undefined || price === undefined) {
       if (beats(asking, amount)) return short
@@ -71,7 +72,8 @@ export function proxyBidding(direction: Format['direction']): Bidding {
       return beats(asking, amount) ? short : lead(auction, amount, amount)
     }
     // At the end of the range the asking bid is the price itself; an equal price is no better bid.
-    if (beats(asking, amount) || !beats(amount, price)) return short
+    const isEnough = isAbsentee ? !beats(price, amount) : beats(amount, price)
+    if (beats(asking, amount) || !isEnough) return short
     if (beats(amount, highBidder.maxBid)) {
       const next = kind === 'exact' ? amount : lesser(amount, oneStep(auction.terms, highBidder.maxBid))
       return lead(auction, amount, next)

@@ -33,7 +33,10 @@ import type { BidAccepted } from './replies.ts'
 import { keepSealed } from './sealed-bids.ts'
 import { isBeyond, standingIn, visibleBids, visibleReserve } from './visibility.ts'
 
-export function placeBid(context: ApplyContext, command: PlaceBid): Reply {
+/** Who places a bid: the bidder, or the server for an absentee bidder as the lot opens (sales/opening-bids.ts). */
+type BidOrigin = 'bidder' | 'absentee'
+
+export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOrigin = 'bidder'): Reply {
   const { amount, kind, quantity, subject } = command
   if (!isAmount(amount)) return refuse('amount_invalid')
   const auction = context.state.auctions.get(command.auctionId)
@@ -49,10 +52,12 @@ export function placeBid(context: ApplyContext, command: PlaceBid): Reply {
   const atMs = clockTimeOf(auction, context.atMs)
   // One of one thing is what every bid is for.
   if (quantity !== undefined && quantity !== 1 && format.hasUnits !== true) return refuse('quantity_invalid')
-  const decision = format.decideBid(auction, { bidder, amount, kind, atMs, quantity })
+  const isAbsentee = origin === 'absentee'
+  const decision = format.decideBid(auction, { bidder, amount, kind, atMs, quantity, isAbsentee })
   if (!decision.isAccepted) return refuseBid(decision.code, auction, context.atMs, decision.askingBid)
   if (isFull(context, auction, known, amount)) return refuse('limit_exceeded')
-  const beyond = refuseBeyondLimit(context.state, auction, subject, decision.maxBid)
+  // An absentee bid has already been capped at the limit.
+  const beyond = isAbsentee ? undefined : refuseBeyondLimit(context.state, auction, subject, decision.maxBid)
   if (beyond !== undefined) return beyond
   if (format.ranking !== undefined) return keepRanked(context, auction, command, decision)
   if (format.isSealed) return keepSealed(context, auction, command, decision)
@@ -60,7 +65,7 @@ export function placeBid(context: ApplyContext, command: PlaceBid): Reply {
   const { highBidder: before, price: priceBefore } = auction
   const { leads, price, maxBid } = decision
   // Spelled out, like the event below: a spread costs more than all that comes before it.
-  const placed = recordBid(context, auction, command, { amount, kind, leads, price, maxBid })
+  const placed = recordBid(context, auction, command, { amount, kind, leads, price, maxBid, isAbsentee })
   notify(context, 'NEW_BID', auction, placed.bidder.id, placed.price)
   const outbid = decision.leads ? before : placed.bidder
   if (outbid !== undefined && outbid !== auction.highBidder) {
@@ -114,6 +119,7 @@ interface BidOutcome {
   readonly leads: boolean
   readonly price: Amount
   readonly maxBid: Amount
+  readonly isAbsentee?: boolean
 }
 
 /** Records an accepted bid: the bidder's maximum, the high bidder, the price, and the one `bid_placed`. */
@@ -191,13 +197,14 @@ function assertPriceAndTime(
   context: ApplyContext,
   auction: Auction,
   subject: SubjectId,
-  { leads, price }: { readonly leads: boolean; readonly price: Amount },
+  { isAbsentee, leads, price }: BidOutcome,
 ): void {
   const { id, highBidder, price: before } = auction
   if (context.atMs >= auction.closesAtMs) fail('late is late: no bid at or after the deadline', { id })
   if (before === undefined) return
-  const isOwnRaise = leads && highBidder?.id === subject
-  const isMonotone = isBeyond(auction, price, before) || (isOwnRaise && price === before)
+  // The price may stay when the leader raises its maximum, or when an absentee bid ties with the leader's.
+  const mayStay = leads ? highBidder?.id === subject : isAbsentee === true
+  const isMonotone = isBeyond(auction, price, before) || (mayStay && price === before)
   if (!isMonotone) fail('price is monotone: a bid moves it forward', { id, seq: auction.seq })
 }
 

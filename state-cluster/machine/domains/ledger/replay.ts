@@ -12,6 +12,7 @@ import type { AuctionFacts, BidDecision, BidderFacts, Format, Hammer } from '../
 import { formatOf } from '../../formats/registry.ts'
 import { isPublic } from '../../tables.ts'
 import type { AuctionStatus, BidPlaced } from '../auctions/events.ts'
+import { absenteeRequestId } from '../sales/absentee-bids.ts'
 import type { BidUnsealed, TermsRecorded } from './events.ts'
 
 export type Replayed =
@@ -50,6 +51,9 @@ type EventOf<Type> = Extract<PublicEvent, { readonly type: Type }>
 
 const aliasOf = (bidder: BidderFacts | undefined): string | undefined => (bidder as Bidder | undefined)?.alias
 
+const hasAbsenteeRequestId = ({ bidder, secret }: BidPlaced): boolean =>
+  secret.kind === 'max' && secret.requestId === absenteeRequestId(Number(bidder.slice('bidder-'.length)))
+
 class Replay implements AuctionFacts {
   readonly terms: AuctionFacts['terms']
   readonly bidders: Bidder[] = []
@@ -66,6 +70,8 @@ class Replay implements AuctionFacts {
   private readonly byId = new Map<SubjectId, Bidder>()
   private closesAt = 0
   private softExtensions = 0
+  /** When the auction opened, or reopened; cleared by the first bid that is not an absentee bid. */
+  private absenteeBidsAt: number | undefined
   /** The last bid has bought it. */
   private bought: Hammer | undefined
   private undoLastBid: (() => void) | undefined
@@ -81,6 +87,7 @@ class Replay implements AuctionFacts {
     const hasEnded = this.status === 'sold' || this.status === 'passed' || this.status === 'cancelled'
     if (hasEnded !== (event.type === 'lot_reopened'))
       return `${event.type} where the auction is ${this.status}`
+    if (event.type === 'auction_opened' || event.type === 'lot_reopened') this.absenteeBidsAt = event.atMs
     if ('closesAt' in event) this.closesAt = event.closesAt
     if ('schedule' in event && event.schedule !== undefined) this.clock = { schedule: event.schedule }
     switch (event.type) {
@@ -126,7 +133,10 @@ class Replay implements AuctionFacts {
     if (this.status !== 'open' || event.atMs >= this.closesAt)
       return 'a bid while the auction was not open (BID13)'
     if (id === this.recorded.sellerId) return 'a bid of the seller (BID12)'
-    const decision = this.decide(event, next)
+    const isAbsentee = event.atMs === this.absenteeBidsAt && hasAbsenteeRequestId(event)
+    if (!isAbsentee) this.absenteeBidsAt = undefined
+    const ordinary = this.decide(event, next, false)
+    const decision = ordinary.isAccepted || !isAbsentee ? ordinary : this.decide(event, next, true)
     if (!decision.isAccepted) return `a bid that the rules refuse as ${decision.code} (BID2)`
     const bidder = this.byId.get(id) ?? this.add({ id, alias: event.bidder, maxBid: 0, order: 0, offers: [] })
     const { highBidder, price } = this
@@ -148,13 +158,20 @@ class Replay implements AuctionFacts {
   private decide(
     { atMs, bidder, highBidder, price, secret }: BidPlaced,
     next: PublicEvent | undefined,
+    isAbsentee: boolean,
   ): BidDecision {
     const { amount, bidderId, kind } = secret
     const buys: BidDecision = { isAccepted: true, leads: true, price, maxBid: price, ends: true }
     const isAtFixedPrice = kind === 'exact' && amount === price && price === this.recorded.buyNow
     const isSoldNow = next === undefined || (next.type === 'auction_sold' && next.atMs === atMs)
     if (isAtFixedPrice && isSoldNow && bidder === highBidder && this.format.offersBuyNow(this)) return buys
-    const decision = this.format.decideBid(this, { amount, atMs, kind, bidder: this.byId.get(bidderId) })
+    const decision = this.format.decideBid(this, {
+      amount,
+      atMs,
+      kind,
+      isAbsentee,
+      bidder: this.byId.get(bidderId),
+    })
     // A falling price stands still during an outage, and no event says so until that is over (DUTCH4).
     const highest = Math.min(amount, this.clock?.schedule.price ?? -1)
     return decision.isAccepted && decision.price < price && price <= highest ? buys : decision

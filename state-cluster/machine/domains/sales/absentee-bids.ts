@@ -7,6 +7,7 @@
  * Invariant: a bidder has one on a lot, which counts in what it may owe; none is left once the lot is open.
  * Source: docs/spec.md ABSENT1, ABSENT2.
  */
+import type { RequestId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse, refuseBid } from '../../refuse.ts'
 import { type Auction, Bidder } from '../auctions/auction.ts'
@@ -18,6 +19,9 @@ import { noteClaims, refuseBeyondLimit, refuseStranger } from './admission.ts'
 export function takesAbsenteeBids({ format, lot, status }: Auction): boolean {
   return status === 'scheduled' && lot !== undefined && !format.isSealed && format.schedule === undefined
 }
+
+/** The request id that an absentee bid has in the history. `alias`: the number in its bidder's alias. */
+export const absenteeRequestId = (alias: number): RequestId => `absentee-${alias}` as RequestId
 
 /** Refused: own_auction · not_admitted · bid_too_low · limit_exceeded · over_limit, checked in this order. */
 export function leaveBid(
@@ -42,8 +46,9 @@ export function leaveBid(
   // The row does not show what it had before.
   const retractions = (lot?.retractions ?? 0) + (known === undefined ? 0 : 1)
   auction.lot = { ...lot, retractions, left }
+  const keepsItsTime = bidder.order > 0 && bidder.maxBid === amount && state.group.has('first_run_fixes')
   bidder.maxBid = amount
-  bidder.order = left
+  if (!keepsItsTime) bidder.order = left
   state.buyers.noteBid(bidder.id)
   return changed(context, bidder)
 }

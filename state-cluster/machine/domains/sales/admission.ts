@@ -68,6 +68,32 @@ export function exposureOf({ claimed, claims, won }: Paddle, without?: Auction):
   return won + claimed - ((without && claims.get(without)) ?? 0)
 }
 
+/**
+ * Like `exposureOf`, but at public prices: what the bidder has won, plus the current price of each lot that it leads. Hidden
+ * maxima, sealed bids and absentee bids do not count. Costs O(the bidder's open lots).
+ */
+export function publicExposureOf({ bidderId, claims, won }: Paddle, without?: Auction): Amount {
+  let exposure = won
+  for (const auction of claims.keys())
+    if (auction !== without && auction.highBidder?.id === bidderId) exposure += auction.price ?? 0
+  return exposure
+}
+
+/**
+ * How much of an absentee bid counts when the lot opens. The limit may have been lowered since the bid was left; the bid is
+ * then cut to what the limit leaves at public prices. Dropping it instead would tell the staff that it was above the new limit.
+ */
+export function capToLimit(
+  { sales }: DomainState,
+  auction: Auction,
+  subject: SubjectId,
+  maxBid: Amount,
+): Amount {
+  const paddle = sales.ofLot(auction)?.paddleOf(subject)
+  if (paddle === undefined || maxBid <= limitOf(paddle) - exposureOf(paddle, auction)) return maxBid
+  return Math.min(maxBid, limitOf(paddle) - publicExposureOf(paddle, auction))
+}
+
 /** What the bidder pays at most if the lot closes now. */
 export function claimOn(auction: Auction, bidderId: SubjectId): Amount {
   const bidder = auction.bidderOf(bidderId)

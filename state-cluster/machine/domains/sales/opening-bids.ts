@@ -1,20 +1,28 @@
 /**
- * What becomes of the maxima that were left on a lot, when it opens.
+ * Turns the absentee bids on a lot into bids when the lot opens.
  *
- * They are bids as any others, made now, in the order in which they were left.
+ * The bids are resolved together: they are placed from the lowest to the highest, and none has to reach the asking bid that
+ * the others produce. Each one therefore appears in the history, and the highest leads at the price that the second sets.
+ * Without the feature `first_run_fixes` they are ordinary bids, placed in the order in which they were left.
  *
- * Invariant: each of their bidders hears whether it leads.
+ * Invariant: every absentee bidder is told whether it leads.
  * Source: docs/spec.md ABSENT3.
  */
-import type { RequestId } from '../../../../protocol/ids.ts'
+import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext } from '../../domain.ts'
-import type { Auction } from '../auctions/auction.ts'
+import type { Auction, Bidder } from '../auctions/auction.ts'
 import { placeBid } from '../auctions/place-bid.ts'
 import { publishPrivate } from '../auctions/publish.ts'
 import { askingBidAt } from '../auctions/visibility.ts'
-import { noteClaims } from './admission.ts'
+import { absenteeRequestId } from './absentee-bids.ts'
+import { capToLimit, noteClaims } from './admission.ts'
 
-/** After `auction_opened`. */
+interface AbsenteeBid {
+  readonly bidder: Bidder
+  readonly amount: Amount
+}
+
+/** Call after `auction_opened` or `lot_reopened`. */
 export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void {
   const { id: auctionId, lot, terms } = auction
   if (lot?.left === undefined) return
@@ -32,13 +40,33 @@ export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void
     state.changes.touch(bidder)
   }
   noteClaims(state, auction, ...bidders)
-  for (const { amount, bidder } of bids) {
-    const requestId = `absentee-${bidder.alias}` as RequestId
+  const isTogether = state.group.has('first_run_fixes')
+  for (const { amount, bidder } of isTogether ? arrangeBids(context, auction, bids) : bids) {
+    const requestId = absenteeRequestId(bidder.alias)
     const bid = { type: 'place_bid', subject: bidder.id, requestId, auctionId, amount, kind: 'max' } as const
-    if (placeBid(context, bid).ok) continue
+    if (placeBid(context, bid, isTogether ? 'absentee' : 'bidder').ok) continue
     publishPrivate(context, 'outbid', bidder, auction.price ?? terms.openingBid, askingBidAt(auction, atMs))
   }
   const { highBidder, price } = auction
   if (highBidder !== undefined && price !== undefined)
     publishPrivate(context, 'leading', highBidder, price, askingBidAt(auction, atMs))
+}
+
+/**
+ * Caps each bid at its bidder's limit and sorts the bids, lowest first. Among bids that count as the same amount, the one
+ * placed first keeps the lead. On a ladder, different amounts can count as the same rung, so the higher amount goes first.
+ * The sort is stable, which keeps equal amounts in the order in which they were left.
+ */
+function arrangeBids(
+  { atMs, state }: ApplyContext,
+  auction: Auction,
+  bids: readonly AbsenteeBid[],
+): readonly AbsenteeBid[] {
+  return bids
+    .map(({ amount: maximum, bidder }) => {
+      const amount = capToLimit(state, auction, bidder.id, maximum)
+      const alone = auction.format.decideBid(auction, { bidder, amount, kind: 'max', atMs })
+      return { bidder, amount, counted: alone.isAccepted ? alone.maxBid : 0 }
+    })
+    .sort((x, y) => x.counted - y.counted || y.amount - x.amount)
 }

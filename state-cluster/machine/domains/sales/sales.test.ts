@@ -2,94 +2,13 @@ import { describe, expect, it } from 'vitest'
 import { noCharges } from '../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Command, Reply } from '../../domain.ts'
+import { featureNumbers } from '../../feature-numbers.ts'
+import { knownFeatures } from '../../features.ts'
 import { limits } from '../../limits.ts'
-import { startMs, Sale as TestSale } from '../../testing/sale.ts'
-import { violationsOf } from '../../violations.ts'
-import type { AuctionTerms } from '../auctions/commands.ts'
-import type { PaddleStatus, SaleTerms } from './commands.ts'
+import { lot, Room, saleId, standard } from '../../testing/room.ts'
+import { startMs } from '../../testing/sale.ts'
+import type { SaleTerms } from './commands.ts'
 import { saleReads } from './reads.ts'
-
-const saleId = 'spring' as SaleId
-const standard: SaleTerms = {
-  title: 'Spring sale',
-  currency: 'USD',
-  charges: noCharges,
-  needsApproval: false,
-  auctioneers: ['abe' as SubjectId],
-}
-const lot = (number: string): string => `${saleId}:${number}`
-
-/** A sale of `sam`, with `abe` as its auctioneer. */
-class Room extends TestSale {
-  constructor(change: Partial<SaleTerms> = {}, within = limits) {
-    super(within)
-    this.enlist()
-    const reply = this.make(change)
-    if (!reply.ok) throw new Error(reply.code)
-  }
-
-  by(subject: string) {
-    return { subject: subject as SubjectId, requestId: this.nextRequest() }
-  }
-
-  make(change: Partial<SaleTerms> = {}, id = saleId, seller = 'sam'): Reply {
-    return this.ask({
-      type: 'create_sale',
-      ...this.by(seller),
-      saleId: id,
-      terms: { ...standard, ...change },
-    })
-  }
-
-  lot(number: string, change: Partial<AuctionTerms> = {}, seller = 'sam'): Reply {
-    return this.auction(lot(number), change, 's1', seller)
-  }
-
-  enter(...bidders: readonly string[]): Reply {
-    const replies = bidders.map((bidder) => this.ask({ type: 'enter_sale', ...this.by(bidder), saleId }))
-    return replies.at(-1) as Reply
-  }
-
-  admit(bidderId: string, status: PaddleStatus, limit?: number, by = 'sam'): Reply {
-    return this.ask({
-      type: 'admit_bidder',
-      ...this.by(by),
-      operator: false,
-      saleId,
-      bidderId: bidderId as SubjectId,
-      status,
-      ...(limit !== undefined && { limit }),
-    })
-  }
-
-  /** A command of the auctioneer for a lot. */
-  clerk<
-    Type extends
-      | 'open_lot'
-      | 'reopen_lot'
-      | 'retract_bid'
-      | 'set_asking_bid'
-      | 'place_floor_bid'
-      | 'announce',
-  >(type: Type, number: string, more: object = {}, by = 'abe'): Reply {
-    const auctionId = lot(number) as AuctionId
-    return this.ask({ type, ...this.by(by), operator: false, auctionId, ...more } as unknown as Command)
-  }
-
-  paddle(bidderId: string) {
-    const args = { saleId, bidderId: bidderId as SubjectId }
-    return saleReads.paddle.run([this.group.source], args)
-  }
-
-  /** Restarted, it is the same, and nothing is wrong in it. */
-  check(): void {
-    expect(violationsOf(this.state)).toEqual([])
-    const before = this.state.changes.hash()
-    this.restart()
-    expect(this.state.changes.hash()).toBe(before)
-    expect(violationsOf(this.state)).toEqual([])
-  }
-}
 
 describe('a sale', () => {
   it('SALE1: has terms for all its lots, which never change', () => {
@@ -451,8 +370,9 @@ describe('the auctioneer', () => {
     room.check()
   })
 
-  it('ABSENT3: when the lot opens they are bids, in the order in which they were left', () => {
+  it('ABSENT3: without the feature they are ordinary bids, in the order in which they were left', () => {
     const room = new Room()
+    room.state.group.features = knownFeatures.filter((one) => one !== featureNumbers.first_run_fixes)
     const id = lot('1')
     room.lot('1', { opensAtMs: room.atMs + 60_000 })
     room.enter('ann', 'bob', 'eve', 'zoe')
