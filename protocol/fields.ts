@@ -27,7 +27,7 @@ import {
 } from './money.ts'
 import type { PriceSchedule } from './price-schedule.ts'
 import { type RejectionCode, rejections } from './rejection-codes.ts'
-import { isVisibleText } from './visible-text.ts'
+import { visibleTextFault, withoutLayout } from './visible-text.ts'
 
 /** Why the machine refused a request. */
 export const rejectionCode = z.enum(Object.keys(rejections) as [RejectionCode, ...RejectionCode[]])
@@ -48,15 +48,17 @@ export const count = integer(0, Number.MAX_SAFE_INTEGER, '')
 /** An array that nobody changes. */
 export const list = <Item extends z.ZodType>(item: Item) => z.array(item).readonly()
 
-/** Text of 1 to `lengthMax` UTF-16 units that can all be seen, trimmed. */
+/** Text of 1 to `lengthMax` UTF-16 units without hidden characters (`visible-text.ts`), trimmed. */
 export function line(lengthMax: number) {
-  const error = `must be text of 1 to ${lengthMax} characters, none of them hidden (control, zero width, direction)`
+  const error = `must be text of 1 to ${lengthMax} characters`
   return z
     .string({ error })
     .trim()
     .min(1, { error })
     .max(lengthMax, { error })
-    .refine(isVisibleText, { error })
+    .refine((text) => visibleTextFault(text) === undefined, {
+      error: ({ input }) => `must be text that can be read, but it ${visibleTextFault(String(input))}`,
+    })
 }
 
 /** What hides a sealed bid until the close (`commitments.ts`). */
@@ -112,11 +114,11 @@ export const currency = z
   .string({ error: 'must be three capital letters (ISO 4217)' })
   .regex(/^[A-Z]{3}$/, { error: 'must be three capital letters (ISO 4217)' })
 
-/** Tags come out lower-case, in Unicode normal form C, each once, in the order in which they were given. */
+/** Tags come out lower-case, in Unicode normal form C, without soft hyphens and direction marks, each once, in the given order. */
 export function tags(max: number) {
   // Lower case can be longer than what it was made of (İ), so the length is judged once more.
   const tag = line(limits.tagLengthMax)
-    .transform((text) => text.normalize('NFC').toLowerCase())
+    .transform((text) => withoutLayout(text).trim().normalize('NFC').toLowerCase())
     .refine((text) => text.length <= limits.tagLengthMax, {
       error: `must be text of 1 to ${limits.tagLengthMax} characters, in lower case too`,
     })

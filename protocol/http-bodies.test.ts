@@ -139,7 +139,7 @@ describe('WIRE22 bodies that are refused', () => {
     [
       'registerBuyer',
       { interests: [] },
-      'name must be text of 1 to 200 characters, none of them hidden (control, zero width, direction)',
+      'name must be text of 1 to 200 characters',
     ],
     [
       'registerBuyer',
@@ -160,7 +160,7 @@ describe('WIRE22 bodies that are refused', () => {
     [
       'createAuction',
       { ...terms, title: 'a\u0007b' },
-      'title must be text of 1 to 200 characters, none of them hidden (control, zero width, direction)',
+      'title must be text of 1 to 200 characters',
     ],
     [
       'createAuction',

@@ -36,14 +36,14 @@ import { notificationKind, notificationKinds } from './notifications.ts'
 import type { ProblemCode } from './problems.ts'
 import { reportRun } from './reports.ts'
 import { depositKinds, roles } from './server-frames.ts'
-import { isVisibleText } from './visible-text.ts'
+import { isVisibleText, withoutLayout } from './visible-text.ts'
 
 const endpointError = `must be an http or https address of up to ${limits.endpointLengthMax} characters`
 const endpoint = z
   .string({ error: endpointError })
   .max(limits.endpointLengthMax, { error: endpointError })
   .regex(/^https?:\/\/[^\s/?#@]+(?:[/?][^\s#]*)?$/i, { error: endpointError })
-  .refine(isVisibleText, { error: endpointError })
+  .refine((url) => isVisibleText(url) && withoutLayout(url) === url, { error: endpointError })
 
 const houseMs = z.number({ error: 'must be a number of milliseconds' }).exactOptional()
 

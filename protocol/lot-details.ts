@@ -9,7 +9,7 @@
  */
 import { endpointLengthMax, imageSideMax, imagesMax, languagesMax, provenanceMax } from './limits.ts'
 import { type Amount, isAmount } from './money.ts'
-import { isVisibleText } from './visible-text.ts'
+import { visibleTextFault } from './visible-text.ts'
 
 export interface LotImage {
   /** As `https://…`, or as `/pictures/…` on the house. */
@@ -41,9 +41,18 @@ const isObject = (value: unknown): value is Fields =>
 /** Language, script and region, in a form for which `Intl` has a name: clients show it to their readers. */
 const isLanguage = (tag: string): boolean => /^[a-z]{2,3}(-[a-z]{4})?(-([a-z]{2}|\d{3}))?$/i.test(tag)
 
+/** Like `visibleTextFault`, for text of several lines. */
+const linesFault = (text: string): string | undefined => visibleTextFault(text.replace(/[\t\n\r]/g, ' '))
+
+/** Names the first hidden character in these values, as the end of a message. */
+function hiddenIn(...values: readonly unknown[]): string {
+  const fault = values.map((one) => typeof one === 'string' && linesFault(one)).find(Boolean)
+  return fault ? `, but it ${fault}` : ''
+}
+
 /** Of several lines. How long it is, is bounded by `item` as a whole. */
 const isText = (value: unknown): value is string =>
-  typeof value === 'string' && value.trim() !== '' && isVisibleText(value.replace(/[\t\n\r]/g, ' '))
+  typeof value === 'string' && value.trim() !== '' && linesFault(value) === undefined
 
 const isAddress = (value: unknown): boolean =>
   typeof value === 'string' &&
@@ -67,7 +76,7 @@ function imageFault(image: unknown): string | undefined {
     if (!isSide(image[side])) return `.${side} must be an integer from 1 to ${imageSideMax} (pixels)`
   return image['alt'] === undefined || isText(image['alt'])
     ? undefined
-    : '.alt must be text without hidden characters'
+    : `.alt must be text${hiddenIn(image['alt'])}`
 }
 
 /** The fault of the first member that has one, after its place. */
@@ -88,19 +97,19 @@ const faults: { readonly [Name in keyof LotDetails]-?: (value: unknown) => strin
     const isWhole = texts.every(([language, text]) => isLanguage(language) && isText(text))
     return isWhole && texts.length > 0 && texts.length <= languagesMax
       ? undefined
-      : ` must be text, or {language: text} for 1 to ${languagesMax} languages, without hidden characters`
+      : ` must be text, or {language: text} for 1 to ${languagesMax} languages${hiddenIn(value, ...texts.map(([, text]) => text))}`
   },
   images: (value) => faultIn(value, imagesMax, imageFault),
   provenance: (value) =>
     faultIn(value, provenanceMax, (one) =>
-      isText(one) ? undefined : ' must be text without hidden characters',
+      isText(one) ? undefined : ` must be text${hiddenIn(one)}`,
     ),
   estimate(value) {
     if (isText(value)) return undefined
     const { high, low } = isObject(value) ? value : {}
     return isAmount(low) && isAmount(high) && low <= high
       ? undefined
-      : ' must be text, or {low, high} in minor units with low not above high'
+      : ` must be text, or {low, high} in minor units with low not above high${hiddenIn(value)}`
   },
 }
 
@@ -109,7 +118,7 @@ const names = Object.keys(faults) as (keyof LotDetails)[]
 /** Why an `item` does not describe a lot, as `images.0.url must be …`; or `undefined`. */
 export function detailsFault(item: unknown): string | undefined {
   if (item === null || isText(item)) return undefined
-  if (!isObject(item)) return 'it must be text without hidden characters, or an object'
+  if (!isObject(item)) return `it must be text or an object${hiddenIn(item)}`
   for (const name of names) {
     const fault = item[name] === undefined ? undefined : faults[name](item[name])
     if (fault !== undefined) return `${name}${fault}`

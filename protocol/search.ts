@@ -1,13 +1,13 @@
 /**
  * Matches search words against an auction, the same way in server and browser.
  *
- * Invariant: case and accents do not count, and every word must be there, in any order. Source: docs/spec.md PAGE8.
+ * Invariant: case, accents and invisible characters do not count, and every word must be there, in any order. Source: docs/spec.md PAGE8.
  */
 import type { AuctionView } from './auction-view.ts'
 import { detailsOf } from './lot-details.ts'
 import { lotOfId } from './lots.ts'
 
-const folded = (text: string): string => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase()
+const folded = (text: string): string => text.normalize('NFD').replace(/[\p{M}\p{Default_Ignorable_Code_Point}]/gu, '').toLowerCase()
 
 /** Lot number, title, tags and description. */
 export function searchTextOf({ id, item, tags, title }: AuctionView): string {

@@ -1,33 +1,28 @@
 import { expect, it } from 'vitest'
 import { readHttpBody } from './http-bodies.ts'
+import { detailsFault } from './lot-details.ts'
+import { hasWords, searchTextOf } from './search.ts'
 import { isVisibleText, withHiddenReplaced } from './visible-text.ts'
 
+/** Each text with the words that its refusal must contain. */
 const hidden: Readonly<Record<string, string>> = {
-  'zero width space': 'A\u200Bna',
-  'joiner between Latin letters': 'A\u200Dna',
-  'non-joiner between Latin letters': 'A\u200Cna',
-  'word joiner': 'A\u2060na',
-  'byte order mark': 'A\uFEFFna',
-  'soft hyphen': 'A\u00ADna',
-  override: '\u202Eana\u202C',
-  embedding: '\u202Aana\u202C',
-  isolate: '\u2067ana\u2069',
-  'right-to-left mark': 'ana\u200F1',
-  'Arabic letter mark': 'ana\u061C1',
-  'variant of a letter': 'An\uFE0Fa',
-  'variant of a digit': '1\uFE0F',
-  'Hangul filler': 'Ana\u3164x',
-  'Braille blank': 'Ana\u2800x',
-  'grapheme joiner': 'A\u034Fna',
-  'Mongolian vowel separator': 'A\u180Ena',
-  tag: 'Ana\u{E0041}x',
-  'line separator': 'Ana\u2028x',
-  'paragraph separator': 'Ana\u2029x',
-  escape: '\u001B[2Jx',
-  'C1 control': '\u009B2Jx',
-  delete: 'A\u007Fna',
-  'half a pair': 'A\uD800na',
-  'two joiners in an emoji': '👩\u200D\u200D🚀',
+  'U+202E (right-to-left override)': '\u202Eana\u202C',
+  'U+202D (left-to-right override)': '\u2066\u202Dana\u2069',
+  'U+202B (unpaired direction control)': '\u202Bana\u2069',
+  'U+2067 (unpaired direction control)': '\u2067ana',
+  'U+2069 (unpaired direction control)': 'ana\u2069\u2067',
+  'U+3164 (invisible character)': 'Ana\u3164x',
+  'U+2800 (invisible character)': 'Ana\u2800x',
+  'U+E0041 (tag character outside a flag)': 'Ana\u{E0041}x',
+  'U+E0067 (tag character outside a flag)': `🏴${'\u{E0067}'.repeat(20)}\u{E007F}`,
+  'U+2028 (line break)': 'Ana\u2028x',
+  'U+2029 (line break)': 'Ana\u2029x',
+  'U+001B (control character)': '\u001B[2Jx',
+  'U+009B (control character)': '\u009B2Jx',
+  'U+007F (control character)': 'A\u007Fna',
+  'U+D800 (half of a surrogate pair)': 'A\uD800na',
+  'only invisible characters, such as U+200B': '\u200B \u200D\u00AD',
+  'only invisible characters, such as U+2067': '\u2067\uFE0F\u2069',
 }
 const visible = [
   'Ana',
@@ -40,17 +35,31 @@ const visible = [
   'שלום',
   'السعر ١٠',
   '日本の時計',
+  'Zauber\u00ADflöte',
+  'Auf\u200Clage',
+  'שעון\u200F (1968)\u200E',
+  'ساعة\u061C 10',
+  '\u202A+44 20\u202C and \u2067שעון \u2066A\u2069\u2069',
+  'അവന്\u200D',
+  'A\u200Dna',
+  'นาฬิกา\u200Bโบราณ',
+  'No.\u2060\uFEFF5',
+  '葛\u{E0100}飾',
+  '🇪🇸 🏳️‍🌈 🏴‍☠️',
+  'Whisky 🏴\u{E0067}\u{E0062}\u{E0073}\u{E0063}\u{E0074}\u{E007F}',
   '',
 ]
 
-it('WIRE40 what a reader does not see, or that turns the direction, is no text of a title or name', () => {
+it('WIRE40 a hidden character is refused by name, in titles, names, tags and descriptions', () => {
   for (const [what, text] of Object.entries(hidden)) {
     expect(isVisibleText(text), what).toBe(false)
     const title = JSON.stringify({ title: text, tags: [], openingBid: 1, durationMs: 1 })
     expect(readHttpBody('createAuction', title), what).toMatchObject({
       ok: false,
-      message: expect.stringContaining('title must be text'),
+      message: expect.stringContaining(what),
     })
+    expect(detailsFault({ description: { en: text } })).toContain(what)
+    expect(detailsFault({ provenance: [text] })).toContain(what)
     const buyer = { name: text, interests: [] }
     expect(readHttpBody('registerBuyer', JSON.stringify(buyer)), what).toMatchObject({ ok: false })
     const tagged = { name: 'Ana', interests: [text] }
@@ -65,12 +74,21 @@ it('WIRE40 what writing and emoji need is visible', () => {
     if (text === '') continue
     const name = readHttpBody('registerBuyer', JSON.stringify({ name: text, interests: [] }))
     expect(name, text).toMatchObject({ ok: true, body: { name: text } })
+    expect(detailsFault({ description: `${text}\n${text}`, provenance: [text] }), text).toBeUndefined()
   }
 })
 
 it('WIRE40 hidden characters are replaced one by one, but for those that are kept', () => {
-  expect(withHiddenReplaced('a\u200Bb\u202Ec\n', () => '?')).toBe('a?b?c?')
-  expect(withHiddenReplaced('a\u200Bb\n\tc', (point) => `<${point.codePointAt(0)}>`, '\n\t')).toBe(
-    'a<8203>b\n\tc',
+  expect(withHiddenReplaced('a\u3164b\u202Ec\n', () => '?')).toBe('a?b?c?')
+  expect(withHiddenReplaced('a\u3164b\n\tc', (point) => `<${point.codePointAt(0)}>`, '\n\t')).toBe(
+    'a<12644>b\n\tc',
   )
+})
+
+it('WIRE40 a soft hyphen or direction mark changes no tag and no search, and is refused in an address', () => {
+  const buyer = { name: 'Ana', interests: ['Wand\u00ADuhr\u200F', 'wanduhr'] }
+  expect(readHttpBody('registerBuyer', JSON.stringify(buyer))).toMatchObject({ body: { interests: ['wanduhr'] } })
+  const view = { id: 'a', title: 'Wand\u00ADuhr', tags: [], item: null }
+  expect(hasWords(searchTextOf(view as never), 'wanduhr')).toBe(true)
+  expect(readHttpBody('setEndpoint', '{"url":"https://a.example/b\u00ADc"}').ok).toBe(false)
 })

@@ -1,50 +1,91 @@
 /**
- * Characters that no reader sees, or that turn the order of others.
+ * Decides which invisible characters a user's text may contain.
  *
- * Control and format characters, marks of direction, characters without width, fillers, separators of lines, halves of
- * surrogate pairs: with them two names look the same, a price reads backwards, or a terminal obeys. Invariant: what
- * writing needs is no such character: joiners between letters of scripts that join and between emoji, and the variants
- * of emoji. Source: Unicode UTR 36 and UTS 51; docs/spec.md WIRE40, CLI40.
+ * Ordinary writing needs many of them, and pasted text brings them along: soft hyphens, joiners, direction marks, variation
+ * selectors, and the tags that spell a flag. These are accepted. A character is "hidden" if it can drive a terminal, make a
+ * price read backwards, change the text around it, or carry a message that nobody sees: control characters, direction
+ * overrides, direction embeddings that are not closed, line separators, fillers, and tags outside a flag.
+ * Source: Unicode UAX 9, UTR 36 and UTS 51; docs/spec.md WIRE40, CLI40.
  */
 
 const suspect = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]/u
-/** Format characters that are seen: signs before Arabic numbers. */
-const seen = /[\u0600-\u0605\u06DD\u08E2]/
-const joining =
-  /[\p{Script=Arabic}\p{Script=Syriac}\p{Script=Mongolian}\p{Script=Devanagari}\p{Script=Bengali}\p{Script=Gurmukhi}\p{Script=Gujarati}\p{Script=Oriya}\p{Script=Tamil}\p{Script=Telugu}\p{Script=Kannada}\p{Script=Malayalam}\p{Script=Sinhala}\p{Script=Khmer}\p{Script=Myanmar}\p{Script=Tibetan}]/u
-const picture = /\p{Extended_Pictographic}/u
-/** Follows a picture, and belongs to it. */
-const toneOrVariant = /[\uFE0F\u{1F3FB}-\u{1F3FF}]/u
+/** Format characters that are drawn, such as the signs before Arabic numbers. */
+const drawn = /[\u0600-\u0605\u06DD\u070F\u0890\u0891\u08E2\u{110BD}\u{110CD}]/u
+/** Characters that affect only line breaks and direction, so that a word is the same without them. */
+const layout = /[\u00AD\u061C\u200B\u200E\u200F\u202A-\u202C\u2060\u2066-\u2069\uFEFF]/gu
+/** Characters that choose the shape of their neighbours, and the invisible operators of mathematics. */
+const shaping = /\p{Join_Control}|\p{Variation_Selector}|\u034F|\u17B4|\u17B5|[\u180E\u2061-\u2064]/u
+/** A black flag, the code of a region such as Scotland in tag characters, and the cancel tag. */
+const flag = /\u{1F3F4}[\u{E0030}-\u{E0039}\u{E0061}-\u{E007A}]{3,7}\u{E007F}/gu
 
-const joiner = '\u200D'
-const nonJoiner = '\u200C'
-const keycap = '\u20E3'
-
-function isHidden(points: readonly string[], at: number): boolean {
-  const point = points[at] as string
-  if (!suspect.test(point) || seen.test(point)) return false
-  const before = points[at - 1] ?? ''
-  const after = points[at + 1] ?? ''
-  if (point === '\uFE0E' || point === '\uFE0F')
-    return !(picture.test(before) || (after === keycap && /[0-9#*]/.test(before)))
-  if (point !== joiner && point !== nonJoiner) return true
-  if (joining.test(before) && joining.test(after)) return false
-  const pictured = toneOrVariant.test(before) ? (points[at - 2] ?? '') : before
-  return point === nonJoiner || !picture.test(pictured) || !picture.test(after)
+/** The character that closes each embedding and isolate. */
+const closers: Readonly<Record<string, string>> = {
+  '\u202A': '\u202C',
+  '\u202B': '\u202C',
+  '\u2066': '\u2069',
+  '\u2067': '\u2069',
+  '\u2068': '\u2069',
 }
 
-/** Whether every character of a text can be seen where it stands. */
-export function isVisibleText(text: string): boolean {
-  if (!suspect.test(text)) return true
-  const points = [...text]
-  return !points.some((_point, at) => isHidden(points, at))
+const names: readonly (readonly [RegExp, string])[] = [
+  [/\t/, 'tab'],
+  [/[\n\r\p{Zl}\p{Zp}]/u, 'line break'],
+  [/\p{Cc}/u, 'control character'],
+  [/\u202D/, 'left-to-right override'],
+  [/\u202E/, 'right-to-left override'],
+  [/[\u202A-\u202C\u2066-\u2069]/, 'unpaired direction control'],
+  [/\p{Cs}/u, 'half of a surrogate pair'],
+  [/[\u{E0000}-\u{E007F}]/u, 'tag character outside a flag'],
+]
+
+/** The hidden characters of a text, by their offset in UTF-16 units. */
+function findHidden(text: string): ReadonlyMap<number, string> {
+  const hidden = new Map<number, string>()
+  const open: number[] = []
+  const withoutFlags = text.replace(flag, (found) => ' '.repeat(found.length))
+  for (const { 0: point, index } of withoutFlags.matchAll(new RegExp(suspect, 'gu'))) {
+    if (point in closers) {
+      open.push(index)
+      hidden.set(index, point)
+    } else if (point === '\u202C' || point === '\u2069') {
+      if (closers[text[open.at(-1) ?? -1] ?? ''] === point) hidden.delete(open.pop() as number)
+      else hidden.set(index, point)
+    } else if (!drawn.test(point) && !shaping.test(point) && withoutLayout(point) !== '')
+      hidden.set(index, point)
+  }
+  return hidden
 }
+
+const codeOf = (point: string): string =>
+  `U+${(point.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`
+
+/** Says why a text is refused, as `contains U+202E (right-to-left override)`. Returns `undefined` if it is accepted. */
+export function visibleTextFault(text: string): string | undefined {
+  if (!suspect.test(text)) return undefined
+  const [hidden] = findHidden(text).values()
+  if (hidden !== undefined) {
+    const [, name = 'invisible character'] = names.find(([shape]) => shape.test(hidden)) ?? []
+    return `contains ${codeOf(hidden)} (${name})`
+  }
+  return /[^\s\p{Default_Ignorable_Code_Point}]/u.test(text)
+    ? undefined
+    : `has only invisible characters, such as ${codeOf(suspect.exec(text)?.[0] ?? '')}`
+}
+
+export const isVisibleText = (text: string): boolean => visibleTextFault(text) === undefined
+
+/** Removes soft hyphens, direction marks and the like, so that words that look the same are equal. */
+export const withoutLayout = (text: string): string => text.replace(layout, '')
 
 /** A text with each hidden character replaced; those in `kept` stay. */
 export function withHiddenReplaced(text: string, replace: (point: string) => string, kept = ''): string {
   if (!suspect.test(text)) return text
-  const points = [...text]
-  return points
-    .map((point, at) => (!kept.includes(point) && isHidden(points, at) ? replace(point) : point))
-    .join('')
+  let result = ''
+  let from = 0
+  for (const [at, point] of findHidden(text)) {
+    if (kept.includes(point)) continue
+    result += text.slice(from, at) + replace(point)
+    from = at + point.length
+  }
+  return result + text.slice(from)
 }

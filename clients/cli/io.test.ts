@@ -13,8 +13,8 @@ function screen() {
   return { io, written }
 }
 
-const nasty = 'a\u001B[2J\u009B1mb\u202Ec\u200Bd\u007Fe\u2028f'
-const drives = /(?!\n)[\p{Cc}\p{Zl}\u200B\u202E]/u
+const nasty = 'a\u001B[2J\u009B1mb\u202Ec\u3164d\u007Fe\u2028f'
+const drives = /(?!\n)[\p{Cc}\p{Zl}\u3164\u202E]/u
 
 it('CLI40 a line has nothing hidden; line ends and tabs of our own stay', () => {
   const { io, written } = screen()
@@ -29,7 +29,7 @@ it('CLI40 JSON has nothing hidden, and says the same', () => {
   const value = { title: nasty, other: '👩‍🚀\u{E0041}' }
   printJson(io, value)
   expect(written.out).not.toMatch(drives)
-  expect(written.out).toContain('\\u009b1mb\\u202ec\\u200bd\\u007f')
+  expect(written.out).toContain('\\u009b1mb\\u202ec\\u3164d\\u007f')
   expect(JSON.parse(written.out)).toEqual(value)
 })
 

@@ -10,12 +10,12 @@ import { call, type House, martillo } from '../processes.ts'
 import type { Attack, Scene } from './attack.ts'
 
 const hidden = [
-  'zero\u200Bwidth',
+  '\u200B\u00AD',
   '\u202Eturned',
   'esc\u001B[2J',
   'c1\u009B2J',
   'fill\u3164er',
-  'soft\u00ADhyphen',
+  'open\u2067isolate',
 ]
 
 async function texts(scene: Scene, house: House): Promise<void> {
@@ -29,7 +29,7 @@ async function texts(scene: Scene, house: House): Promise<void> {
     const said = await martillo(['bid', text.replace('\u001B', '\u009B'), 'x', '--url', house.url])
     scene.holds(
       'the command line shows it inert',
-      !/(?!\n)[\p{Cc}\u200B\u202E]/u.test(said.stderr + said.stdout),
+      !/(?!\n)[\p{Cc}\u3164\u202E]/u.test(said.stderr + said.stdout),
     )
   }
 }
