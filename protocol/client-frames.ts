@@ -22,6 +22,7 @@ import {
 } from './fields.ts'
 import type { FrameErrorCode } from './frame-errors.ts'
 import type { AuctionId, RequestId } from './ids.ts'
+import { findIgnoredFields } from './ignored-fields.ts'
 import { frameIdLengthMax } from './limits.ts'
 import { cursor, streamName } from './streams.ts'
 
@@ -175,6 +176,14 @@ export const frameAnswers = {
   unsubscribe_book: ['book_unsubscribed'],
   sync_time: ['time'],
 } as const satisfies Readonly<Record<ClientFrameType, readonly string[]>>
+
+/** The frames that change something. Their replies name the fields that were ignored. */
+const writeTypes: ReadonlySet<string> = new Set(
+  Object.entries(frameAnswers)
+    .filter(([, answers]) => answers.some((answer) => answer.endsWith('_rejected')))
+    .map(([type]) => type),
+)
+
 export type ClientFrameOf<Type extends ClientFrameType> = z.infer<(typeof clientFrames)[Type]>
 export type ClientFrame = { [Type in ClientFrameType]: ClientFrameOf<Type> }[ClientFrameType]
 
@@ -194,7 +203,9 @@ export interface FrameRefused {
   readonly bid?: { readonly auctionId: AuctionId; readonly requestId: RequestId }
 }
 
-export type FrameRead = { readonly ok: true; readonly frame: ClientFrame } | FrameRefused
+export type FrameRead =
+  | { readonly ok: true; readonly frame: ClientFrame; readonly ignoredFields?: readonly string[] }
+  | FrameRefused
 
 /** Whether a value is an object as JSON and msgpack have them (no array, no null). */
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -212,7 +223,10 @@ export function readClientFrame(value: unknown): FrameRead {
   const schema: z.ZodType<ClientFrame> = clientFrames[type as ClientFrameType]
   const given = hasNull(value) ? withoutNulls(value) : value
   const read = schema.safeParse(given)
-  return read.success ? { ok: true, frame: read.data } : refusalOf(given, read.error)
+  if (!read.success) return refusalOf(given, read.error)
+  const frame = read.data
+  const ignoredFields = writeTypes.has(type) ? findIgnoredFields(given, frame) : undefined
+  return ignoredFields === undefined ? { ok: true, frame } : { ok: true, frame, ignoredFields }
 }
 
 /** Bids come at a high rate, and only these fields of theirs can be null. */

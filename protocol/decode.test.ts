@@ -56,7 +56,11 @@ describe('frames that are refused', () => {
   })
 
   it('WIRE6 drops unknown fields and refuses unknown types', () => {
-    expect(decode({ ...bid, bidder: 'somebody-else', admin: true })).toEqual({ ok: true, frame: bid })
+    expect(decode({ ...bid, bidder: 'somebody-else', admin: true })).toEqual({
+      ok: true,
+      frame: bid,
+      ignoredFields: ['bidder', 'admin'],
+    })
     for (const type of ['steal_bid', 'toString', '__proto__', '', 5, null, undefined])
       expect(decode({ type, id: 'q' })).toMatchObject({ ok: false, code: 'unknown_type', replyTo: 'q' })
   })

@@ -136,11 +136,7 @@ describe('WIRE21 normal forms', () => {
 
 describe('WIRE22 bodies that are refused', () => {
   it.each([
-    [
-      'registerBuyer',
-      { interests: [] },
-      'name must be text of 1 to 200 characters',
-    ],
+    ['registerBuyer', { interests: [] }, 'name must be text of 1 to 200 characters'],
     [
       'registerBuyer',
       { name: 'A', endpoint: 'ftp://x' },
@@ -160,7 +156,7 @@ describe('WIRE22 bodies that are refused', () => {
     [
       'createAuction',
       { ...terms, title: 'a\u0007b' },
-      'title must be text of 1 to 200 characters',
+      'title must be text that can be read, but it contains U+0007 (control character)',
     ],
     [
       'createAuction',

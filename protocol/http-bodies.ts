@@ -29,6 +29,7 @@ import {
   tags,
   timestampMs,
 } from './fields.ts'
+import { findIgnoredFields } from './ignored-fields.ts'
 import { readJson } from './json.ts'
 import * as limits from './limits.ts'
 import { detailsFault } from './lot-details.ts'
@@ -325,7 +326,7 @@ export type HttpBodyOf<Name extends HttpBodyName> = z.output<(typeof httpBodies)
 export type HttpRequestOf<Name extends HttpBodyName> = z.input<(typeof httpBodies)[Name]>
 
 export type HttpBodyRead<Name extends HttpBodyName> =
-  | { readonly ok: true; readonly body: HttpBodyOf<Name> }
+  | { readonly ok: true; readonly body: HttpBodyOf<Name>; readonly ignoredFields?: readonly string[] }
   | { readonly ok: false; readonly code: ProblemCode; readonly message: string }
 
 /** Of each body: other words, our words for them, and how many of our units one of the other is. */
@@ -366,7 +367,8 @@ function withoutAliases(name: HttpBodyName, body: Fields): { fields: Fields; cla
     const value = typeof given === 'number' ? scaled(given, scale) : given
     if (fields[field] !== undefined && fields[field] !== value)
       return { fields, clash: `${alias} and ${field} say different things; send one` }
-    fields = { ...fields, [field]: value }
+    const { [alias]: _alias, ...others } = fields
+    fields = { ...others, [field]: value }
   }
   return { fields }
 }
@@ -385,7 +387,10 @@ export function readHttpBody<Name extends HttpBodyName>(name: Name, text: string
   if (clash !== undefined) return { ok: false, code: 'field_invalid', message: clash }
   const schema = httpBodies[name] as unknown as z.ZodType<HttpBodyOf<Name>>
   const read = schema.safeParse(fields)
-  if (read.success) return { ok: true, body: read.data }
+  if (read.success) {
+    const ignoredFields = findIgnoredFields(fields, read.data)
+    return { ok: true, body: read.data, ...(ignoredFields !== undefined && { ignoredFields }) }
+  }
   const { field, message } = firstFault(read.error)
   const isAmountAlone = field === 'amount' && typeof fields['amount'] === 'number'
   return { ok: false, code: isAmountAlone ? 'amount_invalid' : 'field_invalid', message }

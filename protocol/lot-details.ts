@@ -101,9 +101,7 @@ const faults: { readonly [Name in keyof LotDetails]-?: (value: unknown) => strin
   },
   images: (value) => faultIn(value, imagesMax, imageFault),
   provenance: (value) =>
-    faultIn(value, provenanceMax, (one) =>
-      isText(one) ? undefined : ` must be text${hiddenIn(one)}`,
-    ),
+    faultIn(value, provenanceMax, (one) => (isText(one) ? undefined : ` must be text${hiddenIn(one)}`)),
   estimate(value) {
     if (isText(value)) return undefined
     const { high, low } = isObject(value) ? value : {}

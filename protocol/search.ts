@@ -7,7 +7,11 @@ import type { AuctionView } from './auction-view.ts'
 import { detailsOf } from './lot-details.ts'
 import { lotOfId } from './lots.ts'
 
-const folded = (text: string): string => text.normalize('NFD').replace(/[\p{M}\p{Default_Ignorable_Code_Point}]/gu, '').toLowerCase()
+const folded = (text: string): string =>
+  text
+    .normalize('NFD')
+    .replace(/[\p{M}\p{Default_Ignorable_Code_Point}]/gu, '')
+    .toLowerCase()
 
 /** Lot number, title, tags and description. */
 export function searchTextOf({ id, item, tags, title }: AuctionView): string {

@@ -23,6 +23,7 @@ import {
   subjectId,
 } from './fields.ts'
 import { type FrameErrorCode, frameErrors } from './frame-errors.ts'
+import { ignoredFields } from './ignored-fields.ts'
 
 export const protocolVersion = 1
 
@@ -34,6 +35,8 @@ export type Role = (typeof roles)[number]
 export const depositKinds = ['received', 'refunded', 'forfeited'] as const
 
 const replyTo: z.ZodType<FrameId> = z.union([z.string(), z.int()])
+/** The fields of every reply to a frame that changes something. */
+const writeReply = { replyTo, ignoredFields: ignoredFields.exactOptional() }
 const frameErrorCode = z.enum(Object.keys(frameErrors) as [FrameErrorCode, ...FrameErrorCode[]])
 
 /** Every event of an auction: `serverTime` in epoch ms, `seq` 1, 2, 3 … without a gap over its public events. */
@@ -327,7 +330,7 @@ export const serverFrames = {
   unsubscribed: z.strictObject({ type: z.literal('unsubscribed'), replyTo, auctionId }),
   bid_accepted: z.strictObject({
     type: z.literal('bid_accepted'),
-    replyTo,
+    ...writeReply,
     requestId,
     auctionId,
     seq: count,
@@ -337,7 +340,7 @@ export const serverFrames = {
   }),
   bid_rejected: z.strictObject({
     type: z.literal('bid_rejected'),
-    replyTo,
+    ...writeReply,
     requestId,
     auctionId,
     code: rejectionCode,
@@ -404,7 +407,7 @@ export const serverFrames = {
   order_placed: z
     .strictObject({
       type: z.literal('order_placed'),
-      replyTo,
+      ...writeReply,
       bookId: z.string(),
       session: count,
       number: count,
@@ -416,13 +419,13 @@ export const serverFrames = {
       'The order or replacement is accepted: what rests of it now, under this id. `repeated`: its number was used before, and nothing was done; the stream `account` has what became of it',
     ),
   order_rejected: z
-    .strictObject({ type: z.literal('order_rejected'), replyTo, code: rejectionCode })
+    .strictObject({ type: z.literal('order_rejected'), ...writeReply, code: rejectionCode })
     .describe('A rule refused the request, whichever it was'),
-  orders_cancelled: z.strictObject({ type: z.literal('orders_cancelled'), replyTo, count }),
+  orders_cancelled: z.strictObject({ type: z.literal('orders_cancelled'), ...writeReply, count }),
   orders_batched: z
     .strictObject({
       type: z.literal('orders_batched'),
-      replyTo,
+      ...writeReply,
       bookId: z.string(),
       session: count,
       answers: batchAnswers,
@@ -431,7 +434,7 @@ export const serverFrames = {
   session_opened: z
     .strictObject({
       type: z.literal('session_opened'),
-      replyTo,
+      ...writeReply,
       marketId: z.string(),
       session: count,
       last: count,

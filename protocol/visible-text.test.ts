@@ -87,7 +87,9 @@ it('WIRE40 hidden characters are replaced one by one, but for those that are kep
 
 it('WIRE40 a soft hyphen or direction mark changes no tag and no search, and is refused in an address', () => {
   const buyer = { name: 'Ana', interests: ['Wand\u00ADuhr\u200F', 'wanduhr'] }
-  expect(readHttpBody('registerBuyer', JSON.stringify(buyer))).toMatchObject({ body: { interests: ['wanduhr'] } })
+  expect(readHttpBody('registerBuyer', JSON.stringify(buyer))).toMatchObject({
+    body: { interests: ['wanduhr'] },
+  })
   const view = { id: 'a', title: 'Wand\u00ADuhr', tags: [], item: null }
   expect(hasWords(searchTextOf(view as never), 'wanduhr')).toBe(true)
   expect(readHttpBody('setEndpoint', '{"url":"https://a.example/b\u00ADc"}').ok).toBe(false)

@@ -1,9 +1,10 @@
 /** Commands refuse a huge or deeply nested file with one line that names the file. */
-import { createHash } from 'node:crypto'
 import { truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startVerb, temporaryFolder } from '../clients/cli/testing/harness.ts'
+import { signatureTypes, writeKey } from '../protocol/ledger/checkpoint.ts'
+import { sha256 } from '../runtime/signatures.ts'
 import { TestHouse } from '../server/testing/test-server.ts'
 import { verify } from './verbs/verify.ts'
 
@@ -34,17 +35,13 @@ function writeHuge(name: string): string {
   return path
 }
 
-function anyKey(): string {
-  const bytes = Buffer.alloc(33, 1)
-  const id = createHash('sha256').update('node\n').update(bytes).digest('hex').slice(0, 8)
-  return `node+${id}+${bytes.toString('base64')}`
-}
-
 const martillo = (...argv: string[]) =>
   startVerb(argv, { MARTILLO_URL: house.server.url, MARTILLO_TOKEN: house.operatorToken }).ended
 
 it('LEDGER9 verify refuses a line of 700 MB, deep nesting, and a key file of 700 MB', async () => {
-  const key = [anyKey()]
+  const key = [
+    writeKey(sha256, { name: 'node', type: signatureTypes.cosignature, publicKey: new Uint8Array(32) }),
+  ]
   const output = { write: () => true }
   const io = { stdout: output, stderr: output, env: {}, signal: new AbortController().signal }
   await expect(verify([writeHuge('huge')], { key }, io)).rejects.toMatchObject({

@@ -140,6 +140,8 @@ export class Target {
       clock: systemClock,
       random: Math.random,
       newId: randomUUID,
+      onIgnoredFields: (paths) =>
+        note(this.#io, `warning: the server ignored fields that it does not know: ${paths.join(', ')}`),
       ...options,
     })
   }

@@ -40,6 +40,7 @@ import type {
 import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
 import type { AuctionsQuery, HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
+import { ignoredFieldsHeader, readIgnoredFields } from '../../protocol/ignored-fields.ts'
 import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
 import type {
@@ -83,6 +84,8 @@ export interface HouseHttpOptions {
   readonly repeatsMax?: number
   /** How often a call is repeated when no answer came, as while a house restarts. Default 0. */
   readonly unreachableRepeatsMax?: number
+  /** Called when the server did not know some fields of a write, with their dotted paths. */
+  readonly onIgnoredFields?: (paths: readonly string[]) => void
 }
 
 /** What a manager of an auction can do to it, by its path. */
@@ -513,6 +516,8 @@ export class HouseHttp {
     const request = this.#aging(first, content !== undefined)
     for (let repeats = 0; ; repeats += 1) {
       const { response, text } = await this.#reach(path, request)
+      const ignored = response.headers.get(ignoredFieldsHeader)
+      if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
       if (response.status >= 200 && response.status < 300) return { response, text }
       const isRepeatable = response.status === 429 || response.status === 503
       if (!isRepeatable || repeats >= repeatsMax) throw failureOf(response, text)

@@ -13,6 +13,7 @@ import * as httpAnswers from '../../protocol/http-answers.ts'
 import { type HttpBodyName, httpBodies } from '../../protocol/http-bodies.ts'
 import { httpQueries } from '../../protocol/http-queries.ts'
 import { idShape } from '../../protocol/ids.ts'
+import { ignoredFields, ignoredFieldsHeader } from '../../protocol/ignored-fields.ts'
 import * as ledgerAnswers from '../../protocol/ledger/answers.ts'
 import {
   eventTypeOf,
@@ -20,7 +21,7 @@ import {
   notificationKinds,
   notificationSchemas,
 } from '../../protocol/notifications.ts'
-import { operationGroups } from '../../protocol/operations/index.ts'
+import { operationGroups, operations } from '../../protocol/operations/index.ts'
 import { type Operation, problemsOf } from '../../protocol/operations/operation.ts'
 import * as pageAnswers from '../../protocol/page-answers.ts'
 import {
@@ -64,7 +65,8 @@ const refTo = (name: string): Json => ({ $ref: `#/components/schemas/${name}` })
 const text = `HTTP interface of a Martillo auction house. Amounts are integers in the minor unit of the currency, times are epoch
 milliseconds. The frames of its WebSocket are in [asyncapi.json](asyncapi.json).
 
-Version 1 only grows: ignore fields, codes and kinds that you do not know. Every error is a problem (RFC 9457) with a stable
+Version 1 only grows: ignore fields, codes and kinds that you do not know. The server does the same with a write,
+and names the fields in \`ignoredFields\` and in the header \`Ignored-Fields\`. Every error is a problem (RFC 9457) with a stable
 \`code\`.`
 
 export function openApi(openness: Openness = 'open'): Json {
@@ -104,11 +106,28 @@ export function openApi(openness: Openness = 'open'): Json {
       schemas: {
         Problem: schemaOf(problemBody(Object.keys(problems) as ProblemCode[]), 'output', openness),
         ...componentsOf(Object.fromEntries(requests), 'input', 'open'),
-        ...componentsOf({ ...answers, ...notifications }, 'output', openness),
+        ...withIgnoredFields(componentsOf({ ...answers, ...notifications }, 'output', openness)),
       },
       responses,
     },
   }
+}
+
+/** Adds `ignoredFields` to the schema of every response to a write. The server adds it outside the handlers. */
+function withIgnoredFields(schemas: Record<string, Json>): Record<string, Json> {
+  const property = schemaOf(ignoredFields, 'output', 'open')
+  for (const { answer, body } of Object.values(operations) as Operation[]) {
+    if (answer === undefined || body === undefined) continue
+    const schema = schemas[nameOfAnswer(answer)] as Json
+    schema['properties'] = { ...(schema['properties'] as Json), ignoredFields: property }
+  }
+  return schemas
+}
+
+const ignoredHeader = {
+  description:
+    'Fields of the request that the server does not know: percent-encoded paths, separated by commas',
+  schema: { type: 'string' },
 }
 
 function described(operation: Operation, responses: Json): Json {
@@ -179,11 +198,13 @@ function requestOf(body: HttpBodyName): Json {
 const filesOf = (types: readonly string[]): Json =>
   Object.fromEntries(types.map((type) => [type, { schema: { type: 'string', format: 'binary' } }]))
 
-function answerOf({ answer, headers, isBinary, mediaTypes, status, summary }: Operation): Json {
+function answerOf({ answer, body, headers = [], isBinary, mediaTypes, status, summary }: Operation): Json {
   const description = status === 101 ? 'The connection is a WebSocket from now on' : summary
-  const given = headers && {
-    headers: Object.fromEntries(headers.map((name) => [name, { schema: { type: 'string' } }])),
+  const all = {
+    ...Object.fromEntries(headers.map((name) => [name, { schema: { type: 'string' } }])),
+    ...(body !== undefined && { [ignoredFieldsHeader]: ignoredHeader }),
   }
+  const given = Object.keys(all).length > 0 && { headers: all }
   if (mediaTypes !== undefined) return { description, ...given, content: filesOf(mediaTypes) }
   if (isBinary) return { description, content: { 'application/octet-stream': {} } }
   if (answer === undefined) {

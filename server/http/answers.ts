@@ -4,6 +4,7 @@
  * Which answer applies is decided by the caller. Invariant: every answer made here is JSON of a stable shape; a
  * refusal for rate or availability says after how many seconds to try again. Source: docs/protocol.md, "Problems".
  */
+import { ignoredFieldsHeader, writeIgnoredFields } from '../../protocol/ignored-fields.ts'
 import {
   type ProblemCode,
   type ProblemFacts,
@@ -26,6 +27,17 @@ export function jsonAnswer(
     status,
     headers: { 'Content-Type': 'application/json', ...apiHeaders, ...headers },
     body: JSON.stringify(body),
+  }
+}
+
+/** Names a request's unknown fields in a header, and also in the body if that is the JSON of a success. */
+export function withIgnoredFields(answer: HttpAnswer, ignoredFields: readonly string[]): HttpAnswer {
+  const { body, headers } = answer
+  const isJson = headers['Content-Type'] === 'application/json' && typeof body === 'string' && body[0] === '{'
+  return {
+    ...answer,
+    headers: { ...headers, [ignoredFieldsHeader]: writeIgnoredFields(ignoredFields) },
+    body: isJson ? JSON.stringify({ ...JSON.parse(body), ignoredFields }) : body,
   }
 }
 

@@ -13,7 +13,7 @@ import type { Span } from '../../runtime/traces.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { Identity } from '../access/auth.ts'
 import type { HttpAnswer, HttpRequest } from '../carrier/socket.ts'
-import { problemAnswer } from './answers.ts'
+import { problemAnswer, withIgnoredFields } from './answers.ts'
 
 /** What a handler is called with. */
 export interface Call<Query = unknown> {
@@ -80,7 +80,11 @@ function routeOf(id: OperationId, operation: Operation, handle: Handler): Route 
       if (typeof text !== 'string') return handle(checked, text)
       if (body === undefined) return handle(checked, undefined)
       const read = readHttpBody(body, text)
-      return read.ok ? handle(checked, read.body) : problemAnswer(read.code, { detail: read.message })
+      if (!read.ok) return problemAnswer(read.code, { detail: read.message })
+      const { ignoredFields } = read
+      const outcome = handle(checked, read.body)
+      if (ignoredFields === undefined) return outcome
+      return Promise.resolve(outcome).then((answer) => withIgnoredFields(answer, ignoredFields))
     },
   }
 }

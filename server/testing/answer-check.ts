@@ -29,7 +29,9 @@ export function answerFault({ body, method, path, status }: GivenAnswer): string
   if (found === undefined) return undefined
   const { id, operation } = found
   if (status === operation.status) {
-    const fault = operation.answer?.safeParse(body).error
+    // The response to any write may name the fields that it ignored.
+    const { ignoredFields: _ignored, ...own } = Object(body)
+    const fault = operation.answer?.safeParse(operation.body === undefined ? body : own).error
     return fault && `${id}: its answer is not that of the contract: ${fault.message}`
   }
   const codes = problemsOf(operation)

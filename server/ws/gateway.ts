@@ -213,8 +213,10 @@ export class Gateway {
     if (waitMs === 0 && isFull && !isEnding() && this.#shedder.refuse(session, bytes, isBinary)) return
     const read = this.#decode(session, bytes, isBinary)
     if (waitMs > 0) this.#holdBack(session, read, waitMs)
-    else if (read.ok) this.#paced.take(session, read.frame)
-    else this.#refuseFrame(session, read)
+    else if (read.ok) {
+      if (read.ignoredFields !== undefined) session.noteIgnoredFields(read.frame.id, read.ignoredFields)
+      this.#paced.take(session, read.frame)
+    } else this.#refuseFrame(session, read)
   }
 
   /** Milliseconds to wait before a frame of so many bytes is handled; 0: now. */

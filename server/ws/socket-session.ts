@@ -6,9 +6,12 @@
  * closed with 4413. The frames of one turn are sent in one system call. Source: docs/protocol.md, "WebSocket";
  * docs/spec.md FLOW.
  */
+
+import type { FrameId } from '../../protocol/client-frames.ts'
 import { type CloseCode, closeCodes } from '../../protocol/close-codes.ts'
-import type { EncodedFrame } from '../../protocol/encode.ts'
+import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
+import { type ServerFrame, serverFrames } from '../../protocol/server-frames.ts'
 import { jsonSubprotocol, type Subprotocol } from '../../protocol/subprotocols.ts'
 import type { Identity, TokenCheck } from '../access/auth.ts'
 import type { Holder } from '../access/budget.ts'
@@ -86,6 +89,8 @@ export class SocketSession {
   #turns: Map<string, Promise<void>> | undefined
   #books: Set<string> | undefined
   #tradingEpochs: Map<string, number> | undefined
+  /** Unknown fields of the commands in flight, by frame id. */
+  #ignoredFields: Map<FrameId, readonly string[]> | undefined
 
   constructor(start: SessionStart, context: SessionContext) {
     this.id = start.id
@@ -178,7 +183,26 @@ export class SocketSession {
     if (!(hasRoom && socket.send(message))) this.#enqueue(message)
   }
 
-  #messageOf(frame: EncodedFrame): string | Uint8Array {
+  /** Makes the reply to this frame name the fields that were ignored. */
+  noteIgnoredFields(id: FrameId, fields: readonly string[]): void {
+    this.#ignoredFields ??= new Map()
+    this.#ignoredFields.set(id, fields)
+  }
+
+  #withIgnoredFields(encoded: EncodedFrame, noted: Map<FrameId, readonly string[]>): EncodedFrame {
+    const { frame } = encoded
+    if (!('replyTo' in frame) || frame.replyTo === undefined) return encoded
+    const ignoredFields = noted.get(frame.replyTo)
+    if (ignoredFields === undefined) return encoded
+    noted.delete(frame.replyTo)
+    return 'ignoredFields' in serverFrames[frame.type].shape
+      ? encodeServerFrame({ ...frame, ignoredFields } as ServerFrame)
+      : encoded
+  }
+
+  #messageOf(given: EncodedFrame): string | Uint8Array {
+    const frame =
+      this.#ignoredFields === undefined ? given : this.#withIgnoredFields(given, this.#ignoredFields)
     const { type } = frame.frame
     if (type === 'error' || type === 'bid_rejected' || type === 'order_rejected') this.refusalCount += 1
     return this.subprotocol === jsonSubprotocol ? frame.json() : frame.msgpack()
