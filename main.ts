@@ -9,9 +9,11 @@
  */
 import { readFileSync } from 'node:fs'
 import { constants } from 'node:os'
+import { inspect } from 'node:util'
 import { exitCodes, run } from './clients/cli/index.ts'
 import { registerRoleVerbs, roleNames, type Shell } from './roles/index.ts'
 import { runInBackground } from './runtime/background.ts'
+import { ProcessOutput } from './runtime/process-output.ts'
 
 // Its warning about Node versions is for those who update dependencies, not for those who run a sale.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'
@@ -20,19 +22,54 @@ const argv = process.argv.slice(2)
 const stopping = new AbortController()
 /** Whether a signal is left to the verb. A role that still starts has nothing to stop: the signal ends it at once. */
 let stopsItself = !(roleNames as readonly string[]).includes(argv[0] ?? '')
+let isServing = false
+let isExiting = false
+let hasLostOutput = false
+
+/** How long a server that has stopped waits for a stalled reader, so that the reader cannot hold up a restart. */
+const serverFlushMs = 10_000
+
+const stdout = new ProcessOutput(process.stdout, (error) => {
+  // A reader that has seen enough (`| head`) is no error.
+  if (error.code !== 'EPIPE') {
+    hasLostOutput = true
+    stderr.write(`martillo: cannot write to standard output: ${error.message}\n`)
+  }
+  if (isServing) stopping.abort()
+  // A command that is about to fail gets the chance to set its own exit code.
+  else setImmediate(() => void exitAfterFlush(exitCodes.done))
+})
+const stderr = new ProcessOutput(process.stderr, (error) => {
+  if (error.code !== 'EPIPE') hasLostOutput = true
+})
+
+/** Exits once all output is written. The first call decides the exit code, but lost output is never a success. */
+async function exitAfterFlush(code: number): Promise<void> {
+  if (isExiting) return
+  isExiting = true
+  stopsItself = false
+  if (isServing) setTimeout(() => process.exit(code || exitCodes.refused), serverFlushMs)
+  await stdout.flush()
+  await stderr.flush()
+  process.exit(code === exitCodes.done && hasLostOutput ? exitCodes.refused : code)
+}
 
 const shell: Shell = {
   io: {
-    stdout: process.stdout,
-    stderr: process.stderr,
+    stdout,
+    stderr,
     env: process.env,
     signal: stopping.signal,
     runInBackground,
   },
   serving() {
     stopsItself = true
+    isServing = true
   },
-  loadEnv: (file) => process.loadEnvFile(file),
+  setEnv(name, value) {
+    process.env[name] = value
+  },
+  origins: new Map(),
   exit: (code) => process.exit(code),
 }
 
@@ -42,11 +79,14 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     stopping.abort()
   })
 }
-// A reader that stopped reading (`| head`) is no error of ours.
-process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-  if (error.code === 'EPIPE') process.exit(exitCodes.done)
-  throw error
-})
+// A client command reports a bug after the output so far. A role must not keep running, so Node ends it immediately.
+if (stopsItself)
+  process.on('uncaughtException', (error) => {
+    stderr.write(`${inspect(error)}\n`)
+    hasLostOutput = true
+    stopping.abort()
+    void exitAfterFlush(exitCodes.refused)
+  })
 
 /** The package is above the compiled `main.js`, and beside this file when it runs from source. */
 function versionOfPackage(): string {
@@ -55,4 +95,4 @@ function versionOfPackage(): string {
   return read.version
 }
 
-process.exit(await run(argv, shell.io, versionOfPackage(), (program) => registerRoleVerbs(program, shell)))
+await exitAfterFlush(await run(argv, shell.io, versionOfPackage(), (program) => registerRoleVerbs(program, shell)))
