@@ -95,4 +95,6 @@ function versionOfPackage(): string {
   return read.version
 }
 
-await exitAfterFlush(await run(argv, shell.io, versionOfPackage(), (program) => registerRoleVerbs(program, shell)))
+await exitAfterFlush(
+  await run(argv, shell.io, versionOfPackage(), (program) => registerRoleVerbs(program, shell)),
+)

@@ -5,8 +5,9 @@
  */
 
 import { type Command, Option } from 'commander'
-import { CliFailure, exitCodes, withKeyOption } from '../clients/cli/index.ts'
+import { withKeyOption } from '../clients/cli/index.ts'
 import { type RoleName, roles, singleRoles } from './table.ts'
+import { addConfigOption } from './verbs/config-option.ts'
 import type { DoctorOptions } from './verbs/doctor.ts'
 import { registerNotificationVerbs } from './verbs/notification-verbs.ts'
 import { asFailures, type Shell } from './verbs/shell.ts'
@@ -45,24 +46,8 @@ export function registerRoleVerbs(program: Command, shell: Shell): void {
         await makeQueues(options, shell)
       }),
     )
-  for (const verb of program.commands) if (verb.name() !== 'init') takeConfigFile(verb, shell)
-}
-
-/** Gives a verb, and those below it, the option `--config`. */
-function takeConfigFile(verb: Command, shell: Shell): void {
-  verb
-    .option('--config <file>', 'read variables from this file (martillo init writes one)')
-    .on('option:config', (file: string) => {
-      try {
-        shell.loadEnv(file)
-      } catch (error) {
-        throw new CliFailure(
-          exitCodes.usage,
-          `cannot read ${file}: ${(error as Error).message} (write one: martillo init)`,
-        )
-      }
-    })
-  for (const below of verb.commands) takeConfigFile(below, shell)
+  const configurable = program.commands.filter((verb) => verb.name() !== 'init')
+  addConfigOption(program, configurable, shell)
 }
 
 function registerInit(program: Command, shell: Shell): void {

@@ -91,6 +91,8 @@ export interface ConfigSources {
   readonly withoutOptions?: true
   /** Further `MARTILLO_…` variables, which are for other commands. */
   readonly known?: readonly string[]
+  /** The file and line of each variable that came from a file. */
+  readonly origins?: ReadonlyMap<string, string>
 }
 
 export type LoadedConfig<All extends ConfigSections> = {
@@ -141,7 +143,10 @@ interface Given {
 }
 
 /** What options and environment give for some settings, by key; text is already split or counted. */
-function givenFor(settings: Settings, { env, overrides }: ConfigSources): Readonly<Record<string, Given>> {
+function givenFor(
+  settings: Settings,
+  { env, origins, overrides }: ConfigSources,
+): Readonly<Record<string, Given>> {
   const given: Record<string, Given> = {}
   for (const [key, setting] of Object.entries(settings)) {
     const variable = variableOf(key, setting)
@@ -150,7 +155,9 @@ function givenFor(settings: Settings, { env, overrides }: ConfigSources): Readon
     const shown = override ?? (env[variable] || undefined)
     if (shown === undefined) continue
     const value = typeof shown === 'string' ? fromText(kindOf(setting), shown) : shown
-    given[key] = { value, where: override === undefined ? variable : `option ${key}`, shown }
+    const origin = origins?.get(variable)
+    const named = origin === undefined ? variable : `${origin}: ${variable}`
+    given[key] = { value, where: override === undefined ? named : `option ${key}`, shown }
   }
   return given
 }
@@ -162,7 +169,7 @@ function undeclared(sections: ConfigSections, { env, overrides = {}, known = [] 
   const misspelt = Object.keys(env).filter((name) => name.startsWith('MARTILLO_') && !variables.has(name))
   return [
     ...misspelt.map((name) => {
-      const near = nearest(name, variables)
+      const near = findNearest(name, variables)
       return `${name} is not a setting${near === undefined ? '' : `; did you mean ${near}?`}`
     }),
     ...Object.keys(overrides)
@@ -219,7 +226,7 @@ const flags: Readonly<Record<string, boolean>> = { true: true, 1: true, false: f
 /** The value of a text. Text that fits no value stays as it is, and the schema refuses it. */
 function fromText(kind: unknown, given: string): unknown {
   if (kind instanceof z.ZodNumber) return /^-?\d+$/.test(given) ? Number(given) : given
-  if (kind instanceof z.ZodBoolean) return flags[given] ?? given
+  if (kind instanceof z.ZodBoolean) return flags[given.toLowerCase()] ?? given
   if (!(kind instanceof z.ZodArray)) return given
   return given.split(',').flatMap((entry) => entry.trim() || [])
 }
@@ -238,7 +245,7 @@ function dueInWords(setting: Setting): string {
 }
 
 /** The declared variable within two edits of a misspelt one. */
-function nearest(variable: string, declared: ReadonlySet<string>): string | undefined {
+export function findNearest(variable: string, declared: ReadonlySet<string>): string | undefined {
   let best: string | undefined
   let bestDistance = 3
   for (const candidate of declared) {

@@ -2,7 +2,7 @@
  * The `martillo` command as a user meets it: exit codes, one clear line when something is wrong, and no stack
  * trace. Runs the built command against a real house.
  */
-import { chmodSync, existsSync, mkdirSync, readFileSync, statSync } from 'node:fs'
+import { chmodSync, existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import {
@@ -153,6 +153,18 @@ describe('starting', () => {
     const { stdout, code } = await martillo(['check-config'])
     expect(code).toBe(0)
     expect(stdout).toMatch(/MARTILLO_PORT/)
+  })
+
+  test('--config fills what the environment leaves unset or empty, and an invalid line is exit code 2', async () => {
+    const file = join(dataDir, 'martillo.env')
+    writeFileSync(file, '\uFEFFMARTILLO_REGISTRATION_OPEN=False\r\n  \r\nMARTILLO_PORT=1\r\n')
+    const env = { MARTILLO_REGISTRATION_OPEN: '', MARTILLO_PORT: '2' }
+    const { stdout } = succeeded(await martillo(['check-config', '--config', file], env))
+    expect(stdout).toContain('MARTILLO_REGISTRATION_OPEN=false ')
+    expect(stdout).toContain('MARTILLO_PORT=2 ')
+    writeFileSync(file, '# Secret\nMARTILLO_HEALTH_TOKN=x\n')
+    const refused = await martillo(['health-token', '--config', file])
+    expectOneClearLine(refused, 2, /martillo.env:2: .* did you mean MARTILLO_HEALTH_TOKEN/)
   })
 
   test('CLI51 doctor says what is well, and what to do about the rest', async () => {

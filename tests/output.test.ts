@@ -35,7 +35,10 @@ test('a slow reader gets all of standard error from a command that fails', async
 
 test('a reader that stops early is no error', async () => {
   writeFileSync(join(folder, 'head.env'), `MARTILLO_DATA_DIR=${longText}`)
-  expect(await bash('martillo check-config --config head.env | head -c 1')).toMatchObject({ code: 0, stderr: '' })
+  expect(await bash('martillo check-config --config head.env | head -c 1')).toMatchObject({
+    code: 0,
+    stderr: '',
+  })
 })
 
 test.runIf(existsSync('/dev/full')).each(['--version', 'start --port 0'])(
@@ -50,5 +53,8 @@ test.runIf(existsSync('/dev/full')).each(['--version', 'start --port 0'])(
 test('a file that takes only part of the last write is exit code 1', async () => {
   const { code, stderr } = await bash("trap '' XFSZ; ulimit -f 1; martillo --help > help.txt")
   expect(readFileSync(join(folder, 'help.txt'), 'utf8')).toContain('Usage')
-  expect({ code, stderr }).toEqual({ code: 1, stderr: expect.stringContaining('cannot write to standard output') })
+  expect({ code, stderr }).toEqual({
+    code: 1,
+    stderr: expect.stringContaining('cannot write to standard output'),
+  })
 })

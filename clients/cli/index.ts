@@ -5,7 +5,7 @@
 export { playDemo } from './demo/index.ts'
 export { CliFailure, type ExitCode, exitCodes } from './failure.ts'
 export type { Io, Output } from './io.ts'
-export { printJson, printLine } from './io.ts'
+export { note, printJson, printLine } from './io.ts'
 export { nodeTransport } from './node-transport.ts'
 export { ProgressLine } from './progress-line.ts'
 export { asProof, policyText, timelineText, withKeyOption } from './proofs.ts'

@@ -17,6 +17,7 @@ export async function checkConfig(
   const { sections } = await roles[name].load()
   const loaded = loadConfig(sections, {
     env: shell.io.env,
+    origins: shell.origins,
     withoutOptions: true,
     known: await knownVariables(),
   })

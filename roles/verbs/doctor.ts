@@ -60,10 +60,10 @@ function nodeFinding(version: string): Finding {
   return { name: 'Node.js', state: isOld ? 'fault' : 'well', text }
 }
 
-async function settingsFinding({ io }: Shell): Promise<Finding> {
+async function settingsFinding({ io, origins }: Shell): Promise<Finding> {
   const { sections } = await roles.start.load()
   try {
-    loadConfig(sections, { env: io.env, withoutOptions: true, known: await knownVariables() })
+    loadConfig(sections, { env: io.env, origins, withoutOptions: true, known: await knownVariables() })
     const count = Object.keys(io.env).filter((name) => name.startsWith('MARTILLO_')).length
     return { name: 'settings', state: 'well', text: `${count} variables MARTILLO_… are set, all valid` }
   } catch (error) {
@@ -183,7 +183,7 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
   const { env } = shell.io
   const { url = env['MARTILLO_URL'] } = options
   const folder =
-    options.data ?? env['MARTILLO_DATA_DIR'] ?? String(serverSection.settings.dataDir.is.parse(undefined))
+    options.data ?? (env['MARTILLO_DATA_DIR'] || String(serverSection.settings.dataDir.is.parse(undefined)))
   const house = (url ?? urlDefault).replace(/\/+$/, '')
   const findings: readonly Finding[] = [
     nodeFinding(process.versions.node),

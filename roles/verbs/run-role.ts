@@ -26,7 +26,7 @@ export async function runRole(
   const [role, known] = await Promise.all([roles[name].load(), knownVariables()])
   const start = (more = {}) =>
     role.start(
-      { env: io.env, known, overrides: { ...overrides, ...more } },
+      { env: io.env, origins: shell.origins, known, overrides: { ...overrides, ...more } },
       {
         clock: systemClock,
         metrics: createMetrics({ withProcess: true }),
@@ -38,7 +38,7 @@ export async function runRole(
         },
       },
     )
-  const addsOrders = hasDemo && (overrides['afterSale'] ?? io.env['MARTILLO_AFTER_SALE']) === undefined
+  const addsOrders = hasDemo && overrides['afterSale'] === undefined && !io.env['MARTILLO_AFTER_SALE']
   const running = addsOrders ? await startWithOrders(start, io) : await start()
   shell.serving()
   const facts = { ...running.facts, ...(await linkOf(name, running.facts, isJson, io)) }

@@ -10,9 +10,11 @@ export interface Shell {
   readonly io: Io
   /** From now on a signal is left to the role, which stops by itself. */
   serving(): void
-  /** Adds the variables of a file to `io.env`; those that are set already win. Throws where it cannot be read. */
-  loadEnv(file: string): void
-  /** Ends the process. */
+  /** Sets a variable in `io.env`. */
+  setEnv(name: string, value: string): void
+  /** The file and line of each variable that `--config` has set. */
+  readonly origins: Map<string, string>
+  /** Exits immediately, without waiting for a slow reader of the output. */
   exit(code: number): never
 }
 

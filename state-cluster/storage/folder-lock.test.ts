@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { chmod, mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -58,6 +58,15 @@ for (const useSocket of [true, false]) {
       await expect(refusal).rejects.toMatchObject({ code: 'folder_in_use', retryable: false })
       await expect(refusal).rejects.toThrow(`in use by process ${child.pid} on `)
       await expect(refusal).rejects.toThrow('choose another folder')
+    })
+
+    it('LOCK1: the holder of a folder does not hold a copy of it', async () => {
+      const [original, copy] = [join(folder, 'original'), join(folder, 'copy')]
+      const held = await lockFolder(original, options(useSocket))
+      execFileSync('cp', ['-a', original, copy])
+      await (await lockFolder(copy, options(useSocket))).release()
+      await expect(lockFolder(original, options(useSocket))).rejects.toMatchObject({ code: 'folder_in_use' })
+      await held.release()
     })
 
     it('LOCK1: a process that is only paused still holds it', async () => {

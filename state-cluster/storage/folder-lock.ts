@@ -11,7 +11,7 @@
  * Where the file system holds no sockets, process id and start time stand in.
  */
 import { randomBytes } from 'node:crypto'
-import { closeSync, constants, openSync, readFileSync } from 'node:fs'
+import { closeSync, constants, openSync, readFileSync, statSync } from 'node:fs'
 import { link, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { createConnection, createServer, type Server } from 'node:net'
 import { hostname } from 'node:os'
@@ -27,6 +27,8 @@ interface Holder {
   readonly socket?: string
   /** What distinguishes this run of the process id from a later one; empty where the system does not say. */
   readonly run: string | undefined
+  /** The folder's device and inode, which a copy of the folder does not share. Absent in release 0.3.0. */
+  readonly folder?: string
 }
 
 export interface FolderLock {
@@ -63,6 +65,7 @@ export async function lockFolder(folder: string, options: FolderLockOptions): Pr
       host: hostname(),
       sinceMs: options.nowMs,
       run: runOf(process.pid),
+      folder: identify(folder),
       ...(server && { socket: `${name}.sock` }),
     }
     await writeFile(draft, JSON.stringify(holder), { mode: 0o600, flush: true })
@@ -158,6 +161,7 @@ async function removeOld(folder: string, number: number): Promise<void> {
 
 function isAlive(folder: string, holder: Holder): Promise<boolean> | boolean {
   if (holder.socket === undefined) {
+    if (holder.folder !== undefined && holder.folder !== identify(folder)) return false
     const run = runOf(holder.pid)
     return run === undefined ? false : run === holder.run
   }
@@ -173,6 +177,11 @@ function isAlive(folder: string, holder: Holder): Promise<boolean> | boolean {
     // Nobody listens, or the file is gone; anything else (not permitted, too many waiting) is somebody.
     socket.once('error', (error) => end(!['ECONNREFUSED', 'ENOENT'].includes(codeOf(error) ?? '')))
   })
+}
+
+function identify(folder: string): string {
+  const { dev, ino } = statSync(folder, { bigint: true })
+  return `${dev}:${ino}`
 }
 
 interface ListeningServer {
