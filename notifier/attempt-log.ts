@@ -10,6 +10,7 @@ import type { Logger } from '../runtime/logger.ts'
 import { NoteLimit } from '../runtime/note-limit.ts'
 import { linesIn, RollingFile } from '../runtime/rolling-file.ts'
 import type { ReceivedMessage } from './delivery.ts'
+import { type EraseStep, isRemovedLine } from './erasure.ts'
 import type { PostResult } from './webhook.ts'
 
 const megabyte = 1_048_576
@@ -39,6 +40,7 @@ export interface Attempt {
 
 export interface AttemptLog {
   add(id: string, message: ReceivedMessage, result: PostResult): void
+  readonly erase: EraseStep
   close(): Promise<void>
 }
 
@@ -50,12 +52,9 @@ interface AttemptLogParts {
   readonly logger: Logger
 }
 
-const none: AttemptLog = { add: () => undefined, close: async () => undefined }
-
 /** Where the folder cannot be written, the log says so. */
 export function openAttemptLog(parts: AttemptLogParts): AttemptLog {
   const { clock, dataFolder, logger, megabytesMax } = parts
-  if (megabytesMax === 0) return none
   const folder = attemptsIn(dataFolder)
   const notes = new NoteLimit({ clock, everyMs: notedEveryMs, kindsMax: 1 })
   const onFault = (error: Error): void => {
@@ -66,8 +65,10 @@ export function openAttemptLog(parts: AttemptLogParts): AttemptLog {
   const file = new RollingFile({ folder, bytesMax: megabytesMax * megabyte, clock, onFault })
   return {
     add: (id, message, result) => {
+      if (megabytesMax === 0) return
       if (result.ok || wasMade(result)) file.write(JSON.stringify(attemptOf(id, message, result, clock)))
     },
+    erase: (isRemoved) => file.drop(isRemovedLine(isRemoved)),
     close: () => file.close(),
   }
 }

@@ -38,7 +38,7 @@ export interface DeadLetterBox {
    * Asks for the fate of each letter, those of a buyer in order. On a queue a buyer's later letters are not seen while one before
    * them is kept.
    */
-  visit(decide: (letter: DeadLetter) => Fate): AsyncGenerator<Visited, void>
+  visit(decide: (letter: DeadLetter) => Fate | Promise<Fate>): AsyncGenerator<Visited, void>
 }
 
 function letterOf(
@@ -90,7 +90,7 @@ export function queueBox(queue: Queue): DeadLetterBox {
           for (const one of page) held.add(one)
           for (const one of page) {
             const letter = letterOf(one.message, one.atMs, one.reason ?? 'received too often')
-            const fate = decide(letter)
+            const fate = await decide(letter)
             const result = fate === 'keep' ? ({ became: 'kept' } as const) : await settle(one, fate)
             if (result.became === 'dropped' || result.became === 'requeued') held.delete(one)
             yield { letter, ...result }
@@ -166,7 +166,7 @@ export function fileBox(
       const failing = new Set<string>()
       for (const letter of await lettersIn(path)) {
         const { endpoint, recipient } = letter
-        const fate = decide(letter)
+        const fate = await decide(letter)
         if (fate === 'keep' || (fate === 'retry' && failing.has(recipient))) {
           yield { letter, became: 'kept' }
           continue

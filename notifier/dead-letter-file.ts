@@ -5,6 +5,8 @@
  * Source: docs/spec.md NOTE9.
  */
 import { appendFile, rename, stat } from 'node:fs/promises'
+import { dropLines } from '../runtime/drop-lines.ts'
+import { type EraseStep, isRemovedLine } from './erasure.ts'
 import type { OutgoingMessage } from './queue.ts'
 
 const fileBytesMax = 10_485_760
@@ -15,7 +17,11 @@ export type DeadLetterWriter = (message: OutgoingMessage, reason: string) => Pro
  * Appends a line for each message: `{at, reason, recipient, endpoint?, signers?, body}`, `at` in epoch ms, `body` the
  * CloudEvent as text. Rejects when the file cannot be written: the message has not ended then.
  */
-export function deadLetterFile(path: string, nowMs: () => number, bytesMax = fileBytesMax): DeadLetterWriter {
+export function deadLetterFile(
+  path: string,
+  nowMs: () => number,
+  bytesMax = fileBytesMax,
+): DeadLetterWriter & { readonly erase: EraseStep } {
   let last: Promise<void> = Promise.resolve()
   const append = async (text: string): Promise<void> => {
     const size = await stat(path).then(
@@ -25,12 +31,20 @@ export function deadLetterFile(path: string, nowMs: () => number, bytesMax = fil
     if (size > 0 && size + text.length > bytesMax) await rename(path, `${path}.1`)
     await appendFile(path, text, { mode: 0o600 })
   }
-  return (message, reason) => {
-    const { body, endpoint, groupId: recipient, signers } = message
-    const line = `${JSON.stringify({ at: nowMs(), reason, recipient, endpoint, signers, body })}\n`
-    // One after the other, so that two never rename at once.
-    const done = last.then(() => append(line))
+  /** One at a time, so that two never rename at once. */
+  const inOrder = (work: () => Promise<void>): Promise<void> => {
+    const done = last.then(work)
     last = done.catch(() => undefined)
     return done
   }
+  const write: DeadLetterWriter = (message, reason) => {
+    const { body, endpoint, groupId: recipient, signers } = message
+    const line = `${JSON.stringify({ at: nowMs(), reason, recipient, endpoint, signers, body })}\n`
+    return inOrder(() => append(line))
+  }
+  const erase: EraseStep = (isRemoved) =>
+    inOrder(async () => {
+      for (const file of [`${path}.1`, path]) await dropLines(file, isRemovedLine(isRemoved))
+    })
+  return Object.assign(write, { erase })
 }

@@ -10,6 +10,7 @@ import { type BackoffLimits, backoffMs } from '../runtime/backoff.ts'
 import { BoundedSet } from './bounded-set.ts'
 import type { Passage } from './gate.ts'
 import type { OutgoingMessage } from './queue.ts'
+import { type BuyerSource, currentEndpoint } from './recipients.ts'
 import type { Post, PostResult } from './webhook.ts'
 
 /** Ids remembered to drop repeats: more than a publisher or a queue can repeat. */
@@ -20,6 +21,13 @@ const failingMax = 10_000
 export const deferralsMax = 100
 /** Messages whose deferrals are counted; beyond, the oldest counts from zero again, or its deferrals as attempts. */
 const deferredMax = 10_000
+
+const buyersUnreadable: PostFault = {
+  ok: false,
+  failure: 'deferred',
+  detail: 'the state nodes could not be asked whether the buyer still exists',
+  retryAfterMs: 5_000,
+}
 
 export interface RetryPolicy extends BackoffLimits {
   /** Attempts in all, at least 1. */
@@ -50,6 +58,8 @@ export interface DeliveryOptions {
   ) => Promise<PostResult>
   /** Rejects when the dead letter cannot be written: the message has not ended then. */
   readonly deadLetter: (message: OutgoingMessage, reason: string) => Promise<void>
+  /** Without a source, a message goes to the address that it was published with. */
+  readonly buyers?: (() => BuyerSource | undefined) | undefined
   /** 0 to below 1. */
   readonly random: () => number
   /** `id`: of the event. */
@@ -106,14 +116,11 @@ export function createDelivery(options: DeliveryOptions): Delivery {
   ): Promise<Verdict> {
     const { body, endpoint, groupId, signers = [groupId] } = message
     if (endpoint === undefined) return settle(id, 'without_endpoint')
-    const post = {
-      endpoint,
-      id: eventId,
-      body,
-      signers,
-      ...(traceparent === undefined ? {} : { traceparent }),
-    }
+    const post = { endpoint, id: eventId, body, signers, ...(traceparent !== undefined && { traceparent }) }
     const result = await options.post(post, groupId, passage)
+    // If the buyer was removed during the post, its address must not be recorded again.
+    if (passage.isWanted !== undefined && !(await passage.isWanted()))
+      return settle(id, result.ok ? 'delivered' : 'without_endpoint')
     options.onAttempt(result, eventId, message)
     if (result.ok) {
       failing.delete(groupId)
@@ -149,12 +156,34 @@ export function createDelivery(options: DeliveryOptions): Delivery {
         return { settled: false, retryInMs: options.policy.baseMs, detail: 'already under way' }
       underway.add(id)
       try {
-        return await attempt(message, id, event, { stop, onSlow })
+        const current = await readdressed(message, options.buyers?.())
+        if (current === undefined) return await defer(message, id, buyersUnreadable)
+        return await attempt(current.message, id, event, { stop, onSlow, ...current.check })
       } finally {
         underway.delete(id)
       }
     },
   }
+}
+
+interface Readdressed {
+  readonly message: ReceivedMessage
+  readonly check?: Pick<Passage, 'isWanted'>
+}
+
+/** The message with its webhook's current address, or none if that was removed. `undefined`: the lookup failed. */
+async function readdressed(
+  message: ReceivedMessage,
+  buyers: BuyerSource | undefined,
+): Promise<Readdressed | undefined> {
+  const { endpoint: published, ...rest } = message
+  if (buyers === undefined || published === undefined) return { message }
+  const lookUp = (): Promise<string | undefined | null> =>
+    currentEndpoint(buyers, { recipient: message.groupId, signers: message.signers }).catch(() => null)
+  const endpoint = await lookUp()
+  if (endpoint === null) return undefined
+  if (endpoint === undefined) return { message: rest }
+  return { message: { ...rest, endpoint }, check: { isWanted: async () => (await lookUp()) !== undefined } }
 }
 
 type PostFault = Extract<PostResult, { ok: false }>

@@ -53,6 +53,8 @@ export interface Passage {
   readonly stop: AbortSignal
   /** Called at most once, when the post is slow or must wait. */
   readonly onSlow: () => void
+  /** Asked again before a post that had to wait. If false, the post is not sent and counts as `stopped`. */
+  readonly isWanted?: () => Promise<boolean>
 }
 
 /** A passage under way. */
@@ -197,6 +199,7 @@ export class Gate {
       if (lane.stop.aborted) return stopped
     }
     for (const party of parties) party.spend(overheadBytes + post.body.length)
+    if (lane.isSlow && lane.isWanted !== undefined && !(await lane.isWanted())) return stopped
     const sinceMs = this.#nowMs
     const cancel = clock.setTimer(slowAfterMs, () => this.#goSlow(lane))
     const result = await poster.post(post, lane.stop)
@@ -215,7 +218,7 @@ export class Gate {
       this.#options.addresses.resolve(host, (error, all) => (error === null ? resolve(all) : reject(error))),
     )
     const open = openAddresses(found, this.#options.privateAllowed)
-    if (open.length === 0) throw new AddressRefused(host)
+    if (open.length === 0) throw new AddressRefused()
     return open.slice(0, addressesTriedMax)
   }
 

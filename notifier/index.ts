@@ -16,13 +16,16 @@ import { HostAddresses } from './addresses.ts'
 import { type AttemptLog, openAttemptLog } from './attempt-log.ts'
 import type { NotifierConfig } from './config.ts'
 import { type Counters, notifierCounters } from './counters.ts'
+import { queueBox } from './dead-letter-box.ts'
 import { type DeadLetterWriter, deadLetterFile } from './dead-letter-file.ts'
 import { createDelivery, type Delivery } from './delivery.ts'
 import { DirectSink } from './direct-sink.ts'
+import { type EraseStep, Erasure, eraseLetters } from './erasure.ts'
 import { Gate } from './gate.ts'
 import { deadLettersIn, hasQueue, type QueueConfig } from './homes.ts'
 import { isPush, pushKeyOf, withPush } from './push.ts'
 import { QueueError } from './queue.ts'
+import type { BuyerSource } from './recipients.ts'
 import { loadWebhookKey, type WebhookKey, webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 import type { NotificationSink } from './sink.ts'
 import { timed, webhookPoster } from './webhook.ts'
@@ -31,7 +34,9 @@ export { type Attempt, attemptsOf } from './attempt-log.ts'
 export { type ByHand, openByHand, visitDeadLetters } from './by-hand.ts'
 export { type NotifierConfig, notifierConfig } from './config.ts'
 export type { DeadLetter, Fate, Visited } from './dead-letter-box.ts'
+export { Erasure, eraseLetters } from './erasure.ts'
 export { pushKeyOf } from './push.ts'
+export type { BuyerSource } from './recipients.ts'
 export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 
 const webhookSocketsMax = 2_048
@@ -45,6 +50,8 @@ export interface NotifierParts {
   readonly key?: WebhookKey
   /** The house is not new: a key that is made now takes the place of one that was lost. */
   readonly hadBuyers?: boolean
+  /** Tells which buyers and webhooks still exist. While there is no source, all are assumed to. */
+  readonly buyers?: () => BuyerSource | undefined
   readonly clock: Clock
   readonly logger: Logger
   readonly metrics: Metrics
@@ -61,6 +68,8 @@ export interface RunningNotifier {
   webhookSecretOf(signer: string): string
   /** The key that browsers subscribe with; `undefined` while push is off. */
   readonly pushKey: string | undefined
+  /** Erases removed buyers and webhooks from dead letters and attempts. Never rejects. */
+  eraseRemoved(): Promise<void>
   /** Waits at most `notifierStopGraceMs` for deliveries under way, then closes everything. Never rejects. */
   stop(): Promise<void>
 }
@@ -117,12 +126,15 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     : startDirect({ ...parts, key, gate, attempts })
   const { sink, queueUrl } = started
   parts.logger.info('notifier_started', { ...(queueUrl && { queueUrl }), privateAllowed })
+  const erasure = new Erasure({ ...parts, steps: [started.eraseLetters, attempts.erase] })
+  erasure.start()
   return {
     sink,
+    eraseRemoved: () => erasure.run(),
     pushKey: pushKeyOf(config, key),
     webhookSecretOf: (signer) => webhookSecretOf(key, signer),
     async stop() {
-      await started.stop()
+      await Promise.all([erasure.stop(), started.stop()])
       poster.close()
       await attempts.close()
     },
@@ -138,6 +150,7 @@ interface DeliveringParts extends NotifierParts {
 interface Started {
   readonly sink: NotificationSink
   readonly queueUrl?: string
+  readonly eraseLetters: EraseStep
   stop(): Promise<void>
 }
 
@@ -152,7 +165,7 @@ function startDirect(parts: DeliveringParts): Started {
     deliveriesMax: config.notifierPollers,
     onTaken: (messages) => counters.sent.add(messages),
   })
-  return { sink, stop: () => sink.stop(config.notifierStopGraceMs) }
+  return { sink, eraseLetters: deadLetter.erase, stop: () => sink.stop(config.notifierStopGraceMs) }
 }
 
 async function startOverQueue(config: QueueConfig, parts: DeliveringParts): Promise<Started> {
@@ -165,6 +178,7 @@ async function startOverQueue(config: QueueConfig, parts: DeliveringParts): Prom
   return {
     sink,
     queueUrl: queue.url,
+    eraseLetters: eraseLetters(queueBox(queue).visit),
     async stop() {
       await consumer.stop(config.notifierStopGraceMs)
       sink.close()
@@ -176,7 +190,7 @@ async function startOverQueue(config: QueueConfig, parts: DeliveringParts): Prom
 function deliveryTo(
   deadLetter: DeadLetterWriter,
   counters: Counters,
-  { attempts, config, key, gate, clock, logger, random, traces = passingTraces }: DeliveringParts,
+  { attempts, buyers, config, key, gate, clock, logger, random, traces = passingTraces }: DeliveringParts,
 ): Delivery {
   const notes = new NoteLimit({ clock, everyMs: 10_000, kindsMax: addressFailures.size })
   return createDelivery({
@@ -201,6 +215,7 @@ function deliveryTo(
       return result
     },
     deadLetter,
+    buyers,
     random,
     onAttempt(result, id, message) {
       counters.attempts.add(1, { result: result.ok ? 'ok' : result.failure })

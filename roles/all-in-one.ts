@@ -16,6 +16,7 @@ import { type OrderDesk, type RunningServer, serverSection, startServer } from '
 import { openSingleNode } from '../state-cluster/index.ts'
 import { startOrders } from './after-sale.ts'
 import { afterSaleSection } from './after-sale-settings.ts'
+import { buyersIn } from './buyer-source.ts'
 import { FollowedOrders } from './followed-orders.ts'
 import { houseLogs } from './house-logs.ts'
 import { rareEvents } from './rare-events.ts'
@@ -99,6 +100,7 @@ async function startHouse(
         config: config.notifier,
         dataFolder: dataDir,
         hadBuyers,
+        buyers: () => buyersIn(cluster),
         clock,
         logger: logger.child({ role: 'notifier' }),
         metrics,
@@ -124,6 +126,7 @@ async function startHouse(
         webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
         notifications: {
           pushKey: notifier.pushKey,
+          eraseRemoved: () => notifier.eraseRemoved(),
           visitDeadLetters: visitDeadLetters({ config: config.notifier, dataFolder: dataDir, clock }),
         },
         webDir,

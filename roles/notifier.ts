@@ -12,10 +12,19 @@ import { ConfigError, configSection } from '../runtime/config.ts'
 import { loggedTraces } from '../runtime/logged-traces.ts'
 import { startServices } from '../runtime/services.ts'
 import { serverSection } from '../server/index.ts'
+import { linkBuyers } from './buyer-source.ts'
 import { followSecrets, keysService } from './cluster-keys.ts'
 import { openHealth } from './health.ts'
 import { defineRole } from './role.ts'
-import { deadlines, folderSection, healthTokensOf, roleSection, secretSection } from './settings.ts'
+import {
+  deadlines,
+  folderSection,
+  healthTokensOf,
+  roleSection,
+  secretSection,
+  stateNodesSection,
+  tlsSection,
+} from './settings.ts'
 import { tracesSection, tracesService } from './traces.ts'
 
 const tokensSection = configSection('tokens', {
@@ -34,6 +43,8 @@ export const notifierRole = defineRole({
     notifier: notifierConfig,
     traces: tracesSection,
     secret: secretSection,
+    link: stateNodesSection,
+    tls: tlsSection,
   },
   logLevel: 'info',
   async start({ config, clock, logger, logs, metrics }) {
@@ -61,6 +72,12 @@ export const notifierRole = defineRole({
         stop: async (health) => health?.close(),
       })
       const traces = await start(tracesService(config.traces, 'notifier', { clock, logger, metrics }))
+      const link = await start({
+        ...deadlines,
+        name: 'link',
+        start: () => linkBuyers({ config, clock, logger }),
+        stop: (link) => link.close(),
+      })
       await start({
         ...deadlines,
         name: 'notifier',
@@ -70,6 +87,7 @@ export const notifierRole = defineRole({
             config: config.notifier,
             dataFolder: config.folder.dataDir,
             ...(key === undefined ? {} : { key }),
+            buyers: link.current,
             clock,
             logger,
             metrics,

@@ -10,6 +10,8 @@
 import { randomBytes } from 'node:crypto'
 import { startHeartbeats } from '../monitor/index.ts'
 import {
+  Erasure,
+  eraseLetters,
   notifierConfig,
   openSink,
   pushKeyOf,
@@ -30,6 +32,7 @@ import { type TcpOptions, tcpDial } from '../wire/tcp.ts'
 import { systemTiming } from '../wire/timing.ts'
 import { openRemoteDesk } from './after-sale.ts'
 import { servicesSection } from './after-sale-settings.ts'
+import { buyersIn } from './buyer-source.ts'
 import { followClusterKeys, keysService } from './cluster-keys.ts'
 import { type Health, openHealth } from './health.ts'
 import { houseLogs } from './house-logs.ts'
@@ -200,6 +203,13 @@ function serverOptions(
   }: { cluster: ServerOptions['cluster']; sink: ServerOptions['sink']; traces: Traces },
 ): ServerOptions {
   const key = sharedWebhookKey(config.notifier, config.server.jwtSecret)
+  const visit = visitDeadLetters({ config: config.notifier, dataFolder: config.server.dataDir, clock })
+  const erasure = new Erasure({
+    buyers: () => buyersIn(cluster),
+    steps: [eraseLetters(visit)],
+    clock,
+    logger,
+  })
   return {
     config: config.server,
     cluster,
@@ -213,11 +223,8 @@ function serverOptions(
       sink,
       notifications: {
         pushKey: pushKeyOf(config.notifier, key),
-        visitDeadLetters: visitDeadLetters({
-          config: config.notifier,
-          dataFolder: config.server.dataDir,
-          clock,
-        }),
+        visitDeadLetters: visit,
+        eraseRemoved: () => erasure.run(),
       },
     }),
     ...(key === undefined ? {} : { webhookSecretOf: (buyerId) => webhookSecretOf(key, buyerId) }),

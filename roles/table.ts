@@ -146,7 +146,7 @@ const monitor: RoleEntry = {
 
 const notifier: RoleEntry = {
   description: 'post notifications from the queue SQS_QUEUE_URL to webhooks',
-  options: [data, json],
+  options: [data, json, stateNodes],
   load: async () => (await import('./notifier.ts')).notifierRole,
 }
 

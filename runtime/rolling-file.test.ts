@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { gzipSync } from 'node:zlib'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { type Clock, systemClock } from './clock.ts'
 import { linesIn, RollingFile } from './rolling-file.ts'
@@ -24,6 +25,22 @@ async function linesOf(folder: string): Promise<readonly string[]> {
 }
 
 describe('files that roll', () => {
+  it('drop lines from compressed and current files, and keep those written meanwhile', async () => {
+    const folder = temporary()
+    writeFileSync(join(folder, 'lines-1-001.jsonl.gz'), gzipSync('ann 1\nbob 1\n'))
+    const onFault = vi.fn()
+    const file = new RollingFile({ folder, bytesMax: 100_000, clock: systemClock, onFault })
+    file.write('ann 2')
+    file.write('bob 2')
+    const dropped = file.drop((line) => line.startsWith('ann'))
+    file.write('bob 3')
+    await dropped
+    file.write('bob 4')
+    await file.close()
+    expect(await linesOf(folder)).toEqual(['bob 1', 'bob 2', 'bob 3', 'bob 4'])
+    expect(onFault).not.toHaveBeenCalled()
+  })
+
   it('NOTE27 keep the newest lines in order, within their bound, also after another start', async () => {
     const folder = join(temporary(), 'lines')
     const faults: Error[] = []

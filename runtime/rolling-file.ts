@@ -12,6 +12,7 @@ import { createInterface } from 'node:readline'
 import { createGunzip } from 'node:zlib'
 import { createStream, type RotatingFileStream } from 'rotating-file-stream'
 import type { CancelTimer, Clock } from './clock.ts'
+import { dropLines, type LineFilter } from './drop-lines.ts'
 
 /** The newest file is this part of all at most. */
 const newestPart = 1 / 16
@@ -45,6 +46,8 @@ export class RollingFile {
   #retryAtMs = 0
   #gathered: string[] = []
   #cancel: CancelTimer | undefined
+  /** The newest file is being rewritten, so new lines wait in memory. */
+  #isPaused = false
 
   constructor(options: RollingFileOptions) {
     this.#options = options
@@ -54,6 +57,31 @@ export class RollingFile {
   write(line: string): void {
     this.#gathered.push(`${line}\n`)
     this.#cancel ??= this.#options.clock.setTimer(gatherMs, () => this.#flush())
+  }
+
+  /** Removes the matching lines from all files. Calls must not overlap each other or `close`. */
+  async drop(shouldDrop: LineFilter): Promise<void> {
+    const { folder } = this.#options
+    const closed = this.close()
+    this.#isPaused = true
+    let paths: string[]
+    try {
+      await closed
+      this.#stream = undefined
+      paths = await filesIn(folder)
+      await dropLines(paths.pop() as string, shouldDrop)
+    } finally {
+      this.#isPaused = false
+      this.#flush()
+    }
+    // One damaged file must not protect the lines of the others.
+    const errors: unknown[] = []
+    for (const path of paths)
+      await dropLines(path, shouldDrop).catch((error: NodeJS.ErrnoException) => {
+        if (error.code?.startsWith?.('Z_') !== true) throw error
+        errors.push(error)
+      })
+    if (errors.length > 0) throw errors[0]
   }
 
   /** Resolves when all lines are written, or cannot be. */
@@ -74,6 +102,7 @@ export class RollingFile {
 
   #flush(): void {
     this.#cancel = undefined
+    if (this.#isPaused) return
     const text = this.#gathered.join('')
     this.#gathered = []
     if (text === '') return

@@ -134,7 +134,9 @@ export class TestCluster {
     }
     await Promise.all(this.servers.map((server) => server.start()))
     if (hasNotifier) {
-      this.notifier = await this.#station('notifier', ['notifier'], { env: queueEnv, hasHealth: true })
+      // A variable rather than --state, which the notifiers of older releases do not have.
+      const env = { ...queueEnv, MARTILLO_STATE_NODES: this.stateNodes }
+      this.notifier = await this.#station('notifier', ['notifier'], { env, hasHealth: true })
       await this.notifier.start()
     }
     await until('all servers are ready', async () => {

@@ -190,6 +190,12 @@ export class Tokens {
     return this.#keyOf.get(identity) === this.#keys[0]
   }
 
+  /** Repeats an earlier successful check, for a request that has waited since. */
+  recheck(check: TokenCheck): TokenCheck {
+    const end = check.ok ? this.#endOf(check.identity) : undefined
+    return end === undefined ? check : refused(end)
+  }
+
   /** Whether an identity that was verified counts no more: its token has expired, or was revoked. */
   isOver(identity: Identity): boolean {
     return this.#endOf(identity) !== undefined
@@ -211,10 +217,14 @@ export class Tokens {
     return revokedMs > 0 && issuedAtMs <= revokedMs ? 'the token was revoked' : undefined
   }
 
-  /** Signs a token of the house. */
-  async issue(subject: SubjectId, granted: readonly Role[], ttlSeconds: number): Promise<IssuedToken> {
-    const nowMs = this.#options.clock.nowMs()
-    const nowSeconds = Math.floor(nowMs / 1000)
+  /** Signs a token that is valid for `ttlSeconds` from now. A revocation at or after `issuedAtMs` ends it. */
+  async issue(
+    subject: SubjectId,
+    granted: readonly Role[],
+    ttlSeconds: number,
+    issuedAtMs = this.#options.clock.nowMs(),
+  ): Promise<IssuedToken> {
+    const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000)
     const expiresAtSeconds = nowSeconds + ttlSeconds
     const token = await new SignJWT({ roles: [...granted] })
       .setProtectedHeader({ alg: 'HS256', typ: 'JWT' })
@@ -222,7 +232,7 @@ export class Tokens {
       .setSubject(subject)
       .setAudience(this.#options.audience)
       // With its milliseconds, so that a token issued just after a revocation is distinguished from one before.
-      .setIssuedAt(nowMs / 1000)
+      .setIssuedAt(issuedAtMs / 1000)
       .setExpirationTime(expiresAtSeconds)
       .sign(await (this.#keys[0] as HouseKey).imported)
     return { token, expiresAtMs: expiresAtSeconds * 1000 }

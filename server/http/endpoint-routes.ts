@@ -13,10 +13,12 @@ import { hasRole } from '../access/auth.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose } from './call-parts.ts'
+import type { Notifications } from './notification-routes.ts'
 import type { Call, Handlers } from './route.ts'
 
 interface EndpointContext {
   readonly cluster: Cluster
+  readonly notifications: Notifications | undefined
   readonly webhookSecretOf?: (signer: string) => string
 }
 
@@ -35,6 +37,7 @@ export function endpointHandlers(context: EndpointContext) {
     removeEndpoint: (call) =>
       withBuyer(call, async ({ id }) => {
         const reply = await decide(context, { type: 'remove_endpoint', buyerId: id, endpointId: idOf(call) })
+        await context.notifications?.eraseRemoved?.()
         return reply ?? { status: 204, headers: {}, body: '' }
       }),
   } satisfies Partial<Handlers>

@@ -219,7 +219,9 @@ export class Http {
     return this.#checked(request, match, body, token)
   }
 
-  #checked(request: HttpRequest, match: Match, body: Content, check: TokenCheck): Outcome {
+  #checked(request: HttpRequest, match: Match, body: Content, verified: TokenCheck): Outcome {
+    // The token may have been revoked while the body was arriving.
+    const check = this.#context.tokens.recheck(verified)
     if (check.ok) return this.#admit(request, match, body, check.identity)
     const { clock, admission } = this.#context
     const waitMs = admission.request(undefined, admission.addressOf(request), clock.monotonicMs())

@@ -16,6 +16,8 @@ type Letter = Omit<DeadLettersBody['letters'][number], 'at'> & { readonly atMs: 
 /** What the notifier of the house offers to a server. */
 export interface Notifications {
   readonly pushKey: string | undefined
+  /** Erases the dead letters and delivery attempts of removed buyers and webhooks. Never rejects. */
+  eraseRemoved?(): Promise<void>
   visitDeadLetters(decide: (letter: Letter) => 'keep' | 'drop' | 'retry'): AsyncIterable<{
     readonly letter: Letter
     readonly became: DeadLetterSettledBody['outcome'] | 'kept'

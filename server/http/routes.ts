@@ -7,13 +7,7 @@
  */
 
 import { showsRanks } from '../../protocol/formats.ts'
-import type {
-  BidsBody,
-  BuyerRegisteredBody,
-  StreamBody,
-  TokenIssuedBody,
-  TokensRevokedBody,
-} from '../../protocol/http-answers.ts'
+import type { BidsBody, StreamBody } from '../../protocol/http-answers.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
@@ -35,19 +29,19 @@ import type {
 } from '../../state-cluster/index.ts'
 import { reads, termsFault } from '../../state-cluster/index.ts'
 import type { Admission } from '../access/admission.ts'
-import { hasRole, type Identity, type Tokens } from '../access/auth.ts'
-import { isOutside, outsideSubject } from '../access/outside.ts'
+import { hasRole, type Tokens } from '../access/auth.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Backlog } from '../backlog.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import type { ServerConfig } from '../config.ts'
-import { auctionIdOf, buyerIdOf, strangerOf } from '../derived-ids.ts'
+import { auctionIdOf } from '../derived-ids.ts'
 import { bidEntry, isSealedBid, streamEventBody, unitsOf, wireStanding, wireView } from '../frames.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale-routes.ts'
-import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from './answers.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { listAuctions, listOwnBids } from './auction-lists.ts'
 import { blockHandlers } from './block-routes.ts'
+import { buyerHandlers } from './buyer-routes.ts'
 import {
   identityOf,
   invalid,
@@ -70,6 +64,7 @@ import { type Call, type Handlers, type Outcome, type Route, routesOf } from './
 import { saleHandlers } from './sale-routes.ts'
 import { signInHandlers } from './sign-in-routes.ts'
 import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
+import { tokenHandlers } from './token-routes.ts'
 
 export interface RouteContext extends ReportContext {
   readonly config: ServerConfig
@@ -99,6 +94,8 @@ export interface RouteContext extends ReportContext {
 export function routes(context: RouteContext): readonly Route[] {
   return routesOf({
     ...processHandlers(context),
+    ...buyerHandlers(context),
+    ...tokenHandlers(context),
     ...houseHandlers(context),
     ...auctionHandlers(context),
     ...bidHandlers(context),
@@ -137,16 +134,9 @@ function processHandlers({ admission, cluster, isDraining, registry }: RouteCont
   } satisfies Partial<Handlers>
 }
 
-/** Buyers, tokens, settings, and what happened. */
-function houseHandlers(context: RouteContext) {
-  const { cluster } = context
+/** Settings and streams. */
+function houseHandlers({ cluster }: RouteContext) {
   return {
-    registerBuyer: (call, body) => registerBuyer(context, call, body),
-    removeBuyer: (call) => removeBuyer(context, call),
-    issueToken: (call, body) => issueToken(context, call, body),
-    renewToken: (call) => renewToken(context, call),
-    revokeTokens: (call, body) => revokeTokens(context, call, body),
-
     showHouse: () => showHouse(cluster),
     configureHouse: (call, body) =>
       configureHouse(cluster, body, {
@@ -261,142 +251,6 @@ function auctionHandlers(context: RouteContext) {
   } satisfies Partial<Handlers>
 }
 
-const keyUsed =
-  'this Idempotency-Key made another buyer, or this one too long ago to be answered again: register with a new key'
-
-/** A client without a token, or an operator, registers a new buyer; a bidder's token renews its own entry. */
-async function registerBuyer(
-  context: RouteContext,
-  call: Call,
-  body: HttpBodyOf<'registerBuyer'>,
-): Promise<HttpAnswer> {
-  const { config, cluster, clock, tokens, admission, metrics } = context
-  const { identity, requestId, address } = call
-  const isOperator = hasRole(identity, 'operator')
-  if (!config.registrationOpen && !isOperator) return problemAnswer('registration_closed')
-  const waitMs = admission.registration(identity, address, clock.monotonicMs())
-  if (waitMs > 0) {
-    metrics.rateLimited.add(1, { what: 'registration' })
-    return rateAnswer(waitMs)
-  }
-  const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
-  const isOwn = hasRole(identity, 'bidder') && !isOperator
-  const interests = body.interests.toSorted(byCodeUnit)
-  const content = JSON.stringify([body.name, interests, body.endpoint])
-  const buyerId = isOwn ? subject : buyerIdOf(subject, requestId, content)
-  const reply = await propose(cluster, cluster.groups[0] ?? 0, {
-    type: 'register_buyer',
-    subject,
-    ...requestOf(call),
-    buyerId,
-    serverId: config.serverId as ServerId,
-    ...body,
-    interests,
-    ...(isOperator ? { mayUseReserve: true as const } : {}),
-  })
-  if (!reply.ok) return rejectionAnswer(reply, { details: { duplicate_request_differs: keyUsed } })
-  const { token } = await tokens.issue(buyerId, ['bidder'], ttlOf(context, identity))
-  const { webhookSecretOf } = context
-  const answer: BuyerRegisteredBody = {
-    id: buyerId,
-    ...body,
-    token,
-    ...(body.endpoint === undefined || webhookSecretOf === undefined
-      ? {}
-      : { webhookSecret: webhookSecretOf(buyerId) }),
-  }
-  return jsonAnswer(201, answer)
-}
-
-/** Forgets a buyer; the answer is the same where there is none. Its bids, and its tokens, stay. */
-async function removeBuyer({ cluster }: RouteContext, call: Call): Promise<HttpAnswer> {
-  const identity = identityOf(call)
-  const id = call.params['id'] as SubjectId
-  if (!hasRole(identity, 'operator') && identity.subject !== id)
-    return problemAnswer('role_missing', { detail: 'a buyer is removed by itself or by an operator' })
-  if (isId(id)) {
-    const [groupId] = cluster.groups
-    assert(groupId !== undefined, 'a cluster has a group')
-    const reply = await cluster.propose(groupId, { type: 'remove_buyer', buyerId: id })
-    if (!reply.ok) return problemAnswer(reply.code)
-    if (identity.subject !== id) {
-      const by = { actor: identity.subject, role: 'operator', request: call.requestId } as const
-      await cluster.propose(groupId, { type: 'note_act', act: 'remove_buyer', object: id, ...by })
-    }
-  }
-  return { status: 204, headers: {}, body: '' }
-}
-
-/** How long the token of a registered buyer lives: no longer than the one that an outside authority gave. */
-function ttlOf({ config, clock }: RouteContext, identity: Identity | undefined): number {
-  if (identity === undefined || !isOutside(identity.subject)) return config.tokenTtlSeconds
-  const leftSeconds = Math.floor((identity.expiresAtMs - clock.nowMs()) / 1000)
-  // Negative within the tolerance of clocks: with any more, registering again and again would renew it for ever.
-  return Math.min(config.tokenTtlSeconds, leftSeconds)
-}
-
-async function issueToken(
-  { cluster, tokens, config }: RouteContext,
-  call: Call,
-  body: HttpBodyOf<'issueToken'>,
-): Promise<HttpAnswer> {
-  const { subject, roles } = body
-  if (isOutside(subject)) return invalid('subject is one of an outside authority, which issues its tokens')
-  const { subject: actor, ...by } = senderOf(call, body.reason)
-  // Before the token is given out: none is in use that the house does not know of.
-  await propose(cluster, cluster.groups[0] ?? 0, {
-    type: 'note_act',
-    act: 'issue_token',
-    object: subject,
-    actor,
-    role: 'operator',
-    ...by,
-  })
-  const { token, expiresAtMs } = await tokens.issue(subject, roles, body.ttlSeconds ?? config.tokenTtlSeconds)
-  const answer: TokenIssuedBody = { token, subject, roles, expiresAt: expiresAtMs }
-  return jsonAnswer(201, answer)
-}
-
-/** A new token of the same life, for the same subject and roles; an outside authority renews its own. */
-async function renewToken({ tokens, config }: RouteContext, call: Call): Promise<HttpAnswer> {
-  const { subject, roles, issuedAtMs, expiresAtMs, isOwn } = identityOf(call)
-  if (!isOwn || isOutside(subject))
-    return problemAnswer('role_missing', { detail: 'the authority that issued this token renews it' })
-  const lifeSeconds = Math.max(1, Math.floor((expiresAtMs - issuedAtMs) / 1000))
-  const ttlSeconds = roles.includes('operator') ? lifeSeconds : Math.min(lifeSeconds, config.tokenTtlSeconds)
-  const { token, expiresAtMs: until } = await tokens.issue(subject, roles, ttlSeconds)
-  const answer: TokenIssuedBody = { token, subject, roles, expiresAt: until }
-  return jsonAnswer(201, answer)
-}
-
-/** Answers when this server refuses them; the others do within a second. */
-async function revokeTokens(
-  { cluster, revoked }: RouteContext,
-  call: Call,
-  body: HttpBodyOf<'revokeTokens'>,
-): Promise<HttpAnswer> {
-  const { issuedUntil } = body
-  const outside = body.outsideSubject === undefined ? undefined : outsideSubject(body.outsideSubject)
-  if (body.outsideSubject !== undefined && (outside === undefined || body.subject !== undefined))
-    return invalid('outsideSubject must be 1 to 255 printable characters, without a subject beside it')
-  const subject = outside ?? body.subject
-  const [groupId] = cluster.groups
-  assert(groupId !== undefined, 'a cluster has a group')
-  const reply = await cluster.propose(groupId, {
-    type: 'revoke_tokens',
-    ...(subject !== undefined && { subject }),
-    ...(issuedUntil !== undefined && { untilMs: issuedUntil }),
-    by: senderOf(call, body.reason),
-  })
-  if (!reply.ok) {
-    const detail = 'so many subjects have revoked tokens: revoke those of everybody up to a moment'
-    return problemAnswer(reply.code, { detail })
-  }
-  await revoked()
-  const answer: TokensRevokedBody = { ...(subject !== undefined && { subject }), revoked: true }
-  return jsonAnswer(200, answer)
-}
-
 /** `anyBid: false` is the same as none. */
 function softCloseOf({
   anyBid,
@@ -427,7 +281,7 @@ async function createAuction(
   } = body
   const terms: AuctionTerms = {
     ...rest,
-    tags: rest.tags.toSorted(byCodeUnit),
+    tags: rest.tags.toSorted(),
     format,
     currency,
     ...(increments === undefined
@@ -625,11 +479,6 @@ async function viewOf(cluster: Cluster, auctionId: AuctionId): Promise<AuctionVi
 function withAuction<Answer>(call: Call, use: (auctionId: AuctionId) => Answer): Answer | HttpAnswer {
   const id = call.params['id']
   return isId(id) ? use(id as AuctionId) : problemAnswer('auction_not_found')
-}
-
-/** The order of tags in the machine. */
-function byCodeUnit(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0
 }
 
 function missingAnswer({ code, message }: Missing): HttpAnswer {

@@ -9,6 +9,7 @@ import { randomBytes } from 'node:crypto'
 import { nameLengthMax } from '../../protocol/limits.ts'
 import type { Clock } from '../../runtime/clock.ts'
 import type { Logger } from '../../runtime/logger.ts'
+import type { Cluster } from '../../state-cluster/index.ts'
 import { type Admission, isLocal } from '../access/admission.ts'
 import { bearerToken, type Tokens } from '../access/auth.ts'
 import type { Provider } from '../access/oidc.ts'
@@ -16,6 +17,7 @@ import { outsideRoles, outsideSubject, roleMapping } from '../access/outside.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer, rateAnswer } from './answers.ts'
+import { awaitRevoked, isRevoked } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 
 const signInCodeMsMax = 600_000
@@ -25,6 +27,7 @@ interface SignInContext {
   readonly config: ServerConfig
   readonly admission: Admission
   readonly clock: Clock
+  readonly cluster: Cluster
   readonly logger: Logger
   readonly tokens: Tokens
 }
@@ -39,7 +42,7 @@ export function signInHandlers(context: SignInContext) {
   } satisfies Partial<Handlers>
 }
 
-function codeHandlers({ clock }: SignInContext) {
+function codeHandlers({ clock, tokens }: SignInContext) {
   const codes = new Map<string, { readonly token: string | undefined; readonly expiresAt: number }>()
   return {
     createSignInCode: ({ request }) => {
@@ -50,19 +53,24 @@ function codeHandlers({ clock }: SignInContext) {
       codes.set(code, { token: bearerToken(request.header('authorization')), expiresAt })
       return jsonAnswer(201, { code, expiresAt })
     },
-    redeemSignInCode: ({ request }, { code }) => {
+    redeemSignInCode: async ({ request }, { code }) => {
       const found = isLocal(request) ? codes.get(code) : undefined
       if (found === undefined || clock.nowMs() >= found.expiresAt)
         return problemAnswer('token_invalid', {
           detail: 'the code is used, expired, or from another machine: get a link with `martillo token`',
         })
       codes.delete(code)
+      const check = await tokens.verify(found.token ?? '')
+      if (!check.ok)
+        return problemAnswer('token_invalid', {
+          detail: `the link no longer works, because ${check.message}: get a new one with \`martillo token\``,
+        })
       return jsonAnswer(200, { token: found.token })
     },
   } satisfies Partial<Handlers>
 }
 
-function oidcHandlers({ admission, clock, config, logger, tokens }: SignInContext) {
+function oidcHandlers({ admission, clock, cluster, config, logger, tokens }: SignInContext) {
   let discovered: Promise<Provider> | undefined
 
   /** Only code and message are logged: the cause of such an error can hold tokens. */
@@ -98,8 +106,17 @@ function oidcHandlers({ admission, clock, config, logger, tokens }: SignInContex
           return problemAnswer('token_invalid', {
             detail: 'the provider did not confirm the sign-in: start again',
           })
+        const startedMs = clock.nowMs()
+        // `auth_time` is when the person last logged in at the provider. Not every provider reports it.
+        const { auth_time: loggedIn } = claims
+        const issuedAtMs = typeof loggedIn === 'number' ? loggedIn * 1000 : startedMs
+        if (isRevoked(await awaitRevoked(cluster), { subject, issuedAtMs }))
+          return problemAnswer('token_invalid', {
+            detail:
+              'access was revoked after your last login: sign out at the identity provider, then sign in again',
+          })
         const roles = outsideRoles(claims, config.tokenRolesClaim, roleMapping(config.tokenRoles))
-        const { token } = await tokens.issue(subject, roles, config.oidcSessionSeconds)
+        const { token } = await tokens.issue(subject, roles, config.oidcSessionSeconds, startedMs)
         logger.info('oidc_signed_in', { subject, roles })
         const { name } = claims
         return jsonAnswer(200, {

@@ -1,0 +1,134 @@
+/**
+ * HTTP handlers that register and remove buyers.
+ *
+ * A repeated registration returns a token, so its Idempotency-Key is a credential. Revoking or removing the buyer ends it.
+ */
+import type { BuyerRegisteredBody } from '../../protocol/http-answers.ts'
+import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
+import { isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import { type Cluster, type RevokedTokens, reads } from '../../state-cluster/index.ts'
+import type { Admission } from '../access/admission.ts'
+import { hasRole, type Identity, type Tokens } from '../access/auth.ts'
+import { isOutside } from '../access/outside.ts'
+import type { HttpAnswer } from '../carrier/socket.ts'
+import type { ServerConfig } from '../config.ts'
+import { buyerIdOf, strangerOf } from '../derived-ids.ts'
+import type { ServerMetrics } from '../metrics.ts'
+import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from './answers.ts'
+import { identityOf, propose, requestOf } from './call-parts.ts'
+import type { Notifications } from './notification-routes.ts'
+import { firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
+import type { Call, Handlers } from './route.ts'
+
+interface BuyerContext {
+  readonly admission: Admission
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly config: ServerConfig
+  readonly metrics: ServerMetrics
+  readonly notifications: Notifications | undefined
+  readonly tokens: Tokens
+  readonly webhookSecretOf?: (signer: string) => string
+}
+
+export function buyerHandlers(context: BuyerContext) {
+  return {
+    registerBuyer: (call, body) => registerBuyer(context, call, body),
+    removeBuyer: (call) => removeBuyer(context, call),
+  } satisfies Partial<Handlers>
+}
+
+const keyUsed =
+  'this Idempotency-Key registered a buyer with other details, or too long ago, or before all tokens were revoked: register with a new key'
+const keyRevoked =
+  'the buyer that this Idempotency-Key registered was revoked: ask the operator for a new token'
+const keyRemoved = 'the buyer that this Idempotency-Key registered was removed: register with a new key'
+
+const keyRefused = (detail: string): HttpAnswer => problemAnswer('duplicate_request_differs', { detail })
+
+/** An anonymous client or an operator registers a new buyer. A bidder's token updates its own entry. */
+async function registerBuyer(
+  context: BuyerContext,
+  call: Call,
+  body: HttpBodyOf<'registerBuyer'>,
+): Promise<HttpAnswer> {
+  const { config, cluster, clock, tokens, admission, metrics, webhookSecretOf } = context
+  const { identity, requestId, address } = call
+  const isOperator = hasRole(identity, 'operator')
+  if (!config.registrationOpen && !isOperator) return problemAnswer('registration_closed')
+  const waitMs = admission.registration(identity, address, clock.monotonicMs())
+  if (waitMs > 0) {
+    metrics.rateLimited.add(1, { what: 'registration' })
+    return rateAnswer(waitMs)
+  }
+  const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
+  const isOwn = hasRole(identity, 'bidder') && !isOperator
+  const interests = body.interests.toSorted()
+  const before = await readRevoked(cluster)
+  // After all tokens are revoked, an old key derives a different id, so it cannot reach the old buyer.
+  const generation = before.allUntilMs === 0 ? [] : [before.allUntilMs]
+  const content = JSON.stringify([body.name, interests, body.endpoint, ...generation])
+  const buyerId = isOwn ? subject : buyerIdOf(subject, requestId, content)
+  const refusalBy = (revoked: RevokedTokens): HttpAnswer | undefined => {
+    if (identity !== undefined && isRevoked(revoked, identity)) return revokedAnswer()
+    if (isOwn) return undefined
+    if (revoked.allUntilMs !== before.allUntilMs) return keyRefused(keyUsed)
+    return revoked.subjects.some(([one]) => one === buyerId) ? keyRefused(keyRevoked) : undefined
+  }
+  // Checked before the command too, so that a revoked key cannot store a removed buyer's details again.
+  const early = refusalBy(before)
+  if (early !== undefined) return early
+  const startedMs = clock.nowMs()
+  const reply = await propose(cluster, firstGroup(cluster), {
+    type: 'register_buyer',
+    subject,
+    ...requestOf(call),
+    buyerId,
+    serverId: config.serverId as ServerId,
+    ...body,
+    interests,
+    ...(isOperator ? { mayUseReserve: true as const } : {}),
+  })
+  if (!reply.ok) return rejectionAnswer(reply, { details: { duplicate_request_differs: keyUsed } })
+  const [after, buyer] = await Promise.all([readRevoked(cluster), cluster.read(reads.buyer, { buyerId })])
+  const refusal = refusalBy(after) ?? (buyer === undefined ? keyRefused(keyRemoved) : undefined)
+  if (refusal !== undefined) return refusal
+  const { token } = await tokens.issue(buyerId, ['bidder'], ttlOf(context, identity), startedMs)
+  const answer: BuyerRegisteredBody = {
+    id: buyerId,
+    ...body,
+    token,
+    ...(body.endpoint === undefined || webhookSecretOf === undefined
+      ? {}
+      : { webhookSecret: webhookSecretOf(buyerId) }),
+  }
+  return jsonAnswer(201, answer)
+}
+
+/** Erases a buyer's personal data. Bids and tokens stay. The response is the same if there is no such buyer. */
+async function removeBuyer({ cluster, notifications }: BuyerContext, call: Call): Promise<HttpAnswer> {
+  const identity = identityOf(call)
+  const id = call.params['id'] as SubjectId
+  if (!hasRole(identity, 'operator') && identity.subject !== id)
+    return problemAnswer('role_missing', { detail: 'a buyer is removed by itself or by an operator' })
+  if (isId(id)) {
+    const groupId = firstGroup(cluster)
+    const reply = await cluster.propose(groupId, { type: 'remove_buyer', buyerId: id })
+    if (!reply.ok) return problemAnswer(reply.code)
+    if (identity.subject !== id) {
+      const by = { actor: identity.subject, role: 'operator', request: call.requestId } as const
+      await cluster.propose(groupId, { type: 'note_act', act: 'remove_buyer', object: id, ...by })
+    }
+    await notifications?.eraseRemoved?.()
+  }
+  return { status: 204, headers: {}, body: '' }
+}
+
+/** How long the token of a registered buyer lives: no longer than the one that an outside authority gave. */
+function ttlOf({ config, clock }: BuyerContext, identity: Identity | undefined): number {
+  if (identity === undefined || !isOutside(identity.subject)) return config.tokenTtlSeconds
+  const leftSeconds = Math.floor((identity.expiresAtMs - clock.nowMs()) / 1000)
+  // Negative within the tolerance of clocks: with any more, registering again and again would renew it for ever.
+  return Math.min(config.tokenTtlSeconds, leftSeconds)
+}

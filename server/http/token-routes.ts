@@ -1,0 +1,95 @@
+/** HTTP handlers that issue, renew and revoke tokens. See revoked.ts for how they avoid racing with a revocation. */
+import type { TokenIssuedBody, TokensRevokedBody } from '../../protocol/http-answers.ts'
+import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
+import type { Clock } from '../../runtime/clock.ts'
+import type { Cluster } from '../../state-cluster/index.ts'
+import type { Tokens } from '../access/auth.ts'
+import { isOutside, outsideSubject } from '../access/outside.ts'
+import type { HttpAnswer } from '../carrier/socket.ts'
+import type { ServerConfig } from '../config.ts'
+import { jsonAnswer, problemAnswer } from './answers.ts'
+import { identityOf, invalid, propose, senderOf } from './call-parts.ts'
+import { awaitRevoked, firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
+import type { Call, Handlers } from './route.ts'
+
+interface TokenContext {
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly config: ServerConfig
+  readonly tokens: Tokens
+  /** Applies the latest revocations to this server. */
+  readonly revoked: () => Promise<void>
+}
+
+export function tokenHandlers(context: TokenContext) {
+  return {
+    issueToken: (call, body) => issueToken(context, call, body),
+    renewToken: (call) => renewToken(context, call),
+    revokeTokens: (call, body) => revokeTokens(context, call, body),
+  } satisfies Partial<Handlers>
+}
+
+async function issueToken(
+  { clock, cluster, tokens, config }: TokenContext,
+  call: Call,
+  body: HttpBodyOf<'issueToken'>,
+): Promise<HttpAnswer> {
+  const { subject, roles } = body
+  if (isOutside(subject)) return invalid('subject is one of an outside authority, which issues its tokens')
+  const { subject: actor, ...by } = senderOf(call, body.reason)
+  const startedMs = clock.nowMs()
+  // Before the token is given out: none is in use that the house does not know of.
+  await propose(cluster, firstGroup(cluster), {
+    type: 'note_act',
+    act: 'issue_token',
+    object: subject,
+    actor,
+    role: 'operator',
+    ...by,
+  })
+  if (isRevoked(await readRevoked(cluster), identityOf(call))) return revokedAnswer()
+  const ttlSeconds = body.ttlSeconds ?? config.tokenTtlSeconds
+  const { token, expiresAtMs } = await tokens.issue(subject, roles, ttlSeconds, startedMs)
+  const answer: TokenIssuedBody = { token, subject, roles, expiresAt: expiresAtMs }
+  return jsonAnswer(201, answer)
+}
+
+/** A new token of the same life, for the same subject and roles; an outside authority renews its own. */
+async function renewToken({ clock, cluster, tokens, config }: TokenContext, call: Call): Promise<HttpAnswer> {
+  const { subject, roles, issuedAtMs, expiresAtMs, isOwn } = identityOf(call)
+  if (!isOwn || isOutside(subject))
+    return problemAnswer('role_missing', { detail: 'the authority that issued this token renews it' })
+  const startedMs = clock.nowMs()
+  if (isRevoked(await awaitRevoked(cluster), { subject, issuedAtMs })) return revokedAnswer()
+  const lifeSeconds = Math.max(1, Math.floor((expiresAtMs - issuedAtMs) / 1000))
+  const ttlSeconds = roles.includes('operator') ? lifeSeconds : Math.min(lifeSeconds, config.tokenTtlSeconds)
+  const { token, expiresAtMs: until } = await tokens.issue(subject, roles, ttlSeconds, startedMs)
+  const answer: TokenIssuedBody = { token, subject, roles, expiresAt: until }
+  return jsonAnswer(201, answer)
+}
+
+/** Answers when this server refuses them; the others do within a second. */
+async function revokeTokens(
+  { cluster, revoked }: TokenContext,
+  call: Call,
+  body: HttpBodyOf<'revokeTokens'>,
+): Promise<HttpAnswer> {
+  const { issuedUntil } = body
+  const outside = body.outsideSubject === undefined ? undefined : outsideSubject(body.outsideSubject)
+  if (body.outsideSubject !== undefined && (outside === undefined || body.subject !== undefined))
+    return invalid('outsideSubject must be 1 to 255 printable characters, without a subject beside it')
+  const subject = outside ?? body.subject
+  const reply = await cluster.propose(firstGroup(cluster), {
+    type: 'revoke_tokens',
+    ...(subject !== undefined && { subject }),
+    ...(issuedUntil !== undefined && { untilMs: issuedUntil }),
+    by: senderOf(call, body.reason),
+  })
+  if (!reply.ok) {
+    const detail = 'so many subjects have revoked tokens: revoke those of everybody up to a moment'
+    return problemAnswer(reply.code, { detail })
+  }
+  await revoked()
+  const answer: TokensRevokedBody = { ...(subject !== undefined && { subject }), revoked: true }
+  return jsonAnswer(200, answer)
+}
