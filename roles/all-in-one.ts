@@ -174,6 +174,7 @@ function startState(
         onRare,
         onTraces,
         onProgress,
+        onMigrated: (facts) => logger.warn('data_migrated', { ...facts }),
         onClock: (event, facts) => logger.warn(event, facts),
         onFatal,
       }),

@@ -46,7 +46,8 @@ export interface Release {
 /** Text by path below dist/, in order of the paths. */
 export type Build = ReadonlyMap<string, string>
 
-type Part = 'build' | 'folder' | 'backup'
+/** The parts that begin with `start` are described in tests/kept-start.ts. */
+type Part = 'build' | 'folder' | 'backup' | `start-${'stopped' | 'killed' | 'backup' | 'answers'}`
 
 const partFile = (version: string, part: Part): string => join(releasesFolder, version, `${part}.br`)
 
@@ -171,9 +172,9 @@ export function packagesOf(build: Build): Readonly<Record<string, string>> {
 }
 
 /** What a state node has in its data folder, beside locks: a line of JSON with names and sizes, then the files. */
-export function packFolder(dataDir: string): Buffer {
+export function packFolder(dataDir: string, isKept = (name: string) => name.startsWith('state')): Buffer {
   const names = readdirSync(dataDir, { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.startsWith('state') && statSync(join(dataDir, name)).isFile())
+    .filter((name) => isKept(name) && statSync(join(dataDir, name)).isFile())
     .sort()
   const files = names.map((name) => readFileSync(join(dataDir, name)))
   const index = names.map((name, at) => [name, files[at]?.length])
@@ -182,12 +183,16 @@ export function packFolder(dataDir: string): Buffer {
 
 /** Puts the folder of a state node, as the release left it, into a data folder that is not there yet. */
 export function unpackFolder({ version }: Release, dataDir: string): void {
-  const bytes = readPart(version, 'folder')
+  unpackFiles(readPart(version, 'folder'), dataDir)
+}
+
+/** The reverse of `packFolder`. */
+export function unpackFiles(bytes: Buffer, dataDir: string): void {
   let at = bytes.indexOf(10) + 1
   for (const [name, size] of JSON.parse(bytes.toString('utf8', 0, at)) as [string, number][]) {
     const path = join(dataDir, name)
     mkdirSync(dirname(path), { recursive: true })
-    writeFileSync(path, bytes.subarray(at, at + size))
+    writeFileSync(path, bytes.subarray(at, at + size), { mode: 0o600 })
     at += size
   }
 }

@@ -8,9 +8,10 @@
  */
 
 import type { ServerId } from '../../protocol/ids.ts'
-import type { ApplyContext, OutboxFacts, Reply, StreamEvent } from './domain.ts'
+import type { ApplyContext, OutboxFacts, Reply, RequestedCommand, StreamEvent } from './domain.ts'
 import { domains } from './domains/registry.ts'
 import type { TracedEvent } from './events.ts'
+import { computeMigratedDigest } from './migrated-digest.ts'
 import type { Lanes } from './plain.ts'
 import { refuse } from './refuse.ts'
 import { idHash, type RequestRecord } from './request-memory.ts'
@@ -102,11 +103,18 @@ export class EntryContext implements ApplyContext {
   }
 
   /** The reply to a known request: its first one, or that its content is another. `idHashA`: of `idHash`. */
-  knownReply(request: Pick<RefusedRequest, 'subject' | 'requestId'>, idHashA: number, digest: Lanes) {
+  knownReply(
+    request: RequestedCommand | Pick<RefusedRequest, 'subject' | 'requestId'>,
+    idHashA: number,
+    digest: Lanes,
+  ) {
     const { requests, refusals } = this.state
     const known = requests.find(request, idHashA, this.atMs) ?? refusals.find(request, idHashA, this.atMs)
     if (known === undefined) return undefined
-    return hasContent(known, digest) ? known.reply : refuse('duplicate_request_differs')
+    if (hasContent(known, digest)) return known.reply
+    const migrated = 'type' in request ? computeMigratedDigest(request) : undefined
+    const isSame = migrated?.a === known.digestA && migrated.b === known.digestB
+    return isSame ? known.reply : refuse('duplicate_request_differs')
   }
 
   refuseRequest({ subject, requestId, digestA: a, digestB: b }: RefusedRequest): Reply {

@@ -34,6 +34,7 @@ import type { ClusterStatus } from '../cluster.ts'
 import type { LinkBackend, Member } from '../link/backend.ts'
 import { LinkService } from '../link/service/service.ts'
 import { entryVersion, knownFeatures } from '../machine/index.ts'
+import { migratingFolder } from '../migration/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
 import { PeerNetwork } from '../peers/peer-network.ts'
 import type { PeerStats, SnapshotSink } from '../peers/peer-transport.ts'
@@ -97,6 +98,7 @@ export interface NodePorts {
 }
 
 export type NodeNote =
+  | 'data_migrated'
   | 'peer_up'
   | 'peer_down'
   | 'peer_fault'
@@ -196,7 +198,12 @@ export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
       },
     })
   const host = await openHost(
-    { onClock: options.note, ...options, ...(ports && { timing: ports.timing, folder: ports.folder }) },
+    {
+      onClock: options.note,
+      folder: migratingFolder(options.dataDir, (facts) => options.note('data_migrated', { ...facts })),
+      ...options,
+      ...(ports && { timing: ports.timing, folder: ports.folder }),
+    },
     {
       birth: (timing) => birthOf(options, newIncarnation(timing.randomBytes)),
       ...(ports && { machine: ports.machine }),

@@ -8,9 +8,9 @@
 import type { GroupId } from '../../protocol/ids.ts'
 import { inTimeline, nameIdOf } from '../../wire/cluster-id.ts'
 import { groupsOf } from '../groups.ts'
+import { openMigrated } from '../migration/index.ts'
 import { EMPTY_BYTES, type Entry, newConfState } from '../raft/index.ts'
 import { readCheckpoint, writeOfConfState } from '../storage/checkpoint.ts'
-import { openData } from '../storage/data-folder.ts'
 import { lockFolder } from '../storage/folder-lock.ts'
 import { finishInstall } from '../storage/incoming-snapshot.ts'
 import { commitBeside, corrupt, decodeEntry, encodeEntry, entryRange } from '../storage/layout.ts'
@@ -43,7 +43,7 @@ export async function recoverFolder({ dataDir, clusterId, nowMs }: RecoverOption
   const lock = await lockFolder(dataDir, { nowMs })
   let store: Store | undefined
   try {
-    store = await openData(dataDir)
+    store = await openMigrated(dataDir, { leavesCluster: true })
     const meta = readMeta(store)
     if (meta === undefined) throw new StoreError('foreign_data', `${dataDir} holds nothing to recover`)
     if (nameIdOf(meta.clusterId) === clusterId) {

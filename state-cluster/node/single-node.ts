@@ -6,6 +6,7 @@
 import { randomBytes } from 'node:crypto'
 import { assert } from '../../runtime/assert.ts'
 import { type Cluster, ClusterError } from '../cluster.ts'
+import { type Migrated, migratingFolder } from '../migration/index.ts'
 import { newConfState } from '../raft/index.ts'
 import type { DiskParts } from '../storage/disk-parts.ts'
 import { newIncarnation } from '../storage/meta.ts'
@@ -15,6 +16,8 @@ import { type HostKind, type HostLoad, type HostOptions, type HostTransport, ope
 export interface SingleNodeOptions extends HostOptions {
   /** Of a new cluster, 1 to 1024; default 1. An existing one keeps the number that it was made with. */
   readonly groupCount?: number
+  /** Called when the data of an older version has been migrated. */
+  readonly onMigrated?: (facts: Migrated) => void
 }
 
 export interface SingleNode extends Cluster {
@@ -31,7 +34,8 @@ const nodeId = 1
  * `disk_full`, `disk_failed`, `corrupt`, `foreign_data`.
  */
 export async function openSingleNode(options: SingleNodeOptions): Promise<SingleNode> {
-  const host = await openHost(options, aloneIn(options))
+  const { dataDir, onMigrated, folder = migratingFolder(dataDir, onMigrated) } = options
+  const host = await openHost({ ...options, folder }, aloneIn(options))
   try {
     host.start(false)
     await host.whenLeading()

@@ -10,14 +10,24 @@
 
 import { existsSync, renameSync } from 'node:fs'
 import { join } from 'node:path'
+import type { GroupId } from '../../protocol/ids.ts'
 import { forgetMade, withWayOut } from './data-file.ts'
 import { DataStore, unfinished } from './data-store.ts'
 import { type FolderLock, lockFolder } from './folder-lock.ts'
 import { openJournal } from './journal.ts'
+import { hardStateKey } from './layout.ts'
 import { openLmdbStore } from './lmdb-store.ts'
 import { readMeta } from './meta.ts'
 import { signingKeyIn } from './signing-key.ts'
-import type { Store } from './store.ts'
+import { type Store, StoreError } from './store.ts'
+
+/** The folder was written by version 0.1.0. state-cluster/migration converts it. */
+export class UnmigratedError extends StoreError {
+  constructor(folder: string) {
+    const text = 'start it once with `martillo start` or `martillo state`, which migrates it'
+    super('foreign_data', `${folder} was written by version 0.1.0: ${text}`)
+  }
+}
 
 export interface DataFolder {
   /** Takes the folder for this process. Rejects with StoreError `folder_in_use`, `disk_read_only`, `disk_full`. */
@@ -65,10 +75,11 @@ export async function openData(dataDir: string): Promise<Store> {
   const folder = join(dataDir, 'state')
   const state = openLmdbStore(folder)
   try {
+    // Version 0.1.0 also called its format 2. It is the only format that has the Raft log in LMDB.
+    if (readMeta(state) !== undefined && state.get(hardStateKey(0 as GroupId)) !== undefined)
+      throw new UnmigratedError(folder)
     const log = await openJournal(join(folder, 'log'))
     try {
-      // An older layout is refused as that.
-      readMeta(state)
       const writes = unfinished(state, log)
       if (writes !== undefined) await log.commit(writes)
       return new DataStore(state, log)
