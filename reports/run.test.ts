@@ -160,3 +160,18 @@ test.each([
   const changed: typeof read = async (...args) => Object.assign(await read(...args), change)
   await expect(reproduce({ ...plan, joins: [] }, changed)).rejects.toMatchObject({ code })
 })
+
+test('REPORT2 a progress file has a version: one without it is resumed, and a newer one is refused and kept', async () => {
+  const runner = runnerOf({ ...houseOf([{}]), checkpoint: () => Promise.reject(new Error('killed')) })
+  await expect(runReport(plan, runner)).rejects.toThrow('killed')
+  const path = join(runner.folder, `${name}.progress`)
+  const { version, ...unversioned } = JSON.parse(readFileSync(path, 'utf8'))
+  expect(version).toBe(1)
+  // This house fails every read, so only a run that resumes can succeed.
+  const resuming = { ...runner, house: dyingAt(0) }
+  writeFileSync(path, '{"version":2}')
+  await expect(runReport(plan, resuming)).rejects.toThrow('has format 2, this version reads 1')
+  expect(readFileSync(path, 'utf8')).toBe('{"version":2}')
+  writeFileSync(path, JSON.stringify(unversioned))
+  expect((await runReport(plan, resuming)).manifest.rows).toBe(1)
+})

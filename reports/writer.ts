@@ -14,7 +14,12 @@ import { type Digest, digestOf, type Head, headSchema, type Manifest } from './m
 import { ReportError } from './report.ts'
 import { chunksOf, columnsOfJob, firstMark, type Job, type Mark, markSchema, type ReadPage } from './rows.ts'
 
+/** The layout of a progress file. A new layout takes the next number. */
+const progressVersion = 1
+
 const progressSchema = z.object({
+  /** Absent in files of release 0.3.0, which have layout 1. */
+  version: z.literal(progressVersion).default(progressVersion),
   /** Hash of the job. */
   job: z.string(),
   upload: z.string(),
@@ -60,8 +65,9 @@ export async function writeReport(job: Job, writing: Writing): Promise<Manifest>
     sources: job.joins.map(({ snapshot, source }) => ({ name: source.name, ...(snapshot && { snapshot }) })),
   }
   const jobHash = sha256Of(JSON.stringify([described, columnsOfJob(job), job.format.batchRows]))
-  let progress = parsed(progressSchema, readText(progressPath))
-  if (progress?.job !== jobHash) progress = { job: jobHash, upload: '', parts: [], notes: [], heads: [] }
+  let progress = readProgress(progressPath)
+  if (progress?.job !== jobHash)
+    progress = { version: progressVersion, job: jobHash, upload: '', parts: [], notes: [], heads: [] }
   // An earlier run may have ended between the complete file and its manifest.
   let digest = progress.rows === undefined ? undefined : await readBack(progress, destination)
   if (digest === undefined) {
@@ -83,6 +89,18 @@ export async function writeReport(job: Job, writing: Writing): Promise<Manifest>
   await destination.writeManifest(`${JSON.stringify(manifest, undefined, 2)}\n`)
   rmSync(progressPath, { force: true })
   return manifest
+}
+
+/** `undefined` if the file is missing or damaged. Throws ReportError if a newer version wrote it. */
+function readProgress(path: string): Progress | undefined {
+  const text = readText(path)
+  const version = parsed(z.object({ version: z.int() }), text)?.version ?? progressVersion
+  if (version <= progressVersion) return parsed(progressSchema, text)
+  const advice = 'finish the report with the version that started it, or remove the file to start over'
+  throw new ReportError(
+    'storage',
+    `${path} has format ${version}, this version reads ${progressVersion}: ${advice}`,
+  )
 }
 
 /** The digest of the stored file, if it consists of exactly the parts that were written. */
