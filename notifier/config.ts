@@ -55,8 +55,8 @@ export const notifierConfig = configSection(
       doc: 'Longest wait between two attempts.',
     },
     webhookPrivateAddresses: {
-      is: choice(['refuse', 'allow']).default('refuse'),
-      doc: 'Whether webhooks may be on loopback and private networks, as a receiver on the same machine is.',
+      is: choice(['refuse', 'allow', 'auto']).default('refuse'),
+      doc: 'Whether webhooks may be on loopback and private networks, as a receiver on the same machine is. auto, the default of 0.1.0, now means refuse.',
     },
     webhookChallenge: {
       is: choice(['answer', 'repeat']).default('answer'),

@@ -184,18 +184,21 @@ describe('the house on one machine', () => {
     expect(await Promise.all(slow)).toEqual(Array(40).fill('stopped'))
   })
 
-  it('NOTE13 a refused address is in the log, with the setting that allows it', async () => {
-    const receiver = await receiving()
-    const lines: unknown[] = []
-    const house = await starting({ webhookPrivateAddresses: 'refuse' }, folder(), (...line) =>
-      lines.push(line),
-    )
-    await house.sink.publish([bidNotification(1, 'ana', receiver.endpoint('ana'))])
-    expect(JSON.stringify(lines)).toContain('MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow')
-    expect(readFileSync(join(house.dataFolder, 'dead-letters.jsonl'), 'utf8')).toContain(
-      'MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow',
-    )
-  })
+  it.each(['refuse', 'auto'] as const)(
+    'NOTE13 with %s, a private address is refused, and the log names the setting',
+    async (value) => {
+      const receiver = await receiving()
+      const lines: unknown[] = []
+      const house = await starting({ webhookPrivateAddresses: value }, folder(), (...line) =>
+        lines.push(line),
+      )
+      await house.sink.publish([bidNotification(1, 'ana', receiver.endpoint('ana'))])
+      expect(JSON.stringify(lines)).toContain('MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow')
+      expect(readFileSync(join(house.dataFolder, 'dead-letters.jsonl'), 'utf8')).toContain(
+        'MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow',
+      )
+    },
+  )
 
   it('NOTE11 published again, delivered once', async () => {
     const receiver = await receiving()

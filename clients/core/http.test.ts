@@ -1,6 +1,6 @@
 /** The typed HTTP client against answers in memory. */
 import { describe, expect, it } from 'vitest'
-import type { AuctionId } from '../../protocol/ids.ts'
+import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../runtime/clock.ts'
 import { ProblemError } from './errors.ts'
 import { HouseHttp } from './http.ts'
@@ -83,6 +83,16 @@ describe('HouseHttp', () => {
       'POST /auctions/a%3A1/extend {"byMs":5000}',
     ])
     expect(calls[0]?.headers).not.toHaveProperty('idempotency-key')
+  })
+
+  it('takes the arguments of manage and extend as version 0.1.0 did', async () => {
+    const { http, calls } = house({ status: 200, body: {} }, { status: 200, body: {} })
+    await http.manage('a' as AuctionId, 'pause', 'first' as RequestId)
+    await http.extend('a' as AuctionId, 5000, 'second' as RequestId)
+    expect(calls.map(({ body, headers }) => [body, headers['idempotency-key']])).toEqual([
+      ['{}', 'first'],
+      ['{"byMs":5000}', 'second'],
+    ])
   })
 
   it('CLIENT14 throws problems as they are', async () => {

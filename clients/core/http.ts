@@ -372,15 +372,22 @@ export class HouseHttp {
   manage(
     auctionId: AuctionId,
     action: AuctionAction,
-    terms: HttpRequestOf<'manageAuction'> = {},
+    terms: HttpRequestOf<'manageAuction'> | RequestId = {},
     key?: RequestId,
   ): Promise<AuctionView> {
+    // Version 0.1.0 took the key as the third argument.
+    if (typeof terms === 'string') return this.manage(auctionId, action, {}, terms)
     return this.#make(`/auctions/${encodeURIComponent(auctionId)}/${action}`, terms, key)
   }
 
-  /** Gives more time to a deadline that `expect` names, so that it is given once. */
-  extend(auctionId: AuctionId, terms: HttpRequestOf<'extendAuction'>, key?: RequestId): Promise<AuctionView> {
-    return this.#make(`/auctions/${encodeURIComponent(auctionId)}/extend`, terms, key)
+  /** Gives more time to a deadline that `expect` names, so that it is given once. A number is `byMs` alone. */
+  extend(
+    auctionId: AuctionId,
+    terms: HttpRequestOf<'extendAuction'> | number,
+    key?: RequestId,
+  ): Promise<AuctionView> {
+    const body = typeof terms === 'number' ? { byMs: terms } : terms
+    return this.#make(`/auctions/${encodeURIComponent(auctionId)}/extend`, body, key)
   }
 
   markets(): Promise<MarketsBody> {
