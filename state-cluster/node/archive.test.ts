@@ -2,6 +2,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
 import type { GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
+import { type Clock, systemClock } from '../../runtime/clock.ts'
 import {
   type Cluster,
   type Command,
@@ -40,9 +41,9 @@ async function answersOf(house: Pick<Cluster, 'read'>): Promise<unknown> {
 }
 
 /** Makes auctions that end and are archived; returns a backup, and the answers that it must give. */
-async function madeHouse(bench: NodeBench) {
+async function madeHouse(bench: NodeBench, clock = systemClock) {
   const members = await bench.membersOf(1)
-  const node = await bench.open(1, members, { groupCount: 1 })
+  const node = await bench.open(1, members, { groupCount: 1, clock })
   const house = await bench.link(members)
   const subject = 'seller' as SubjectId
   for (const command of [enlistServer, archiveSoon]) await house.propose(group, command)
@@ -94,8 +95,16 @@ it('ARCHIVE3 and BACKUP2: a restored house answers for archived auctions, also w
 it('ARCHIVE9, LOAD8: a flood on the archive is refused in part, and a live auction is not', async () => {
   const bench = new NodeBench()
   try {
-    const { house } = await madeHouse(bench)
+    let stoppedAt: { nowMs: number; monotonicMs: number } | undefined
+    const clock: Clock = {
+      ...systemClock,
+      nowMs: () => stoppedAt?.nowMs ?? systemClock.nowMs(),
+      monotonicMs: () => stoppedAt?.monotonicMs ?? systemClock.monotonicMs(),
+    }
+    const { house } = await madeHouse(bench, clock)
     await house.propose(group, createAuction(count))
+    // The archive's budget refills with time, so a slow machine would spread the flood until all of it fits.
+    stoppedAt = { nowMs: clock.nowMs(), monotonicMs: clock.monotonicMs() }
     const outcomesOf = async (asked: readonly Promise<unknown>[]) => {
       const outcomes = await Promise.all(
         asked.map((one) =>
