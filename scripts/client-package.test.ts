@@ -1,6 +1,6 @@
 /** The npm package of the client, as its users get it: by the tools that judge packages, and by the examples of its README. */
 import { spawn } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { builtinModules } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -37,30 +37,25 @@ describe('CLIENT30 the package of the client', () => {
     expect(problems.filter(({ kind }) => kind !== 'CJSResolvesToESM')).toEqual([])
   })
 
-  test('the examples of its README run', async () => {
+  test('the examples of its README run as written', async () => {
     const house = await TestHouse.open()
     const readme = readFileSync(join(own, 'README.md'), 'utf8')
     const examples = [...readme.matchAll(/```js\n([\s\S]*?)```/g)].map(([, code = '']) => code)
     expect(examples).toHaveLength(3)
     const auctionId = await house.createAuction()
-    const token = await house.tokenFor('ann', 'bidder')
     const outcomes = ['open null 100', 'winning', "[ 'A clock' ]"]
     for (const [at, code] of examples.entries()) {
-      const program = [
-        `import { WebSocket } from 'ws'`,
-        `globalThis.WebSocket ??= WebSocket`,
-        `const auctionId = '${auctionId}', token = '${token}'`,
-        code.replace('http://127.0.0.1:8080', house.server.url),
-      ].join('\n')
-      expect(await firstLineOf(program)).toBe(outcomes[at])
+      const file = join(folder, 'example.mjs')
+      writeFileSync(file, code.replace('http://127.0.0.1:8080', house.server.url))
+      expect(await firstLineOf(file, auctionId)).toBe(outcomes[at])
     }
     await house.close()
   })
 })
 
 /** Runs a program until it says something. */
-function firstLineOf(program: string): Promise<string> {
-  const child = spawn(process.execPath, ['--input-type=module', '--eval', program], { cwd: folder })
+function firstLineOf(...args: string[]): Promise<string> {
+  const child = spawn(process.execPath, args, { cwd: folder })
   return new Promise((resolve, reject) => {
     let text = ''
     const read = (chunk: Buffer): void => {
