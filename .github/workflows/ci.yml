@@ -29,7 +29,7 @@ jobs:
           cache: npm
       - run: sudo apt-get update && sudo apt-get install --yes chromium-browser openssl python3-websockets libquickfix-dev
       - run: npm ci
-      - run: npm test
+      - run: npm run test:all
 
   simulator:
     runs-on: ubuntu-24.04

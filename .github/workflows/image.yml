@@ -52,7 +52,7 @@ jobs:
       - name: Test
         run: |
           set -o pipefail
-          npm test --silent | tee "$RUNNER_TEMP/test.log"
+          npm run --silent test:all | tee "$RUNNER_TEMP/test.log"
           echo "PASSED=$(grep -oP '^\d+(?= passed, 0 failed)' "$RUNNER_TEMP/test.log" | tail -1)" >> "$GITHUB_ENV"
       - run: npm run --silent k8s:check
       - name: Build and push
