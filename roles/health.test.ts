@@ -1,5 +1,6 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel'
 import { request } from 'node:http'
-import { connect } from 'node:net'
+import { connect, type Socket } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { createMetrics } from '../runtime/metrics.ts'
 import { newSecretText, parseSecrets } from '../wire/proof.ts'
@@ -128,12 +129,21 @@ describe('the health port', () => {
   it('HEALTH5: an answer that nobody reads ends its connection after a while', async () => {
     const bytes = 64 * 2 ** 20
     const url = await open({ status: () => 'x'.repeat(bytes), unreadMs: { text: 100, copy: 100 } })
+    // A client that does not read cannot see the close, so the test watches the server's end of the connection.
+    const closedByServer = new Promise((resolve) => {
+      const onAccepted = (message: unknown): void => {
+        unsubscribe('net.server.socket', onAccepted)
+        const accepted = message as { socket: Socket }
+        accepted.socket.on('close', resolve)
+      }
+      subscribe('net.server.socket', onAccepted)
+    })
     const socket = connect(Number(new URL(url).port), '127.0.0.1').pause()
     let received = 0
     const closed = new Promise((resolve) => socket.on('close', resolve))
     socket.on('error', () => undefined)
     socket.write(`GET /status HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer ${token}\r\n\r\n`)
-    await new Promise((resolve) => setTimeout(resolve, 5_000))
+    await closedByServer
     socket.on('data', (chunk) => {
       received += chunk.length
     })
