@@ -167,6 +167,19 @@ test.runIf(here)(
       await sees(page, `Lotes importados: ${count}.`)
     }
     await sees(page, 'Omitido')
+    const consigned =
+      'lot,title,opening,Reserva,Consignante,Dueño anterior\n4,Arcón,100,400,Pat Example,Un museo'
+    await page
+      .getByLabel('Archivo del catálogo')
+      .setInputFiles({ name: 'more.csv', mimeType: 'text/csv', buffer: Buffer.from(consigned) })
+    await sees(page, 'El precio de reserva. Se mantiene en secreto.')
+    await page.getByLabel('Publicar «Dueño anterior»').check()
+    await buttonOf(page, 'Revisar e importar').tap()
+    await sees(page.getByRole('dialog'), 'Datos públicos: Dueño anterior. No se importan: Consignante.')
+    await buttonOf(page, 'Importar').tap()
+    await sees(page, 'Lotes importados: 1.')
+    const chest = await http.auction(lotIdOf(id, '4'))
+    expect([chest.reserve, chest.item]).toEqual(['not_met', { 'dueño anterior': 'Un museo' }])
     const auctionId = lotIdOf(id, '1')
     const { images = [] } = detailsOf((await http.auction(auctionId)).item)
     expect(images.map(({ width }) => width)).toEqual([512, 192])

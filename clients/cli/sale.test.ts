@@ -145,6 +145,25 @@ describe('sale and lot', () => {
       MARTILLO_TOKEN: house.operatorToken,
     }).ended
 
+  it('CLI41 says what each column becomes, and publishes a private one only on request', async () => {
+    const { id } = JSON.parse((await martillo('sale', 'create', '--title', 'Oak', '--json')).stdout)
+    const file = join(folder.path, 'consigned.csv')
+    writeFileSync(
+      file,
+      'lot,title,opening,Reserve Price,Consigner,Donor,Wood\n1,Chest,100,400,"Pat, 555-0100",Acme,oak',
+    )
+    const dry = await martillo('sale', 'import', id, file, '--dry-run', '--json')
+    const uses = JSON.parse(dry.stdout).columns.map(({ use }: { use: string }) => use)
+    expect(uses).toEqual(['field', 'field', 'field', 'secret', 'left_out', 'left_out', 'fact'])
+    const { code, stderr } = await martillo('sale', 'import', id, file, '--public', 'donor')
+    expect(code).toBe(0)
+    expect(stderr).toMatch(
+      /Reserve Price +reserve \(secret\)\nConsigner +left out.*\nDonor +public fact.*\nWood +public fact/,
+    )
+    const { body } = await house.ask(`/auctions/${id}:1`)
+    expect([body['reserve'], body['item']]).toEqual(['not_met', { donor: 'Acme', wood: 'oak' }])
+  })
+
   it('CLI45 records and lists deposits', async () => {
     const made = await martillo(
       'sale',

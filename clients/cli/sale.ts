@@ -18,6 +18,7 @@ import { type LotPlan, readCatalogue } from '../core/catalogue/read.ts'
 import { formatAmount, type HouseHttp } from '../core/index.ts'
 import { collect } from './buyer.ts'
 import { catalogueText } from './catalogue.ts'
+import { formatColumns } from './column-table.ts'
 import { paddleText, readDepositTerms, registerDepositVerbs } from './deposit.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
@@ -49,6 +50,7 @@ interface ImportOptions extends TargetOptions {
   readonly every?: string
   readonly softClose?: string
   readonly encoding?: string
+  readonly public?: readonly string[]
 }
 
 interface AdmitOptions extends TargetOptions {
@@ -262,7 +264,8 @@ function registerCatalogues(sale: Command, io: Io): void {
     sale
       .command('import <id> <file>')
       .description('add the lots of a catalogue (CSV or JSON)')
-      .option('--dry-run', 'check the file and add nothing')
+      .option('--dry-run', 'check the file, show what each column becomes, and add nothing')
+      .option('--public <column>', 'publish a column that looks private; may be given several times', collect)
       .option('--opens-at <moment>', 'when the lots open, as +10m or 2026-11-20T18:00:00Z; default: now')
       .option('--duration <duration>', 'how long the first lot is open', '1h')
       .option(
@@ -295,14 +298,16 @@ function importCatalogue(io: Io) {
     const windowMs = options.softClose === undefined ? undefined : readDuration(options.softClose)
     const plan: LotPlan = {
       currency,
+      publicColumns: options.public ?? [],
       ...(options.opensAt !== undefined && { opensAt: readMoment(options.opensAt, systemClock.nowMs()) }),
       durationMs: readDuration(options.duration),
       everyMs: options.every === undefined ? closesEveryMs : readDuration(options.every),
       ...(windowMs !== undefined && { softClose: { windowMs, extensionMs: windowMs } }),
     }
-    const { faults, lots } = readCatalogue(readTextFile(file, options.encoding), file, plan)
+    const { columns, faults, lots } = readCatalogue(readTextFile(file, options.encoding), file, plan)
     for (const fault of faults) note(io, fault)
     if (faults.length > 0) throw usageFailure(`${faults.length} faults in ${file}; no lot was added`)
+    if (columns.length > 0) note(io, formatColumns(columns))
     if (options.dryRun !== true) {
       const http = target.http(await target.requireManagingToken())
       const progress = new ProgressLine(io)
@@ -316,7 +321,12 @@ function importCatalogue(io: Io) {
         progress.end()
       }
     }
-    const done = { id: saleId, lots: lots.length, added: options.dryRun !== true }
+    const done = {
+      id: saleId,
+      lots: lots.length,
+      added: options.dryRun !== true,
+      columns: columns.map(({ example: _example, ...column }) => column),
+    }
     print(target, io, done, () => `${lots.length} lots ${options.dryRun === true ? 'are right' : 'added'}`)
   }
 }

@@ -2,7 +2,7 @@
  * What a lot is, as cells of a catalogue, and back.
  *
  * `description:es` is the text in a language, `low` and `high` are the estimate, `images` has addresses with spaces between
- * them, or JSON where more is known of an image, and `provenance` has a line for each owner. Each other column is a fact.
+ * them, or JSON where more is known of an image, and `provenance` has a line for each owner. Each other cell is a fact.
  *
  * Invariant: the cells of a lot give the same lot. Source: docs/protocol.md, "What a lot is"; spec CLI41.
  */
@@ -11,7 +11,7 @@ import { readJson } from '../../../protocol/json.ts'
 import { detailsOf } from '../../../protocol/lot-details.ts'
 import { amountText } from '../amounts.ts'
 
-type Cell = readonly [name: string, text: string]
+export type Cell = readonly [name: string, text: string]
 
 const inLanguage = 'description:'
 

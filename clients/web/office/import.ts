@@ -1,13 +1,14 @@
 /**
  * Imports a catalogue file with its pictures, and reports on every line.
  *
- *     check every line ─► confirm ─► upload pictures ─► create lots
+ *     show the columns ─► check every line ─► confirm ─► upload pictures ─► create lots
  *
  * Invariant: nothing is sent while a line has a fault; lots that the sale already has are skipped, so an interrupted import
  * can be run again. Source: docs/spec.md OFFICE1.
  */
 import './no-eval.ts'
 import type { LotsBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import { readEntries } from '../../core/catalogue/entries.ts'
 import { type Catalogue, CatalogueError, type LotPlan, readCatalogue } from '../../core/catalogue/read.ts'
 import type { App } from '../app.ts'
 import { h, show } from '../dom.ts'
@@ -17,6 +18,7 @@ import { allPages, form, InputError, messageOf, numberField, panel, side, table 
 import { pictureInput, uploadPicture } from '../picture-upload.ts'
 import { numberOf } from '../sale-lots.ts'
 import { t } from '../text.ts'
+import { ColumnsPreview, summarizeColumns } from './import-columns.ts'
 
 const fileBytesMax = 32 * 1024 * 1024
 
@@ -48,6 +50,31 @@ function importFields({ closesEveryMs = 30_000, currency }: SaleBody) {
   const every = numberField('import-every', t`Seconds between lots`, Math.ceil(closesEveryMs / 1_000))
   const soft = numberField('import-soft', t`Soft close (seconds)`, 120, { max: 86_400 })
 
+  const preview = new ColumnsPreview()
+
+  async function readText(chosen: File): Promise<string> {
+    if (chosen.size > fileBytesMax) throw new InputError(t`The file is larger than 32 MB. Split it.`, file)
+    const text = await chosen.text().catch(() => {
+      throw new InputError(t`The file has changed. Choose it again.`, file)
+    })
+    if (/[\uFFFD\0]/.test(text)) throw new InputError(t`Save the file as UTF-8 and try again.`, file)
+    return text
+  }
+
+  async function previewFile(): Promise<void> {
+    preview.clear()
+    file.fault(undefined)
+    const chosen = file.control.files?.[0]
+    if (chosen === undefined) return
+    try {
+      const { columns } = readEntries(await readText(chosen), chosen.name, { currency })
+      if (file.control.files?.[0] === chosen) preview.show(columns)
+    } catch (error) {
+      file.fault(error instanceof CatalogueError ? error.message : messageOf(error))
+    }
+  }
+  file.control.addEventListener('change', () => void previewFile())
+
   function planOf(): LotPlan {
     const moment = opens.control.value === '' ? undefined : localMoment(opens.control.value)
     if (moment?.ok === false) throw new InputError(moment.fault, opens)
@@ -56,6 +83,7 @@ function importFields({ closesEveryMs = 30_000, currency }: SaleBody) {
     const windowMs = soft.control.valueAsNumber * 1_000
     return {
       currency,
+      publicColumns: preview.publicColumns,
       ...(moment !== undefined && { opensAt: moment.atMs }),
       durationMs: minutes.control.valueAsNumber * 60_000,
       everyMs: every.control.valueAsNumber * 1_000,
@@ -68,11 +96,7 @@ function importFields({ closesEveryMs = 30_000, currency }: SaleBody) {
     const plan = planOf()
     const chosen = file.control.files?.[0] as File
     const files = new Map([...(pictures.control.files ?? [])].map((one) => [keyOf(one.name), one]))
-    if (chosen.size > fileBytesMax) throw new InputError(t`The file is larger than 32 MB. Split it.`, file)
-    const text = await chosen.text().catch(() => {
-      throw new InputError(t`The file has changed. Choose it again.`, file)
-    })
-    if (/[\uFFFD\0]/.test(text)) throw new InputError(t`Save the file as UTF-8 and try again.`, file)
+    const text = await readText(chosen)
     return (imageOf: (picture: File | undefined) => object | undefined): Catalogue => {
       try {
         return readCatalogue(text, chosen.name, {
@@ -84,7 +108,11 @@ function importFields({ closesEveryMs = 30_000, currency }: SaleBody) {
       }
     }
   }
-  return { elements: [side(file, pictures), side(opens, minutes), side(every, soft)], reader }
+  return {
+    elements: [side(file, pictures), preview.element, side(opens, minutes), side(every, soft)],
+    preview,
+    reader,
+  }
 }
 
 /** Lines with faults come first. `outcomes` are by lot number. */
@@ -132,6 +160,7 @@ export function importPanel(
     const read = await fields.reader()
     const images = new Map<File, object>()
     const checked = read((file) => file && images.set(file, placeholder).get(file))
+    fields.preview.show(checked.columns)
     const pages = await allPages<string, LotsBody>((query) => http.lots(sale.id, query))
     const outcomes = new Map(
       pages.flatMap(({ lots }) => lots.map((lot) => [numberOf(lot), t`Skipped: already in the sale`])),
@@ -142,7 +171,10 @@ export function importPanel(
       throw new InputError(t`Nothing was imported. Correct the lines below.`)
     if (checked.faults.length > 0) throw new InputError(checked.faults.join('; '))
     const count = checked.lots.filter(({ lot }) => !outcomes.has(lot)).length
-    const question = t`New lots: ${count}. They cannot be edited after the import.`
+    const question = [
+      t`New lots: ${count}. They cannot be edited after the import.`,
+      ...summarizeColumns(checked.columns),
+    ].join(' ')
     if (count === 0 || !(await app.ask(question, t`Import`))) return t`Lots imported: ${0}.`
     Object.assign(progress, { max: images.size + count, value: 0, hidden: false })
     try {
