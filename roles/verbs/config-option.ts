@@ -1,7 +1,7 @@
 /** The option `--config`, which adds the variables of a file to the environment before a command runs. */
-import { readFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { CliFailure, exitCodes, note } from '../../clients/cli/index.ts'
+import { readBoundedFile, smallFileBytesMax } from '../../runtime/bounded-file.ts'
 import { knownVariables } from '../table.ts'
 import { asFailures, type Shell } from './shell.ts'
 
@@ -40,7 +40,7 @@ async function loadFile(file: string, shell: Shell): Promise<void> {
 
 function readBytes(file: string): Uint8Array {
   try {
-    return readFileSync(file)
+    return readBoundedFile(file, smallFileBytesMax)
   } catch (error) {
     const { message } = error as Error
     throw new CliFailure(exitCodes.usage, `cannot read ${file}: ${message} (write one: martillo init)`)

@@ -50,7 +50,7 @@ export function summarizeColumns(columns: readonly Column[]): string[] {
 }
 
 export class ColumnsPreview {
-  readonly element: HTMLElement = h('div', { class: 'stack import-columns', hidden: true })
+  readonly element: HTMLElement = h('div', { class: 'stack', hidden: true })
   readonly #ticked = new Set<string>()
 
   /** The headings that the seller ticked. */
