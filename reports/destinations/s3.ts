@@ -1,37 +1,21 @@
 /**
  * Writes a report to S3 as a multipart upload.
  *
- * The SDK's own variables give region, credentials and endpoint. This is the only file that names its S3 client.
+ * The SDK's own variables give region, credentials and endpoint.
  * Invariant: S3 checks each part against its MD5, failed requests are retried, and every failure is a ReportError `storage`.
  */
 import { createHash } from 'node:crypto'
-import { S3 } from '@aws-sdk/client-s3'
 import { boundedText } from '../../runtime/bounded-text.ts'
+import { createS3Client, parseS3Location, unlessMissing } from '../../runtime/s3.ts'
 import { ReportError } from '../report.ts'
 import { type Destination, manifestBytesMax, manifestSuffix } from './destination.ts'
 
-function unlessMissing(error: Error): undefined {
-  if (['NoSuchKey', 'NoSuchUpload', 'NotFound'].includes(error.name)) return undefined
-  throw error
-}
-
-function clientOf(endpoint: string | undefined): S3 {
-  return new S3({
-    ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
-    maxAttempts: 5,
-    requestHandler: { connectionTimeout: 10_000, socketTimeout: 60_000 },
-    // Not every S3-compatible store knows the newer checksums.
-    requestChecksumCalculation: 'WHEN_REQUIRED',
-    responseChecksumValidation: 'WHEN_REQUIRED',
-  })
-}
-
 /** `location`: `s3://bucket/key`. `endpoint`: of a store other than AWS. */
 export function s3Destination(location: string, endpoint?: string): Destination {
-  const [bucket, ...path] = location.slice('s3://'.length).split('/')
-  const file = { Bucket: bucket, Key: path.join('/') }
+  const { bucket, key } = parseS3Location(location)
+  const file = { Bucket: bucket, Key: key }
   const manifest = { ...file, Key: `${file.Key}${manifestSuffix}` }
-  const s3 = clientOf(endpoint)
+  const s3 = createS3Client(endpoint)
   function fail(cause: Error): never {
     const advice = 'check the bucket and the AWS_* variables; the same command resumes'
     throw new ReportError('storage', `${location}: ${cause.name}: ${cause.message} (${advice})`, { cause })

@@ -5,15 +5,16 @@
  * come from the AWS SDK's own variables.
  * Invariant: every call ends within `timeoutMs`. Source: docs/spec.md PICTURE4.
  */
-import { NoSuchKey, S3 } from '@aws-sdk/client-s3'
+import { createS3Client, parseS3Location, unlessMissing } from '../../runtime/s3.ts'
 import type { PictureFile, PictureStore } from './picture.ts'
 
 const timeoutMs = 20_000
 
 /** `location` is `s3://bucket/prefix`. */
 export function s3Store(location: string, endpoint: string | undefined): PictureStore {
-  const [bucket, ...prefix] = location.slice('s3://'.length).split('/').filter(Boolean)
-  const s3 = new S3(endpoint === undefined ? {} : { endpoint, forcePathStyle: true })
+  const { bucket, key } = parseS3Location(location)
+  const prefix = key.split('/').filter(Boolean)
+  const s3 = createS3Client(endpoint)
   const objectOf = ({ name }: PictureFile) => ({ Bucket: bucket, Key: [...prefix, name].join('/') })
   const deadline = () => ({ abortSignal: AbortSignal.timeout(timeoutMs) })
   return {
@@ -22,12 +23,8 @@ export function s3Store(location: string, endpoint: string | undefined): Picture
       return 'stored'
     },
     async get(file) {
-      try {
-        return await (await s3.getObject(objectOf(file), deadline())).Body?.transformToByteArray()
-      } catch (error) {
-        if (error instanceof NoSuchKey) return undefined
-        throw error
-      }
+      const found = await s3.getObject(objectOf(file), deadline()).catch(unlessMissing)
+      return await found?.Body?.transformToByteArray()
     },
     async remove(file) {
       await s3.deleteObject(objectOf(file), deadline())

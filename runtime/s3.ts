@@ -1,0 +1,62 @@
+/**
+ * The S3 client that pictures, reports and backups share.
+ *
+ * Region and credentials come from the AWS SDK's own variables. The SDK is large, so load this module with `import()`,
+ * or from a module that is loaded that way.
+ */
+import type { Readable } from 'node:stream'
+import { S3 } from '@aws-sdk/client-s3'
+import { Upload } from '@aws-sdk/lib-storage'
+
+export type { S3 }
+
+/** `endpoint` is the address of an S3-compatible store; without it the client talks to AWS. */
+export function createS3Client(endpoint: string | undefined): S3 {
+  return new S3({
+    ...(endpoint !== undefined && { endpoint, forcePathStyle: true }),
+    maxAttempts: 5,
+    requestHandler: { connectionTimeout: 10_000, socketTimeout: 60_000 },
+    // Some S3-compatible stores refuse requests that carry the newer checksum headers.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+  })
+}
+
+/** Splits `s3://bucket/some/key`. */
+export function parseS3Location(location: string): { readonly bucket: string; readonly key: string } {
+  const [bucket = '', ...path] = location.slice('s3://'.length).split('/')
+  return { bucket, key: path.join('/') }
+}
+
+/** For `catch`: turns "no such object or upload" into `undefined`, and throws any other error again. */
+export function unlessMissing(error: Error): undefined {
+  if (['NoSuchKey', 'NoSuchUpload', 'NotFound'].includes(error.name)) return undefined
+  throw error
+}
+
+/** S3 takes 10,000 parts, so an object can have 160 GiB. */
+const partBytes = 16 * 2 ** 20
+
+/** Uploads a stream of unknown length: in one request if it is small, and in parts otherwise. */
+export async function uploadStream(
+  s3: S3,
+  object: { readonly Bucket: string; readonly Key: string },
+  body: Readable,
+  signal: AbortSignal,
+): Promise<void> {
+  signal.throwIfAborted()
+  const upload = new Upload({
+    client: s3,
+    params: { ...object, Body: body },
+    partSize: partBytes,
+    queueSize: 2,
+  })
+  const abort = (): void => void upload.abort()
+  signal.addEventListener('abort', abort)
+  try {
+    await upload.done()
+  } finally {
+    signal.removeEventListener('abort', abort)
+    body.destroy()
+  }
+}
