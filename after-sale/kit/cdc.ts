@@ -8,10 +8,10 @@
 import { randomBytes } from 'node:crypto'
 import { LogicalReplicationService, type Pgoutput, PgoutputPlugin } from 'pg-logical-replication'
 import type { Clock } from '../../runtime/clock.ts'
+import { Loop } from '../../runtime/loop.ts'
 import { withDeadline } from '../../runtime/services.ts'
 import { decodeBatch } from '../schema/events.ts'
 import type { Database } from './database.ts'
-import { Loop } from './loop.ts'
 import type { OutboxRow } from './tables.ts'
 
 export interface CaptureOptions {

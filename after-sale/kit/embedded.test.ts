@@ -1,6 +1,6 @@
 /** The server that a house on one machine brings along. */
 import { execFileSync, spawn } from 'node:child_process'
-import { chmod, mkdir, readFile, stat, writeFile } from 'node:fs/promises'
+import { chmod, mkdir, readdir, readFile, stat, writeFile } from 'node:fs/promises'
 import { dirname, join, relative } from 'node:path'
 import { describe, expect, test, vi } from 'vitest'
 import { systemClock } from '../../runtime/clock.ts'
@@ -38,6 +38,18 @@ describe.skipIf(!hasPostgres)('the embedded server', () => {
     )
     await database.close()
     await first.stop()
+  })
+
+  test('files of another major version are left alone, and the error says what to do', async () => {
+    const folder = temporaryFolder()
+    await mkdir(join(folder, 'postgres'))
+    await writeFile(join(folder, 'postgres/PG_VERSION'), '16\n')
+    await expect(startEmbedded(folder, systemClock)).rejects.toThrow(
+      /written by PostgreSQL 16.*pg_upgrade from 16/,
+    )
+    await writeFile(join(folder, 'postgres/PG_VERSION'), '99\n')
+    await expect(startEmbedded(folder, systemClock)).rejects.toThrow('Start the newer Martillo release')
+    expect(await readdir(folder, { recursive: true })).toEqual(['postgres', 'postgres/PG_VERSION'])
   })
 
   test('AFTER8 it starts at a long, relative path with odd characters, below a directory that is closed to others', async () => {

@@ -15,8 +15,8 @@ import { join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import type { Clock } from '../../runtime/clock.ts'
 import { sleep } from '../../runtime/clock.ts'
+import { Loop } from '../../runtime/loop.ts'
 import { Database, DatabaseError } from './database.ts'
-import { Loop } from './loop.ts'
 import { currentDirectory, EmbeddedPostgresError, isThere, PostgresPrograms } from './postgres-programs.ts'
 
 export interface EmbeddedPostgres {
@@ -45,10 +45,13 @@ const settings = [
 
 /** Why a new server cannot run in `folder` as this user, or undefined if it can. */
 export async function embeddedFault(folder: string): Promise<string | undefined> {
-  return await PostgresPrograms.open(join(folder, 'postgres')).then(
-    () => undefined,
-    (error: Error) => error.message,
-  )
+  const cluster = join(folder, 'postgres')
+  return await PostgresPrograms.open(cluster)
+    .then((programs) => programs.checkVersion(cluster))
+    .then(
+      () => undefined,
+      (error: Error) => error.message,
+    )
 }
 
 /**
@@ -63,6 +66,7 @@ export async function startEmbedded(
   await mkdir(folder, { recursive: true })
   const cluster = resolve(folder, 'postgres')
   const programs = await PostgresPrograms.open(cluster)
+  await programs.checkVersion(cluster)
   const password = await passwordOf(folder)
   if (!(await isThere(join(cluster, 'PG_VERSION')))) await createCluster(cluster, programs, password)
   // PostgreSQL refuses a directory that others can read, and not every way of copying keeps permissions.
@@ -100,6 +104,12 @@ export async function startEmbedded(
       await programs.run('pg_ctl', ['stop', '-D', currentDirectory, '-m', 'fast', '-w'], cluster)
     },
   }
+}
+
+/** The address of the server that is running in the folder, if any. */
+export async function findEmbeddedUrl(folder: string): Promise<string | undefined> {
+  const running = await findServer(resolve(folder, 'postgres'))
+  return running && urlTo(running.port, await passwordOf(folder), 'postgres')
 }
 
 const urlTo = (port: number, password: string, database: string): string =>

@@ -93,8 +93,9 @@ export class PostgresPrograms {
     }
   }
 
-  /** Runs a program in the directory `cwd`. `input` is a file descriptor for its standard input. */
-  async run(program: Program, args: readonly string[], cwd: string, input?: number): Promise<void> {
+  /** Runs a program in the directory `cwd`. `input` is a file descriptor for its standard input. Resolves with its output. */
+  async run(program: Program, args: readonly string[], cwd: string, input?: number): Promise<string> {
+    let stdout = ''
     let stderr = ''
     try {
       await new Promise<void>((resolve, reject) => {
@@ -103,7 +104,10 @@ export class PostgresPrograms {
           ...this.user,
           cwd,
           env: { LC_ALL: 'C', PATH: process.env['PATH'] },
-          stdio: [input ?? 'ignore', 'ignore', 'pipe'],
+          stdio: [input ?? 'ignore', 'pipe', 'pipe'],
+        })
+        child.stdout?.on('data', (chunk) => {
+          stdout += chunk
         })
         child.stderr?.on('data', (chunk) => {
           stderr += chunk
@@ -113,9 +117,27 @@ export class PostgresPrograms {
           code === 0 ? resolve() : reject(new Error(`${program} exited with ${signal ?? code}`)),
         )
       })
+      return stdout
     } catch (error) {
       throw new EmbeddedPostgresError(stderr.trim() || (error as Error).message, error)
     }
+  }
+
+  /** PostgreSQL cannot read the files of another major version. Rejects with what the operator can do about that. */
+  async checkVersion(cluster: string): Promise<void> {
+    const stored = (await readFile(join(cluster, 'PG_VERSION'), 'utf8').catch(() => '')).trim()
+    if (stored === '') return
+    const [installed] = /\d+/.exec(await this.run('postgres', ['--version'], '/')) ?? []
+    if (stored === installed) return
+    const remedy =
+      Number(stored) > Number(installed)
+        ? 'Start the newer Martillo release that wrote it'
+        : `Start the Martillo release that wrote it, or convert the folder with pg_upgrade from ${stored} to ${installed} ` +
+          '(docs/operating/backup.md, "PostgreSQL versions")'
+    throw new EmbeddedPostgresError(
+      `${cluster} was written by PostgreSQL ${stored}, but this release has PostgreSQL ${installed}. Nothing was changed. ` +
+        `${remedy}. Auctions run without it if you leave out --after-sale`,
+    )
   }
 
   /** Gives the server's user a cluster that belongs to root, as it does after root has copied it with `cp -r`. */

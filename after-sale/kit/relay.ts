@@ -6,10 +6,10 @@
  * Invariant: a row is deleted only after every channel has carried it. A channel that is down delays only itself.
  */
 import type { Clock } from '../../runtime/clock.ts'
+import { Loop } from '../../runtime/loop.ts'
 import type { Bus, Channel } from '../bus/bus.ts'
 import type { ServiceName } from '../schema/events.ts'
 import type { Database } from './database.ts'
-import { Loop } from './loop.ts'
 import { clearOutbox, type OutboxRow, readOutbox } from './tables.ts'
 
 const eventsPerBatch = 2_000

@@ -4,8 +4,8 @@
  * Invariant: one turn at a time; a failed turn is repeated after a pause that grows, and never ends the loop. `stop` resolves
  * after the last turn.
  */
-import { Backoff } from '../../runtime/backoff.ts'
-import { type Clock, sleep } from '../../runtime/clock.ts'
+import { Backoff } from './backoff.ts'
+import { type Clock, sleep } from './clock.ts'
 
 export interface LoopOptions {
   readonly clock: Clock
