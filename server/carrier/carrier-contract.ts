@@ -5,6 +5,7 @@
  * one of them does is in its own tests. WebSockets are in `socket-contract.ts`. Source: docs/spec.md EDGE.
  */
 import { connect } from 'node:net'
+import { Readable } from 'node:stream'
 import { describe, expect, test } from 'vitest'
 import { discardedBytesMax, tokenLengthMax } from '../../protocol/limits.ts'
 import { RawClient, upgradeRequest } from '../../tests/raw-client.ts'
@@ -69,6 +70,37 @@ export function carrierContract(openEdge: OpenEdge): void {
       await raw(edge.port, 'GET / HTTP/1.1\r\nHost: x\r\n\r\n', 'fine')
       await eventually(() => closed === 4)
       expect(seen).toEqual(['127.0.0.1', '127.0.0.1', '127.0.0.1', '127.0.0.1'])
+    })
+  })
+
+  describe('streamed responses', () => {
+    const chunk = Buffer.alloc(16 * 1024, 7)
+    const streaming = (stream: Readable) => open({ http: async () => ({ ...ok, stream }) })
+    function* chunks(count: number, made = { count: 0 }) {
+      for (; made.count < count; made.count++) yield chunk
+    }
+
+    test('a stream is read only as fast as its client reads, and arrives whole', async () => {
+      const made = { count: 0 }
+      const stream = Readable.from(chunks(4_096, made), { objectMode: false })
+      const response = await fetch((await streaming(stream)).url)
+      await eventually(() => stream.isPaused())
+      expect(made.count).toBeLessThan(2_048)
+      let bytes = 0
+      for await (const part of response.body ?? []) bytes += part.length
+      expect(bytes).toBe(4_096 * chunk.length)
+    })
+
+    test('a stream that fails drops the connection, and a client that leaves destroys the stream', async () => {
+      const failing = new Readable({ read: () => undefined })
+      failing.push(chunk)
+      const cut = await fetch((await streaming(failing)).url)
+      failing.destroy(new Error('the disk failed'))
+      await expect(cut.arrayBuffer()).rejects.toThrow()
+
+      const endless = Readable.from(chunks(Infinity), { objectMode: false })
+      await (await fetch((await streaming(endless)).url)).body?.cancel()
+      await eventually(() => endless.destroyed)
     })
   })
 

@@ -10,7 +10,7 @@
 import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'
 import type { AddressInfo, Socket } from 'node:net'
-import { type Duplex, Readable } from 'node:stream'
+import { type Duplex, pipeline, Readable } from 'node:stream'
 import type { Server as TlsServer } from 'node:tls'
 import { WebSocketServer } from 'ws'
 import { discardedBytesMax, headerBytesMax } from '../../protocol/limits.ts'
@@ -38,6 +38,8 @@ import type { TlsPair } from './tls-files.ts'
 const headTimeoutMs = 10_000
 /** How long a client that closes may take to end its connection. */
 const closeTimeoutMs = 2000
+/** A streamed response that makes no progress for this long is dropped. */
+const streamIdleMs = 120_000
 /** How long a connection may linger after an answer that ends it. */
 const lingerMs = 2000
 /** Requests of a connection that wait for the answers before them. One that sends more is ended. */
@@ -130,10 +132,17 @@ class NodeExchange implements HttpExchange {
     })
   }
 
-  answer({ status, headers, body, isLast = false }: HttpAnswer): void {
+  answer({ status, headers, body, stream, isLast = false }: HttpAnswer): void {
     const response = this.#response
     this.#response = undefined
-    if (response === undefined) return
+    if (response === undefined) return void stream?.destroy()
+    if (stream !== undefined) {
+      // No `Connection: close` here: some clients would then take a dropped connection for the end of the body.
+      response.setTimeout(streamIdleMs, () => response.destroy())
+      // A failure on either side destroys the other.
+      pipeline(stream, response.writeHead(status, headers), () => undefined)
+      return
+    }
     const isBare = status === 204 || status === 304
     // A request that is not here as a whole would be read as the next one.
     const isClosing = isLast || (hasBody(this.#message) && !this.#message.complete)

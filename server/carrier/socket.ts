@@ -6,6 +6,7 @@
  * throw or reject: the carrier answers for it and keeps running. What a handler does to sockets never happens inside
  * a callback of the carrier that cannot bear it. Source: docs/spec.md EDGE.
  */
+import type { Readable } from 'node:stream'
 import type { Clock } from '../../runtime/clock.ts'
 import type { TlsPair } from './tls-files.ts'
 
@@ -78,6 +79,11 @@ export interface HttpAnswer {
   readonly status: number
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | Uint8Array
+  /**
+   * Replaces `body` for a response of unknown length, and is read as fast as the client reads. The carrier destroys it
+   * if the client goes away, and drops the connection if it fails.
+   */
+  readonly stream?: Readable
   /** The connection ends after this answer (its request was not read to the end). */
   readonly isLast?: boolean
 }

@@ -9,6 +9,7 @@
  * Source: docs/spec.md EDGE; the documentation of uWebSockets.js.
  */
 import { STATUS_CODES } from 'node:http'
+import type { Readable } from 'node:stream'
 import type {
   HttpRequest as NativeRequest,
   HttpResponse as NativeResponse,
@@ -317,13 +318,15 @@ class NativeExchange<SocketSession> implements HttpExchange {
     }
   }
 
-  answer({ status, headers, body, isLast = false }: HttpAnswer): void {
+  answer({ status, headers, body, stream, isLast = false }: HttpAnswer): void {
+    if (this.isGone) stream?.destroy()
     const line = `${status} ${STATUS_CODES[status] ?? ''}`
     const isBare = status === 204 || status === 304
     const length = Buffer.byteLength(body)
     this.take((response) => {
       response.writeStatus(line)
       for (const [name, value] of Object.entries(headers)) response.writeHeader(name, value)
+      if (stream !== undefined) return sendStream(response, stream)
       // With any argument `endWithoutBody` leaves its request without an end, and the next one ends the connection.
       const isHead = this.request.method === 'HEAD'
       if (isHead && !isBare) response.writeHeader('Content-Length', String(length))
@@ -355,6 +358,28 @@ function sendAsRead(response: NativeResponse, body: string | Uint8Array, length:
   if (isDone) return
   const bytes = typeof body === 'string' ? Buffer.from(body) : body
   response.onWritable((offset) => response.tryEnd(bytes.subarray(offset - from), length)[0])
+}
+
+/** Sends a chunked response. uWebSockets.js buffers what the client has not read, so the stream pauses until it has. */
+function sendStream(response: NativeResponse, stream: Readable): void {
+  let isOpen = true
+  const finish = (end: () => void): void => {
+    if (!isOpen) return
+    isOpen = false
+    end()
+  }
+  response.onAborted(() => finish(() => stream.destroy()))
+  response.onWritable(() => {
+    stream.resume()
+    return true
+  })
+  stream
+    .on('data', (chunk: Uint8Array) => {
+      if (isOpen) response.cork(() => response.write(chunk) || stream.pause())
+    })
+    .on('end', () => finish(() => response.cork(() => response.end())))
+    .on('error', () => undefined)
+    .on('close', () => finish(() => response.close()))
 }
 
 /** Requests of one address that are answered in the turn in which they came; further ones wait for the next. */
