@@ -26,6 +26,8 @@ export interface HealthConfig {
   readonly healthNames: readonly string[]
 }
 
+type BackupStream = AsyncIterable<Uint8Array> | undefined
+
 export interface HealthOptions {
   readonly metrics: Metrics
   /** Each opens what needs a token, at the moment. None: nothing does. */
@@ -35,8 +37,8 @@ export interface HealthOptions {
   readonly status: () => unknown
   /** The same for a browser, as HTML, at `/`. Absent: there is no page. */
   readonly page?: () => string
-  /** A copy of everything that this role keeps; undefined while there is nothing to copy. Absent: no such role. */
-  readonly backup?: () => AsyncIterable<Uint8Array> | undefined
+  /** A copy of everything that this role keeps; undefined while it has no up-to-date one. Absent: no such role. */
+  readonly backup?: () => BackupStream | Promise<BackupStream>
   /** Where /logs searches. Absent: there is no /logs. */
   readonly logFolder?: string
   /** An answer of which nothing is read for so long ends its connection. */
@@ -202,8 +204,9 @@ async function privateAnswer(
   if (path === '/status') return json(200, status() as object)
   if (path === '/' && page !== undefined) return pageAnswer(page())
   if (path === '/backup' && backup !== undefined) {
-    const copy = backup()
-    if (copy === undefined) return json(503, { code: 'unavailable' })
+    const copy = await backup()
+    if (copy === undefined)
+      return json(503, { code: 'unavailable', detail: 'this node has not caught up with a leader' })
     return { status: 200, type: 'application/octet-stream', body: copy }
   }
   return json(404, { code: 'not_found' })

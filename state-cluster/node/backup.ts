@@ -16,6 +16,7 @@ import { crc32 } from '../../runtime/checksum.ts'
 import { inTimeline, nameIdOf, undecided } from '../../wire/cluster-id.ts'
 import { systemTiming } from '../../wire/timing.ts'
 import { groupsOf } from '../groups.ts'
+import { stats } from '../machine/index.ts'
 import { newConfState } from '../raft/index.ts'
 import { AppliedState } from '../replica/applied-state.ts'
 import { type CheckpointPosition, readCheckpoint, writeOfCheckpoint } from '../storage/checkpoint.ts'
@@ -30,6 +31,7 @@ import { pack, unpack } from '../storage/pack.ts'
 import { snapshotPages } from '../storage/snapshot-rows.ts'
 import { type Store, StoreError, type StoreRow, type StoreWrite } from '../storage/store.ts'
 import type { ReplicaHost } from './host.ts'
+import { type LogBatch, replayLog } from './log-replay.ts'
 
 const formatName = 'martillo backup '
 const magic = Buffer.from(`${formatName}1\n`)
@@ -52,6 +54,8 @@ export async function* backupOf(host: ReplicaHost): AsyncGenerator<Uint8Array> {
       for await (const page of snapshotPages(view, groupId, pause)) {
         rowCount += page.length
         yield record(['rows', page.flatMap(({ key, value }) => [key, value])])
+        // A fast reader must not keep the event loop from bids.
+        await pause()
       }
     }
     yield record(['end', rowCount])
@@ -77,10 +81,18 @@ export interface RestoreOptions {
   /** All members of the new cluster; each is restored from the same backup. Empty: a single node. */
   readonly members: Members
   readonly nowMs: number
+  /** Log entries to apply on top of the backup. It is read after the backup has been read to its end. */
+  readonly log?: AsyncIterable<LogBatch>
+  /** Entries with a later timestamp are left out. */
+  readonly untilMs?: number
 }
 
 export interface Restored {
   readonly takenAtMs: number
+  /** Timestamp of the last command in the restored state. */
+  readonly lastEntryAtMs: number
+  readonly auctions: number
+  readonly buyers: number
   readonly rowCount: number
   readonly groups: readonly {
     readonly groupId: GroupId
@@ -126,15 +138,32 @@ async function restoreInto(
   })
   await store.commit(writesOfFolder(groups, groupCount, options))
   const { afterTurn } = systemTiming
+  const states = new Map<GroupId, AppliedState>()
   for (const { groupId } of groups) {
     // Loads the state, which compares its hash.
-    const { state } = await AppliedState.open({ store, groupId, afterTurn })
-    for (const writes of removalsAfter(store, groupId, state.group.eventsMade)) await store.commit(writes)
+    const load = () => AppliedState.open({ store, groupId, afterTurn })
+    const applied = await load()
+    let isTrimmed = false
+    for (const writes of removalsAfter(store, groupId, applied.state.group.eventsMade)) {
+      await store.commit(writes)
+      isTrimmed = true
+    }
+    // A replay appends to the history and the ledger, so these must not remember the blocks that were just cut.
+    states.set(groupId, isTrimmed && options.log !== undefined ? await load() : applied)
   }
+  if (options.log !== undefined) await replayLog(store, states, options.log, options.untilMs)
+  const all = [...states.values()].map(({ state }) => ({ ...stats(state), atMs: state.group.lastAtMs }))
   return {
     takenAtMs,
+    lastEntryAtMs: Math.max(...all.map(({ atMs }) => atMs)),
+    auctions: all.reduce((sum, { auctions }) => sum + auctions, 0),
+    buyers: all.reduce((sum, { buyers }) => sum + buyers, 0),
     rowCount,
-    groups: groups.map(({ groupId, position: { index, stateHash } }) => ({ groupId, index, stateHash })),
+    groups: [...states].map(([groupId, one]) => ({
+      groupId,
+      index: one.appliedIndex,
+      stateHash: one.hash(),
+    })),
   }
 }
 
@@ -194,7 +223,23 @@ async function storeRows(
     } else if (kind === 'end') isWhole = fields[0] === rowCount
   }
   if (head === undefined || !isWhole) throw corrupt('backup', 'it is not whole')
+  if (rowCount === 0) throw emptyBackup()
   return { head, positions, rowCount }
+}
+
+const emptyBackup = (): StoreError =>
+  new StoreError('corrupt', 'the backup is empty: it was taken from a node that had no data')
+
+/** Reads a backup to its end without storing it. Rejects with StoreError if it is damaged, cut off or empty. */
+export async function checkBackup(source: AsyncIterable<Uint8Array>): Promise<void> {
+  let rowCount = 0
+  let isWhole = false
+  for await (const [kind, first] of recordsOf(source)) {
+    if (kind === 'rows') rowCount += (first as readonly unknown[]).length / 2
+    isWhole = kind === 'end' && first === rowCount
+  }
+  if (!isWhole) throw corrupt('backup', 'it is not whole')
+  if (rowCount === 0) throw emptyBackup()
 }
 
 function headOf(fields: readonly unknown[], clusterId: string): StoredRows['head'] {

@@ -49,6 +49,7 @@ import type { Members } from '../storage/member-record.ts'
 import { newIncarnation, type StoreMeta } from '../storage/meta.ts'
 import { StoreError } from '../storage/store.ts'
 import { backupOf } from './backup.ts'
+import { BackupSource } from './backup-source.ts'
 import type { ClockEvent } from './clock-watch.ts'
 import { type HostLoad, type HostOptions, type HostTransport, openHost, type ReplicaHost } from './host.ts'
 import { Identities } from './identity.ts'
@@ -128,6 +129,7 @@ export interface StateNode {
   isReady(): boolean
   /** All state and history as of now, as a stream of bytes for `restoreBackup`. */
   backup(): AsyncIterable<Uint8Array>
+  readonly backupSource: BackupSource
   /** Hands over what it leads, then stops. */
   close(): Promise<void>
 }
@@ -285,6 +287,7 @@ export class OpenNode implements StateNode {
   readonly #options: StateNodeOptions
   readonly #link: LinkService
   readonly identities: Identities
+  readonly backupSource: BackupSource
   /** Faults by who, code and refusal. */
   readonly #limit: NoteLimit
   #acceptor: Acceptor | undefined
@@ -295,6 +298,7 @@ export class OpenNode implements StateNode {
   constructor(host: ReplicaHost, network: PeerNetwork, options: StateNodeOptions) {
     this.nodeId = host.meta.nodeId
     this.#host = host
+    this.backupSource = new BackupSource(host)
     this.#network = network
     this.#options = options
     this.#limit = new NoteLimit({

@@ -11,6 +11,7 @@ import { newConfState } from '../raft/index.ts'
 import type { DiskParts } from '../storage/disk-parts.ts'
 import { newIncarnation } from '../storage/meta.ts'
 import { StoreError } from '../storage/store.ts'
+import { BackupSource } from './backup-source.ts'
 import { type HostKind, type HostLoad, type HostOptions, type HostTransport, openHost } from './host.ts'
 
 export interface SingleNodeOptions extends HostOptions {
@@ -22,6 +23,7 @@ export interface SingleNodeOptions extends HostOptions {
 
 export interface SingleNode extends Cluster {
   readonly clusterId: string
+  readonly backupSource: BackupSource
   load(): HostLoad
   diskParts(): Promise<DiskParts>
 }
@@ -39,7 +41,7 @@ export async function openSingleNode(options: SingleNodeOptions): Promise<Single
   try {
     host.start(false)
     await host.whenLeading()
-    return host
+    return Object.assign(host, { backupSource: new BackupSource(host) })
   } catch (error) {
     await host.close()
     // A replica that failed while it was opened gives the reason as its cause.

@@ -86,6 +86,12 @@ function decodeContext(context: Uint8Array): {
   return { named: decodeMembers(named), beside: entry ?? undefined }
 }
 
+/** The bytes of an entry that the state machine applies; empty if the entry concerns Raft alone. */
+export function machineDataOf(entry: Entry): Uint8Array {
+  if (entry.type === 'EntryNormal') return entry.data
+  return decodeContext(asV2(decodeConfChange(entry)).context).beside ?? EMPTY_BYTES
+}
+
 const nameOf = (nodeId: number): string => `node:${nodeId}`
 
 function actOf(act: string, nodeId: number, by?: Sender): ActFacts {

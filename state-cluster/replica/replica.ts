@@ -75,6 +75,8 @@ const refusedMs = 1_000
 
 export class Replica {
   readonly groupId: GroupId
+  /** Compaction keeps the log after this index for the continuous backup, within `logKeptBytesMax`. */
+  retainLogAfter: number = Number.POSITIVE_INFINITY
   readonly #nodeId: number
   readonly #settings: ReplicaSettings
   readonly #ports: ReplicaPorts
@@ -378,7 +380,12 @@ export class Replica {
 
   /** The index that a linearizable read waits for; `undefined` where this replica cannot say. */
   readIndex(): Promise<number | undefined> {
-    if (this.#end || !this.#leading.isLeader) return Promise.resolve(undefined)
+    return this.#leading.isLeader ? this.confirmedCommitIndex() : Promise.resolve(undefined)
+  }
+
+  /** The leader's commit index, confirmed by a quorum. A follower asks the leader. `undefined`: no response in time. */
+  confirmedCommitIndex(): Promise<number | undefined> {
+    if (this.#end) return Promise.resolve(undefined)
     const { context, index } = this.#reads.add(this.#tick + 2 * this.#settings.electionTicks)
     this.#guard(() => {
       this.#raft.readIndex(context)
@@ -393,7 +400,16 @@ export class Replica {
   }
 
   #keepAfter(): number {
-    return this.#logKeeping.keepAfter(this.#log.firstIndex(), this.#tick)
+    return Math.min(this.#logKeeping.keepAfter(this.#log.firstIndex(), this.#tick), this.retainLogAfter)
+  }
+
+  /** Applied entries after an index, up to about `bytesMax`; `undefined` if the log no longer starts that early. */
+  appliedEntries(after: number, bytesMax: number): readonly Entry[] | undefined {
+    return this.read(({ appliedIndex }) => {
+      if (after + 1 < this.#log.firstIndex()) return undefined
+      const last = Math.min(appliedIndex, this.#log.lastIndex())
+      return after < last ? this.#log.entries(after + 1, last + 1, bytesMax) : []
+    })
   }
 
   /** A snapshot of this leader would be as of its checkpoint: the next leader has the log after it, too. */

@@ -1,0 +1,111 @@
+/**
+ * What a backup reads from a running node: a snapshot that is known to be up to date, and the applied log.
+ */
+import { sleep } from '../../runtime/clock.ts'
+import { machineDataOf } from '../replica/members.ts'
+import type { Replica } from '../replica/replica.ts'
+import { backupOf } from './backup.ts'
+import type { ReplicaHost } from './host.ts'
+import type { LogBatch } from './log-replay.ts'
+
+/** How long a member gets to reach the leader's commit index. This covers an election and ordinary replication lag. */
+const catchUpMs = 3_000
+const pollMs = 25
+
+export interface LogRead {
+  /** Only groups that have new entries. */
+  readonly batches: readonly LogBatch[]
+  /** The last index that was read, by group. */
+  readonly indexes: readonly number[]
+  /** Whether everything that has been applied was read. */
+  readonly isComplete: boolean
+}
+
+export class BackupSource {
+  readonly #host: ReplicaHost
+
+  constructor(host: ReplicaHost) {
+    this.#host = host
+  }
+
+  /** Changes with every restore and recovery. */
+  get clusterId(): string {
+    return this.#host.clusterId
+  }
+
+  /** True on one node of a cluster at a time, apart from a moment during an election. */
+  get leadsFirstGroup(): boolean {
+    return this.#host.replicas[0]?.status().ready === true
+  }
+
+  /** By group. */
+  appliedIndexes(): readonly number[] {
+    return this.#host.replicas.map(({ applied }) => applied.appliedIndex)
+  }
+
+  counts(): { readonly auctions: number; readonly buyers: number } {
+    const { groups } = this.#host.status()
+    return {
+      auctions: groups.reduce((sum, { auctions }) => sum + auctions, 0),
+      buyers: groups.reduce((sum, { buyers }) => sum + buyers, 0),
+    }
+  }
+
+  /**
+   * A snapshot with everything that the cluster had acknowledged when this was called, for `restoreBackup`. Resolves with
+   * `undefined` if this node cannot confirm that: it is new, lags behind, or is cut off from a majority.
+   */
+  async openSnapshot(): Promise<AsyncIterable<Uint8Array> | undefined> {
+    if (this.#host.meta.isFounding) return undefined
+    const results = await Promise.all(this.#host.replicas.map((replica) => this.#catchUp(replica)))
+    return results.every(Boolean) ? backupOf(this.#host) : undefined
+  }
+
+  async #catchUp(replica: Replica): Promise<boolean> {
+    const { clock } = this.#host.timing
+    const untilMs = clock.monotonicMs() + catchUpMs
+    let commitIndex: number | undefined
+    for (;;) {
+      const { isLeader, leader, ready } = replica.status()
+      if (isLeader ? ready : leader !== 0) commitIndex ??= await replica.confirmedCommitIndex()
+      const { appliedIndex, isInstalling } = replica.status()
+      if (commitIndex !== undefined && appliedIndex >= commitIndex && !isInstalling) return true
+      if (clock.monotonicMs() > untilMs) return false
+      await sleep(clock, pollMs)
+    }
+  }
+
+  /**
+   * Reads the applied entries after the given index of each group, about `bytesMax` in all. Returns `undefined` if one of
+   * the logs has been compacted beyond its index. Throws ClusterError while a replica cannot be read.
+   */
+  readLog(after: readonly number[], bytesMax: number): LogRead | undefined {
+    const { replicas } = this.#host
+    const batches: LogBatch[] = []
+    const indexes: number[] = []
+    let isComplete = true
+    for (const replica of replicas) {
+      const { applied, groupId } = replica
+      const from = after[groupId] ?? 0
+      const entries = replica.appliedEntries(from, Math.ceil(bytesMax / replicas.length))
+      if (entries === undefined) return undefined
+      const last = from + entries.length
+      indexes.push(last)
+      isComplete &&= last >= applied.appliedIndex
+      if (entries.length === 0) continue
+      batches.push({
+        groupId,
+        firstIndex: from + 1,
+        entries: entries.map((entry) => [entry.term, machineDataOf(entry)]),
+        ...(last === applied.appliedIndex && { stateHash: applied.hash() }),
+      })
+    }
+    return { batches, indexes, isComplete }
+  }
+
+  /** Keeps the log after these indexes on disk, up to `logKeptBytesMax`. `undefined` releases it. */
+  retainLog(after: readonly number[] | undefined): void {
+    for (const replica of this.#host.replicas)
+      replica.retainLogAfter = after?.[replica.groupId] ?? Number.POSITIVE_INFINITY
+  }
+}
