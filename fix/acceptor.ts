@@ -4,8 +4,8 @@
  *   connected ──first message: a logon──► deciding ──► session ──► over
  *       └── nothing for 10 s, or something else ──► closed
  *
- * Invariant: what is kept for a connection that has not logged on is one message. A session has one connection: a new logon ends the
- * one before, which may be dead without having said so. Source: docs/fix.md; spec FIX1, FIX8.
+ * A session has one connection. A Logon that continues or resets the sequence replaces the previous connection, which may have
+ * died unnoticed. Source: docs/fix.md; spec FIX1, FIX8, FIX11.
  */
 import { createServer, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
@@ -13,6 +13,7 @@ import type { Clock } from '../runtime/clock.ts'
 import type { Logger } from '../runtime/logger.ts'
 import { type LogonContext, LogonRefused, type OpenSession, openSession } from './logon.ts'
 import { encodeMessage, type FixMessage, FixReader, type Read, timestamp } from './message.ts'
+import { checkSessionFiles } from './store.ts'
 import { tag, type } from './tags.ts'
 
 export interface AcceptorOptions extends Omit<LogonContext, 'claim' | 'fault'> {
@@ -52,8 +53,9 @@ export class Acceptor {
     this.#server.maxConnections = options.connectionsMax
   }
 
-  /** Rejects where the address cannot be listened on. */
+  /** Rejects if the address is unavailable, or if a session file has a newer format. */
   static async listen(options: AcceptorOptions): Promise<Acceptor> {
+    checkSessionFiles(options.folder)
     const acceptor = new Acceptor(options)
     const { host, port } = options
     await new Promise<void>((resolve, reject) => {
@@ -76,7 +78,7 @@ export class Acceptor {
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve())
     })
-    for (const { session } of [...this.#sessions.values()]) session.end('the gateway stops: log on again')
+    for (const { session } of [...this.#sessions.values()]) session.end('The gateway is stopping. Log on again')
     for (const socket of this.#sockets) if (!socket.writableEnded) socket.destroy()
     this.#options.clock.setTimer(closeMsMax, () => this.#destroyAll())
     await closed
@@ -107,10 +109,10 @@ export class Acceptor {
     })
     const early: Read[] = []
     const take = (read: Read): void => {
-      if (read === 'too_large') this.#cutOff(socket, open, 'a message is too large')
+      if (read === 'too_large') this.#cutOff(socket, open, 'The message is too large')
       else if (read === 'garbled') {
         garbled += 1
-        if (open === undefined || garbled > garbledMax) this.#cutOff(socket, open, 'this is not FIX 4.4')
+        if (open === undefined || garbled > garbledMax) this.#cutOff(socket, open, 'Too many garbled messages')
       } else if (open !== undefined) open.session.take(read)
       else if (isDeciding) early.push(read)
       else {
@@ -126,7 +128,13 @@ export class Acceptor {
       }
     }
     socket.on('data', (bytes) => {
-      for (const read of reader.push(bytes)) take(read)
+      try {
+        for (const read of reader.push(bytes)) take(read)
+      } catch (error) {
+        // For example, the session file could not be written. Other sessions go on.
+        this.#options.logger.error('fix_session_failed', { error })
+        socket.destroy()
+      }
       if (open?.isFull() === true) this.#holdBack(socket, open)
     })
   }
@@ -149,10 +157,13 @@ export class Acceptor {
     }
     let claimed = ''
     const claim = (name: string): void => {
-      if (this.#opening.has(name)) throw new LogonRefused('there is another logon at this moment')
+      if (this.#opening.has(name)) throw new LogonRefused('Another logon to this session is in progress', 'never')
+      const previous = this.#sessions.get(name)?.session
+      const isContinued = (logon.number(tag.msgSeqNum) ?? 0) >= (previous?.expected ?? 0)
+      if (!isContinued && !logon.isSet(tag.resetSeqNumFlag)) throw new LogonRefused('The session is already logged on', 'never')
       this.#opening.add(name)
       claimed = name
-      this.#sessions.get(name)?.session.end('there is a new logon')
+      previous?.end('A new logon has replaced this connection')
     }
     const client = logon.get(tag.senderCompId)
     let opened: OpenSession | undefined
@@ -169,9 +180,9 @@ export class Acceptor {
       logger.info('fix_session_open', { client })
       return opened
     } catch (error) {
-      const isRefused = error instanceof LogonRefused
-      if (!isRefused) logger.error('fix_logon_failed', { client, error })
-      this.#refuse(logon, socket, isRefused ? error.message : 'the gateway failed at this logon')
+      if (error instanceof LogonRefused) logger.warn('fix_logon_refused', { client, reason: error.message })
+      else logger.error('fix_logon_failed', { client, error })
+      this.#refuse(logon, socket, error instanceof LogonRefused ? error : new LogonRefused('The gateway failed to process the logon'))
       return undefined
     } finally {
       this.#opening.delete(claimed)
@@ -183,18 +194,21 @@ export class Acceptor {
     else open.session.end(reason)
   }
 
-  /** A logout without a session: it has no number of its own to count. */
-  #refuse(logon: FixMessage, socket: Socket, reason: string): void {
+  /** Closes the connection, with a Logout only if that cannot make the client skip a report. */
+  #refuse(logon: FixMessage, socket: Socket, { explain, message }: LogonRefused): void {
     const { clock } = this.#options
     const fields = [
       [tag.msgType, type.logout],
-      [tag.senderCompId, logon.get(tag.targetCompId) ?? 'NONE'],
-      [tag.targetCompId, logon.get(tag.senderCompId) ?? 'NONE'],
+      [tag.senderCompId, logon.get(tag.targetCompId) || 'NONE'],
+      [tag.targetCompId, logon.get(tag.senderCompId) || 'NONE'],
       [tag.msgSeqNum, 1],
       [tag.sendingTime, timestamp(clock.nowMs())],
-      [tag.text, reason],
+      [tag.text, message],
     ] as const
-    socket.end(encodeMessage(fields))
+    if (explain === 'always' || (explain === 'if_first' && logon.number(tag.msgSeqNum) === 1)) socket.write(encodeMessage(fields))
+    socket.end()
+    // Reading is what notices that the client has closed its side.
+    socket.removeAllListeners('data').resume()
     clock.setTimer(closeMsMax, () => socket.destroy())
   }
 }

@@ -4,9 +4,9 @@
  *   checkpoint ──events of the stream──► reports with their numbers ──► now ──follow──► new ones
  *
  * Invariant: each event of the session is reported under one number, in the order of the account, through lost connections and a
- * kill of this process. Source: docs/fix.md, "Numbers"; docs/protocol.md, "Streams"; spec FIX3, FIX4.
+ * kill of this process. Source: docs/fix.md, "Sequence numbers"; docs/protocol.md, "Streams"; spec FIX3, FIX4.
  */
-import type { FollowEvent } from '../clients/core/index.ts'
+import { type FollowEvent, ProblemError } from '../clients/core/index.ts'
 import type { OwnOrderBody } from '../protocol/exchange-answers.ts'
 import { pageLimitMax } from '../protocol/limits.ts'
 import type { StreamEventBody } from '../protocol/server-frames.ts'
@@ -18,13 +18,22 @@ import { type OrderFacts, type ReportContext, Reports } from './reports.ts'
 import type { Sender } from './sender.ts'
 import type { Checkpoint, SessionStore } from './store.ts'
 
-/** The numbers of a session cannot go on: both sides have to begin anew. */
+/** The session cannot continue from its sequence numbers. */
 export class NumbersLost extends Error {
   readonly code = 'numbers_lost'
   readonly retryable = false
+  /** Only a reset helps. Otherwise a later logon may succeed. */
+  readonly isFinal: boolean
+
+  constructor(message: string, isFinal = false) {
+    super(message)
+    this.isFinal = isFinal
+  }
 }
 
-const resetAdvice = 'log on with ResetSeqNumFlag=Y'
+export const resetAdvice = 'Log on with ResetSeqNumFlag=Y'
+const removedText = `Events of the account have expired. ${resetAdvice}`
+const behindText = `The account has fewer events than were already reported. Try again later, or log on with ResetSeqNumFlag=Y`
 /** A server may be a moment behind the one that was asked before. */
 const behindMsMax = 5_000
 const lookAgainMs = 50
@@ -73,9 +82,23 @@ export class Account {
       const isEnd = await account.#readPage()
       if (isEnd && !account.numbers.isBehind) return account
       if (isEnd && clock.monotonicMs() > untilMs)
-        throw new NumbersLost(`the account has fewer events than were reported; ${resetAdvice}`)
+        throw new NumbersLost(behindText)
       if (isEnd) await sleep(clock, lookAgainMs)
     }
+  }
+
+  /** Whether a report was numbered after the client was last heard from. The client may be missing that report. */
+  get hasUnconfirmedReports(): boolean {
+    const { confirmed, own } = this.#options.store
+    const [from, to] = own.at(-1) ?? [1, 1]
+    return confirmed < this.numbers.next && (from > confirmed || to < this.numbers.next)
+  }
+
+  /** Restarts the sequence numbers at 1 from the current position in the account stream. */
+  restartNumbers(): void {
+    const { store } = this.#options
+    store.reset({ number: 1, cursor: this.#cursor, seq: this.#seq, orders: this.reports.orders })
+    this.numbers = new Numbers(1, store.own)
   }
 
   /** Reports every event from now on. */
@@ -83,12 +106,12 @@ export class Account {
     this.#options.house.session.follow('account', (event) => this.#onFollow(event), this.#cursor)
   }
 
-  /** Sends the messages from one number to another one again; what was no report is passed over. */
-  async resend(sender: Sender, from: number, to: number): Promise<void> {
+  /** Resends the messages numbered `from` to `to`. Stops early when `isWanted` turns false. */
+  async resend(sender: Sender, from: number, to: number, isWanted: () => boolean): Promise<void> {
     const { clock, reports: context, store } = this.#options
     const checkpoint = store.before(from)
     if (checkpoint === undefined)
-      throw new NumbersLost(`nothing before ${store.last?.number} is kept; ${resetAdvice}`)
+      throw new NumbersLost(`Messages before ${store.last?.number} are no longer available. ${resetAdvice}`, true)
     const numbers = new Numbers(checkpoint.number, store.own)
     const reports = new Reports(context, checkpoint.orders)
     const untilMs = clock.monotonicMs() + behindMsMax
@@ -96,6 +119,7 @@ export class Account {
     let next = from
     while (numbers.next <= to) {
       const page = await this.#page(cursor)
+      if (!isWanted()) return
       cursor = page.next
       for (const { event } of page.events) {
         if (numbers.next > to) break
@@ -103,17 +127,17 @@ export class Account {
         const fields = reports.take(event)
         const number = numbers.event()
         if (number < next) continue
-        if (number > next) sender.gapFill(next, number)
+        sender.ownAgain(next, number)
         sender.again(number, fields)
         next = number + 1
       }
-      while (!sender.hasRoom) await sleep(clock, lookAgainMs)
+      while (!sender.hasRoom && isWanted()) await sleep(clock, lookAgainMs)
       if (!page.isEnd || numbers.next > to) continue
       if (clock.monotonicMs() > untilMs)
-        throw new NumbersLost(`the account has fewer events than were reported; ${resetAdvice}`)
+        throw new NumbersLost(behindText)
       await sleep(clock, lookAgainMs)
     }
-    if (next <= to) sender.gapFill(next, to + 1)
+    if (isWanted()) sender.ownAgain(next, to + 1)
   }
 
   async #readPage(): Promise<boolean> {
@@ -124,9 +148,13 @@ export class Account {
   }
 
   async #page(after: string) {
-    const page = await this.#options.house.http.stream('account', { after, limit: pageLimitMax })
+    const page = await this.#options.house.http.stream('account', { after, limit: pageLimitMax }).catch((error: unknown) => {
+      // The position is unknown to the server, for example after a restore from a backup.
+      const isUnknown = error instanceof ProblemError && error.problem.code === 'cursor_unknown'
+      throw isUnknown ? new NumbersLost(`${error.message}. ${resetAdvice}`, true) : error
+    })
     if (page.removedUntil !== undefined)
-      throw new NumbersLost(`events of the account were removed by age; ${resetAdvice}`)
+      throw new NumbersLost(removedText, true)
     return page
   }
 
@@ -151,8 +179,8 @@ export class Account {
 
   #onFollow(event: FollowEvent): void {
     const { onEnd, onReport } = this.#options
-    if (event.type === 'refused') onEnd(`${event.message}; ${resetAdvice}`)
-    else if (event.type === 'removed') onEnd(`events of the account were removed by age; ${resetAdvice}`)
+    if (event.type === 'refused') onEnd(`${event.message}. ${resetAdvice}`)
+    else if (event.type === 'removed') onEnd(removedText)
     else if (event.type === 'event') {
       let seen: NumberedReport | undefined
       try {
@@ -168,7 +196,7 @@ export class Account {
 }
 
 /** A new beginning: what rests now, and all that happens from now on. */
-async function present({ house, reports }: AccountOptions): Promise<Checkpoint> {
+async function present({ house, reports, store }: AccountOptions): Promise<Checkpoint> {
   const cursor = await new Promise<string>((resolve, reject) => {
     const end = house.session.follow('account', (event) => {
       if (event.type === 'refused') reject(new NumbersLost(event.message))
@@ -189,13 +217,14 @@ async function present({ house, reports }: AccountOptions): Promise<Checkpoint> 
     }
     // Something happened between two pages.
     if (page.seq !== first.seq) continue
-    const own = orders.filter((order) => order.session === session).map(factsOf)
+    const names = store.log.latestReplacements()
+    const own = orders.filter((order) => order.session === session).map((order) => factsOf(order, names.get(order.number)))
     return { number: 1, cursor, seq: first.seq, orders: own }
   }
 }
 
 /** What was paid for the part that is filled is not known any more; it was at most the limit. */
-function factsOf({ bookId, left, number, orderId, price, quantity, side }: OwnOrderBody): OrderFacts {
+function factsOf({ bookId, left, number, orderId, price, quantity, side }: OwnOrderBody, name = number): OrderFacts {
   const filled = quantity - left
-  return { number, orderId, bookId, side, name: number, price, quantity, filled, paid: filled * price }
+  return { number, orderId, bookId, side, name, price, quantity, filled, paid: filled * price }
 }

@@ -10,15 +10,15 @@ import { isLoopback } from '../runtime/networks.ts'
 export const fixSection = configSection(
   'fix',
   {
-    fixHost: { is: text().default('127.0.0.1'), doc: 'Address that FIX is listened for on' },
+    fixHost: { is: text().default('127.0.0.1'), doc: 'Address on which the FIX gateway listens' },
     fixPort: { is: integer(0, 65_535).default(9_878), doc: 'Port for FIX; 0 picks one' },
     houseUrls: {
       is: list(isHttpUrl, 'must be an http or https address').default(['http://127.0.0.1:8080']),
-      doc: 'Addresses of servers of the house, separated by commas; when one does not answer the next is asked',
+      doc: 'Server URLs, separated by commas. If a server does not respond, the next is tried',
     },
     fixSessionsMax: {
       is: integer(1, 100_000).default(1_000),
-      doc: 'Connections at the same time, with those that have not logged on',
+      doc: 'Maximum number of connections, including those that have not logged on yet',
     },
     fixTlsCertFile: { is: text().optional(), doc: 'Certificate (PEM) of the port for FIX' },
     fixTlsKeyFile: { is: text().optional(), doc: 'The key of that certificate (PEM)' },

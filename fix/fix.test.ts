@@ -1,5 +1,5 @@
 /** The gateway for FIX against a house: orders, reports, lost connections, and clients that do what none should. */
-import { mkdtemp, rm } from 'node:fs/promises'
+import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { connect as tlsConnect } from 'node:tls'
@@ -11,9 +11,9 @@ import { openMarket } from '../server/testing/market.ts'
 import { TestHouse } from '../server/testing/test-server.ts'
 import { testIdentity } from '../wire/testing/tls.ts'
 import { Acceptor, type AcceptorOptions } from './acceptor.ts'
-import type { FixMessage } from './message.ts'
+import { encodeMessage, type FixMessage, timestamp } from './message.ts'
 import { tag, type } from './tags.ts'
-import { FixClient } from './testing/client.ts'
+import { FixClient, parseFields } from './testing/client.ts'
 
 let house: TestHouse
 let tokens: { readonly ann: string; readonly bob: string }
@@ -40,7 +40,7 @@ afterEach(async () => {
   await acceptor.close()
 })
 
-const listen = (more: Pick<AcceptorOptions, 'tls'> = {}): Promise<Acceptor> =>
+const listen = (more: Partial<AcceptorOptions> = {}): Promise<Acceptor> =>
   Acceptor.listen({
     ...{ host: '127.0.0.1', port: 0, connectionsMax: 100, clock: systemClock, transport: nodeTransport },
     logger: createLogger({ level: 'silent', role: 'fix' }),
@@ -135,7 +135,7 @@ describe('orders', () => {
       '7 8 3',
       '8 8 1',
       '9 8 99',
-      'x9 8 99',
+      'x9 8 13',
     ])
     ann.send(type.massCancelRequest, [tag.clOrdId, 10], [tag.massCancelRequestType, 7])
     const report = await ann.until(() => ann.all(type.massCancelReport)[0], 'the report')
@@ -154,6 +154,180 @@ describe('orders', () => {
     expect(ann.reports()[350]).toBe('7 I 0 1 0')
     expect(ann.all(type.executionReport).at(-1)?.get(tag.lastRptRequested)).toBe('Y')
   })
+})
+
+/** The fields of a message, written as `11=ORD-1|150=0`. */
+const show = (message: FixMessage | undefined, ...tags: number[]): string =>
+  tags.map((one) => `${one}=${message?.get(one)}`).join('|')
+const buy = (id: string, terms = '38=10|40=2|44=9'): string => `35=D|11=${id}|55=gold|54=1|${terms}`
+const openOrders = async (): Promise<unknown> =>
+  (await house.ask(`/accounts/${market}`, { token: tokens.ann })).body['orders']
+
+async function restartGateway(more: Partial<AcceptorOptions> = {}): Promise<void> {
+  await acceptor.close()
+  acceptor = await listen(more)
+}
+
+describe('ClOrdID', () => {
+  test('FIX2 is returned as it was sent, and a numeric one is still the order number', async () => {
+    const ann = await trader()
+    for (const id of ['ORD-4', '00000003', 'a b=é', '4', '10', '0', '99999999999999999999'])
+      expect(show(await ann.ask(buy(id, '38=5.0|40=2|44=9')), 11, 150, 38)).toBe(`11=${id}|150=0|38=5`)
+    expect(await openOrders()).toMatchObject([1, 3, 4, 5, 10, 11, 12].map((number) => ({ number })))
+    for (const id of ['ORD-4', '3', '4', '9'])
+      expect(show(await ann.ask(buy(id)), 11, 150, 103)).toBe(`11=${id}|150=8|103=6`)
+    expect(show(await ann.ask(buy('x'.repeat(129))), 150)).toBe('150=8')
+    // Order number 1 belongs to ORD-4, and this client never used the ClOrdID 1.
+    expect(show(await ann.ask('35=F|11=C-0|41=1|55=gold'), 35, 102)).toBe('35=9|102=1')
+    expect(show(await ann.ask('35=F|11=C-1|41=00000003|55=gold'), 11, 41, 150)).toBe('11=C-1|41=00000003|150=4')
+  })
+
+  test('FIX2, FIX5 survives a restart and a reset, and a resent order is placed once', async () => {
+    const ann = await trader()
+    await ann.ask(buy('ORD-1'))
+    expect(show(await ann.ask('35=G|11=ORD-2|41=ORD-1|55=gold|38=8|44=9'), 11, 41, 150)).toBe('11=ORD-2|41=ORD-1|150=5')
+    expect(show(await ann.ask('35=G|11=ORD-3|41=ORD-2|55=gold|38=9000000|44=9'), 35, 11, 41)).toBe('35=9|11=ORD-3|41=ORD-2')
+    await restartGateway()
+    const again = connect()
+    await again.logOn([tag.resetSeqNumFlag, 'Y'])
+    again.sendText(buy('ORD-1').replace('|', '|97=Y|'))
+    expect(show(await again.ask(buy('ORD-4')), 11, 150)).toBe('11=ORD-4|150=0')
+    expect(await openOrders()).toMatchObject([{ number: 1, quantity: 8 }, { number: 4 }])
+    expect(show(await again.ask('35=H|11=ORD-2|55=gold|54=1'), 11, 39)).toBe('11=ORD-2|39=0')
+    expect(show(await again.ask('35=F|11=C-1|41=ORD-2|55=gold'), 11, 41, 150)).toBe('11=C-1|41=ORD-2|150=4')
+  })
+
+  test('FIX2 can be used again on a later day, unless its order is open', async () => {
+    let aheadMs = 0
+    await restartGateway({ clock: { ...systemClock, nowMs: () => Date.now() + aheadMs } })
+    const ann = await trader()
+    await ann.ask(buy('OPEN'))
+    await ann.ask(buy('DONE'))
+    await ann.ask('35=F|11=C-1|41=DONE|55=gold')
+    aheadMs = 86_400_000
+    ann.nowMs = () => Date.now() + aheadMs
+    expect(show(await ann.ask(buy('OPEN')), 150, 103)).toBe('150=8|103=6')
+    expect(show(await ann.ask(buy('DONE')), 11, 150)).toBe('11=DONE|150=0')
+  })
+})
+
+describe('rejects', () => {
+  test('FIX2 an order with an instruction that is not honoured does not reach the book', async () => {
+    const ann = await trader()
+    const limit = ['18=G', '18=6 G', '18=M', '110=10', '111=2', '111=0', '210=1', '211=1', '388=0', '152=90', '15=EUR', '100=XNYS', '99=8', '168=20400101-00:00:00', '126=20400101-00:00:00', '59=6|432=20400101', '59=2', '386=1|336=PRE-OPEN', '423=1', '63=3', '847=1']
+    const others = ['40=1|44=9', '40=3|99=9|59=0', '40=P']
+    for (const terms of [...limit.map((one) => `40=2|44=9|${one}`), ...others])
+      expect(show(await ann.ask(buy('A', `38=10|${terms}`)), 150, 103, 54), terms).toBe('150=8|103=11|54=1')
+    expect(show(await ann.ask(buy('A', '38=5.5|40=2|44=9')), 150, 103)).toBe('150=8|103=13')
+    expect(await openOrders()).toEqual([])
+    const execIds = ann.all(type.executionReport).map((one) => one.get(tag.execId))
+    expect(new Set(execIds).size).toBe(execIds.length)
+    const harmless = '1=DESK|21=1|15=USD|110=0|111=10|99=0|167=CS|58=hello|453=2|448=A|452=1|448=B|452=3'
+    expect(show(await ann.ask(buy('A', `38=10|40=2|44=9|${harmless}`)), 150)).toBe('150=0')
+  })
+
+  test('FIX2 a replacement or mass cancel is rejected if a part of it would be ignored', async () => {
+    const ann = await trader()
+    await ann.ask(buy('A', '38=10|40=2|44=9|59=1'))
+    const replace = '35=G|11=B|41=A|55=gold|38=5|44=9'
+    for (const term of ['54=2', '40=1', '40=4', '59=0', '59=3', '18=6', '99=8', '111=1', '126=20400101-00:00:00'])
+      expect(show(await ann.ask(`${replace}|${term}`), 35, 39), term).toBe('35=9|39=0')
+    for (const filter of ['54=5', '336=PRE-OPEN'])
+      expect(show(await ann.ask(`35=q|11=M|530=7|${filter}`), 35, 531), filter).toBe('35=r|531=0')
+    expect(await openOrders()).toMatchObject([{ quantity: 10 }])
+    expect(show(await ann.ask(`${replace}|54=1|40=2|59=1`), 150)).toBe('150=5')
+  })
+
+  test('FIX2, FIX4 a rejected order has its own side, and is resent after a restart', async () => {
+    const ann = await trader()
+    await ann.ask(buy('POOR', '38=2000000|40=2|44=9'))
+    await ann.ask(buy('ODD', '38=1|40=2|44=9.001'))
+    await ann.ask('35=F|11=C-1|41=NEVER|55=gold')
+    const expected = ['34=2|11=POOR|54=1', '34=3|11=ODD|54=1', '34=4|11=C-1|54=undefined']
+    expect(ann.got.slice(1).map((one) => show(one, 34, 11, 54))).toEqual(expected)
+    await restartGateway()
+    const again = connect('ann', ann.next)
+    await again.logOn()
+    again.sendText('35=2|7=2|16=4')
+    await again.until(() => again.got.length === 4, 'the resent messages')
+    expect(again.got.slice(1).map((one) => show(one, 34, 11, 54))).toEqual(expected)
+    again.sendText(buy('ODD', '38=1|40=2|44=9.001').replace('|', '|97=Y|'))
+    expect(show(await again.ask(buy('NEXT')), 11)).toBe('11=NEXT')
+  })
+
+  test.each([
+    ['38=1|38=9|40=2|44=9', '371=38|373=13'],
+    ['38=1|40=2|44=9|5001=X', '371=5001|373=0'],
+    ['38=1|40=2|44=9|112=X', '371=112|373=2'],
+    ['38=1|40=2|44=9|21=4', '371=21|373=5'],
+    ['38=1|40=2|44=9|167=BOO', '371=167|373=5'],
+    ['38=1e1|40=2|44=9', '371=38|373=6'],
+    ['38=1|40=2|44=9|453=1|452=1|448=A', '371=452|373=15'],
+    ['38=1|40=2|44=9|453=1|448=A|448=B', '371=453|373=16'],
+  ])('FIX10 the invalid order %s gets a Reject, and the session goes on', async (terms, reason) => {
+    const ann = await trader()
+    expect(show(await ann.ask(buy('A', terms)), 35, 371, 373)).toBe(`35=3|${reason}`)
+    expect(show(await ann.ask(buy('A')), 150)).toBe('150=0')
+  })
+
+  test.each([
+    ['another SenderCompID', '49=CLIENT', '49=CLIENX', ['3 9', '5 undefined']],
+    ['another TargetCompID', '56=m', '56=x', ['3 9', '5 undefined']],
+    ['an old SendingTime', /52=[^|]+/, `52=${timestamp(Date.now() - 3_600_000)}`, ['3 10', '5 undefined']],
+    ['a future SendingTime', /52=[^|]+/, `52=${timestamp(Date.now() + 3_600_000)}`, ['3 10', '5 undefined']],
+    ['no SendingTime', /52=[^|]+/, '', ['3 1', '5 undefined']],
+    ['FIX.4.1', 'FIX.4.4', 'FIX.4.1', ['5 undefined']],
+  ])('FIX10 an order with %s is not placed', async (_, from, to, expected) => {
+    const ann = await trader()
+    const header = `|49=CLIENT|56=${market}|34=2|52=${timestamp(Date.now())}|`
+    const [[, version] = [], ...fields] = parseFields(`8=FIX.4.4|${buy('1').replace('|', header)}`.replace(from, to))
+    ann.socket.write(encodeMessage(fields, version))
+    ann.sendAs(3, type.logout)
+    await ann.until(() => ann.isClosed, 'the close')
+    expect(ann.got.slice(1).map((one) => `${one.type} ${one.get(tag.sessionRejectReason)}`)).toEqual(expected)
+    expect(await openOrders()).toEqual([])
+  })
+})
+
+describe('a Logout that the client would count', () => {
+  async function refusedLogon(next: number, token = tokens.ann): Promise<readonly string[]> {
+    const client = new FixClient({ port: acceptor.port, market, token }, next)
+    client.sendText(`35=A|98=0|108=30|554=${token}`)
+    await client.until(() => client.isClosed, 'the close')
+    return client.got.map((one) => show(one, 35, 34))
+  }
+
+  test('FIX11 is not sent while the client may be missing a report', async () => {
+    const [ann, bob] = [await trader('ann'), await trader('bob')]
+    await ann.ask(buy('A'))
+    await ann.ask('35=1|112=A')
+    ann.close()
+    await ann.until(() => acceptor.sessionCount === 1, 'the disconnect')
+    expect(await refusedLogon(2)).toEqual(['35=5|34=4'])
+    bob.order(1, 'sell', 1, '9')
+    await bob.until(() => bob.reports().length === 2, 'the trade')
+    expect(await refusedLogon(2)).toEqual([])
+    expect(await refusedLogon(ann.next, 'nonsense')).toEqual([])
+    const again = connect('ann', ann.next)
+    expect(numberOf(await again.logOn())).toBe(6)
+    await acceptor.close()
+    await again.until(() => again.isClosed, 'the close')
+    expect(again.all(type.logout)).toEqual([])
+  })
+
+  test('FIX1 asks for a reset if the file of a session that has traded is lost', async () => {
+    const ann = await trader()
+    await ann.ask(buy('A'))
+    await restartGateway({ folder: join(folder, 'empty') })
+    expect(textOf(await connect('ann', ann.next).logOn())).toContain('ResetSeqNumFlag=Y')
+  })
+})
+
+test('FIX12 the gateway does not start with a session file of a newer version', async () => {
+  const own = await mkdtemp(join(folder, 'newer-'))
+  await writeFile(join(own, 'session.log'), 'format 3\n')
+  await expect(listen({ folder: own })).rejects.toThrow(/has format 3/)
+  expect(await readdir(own)).toEqual(['session.log'])
 })
 
 describe('numbers', () => {
@@ -307,7 +481,7 @@ describe('connections', () => {
     const order = { bookId, number: 1, side: 'buy', quantity: 1, price: 500 }
     expect((await house.ask('/orders', { token, body: order })).status).toBe(200)
     const [over] = await cem.until(() => cem.all(type.logout).length === 1 && cem.all(type.logout), 'the end')
-    expect(textOf(over)).toBe('there are new books: log on again')
+    expect(textOf(over)).toBe('The market has a new book. Log on again')
     const again = new FixClient({ port: acceptor.port, market, token }, cem.next)
     clients.push(again)
     await again.logOn()
@@ -321,7 +495,7 @@ describe('connections', () => {
     const first = await trader()
     const second = connect('ann', first.next)
     expect((await second.logOn()).type).toBe(type.logon)
-    expect(textOf(await first.until(() => first.all(type.logout)[0], 'the end'))).toBe('there is a new logon')
+    expect(textOf(await first.until(() => first.all(type.logout)[0], 'the end'))).toBe('A new logon has replaced this connection')
     second.send(type.logout)
     await second.until(() => second.isClosed, 'the close')
     expect(acceptor.sessionCount).toBe(0)
@@ -365,7 +539,7 @@ describe('connections', () => {
   test('FIX8 a message that is too large ends the session, before it has come', async () => {
     const ann = await trader()
     ann.socket.write(Buffer.from('8=FIX.4.4\u00019=999999999\u000135=D\u0001'))
-    expect(textOf(await ann.until(() => ann.all(type.logout)[0], 'the end'))).toBe('a message is too large')
+    expect(textOf(await ann.until(() => ann.all(type.logout)[0], 'the end'))).toBe('The message is too large')
   })
 
   test('FIX8 a client that does not read is cut off, and gets all of it later', async () => {

@@ -1,11 +1,8 @@
 /**
- * Decides about a logon, and puts a session together.
+ * Authenticates a Logon and assembles its session.
  *
- *   SenderCompID the client, as it likes · TargetCompID the market · SenderSubID the session of the account, 0 to 15
- *   Password     a token of the house
- *
- * Invariant: who trades is who the token says, and the file of a session is named by that, so that nobody goes on with the numbers
- * of another. Source: docs/fix.md, "Log on"; spec FIX1.
+ * The token in Password decides who trades. The session file is named after the token's subject, so no client can continue
+ * another trader's session. Source: docs/fix.md, "Log on"; spec FIX1, FIX11.
  */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'
@@ -15,15 +12,16 @@ import { isId } from '../protocol/ids.ts'
 import { sessionsPerAccountMax } from '../protocol/limits.ts'
 import { InvariantError } from '../runtime/assert.ts'
 import type { Clock } from '../runtime/clock.ts'
-import { Account, NumbersLost } from './account.ts'
+import { Account, NumbersLost, resetAdvice } from './account.ts'
 import { Books, openHouse } from './house.ts'
-import type { FixMessage } from './message.ts'
+import { type FixMessage, fixVersion, readTimestamp } from './message.ts'
 import type { Addresses, ByteSocket } from './sender.ts'
 import { Sender } from './sender.ts'
-import { FixSession } from './session.ts'
+import { FixSession, tooLowText } from './session.ts'
 import { SessionStore } from './store.ts'
-import { tag, type } from './tags.ts'
+import { tag } from './tags.ts'
 import { Trader } from './trader.ts'
+import { isTimely, validate } from './validation.ts'
 
 export interface LogonContext {
   readonly clock: Clock
@@ -31,7 +29,7 @@ export interface LogonContext {
   readonly urls: readonly [string, ...string[]]
   /** Of the files of sessions. */
   readonly folder: string
-  /** Ends the session that has the name, if there is one, before another one begins. Throws LogonRefused while one does. */
+  /** Takes the session over from its previous connection, if any. Throws LogonRefused if that connection must stay. */
   readonly claim: (name: string) => void
   /** This process failed at a session, which is over. */
   readonly fault: (error: unknown) => void
@@ -44,17 +42,29 @@ export interface OpenSession {
   readonly isFull: () => boolean
 }
 
-/** The client gets to read why. */
+/**
+ * When the client gets a Logout with the reason. That Logout is outside the session's sequence, but QuickFIX counts it, and would
+ * skip the next message that it has not received yet. That is harmless before the first message (`if_first`), because message 1 is
+ * our Logon, and when the session can only continue with a reset (`always`).
+ */
+type Explain = 'if_first' | 'always' | 'never'
+
 export class LogonRefused extends Error {
   readonly code = 'logon_refused'
   readonly retryable = false
+  readonly explain: Explain
+
+  constructor(message: string, explain: Explain = 'if_first') {
+    super(message)
+    this.explain = explain
+  }
 }
 
 const heartbeatSecondsMax = 3_600
 const waitingMax = 1_000
 
 /** What a logon says of its session. Throws LogonRefused. */
-function readLogon(logon: FixMessage) {
+function readLogon(logon: FixMessage, nowMs: number) {
   const refuse = (text: string): never => {
     throw new LogonRefused(text)
   }
@@ -64,14 +74,21 @@ function readLogon(logon: FixMessage) {
   const session = sub === undefined ? 0 : /^\d{1,2}$/.test(sub) ? Number(sub) : sessionsPerAccountMax
   const seconds = logon.number(tag.heartBtInt) ?? -1
   const token = logon.get(tag.password) ?? ''
-  if (logon.version !== 'FIX.4.4') refuse('BeginString must be FIX.4.4')
+  const violation = validate(logon)
+  if (logon.version !== fixVersion) throw new LogonRefused(`BeginString must be ${fixVersion}`, 'never')
+  if (violation !== undefined) refuse(`${violation.text}: ${violation.tag}`)
+  if (!isTimely(readTimestamp(logon.get(tag.sendingTime) ?? '') ?? 0, nowMs))
+    throw new LogonRefused("SendingTime is more than two minutes from the gateway's clock", 'never')
+  if (logon.isSet(tag.resetSeqNumFlag) && logon.number(tag.msgSeqNum) !== 1)
+    throw new LogonRefused('MsgSeqNum must be 1 when ResetSeqNumFlag is Y', 'always')
+  if (logon.number(tag.msgSeqNum) === 0) refuse('MsgSeqNum must be 1 or more')
   if (client === '' || client.length > 128) refuse('SenderCompID must have 1 to 128 characters')
   if (!isId(marketId)) refuse('TargetCompID must be the id of a market')
   if (session >= sessionsPerAccountMax)
     refuse(`SenderSubID must be 0 to ${sessionsPerAccountMax - 1}, or absent`)
   if (seconds < 0 || seconds > heartbeatSecondsMax) refuse(`HeartBtInt must be 0 to ${heartbeatSecondsMax}`)
   if ((logon.get(tag.encryptMethod) ?? '0') !== '0') refuse('EncryptMethod must be 0')
-  if (token === '') refuse('Password must be a token of the house')
+  if (token === '') refuse('Password (554) must be a Martillo token')
   return { client, marketId, session, sub, seconds, token, isReset: logon.isSet(tag.resetSeqNumFlag) }
 }
 
@@ -83,7 +100,7 @@ export async function openSession(
   onEnd: (reason: string) => void,
 ): Promise<OpenSession> {
   const { claim, clock, fault, folder, transport, urls } = context
-  const { client, isReset, marketId, seconds, session: number, sub, token } = readLogon(logon)
+  const { client, isReset, marketId, seconds, session: number, sub, token } = readLogon(logon, clock.nowMs())
   const house = openHouse(urls, token, clock, transport)
   let store: SessionStore | undefined
   try {
@@ -94,7 +111,12 @@ export async function openSession(
     claim(name)
     const file = new SessionStore(join(folder, `${createHash('sha256').update(name).digest('hex')}.log`))
     store = file
-    checkNumber(logon, file, isReset)
+    const received = logon.number(tag.msgSeqNum) ?? 0
+    // Without its file, a session that has traded cannot tell which reports the client has, or which resent orders are repeats.
+    if (file.last === undefined && received !== 1 && usedTo(owner, number) > 0)
+      throw new LogonRefused(`This gateway has no sequence numbers for the session. ${resetAdvice}`, 'always')
+    const isTooLow = !isReset && received < file.incoming && !logon.isSet(tag.possDupFlag)
+    if (isTooLow && received === 1) throw new LogonRefused(tooLowText(file.incoming, received))
     const addresses: Addresses = [
       [tag.senderCompId, marketId],
       [tag.targetCompId, client],
@@ -103,14 +125,14 @@ export async function openSession(
     const sender = new Sender(socket, file, addresses, clock, fault)
     const quoteOf = (bookId: string): string => {
       const book = books.get(bookId)
-      if (book === undefined) throw new NumbersLost('there are new books: log on again')
+      if (book === undefined) throw new NumbersLost('The market has a new book. Log on again')
       return book.quote
     }
     const end = (reason: string): void => session.end(reason)
     const account = await Account.open(
       {
         ...{ house, store: file, clock, onEnd: end },
-        reports: { marketId, session: number, asked: file.asked, quoteOf },
+        reports: { marketId, session: number, log: file.log, quoteOf },
         onReport: (at, fields) => sender.event(at, fields),
       },
       isReset,
@@ -125,13 +147,14 @@ export async function openSession(
       onFault(error) {
         const isOfHouse = error instanceof ClientError || error instanceof ProblemError
         if (!isOfHouse) fault(error)
-        end(isOfHouse ? `the house does not answer: ${error.message}` : 'the gateway failed at this message')
+        end(isOfHouse ? `The exchange is not responding: ${error.message}` : 'The gateway failed to process a message')
       },
     })
     const session: FixSession = new FixSession({
-      ...{ account, clock, sender, store: file, heartbeatMs: seconds * 1_000 },
+      ...{ account, client, clock, marketId, sender, store: file, heartbeatMs: seconds * 1_000 },
       onMessage: (message, at) => trader.take(message, at),
       unfinished: () => trader.orders.oldest,
+      onReset: () => trader.orders.forgetNumbers(),
       onEnd(reason) {
         trader.end()
         house.session.close()
@@ -139,17 +162,17 @@ export async function openSession(
         onEnd(reason)
       },
     })
-    session.send(
-      [tag.msgType, type.logon],
-      [tag.encryptMethod, 0],
-      [tag.heartBtInt, seconds],
-      ...(isReset ? ([[tag.resetSeqNumFlag, 'Y']] as const) : []),
-    )
-    session.take(logon)
+    if (isTooLow) {
+      // The session sends this Logout, so it has a sequence number of its own.
+      const reason = tooLowText(file.incoming, received)
+      session.end(reason)
+      throw new LogonRefused(reason, 'never')
+    }
+    session.start(logon)
     account.follow()
-    // The token is over, or the house wants no more of this client.
+    // The token has expired or was revoked.
     house.session.on('state', ({ name: state, reason }) => {
-      if (state === 'closed') end(`the house has ended the connection: ${reason}`)
+      if (state === 'closed') end(`The exchange closed the connection: ${reason}`)
     })
     return { name, session, isFull: () => trader.orders.length > waitingMax }
   } catch (error) {
@@ -159,21 +182,12 @@ export async function openSession(
   }
 }
 
-function checkNumber(logon: FixMessage, store: SessionStore, isReset: boolean): void {
-  const number = logon.number(tag.msgSeqNum) ?? 0
-  if (isReset && number !== 1) throw new LogonRefused('MsgSeqNum must be 1 where ResetSeqNumFlag is Y')
-  if (isReset) return
-  if (store.last === undefined && number !== 1)
-    throw new LogonRefused('no numbers of this session are kept here: log on with ResetSeqNumFlag=Y')
-  if (number < store.incoming && !logon.isSet(tag.possDupFlag))
-    throw new LogonRefused(`MsgSeqNum too low, expecting ${store.incoming} but received ${number}`)
-}
-
 const usedTo = ({ numbers }: AccountBody, session: number): number => numbers[session] ?? 0
 
 function refusalOf(error: unknown): unknown {
   if (error instanceof LogonRefused || error instanceof InvariantError) return error
-  if (error instanceof NumbersLost || error instanceof ProblemError || error instanceof ClientError)
+  if (error instanceof NumbersLost) return new LogonRefused(error.message, error.isFinal ? 'always' : 'if_first')
+  if (error instanceof ProblemError || error instanceof ClientError)
     return new LogonRefused(error.message)
   return error
 }

@@ -60,7 +60,7 @@ export class MarketData {
     const id = message.get(tag.mdReqId) ?? ''
     const kind = message.get(tag.subscriptionRequestType) ?? ''
     if (id === '' || !['0', '1', '2'].includes(kind)) {
-      this.#refuse(id, '4', 'MDReqID and a SubscriptionRequestType of 0 to 2 are needed')
+      this.#refuse(id, '4', 'MDReqID (262) is required, and SubscriptionRequestType (263) must be 0, 1 or 2')
       return
     }
     if (kind === '2') {
@@ -72,7 +72,7 @@ export class MarketData {
       symbols.slice(0, symbolsMax).map((symbol) => this.#parts.books.find(symbol)),
     )
     if (symbols.length === 0 || symbols.length > symbolsMax || found.includes(undefined)) {
-      this.#refuse(id, '0', `there must be 1 to ${symbolsMax} symbols of this market`)
+      this.#refuse(id, '0', `The request must name 1 to ${symbolsMax} symbols, all of which exist in this market`)
       return
     }
     const kinds = new Set(message.all(tag.mdEntryType))
@@ -99,7 +99,7 @@ export class MarketData {
   #watch(id: string, book: BookBody, kinds: ReadonlySet<string>, depth: BookDepth): void {
     const before = this.#subscriptions.get(book.id)
     if (before !== undefined && before.id !== id) {
-      this.#refuse(id, '1', `${symbolOf(book.id)} has a subscription already: ${before.id}`)
+      this.#refuse(id, '1', `${symbolOf(book.id)} is already subscribed with MDReqID ${before.id}`)
       return
     }
     const none = { bids: [], asks: [] }

@@ -57,7 +57,7 @@ describe('messages of FIX', () => {
     )
   })
 
-  test('FIX6 one that is garbled does not take the next one with it', () => {
+  test('FIX6 a garbled message is skipped through the first CheckSum after its declared length', () => {
     const wrong = Buffer.from(heartbeat(1))
     wrong[20] = 0x39
     expect(numbers(new FixReader().push(Buffer.concat([wrong, heartbeat(2), heartbeat(3)])))).toEqual([
@@ -65,8 +65,10 @@ describe('messages of FIX', () => {
     ])
     const long = Buffer.from(heartbeat(1).toString('latin1').replace('9=10', '9=40'), 'latin1')
     expect(numbers(new FixReader().push(Buffer.concat([long, heartbeat(2), heartbeat(3)])))).toEqual([
-      ...['garbled', 2, 3],
+      ...['garbled', 3],
     ])
+    const backwards = encodeMessage([[35, '0'], [95, -10], [96, 'x']])
+    expect(new FixReader().push(backwards)).toEqual(['garbled'])
   })
 
   test('FIX8 more than a message may have is refused by its length', () => {
@@ -89,6 +91,8 @@ describe('messages of FIX', () => {
   test('times and prices are read exactly, or not at all', () => {
     expect(readTimestamp(timestamp(1_766_289_600_123))).toBe(1_766_289_600_123)
     expect(readTimestamp('20261221-04:00:00')).toBe(Date.UTC(2026, 11, 21, 4))
+    expect(readTimestamp('20261221-04:00:00.123456')).toBe(Date.UTC(2026, 11, 21, 4) + 123)
+    expect(readTimestamp('20260230-04:00:00')).toBeUndefined()
     expect(['20261321-04:00:00', '2026-12-21', ''].map(readTimestamp)).toEqual([
       undefined,
       undefined,

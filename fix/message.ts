@@ -10,6 +10,8 @@ import { tag } from './tags.ts'
 /** A logon with the longest token has less. */
 export const messageBytesMax = 16 * 1024
 
+export const fixVersion = 'FIX.4.4'
+
 export type Field = readonly [tag: number, value: string | number]
 
 const soh = 1
@@ -63,14 +65,18 @@ export class FixMessage {
 
   /** A whole number; `undefined` where it is none. */
   number(wanted: number): number | undefined {
-    const text = this.get(wanted) ?? ''
-    const value = /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN
-    return Number.isSafeInteger(value) ? value : undefined
+    return readWholeNumber(this.get(wanted) ?? '')
   }
 
   isSet(wanted: number): boolean {
     return this.get(wanted) === 'Y'
   }
+}
+
+/** Returns `undefined` unless the text is only digits and fits a safe integer. */
+export function readWholeNumber(text: string): number | undefined {
+  const value = /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN
+  return Number.isSafeInteger(value) ? value : undefined
 }
 
 /** What came of some bytes. After `too_large` the stream has no place to go on from. */
@@ -113,11 +119,22 @@ function next(bytes: Buffer): Step | undefined {
   const end = begun.length + Number(length)
   if (bytes.length < end + trailerBytes) return undefined
   const [, checksum] = trailer.exec(bytes.toString('latin1', end, end + trailerBytes)) ?? []
+  if (checksum === undefined) return skipToTrailer(bytes, end)
   const isRight = bytes[end - 1] === soh && Number(checksum) === sumOf(bytes.subarray(0, end))
   const fields = isRight ? fieldsOf(bytes.subarray(begun.length, end)) : undefined
-  // Its length may be what is wrong: the next message may begin within it.
-  if (fields === undefined) return { read: 'garbled', bytes: restart(bytes) }
+  if (fields === undefined) return { read: 'garbled', bytes: end + trailerBytes }
   return { read: new FixMessage(version, fields), bytes: end + trailerBytes }
+}
+
+/**
+ * Skips a message with a wrong BodyLength, through the first CheckSum after its declared end. A length that is too large therefore
+ * takes the next message with it, as in QuickFIX; both are requested again as a gap.
+ */
+function skipToTrailer(bytes: Buffer, end: number): Step | undefined {
+  const at = bytes.indexOf(`${mark}10=`, end - 1)
+  const last = at === -1 ? -1 : bytes.indexOf(soh, at + 1)
+  if (last !== -1) return { read: 'garbled', bytes: last + 1 }
+  return bytes.length > end + messageBytesMax ? { read: 'too_large', bytes: 0 } : undefined
 }
 
 /** Where the next message may begin. */
@@ -140,24 +157,25 @@ function fieldsOf(body: Buffer): FixMessage['fields'] | undefined {
   for (let at = 0; at < body.length; ) {
     const equals = body.indexOf(0x3d, at)
     const name = equals === -1 ? '' : body.toString('latin1', at, equals)
-    if (!/^[1-9]\d{0,8}$/.test(name)) return undefined
+    // Zero and negative tags are well framed. They get a Reject later.
+    if (!/^(0|-?[1-9]\d{0,8})$/.test(name)) return undefined
     const number = Number(name)
     const end = number === dataTag ? equals + 1 + dataBytes : body.indexOf(soh, equals)
     if (end === -1 || body[end] !== soh) return undefined
     const value = body.toString('latin1', equals + 1, end)
     fields.push([number, value])
     dataTag = dataAfter.get(number)
-    dataBytes = dataTag === undefined ? 0 : Number(value)
-    if (!Number.isSafeInteger(dataBytes)) return undefined
+    dataBytes = dataTag === undefined ? 0 : (readWholeNumber(value) ?? -1)
+    if (dataBytes < 0) return undefined
     at = end + 1
   }
   return fields[0]?.[0] === tag.msgType ? fields : undefined
 }
 
 /** The bytes of a message; `fields` begin with the type. */
-export function encodeMessage(fields: readonly Field[]): Buffer {
+export function encodeMessage(fields: readonly Field[], version = fixVersion): Buffer {
   const body = fields.map(([name, value]) => `${name}=${value}${mark}`).join('')
-  const text = `8=FIX.4.4${mark}9=${body.length}${mark}${body}`
+  const text = `8=${version}${mark}9=${body.length}${mark}${body}`
   const bytes = Buffer.from(text, 'latin1')
   return Buffer.concat([bytes, Buffer.from(`10=${String(sumOf(bytes)).padStart(3, '0')}${mark}`)])
 }
@@ -167,11 +185,13 @@ export function timestamp(atMs: number): string {
   return new Date(atMs).toISOString().replaceAll('-', '').replace('T', '-').replace('Z', '')
 }
 
-/** Reads `20261221-04:00:00`, with milliseconds or without; `undefined` where it is no time. */
+/** Reads `20261221-04:00:00` with an optional fraction, to the millisecond. Returns `undefined` if it is not a valid time. */
 export function readTimestamp(text: string): number | undefined {
-  const parts = /^(\d{4})(\d\d)(\d\d)-(\d\d:\d\d:\d\d)(\.\d{3})?$/.exec(text)
+  const parts = /^(\d{4})(\d\d)(\d\d)-(\d\d:\d\d):([0-5]\d|60)(?:\.(\d{1,12}))?$/.exec(text)
   if (parts === null) return undefined
-  const [, year, month, day, time, fraction = ''] = parts
-  const atMs = Date.parse(`${year}-${month}-${day}T${time}${fraction}Z`)
-  return Number.isNaN(atMs) ? undefined : atMs
+  const [, year, month, day, time, seconds, fraction = ''] = parts
+  const minuteMs = Date.parse(`${year}-${month}-${day}T${time}Z`)
+  // Date.parse turns 30 February into a day in March.
+  if (new Date(minuteMs).getUTCDate() !== Number(day)) return undefined
+  return minuteMs + Number(seconds) * 1_000 + Number(fraction.padEnd(3, '0').slice(0, 3))
 }

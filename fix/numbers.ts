@@ -5,7 +5,7 @@
  *
  * An event needs no record: it is in the account for ever, and has the next number that is not one of the session's own
  * messages (heartbeats, refusals, market data). Invariant: from the same place in the account and the same own numbers, each
- * event has the same number again, in any process. Source: docs/fix.md, "Numbers"; spec FIX4.
+ * event has the same number again, in any process. Source: docs/fix.md, "Sequence numbers"; spec FIX4.
  */
 
 /** Own numbers next to each other: from the first up to, but not with, the last. */

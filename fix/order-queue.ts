@@ -1,24 +1,23 @@
 /**
- * Takes the orders of a session to the house, in their order.
+ * Sends a session's orders to the exchange, in order.
  *
- *   waiting ──all of one book that came meanwhile, up to 100──► one batch ──outcome──► the next
+ *   waiting ──up to 100 consecutive requests for one book──► one batch ──outcome──► the next batch
  *
- * One batch is on its way at a time: were an order delayed and a later one not, its number would count as used. Reports come from
- * the account; only what leaves no event there is answered here. Invariant: a message is finished when the house has decided, and not
- * before. Source: docs/fix.md, "Orders"; spec ORDER1, ORDER7, FIX2, FIX5.
+ * Only one batch is in flight, because the exchange would treat a delayed order as a repeat once a higher number had arrived.
+ * Reports come from the account stream; this file answers only requests that leave no event there. A ClOrdID is written to the
+ * session file before its order is sent. Source: docs/fix.md, "Orders"; spec ORDER1, ORDER7, FIX2, FIX5.
  */
 import { ClientError, type OrderOutcome } from '../clients/core/index.ts'
 import type { BatchedRequest } from '../protocol/exchange.ts'
-import type { BatchAnswers } from '../protocol/exchange-answers.ts'
+import type { BatchAnswers, BookBody } from '../protocol/exchange-answers.ts'
 import { ordersPerBatchMax } from '../protocol/limits.ts'
 import type { Account } from './account.ts'
-import type { Asked } from './asked.ts'
 import type { Books, House } from './house.ts'
-import type { Field, FixMessage } from './message.ts'
-import { cancelReject, orderReject } from './reports.ts'
-import { readRequest } from './requests.ts'
+import { type Field, type FixMessage, readWholeNumber } from './message.ts'
+import { cancelReject, orderReject, titleOf } from './reports.ts'
+import { type Rejection, readOrder, readReplacement, readSide } from './requests.ts'
 import type { SessionStore } from './store.ts'
-import { tag, type } from './tags.ts'
+import { ordRejReason, tag, type } from './tags.ts'
 
 export interface OrderQueueParts {
   readonly house: House
@@ -39,17 +38,22 @@ export interface OrderQueueParts {
 
 interface Waiting {
   readonly message: FixMessage
-  readonly number: number
+  /** Its MsgSeqNum, or `undefined` if the sequence was reset since. */
+  number: number | undefined
 }
 
 interface Prepared {
   readonly message: FixMessage
   readonly request: BatchedRequest
-  readonly asked?: Asked
+  /** A cancel request whose ClOrdID was not recorded for its order before. */
+  readonly isNewCancel?: boolean
 }
 
-const unknownSymbol = 1
-const duplicate = 6
+const clOrdIdLengthMax = 128
+const dayMs = 86_400_000
+const unknownOrder: Rejection = { reason: ordRejReason.unknownOrder, text: 'OrigClOrdID (41) does not match any order' }
+const idOf = (message: FixMessage): string => message.get(tag.clOrdId) ?? 'NONE'
+const isResent = (message: FixMessage): boolean => message.isSet(tag.possDupFlag) || message.isSet(tag.possResend)
 /** Refusals that leave no event in the account. */
 const unrecorded = new Set(['book_not_found', 'account_not_found', 'stale_epoch', 'not_a_bidder'])
 
@@ -73,7 +77,12 @@ export class OrderQueue {
 
   /** The number of the oldest message that is not finished. */
   get oldest(): number | undefined {
-    return this.#waiting[0]?.number
+    return this.#waiting.find(({ number }) => number !== undefined)?.number
+  }
+
+  /** After a sequence reset the waiting requests are still sent, but the client can no longer be asked for them. */
+  forgetNumbers(): void {
+    for (const one of this.#waiting) one.number = undefined
   }
 
   add(message: FixMessage, number: number): void {
@@ -110,8 +119,9 @@ export class OrderQueue {
     }
     const symbol = message.get(tag.symbol)
     const book = await this.#parts.books.find(symbol)
+    if (this.#isOver) return 1
     if (book === undefined) {
-      this.#refuse(message, unknownSymbol, 'there is no such symbol in this market')
+      this.#refuse(message, { reason: ordRejReason.unknownSymbol, text: 'Symbol (55) is not traded in this market' })
       return 1
     }
     const others = this.#waiting.findIndex(
@@ -123,37 +133,85 @@ export class OrderQueue {
     return together.length
   }
 
-  /** `undefined`: there is nothing to send, and the client knows it. */
-  #prepare(message: FixMessage, book: Parameters<typeof readRequest>[2]): Prepared | undefined {
-    const { account, store } = this.#parts
-    const number = message.number(tag.clOrdId) ?? 0
-    const isAgain = message.isSet(tag.possDupFlag) || message.isSet(tag.possResend)
-    const isCancel = message.type === type.cancelRequest
-    const name = message.number(tag.origClOrdId) ?? 0
-    const order = account.reports.named(name)
-    // A replacement may be on its way.
-    const about = order?.number ?? store.asked.replacedBy(name) ?? name
-    const isDone = isCancel
-      ? order === undefined && store.asked.cancelOf(about) === number
-      : number <= this.#readTo
-    if (isAgain && isDone) return undefined
-    const read = readRequest(message, number, book, about)
-    if (number === 0) this.#refuse(message, 99, 'ClOrdID must be a whole number above 0')
-    else if (!isAgain && !isCancel && number <= this.#usedTo)
-      this.#refuse(message, duplicate, `ClOrdID must be higher than ${this.#usedTo}`)
-    else if ('reason' in read) this.#refuse(message, read.reason, read.text)
-    else {
-      if (!isCancel) this.#readTo = Math.max(this.#readTo, number)
-      this.#usedTo = Math.max(this.#usedTo, this.#readTo)
-      if (read.asked !== undefined) store.noteRequest(number, read.asked)
-      return { message, ...read }
-    }
+  /** Returns `undefined` if there is nothing to send, because the request was rejected or is a repeat. */
+  #prepare(message: FixMessage, book: BookBody): Prepared | undefined {
+    const prepared =
+      idOf(message).length > clOrdIdLengthMax
+        ? { reason: ordRejReason.other, text: `ClOrdID (11) must have at most ${clOrdIdLengthMax} characters` }
+        : message.type === type.cancelRequest
+          ? this.#prepareCancel(message)
+          : this.#prepareNumbered(message, book)
+    if (prepared === undefined || 'request' in prepared) return prepared
+    this.#refuse(message, prepared)
     return undefined
   }
 
+  #prepareCancel(message: FixMessage): Prepared | Rejection | undefined {
+    const { account, store } = this.#parts
+    const number = store.log.orderOf(message.get(tag.origClOrdId) ?? '')
+    if (number === undefined) return unknownOrder
+    const earlier = store.log.cancelsOf(number)
+    const isNewCancel = !earlier.includes(idOf(message))
+    if (isResent(message) && !isNewCancel && account.reports.get(number) === undefined) return undefined
+    if (isNewCancel) store.noteCancels(number, [...earlier, idOf(message)])
+    return { message, request: { type: 'cancel_order', number }, isNewCancel }
+  }
+
+  /** Prepares a new order or a replacement. Each needs an order number that is higher than all before it. */
+  #prepareNumbered(message: FixMessage, book: BookBody): Prepared | Rejection | undefined {
+    const { account, nowMs, store } = this.#parts
+    const id = idOf(message)
+    const day = Math.floor(nowMs() / dayMs)
+    this.#usedTo = Math.max(this.#usedTo, account.reports.highest)
+    const known = !isResent(message) && this.#isReusable(id, day) ? undefined : store.log.numberOf(id)
+    const number = known ?? Math.max(this.#usedTo, store.log.highest) + 1
+    if (isResent(message) && number <= this.#readTo) return undefined
+    const isUsed = number <= this.#usedTo
+    if (isUsed && !isResent(message)) {
+      const rule = readWholeNumber(id) === number ? `A numeric ClOrdID (11) must be higher than ${this.#usedTo}` : 'ClOrdID (11) was already used'
+      return { reason: ordRejReason.duplicate, text: rule }
+    }
+    if (!Number.isSafeInteger(number))
+      return { reason: ordRejReason.other, text: 'This session has run out of order numbers. Log on with another SenderSubID' }
+
+    let request: BatchedRequest
+    if (message.type === type.newOrder) {
+      const read = readOrder(message, book)
+      if ('reason' in read) return read
+      const { terms, ...amounts } = read
+      const { ordType: _, ...rules } = terms
+      request = { type: 'place_order', number, ...rules, ...amounts }
+      if (!isUsed) store.noteRequest({ number, id, day, terms })
+    } else {
+      const order = store.log.orderOf(message.get(tag.origClOrdId) ?? '')
+      if (order === undefined) return unknownOrder
+      const side = account.reports.get(order)?.side
+      const read = readReplacement(message, book, store.log.get(order)?.terms ?? { ...(side && { side }) })
+      if ('reason' in read) return read
+      request = { type: 'replace_order', number, order, ...read }
+      if (!isUsed) store.noteRequest({ number, id, day, replaces: order })
+    }
+    this.#readTo = number
+    this.#usedTo = Math.max(this.#usedTo, number)
+    return { message, request }
+  }
+
+  /** FIX requires a ClOrdID to be unique only within a trading day, and for as long as its order is open. */
+  #isReusable(id: string, today: number): boolean {
+    const { account, store } = this.#parts
+    const earlier = store.log.get(store.log.numberOf(id) ?? 0)
+    if (earlier === undefined || readWholeNumber(id) === earlier.number) return false
+    return (earlier.day ?? today) < today && account.reports.get(earlier.replaces ?? earlier.number) === undefined
+  }
+
   async #send(bookId: string, prepared: readonly Prepared[]): Promise<void> {
-    const { house, session, store } = this.#parts
-    store.flush()
+    const { account, house, session, store } = this.#parts
+    store.log.trim(() => new Set(account.reports.orders.flatMap(({ name, number }) => [name, number])))
+    // A ClOrdID that is not the order number exists nowhere else. If it were lost, a resent order would be placed twice.
+    const isMapped = ({ message, request }: Prepared): boolean =>
+      request.type !== 'cancel_order' && idOf(message) !== String(request.number)
+    if (prepared.some(isMapped)) store.sync()
+    else store.flush()
     const requests = prepared.map(({ request }) => request)
     let outcome: OrderOutcome
     try {
@@ -161,8 +219,8 @@ export class OrderQueue {
     } catch (error) {
       if (!(error instanceof ClientError) || error.code !== 'frame_refused') throw error
       // One of them is nothing that the house can read. Asked for again, it would come for ever.
-      if (prepared.length > 1) for (const one of prepared) await this.#send(bookId, [one])
-      else for (const { message } of prepared) this.#refuse(message, 99, error.message)
+      if (prepared.length > 1) { for (const one of prepared) if (!this.#isOver) await this.#send(bookId, [one]) }
+      else for (const { message } of prepared) this.#refuse(message, { reason: ordRejReason.other, text: error.message })
       return
     }
     for (const [at, one] of prepared.entries()) {
@@ -171,44 +229,51 @@ export class OrderQueue {
       const code =
         outcome.type === 'order_rejected' ? outcome.code : answer && 'code' in answer && answer.code
       if (typeof code === 'string') this.#refused(one, code)
+      else if (one.request.type === 'replace_order') this.#noteAccepted(one.request.number)
     }
   }
 
-  #refused({ asked, message }: Prepared, code: string): void {
-    const { account, send, store } = this.#parts
-    const name = message.number(tag.clOrdId) ?? 0
-    if (asked?.kind !== 'cancel' && !unrecorded.has(code)) return
-    if (asked === undefined) {
-      this.#refuse(message, 99, code)
-      return
-    }
-    store.forgetRequest(name)
-    const { kind, order: number } = asked
-    const order = account.reports.get(number)
-    send(...cancelReject({ kind, name, of: message.get(tag.origClOrdId) ?? number, order, code }))
+  /** Records the order's current ClOrdID, which the account cannot supply after a sequence reset. */
+  #noteAccepted(number: number): void {
+    const { store } = this.#parts
+    const request = store.log.get(number)
+    if (request !== undefined) store.noteRequest({ ...request, isAccepted: true })
   }
 
-  /** An answer to what never reaches the house. */
-  #refuse(message: FixMessage, reason: number, text: string): void {
-    const { account, marketId, nowMs, send } = this.#parts
-    const name = message.get(tag.clOrdId) ?? 'NONE'
+  #refused({ isNewCancel, message, request }: Prepared, code: string): void {
+    const { store } = this.#parts
+    if (request.type !== 'cancel_order' && !unrecorded.has(code)) return
+    if (isNewCancel)
+      store.noteCancels(request.number, store.log.cancelsOf(request.number).filter((id) => id !== idOf(message)))
+    const reason = code === 'order_not_found' ? ordRejReason.unknownOrder : ordRejReason.other
+    this.#refuse(message, { reason, text: titleOf(code) })
+  }
+
+  /** Rejects a request that leaves no event in the account. */
+  #refuse(message: FixMessage, { reason, text }: Rejection): void {
+    const { account, marketId, nowMs, send, store } = this.#parts
+    const id = idOf(message)
+    const isAboutThis = ([name, value]: Field): boolean => name === tag.clOrdId && value === id
+    // The client has the first reject, or gets it with its next ResendRequest.
+    if (isResent(message) && store.sent.some(({ fields }) => fields.some(isAboutThis))) return
     if (message.type !== type.newOrder) {
-      const of = message.get(tag.origClOrdId) ?? 'NONE'
+      const origId = message.get(tag.origClOrdId) ?? 'NONE'
       const kind = message.type === type.cancelRequest ? 'cancel' : 'replace'
-      send(...cancelReject({ kind, name, of, order: account.reports.named(Number(of)), code: text }))
+      const order = account.reports.get(store.log.orderOf(origId) ?? 0)
+      send(...cancelReject({ kind, id, origId, order, reason, text }))
       return
     }
     const side = message.get(tag.side) ?? '7'
     const bookId = `${marketId}:${message.get(tag.symbol) ?? 'NONE'}`
-    send(...orderReject({ number: name, bookId, side, reason, text }, `R${name}`, nowMs()))
+    send(...orderReject({ id, bookId, side, reason, text }, `R${nowMs()}-${account.numbers.next}`, nowMs()))
   }
 
   async #cancelAll(message: FixMessage): Promise<void> {
-    const { books, house, marketId, send, session } = this.#parts
+    const { account, books, house, marketId, send, session } = this.#parts
     const kind = message.get(tag.massCancelRequestType) ?? ''
     const symbol = message.get(tag.symbol)
     const book = kind === '1' ? await books.find(symbol) : undefined
-    const side = { 1: 'buy', 2: 'sell' }[message.get(tag.side) ?? '']
+    const side = readSide(message)
     const answer = (response: string, ...more: readonly Field[]): void =>
       send(
         [tag.msgType, type.massCancelReport],
@@ -218,16 +283,18 @@ export class OrderQueue {
         [tag.massCancelResponse, response],
         ...more,
       )
-    if ((kind !== '1' && kind !== '7') || (kind === '1' && book === undefined)) {
-      answer('0', [tag.text, 'MassCancelRequestType must be 1 with a Symbol of this market, or 7'])
-      return
-    }
+    const reject = (reason: number, text: string): void => answer('0', [tag.massCancelRejectReason, reason], [tag.text, text])
+    // Ignoring a filter would cancel more orders than the client asked for.
+    if (kind !== '1' && kind !== '7') return reject(0, 'MassCancelRequestType (530) must be 1 (one symbol) or 7 (all orders)')
+    if (kind === '1' && book === undefined) return reject(1, 'Symbol (55) is not traded in this market')
+    if (side === undefined && message.get(tag.side) !== undefined) return reject(99, 'Side (54) must be 1 (buy) or 2 (sell)')
+    if (message.get(tag.tradingSessionId) !== undefined) return reject(6, 'TradingSessionID (336) is not supported')
     const outcome = await house.session.trade({
-      ...{ type: 'cancel_orders', marketId, session, upTo: Math.max(1, this.#usedTo) },
+      ...{ type: 'cancel_orders', marketId, session, upTo: Math.max(1, this.#usedTo, account.reports.highest) },
       ...(book !== undefined && { bookId: book.id }),
-      ...((side === 'buy' || side === 'sell') && { side }),
+      ...(side !== undefined && { side }),
     })
     if (outcome.type === 'orders_cancelled') answer(kind, [tag.totalAffectedOrders, outcome.count])
-    else answer('0', [tag.text, outcome.type === 'order_rejected' ? outcome.code : 'not done'])
+    else reject(99, outcome.type === 'order_rejected' ? titleOf(outcome.code) : 'The orders were not cancelled')
   }
 }

@@ -7,10 +7,10 @@
  */
 import { type RejectionCode, rejections } from '../protocol/rejection-codes.ts'
 import type { StreamEventBody } from '../protocol/server-frames.ts'
-import type { AskedChanges } from './asked.ts'
 import { type Field, timestamp } from './message.ts'
 import { averageText, priceText } from './prices.ts'
-import { tag, type } from './tags.ts'
+import type { RequestLog } from './request-log.ts'
+import { ordRejReason, tag, type } from './tags.ts'
 
 /** An order that is not over. */
 export interface OrderFacts {
@@ -18,7 +18,7 @@ export interface OrderFacts {
   readonly orderId: number
   readonly bookId: string
   readonly side: 'buy' | 'sell'
-  /** What the client calls it now: its number, or that of its last replacement. */
+  /** The number of the request whose ClOrdID the order has now: its own, or that of its last replacement. */
   readonly name: number
   readonly price: number
   readonly quantity: number
@@ -32,36 +32,34 @@ export type OrderEvent = Extract<StreamEventBody, { readonly number: number; rea
 export interface ReportContext {
   readonly marketId: string
   readonly session: number
-  readonly asked: Pick<AskedChanges, 'cancelOf' | 'replacedBy'>
+  readonly log: RequestLog
   /** What a book is paid with. */
   readonly quoteOf: (bookId: string) => string
 }
 
 export const symbolOf = (bookId: string): string => bookId.slice(bookId.indexOf(':') + 1)
 const sideCodes = { buy: '1', sell: '2' } as const
-/** What a refused order was is not in its event. */
+/** The side of a rejected order that was not placed through this session. Its event does not have one. */
 const undisclosed = '7'
 
 const restatedByDecline = 5
 const triggered = 99
 
 const refusedBecause: Readonly<Partial<Record<RejectionCode, number>>> = {
-  book_not_found: 1,
-  book_not_open: 2,
-  funds_insufficient: 3,
-  limit_exceeded: 3,
-  quantity_invalid: 13,
+  book_not_found: ordRejReason.unknownSymbol,
+  book_not_open: ordRejReason.exchangeClosed,
+  funds_insufficient: ordRejReason.exceedsLimit,
+  limit_exceeded: ordRejReason.exceedsLimit,
+  quantity_invalid: ordRejReason.incorrectQuantity,
 }
-const other = 99
 
-const titleOf = (code: string): string =>
+export const titleOf = (code: string): string =>
   (rejections as Readonly<Record<string, { readonly title: string } | undefined>>)[code]?.title ?? code
 
 export class Reports {
   readonly #context: ReportContext
   readonly #orders = new Map<number, OrderFacts>()
-  /** Orders by what the client calls them. */
-  readonly #names = new Map<number, number>()
+  #highest = 0
 
   constructor(context: ReportContext, orders: readonly OrderFacts[]) {
     this.#context = context
@@ -76,9 +74,9 @@ export class Reports {
     return this.#orders.get(number)
   }
 
-  /** By what the client calls it. */
-  named(name: number): OrderFacts | undefined {
-    return this.#orders.get(this.#names.get(name) ?? 0)
+  /** The highest order number in the events so far. It may come from an order that was placed over HTTP. */
+  get highest(): number {
+    return this.#highest
   }
 
   /** Whether an event is one of this session's orders, and so has a number. */
@@ -94,6 +92,7 @@ export class Reports {
 
   /** The message of the next event. */
   take(event: OrderEvent): readonly Field[] {
+    this.#highest = Math.max(this.#highest, event.type === 'order_changed' ? event.replacement : event.number)
     if (event.type === 'order_refused') return this.#refused(event)
     if (event.type === 'order_accepted') {
       const { bookId, number, orderId, price, quantity, side } = event
@@ -103,7 +102,7 @@ export class Reports {
     }
     const order = this.#orders.get(event.number)
     // It was over before the session's first checkpoint was made.
-    if (order === undefined) return this.#unknown(event)
+    if (order === undefined) return this.#rejected(event, ordRejReason.other, `Received ${event.type} for an order that ended before this session started`)
     switch (event.type) {
       case 'order_filled':
         return this.#filled(order, event)
@@ -122,7 +121,6 @@ export class Reports {
 
   #keep(order: OrderFacts): void {
     this.#orders.set(order.number, order)
-    this.#names.set(order.name, order.number)
   }
 
   #filled(before: OrderFacts, event: Extract<OrderEvent, { type: 'order_filled' }>): readonly Field[] {
@@ -145,10 +143,10 @@ export class Reports {
     this.#drop(order)
     const isOverByTime = event.reason === 'expired' || event.reason === 'day_over'
     const code = isOverByTime ? 'C' : '4'
-    const asked = event.reason === 'cancelled' ? this.#context.asked.cancelOf(order.number) : undefined
-    const more: Field[] = asked === undefined ? [[tag.text, event.reason]] : [[tag.origClOrdId, order.name]]
-    const named = asked === undefined ? order : { ...order, name: asked }
-    return this.#report(named, event, { exec: code, status: code, isOver: true }, more)
+    const { log } = this.#context
+    const [id] = event.reason === 'cancelled' ? log.cancelsOf(order.number) : []
+    const more: Field = id === undefined ? [tag.text, event.reason] : [tag.origClOrdId, log.idOf(order.name)]
+    return this.#report(order, event, { exec: code, status: code, isOver: true, id }, [more])
   }
 
   #changed(before: OrderFacts, event: Extract<OrderEvent, { type: 'order_changed' }>): readonly Field[] {
@@ -156,44 +154,34 @@ export class Reports {
     const quantity = before.filled + left
     const name = replacement === 0 ? before.name : replacement
     const order = { ...before, orderId, price, quantity, name }
-    this.#names.delete(before.name)
     this.#keep(order)
     const status = order.filled === 0 ? '0' : '1'
     if (replacement !== 0)
-      return this.#report(order, event, { exec: '5', status }, [[tag.origClOrdId, before.name]])
+      return this.#report(order, event, { exec: '5', status }, [[tag.origClOrdId, this.#context.log.idOf(before.name)]])
     const reason = quantity < before.quantity ? restatedByDecline : triggered
     return this.#report(order, event, { exec: 'D', status }, [[tag.execRestatementReason, reason]])
   }
 
-  #refused({ bookId, code, number, seq, serverTime }: Extract<OrderEvent, { type: 'order_refused' }>) {
-    const replaced = this.#context.asked.replacedBy(number)
-    if (replaced !== undefined)
-      return cancelReject({
-        kind: 'replace',
-        name: number,
-        of: replaced,
-        order: this.#orders.get(replaced),
-        code,
-      })
-    const reason = refusedBecause[code as RejectionCode] ?? other
-    const unknown = { number, bookId, side: undisclosed, reason, text: titleOf(code) }
-    return orderReject(unknown, String(seq), serverTime)
+  #refused(event: Extract<OrderEvent, { type: 'order_refused' }>): readonly Field[] {
+    const { log } = this.#context
+    const { code, number } = event
+    const replaced = log.get(number)?.replaces
+    const reason = code === 'order_not_found' ? ordRejReason.unknownOrder : (refusedBecause[code as RejectionCode] ?? ordRejReason.other)
+    if (replaced === undefined) return this.#rejected(event, reason, titleOf(code))
+    const order = this.#orders.get(replaced)
+    const origId = log.idOf(order?.name ?? replaced)
+    return cancelReject({ kind: 'replace', id: log.idOf(number), origId, order, reason, text: titleOf(code) })
   }
 
-  #unknown({ bookId, number, seq, serverTime, type: what }: OrderEvent): readonly Field[] {
-    const unknown = {
-      number,
-      bookId,
-      side: undisclosed,
-      reason: other,
-      text: `${what} of an order from before`,
-    }
-    return orderReject(unknown, String(seq), serverTime)
+  #rejected({ bookId, number, seq, serverTime }: OrderEvent, reason: number, text: string): readonly Field[] {
+    const { log } = this.#context
+    const known = log.get(number)?.terms?.side
+    const side = known === undefined ? undisclosed : sideCodes[known]
+    return orderReject({ id: log.idOf(number), bookId, side, reason, text }, String(seq), serverTime)
   }
 
   #drop(order: OrderFacts): void {
     this.#orders.delete(order.number)
-    this.#names.delete(order.name)
   }
 
   #report(
@@ -201,17 +189,18 @@ export class Reports {
     { seq, serverTime }: { readonly seq: number | string; readonly serverTime: number },
     {
       exec,
+      id = this.#context.log.idOf(order.name),
       isOver = false,
       status,
-    }: { readonly exec: string; readonly status: string; readonly isOver?: boolean },
+    }: { readonly exec: string; readonly status: string; readonly isOver?: boolean; readonly id?: string | undefined },
     more: readonly Field[] = [],
   ): readonly Field[] {
-    const { bookId, filled, name, orderId, paid, price, quantity, side } = order
+    const { bookId, filled, orderId, paid, price, quantity, side } = order
     const quote = this.#context.quoteOf(bookId)
     return [
       [tag.msgType, type.executionReport],
       [tag.orderId, orderId],
-      [tag.clOrdId, name],
+      [tag.clOrdId, id],
       [tag.execId, seq],
       [tag.execType, exec],
       [tag.ordStatus, status],
@@ -229,7 +218,8 @@ export class Reports {
 }
 
 export interface UnknownOrder {
-  readonly number: number | string
+  /** The ClOrdID. */
+  readonly id: string
   readonly bookId: string
   readonly side: string
   readonly reason: number
@@ -246,7 +236,7 @@ export function orderReject(
   return [
     [tag.msgType, type.executionReport],
     [tag.orderId, 'NONE'],
-    [tag.clOrdId, order.number],
+    [tag.clOrdId, order.id],
     [tag.execId, execId],
     [tag.execType, isStatus ? 'I' : '8'],
     [tag.ordStatus, '8'],
@@ -263,26 +253,28 @@ export function orderReject(
 
 interface RefusedChange {
   readonly kind: 'replace' | 'cancel'
-  readonly name: number | string
-  /** What it is about, as the client calls it. */
-  readonly of: number | string
-  /** Absent: it is over, or there never was one. */
+  /** ClOrdID and OrigClOrdID. */
+  readonly id: string
+  readonly origId: string
+  /** `undefined` if the order is not open. */
   readonly order: OrderFacts | undefined
-  readonly code: string
+  /** An OrdRejReason, which is translated to a CxlRejReason. */
+  readonly reason: number
+  readonly text: string
 }
 
-const unknownOrder = 1
+const cxlRejReasons: Readonly<Record<number, number>> = { [ordRejReason.unknownOrder]: 1, [ordRejReason.duplicate]: 6 }
 
-/** A cancellation or replacement that is refused. */
-export function cancelReject({ code, kind, name, of, order }: RefusedChange): readonly Field[] {
+/** The OrderCancelReject for a cancel request or replacement. */
+export function cancelReject({ id, kind, order, origId, reason, text }: RefusedChange): readonly Field[] {
   return [
     [tag.msgType, type.orderCancelReject],
     [tag.orderId, order?.orderId ?? 'NONE'],
-    [tag.clOrdId, name],
-    [tag.origClOrdId, order?.name ?? of],
+    [tag.clOrdId, id],
+    [tag.origClOrdId, origId],
     [tag.ordStatus, order === undefined ? '8' : order.filled === 0 ? '0' : '1'],
     [tag.cxlRejResponseTo, kind === 'cancel' ? '1' : '2'],
-    [tag.cxlRejReason, code === 'order_not_found' ? unknownOrder : other],
-    [tag.text, titleOf(code)],
+    [tag.cxlRejReason, cxlRejReasons[reason] ?? ordRejReason.other],
+    [tag.text, text],
   ]
 }

@@ -2,7 +2,7 @@
  * Sends the messages of a session, those of one turn together.
  *
  * Invariant: what the numbers of a message follow from is in the file before the message leaves. A client that does not read is
- * cut off, and loses nothing: it asks for what it missed. Source: docs/fix.md, "Numbers"; spec FIX4, FIX8.
+ * cut off, and loses nothing: it asks for what it missed. Source: docs/fix.md, "Sequence numbers"; spec FIX4, FIX8.
  */
 import type { Clock } from '../runtime/clock.ts'
 import { encodeMessage, type Field, timestamp } from './message.ts'
@@ -23,6 +23,12 @@ export type Addresses = readonly Field[]
 
 /** Of a client that does not read. */
 const unreadBytesMax = 4 * 1024 * 1024
+
+const resentTypes: readonly unknown[] = [type.executionReport, type.orderCancelReject, type.massCancelReport, type.businessReject, type.marketDataReject]
+
+/** The outcome of a request must reach the client. Market data and order status go stale, so they are not resent. */
+const isWorthResending = (fields: readonly Field[]): boolean =>
+  resentTypes.includes(fields[0]?.[1]) && !fields.some(([name, value]) => name === tag.execType && value === 'I')
 
 export class Sender {
   readonly #socket: ByteSocket
@@ -59,6 +65,7 @@ export class Sender {
   own(numbers: Numbers, fields: readonly Field[]): void {
     const number = numbers.own()
     this.#store.noteOwn(number)
+    if (isWorthResending(fields)) this.#store.noteSent({ number, time: this.#now(), fields })
     this.#put(number, fields)
   }
 
@@ -68,16 +75,28 @@ export class Sender {
   }
 
   /** A report that was sent before, or would have been. */
-  again(number: number, fields: readonly Field[]): void {
-    const original = fields.find(([name]) => name === tag.transactTime)?.[1] ?? this.#now()
+  again(number: number, fields: readonly Field[], time?: string): void {
+    const original = time ?? fields.find(([name]) => name === tag.transactTime)?.[1] ?? this.#now()
     this.#put(number, fields, [
       [tag.possDupFlag, 'Y'],
       [tag.origSendingTime, original],
     ])
   }
 
-  /** In place of messages that are of no use any more: the next one is `to`. */
-  gapFill(number: number, to: number): void {
+  /** Resends the gateway's own messages from `from` up to, but not including, `to`. Those that were not kept are gap-filled. */
+  ownAgain(from: number, to: number): void {
+    if (from >= to) return
+    let next = from
+    for (const { fields, number, time } of this.#store.sent) {
+      if (number < from || number >= to) continue
+      if (number > next) this.#gapFill(next, number)
+      this.again(number, fields, time)
+      next = number + 1
+    }
+    if (next < to) this.#gapFill(next, to)
+  }
+
+  #gapFill(number: number, to: number): void {
     const fields: readonly Field[] = [
       [tag.msgType, type.sequenceReset],
       [tag.gapFillFlag, 'Y'],

@@ -62,6 +62,7 @@ export const tag = {
   mdEntryId: 278,
   mdUpdateAction: 279,
   mdReqRejReason: 281,
+  tradingSessionId: 336,
   refTagId: 371,
   refMsgType: 372,
   sessionRejectReason: 373,
@@ -70,6 +71,7 @@ export const tag = {
   cxlRejResponseTo: 434,
   massCancelRequestType: 530,
   massCancelResponse: 531,
+  massCancelRejectReason: 532,
   totalAffectedOrders: 533,
   username: 553,
   password: 554,
@@ -78,6 +80,18 @@ export const tag = {
   lastLiquidityInd: 851,
   totNumReports: 911,
   lastRptRequested: 912,
+} as const
+
+/** Values of OrdRejReason (103). */
+export const ordRejReason = {
+  unknownSymbol: 1,
+  exchangeClosed: 2,
+  exceedsLimit: 3,
+  unknownOrder: 5,
+  duplicate: 6,
+  unsupported: 11,
+  incorrectQuantity: 13,
+  other: 99,
 } as const
 
 export const type = {

@@ -9,7 +9,8 @@ import { MarketData, type MarketDataParts } from './market-data.ts'
 import type { Field, FixMessage } from './message.ts'
 import { OrderQueue, type OrderQueueParts } from './order-queue.ts'
 import { type OrderFacts, orderReject } from './reports.ts'
-import { tag, type } from './tags.ts'
+import { readSide } from './requests.ts'
+import { ordRejReason, tag, type } from './tags.ts'
 
 export type TraderParts = OrderQueueParts & MarketDataParts & { readonly account: Account }
 
@@ -48,9 +49,9 @@ export class Trader {
   }
 
   #showOrder(message: FixMessage): void {
-    const { account, nowMs, send } = this.#parts
+    const { account, nowMs, send, store } = this.#parts
     const name = message.get(tag.clOrdId) ?? 'NONE'
-    const order = account.reports.named(Number(name))
+    const order = account.reports.get(store.log.orderOf(name) ?? 0)
     if (order !== undefined) send(...account.reports.status(order, nowMs(), '0'))
     else send(...this.#nothing(message, name))
   }
@@ -58,8 +59,9 @@ export class Trader {
   #showOrders(message: FixMessage): void {
     const { account, books, marketId, nowMs, send } = this.#parts
     const symbol = message.get(tag.symbol)
-    const isMeant = ({ bookId }: OrderFacts): boolean =>
-      symbol === undefined || bookId === books.get(`${marketId}:${symbol}`)?.id
+    const isMeant = ({ bookId, side }: OrderFacts): boolean =>
+      (symbol === undefined || bookId === books.get(`${marketId}:${symbol}`)?.id) &&
+ (message.get(tag.side) === undefined || side === readSide(message))
     const orders = account.reports.orders.filter(isMeant)
     const id = [tag.massStatusReqId, message.get(tag.massStatusReqId) ?? 'NONE'] as const
     for (const [at, order] of orders.entries())
@@ -72,10 +74,10 @@ export class Trader {
     if (orders.length === 0) send(...this.#nothing(message, 'NONE'), id, [tag.totNumReports, 0])
   }
 
-  #nothing(message: FixMessage, number: string): readonly Field[] {
+  #nothing(message: FixMessage, id: string): readonly Field[] {
     const { marketId, nowMs } = this.#parts
     const bookId = `${marketId}:${message.get(tag.symbol) ?? 'NONE'}`
     const side = message.get(tag.side) ?? '7'
-    return orderReject({ number, bookId, side, reason: 5, text: 'no such order rests' }, '0', nowMs(), true)
+    return orderReject({ id, bookId, side, reason: ordRejReason.unknownOrder, text: 'No open order matches the request' }, '0', nowMs(), true)
   }
 }

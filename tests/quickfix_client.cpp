@@ -2,8 +2,8 @@
 //
 //   quickfix_client CONFIG PASSWORD
 //
-// Reads orders from standard input, a line each (`buy|sell ID LOTS PRICE`, `cancel ID ORDER SIDE`, `quit`), and prints what it is
-// told: `logon`, `logout`, and each message of the application with | between its fields. QuickFIX keeps the numbers in files.
+// Reads orders from standard input, a line each (`buy|sell ID LOTS PRICE`, `cancel ID ORDER SIDE`, `expected`, `quit`), and prints
+// what it is told: `logon`, `logout`, and each message of the application with | between its fields. QuickFIX keeps the numbers in files.
 #include <fstream>
 #include <iostream>
 #include <mutex>
@@ -48,6 +48,10 @@ class Trader : public FIX::Application {
       std::string verb, number;
       words >> verb >> number;
       if (verb == "quit") return;
+      if (verb == "expected") {
+        print("expected " + std::to_string(FIX::Session::lookupSession(id_)->getExpectedTargetNum()));
+        continue;
+      }
       if (verb == "cancel") {
         std::string order, side;
         words >> order >> side;

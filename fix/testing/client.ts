@@ -18,6 +18,12 @@ export interface ClientNames {
   readonly token: string
 }
 
+/** Splits `35=D|11=ORD-1` into fields. */
+export function parseFields(text: string, separator = '|'): readonly (readonly [number, string])[] {
+  const fields = text.split(separator).filter((field) => field !== '')
+  return fields.map((field) => [Number.parseInt(field, 10), field.slice(field.indexOf('=') + 1)])
+}
+
 export class FixClient {
   readonly #names: ClientNames
   readonly socket: Socket
@@ -25,6 +31,7 @@ export class FixClient {
   readonly faults: string[] = []
   next = 1
   isClosed = false
+  nowMs = (): number => Date.now()
 
   constructor(names: ClientNames, next = 1, socket = connect(names.port, '127.0.0.1')) {
     this.#names = names
@@ -58,7 +65,7 @@ export class FixClient {
       [tag.senderCompId, this.#names.client ?? 'CLIENT'],
       [tag.targetCompId, this.#names.market],
       [tag.msgSeqNum, number],
-      [tag.sendingTime, timestamp(Date.now())],
+      [tag.sendingTime, timestamp(this.nowMs())],
       ...fields,
     ])
   }
@@ -76,7 +83,7 @@ export class FixClient {
     return await this.until(() => this.got[sent], 'an answer to the logon')
   }
 
-  order(id: number, side: 'buy' | 'sell', quantity: number, price: string, ...more: readonly Field[]): void {
+  order(id: number | string, side: 'buy' | 'sell', quantity: number, price: string, ...more: readonly Field[]): void {
     this.send(
       type.newOrder,
       [tag.clOrdId, id],
@@ -88,6 +95,19 @@ export class FixClient {
       [tag.timeInForce, 1],
       ...more,
     )
+  }
+
+  /** Sends a message written as `35=D|11=ORD-1|…` under the next number. */
+  sendText(text: string): void {
+    const [[, kind] = [0, ''], ...fields] = parseFields(text)
+    this.send(kind, ...fields)
+  }
+
+  /** Sends such a message and resolves with the next message that arrives. */
+  async ask(text: string): Promise<FixMessage> {
+    const count = this.got.length
+    this.sendText(text)
+    return await this.until(() => this.got[count], `a response to ${text}`)
   }
 
   /** The messages of one type. */
