@@ -78,7 +78,8 @@ export class Acceptor {
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve())
     })
-    for (const { session } of [...this.#sessions.values()]) session.end('The gateway is stopping. Log on again')
+    for (const { session } of [...this.#sessions.values()])
+      session.end('The gateway is stopping. Log on again')
     for (const socket of this.#sockets) if (!socket.writableEnded) socket.destroy()
     this.#options.clock.setTimer(closeMsMax, () => this.#destroyAll())
     await closed
@@ -112,7 +113,8 @@ export class Acceptor {
       if (read === 'too_large') this.#cutOff(socket, open, 'The message is too large')
       else if (read === 'garbled') {
         garbled += 1
-        if (open === undefined || garbled > garbledMax) this.#cutOff(socket, open, 'Too many garbled messages')
+        if (open === undefined || garbled > garbledMax)
+          this.#cutOff(socket, open, 'Too many garbled messages')
       } else if (open !== undefined) open.session.take(read)
       else if (isDeciding) early.push(read)
       else {
@@ -157,10 +159,12 @@ export class Acceptor {
     }
     let claimed = ''
     const claim = (name: string): void => {
-      if (this.#opening.has(name)) throw new LogonRefused('Another logon to this session is in progress', 'never')
+      if (this.#opening.has(name))
+        throw new LogonRefused('Another logon to this session is in progress', 'never')
       const previous = this.#sessions.get(name)?.session
       const isContinued = (logon.number(tag.msgSeqNum) ?? 0) >= (previous?.expected ?? 0)
-      if (!isContinued && !logon.isSet(tag.resetSeqNumFlag)) throw new LogonRefused('The session is already logged on', 'never')
+      if (!isContinued && !logon.isSet(tag.resetSeqNumFlag))
+        throw new LogonRefused('The session is already logged on', 'never')
       this.#opening.add(name)
       claimed = name
       previous?.end('A new logon has replaced this connection')
@@ -182,7 +186,11 @@ export class Acceptor {
     } catch (error) {
       if (error instanceof LogonRefused) logger.warn('fix_logon_refused', { client, reason: error.message })
       else logger.error('fix_logon_failed', { client, error })
-      this.#refuse(logon, socket, error instanceof LogonRefused ? error : new LogonRefused('The gateway failed to process the logon'))
+      this.#refuse(
+        logon,
+        socket,
+        error instanceof LogonRefused ? error : new LogonRefused('The gateway failed to process the logon'),
+      )
       return undefined
     } finally {
       this.#opening.delete(claimed)
@@ -205,7 +213,8 @@ export class Acceptor {
       [tag.sendingTime, timestamp(clock.nowMs())],
       [tag.text, message],
     ] as const
-    if (explain === 'always' || (explain === 'if_first' && logon.number(tag.msgSeqNum) === 1)) socket.write(encodeMessage(fields))
+    if (explain === 'always' || (explain === 'if_first' && logon.number(tag.msgSeqNum) === 1))
+      socket.write(encodeMessage(fields))
     socket.end()
     // Reading is what notices that the client has closed its side.
     socket.removeAllListeners('data').resume()

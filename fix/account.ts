@@ -81,8 +81,7 @@ export class Account {
     for (;;) {
       const isEnd = await account.#readPage()
       if (isEnd && !account.numbers.isBehind) return account
-      if (isEnd && clock.monotonicMs() > untilMs)
-        throw new NumbersLost(behindText)
+      if (isEnd && clock.monotonicMs() > untilMs) throw new NumbersLost(behindText)
       if (isEnd) await sleep(clock, lookAgainMs)
     }
   }
@@ -111,7 +110,10 @@ export class Account {
     const { clock, reports: context, store } = this.#options
     const checkpoint = store.before(from)
     if (checkpoint === undefined)
-      throw new NumbersLost(`Messages before ${store.last?.number} are no longer available. ${resetAdvice}`, true)
+      throw new NumbersLost(
+        `Messages before ${store.last?.number} are no longer available. ${resetAdvice}`,
+        true,
+      )
     const numbers = new Numbers(checkpoint.number, store.own)
     const reports = new Reports(context, checkpoint.orders)
     const untilMs = clock.monotonicMs() + behindMsMax
@@ -133,8 +135,7 @@ export class Account {
       }
       while (!sender.hasRoom && isWanted()) await sleep(clock, lookAgainMs)
       if (!page.isEnd || numbers.next > to) continue
-      if (clock.monotonicMs() > untilMs)
-        throw new NumbersLost(behindText)
+      if (clock.monotonicMs() > untilMs) throw new NumbersLost(behindText)
       await sleep(clock, lookAgainMs)
     }
     if (isWanted()) sender.ownAgain(next, to + 1)
@@ -148,13 +149,14 @@ export class Account {
   }
 
   async #page(after: string) {
-    const page = await this.#options.house.http.stream('account', { after, limit: pageLimitMax }).catch((error: unknown) => {
-      // The position is unknown to the server, for example after a restore from a backup.
-      const isUnknown = error instanceof ProblemError && error.problem.code === 'cursor_unknown'
-      throw isUnknown ? new NumbersLost(`${error.message}. ${resetAdvice}`, true) : error
-    })
-    if (page.removedUntil !== undefined)
-      throw new NumbersLost(removedText, true)
+    const page = await this.#options.house.http
+      .stream('account', { after, limit: pageLimitMax })
+      .catch((error: unknown) => {
+        // The position is unknown to the server, for example after a restore from a backup.
+        const isUnknown = error instanceof ProblemError && error.problem.code === 'cursor_unknown'
+        throw isUnknown ? new NumbersLost(`${error.message}. ${resetAdvice}`, true) : error
+      })
+    if (page.removedUntil !== undefined) throw new NumbersLost(removedText, true)
     return page
   }
 
@@ -218,13 +220,18 @@ async function present({ house, reports, store }: AccountOptions): Promise<Check
     // Something happened between two pages.
     if (page.seq !== first.seq) continue
     const names = store.log.latestReplacements()
-    const own = orders.filter((order) => order.session === session).map((order) => factsOf(order, names.get(order.number)))
+    const own = orders
+      .filter((order) => order.session === session)
+      .map((order) => factsOf(order, names.get(order.number)))
     return { number: 1, cursor, seq: first.seq, orders: own }
   }
 }
 
 /** What was paid for the part that is filled is not known any more; it was at most the limit. */
-function factsOf({ bookId, left, number, orderId, price, quantity, side }: OwnOrderBody, name = number): OrderFacts {
+function factsOf(
+  { bookId, left, number, orderId, price, quantity, side }: OwnOrderBody,
+  name = number,
+): OrderFacts {
   const filled = quantity - left
   return { number, orderId, bookId, side, name, price, quantity, filled, paid: filled * price }
 }

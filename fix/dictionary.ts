@@ -22,13 +22,16 @@ export const standardTags = tagSet(
   '220-260 262-313 315-318 320-369 371-438 441-448 451-464 466-652 654-684 686-808 810-830 832-956',
 )
 export const standardTypes = /^([0-9A-HJ-NP-TV-Za-z]|A[A-Z]|B[A-H])$/
-export const headerTags = tagSet('8-9 34-35 43 49-50 52 56-57 90-91 97 115-116 122 128-129 142-145 212-213 347 369 627-630')
+export const headerTags = tagSet(
+  '8-9 34-35 43 49-50 52 56-57 90-91 97 115-116 122 128-129 142-145 212-213 347 369 627-630',
+)
 export const trailerTags = tagSet('10 89 93')
 
 export const partyTags = '447-448 452-453 523 802-803'
 export const instrumentTags = `22 48 55 65 106-107 167 200-202 206-207 223-228 231 239-240 255 348-351 454-456 460-461
   470-472 541 543 667 691 762 864-868 873-876 947`
-const underlying = '241-247 256 305-313 315-318 362-365 435-436 457-459 462-463 542 592-595 763 810 877-879 882-889 941'
+const underlying =
+  '241-247 256 305-313 315-318 362-365 435-436 457-459 462-463 542 592-595 763 810 877-879 882-889 941'
 const leg = '248-254 257 556 596-624 739-740 764 942 955-956'
 const text = '58 354-355'
 const order = [
@@ -69,7 +72,13 @@ export const layouts: ReadonlyMap<string, Layout> = new Map([
   [type.massStatusRequest, layout('', '584-585', ...order)],
   [
     type.marketDataRequest,
-    layout('262-263', '146 264-267 269 286 336 386 546-547 555 625 711 812 815', instrumentTags, underlying, leg),
+    layout(
+      '262-263',
+      '146 264-267 269 286 336 386 546-547 555 625 711 812 815',
+      instrumentTags,
+      underlying,
+      leg,
+    ),
   ],
 ])
 
@@ -97,13 +106,19 @@ export const groups: ReadonlyMap<number, ReadonlySet<number>> = new Map([
 
 type Check = (value: string) => boolean
 
-const matches = (pattern: RegExp): Check => (value) => pattern.test(value)
+const matches =
+  (pattern: RegExp): Check =>
+  (value) =>
+    pattern.test(value)
 const forTags = (tags: string, check: Check): readonly (readonly [number, Check])[] =>
   [...tagSet(tags)].map((one) => [one, check])
 
 /** The syntax of each field that is not free text. */
 export const formats: ReadonlyMap<number, Check> = new Map([
-  ...forTags(`7 16 34 36 45 90 93 95 212 348 350 354 362 364 369 383 618 621 630 789 ${[...groups.keys()].join(' ')}`, matches(/^\d{1,15}$/)),
+  ...forTags(
+    `7 16 34 36 45 90 93 95 212 348 350 354 362 364 369 383 618 621 630 789 ${[...groups.keys()].join(' ')}`,
+    matches(/^\d{1,15}$/),
+  ),
   ...forTags(
     `98 108 201 203 226 244 251 264-265 315 371 373 423 427 452 460 462 538 581-582 585 607 660-661 663 698 775 788 803 805
     812 815 835-838 840-844 846-847 854 865 875 919`,
@@ -115,15 +130,24 @@ export const formats: ReadonlyMap<number, Check> = new Map([
     matches(/^-?(\d+(\.\d*)?|\.\d+)$/),
   ),
   ...forTags('43 97 114 121 123 141 266 377 464 547', matches(/^[YN]$/)),
-  ...forTags('13 21 40 54 59 77 81 206 263 269 317 385 388 447 468 480-481 497 525 528 530 544 589-591 613 624', matches(/^.$/)),
-  ...forTags('64 75 193 224-225 229 240-242 247-249 254 432 541-542 611 696 701 739 866 873-874 915-917 956', matches(/^\d{8}$/)),
+  ...forTags(
+    '13 21 40 54 59 77 81 206 263 269 317 385 388 447 468 480-481 497 525 528 530 544 589-591 613 624',
+    matches(/^.$/),
+  ),
+  ...forTags(
+    '64 75 193 224-225 229 240-242 247-249 254 432 541-542 611 696 701 739 866 873-874 915-917 956',
+    matches(/^\d{8}$/),
+  ),
   ...forTags('52 60 122 126 168 586 629', (value) => readTimestamp(value) !== undefined),
 ])
 
-const securityTypes = `? ABS AMENDED AN BA BN BOX BRADY BRIDGE BUYSELL CB CD CL CMBS CMO COFO COFP CORP CP CPP CS DEFLTED DINP DN
+const securityTypes =
+  `? ABS AMENDED AN BA BN BOX BRADY BRIDGE BUYSELL CB CD CL CMBS CMO COFO COFP CORP CP CPP CS DEFLTED DINP DN
   DUAL EUCD EUCORP EUCP EUSOV FAC FADN FOR FORWARD FUT GO IET LOFC LQN MATURED MBS MF MIO MLEG MPO MPP MPT MT MTN NONE ONITE OPT
   PEF PFAND PN PS PZFJ RAN REPLACD REPO RETIRED REV RVLV RVLVTRM SECLOAN SECPLEDGE SPCLA SPCLO SPCLT STN STRUCT SUPRA SWING TAN
-  TAXA TBA TBILL TBOND TCAL TD TECP TERM TINT TIPS TNOTE TPRN TRAN UST USTB VRDN WAR WITHDRN XCN XLINKD YANK YCD`.split(/\s+/)
+  TAXA TBA TBILL TBOND TCAL TD TECP TERM TINT TIPS TNOTE TPRN TRAN UST USTB VRDN WAR WITHDRN XCN XLINKD YANK YCD`.split(
+    /\s+/,
+  )
 
 /** The values that the standard defines for enumerated fields. The gateway supports only some of them: see instructions.ts. */
 export const enumerations: ReadonlyMap<number, Check> = new Map([

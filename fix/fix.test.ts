@@ -179,14 +179,20 @@ describe('ClOrdID', () => {
     expect(show(await ann.ask(buy('x'.repeat(129))), 150)).toBe('150=8')
     // Order number 1 belongs to ORD-4, and this client never used the ClOrdID 1.
     expect(show(await ann.ask('35=F|11=C-0|41=1|55=gold'), 35, 102)).toBe('35=9|102=1')
-    expect(show(await ann.ask('35=F|11=C-1|41=00000003|55=gold'), 11, 41, 150)).toBe('11=C-1|41=00000003|150=4')
+    expect(show(await ann.ask('35=F|11=C-1|41=00000003|55=gold'), 11, 41, 150)).toBe(
+      '11=C-1|41=00000003|150=4',
+    )
   })
 
   test('FIX2, FIX5 survives a restart and a reset, and a resent order is placed once', async () => {
     const ann = await trader()
     await ann.ask(buy('ORD-1'))
-    expect(show(await ann.ask('35=G|11=ORD-2|41=ORD-1|55=gold|38=8|44=9'), 11, 41, 150)).toBe('11=ORD-2|41=ORD-1|150=5')
-    expect(show(await ann.ask('35=G|11=ORD-3|41=ORD-2|55=gold|38=9000000|44=9'), 35, 11, 41)).toBe('35=9|11=ORD-3|41=ORD-2')
+    expect(show(await ann.ask('35=G|11=ORD-2|41=ORD-1|55=gold|38=8|44=9'), 11, 41, 150)).toBe(
+      '11=ORD-2|41=ORD-1|150=5',
+    )
+    expect(show(await ann.ask('35=G|11=ORD-3|41=ORD-2|55=gold|38=9000000|44=9'), 35, 11, 41)).toBe(
+      '35=9|11=ORD-3|41=ORD-2',
+    )
     await restartGateway()
     const again = connect()
     await again.logOn([tag.resetSeqNumFlag, 'Y'])
@@ -214,7 +220,29 @@ describe('ClOrdID', () => {
 describe('rejects', () => {
   test('FIX2 an order with an instruction that is not honoured does not reach the book', async () => {
     const ann = await trader()
-    const limit = ['18=G', '18=6 G', '18=M', '110=10', '111=2', '111=0', '210=1', '211=1', '388=0', '152=90', '15=EUR', '100=XNYS', '99=8', '168=20400101-00:00:00', '126=20400101-00:00:00', '59=6|432=20400101', '59=2', '386=1|336=PRE-OPEN', '423=1', '63=3', '847=1']
+    const limit = [
+      '18=G',
+      '18=6 G',
+      '18=M',
+      '110=10',
+      '111=2',
+      '111=0',
+      '210=1',
+      '211=1',
+      '388=0',
+      '152=90',
+      '15=EUR',
+      '100=XNYS',
+      '99=8',
+      '168=20400101-00:00:00',
+      '126=20400101-00:00:00',
+      '59=6|432=20400101',
+      '59=2',
+      '386=1|336=PRE-OPEN',
+      '423=1',
+      '63=3',
+      '847=1',
+    ]
     const others = ['40=1|44=9', '40=3|99=9|59=0', '40=P']
     for (const terms of [...limit.map((one) => `40=2|44=9|${one}`), ...others])
       expect(show(await ann.ask(buy('A', `38=10|${terms}`)), 150, 103, 54), terms).toBe('150=8|103=11|54=1')
@@ -230,7 +258,17 @@ describe('rejects', () => {
     const ann = await trader()
     await ann.ask(buy('A', '38=10|40=2|44=9|59=1'))
     const replace = '35=G|11=B|41=A|55=gold|38=5|44=9'
-    for (const term of ['54=2', '40=1', '40=4', '59=0', '59=3', '18=6', '99=8', '111=1', '126=20400101-00:00:00'])
+    for (const term of [
+      '54=2',
+      '40=1',
+      '40=4',
+      '59=0',
+      '59=3',
+      '18=6',
+      '99=8',
+      '111=1',
+      '126=20400101-00:00:00',
+    ])
       expect(show(await ann.ask(`${replace}|${term}`), 35, 39), term).toBe('35=9|39=0')
     for (const filter of ['54=5', '336=PRE-OPEN'])
       expect(show(await ann.ask(`35=q|11=M|530=7|${filter}`), 35, 531), filter).toBe('35=r|531=0')
@@ -243,13 +281,19 @@ describe('rejects', () => {
     await ann.ask(buy('POOR', '38=2000000|40=2|44=9'))
     await ann.ask(buy('ODD', '38=1|40=2|44=9.001'))
     await ann.ask('35=F|11=C-1|41=NEVER|55=gold')
-    const expected = ['34=2|11=POOR|54=1', '34=3|11=ODD|54=1', '34=4|11=C-1|54=undefined']
+    await ann.ask(buy('BAD', '38=ten'))
+    const expected = [
+      '34=2|11=POOR|54=1',
+      '34=3|11=ODD|54=1',
+      '34=4|11=C-1|54=undefined',
+      '34=5|11=undefined|54=undefined',
+    ]
     expect(ann.got.slice(1).map((one) => show(one, 34, 11, 54))).toEqual(expected)
     await restartGateway()
     const again = connect('ann', ann.next)
     await again.logOn()
-    again.sendText('35=2|7=2|16=4')
-    await again.until(() => again.got.length === 4, 'the resent messages')
+    again.sendText('35=2|7=2|16=5')
+    await again.until(() => again.got.length === 5, 'the resent messages')
     expect(again.got.slice(1).map((one) => show(one, 34, 11, 54))).toEqual(expected)
     again.sendText(buy('ODD', '38=1|40=2|44=9.001').replace('|', '|97=Y|'))
     expect(show(await again.ask(buy('NEXT')), 11)).toBe('11=NEXT')
@@ -280,7 +324,9 @@ describe('rejects', () => {
   ])('FIX10 an order with %s is not placed', async (_, from, to, expected) => {
     const ann = await trader()
     const header = `|49=CLIENT|56=${market}|34=2|52=${timestamp(Date.now())}|`
-    const [[, version] = [], ...fields] = parseFields(`8=FIX.4.4|${buy('1').replace('|', header)}`.replace(from, to))
+    const [[, version] = [], ...fields] = parseFields(
+      `8=FIX.4.4|${buy('1').replace('|', header)}`.replace(from, to),
+    )
     ann.socket.write(encodeMessage(fields, version))
     ann.sendAs(3, type.logout)
     await ann.until(() => ann.isClosed, 'the close')
@@ -495,7 +541,9 @@ describe('connections', () => {
     const first = await trader()
     const second = connect('ann', first.next)
     expect((await second.logOn()).type).toBe(type.logon)
-    expect(textOf(await first.until(() => first.all(type.logout)[0], 'the end'))).toBe('A new logon has replaced this connection')
+    expect(textOf(await first.until(() => first.all(type.logout)[0], 'the end'))).toBe(
+      'A new logon has replaced this connection',
+    )
     second.send(type.logout)
     await second.until(() => second.isClosed, 'the close')
     expect(acceptor.sessionCount).toBe(0)

@@ -49,7 +49,9 @@ function isHonoured(name: number, value: string, message: FixMessage, book: Book
   const isFillOrKill = message.get(tag.timeInForce) === fillOrKill
   switch (name) {
     case tag.execInst:
-      return value.split(' ').every((one) => one === postOnlyInstruction || (one === allOrNone && isFillOrKill))
+      return value
+        .split(' ')
+        .every((one) => one === postOnlyInstruction || (one === allOrNone && isFillOrKill))
     case 110: // MinQty
       return Number(value) <= (isFillOrKill ? quantity : 1)
     case 111: // MaxFloor

@@ -111,12 +111,7 @@ export async function openSession(
     claim(name)
     const file = new SessionStore(join(folder, `${createHash('sha256').update(name).digest('hex')}.log`))
     store = file
-    const received = logon.number(tag.msgSeqNum) ?? 0
-    // Without its file, a session that has traded cannot tell which reports the client has, or which resent orders are repeats.
-    if (file.last === undefined && received !== 1 && usedTo(owner, number) > 0)
-      throw new LogonRefused(`This gateway has no sequence numbers for the session. ${resetAdvice}`, 'always')
-    const isTooLow = !isReset && received < file.incoming && !logon.isSet(tag.possDupFlag)
-    if (isTooLow && received === 1) throw new LogonRefused(tooLowText(file.incoming, received))
+    const tooLow = checkNumber(logon, file, usedTo(owner, number) > 0)
     const addresses: Addresses = [
       [tag.senderCompId, marketId],
       [tag.targetCompId, client],
@@ -147,7 +142,11 @@ export async function openSession(
       onFault(error) {
         const isOfHouse = error instanceof ClientError || error instanceof ProblemError
         if (!isOfHouse) fault(error)
-        end(isOfHouse ? `The exchange is not responding: ${error.message}` : 'The gateway failed to process a message')
+        end(
+          isOfHouse
+            ? `The exchange is not responding: ${error.message}`
+            : 'The gateway failed to process a message',
+        )
       },
     })
     const session: FixSession = new FixSession({
@@ -162,11 +161,10 @@ export async function openSession(
         onEnd(reason)
       },
     })
-    if (isTooLow) {
+    if (tooLow !== undefined) {
       // The session sends this Logout, so it has a sequence number of its own.
-      const reason = tooLowText(file.incoming, received)
-      session.end(reason)
-      throw new LogonRefused(reason, 'never')
+      session.end(tooLow)
+      throw new LogonRefused(tooLow, 'never')
     }
     session.start(logon)
     account.follow()
@@ -182,12 +180,25 @@ export async function openSession(
   }
 }
 
+/** Throws LogonRefused, or returns the text for a number that is too low and that the session itself must answer. */
+function checkNumber(logon: FixMessage, store: SessionStore, hasTraded: boolean): string | undefined {
+  const received = logon.number(tag.msgSeqNum) ?? 0
+  // Without its file, a session that has traded cannot tell which reports the client has, or which resent orders are repeats.
+  if (store.last === undefined && received !== 1 && hasTraded)
+    throw new LogonRefused(`This gateway has no sequence numbers for the session. ${resetAdvice}`, 'always')
+  if (received >= store.incoming || logon.isSet(tag.resetSeqNumFlag) || logon.isSet(tag.possDupFlag))
+    return undefined
+  const text = tooLowText(store.incoming, received)
+  if (received === 1) throw new LogonRefused(text)
+  return text
+}
+
 const usedTo = ({ numbers }: AccountBody, session: number): number => numbers[session] ?? 0
 
 function refusalOf(error: unknown): unknown {
   if (error instanceof LogonRefused || error instanceof InvariantError) return error
-  if (error instanceof NumbersLost) return new LogonRefused(error.message, error.isFinal ? 'always' : 'if_first')
-  if (error instanceof ProblemError || error instanceof ClientError)
-    return new LogonRefused(error.message)
+  if (error instanceof NumbersLost)
+    return new LogonRefused(error.message, error.isFinal ? 'always' : 'if_first')
+  if (error instanceof ProblemError || error instanceof ClientError) return new LogonRefused(error.message)
   return error
 }

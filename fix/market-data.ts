@@ -72,7 +72,11 @@ export class MarketData {
       symbols.slice(0, symbolsMax).map((symbol) => this.#parts.books.find(symbol)),
     )
     if (symbols.length === 0 || symbols.length > symbolsMax || found.includes(undefined)) {
-      this.#refuse(id, '0', `The request must name 1 to ${symbolsMax} symbols, all of which exist in this market`)
+      this.#refuse(
+        id,
+        '0',
+        `The request must name 1 to ${symbolsMax} symbols, all of which exist in this market`,
+      )
       return
     }
     const kinds = new Set(message.all(tag.mdEntryType))

@@ -67,7 +67,11 @@ describe('messages of FIX', () => {
     expect(numbers(new FixReader().push(Buffer.concat([long, heartbeat(2), heartbeat(3)])))).toEqual([
       ...['garbled', 3],
     ])
-    const backwards = encodeMessage([[35, '0'], [95, -10], [96, 'x']])
+    const backwards = encodeMessage([
+      [35, '0'],
+      [95, -10],
+      [96, 'x'],
+    ])
     expect(new FixReader().push(backwards)).toEqual(['garbled'])
   })
 

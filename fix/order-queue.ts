@@ -51,9 +51,13 @@ interface Prepared {
 
 const clOrdIdLengthMax = 128
 const dayMs = 86_400_000
-const unknownOrder: Rejection = { reason: ordRejReason.unknownOrder, text: 'OrigClOrdID (41) does not match any order' }
+const unknownOrder: Rejection = {
+  reason: ordRejReason.unknownOrder,
+  text: 'OrigClOrdID (41) does not match any order',
+}
 const idOf = (message: FixMessage): string => message.get(tag.clOrdId) ?? 'NONE'
-const isResent = (message: FixMessage): boolean => message.isSet(tag.possDupFlag) || message.isSet(tag.possResend)
+const isResent = (message: FixMessage): boolean =>
+  message.isSet(tag.possDupFlag) || message.isSet(tag.possResend)
 /** Refusals that leave no event in the account. */
 const unrecorded = new Set(['book_not_found', 'account_not_found', 'stale_epoch', 'not_a_bidder'])
 
@@ -121,7 +125,10 @@ export class OrderQueue {
     const book = await this.#parts.books.find(symbol)
     if (this.#isOver) return 1
     if (book === undefined) {
-      this.#refuse(message, { reason: ordRejReason.unknownSymbol, text: 'Symbol (55) is not traded in this market' })
+      this.#refuse(message, {
+        reason: ordRejReason.unknownSymbol,
+        text: 'Symbol (55) is not traded in this market',
+      })
       return 1
     }
     const others = this.#waiting.findIndex(
@@ -137,7 +144,10 @@ export class OrderQueue {
   #prepare(message: FixMessage, book: BookBody): Prepared | undefined {
     const prepared =
       idOf(message).length > clOrdIdLengthMax
-        ? { reason: ordRejReason.other, text: `ClOrdID (11) must have at most ${clOrdIdLengthMax} characters` }
+        ? {
+            reason: ordRejReason.other,
+            text: `ClOrdID (11) must have at most ${clOrdIdLengthMax} characters`,
+          }
         : message.type === type.cancelRequest
           ? this.#prepareCancel(message)
           : this.#prepareNumbered(message, book)
@@ -168,11 +178,17 @@ export class OrderQueue {
     if (isResent(message) && number <= this.#readTo) return undefined
     const isUsed = number <= this.#usedTo
     if (isUsed && !isResent(message)) {
-      const rule = readWholeNumber(id) === number ? `A numeric ClOrdID (11) must be higher than ${this.#usedTo}` : 'ClOrdID (11) was already used'
+      const rule =
+        readWholeNumber(id) === number
+          ? `A numeric ClOrdID (11) must be higher than ${this.#usedTo}`
+          : 'ClOrdID (11) was already used'
       return { reason: ordRejReason.duplicate, text: rule }
     }
     if (!Number.isSafeInteger(number))
-      return { reason: ordRejReason.other, text: 'This session has run out of order numbers. Log on with another SenderSubID' }
+      return {
+        reason: ordRejReason.other,
+        text: 'This session has run out of order numbers. Log on with another SenderSubID',
+      }
 
     let request: BatchedRequest
     if (message.type === type.newOrder) {
@@ -201,7 +217,9 @@ export class OrderQueue {
     const { account, store } = this.#parts
     const earlier = store.log.get(store.log.numberOf(id) ?? 0)
     if (earlier === undefined || readWholeNumber(id) === earlier.number) return false
-    return (earlier.day ?? today) < today && account.reports.get(earlier.replaces ?? earlier.number) === undefined
+    return (
+      (earlier.day ?? today) < today && account.reports.get(earlier.replaces ?? earlier.number) === undefined
+    )
   }
 
   async #send(bookId: string, prepared: readonly Prepared[]): Promise<void> {
@@ -219,8 +237,11 @@ export class OrderQueue {
     } catch (error) {
       if (!(error instanceof ClientError) || error.code !== 'frame_refused') throw error
       // One of them is nothing that the house can read. Asked for again, it would come for ever.
-      if (prepared.length > 1) { for (const one of prepared) if (!this.#isOver) await this.#send(bookId, [one]) }
-      else for (const { message } of prepared) this.#refuse(message, { reason: ordRejReason.other, text: error.message })
+      if (prepared.length > 1) {
+        for (const one of prepared) if (!this.#isOver) await this.#send(bookId, [one])
+      } else
+        for (const { message } of prepared)
+          this.#refuse(message, { reason: ordRejReason.other, text: error.message })
       return
     }
     for (const [at, one] of prepared.entries()) {
@@ -244,7 +265,10 @@ export class OrderQueue {
     const { store } = this.#parts
     if (request.type !== 'cancel_order' && !unrecorded.has(code)) return
     if (isNewCancel)
-      store.noteCancels(request.number, store.log.cancelsOf(request.number).filter((id) => id !== idOf(message)))
+      store.noteCancels(
+        request.number,
+        store.log.cancelsOf(request.number).filter((id) => id !== idOf(message)),
+      )
     const reason = code === 'order_not_found' ? ordRejReason.unknownOrder : ordRejReason.other
     this.#refuse(message, { reason, text: titleOf(code) })
   }
@@ -283,18 +307,28 @@ export class OrderQueue {
         [tag.massCancelResponse, response],
         ...more,
       )
-    const reject = (reason: number, text: string): void => answer('0', [tag.massCancelRejectReason, reason], [tag.text, text])
+    const reject = (reason: number, text: string): void =>
+      answer('0', [tag.massCancelRejectReason, reason], [tag.text, text])
     // Ignoring a filter would cancel more orders than the client asked for.
-    if (kind !== '1' && kind !== '7') return reject(0, 'MassCancelRequestType (530) must be 1 (one symbol) or 7 (all orders)')
+    if (kind !== '1' && kind !== '7')
+      return reject(0, 'MassCancelRequestType (530) must be 1 (one symbol) or 7 (all orders)')
     if (kind === '1' && book === undefined) return reject(1, 'Symbol (55) is not traded in this market')
-    if (side === undefined && message.get(tag.side) !== undefined) return reject(99, 'Side (54) must be 1 (buy) or 2 (sell)')
-    if (message.get(tag.tradingSessionId) !== undefined) return reject(6, 'TradingSessionID (336) is not supported')
+    if (side === undefined && message.get(tag.side) !== undefined)
+      return reject(99, 'Side (54) must be 1 (buy) or 2 (sell)')
+    if (message.get(tag.tradingSessionId) !== undefined)
+      return reject(6, 'TradingSessionID (336) is not supported')
     const outcome = await house.session.trade({
-      ...{ type: 'cancel_orders', marketId, session, upTo: Math.max(1, this.#usedTo, account.reports.highest) },
+      ...{
+        type: 'cancel_orders',
+        marketId,
+        session,
+        upTo: Math.max(1, this.#usedTo, account.reports.highest),
+      },
       ...(book !== undefined && { bookId: book.id }),
       ...(side !== undefined && { side }),
     })
     if (outcome.type === 'orders_cancelled') answer(kind, [tag.totalAffectedOrders, outcome.count])
-    else reject(99, outcome.type === 'order_rejected' ? titleOf(outcome.code) : 'The orders were not cancelled')
+    else
+      reject(99, outcome.type === 'order_rejected' ? titleOf(outcome.code) : 'The orders were not cancelled')
   }
 }

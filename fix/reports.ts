@@ -102,7 +102,12 @@ export class Reports {
     }
     const order = this.#orders.get(event.number)
     // It was over before the session's first checkpoint was made.
-    if (order === undefined) return this.#rejected(event, ordRejReason.other, `Received ${event.type} for an order that ended before this session started`)
+    if (order === undefined)
+      return this.#rejected(
+        event,
+        ordRejReason.other,
+        `Received ${event.type} for an order that ended before this session started`,
+      )
     switch (event.type) {
       case 'order_filled':
         return this.#filled(order, event)
@@ -157,7 +162,9 @@ export class Reports {
     this.#keep(order)
     const status = order.filled === 0 ? '0' : '1'
     if (replacement !== 0)
-      return this.#report(order, event, { exec: '5', status }, [[tag.origClOrdId, this.#context.log.idOf(before.name)]])
+      return this.#report(order, event, { exec: '5', status }, [
+        [tag.origClOrdId, this.#context.log.idOf(before.name)],
+      ])
     const reason = quantity < before.quantity ? restatedByDecline : triggered
     return this.#report(order, event, { exec: 'D', status }, [[tag.execRestatementReason, reason]])
   }
@@ -166,7 +173,10 @@ export class Reports {
     const { log } = this.#context
     const { code, number } = event
     const replaced = log.get(number)?.replaces
-    const reason = code === 'order_not_found' ? ordRejReason.unknownOrder : (refusedBecause[code as RejectionCode] ?? ordRejReason.other)
+    const reason =
+      code === 'order_not_found'
+        ? ordRejReason.unknownOrder
+        : (refusedBecause[code as RejectionCode] ?? ordRejReason.other)
     if (replaced === undefined) return this.#rejected(event, reason, titleOf(code))
     const order = this.#orders.get(replaced)
     const origId = log.idOf(order?.name ?? replaced)
@@ -192,7 +202,12 @@ export class Reports {
       id = this.#context.log.idOf(order.name),
       isOver = false,
       status,
-    }: { readonly exec: string; readonly status: string; readonly isOver?: boolean; readonly id?: string | undefined },
+    }: {
+      readonly exec: string
+      readonly status: string
+      readonly isOver?: boolean
+      readonly id?: string | undefined
+    },
     more: readonly Field[] = [],
   ): readonly Field[] {
     const { bookId, filled, orderId, paid, price, quantity, side } = order
@@ -263,7 +278,10 @@ interface RefusedChange {
   readonly text: string
 }
 
-const cxlRejReasons: Readonly<Record<number, number>> = { [ordRejReason.unknownOrder]: 1, [ordRejReason.duplicate]: 6 }
+const cxlRejReasons: Readonly<Record<number, number>> = {
+  [ordRejReason.unknownOrder]: 1,
+  [ordRejReason.duplicate]: 6,
+}
 
 /** The OrderCancelReject for a cancel request or replacement. */
 export function cancelReject({ id, kind, order, origId, reason, text }: RefusedChange): readonly Field[] {

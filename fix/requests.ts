@@ -61,18 +61,25 @@ export function readOrder(
   const stopPrice = readPrice(message.get(tag.stopPx) ?? '', book.quote)
   if (hasLimit && price === undefined) return invalidPrice('Price (44)', book)
   if (hasStop && stopPrice === undefined) return invalidPrice('StopPx (99)', book)
-  if (!hasLimit && hasPrice(message, tag.price)) return unsupported('Price (44) requires OrdType 2 (limit) or 4 (stop limit)')
-  if (!hasStop && hasPrice(message, tag.stopPx)) return unsupported('StopPx (99) requires OrdType 3 (stop) or 4 (stop limit)')
+  if (!hasLimit && hasPrice(message, tag.price))
+    return unsupported('Price (44) requires OrdType 2 (limit) or 4 (stop limit)')
+  if (!hasStop && hasPrice(message, tag.stopPx))
+    return unsupported('StopPx (99) requires OrdType 3 (stop) or 4 (stop limit)')
 
   // The standard's default is a day order.
   const force = forces[message.get(tag.timeInForce) ?? '0']
   const expiresAt = readTimestamp(message.get(tag.expireTime) ?? '')
-  if (force === undefined) return unsupported('TimeInForce (59) must be 0 (day), 1 (GTC), 3 (IOC), 4 (FOK) or 6 (GTD)')
-  if (force === 'gtd' && expiresAt === undefined) return invalid('TimeInForce 6 (GTD) requires ExpireTime (126) in UTC')
-  if (force !== 'gtd' && expiresAt !== undefined) return unsupported('ExpireTime (126) requires TimeInForce 6 (GTD)')
+  if (force === undefined)
+    return unsupported('TimeInForce (59) must be 0 (day), 1 (GTC), 3 (IOC), 4 (FOK) or 6 (GTD)')
+  if (force === 'gtd' && expiresAt === undefined)
+    return invalid('TimeInForce 6 (GTD) requires ExpireTime (126) in UTC')
+  if (force !== 'gtd' && expiresAt !== undefined)
+    return unsupported('ExpireTime (126) requires TimeInForce 6 (GTD)')
   // The exchange would keep the waiting stop overnight.
   if (ordType === '3' && message.get(tag.timeInForce) === '0')
-    return unsupported('A stop order cannot be a day order. Use a stop limit order, or TimeInForce 3 (IOC once triggered)')
+    return unsupported(
+      'A stop order cannot be a day order. Use a stop limit order, or TimeInForce 3 (IOC once triggered)',
+    )
 
   const terms: FixedTerms = {
     side,
@@ -98,25 +105,34 @@ export function readReplacement(
   const instruction = findUnsupported(message, book)
   if (instruction !== undefined) return unsupported(instruction)
   const changed = findChangedTerm(message, book, terms)
-  if (changed !== undefined) return unsupported(`A replacement cannot change ${changed}. Cancel the order and send a new one`)
+  if (changed !== undefined)
+    return unsupported(`A replacement cannot change ${changed}. Cancel the order and send a new one`)
   const quantity = readQuantity(message)
   const price = readPrice(message.get(tag.price) ?? '', book.quote)
   if (!quantity) return invalidQuantity
   return price === undefined ? invalidPrice('Price (44)', book) : { quantity, price }
 }
 
-function findChangedTerm(message: FixMessage, book: BookBody, terms: Partial<FixedTerms>): string | undefined {
+function findChangedTerm(
+  message: FixMessage,
+  book: BookBody,
+  terms: Partial<FixedTerms>,
+): string | undefined {
   const ordType = message.get(tag.ordType)
   const force = message.get(tag.timeInForce)
   const expires = message.get(tag.expireTime)
-  if (terms.side !== undefined && message.get(tag.side) !== undefined && readSide(message) !== terms.side) return 'Side (54)'
+  if (terms.side !== undefined && message.get(tag.side) !== undefined && readSide(message) !== terms.side)
+    return 'Side (54)'
   if (ordType !== undefined && ordType !== '2' && ordType !== '4') return 'OrdType (40)'
   if (force !== undefined && forces[force] === undefined) return 'TimeInForce (59)'
   if (terms.ordType === undefined) return force === '3' || force === '4' ? 'TimeInForce (59)' : undefined
   if (ordType !== undefined && ordType !== terms.ordType) return 'OrdType (40)'
   if (force !== undefined && forces[force] !== terms.timeInForce) return 'TimeInForce (59)'
   if (expires !== undefined && readTimestamp(expires) !== terms.expiresAt) return 'ExpireTime (126)'
-  if (hasPrice(message, tag.stopPx) && readPrice(message.get(tag.stopPx) ?? '', book.quote) !== (terms.stopPrice ?? 0))
+  if (
+    hasPrice(message, tag.stopPx) &&
+    readPrice(message.get(tag.stopPx) ?? '', book.quote) !== (terms.stopPrice ?? 0)
+  )
     return 'StopPx (99)'
   return isPostOnly(message) && terms.postOnly !== true ? 'ExecInst (18)' : undefined
 }

@@ -24,11 +24,19 @@ export type Addresses = readonly Field[]
 /** Of a client that does not read. */
 const unreadBytesMax = 4 * 1024 * 1024
 
-const resentTypes: readonly unknown[] = [type.executionReport, type.orderCancelReject, type.massCancelReport, type.businessReject, type.marketDataReject]
+const resentTypes: readonly unknown[] = [
+  type.reject,
+  type.executionReport,
+  type.orderCancelReject,
+  type.massCancelReport,
+  type.businessReject,
+  type.marketDataReject,
+]
 
 /** The outcome of a request must reach the client. Market data and order status go stale, so they are not resent. */
 const isWorthResending = (fields: readonly Field[]): boolean =>
-  resentTypes.includes(fields[0]?.[1]) && !fields.some(([name, value]) => name === tag.execType && value === 'I')
+  resentTypes.includes(fields[0]?.[1]) &&
+  !fields.some(([name, value]) => name === tag.execType && value === 'I')
 
 export class Sender {
   readonly #socket: ByteSocket

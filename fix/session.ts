@@ -102,7 +102,8 @@ export class FixSession {
     this.#isTestRequestOpen = false
     // A client with a gap sends its ResendRequest before anything else.
     this.#mayMissReports = false
-    if (message.type !== type.resendRequest && this.#resendCount === 0) store.noteConfirmed(account.numbers.next)
+    if (message.type !== type.resendRequest && this.#resendCount === 0)
+      store.noteConfirmed(account.numbers.next)
     const number = message.number(tag.msgSeqNum)
     if (number === undefined) this.end('MsgSeqNum (34) is missing or is not a number')
     else if (this.#checkHeader(message, number)) this.#route(message, number)
@@ -121,7 +122,8 @@ export class FixSession {
    * skips the first missing message for good. A client that may have a gap is therefore disconnected without a Logout.
    */
   end(reason: string): void {
-    if (!this.#mayMissReports && this.#resendCount === 0) this.send([tag.msgType, type.logout], [tag.text, reason])
+    if (!this.#mayMissReports && this.#resendCount === 0)
+      this.send([tag.msgType, type.logout], [tag.text, reason])
     this.close(reason)
   }
 
@@ -161,7 +163,8 @@ export class FixSession {
   #route(message: FixMessage, number: number): void {
     const isReset = message.type === type.sequenceReset && !message.isSet(tag.gapFillFlag)
     const isRestart = message.type === type.logon && message.isSet(tag.resetSeqNumFlag)
-    const isImmediate = isReset || isRestart || message.type === type.logout || message.type === type.resendRequest
+    const isImmediate =
+      isReset || isRestart || message.type === type.logout || message.type === type.resendRequest
     const violation = isImmediate ? validate(message) : undefined
     if (violation !== undefined) {
       this.#reject(message, violation)
@@ -325,7 +328,8 @@ export class FixSession {
         if (isWanted()) await account.resend(sender, from, to === 0 ? last : Math.min(to, last), isWanted)
       } catch (error) {
         // If only a reset can help, the Logout cannot make the client skip anything.
-        if (error instanceof NumbersLost && error.isFinal) this.send([tag.msgType, type.logout], [tag.text, error.message])
+        if (error instanceof NumbersLost && error.isFinal)
+          this.send([tag.msgType, type.logout], [tag.text, error.message])
         this.close(`The resend failed: ${error instanceof Error ? error.message : error}`)
       }
       this.#resendCount -= 1
@@ -346,7 +350,9 @@ export class FixSession {
         this.send([tag.msgType, type.testRequest], [tag.testReqId, 'TEST'])
       } else if (nowMs >= sender.sentMs + heartbeatMs) this.send([tag.msgType, type.heartbeat])
     }
-    const dueMs = this.#isTestRequestOpen ? nowMs + heartbeatMs / 5 : Math.min(testMs, sender.sentMs + heartbeatMs)
+    const dueMs = this.#isTestRequestOpen
+      ? nowMs + heartbeatMs / 5
+      : Math.min(testMs, sender.sentMs + heartbeatMs)
     this.#cancelTimer = clock.setTimer(Math.max(1, dueMs - nowMs), () => this.#tick())
   }
 }
@@ -363,5 +369,8 @@ function reverseRoute(message: FixMessage): readonly Field[] {
     const value = message.get(from)
     return value ? [[to, value]] : []
   }
-  return routingTags.flatMap(([onBehalfOf, deliverTo]) => [...copy(onBehalfOf, deliverTo), ...copy(deliverTo, onBehalfOf)])
+  return routingTags.flatMap(([onBehalfOf, deliverTo]) => [
+    ...copy(onBehalfOf, deliverTo),
+    ...copy(deliverTo, onBehalfOf),
+  ])
 }

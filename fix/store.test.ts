@@ -68,11 +68,27 @@ describe('what a session keeps', () => {
 
   test('FIX12 a file of format 1 opens with all its records, and is rewritten as format 2', () => {
     const path = join(folder, 'old.log')
-    const lines = [JSON.stringify({ checkpoint: beginning }), 'o 1 2', 'o 5', 'r 12 7', 'c 13 7', 'c 14 7', 'x 13', 'i 9']
+    const lines = [
+      JSON.stringify({ checkpoint: beginning }),
+      'o 1 2',
+      'o 5',
+      'r 12 7',
+      'c 13 7',
+      'c 14 7',
+      'x 13',
+      'i 9',
+    ]
     writeFileSync(path, `${lines.join('\n')}\n`)
     for (const _ of ['format 1', 'format 2']) {
       const store = new SessionStore(path)
-      expect([store.last, store.own, store.incoming]).toEqual([beginning, [[1, 3], [5, 6]], 9])
+      expect([store.last, store.own, store.incoming]).toEqual([
+        beginning,
+        [
+          [1, 3],
+          [5, 6],
+        ],
+        9,
+      ])
       expect([store.log.orderOf('12'), store.log.cancelsOf(7)]).toEqual([7, ['14']])
       store.close()
       expect(readFileSync(path, 'utf8')).toMatch(/^format 2\n/)

@@ -61,7 +61,7 @@ export class Trader {
     const symbol = message.get(tag.symbol)
     const isMeant = ({ bookId, side }: OrderFacts): boolean =>
       (symbol === undefined || bookId === books.get(`${marketId}:${symbol}`)?.id) &&
- (message.get(tag.side) === undefined || side === readSide(message))
+      (message.get(tag.side) === undefined || side === readSide(message))
     const orders = account.reports.orders.filter(isMeant)
     const id = [tag.massStatusReqId, message.get(tag.massStatusReqId) ?? 'NONE'] as const
     for (const [at, order] of orders.entries())
@@ -78,6 +78,11 @@ export class Trader {
     const { marketId, nowMs } = this.#parts
     const bookId = `${marketId}:${message.get(tag.symbol) ?? 'NONE'}`
     const side = message.get(tag.side) ?? '7'
-    return orderReject({ id, bookId, side, reason: ordRejReason.unknownOrder, text: 'No open order matches the request' }, '0', nowMs(), true)
+    return orderReject(
+      { id, bookId, side, reason: ordRejReason.unknownOrder, text: 'No open order matches the request' },
+      '0',
+      nowMs(),
+      true,
+    )
   }
 }

@@ -68,7 +68,10 @@ function checkSections({ fields }: FixMessage): Violation | undefined {
 }
 
 const isTolerated = (name: number): boolean =>
-  name === tag.possDupFlag || name === tag.possResend || name === tag.origSendingTime || name === tag.senderSubId
+  name === tag.possDupFlag ||
+  name === tag.possResend ||
+  name === tag.origSendingTime ||
+  name === tag.senderSubId
 
 function checkRequired(message: FixMessage): Violation | undefined {
   const required = [...requiredHeader, ...(layouts.get(message.type)?.required ?? [])]
@@ -81,9 +84,10 @@ function checkFields(message: FixMessage): Violation | undefined {
   const isLogon = message.type === type.logon
   for (const [name, value] of message.fields) {
     const isBody = !headerTags.has(name) && !trailerTags.has(name)
-    // Engines add their own fields to a Logon. Those cannot change an order, so they are ignored.
-    if (isLogon && isBody && !allowed?.has(name)) continue
-    const violation = checkValue(name, value) ?? (isBody && allowed?.has(name) === false && violations.foreignTag)
+    // Engines add their own fields, or an empty Username, to a Logon. Those cannot change an order, so they are ignored.
+    if (isLogon && isBody && (value === '' || !allowed?.has(name))) continue
+    const violation =
+      checkValue(name, value) ?? (isBody && allowed?.has(name) === false && violations.foreignTag)
     if (violation) return { ...violation, tag: name }
   }
   return undefined
@@ -99,7 +103,9 @@ function checkValue(name: number, value: string): Violation | undefined {
 /** A tag may repeat only in separate entries of a repeating group, and the group's count must be right. */
 function checkRepeats(message: FixMessage): Violation | undefined {
   // The groups of an unsupported message type are unknown here. The message gets a business reject anyway.
-  const fields = layouts.has(message.type) ? message.fields : message.fields.filter(([name]) => headerTags.has(name))
+  const fields = layouts.has(message.type)
+    ? message.fields
+    : message.fields.filter(([name]) => headerTags.has(name))
   const seen = new Set(framingTags)
   let at = 0
 

@@ -20,7 +20,8 @@ import { removeFolder, sharedFile, temporaryFolder } from './processes.ts'
 
 const soh = '\u0001'
 const casesFolder = sharedFile('fix-sessions')
-const cases = casesFolder === undefined ? [] : readdirSync(casesFolder).filter((name) => name.endsWith('.def'))
+const cases =
+  casesFolder === undefined ? [] : readdirSync(casesFolder).filter((name) => name.endsWith('.def'))
 const folder = temporaryFolder()
 let house: TestHouse
 let token: string
@@ -46,11 +47,14 @@ afterAll(async () => {
 /** Fills in times and the password, and BodyLength and CheckSum unless the line has its own. */
 function complete(line: string, nowMs: number): Buffer {
   const password = line.includes(`${soh}35=A${soh}`) ? `554=${token}${soh}` : ''
-  const timed = line.replaceAll(/<TIME([+-]\d+)?>/g, (_, seconds = 0) => timestamp(nowMs + Number(seconds) * 1_000))
+  const timed = line.replaceAll(/<TIME([+-]\d+)?>/g, (_, seconds = 0) =>
+    timestamp(nowMs + Number(seconds) * 1_000),
+  )
   const trailerAt = timed.includes(`${soh}10=`) ? timed.lastIndexOf(`${soh}10=`) + 1 : timed.length
   let text = timed.slice(0, trailerAt) + password
   const bodyAt = text.indexOf(soh, text.indexOf('8=FIX')) + 1
-  if (!text.includes(`${soh}9=`)) text = `${text.slice(0, bodyAt)}9=${text.length - bodyAt}${soh}${text.slice(bodyAt)}`
+  if (!text.includes(`${soh}9=`))
+    text = `${text.slice(0, bodyAt)}9=${text.length - bodyAt}${soh}${text.slice(bodyAt)}`
   const sum = Buffer.from(text, 'latin1').reduce((total, byte) => total + byte, 0) % 256
   return Buffer.from(text + (timed.slice(trailerAt) || `10=${String(sum).padStart(3, '0')}${soh}`), 'latin1')
 }
@@ -65,7 +69,8 @@ function compare(message: FixMessage, line: string): void {
   const tags = isEcho
     ? [tag.msgType, tag.msgSeqNum, tag.possDupFlag, tag.clOrdId]
     : [...new Set([...expected.keys(), ...actual.keys()])].filter((one) => !ignored.includes(one))
-  const show = (fields: ReadonlyMap<number, string>): string => tags.map((one) => `${one}=${fields.get(one)}`).join('|')
+  const show = (fields: ReadonlyMap<number, string>): string =>
+    tags.map((one) => `${one}=${fields.get(one)}`).join('|')
   expect(show(actual)).toBe(show(expected))
   expect(actual.has(tag.origSendingTime)).toBe(expected.has(tag.origSendingTime))
 }
@@ -98,7 +103,10 @@ async function runCase(name: string): Promise<void> {
   }
 
   /** Resolves with the next message, or with `undefined` at a disconnect. */
-  async function receive(connection: { readonly client: FixClient; read: number }): Promise<FixMessage | undefined> {
+  async function receive(connection: {
+    readonly client: FixClient
+    read: number
+  }): Promise<FixMessage | undefined> {
     const { client, read } = connection
     const hasNews = (): boolean => client.got.length > read || client.isClosed
     for (let step = 0; waitsForTimers && read > 0 && step < 300; step++) {

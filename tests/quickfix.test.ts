@@ -48,7 +48,16 @@ afterAll(async () => {
 
 /** `main` is the entry point of another release. */
 async function startGateway(port: number, main?: string): Promise<ChildProcess> {
-  const args = ['fix', '--json', '--house', house.url, '--port', String(port), '--data', join(folder, `gateway-${port}`)]
+  const args = [
+    'fix',
+    '--json',
+    '--house',
+    house.url,
+    '--port',
+    String(port),
+    '--data',
+    join(folder, `gateway-${port}`),
+  ]
   const child = main === undefined ? spawnMartillo(args) : spawn(process.execPath, [main, ...args])
   running.add(child)
   await listening(
@@ -110,65 +119,71 @@ function reportsOf(lines: readonly string[]): readonly ReadonlyMap<string, strin
 
 /** Opens a market with two traders, and writes the QuickFIX settings for one of them. The other buys 1, 2, 3 … lots. */
 async function openMarket(market: string) {
-    const operator = { token: house.operatorToken() }
-    const act = async (
-      path: string,
-      body: object,
-      token = operator.token,
-    ): Promise<Record<string, unknown>> => {
-      const answer = await call(house.url, 'POST', path, { token, body })
-      expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300)
-      return answer.body
-    }
-    await act('/markets', { id: market, feesTo: 'house' })
-    await act('/books', { id: `${market}:gold`, base: 'GOLD', quote: 'USD' })
-    const tokens: string[] = []
-    for (const subject of ['quick', 'other']) {
-      await act('/accounts', { marketId: market, subject })
-      for (const asset of ['GOLD', 'USD']) {
-        const transfer = { id: `${market}-${subject}-${asset}`, marketId: market, subject, asset, direction: 'deposit' }
-        await act('/transfers', { ...transfer, amount: 1_000_000 })
+  const operator = { token: house.operatorToken() }
+  const act = async (
+    path: string,
+    body: object,
+    token = operator.token,
+  ): Promise<Record<string, unknown>> => {
+    const answer = await call(house.url, 'POST', path, { token, body })
+    expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300)
+    return answer.body
+  }
+  await act('/markets', { id: market, feesTo: 'house' })
+  await act('/books', { id: `${market}:gold`, base: 'GOLD', quote: 'USD' })
+  const tokens: string[] = []
+  for (const subject of ['quick', 'other']) {
+    await act('/accounts', { marketId: market, subject })
+    for (const asset of ['GOLD', 'USD']) {
+      const transfer = {
+        id: `${market}-${subject}-${asset}`,
+        marketId: market,
+        subject,
+        asset,
+        direction: 'deposit',
       }
-      tokens.push(String((await act('/tokens', { subject, roles: ['bidder'] }))['token']))
+      await act('/transfers', { ...transfer, amount: 1_000_000 })
     }
-    await act(`/books/${market}:gold/phase`, { phase: 'continuous' })
-    const [quick = '', other = ''] = tokens
-    let bought = 0
-    const buy = (): Promise<unknown> => {
-      bought += 1
-      const order = { bookId: `${market}:gold`, number: bought, side: 'buy', price: 1_050, quantity: bought }
-      return act('/orders', order, other)
-    }
+    tokens.push(String((await act('/tokens', { subject, roles: ['bidder'] }))['token']))
+  }
+  await act(`/books/${market}:gold/phase`, { phase: 'continuous' })
+  const [quick = '', other = ''] = tokens
+  let bought = 0
+  const buy = (): Promise<unknown> => {
+    bought += 1
+    const order = { bookId: `${market}:gold`, number: bought, side: 'buy', price: 1_050, quantity: bought }
+    return act('/orders', order, other)
+  }
 
-    const port = await freePort()
-    const config = join(folder, `${market}.cfg`)
-    const dictionary = process.env['QUICKFIX_DICTIONARY']
-    const settings = {
-      ...{
-        ConnectionType: 'initiator',
-        ReconnectInterval: 1,
-        HeartBtInt: 5,
-        FileStorePath: join(folder, `${market}-store`),
-      },
-      ...{
-        StartTime: '00:00:00',
-        EndTime: '00:00:00',
-        SocketConnectHost: '127.0.0.1',
-        SocketConnectPort: port,
-      },
-      ...(dictionary === undefined
-        ? { UseDataDictionary: 'N' }
-        : { UseDataDictionary: 'Y', DataDictionary: dictionary }),
-    }
-    const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}`)
-    const session = ['[SESSION]', 'BeginString=FIX.4.4', 'SenderCompID=QUICK', `TargetCompID=${market}`]
-    writeFileSync(config, ['[DEFAULT]', ...lines, ...session, ''].join('\n'))
+  const port = await freePort()
+  const config = join(folder, `${market}.cfg`)
+  const dictionary = process.env['QUICKFIX_DICTIONARY']
+  const settings = {
+    ...{
+      ConnectionType: 'initiator',
+      ReconnectInterval: 1,
+      HeartBtInt: 5,
+      FileStorePath: join(folder, `${market}-store`),
+    },
+    ...{
+      StartTime: '00:00:00',
+      EndTime: '00:00:00',
+      SocketConnectHost: '127.0.0.1',
+      SocketConnectPort: port,
+    },
+    ...(dictionary === undefined
+      ? { UseDataDictionary: 'N' }
+      : { UseDataDictionary: 'Y', DataDictionary: dictionary }),
+  }
+  const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}`)
+  const session = ['[SESSION]', 'BeginString=FIX.4.4', 'SenderCompID=QUICK', `TargetCompID=${market}`]
+  writeFileSync(config, ['[DEFAULT]', ...lines, ...session, ''].join('\n'))
 
-return { buy, config, port, quick }
+  return { buy, config, port, quick }
 }
 
 const summarize = (lines: readonly string[]): readonly string[] =>
- reportsOf(lines).map((report) => ['11', '150', '151', '14'].map((field) => report.get(field)).join(' '))
+  reportsOf(lines).map((report) => ['11', '150', '151', '14'].map((field) => report.get(field)).join(' '))
 
 test.runIf(here)(
   'FIX4, FIX5 QuickFIX gets every report once, and its orders count once, through kills',
@@ -216,49 +231,56 @@ test.runIf(here)(
   },
 )
 
-test.runIf(here)('FIX11 QuickFIX gets a fill that it missed, even after a logon with a bad token', async () => {
-  const { buy, config, port, quick } = await openMarket('lost')
-  const gateway = await startGateway(port)
-  const first = startClient(config, quick)
-  await until('the logon', () => first.lines().includes('logon'))
-  first.send('sell 1 100 10.50')
-  await until('the report', () => reportsOf(first.lines()).length === 1)
-  await settle(first)
-  await kill(first.child)
-  await buy()
+test.runIf(here)(
+  'FIX11 QuickFIX gets a fill that it missed, even after a logon with a bad token',
+  async () => {
+    const { buy, config, port, quick } = await openMarket('lost')
+    const gateway = await startGateway(port)
+    const first = startClient(config, quick)
+    await until('the logon', () => first.lines().includes('logon'))
+    first.send('sell 1 100 10.50')
+    await until('the report', () => reportsOf(first.lines()).length === 1)
+    await settle(first)
+    await kill(first.child)
+    await buy()
 
-  const refused = startClient(config, 'nonsense')
-  await until('the refusal', () => refused.lines().includes('logout'))
-  await kill(refused.child)
+    const refused = startClient(config, 'nonsense')
+    await until('the refusal', () => refused.lines().includes('logout'))
+    await kill(refused.child)
 
-  const second = startClient(config, quick)
-  await until('the logon', () => second.lines().includes('logon'))
-  await buy()
-  await until('the later fill', () => summarize(second.lines()).includes('1 F 97 3'))
-  expect(summarize(second.lines())).toEqual(['1 F 99 1', '1 F 97 3'])
-  await Promise.all([kill(second.child), kill(gateway)])
-})
+    const second = startClient(config, quick)
+    await until('the logon', () => second.lines().includes('logon'))
+    await buy()
+    await until('the later fill', () => summarize(second.lines()).includes('1 F 97 3'))
+    expect(summarize(second.lines())).toEqual(['1 F 99 1', '1 F 97 3'])
+    await Promise.all([kill(second.child), kill(gateway)])
+  },
+)
 
-test.runIf(here)('FIX12 QuickFIX continues a session of release 0.3.0, and can use any ClOrdID in it', async () => {
-  const { buy, config, port, quick } = await openMarket('old')
-  const release = keptReleases().find(({ version }) => version === '0.3.0') ?? expect.fail('0.3.0 is not kept')
-  const previous = await startGateway(port, unpackRelease(release, join(folder, 'release')))
-  const client = startClient(config, quick)
-  await until('the logon', () => client.lines().includes('logon'))
-  for (const line of ['sell 1 100 10.50', 'sell 2 5 12', 'cancel 3 2 sell']) client.send(line)
-  await until('the reports', () => reportsOf(client.lines()).length === 3)
-  await kill(previous)
-  await buy()
+test.runIf(here)(
+  'FIX12 QuickFIX continues a session of release 0.3.0, and can use any ClOrdID in it',
+  async () => {
+    const { buy, config, port, quick } = await openMarket('old')
+    const release =
+      keptReleases().find(({ version }) => version === '0.3.0') ?? expect.fail('0.3.0 is not kept')
+    const previous = await startGateway(port, unpackRelease(release, join(folder, 'release')))
+    const client = startClient(config, quick)
+    await until('the logon', () => client.lines().includes('logon'))
+    for (const line of ['sell 1 100 10.50', 'sell 2 5 12', 'cancel 3 2 sell']) client.send(line)
+    await until('the reports', () => reportsOf(client.lines()).length === 3)
+    await kill(previous)
+    await buy()
 
-  const gateway = await startGateway(port)
-  await until('the missed fill', () => reportsOf(client.lines()).length === 4)
-  for (const line of ['sell ORD-4 7 11', 'cancel C-1 ORD-4 sell', 'cancel C-2 1 sell']) client.send(line)
-  await until('all reports', () => reportsOf(client.lines()).length === 7)
-  expect(summarize(client.lines())).toEqual([
-    ...['1 0 100 0', '2 0 5 0', '3 4 0 0', '1 F 99 1', 'ORD-4 0 7 0', 'C-1 4 0 0', 'C-2 4 0 1'],
-  ])
-  await Promise.all([kill(client.child), kill(gateway)])
-})
+    const gateway = await startGateway(port)
+    await until('the missed fill', () => reportsOf(client.lines()).length === 4)
+    for (const line of ['sell ORD-4 7 11', 'cancel C-1 ORD-4 sell', 'cancel C-2 1 sell']) client.send(line)
+    await until('all reports', () => reportsOf(client.lines()).length === 7)
+    expect(summarize(client.lines())).toEqual([
+      ...['1 0 100 0', '2 0 5 0', '3 4 0 0', '1 F 99 1', 'ORD-4 0 7 0', 'C-1 4 0 0', 'C-2 4 0 1'],
+    ])
+    await Promise.all([kill(client.child), kill(gateway)])
+  },
+)
 
 test.runIf(!here)('left out: libquickfix-dev is not installed (apt-get install libquickfix-dev g++)', () => {
   expect(here).toBe(false)

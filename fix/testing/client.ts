@@ -83,7 +83,13 @@ export class FixClient {
     return await this.until(() => this.got[sent], 'an answer to the logon')
   }
 
-  order(id: number | string, side: 'buy' | 'sell', quantity: number, price: string, ...more: readonly Field[]): void {
+  order(
+    id: number | string,
+    side: 'buy' | 'sell',
+    quantity: number,
+    price: string,
+    ...more: readonly Field[]
+  ): void {
     this.send(
       type.newOrder,
       [tag.clOrdId, id],
