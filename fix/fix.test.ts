@@ -245,19 +245,19 @@ describe('rejects', () => {
     ]
     const others = ['40=1|44=9', '40=3|99=9|59=0', '40=P']
     for (const terms of [...limit.map((one) => `40=2|44=9|${one}`), ...others])
-      expect(show(await ann.ask(buy('A', `38=10|${terms}`)), 150, 103, 54), terms).toBe('150=8|103=11|54=1')
-    expect(show(await ann.ask(buy('A', '38=5.5|40=2|44=9')), 150, 103)).toBe('150=8|103=13')
+      expect(show(await ann.ask(buy('1', `38=10|${terms}`)), 150, 103, 54), terms).toBe('150=8|103=11|54=1')
+    expect(show(await ann.ask(buy('1', '38=5.5|40=2|44=9')), 150, 103)).toBe('150=8|103=13')
     expect(await openOrders()).toEqual([])
     const execIds = ann.all(type.executionReport).map((one) => one.get(tag.execId))
     expect(new Set(execIds).size).toBe(execIds.length)
     const harmless = '1=DESK|21=1|15=USD|110=0|111=10|99=0|167=CS|58=hello|453=2|448=A|452=1|448=B|452=3'
-    expect(show(await ann.ask(buy('A', `38=10|40=2|44=9|${harmless}`)), 150)).toBe('150=0')
+    expect(show(await ann.ask(buy('1', `38=10|40=2|44=9|${harmless}`)), 150)).toBe('150=0')
   })
 
   test('FIX2 a replacement or mass cancel is rejected if a part of it would be ignored', async () => {
     const ann = await trader()
-    await ann.ask(buy('A', '38=10|40=2|44=9|59=1'))
-    const replace = '35=G|11=B|41=A|55=gold|38=5|44=9'
+    await ann.ask(buy('1', '38=10|40=2|44=9|59=1'))
+    const replace = '35=G|11=2|41=1|55=gold|38=5|44=9'
     for (const term of [
       '54=2',
       '40=1',
@@ -278,12 +278,12 @@ describe('rejects', () => {
 
   test('FIX2, FIX4 a rejected order has its own side, and is resent after a restart', async () => {
     const ann = await trader()
-    await ann.ask(buy('POOR', '38=2000000|40=2|44=9'))
+    await ann.ask(buy('1', '38=2000000|40=2|44=9'))
     await ann.ask(buy('ODD', '38=1|40=2|44=9.001'))
     await ann.ask('35=F|11=C-1|41=NEVER|55=gold')
     await ann.ask(buy('BAD', '38=ten'))
     const expected = [
-      '34=2|11=POOR|54=1',
+      '34=2|11=1|54=1',
       '34=3|11=ODD|54=1',
       '34=4|11=C-1|54=undefined',
       '34=5|11=undefined|54=undefined',
@@ -310,8 +310,8 @@ describe('rejects', () => {
     ['38=1|40=2|44=9|453=1|448=A|448=B', '371=453|373=16'],
   ])('FIX10 the invalid order %s gets a Reject, and the session goes on', async (terms, reason) => {
     const ann = await trader()
-    expect(show(await ann.ask(buy('A', terms)), 35, 371, 373)).toBe(`35=3|${reason}`)
-    expect(show(await ann.ask(buy('A')), 150)).toBe('150=0')
+    expect(show(await ann.ask(buy('1', terms)), 35, 371, 373)).toBe(`35=3|${reason}`)
+    expect(show(await ann.ask(buy('1')), 150)).toBe('150=0')
   })
 
   test.each([
@@ -328,6 +328,7 @@ describe('rejects', () => {
       `8=FIX.4.4|${buy('1').replace('|', header)}`.replace(from, to),
     )
     ann.socket.write(encodeMessage(fields, version))
+    await ann.until(() => ann.got.length > 1, 'a response')
     ann.sendAs(3, type.logout)
     await ann.until(() => ann.isClosed, 'the close')
     expect(ann.got.slice(1).map((one) => `${one.type} ${one.get(tag.sessionRejectReason)}`)).toEqual(expected)
@@ -345,7 +346,7 @@ describe('a Logout that the client would count', () => {
 
   test('FIX11 is not sent while the client may be missing a report', async () => {
     const [ann, bob] = [await trader('ann'), await trader('bob')]
-    await ann.ask(buy('A'))
+    await ann.ask(buy('1'))
     await ann.ask('35=1|112=A')
     ann.close()
     await ann.until(() => acceptor.sessionCount === 1, 'the disconnect')
@@ -363,7 +364,7 @@ describe('a Logout that the client would count', () => {
 
   test('FIX1 asks for a reset if the file of a session that has traded is lost', async () => {
     const ann = await trader()
-    await ann.ask(buy('A'))
+    await ann.ask(buy('1'))
     await restartGateway({ folder: join(folder, 'empty') })
     expect(textOf(await connect('ann', ann.next).logOn())).toContain('ResetSeqNumFlag=Y')
   })

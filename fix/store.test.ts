@@ -76,6 +76,7 @@ describe('what a session keeps', () => {
       'c 13 7',
       'c 14 7',
       'x 13',
+      'c NaN 7',
       'i 9',
     ]
     writeFileSync(path, `${lines.join('\n')}\n`)

@@ -221,7 +221,8 @@ export class SessionStore {
     else if (kind === 'r') this.log.add({ number, id: first, replaces: Number(second) })
     else if (kind === 'c' || kind === 'x') {
       const order = kind === 'c' ? Number(second) : oldCancels.get(first)
-      if (!order) return
+      // After a downgrade, release 0.3.0 has rewritten the lines that it did not know as `c NaN …`.
+      if (!order || Number.isNaN(number)) return
       oldCancels.set(first, order)
       const others = this.log.cancelsOf(order).filter((id) => id !== first)
       this.log.setCancels(order, kind === 'c' ? [...others, first] : others)
