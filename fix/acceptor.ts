@@ -5,7 +5,7 @@
  *       └── nothing for 10 s, or something else ──► closed
  *
  * A session has one connection. A Logon that continues or resets the sequence replaces the previous connection, which may have
- * died unnoticed. Source: docs/fix.md; spec FIX1, FIX8, FIX11.
+ * died unnoticed. Source: docs/fix.md; spec FIX1, FIX8.
  */
 import { createServer, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'

@@ -308,7 +308,7 @@ describe('rejects', () => {
     ['38=1e1|40=2|44=9', '371=38|373=6'],
     ['38=1|40=2|44=9|453=1|452=1|448=A', '371=452|373=15'],
     ['38=1|40=2|44=9|453=1|448=A|448=B', '371=453|373=16'],
-  ])('FIX10 the invalid order %s gets a Reject, and the session goes on', async (terms, reason) => {
+  ])('FIX6 the invalid order %s gets a Reject, and the session goes on', async (terms, reason) => {
     const ann = await trader()
     expect(show(await ann.ask(buy('1', terms)), 35, 371, 373)).toBe(`35=3|${reason}`)
     expect(show(await ann.ask(buy('1')), 150)).toBe('150=0')
@@ -321,7 +321,7 @@ describe('rejects', () => {
     ['a future SendingTime', /52=[^|]+/, `52=${timestamp(Date.now() + 3_600_000)}`, ['3 10', '5 undefined']],
     ['no SendingTime', /52=[^|]+/, '', ['3 1', '5 undefined']],
     ['FIX.4.1', 'FIX.4.4', 'FIX.4.1', ['5 undefined']],
-  ])('FIX10 an order with %s is not placed', async (_, from, to, expected) => {
+  ])('FIX6 an order with %s is not placed', async (_, from, to, expected) => {
     const ann = await trader()
     const header = `|49=CLIENT|56=${market}|34=2|52=${timestamp(Date.now())}|`
     const [[, version] = [], ...fields] = parseFields(
@@ -344,7 +344,7 @@ describe('a Logout that the client would count', () => {
     return client.got.map((one) => show(one, 35, 34))
   }
 
-  test('FIX11 is not sent while the client may be missing a report', async () => {
+  test('FIX4 is not sent while the client may be missing a report', async () => {
     const [ann, bob] = [await trader('ann'), await trader('bob')]
     await ann.ask(buy('1'))
     await ann.ask('35=1|112=A')
@@ -370,7 +370,7 @@ describe('a Logout that the client would count', () => {
   })
 })
 
-test('FIX12 the gateway does not start with a session file of a newer version', async () => {
+test('FIX4 the gateway does not start with a session file of a newer version', async () => {
   const own = await mkdtemp(join(folder, 'newer-'))
   await writeFile(join(own, 'session.log'), 'format 3\n')
   await expect(listen({ folder: own })).rejects.toThrow(/has format 3/)

@@ -2,7 +2,7 @@
  * Authenticates a Logon and assembles its session.
  *
  * The token in Password decides who trades. The session file is named after the token's subject, so no client can continue
- * another trader's session. Source: docs/fix.md, "Log on"; spec FIX1, FIX11.
+ * another trader's session. Source: docs/fix.md, "Log on"; spec FIX1.
  */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'

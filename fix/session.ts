@@ -6,7 +6,7 @@
  *
  * Each client message is processed once, in sequence. A message counts as received only when it has an outcome, so after a lost
  * connection the client is asked for the others again. Source: FIX 4.4 specification, volume 2, "Session protocol"; docs/fix.md;
- * spec FIX5 to FIX7, FIX10, FIX11.
+ * spec FIX5 to FIX7.
  */
 import type { Clock } from '../runtime/clock.ts'
 import { type Account, NumbersLost } from './account.ts'

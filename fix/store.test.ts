@@ -66,7 +66,7 @@ describe('what a session keeps', () => {
     expect(new SessionStore(path).log.idOf(12)).toBe('ORD 12')
   })
 
-  test('FIX12 a file of format 1 opens with all its records, and is rewritten as format 2', () => {
+  test('FIX4 a file of format 1 opens with all its records, and is rewritten as format 2', () => {
     const path = join(folder, 'old.log')
     const lines = [
       JSON.stringify({ checkpoint: beginning }),
@@ -99,7 +99,7 @@ describe('what a session keeps', () => {
   test.each([
     ['format 3\ni 4\n', /has format 3.*up to 2/],
     ['format 2\nrequest {"numb\ni 4\n', /damaged at line 2/],
-  ])('FIX12 a newer or damaged file is refused and left unchanged: %j', (text, message) => {
+  ])('FIX4 a newer or damaged file is refused and left unchanged: %j', (text, message) => {
     const path = join(folder, 'refused.log')
     writeFileSync(path, text)
     expect(() => new SessionStore(path)).toThrow(message)

@@ -12,7 +12,7 @@
  *   r 12 7, c 13 7, x 13  format 1 only: 12 replaces order 7, 13 cancels it, 13 was rejected
  *
  * Execution reports are rebuilt from the account stream and are not stored. A line is written before any message that depends on
- * it is sent, so an incomplete last line can be ignored. Source: docs/fix.md, "Session files"; spec FIX4, FIX5, FIX12.
+ * it is sent, so an incomplete last line can be ignored. Source: docs/fix.md, "Session files"; spec FIX4, FIX5.
  */
 import {
   closeSync,

@@ -1,7 +1,7 @@
 /**
  * Checks a well-framed message against the FIX 4.4 dictionary. A violation is answered with a session-level Reject (35=3).
  *
- * Source: FIX 4.4 specification, volume 2, "Reject (session-level)"; spec FIX10.
+ * Source: FIX 4.4 specification, volume 2, "Reject (session-level)"; spec FIX6.
  */
 import {
   enumerations,

@@ -139,4 +139,4 @@ async function runCase(name: string): Promise<void> {
 
 if (casesFolder === undefined)
   test('left out: ../shared/fix-sessions is not there', () => expect(cases).toEqual([]))
-else test.each(cases)('FIX6, FIX7, FIX10 the QuickFIX session case %s', runCase)
+else test.each(cases)('FIX6, FIX7 the QuickFIX session case %s', runCase)

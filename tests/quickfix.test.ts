@@ -232,7 +232,7 @@ test.runIf(here)(
 )
 
 test.runIf(here)(
-  'FIX11 QuickFIX gets a fill that it missed, even after a logon with a bad token',
+  'FIX4 QuickFIX gets a fill that it missed, even after a logon with a bad token',
   async () => {
     const { buy, config, port, quick } = await openMarket('lost')
     const gateway = await startGateway(port)
@@ -258,7 +258,7 @@ test.runIf(here)(
 )
 
 test.runIf(here)(
-  'FIX12 QuickFIX continues a session of release 0.3.0, and can use any ClOrdID in it',
+  'FIX4 QuickFIX continues a session of release 0.3.0, and can use any ClOrdID in it',
   async () => {
     const { buy, config, port, quick } = await openMarket('old')
     const release =
