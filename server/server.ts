@@ -14,7 +14,6 @@ import { join } from 'node:path'
 import type { FrameId } from '../protocol/client-frames.ts'
 import type { GroupId, ServerId } from '../protocol/ids.ts'
 import { messageBytesMax } from '../protocol/limits.ts'
-import { InvariantError } from '../runtime/assert.ts'
 import { followChanges } from '../runtime/changes.ts'
 import { type CancelTimer, type Clock, sleep } from '../runtime/clock.ts'
 import type { Logger } from '../runtime/logger.ts'
@@ -36,6 +35,7 @@ import { GroupDuties } from './duties/group-duties.ts'
 import { HouseTime } from './duties/house-time.ts'
 import type { NotificationSink } from './duties/publisher.ts'
 import { WatcherCounts } from './duties/watcher-counts.ts'
+import { Faults } from './faults.ts'
 import { Following } from './following.ts'
 import type { OrderDesk } from './http/after-sale-routes.ts'
 import { clusterFault } from './http/answers.ts'
@@ -134,6 +134,7 @@ class Server {
   readonly #tokens: Tokens
   readonly #admission: Admission
   readonly #metrics: ServerMetrics
+  readonly #faults: Faults
   readonly #fanOut: FanOut
   readonly #watchers: WatcherCounts
   readonly #streams: StreamReaders
@@ -170,6 +171,11 @@ class Server {
   constructor(options: ServerOptions, opened: OpenedTokens, page: Pages) {
     const { config, cluster, clock } = options
     this.#options = options
+    this.#faults = new Faults({
+      logger: options.logger,
+      count: () => this.#metrics.faults.add(1),
+      resetDelivery: () => this.#resetDelivery(cluster.groups),
+    })
     this.#tokens = opened.tokens
     this.#followTokenKeys = () => opened.follow(() => this.#gateway.tend())
     this.#admission = new Admission(config)
@@ -184,7 +190,7 @@ class Server {
       clock,
       serverId,
       houseTime: this.#houseTime,
-      fault: this.#fault,
+      fault: this.#faults.report,
     })
     this.#metrics = serverMetrics(options.metrics, {
       sockets: () => this.#gateway.sessionCount,
@@ -195,11 +201,16 @@ class Server {
     this.#tokens.onAuthorityFailure(() => this.#metrics.authorityFailures.add(1))
     this.#readQueue = new ReadQueue(cluster, clock)
     this.#clusterOfClients = this.#readQueue.clusterOf()
-    const sweeps = new Sweeps(setImmediate)
+    const sweeps = new Sweeps(this.#faults.deliverLater)
     const clusterFor = ({ key, network }: Holder) => ({ read: this.#readQueue.readOf(network ?? key) })
     this.#fanOut = this.#newFanOut(clusterFor)
     const { topics } = this.#fanOut
-    this.#watchers = new WatcherCounts({ presence: cluster.presence, clock, topics, fault: this.#fault })
+    this.#watchers = new WatcherCounts({
+      presence: cluster.presence,
+      clock,
+      topics,
+      fault: this.#faults.report,
+    })
     this.#streams = new StreamReaders({
       clusterFor,
       sweeps,
@@ -210,7 +221,7 @@ class Server {
     this.#books = new Books({
       cluster: this.#clusterOfClients,
       sweeps,
-      afterTurn: (work) => setImmediate(work),
+      afterTurn: this.#faults.deliverLater,
       sleep: (ms) => sleep(clock, ms),
       nowMs: () => this.#houseTime.nowMs(),
       monotonicMs: () => clock.monotonicMs(),
@@ -290,9 +301,9 @@ class Server {
       subscriptionsMax: config.subscriptionsMax,
       publish: (topic, message) => this.#edge?.publish(topic, message),
       sectionSockets,
-      afterTurn: setImmediate,
+      afterTurn: this.#faults.deliverLater,
       // The carrier sweeps at the end of each turn, so after two more turns all earlier messages are handed over.
-      afterSweep: (work) => setImmediate(() => setImmediate(work)),
+      afterSweep: (work) => setImmediate(this.#faults.deliverLater, work),
       readFailed: this.#readFailed,
       resynced: () => this.#metrics.resyncs.add(1),
     })
@@ -305,7 +316,7 @@ class Server {
       metrics: this.#metrics,
       pending: this.#bids,
       backlog: this.#backlog,
-      fault: this.#fault,
+      fault: this.#faults.report,
     }
     const commands = new Commands(ofCommands)
     const ofOrders = {
@@ -339,7 +350,7 @@ class Server {
       }),
       bufferedBytesMax: config.bufferedBytesMax,
       queuedBytesMax: config.queuedBytesMax,
-      defer: (work) => process.nextTick(work),
+      defer: (work) => process.nextTick(this.#faults.deliver, work),
     })
   }
 
@@ -357,7 +368,7 @@ class Server {
       ...(groupId === cluster.groups[0] && {
         stamped: this.#houseTime.stamped.bind(this.#houseTime),
       }),
-      fault: this.#fault,
+      fault: this.#faults.reportBackground,
       // Buyers live in the first group; the others cannot tell who has a webhook.
       webhooksOnly: (sink === undefined || sink.webhooksOnly === true) && groupId === cluster.groups[0],
       sink,
@@ -375,7 +386,7 @@ class Server {
       changed: () => this.#gateway.tend(),
       keepOperatorToken: () =>
         keepOperatorToken(join(config.dataDir, operatorFile), this.#tokens, clock.nowMs()),
-      fault: this.#fault,
+      fault: this.#faults.report,
     })
   }
 
@@ -442,7 +453,7 @@ class Server {
       ping: (session) => gateway.control(session),
       pong: (session) => gateway.control(session),
       close: (session, code) => gateway.closed(session, code),
-      fault: this.#fault,
+      fault: this.#faults.report,
     }
     return openEdge<SocketSession>(
       { carrier: config.carrier, warn: (cost) => logger.warn('slow_carrier', { ...cost }) },
@@ -483,20 +494,26 @@ class Server {
       group.groupId,
       (batch) => {
         this.#metrics.events.add(batch.events.length)
-        this.#fanOut.deliver(batch)
-        this.#streams.deliver(batch)
-        this.#books.deliver(batch)
+        this.#faults.deliver(() => {
+          this.#fanOut.deliver(batch)
+          this.#streams.deliver(batch)
+          this.#books.deliver(batch)
+        })
         this.#arrivals.fed(batch.groupId)
         group.observe(batch)
       },
-      // Events and private frames are missing, so all sockets are closed and their clients resume.
       (gap) => {
         logger.warn('feed_gap', { ...gap, sockets: this.#gateway.sessionCount })
-        this.#gateway.closeAll(1012)
-        this.#books.missed(group.groupId)
+        this.#resetDelivery([group.groupId])
         group.missed()
       },
     )
+  }
+
+  /** Events and private frames may be missing, so all sockets are closed and their clients resume. */
+  #resetDelivery(groups: readonly GroupId[]): void {
+    this.#gateway.closeAll(1012)
+    for (const groupId of groups) this.#books.missed(groupId)
   }
 
   #tend(): void {
@@ -509,22 +526,12 @@ class Server {
   /** A subscription could not read the cluster: its frame gets an error, or the session ends where that was answered. */
   readonly #readFailed = (session: SocketSession, replyTo: FrameId | undefined, error: unknown): void => {
     const code = clusterFault(error)
-    if (code === undefined) this.#fault(error, 'subscribe')
+    if (code === undefined) this.#faults.report(error, 'subscribe')
     if (replyTo === undefined) session.close(1011)
     else {
       const message = 'it could not be read; subscribe again'
       refuse(session, replyTo, { code: code ?? 'internal', message })
     }
-  }
-
-  /** Logs and counts an unexpected error. A broken invariant ends the process. */
-  readonly #fault = (error: unknown, where: string): void => {
-    this.#metrics.faults.add(1)
-    this.#options.logger.error('handler_failed', { where, error })
-    if (error instanceof InvariantError)
-      setImmediate(() => {
-        throw error
-      })
   }
 
   // ── The end ────────────────────────────────────────────────────────────────────────────────────────

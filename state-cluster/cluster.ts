@@ -155,7 +155,8 @@ export interface Cluster {
 
   /**
    * Reads from the local applied state (never older than a reply this link has given); `reads` lists what there is. An
-   * answer of `undefined` is as fresh as what was committed before. Rejects with `ClusterError`.
+   * answer of `undefined` is as fresh as what was committed before. Rejects with `ClusterError`, or with
+   * `ReadRefusedError` if an argument is out of range.
    */
   read<Args, Answer>(this: object, read: Read<Args, Answer>, args: Args): Promise<Answer>
   /** Makes later reads of a group show all that is committed now. Absent where they always do. */

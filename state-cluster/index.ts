@@ -20,6 +20,7 @@ export {
   laneOf,
   lotFault,
   proofsPerReadMax,
+  ReadRefusedError,
   reads,
   reasonLengthMax,
   replayAuction,

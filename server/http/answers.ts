@@ -13,7 +13,12 @@ import {
   problems,
 } from '../../protocol/problems.ts'
 import { statusOfRejection } from '../../protocol/rejection-codes.ts'
-import { ClusterError, type ClusterErrorCode, type Rejected } from '../../state-cluster/index.ts'
+import {
+  ClusterError,
+  type ClusterErrorCode,
+  ReadRefusedError,
+  type Rejected,
+} from '../../state-cluster/index.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 
 const apiHeaders = { 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff' }
@@ -112,7 +117,8 @@ export function faultOf(code: ClusterErrorCode): ClusterFault {
   return faults[code]
 }
 
-/** The code for a failure of the cluster link; `undefined` for any other error. */
-export function clusterFault(error: unknown): ClusterFault | undefined {
+/** The code for a failure of the cluster link or a refused read; `undefined` for any other error. */
+export function clusterFault(error: unknown): ClusterFault | 'field_invalid' | undefined {
+  if (error instanceof ReadRefusedError) return 'field_invalid'
   return error instanceof ClusterError ? faultOf(error.code) : undefined
 }

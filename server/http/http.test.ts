@@ -7,7 +7,7 @@ import type { SubjectId } from '../../protocol/ids.ts'
 import { problems } from '../../protocol/problems.ts'
 import { InvariantError } from '../../runtime/assert.ts'
 import { type Clock, systemClock } from '../../runtime/clock.ts'
-import { ClusterError, type Command, reads } from '../../state-cluster/index.ts'
+import { ClusterError, type Command, ReadRefusedError, reads } from '../../state-cluster/index.ts'
 import { Admission } from '../access/admission.ts'
 import { ann, bob, house, openOneHouse, seller } from '../testing/one-house.ts'
 import { type Answer, eventually, TestHouse } from '../testing/test-server.ts'
@@ -815,25 +815,18 @@ describe('failures behind the edge', () => {
     expect((await house.ask('/auctions')).status).toBe(200)
   })
 
-  test('HTTP15 a broken invariant is answered too, and then ends the process', async () => {
-    const before = process.listeners('uncaughtException')
-    process.removeAllListeners('uncaughtException')
-    const thrown: unknown[] = []
-    const caught = new Promise<void>((resolve) => {
-      process.on('uncaughtException', (error) => {
-        thrown.push(error)
-        resolve()
-      })
-    })
+  test('HTTP15 a broken invariant fails its request and does not end the process', async () => {
+    // An uncaught exception would fail the run.
     house.cluster.readFailure = new InvariantError('made on purpose')
     expectProblem(await house.ask('/auctions'), 500, 'internal')
-    await caught
     house.cluster.readFailure = undefined
-    // The look for revoked tokens may have met the same fault: it is over before the next answer.
     expect((await house.ask('/auctions')).status).toBe(200)
-    process.removeAllListeners('uncaughtException')
-    for (const listener of before) process.on('uncaughtException', listener)
-    expect(thrown[0]).toBeInstanceOf(InvariantError)
+  })
+
+  test('HTTP15 a refused read is 400', async () => {
+    house.cluster.readFailure = new ReadRefusedError('out of range')
+    expectProblem(await house.ask('/auctions'), 400, 'field_invalid')
+    house.cluster.readFailure = undefined
   })
 })
 

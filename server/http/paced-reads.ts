@@ -50,9 +50,9 @@ export class PacedReads {
       this.#owedMs += pausePerBusyMs * (this.#clock.monotonicMs() - sinceMs)
       return found
     })
-    // Those in the queue fail with it: each would otherwise wait for a time-out of its own. A refusal concerns one read.
+    // Those in the queue fail with it: each would otherwise wait for a time-out of its own. Any other error concerns one read.
     const last = answer.catch((error: unknown) => {
-      if (!(error instanceof ClusterError && error.code === 'overloaded')) throw error
+      if (error instanceof ClusterError && error.code !== 'overloaded') throw error
     })
     this.#last = last
     last.catch(() => {

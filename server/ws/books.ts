@@ -326,16 +326,19 @@ export class Books {
   }
 
   *#sweep(watched: Watched): Sweep {
-    while (watched.isDue && watched.isLive) {
+    try {
+      while (watched.isDue && watched.isLive) {
+        watched.isDue = false
+        for (const [depth, shown] of watched.shown) this.#change(watched, depth, shown)
+        watched.trades = []
+        watched.hasNewPhase = false
+        yield socketCost * watched.shown.size
+        for (const [session, watcher] of watched.watchers) yield this.#bring(watched, session, watcher)
+      }
+    } finally {
       watched.isDue = false
-      for (const [depth, shown] of watched.shown) this.#change(watched, depth, shown)
-      watched.trades = []
-      watched.hasNewPhase = false
-      yield socketCost * watched.shown.size
-      for (const [session, watcher] of watched.watchers) yield this.#bring(watched, session, watcher)
+      watched.isSwept = false
     }
-    watched.isDue = false
-    watched.isSwept = false
   }
 
   /** Sends a watcher what it lacks. Returns the cost. */

@@ -306,7 +306,10 @@ export class FanOut {
     for (const subscription of session.subscriptions.values()) {
       if (!session.hasRoom) return
       if (subscription.stage === 'lagging') this.#rejoin(subscription)
-      else if (subscription.stage === 'blocked') void this.#catchUp(subscription)
+      else if (subscription.stage === 'blocked')
+        this.#catchUp(subscription).catch((error: unknown) =>
+          this.#context.readFailed(session, undefined, error),
+        )
     }
   }
 

@@ -150,6 +150,8 @@ const failureCodes = {
   stale: 6,
   /** This version does not know what was requested: nothing was done. */
   unsupported: 7,
+  /** A read has an argument that is out of range. A client of release 0.3.0 reconnects when it gets this code. */
+  refused: 8,
 } as const
 
 /** The reasons for no answer. */

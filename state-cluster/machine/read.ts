@@ -18,14 +18,32 @@ import type { State } from './state.ts'
 /** How much one answer may have. */
 export const readLimit = integer(0, 100_000)
 
+/** A read has an argument that is out of range. Only that read fails, and a retry does not help. */
+export class ReadRefusedError extends Error {
+  override readonly name = 'ReadRefusedError'
+  readonly code = 'read_refused'
+  readonly retryable = false
+}
+
+/**
+ * Throws `ReadRefusedError` unless the events with from ≤ seq < to have happened in an auction whose last event is `lastSeq`.
+ * Storage reports a missing event as corruption, so it must be asked only for events that exist.
+ */
+export function requireEvents(auctionId: AuctionId, lastSeq: number, from: number, to: number): void {
+  if (Number.isInteger(from) && from >= 1 && to <= lastSeq + 1) return
+  throw new ReadRefusedError(
+    `auction ${auctionId} has ${lastSeq} events, but ${from} to ${to - 1} were requested`,
+  )
+}
+
 /** What one group has applied. */
 export interface ReadSource {
   readonly state: State
   /** Absent until the ledger is opened. */
   readonly ledger?: LedgerReader | undefined
-  /** Public events of an auction with from ≤ seq < to, which must have happened. */
+  /** Public events of an auction with from ≤ seq < to. Throws `ReadRefusedError` if one has not happened. */
   events(auctionId: AuctionId, from: number, to: number): readonly PublicEvent[]
-  /** The position of an event of an auction, which must have happened. */
+  /** The position of an event of an auction. Throws `ReadRefusedError` if it has not happened. */
   positionOf(auctionId: AuctionId, seq: number): number
   /** Events of a stream after a position, in order, at most `limit`. */
   eventsAfter(stream: StreamId, position: number, limit: number): readonly PlacedEvent[]

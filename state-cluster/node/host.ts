@@ -439,8 +439,8 @@ export class ReplicaHost implements Cluster {
     const run = () => read.run(sources, args)
     for (const source of sources) source.isArchiveOpen = isArchiveOpen
     try {
-      // Within the call, so that a fault of the disk is reported by the replica.
-      return groups.length === 1 ? this.replica(groups[0] as GroupId).read(run) : run()
+      // A replica reports corruption that the read finds. All groups share one store, so the first can report for all.
+      return this.replica(groups[0] as GroupId).read(run)
     } finally {
       for (const source of sources) source.isArchiveOpen = true
     }

@@ -24,6 +24,7 @@ import {
   type PublicEvent,
   type Row,
   type RowChange,
+  requireEvents,
   restoring,
   rulesOfStream,
   type State,
@@ -331,16 +332,21 @@ export class AppliedState {
     )
   }
 
-  /** Public events of an auction with from ≤ seq < to, which must have happened. */
+  /** Public events of an auction with from ≤ seq < to. Throws `ReadRefusedError` if one has not happened. */
   events(auctionId: AuctionId, from: number, to: number): readonly PublicEvent[] {
-    const stream = { kind: streamCodes.auction, key: auctionId }
-    return this.history.read(stream, from, to).map(({ event }) => event as PublicEvent)
+    return this.#readEvents(auctionId, from, to).map(({ event }) => event as PublicEvent)
   }
 
-  /** The position of an event of an auction, which must have happened. */
+  /** The position of an event of an auction. Throws `ReadRefusedError` if it has not happened. */
   positionOf(auctionId: AuctionId, seq: number): number {
-    const [placed] = this.history.read({ kind: streamCodes.auction, key: auctionId }, seq, seq + 1)
-    return placed?.position ?? 0
+    return this.#readEvents(auctionId, seq, seq + 1)[0]?.position ?? 0
+  }
+
+  /** The state says which events exist. If the history lacks one of those, the disk is corrupt. */
+  #readEvents(auctionId: AuctionId, from: number, to: number): readonly PlacedEvent[] {
+    if (from >= to) return []
+    requireEvents(auctionId, this.#state.auctions.get(auctionId)?.seq ?? 0, from, to)
+    return this.history.read({ kind: streamCodes.auction, key: auctionId }, from, to)
   }
 
   /** Events of a stream after a position, in order, at most `limit`. */

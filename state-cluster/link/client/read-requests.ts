@@ -12,6 +12,7 @@ import { TransportError } from '../../../wire/errors.ts'
 import type { Timing } from '../../../wire/timing.ts'
 import { understood } from '../../../wire/tuples.ts'
 import { ClusterError } from '../../cluster.ts'
+import { ReadRefusedError } from '../../machine/index.ts'
 import type { Failure, ReplyBody } from '../wire.ts'
 import type { NodeLink } from './node-link.ts'
 
@@ -36,7 +37,7 @@ interface Open {
   readonly request: ReadRequest<unknown>
   readonly deadlineMs: number
   readonly resolve: (answer: unknown) => void
-  readonly reject: (error: ClusterError) => void
+  readonly reject: (error: ClusterError | ReadRefusedError) => void
   isSent: boolean
   /** Connections that ended instead of an answer, perhaps because of this request. */
   connectionsLost: number
@@ -69,7 +70,7 @@ export class ReadRequests {
     return this.#open.size
   }
 
-  /** Rejects with ClusterError: `unavailable`, `overloaded`, `unsupported`, `stopped`. */
+  /** Rejects with ClusterError: `unavailable`, `overloaded`, `unsupported`, `stopped`; or with ReadRefusedError. */
   request<Answer>(request: ReadRequest<Answer>): Promise<Answer> {
     if (this.#closed) return Promise.reject(new ClusterError('stopped', 'this link is closed'))
     if (this.#open.size >= this.#limits.readsMax) {
@@ -141,6 +142,8 @@ export class ReadRequests {
   #refused(open: Open, node: NodeLink, failure: Failure): void {
     if (failure === 'overloaded') {
       this.#reject(open, new ClusterError('overloaded', 'the state node cannot answer that now'))
+    } else if (failure === 'refused') {
+      this.#reject(open, new ReadRefusedError('the state node refused the read: an argument is out of range'))
     } else if (failure === 'unsupported' && open.strangeTo.has(node)) {
       const text = 'the state nodes are of a version that does not know this: upgrade them'
       this.#reject(open, new ClusterError('unsupported', text))
@@ -150,7 +153,7 @@ export class ReadRequests {
     }
   }
 
-  #reject(open: Open, error: ClusterError): void {
+  #reject(open: Open, error: ClusterError | ReadRefusedError): void {
     this.#open.delete(open)
     open.reject(error)
   }

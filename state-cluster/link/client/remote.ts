@@ -30,7 +30,7 @@ import {
   replyOf,
 } from '../../cluster.ts'
 import { groupOf, groupsOfRead } from '../../groups.ts'
-import type { Command, Lane, Read, Reply } from '../../machine/index.ts'
+import { type Command, type Lane, type Read, ReadRefusedError, type Reply } from '../../machine/index.ts'
 import type { LeaderView } from '../../replica/feed.ts'
 import type { ChangeOutcome, MemberChange } from '../../replica/membership.ts'
 import type { Member } from '../backend.ts'
@@ -233,6 +233,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   }
 
   async read<Args, Answer>(read: Read<Args, Answer>, args: Args): Promise<Answer> {
+    requireValidArgs(read, args)
     const groups = groupsOfRead(read, args, this.groups)
     if (groups === undefined) throw new ClusterError('unavailable', 'there is no such group')
     const found = await this.#read(read, args, groups)
@@ -557,4 +558,13 @@ function shuffled<T>(items: readonly T[], random: () => number): T[] {
   const result: T[] = []
   while (rest.length > 0) result.push(...rest.splice(Math.floor(random() * rest.length), 1))
   return result
+}
+
+/** A node closes the link when it cannot decode a request, and all clients of this server share that link. */
+function requireValidArgs<Args>({ args: codec }: Read<Args, unknown>, args: Args): void {
+  try {
+    codec.decode(codec.encode(args))
+  } catch (cause) {
+    throw new ReadRefusedError('an argument of the read is out of range', { cause })
+  }
 }

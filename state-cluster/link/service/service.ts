@@ -20,7 +20,7 @@ import type { Timing } from '../../../wire/timing.ts'
 import { malformed, understood } from '../../../wire/tuples.ts'
 import { ClusterError, presenceReportMs } from '../../cluster.ts'
 import { groupsOfRead } from '../../groups.ts'
-import { type Command, featureNameOf, readOfCode } from '../../machine/index.ts'
+import { type Command, featureNameOf, ReadRefusedError, readOfCode } from '../../machine/index.ts'
 import { readBatch } from '../../replica/command-batch.ts'
 import { type ChangeOutcome, type MemberChange, refused } from '../../replica/membership.ts'
 import type { LinkBackend } from '../backend.ts'
@@ -259,11 +259,12 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     }
   }
 
-  /** A ClusterError becomes a reply; any other error ends this session only. */
+  /** A ClusterError or a refused read becomes a reply; any other error ends this session only. */
   #answer(session: LinkSession, id: number, work: Promise<Uint8Array>): void {
     work
       .catch((thrown) => {
         if (thrown instanceof ClusterError) return encodeFailure(id, failureOf(thrown.code))
+        if (thrown instanceof ReadRefusedError) return encodeFailure(id, 'refused')
         throw thrown
       })
       .then((body) => session.reply(body))

@@ -7,7 +7,7 @@
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { PublicEvent, StreamEvent } from '../domain.ts'
 import { keyOfEvent, type PlacedEvent, type StreamId } from '../events.ts'
-import type { ReadSource } from '../read.ts'
+import { type ReadSource, requireEvents } from '../read.ts'
 import { streamCodes, streamRulesOf } from '../tables.ts'
 
 export class MemoryHistory implements Omit<ReadSource, 'state'> {
@@ -25,12 +25,10 @@ export class MemoryHistory implements Omit<ReadSource, 'state'> {
   }
 
   events = (auctionId: AuctionId, from: number, to: number): readonly PublicEvent[] =>
-    this.#ofAuction(auctionId)
-      .slice(from - 1, to - 1)
-      .map(({ event }) => event as PublicEvent)
+    this.#between(auctionId, from, to).map(({ event }) => event as PublicEvent)
 
   positionOf = (auctionId: AuctionId, seq: number): number =>
-    this.#ofAuction(auctionId)[seq - 1]?.position ?? 0
+    this.#between(auctionId, seq, seq + 1)[0]?.position ?? 0
 
   eventsAfter = (stream: StreamId, position: number, limit: number): readonly PlacedEvent[] =>
     this.#of(stream)
@@ -51,8 +49,11 @@ export class MemoryHistory implements Omit<ReadSource, 'state'> {
     }
   }
 
-  #ofAuction(auctionId: AuctionId): readonly PlacedEvent[] {
-    return this.#of({ kind: streamCodes.auction, key: auctionId })
+  #between(auctionId: AuctionId, from: number, to: number): readonly PlacedEvent[] {
+    if (from >= to) return []
+    const all = this.#of({ kind: streamCodes.auction, key: auctionId })
+    requireEvents(auctionId, all.length, from, to)
+    return all.slice(from - 1, to - 1)
   }
 
   #of(stream: StreamId): readonly PlacedEvent[] {

@@ -55,6 +55,8 @@ function accountBeside(source: ReadSource, { auctionId, bidderId, fromSeq, limit
   const account = { kind: streamCodes.account, key: bidderId }
   const lastSeq = source.state.auctions.get(auctionId)?.seq ?? 0
   const found: StreamEvent[] = []
+  // A lot that has not opened has bidders (absentee bids) but no events yet.
+  if (lastSeq === 0) return found
   let seq = Math.max(1, fromSeq)
   let after = source.positionOf(auctionId, seq)
   for (;;) {
