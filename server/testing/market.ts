@@ -2,6 +2,7 @@
  * Opens a market for tests, with a book and two traders.
  * Invariant: each market of a house has a name of its own. Source: docs/exchange.md.
  */
+import type { Cluster } from '../../state-cluster/index.ts'
 import type { TestHouse } from './test-server.ts'
 
 /** What `ann` and `bob` have of each asset. */
@@ -11,7 +12,7 @@ let markets = 0
 
 /** Returns the id of the book, `MARKET:gold`, which is paid in USD. */
 export async function openMarket(
-  house: TestHouse,
+  house: TestHouse<Cluster>,
   terms: Readonly<Record<string, unknown>> = {},
 ): Promise<string> {
   const marketId = `m${++markets}`

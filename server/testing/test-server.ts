@@ -16,6 +16,7 @@ import { type Clock, systemClock } from '../../runtime/clock.ts'
 import { loadConfig } from '../../runtime/config.ts'
 import { createLogger } from '../../runtime/logger.ts'
 import { createMetrics } from '../../runtime/metrics.ts'
+import type { Cluster } from '../../state-cluster/index.ts'
 import { type NotificationSink, type RunningServer, serverSection, startServer } from '../index.ts'
 import { answerFault } from './answer-check.ts'
 import { MemoryCluster } from './memory-cluster.ts'
@@ -47,9 +48,9 @@ export interface AskOptions {
   readonly headers?: Readonly<Record<string, string>>
 }
 
-export class TestHouse {
+export class TestHouse<Backend extends Cluster = MemoryCluster> {
   readonly server: RunningServer
-  readonly cluster: MemoryCluster
+  readonly cluster: Backend
   readonly dataDir: string
   /** Every log line so far. */
   readonly logLines: readonly string[]
@@ -57,7 +58,7 @@ export class TestHouse {
   readonly #clients = new Set<TestClient>()
 
   private constructor(
-    parts: Pick<TestHouse, 'server' | 'cluster' | 'dataDir' | 'logLines' | 'operatorToken'>,
+    parts: Pick<TestHouse<Backend>, 'server' | 'cluster' | 'dataDir' | 'logLines' | 'operatorToken'>,
   ) {
     this.server = parts.server
     this.cluster = parts.cluster
@@ -66,7 +67,15 @@ export class TestHouse {
     this.operatorToken = parts.operatorToken
   }
 
-  static async open(options: HouseOptions = {}): Promise<TestHouse> {
+  static open(options: HouseOptions = {}): Promise<TestHouse> {
+    return TestHouse.openOn(new MemoryCluster(options.clock ?? systemClock), options)
+  }
+
+  /** Opens a server on a cluster that the caller closes. */
+  static async openOn<Backend extends Cluster>(
+    cluster: Backend,
+    options: HouseOptions = {},
+  ): Promise<TestHouse<Backend>> {
     const clock = options.clock ?? systemClock
     const dataDir = await mkdtemp(join(tmpdir(), 'martillo-server-'))
     const logLines: string[] = []
@@ -82,7 +91,6 @@ export class TestHouse {
         overrides: { port: 0, dataDir, drainGraceMs: 0, carrier: carrierOfTests, ...options.settings },
       },
     )
-    const cluster = new MemoryCluster(clock)
     const server = await startServer({
       config,
       cluster,

@@ -1,7 +1,7 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
-import { type Command, limits, reads, restoring, stateHash } from '../machine/index.ts'
-import { eventsRange, straysRange, streamOfBlockKey } from '../storage/layout.ts'
+import { type Command, limits, reads, restoring, stateHash, streamCodes } from '../machine/index.ts'
+import { eventsRange, straysRange, streamOfBlockKey, streamRange } from '../storage/layout.ts'
 import type { Store } from '../storage/store.ts'
 import { auctionMachine } from './applied-state.ts'
 import { groupId, type Node, ReplicaBench } from './testing/replica-bench.ts'
@@ -26,6 +26,14 @@ const remove: Command = {
   },
   features: [],
 }
+
+const cancelAuction = (number: number): Command => ({
+  type: 'cancel_auction',
+  subject: 'seller' as SubjectId,
+  requestId: `cancel-${number}` as RequestId,
+  operator: false,
+  auctionId: auctionIdOf(number),
+})
 
 class House {
   readonly bench: ReplicaBench
@@ -71,13 +79,7 @@ class House {
       await this.ask(createAuction(number))
       await this.ask(placeBid(2 * number, number))
       await this.ask(placeBid(2 * number + 1, number))
-      await this.ask({
-        type: 'cancel_auction',
-        subject: 'seller' as SubjectId,
-        requestId: `cancel-${number}` as RequestId,
-        operator: false,
-        auctionId: auctionIdOf(number),
-      })
+      await this.ask(cancelAuction(number))
     }
   }
 
@@ -119,6 +121,35 @@ const streamsOf = ({ store }: Node): string[] => [
 ]
 
 describe('history that is removed', () => {
+  it('ARCHIVE6: a stream that is half off the disk reads as empty, not as corrupt', async () => {
+    const house = await House.open([1], 1)
+    const key = auctionIdOf(0)
+    await house.ask(createAuction(0))
+    for (let number = 0; number < 300; number++) await house.ask(placeBid(number, 0))
+    await house.ask(cancelAuction(0))
+    const leader = await house.leader()
+    const { applied } = leader.replica
+    const after = applied.positionOf(key, 2)
+    const blockCount = () =>
+      [...leader.store.range(streamRange(groupId, { kind: streamCodes.auction, key }))].length
+    await house.swept()
+    const whole = blockCount()
+    let partialReads = 0
+    const commit = leader.store.commit.bind(leader.store)
+    vi.spyOn(leader.store, 'commit').mockImplementation((...writes) => {
+      if (blockCount() > 0 && blockCount() < whole) {
+        const args = { groupId, kind: 'auction', key, after, limit: 10 } as const
+        expect(leader.replica.read((source) => reads.stream.run([source], args))?.events).toEqual([])
+        partialReads += 1
+      }
+      return commit(...writes)
+    })
+    await house.wait(2 * keptMs)
+    await house.swept()
+    expect([leader.fatal, blockCount()]).toEqual([undefined, 0])
+    expect(partialReads).toBeGreaterThan(0)
+  })
+
   it('ARCHIVE8: it leaves the disk but for the ids; killed at any moment, the replica ends with the same', async () => {
     let expected: readonly string[] | undefined
     for (let seed = 1; seed <= 6; seed++) {

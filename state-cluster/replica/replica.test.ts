@@ -5,6 +5,7 @@ import {
   apply,
   type Command,
   emptyState,
+  ReadRefusedError,
   type Reply,
   rows,
   stampMsMax,
@@ -326,6 +327,19 @@ describe('replica, alone', () => {
     const read = (): unknown => leader.replica.read((applied) => applied.events(auctionIdOf(0), 1, 2))
     const cause = expect.objectContaining({ code: 'corrupt' })
     expect(read).toThrow(expect.objectContaining({ code: 'unavailable', cause }))
+    expect(leader.fatal).toMatchObject({ code: 'corrupt' })
+  })
+
+  it('STORE6: an event that has happened and is missing from the disk ends the replica', async () => {
+    const { bench, leader } = await makeHouse(1, [1], { checkpointRows: 1 })
+    await bench.until(() => leader.replica.applied.unsavedCount === 0)
+    const positionOf = (seq: number) => () =>
+      leader.replica.read((applied) => applied.positionOf(auctionIdOf(0), seq))
+    expect(positionOf(2)).toThrow(ReadRefusedError)
+    expect(leader.fatal).toBeUndefined()
+    const auction = leader.replica.applied.state.auctions.get(auctionIdOf(0)) as { seq: number }
+    auction.seq = 2
+    expect(positionOf(2)).toThrow(expect.objectContaining({ code: 'unavailable' }))
     expect(leader.fatal).toMatchObject({ code: 'corrupt' })
   })
 

@@ -22,12 +22,16 @@ export function keptAfter(source: ReadSource, stream: StreamId, position: number
   const { removed } = retention
   if (stream.kind === streamCodes.account && position < removed.position)
     return { events: source.eventsAfter(stream, removed.position, limit), removedUntilMs: removed.atMs }
-  const events = source.eventsAfter(stream, position, limit)
-  // Nothing of a removed auction is later, so the auction itself is seldom looked at.
-  const mayBeRemoved =
-    stream.kind === streamCodes.auction && (events.at(-1)?.position ?? 0) <= removed.position
-  const isRemoved = mayBeRemoved && auctions.endOfRemoved(stream.key as AuctionId) !== undefined
-  return { events: isRemoved ? [] : events }
+  // The history of a removed auction leaves the disk block by block, and storage takes a missing block for corruption.
+  // So the state is asked first. A removed auction has no events after the removed position.
+  const isOfAuction = stream.kind === streamCodes.auction || stream.kind === streamCodes.dossier
+  if (
+    isOfAuction &&
+    position < removed.position &&
+    auctions.endOfRemoved(stream.key as AuctionId) !== undefined
+  )
+    return { events: [] }
+  return { events: source.eventsAfter(stream, position, limit) }
 }
 
 /** When an auction ended (epoch ms) whose history was removed; `undefined`: it is there, or never was. */
