@@ -59,12 +59,16 @@ export const paddleBody = z.strictObject({
   paddle: count,
   status: z.enum(paddleStatuses),
   limit: amount.exactOptional().describe('Absent: no limit'),
-  exposure: amount.describe('What it may owe at most as things are, as hammer prices; `won` is a part of it'),
+  exposure: amount.describe(
+    'The sum of `won` and the open bids, as hammer prices. For the bidder, open bids count at their hidden amounts. For the staff, lots that the bidder leads count at their current prices',
+  ),
   won: amount,
   deposit: amount
     .exactOptional()
     .describe('What it has paid and not got back; where the sale asks for deposits'),
-  openLots: list(auctionId).describe('Those on which it has bid'),
+  openLots: list(auctionId).describe(
+    'Open lots on which the bidder has bid. The staff do not see sealed bids or waiting absentee bids here',
+  ),
 })
 export type PaddleBody = z.infer<typeof paddleBody>
 

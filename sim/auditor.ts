@@ -566,7 +566,7 @@ export class Auditor {
     return { ok: false, code, closesAt: lot.closesAt, seq: lot.seq }
   }
 
-  #bid(command: Extract<Command, { type: 'place_bid' }>): Reply {
+  #bid(command: Extract<Command, { type: 'place_bid' }>, isFloor = false): Reply {
     const { amount, kind, subject } = command
     if (!Number.isSafeInteger(amount) || amount < 0) return { ok: false, code: 'amount_invalid' }
     const lot = this.#lotOf(command.auctionId)
@@ -577,25 +577,25 @@ export class Auditor {
     if (lot.hidden !== undefined) return { ok: false, code: 'commitment_needed' }
     if (lot.units !== undefined) return this.#unitBid(lot, lot.units, command)
     if (lot.twin.ranks !== undefined) return this.#rankedBid(lot, lot.twin.ranks, subject, amount)
-    if (lot.twin.isSealed) return this.#sealedBid(lot, subject, amount)
+    if (lot.twin.isSealed) return this.#sealedBid(lot, subject, amount, isFloor)
     if (lot.falling !== undefined) lot.clockPrice = lot.falling.at(this.#clockOf(lot)).price
     const before = lot.twin.highBid(lot)?.bidder
     const priceBefore = lot.price
     const bids = bidsOf(lot, subject)
-    const refusal = lot.twin.place(lot, subject, amount, kind)
+    const mayHaveMaximum = isFloor && before === subject && lot.floorLeader !== subject
+    const refusal = mayHaveMaximum ? 'already_leading' : lot.twin.place(lot, subject, amount, kind)
     if (refusal !== undefined) {
       const askingBid = lot.twin.askingBid(lot)
       return { ok: false, code: refusal as 'bid_too_low', askingBid, seq: lot.seq }
     }
-    if (
-      !lot.isOpening &&
-      this.sales.isBeyondLimit(lot, subject, lot.offers.find(({ bidder }) => bidder === subject)?.max ?? 0)
-    ) {
+    const max = lot.offers.find(({ bidder }) => bidder === subject)?.max ?? 0
+    if (!lot.isOpening && this.#isBeyondLimit(lot, subject, max, isFloor)) {
       putBack(lot, bids)
       lot.offers.splice(bids.offers.length)
       return { ok: false, code: 'over_limit' }
     }
-    lot.undo = { ...bids, opened: this.sales.ofLot(lot)?.opened }
+    lot.undo = { ...bids, opened: this.sales.ofLot(lot)?.opened, floorLeader: lot.floorLeader }
+    lot.floorLeader = isFloor && lot.twin.highBid(lot)?.bidder === subject ? subject : undefined
     lot.askedFor = undefined
     const reply = this.#accepted(lot, command, amount, kind)
     const highBidder = lot.twin.highBid(lot)?.bidder as string
@@ -613,12 +613,19 @@ export class Auditor {
     return reply
   }
 
+  #isBeyondLimit(lot: ModelLot, subject: string, amount: number, isFloor: boolean): boolean {
+    return isFloor
+      ? !this.sales.admitsStaffLead(lot, subject, amount)
+      : this.sales.isBeyondLimit(lot, subject, amount)
+  }
+
   /** Nothing happens that anybody else could see. */
-  #sealedBid(lot: ModelLot, subject: string, amount: number): Reply {
+  #sealedBid(lot: ModelLot, subject: string, amount: number, isFloor: boolean): Reply {
     const own = lot.offers.find(({ bidder, reachedAt }) => bidder === subject && reachedAt > 0)
+    if (isFloor && own !== undefined) return { ok: false, code: 'bid_binding' }
     const askingBid = own === undefined ? lot.terms.openingBid : own.max + 1
     if (amount < askingBid) return { ok: false, code: 'bid_too_low', askingBid, seq: lot.seq }
-    if (this.sales.isBeyondLimit(lot, subject, amount)) return { ok: false, code: 'over_limit' }
+    if (this.#isBeyondLimit(lot, subject, amount, isFloor)) return { ok: false, code: 'over_limit' }
     lot.twin.place(lot, subject, amount, 'max')
     return this.#sealedReply(lot, { status: 'none', maxBid: amount })
   }
@@ -772,7 +779,12 @@ export class Auditor {
     if (price === undefined || !lot.twin.offersBuyNow(lot))
       return { ok: false, code: 'buy_now_gone', askingBid: lot.twin.askingBid(lot), seq: lot.seq }
     if (this.sales.isBeyondLimit(lot, command.subject, price)) return { ok: false, code: 'over_limit' }
-    lot.undo = { ...bidsOf(lot, command.subject), opened: this.sales.ofLot(lot)?.opened }
+    lot.undo = {
+      ...bidsOf(lot, command.subject),
+      opened: this.sales.ofLot(lot)?.opened,
+      floorLeader: lot.floorLeader,
+    }
+    lot.floorLeader = undefined
     lot.askedFor = undefined
     lot.bidCount += 1
     const own = lot.offers.find((offer) => offer.bidder === command.subject)
@@ -989,7 +1001,7 @@ export class Auditor {
       case 'place_floor_bid': {
         const subject = sale.paddles[command.paddle - 1]?.bidder as never
         if (subject === undefined) return { ok: false, code: 'not_admitted' }
-        const reply = this.#bid({ ...command, type: 'place_bid', subject, kind: 'exact' })
+        const reply = this.#bid({ ...command, type: 'place_bid', subject, kind: 'exact' }, true)
         if (reply.ok) this.#requests.leave(`bidder ${lot.id} ${subject}`)
         return reply
       }
@@ -1017,7 +1029,7 @@ export class Auditor {
     if (sale.lastOver !== lot.id || !this.archive.isKept(lot.id)) return { ok: false, code: 'sale_moved_on' }
     const leader = twin.highBid(lot)
     lot.status = 'open'
-    if (leader !== undefined && this.sales.isBeyondLimit(lot, leader.bidder, leader.max)) {
+    if (leader !== undefined && !this.sales.admitsStaffLead(lot, leader.bidder, lot.price ?? 0)) {
       lot.status = status
       return { ok: false, code: 'over_limit' }
     }
@@ -1067,11 +1079,12 @@ export class Auditor {
     const asItIs = bidsOf(lot, undo.by)
     putBack(lot, undo)
     const leader = lot.twin.highBid(lot)
-    if (leader !== undefined && this.sales.isBeyondLimit(lot, leader.bidder, leader.max)) {
+    if (leader !== undefined && !this.sales.admitsStaffLead(lot, leader.bidder, lot.price ?? 0)) {
       putBack(lot, asItIs)
       return { ok: false, code: 'over_limit' }
     }
     lot.undo = undefined
+    lot.floorLeader = undo.floorLeader
     lot.askedFor = undefined
     this.#requests.leave(`bidder ${lot.id} ${undo.by}`)
     this.#emit(lot, {

@@ -51,7 +51,11 @@ export interface ModelLot extends TwinLot {
   /** Where bids are commitments. */
   readonly hidden?: HiddenBids
   /** Of a lot, before its last bid, which may be taken back until another one opens. */
-  undo?: (Bids & { readonly opened: number | undefined }) | undefined
+  undo?:
+    | (Bids & { readonly opened: number | undefined; readonly floorLeader: string | undefined })
+    | undefined
+  /** Who leads by a floor bid. */
+  floorLeader?: string | undefined
   /** Bids that were accepted, by request. */
   readonly acceptedBids: Map<string, { readonly seq: number; readonly amount: number }>
 }

@@ -32,6 +32,8 @@ interface ModelPaddle {
   readonly deposits: Extract<Command, { type: 'record_deposit' }>[]
   status: string
   limit: number | undefined
+  /** The staff have given it a lead, which is measured at public prices: its hidden amounts may now exceed its limit. */
+  isLedByStaff?: true
 }
 
 export interface ModelSale {
@@ -128,9 +130,12 @@ export class SaleBook {
       return isSame ? 'known' : refusal('exists_already')
     }
     if (kind !== 'received' && amount > paidBy(paddle)) return refusal('deposit_short')
+    const limitBefore = limitOf(sale, paddle)
     paddle.deposits.push(command)
-    const isOpen = owed(sale, bidderId) > owed({ ...sale, lots: sale.lots.filter(isOver) }, bidderId)
-    if (kind !== 'received' && isOpen && owed(sale, bidderId) > limitOf(sale, paddle)) {
+    if (
+      limitOf(sale, paddle) < limitBefore &&
+      sale.lots.some((lot) => claimOn(lot, bidderId) !== undefined)
+    ) {
       paddle.deposits.pop()
       return refusal('over_limit')
     }
@@ -226,12 +231,23 @@ export class SaleBook {
     return others.reduce((left, one) => left - priceOf(one), limitOf(sale, paddle))
   }
 
+  /** Whether the staff may let the bidder lead this lot at this price. */
+  admitsStaffLead(lot: SaleLot, subject: string, price: number): boolean {
+    if (price > this.publicHeadroom(lot, subject)) return false
+    const paddle = this.ofLot(lot)?.paddles.find(({ bidder }) => bidder === subject)
+    if (paddle !== undefined) paddle.isLedByStaff = true
+    return true
+  }
+
   /** Paddles that may owe more than their limit. One that was set for a bidder may be below what it owed by then. */
   overdrawn(): string[] {
     return this.all.flatMap((sale) =>
       sale.paddles
         // What was paid may be given back once nothing more can be won.
-        .filter(({ limit }) => limit === undefined && sale.terms.deposit === undefined)
+        .filter(
+          ({ isLedByStaff, limit }) =>
+            !isLedByStaff && limit === undefined && sale.terms.deposit === undefined,
+        )
         .filter((paddle) => owed(sale, paddle.bidder) > limitOf(sale, paddle))
         .map(({ bidder }) => `${bidder} owes ${owed(sale, bidder)} in ${sale.id}`),
     )
@@ -274,11 +290,15 @@ function owed({ lots }: ModelSale, subject: string, without?: SaleLot): number {
   let sum = 0
   for (const lot of lots) {
     if (lot.status === 'sold') sum += lot.winner === subject ? (lot.hammerPrice as number) : 0
-    if (lot === without || lot.endedAt !== undefined) continue
-    const own = lot.offers.find(({ bidder, reachedAt }) => bidder === subject && reachedAt > 0)
-    const mayWin = lot.twin.isSealed === true || lot.twin.highBid(lot)?.bidder === subject
-    if (own !== undefined && mayWin) sum += own.max
-    sum += lot.left.get(subject) ?? 0
+    if (lot !== without) sum += claimOn(lot, subject) ?? 0
   }
   return sum
+}
+
+/** The most that the bidder pays for a lot that is not over; `undefined` if it cannot win as things stand. */
+function claimOn(lot: SaleLot, subject: string): number | undefined {
+  if (isOver(lot)) return undefined
+  const own = lot.offers.find(({ bidder, reachedAt }) => bidder === subject && reachedAt > 0)
+  const mayWin = lot.twin.isSealed === true || lot.twin.highBid(lot)?.bidder === subject
+  return own !== undefined && mayWin ? own.max : lot.left.get(subject)
 }

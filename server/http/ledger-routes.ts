@@ -163,12 +163,11 @@ class LedgerRoutes {
       bidder,
       ...range,
     })
-    const isOver = ['sold', 'passed', 'cancelled'].includes(auction?.status ?? '')
-    const ofAuditor = isOver ? 'all' : 'party'
+    const ofAuditor = isOver(auction) ? 'all' : 'party'
     const entries = await this.#prove(
       groupId,
       size,
-      events,
+      hasRole(call.identity, 'operator') ? events : await this.#withoutOpenOffers(events),
       hasRole(call.identity, 'auditor') ? ofAuditor : 'none',
     )
     const more = !isAuction && after === 0 && groupId === 0 ? await this.#auctionsOf(id) : []
@@ -177,6 +176,17 @@ class LedgerRoutes {
       related: [...related, ...more],
       ...(next !== undefined && { next }),
     } satisfies AuditBody)
+  }
+
+  /** Leaves out the bids of ranked auctions that are not over. Their leaves hold the amount in the clear (RANK4). */
+  async #withoutOpenOffers(events: readonly PlacedEvent[]): Promise<readonly PlacedEvent[]> {
+    const ids = new Set(events.flatMap(({ event }) => (event.type === 'offer_made' ? [event.auctionId] : [])))
+    const open = new Set<AuctionId>()
+    for (const auctionId of ids) {
+      const auction = await this.#paced.read(reads.auction, { auctionId })
+      if (auction !== undefined && !isOver(auction)) open.add(auctionId)
+    }
+    return events.filter(({ event }) => event.type !== 'offer_made' || !open.has(event.auctionId))
   }
 
   /** Those of an order or a bidder that no stream of this id names. */
@@ -263,6 +273,9 @@ async function buyerData(cluster: Cluster, call: Call): Promise<HttpAnswer> {
     webhooks,
   } satisfies BuyerDataBody)
 }
+
+const isOver = (auction: { readonly status: string } | undefined): boolean =>
+  ['sold', 'passed', 'cancelled'].includes(auction?.status ?? '')
 
 function idOf({ params: { id } }: Call): string {
   return isId(id) ? id : notFound('this is not an id')

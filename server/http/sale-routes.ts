@@ -3,8 +3,8 @@
  *
  * A lot is an auction, and read, bid on and managed as one. Leaves its creation to the route of auctions.
  *
- * Invariant: what a bidder owes is shown to itself, to those who hold the sale, and to operators.
- * Source: docs/protocol.md, "Sales"; docs/spec.md SALE1 to SALE6, PADDLE1 to PADDLE9.
+ * Invariant: only the bidder sees an exposure that includes its hidden amounts; the staff get `staffPaddleBody`.
+ * Source: docs/protocol.md, "Sales"; docs/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
 import { billOf, chargesOn, noCharges } from '../../protocol/charges.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
@@ -73,7 +73,9 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     listLots: (call) => withSale(call.cluster, call, ({ id }) => listLots(call.cluster, call, id)),
     enterSale: (call) => enterSale(call.cluster, call),
     showPaddle: (call) =>
-      withSale(call.cluster, call, ({ id }) => showPaddle(call.cluster, id, identityOf(call).subject)),
+      withSale(call.cluster, call, ({ id }) =>
+        showPaddle(call.cluster, id, identityOf(call).subject, ownPaddleBody),
+      ),
     admitBidder: (call, body) => admitBidder(call.cluster, call, body),
     listPaddles: (call) => listPaddles(call.cluster, call),
     recordDeposit: (call, body) => recordDeposit(call.cluster, call, body),
@@ -161,7 +163,7 @@ async function enterSale(cluster: Cluster, call: Call): Promise<HttpAnswer> {
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   const command = { type: 'enter_sale', subject, ...requestOf(call), saleId } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
-  return reply.ok ? showPaddle(cluster, saleId, subject, 201) : rejectionAnswer(reply)
+  return reply.ok ? showPaddle(cluster, saleId, subject, ownPaddleBody, 201) : rejectionAnswer(reply)
 }
 
 async function admitBidder(
@@ -173,7 +175,7 @@ async function admitBidder(
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   const command = { type: 'admit_bidder', ...holderOf(call), saleId, ...body } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
-  return reply.ok ? showPaddle(cluster, saleId, body.bidderId) : rejectionAnswer(reply)
+  return reply.ok ? showPaddle(cluster, saleId, body.bidderId, staffPaddleBody) : rejectionAnswer(reply)
 }
 
 async function recordDeposit(
@@ -185,8 +187,13 @@ async function recordDeposit(
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   const command = { type: 'record_deposit', ...holderOf(call), saleId, ...body } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
-  return reply.ok ? showPaddle(cluster, saleId, body.bidderId) : rejectionAnswer(reply)
+  return reply.ok
+    ? showPaddle(cluster, saleId, body.bidderId, staffPaddleBody)
+    : rejectionAnswer(reply, { details: { over_limit: depositInUse } })
 }
+
+const depositInUse =
+  "the deposit covers the bidder's open bids: wait until those lots are over, or first give the bidder a limit of its own"
 
 function listDeposits(cluster: Cluster, call: Call<HttpQueryOf<'numbered'>>): Promise<HttpAnswer> {
   return withSale(cluster, call, async (sale) => {
@@ -216,10 +223,10 @@ function listPaddles(cluster: Cluster, call: Call<HttpQueryOf<'paddles'>>): Prom
     const paddles =
       lot === undefined
         ? ((await cluster.read(reads.paddles, { saleId: id, after, limit })) ?? []).map((paddle) =>
-            paddleBody(id, paddle),
+            staffPaddleBody(id, paddle),
           )
         : (await cluster.read(reads.lotPaddles, { auctionId: lotIdOf(id, lot), after, limit })).map(
-            ({ bidder, paddle }) => ({ ...paddleBody(id, paddle), bidder }),
+            ({ bidder, paddle }) => ({ ...staffPaddleBody(id, paddle), bidder }),
           )
     const last = paddles.at(-1)
     const answer: PaddlesBody = {
@@ -267,12 +274,13 @@ async function showPaddle(
   cluster: Cluster,
   saleId: SaleId,
   bidderId: PaddleView['bidderId'],
+  format: typeof ownPaddleBody,
   status = 200,
 ): Promise<HttpAnswer> {
   const paddle = await cluster.read(reads.paddle, { saleId, bidderId })
   return paddle === undefined
     ? problemAnswer('not_admitted', { detail: 'there is no paddle: ask for one by POST /sales/:id/paddle' })
-    : jsonAnswer(status, paddleBody(saleId, paddle))
+    : jsonAnswer(status, format(saleId, paddle))
 }
 
 async function withSale(
@@ -313,7 +321,13 @@ function saleBody({ id, lots, paddles, sellerId, terms }: SaleView): SaleBody {
   }
 }
 
-function paddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
+/** For sellers, auctioneers and operators: at public prices. An older state node reports none, so only what was won counts. */
+function staffPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
+  const { publicExposure: exposure = paddle.won, publicLots: openLots = [] } = paddle
+  return { ...ownPaddleBody(saleId, paddle), exposure, openLots }
+}
+
+function ownPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
   const { bidderId, deposit, exposure, limit, openLots, paddle: number, status, won } = paddle
   return {
     saleId,

@@ -179,7 +179,7 @@ describe('sales over HTTP', () => {
     expect(await house.ask(`/sales/${id}/paddles`, { token: eve })).toMatchObject({ status: 403 })
     const abe = await house.tokenFor('abe', 'seller')
     expect((await house.ask(`/sales/${id}/paddles`, { token: abe })).body).toMatchObject({
-      paddles: [{ bidderId: 'ann', exposure: 30_000 }],
+      paddles: [{ bidderId: 'ann', exposure: 10_000 }],
     })
   })
 

@@ -18,7 +18,12 @@ export interface Stream {
   readonly kind: StreamName['kind']
   readonly key: string
   readonly groups: readonly GroupId[]
+  /** The reader is an auditor reading another subject's account, and has no right to the bids of a ranked auction (RANK4). */
+  readonly hidesOffers?: boolean
 }
+
+export const isWithheld = ({ hidesOffers }: Stream, { type }: StreamEvent): boolean =>
+  hidesOffers === true && type === 'offer_made'
 
 /** The stream of a name; `role_missing` where this reader may not read it. */
 export function streamOf(
@@ -32,8 +37,9 @@ export function streamOf(
     return { kind, key: id ?? '', groups: [cluster.groupOf(id as AuctionId)] }
   if (reader === undefined) return 'role_missing'
   const isOwn = kind === 'account' && (id === undefined || id === reader.subject)
-  if (!isOwn && !hasRole(reader, 'operator') && !hasRole(reader, 'auditor')) return 'role_missing'
-  return { kind, key: kind === 'account' ? (id ?? reader.subject) : '', groups: cluster.groups }
+  const hidesOffers = !isOwn && !hasRole(reader, 'operator')
+  if (hidesOffers && !hasRole(reader, 'auditor')) return 'role_missing'
+  return { kind, key: kind === 'account' ? (id ?? reader.subject) : '', groups: cluster.groups, hidesOffers }
 }
 
 /**
@@ -136,10 +142,11 @@ export async function readPage(
 
 async function readAll(
   cluster: Pick<Cluster, 'read'>,
-  { groups, key, kind }: Stream,
+  stream: Stream,
   after: readonly Place[],
   { fromMs = 0, limit, toMs = Number.POSITIVE_INFINITY }: Omit<Wanted, 'type'> & { readonly limit: number },
 ): Promise<StreamPage | undefined> {
+  const { groups, key, kind } = stream
   const places = [...after]
   const events: { places: readonly Place[]; event: StreamEvent }[] = []
   let removedUntilMs = 0
@@ -152,6 +159,7 @@ async function readAll(
     removedUntilMs = Math.max(removedUntilMs, page.removedUntilMs ?? 0)
     for (const { event, position: place } of page.events) {
       places[at] = { timeline: page.timeline, position: place }
+      if (isWithheld(stream, event)) continue
       if (event.atMs >= fromMs && event.atMs < toMs) events.push({ places: [...places], event })
     }
     // What comes after a later event is later still, unless house time was shifted.

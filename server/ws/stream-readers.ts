@@ -23,7 +23,14 @@ import {
 } from '../../state-cluster/index.ts'
 import type { Holder } from '../access/budget.ts'
 import { streamEventBody } from '../frames.ts'
-import { cursorUnknown, endOf, missingStream, readPage, type Stream } from '../http/stream-pages.ts'
+import {
+  cursorUnknown,
+  endOf,
+  isWithheld,
+  missingStream,
+  readPage,
+  type Stream,
+} from '../http/stream-pages.ts'
 import { RecentFeed } from './recent-feed.ts'
 import type { SocketSession } from './socket-session.ts'
 import { type Sweep, type Sweeps, socketCost } from './sweeps.ts'
@@ -223,6 +230,7 @@ export class StreamReaders {
   #deliver(follower: Follower, fed: Fed): void {
     const { name, places, stream } = follower
     const { event, groupId, position } = fed
+    if (isWithheld(stream, event)) return
     const at = stream.groups.indexOf(groupId)
     const place = places[at]
     if (follower.stage !== 'live' || place === undefined || position <= place.position) return

@@ -101,13 +101,14 @@ function exposuresOf({ sales }: State) {
   return new Map(paddles.map((paddle) => [paddle, { owed: exposureOf(paddle), limit: limitOf(paddle) }]))
 }
 
-/** PADDLE3. A limit may fall below what is owed, so only rises count, in entries that change no limit. */
+/** PADDLE3. A limit may fall below what is owed, so only rises count, in entries without a command of the staff (PADDLE10). */
 function expectWithinLimits(
   before: ReturnType<typeof exposuresOf>,
   state: State,
   { commands }: MachineEntry,
 ): void {
-  if (commands.some(({ type }) => type === 'admit_bidder' || type === 'record_deposit')) return
+  const ofStaff = ['admit_bidder', 'record_deposit', 'place_floor_bid', 'retract_bid', 'reopen_lot']
+  if (commands.some(({ type }) => ofStaff.includes(type))) return
   for (const [paddle, { limit, owed }] of exposuresOf(state))
     if (owed > (before.get(paddle)?.owed ?? 0)) expect(owed).toBeLessThanOrEqual(limit)
 }

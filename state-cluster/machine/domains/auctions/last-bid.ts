@@ -28,6 +28,7 @@ export function beforeBid(
       ...(price !== undefined && { price }),
       ...(highBidder !== undefined && { highBidder: highBidder.alias }),
       ...(opened !== undefined && { opened }),
+      ...(lot.floorLeads && { floorLeads: true }),
     },
   }
 }

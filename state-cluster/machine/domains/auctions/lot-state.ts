@@ -7,7 +7,7 @@
  * Invariant: `last` is what recordBid found, so putting it back gives the auction as it was before that bid.
  * Source: docs/spec.md CLERK2, CLERK4.
  */
-import { added, count, optional, record, type ValueOf } from '../../../../wire/codec.ts'
+import { added, count, flag, optional, record, type ValueOf } from '../../../../wire/codec.ts'
 
 const lastBid = record('last bid', {
   /** Of who made it. */
@@ -20,6 +20,8 @@ const lastBid = record('last bid', {
   highBidder: optional(count),
   /** How many lots of the sale had opened by then. */
   opened: added(count),
+  /** The lot's `floorLeads` before this bid. */
+  floorLeads: added(flag),
 })
 
 export const lotState = record('lot', {
@@ -30,6 +32,8 @@ export const lotState = record('lot', {
   last: optional(lastBid),
   /** Before it opens: how often a maximum was left on it. */
   left: added(count),
+  /** The leading bid is a floor bid, so the leader has no hidden maximum. Needs the feature `first_run_fixes`. */
+  floorLeads: added(flag),
 })
 /** Replaced, never changed. */
 export type LotState = ValueOf<typeof lotState>

@@ -33,8 +33,8 @@ import type { BidAccepted } from './replies.ts'
 import { keepSealed } from './sealed-bids.ts'
 import { isBeyond, standingIn, visibleBids, visibleReserve } from './visibility.ts'
 
-/** Who places a bid: the bidder, or the server for an absentee bidder as the lot opens (sales/opening-bids.ts). */
-type BidOrigin = 'bidder' | 'absentee'
+/** Who places a bid: the bidder, the staff of a sale for a paddle, or the server for an absentee bidder as the lot opens. */
+type BidOrigin = 'bidder' | 'floor' | 'absentee'
 
 export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOrigin = 'bidder'): Reply {
   const { amount, kind, quantity, subject } = command
@@ -53,11 +53,16 @@ export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOr
   // One of one thing is what every bid is for.
   if (quantity !== undefined && quantity !== 1 && format.hasUnits !== true) return refuse('quantity_invalid')
   const isAbsentee = origin === 'absentee'
+  const isFloor = origin === 'floor'
+  const hidden = isFloor ? refuseOverHiddenAmount(auction, bidder, context.atMs) : undefined
+  if (hidden !== undefined) return hidden
   const decision = format.decideBid(auction, { bidder, amount, kind, atMs, quantity, isAbsentee })
   if (!decision.isAccepted) return refuseBid(decision.code, auction, context.atMs, decision.askingBid)
   if (isFull(context, auction, known, amount)) return refuse('limit_exceeded')
   // An absentee bid has already been capped at the limit.
-  const beyond = isAbsentee ? undefined : refuseBeyondLimit(context.state, auction, subject, decision.maxBid)
+  const beyond = isAbsentee
+    ? undefined
+    : refuseBeyondLimit(context.state, auction, subject, decision.maxBid, isFloor)
   if (beyond !== undefined) return beyond
   if (format.ranking !== undefined) return keepRanked(context, auction, command, decision)
   if (format.isSealed) return keepSealed(context, auction, command, decision)
@@ -66,6 +71,7 @@ export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOr
   const { leads, price, maxBid } = decision
   // Spelled out, like the event below: a spread costs more than all that comes before it.
   const placed = recordBid(context, auction, command, { amount, kind, leads, price, maxBid, isAbsentee })
+  if (isFloor && leads && auction.lot !== undefined) auction.lot = { ...auction.lot, floorLeads: true }
   notify(context, 'NEW_BID', auction, placed.bidder.id, placed.price)
   const outbid = decision.leads ? before : placed.bidder
   if (outbid !== undefined && outbid !== auction.highBidder) {
@@ -75,6 +81,21 @@ export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOr
   if (decision.ends) close(context, auction)
   else softClose(context, auction, auction.highBidder !== before || auction.price !== priceBefore)
   return acceptedReply(auction, placed)
+}
+
+/**
+ * Refuses a floor bid for a bidder that has a sealed bid on the lot, or leads it and may have a hidden maximum. The refusal
+ * is the same at every amount; otherwise the staff could find the hidden one by trial (CLERK3).
+ */
+function refuseOverHiddenAmount(
+  auction: Auction,
+  bidder: Bidder | undefined,
+  atMs: number,
+): Rejected | undefined {
+  if (bidder === undefined) return undefined
+  if (auction.format.isSealed) return refuse('bid_binding')
+  const mayHaveMaximum = bidder === auction.highBidder && auction.lot?.floorLeads !== true
+  return mayHaveMaximum ? refuseBid('already_leading', auction, atMs) : undefined
 }
 
 /** Whether a bound leaves no room for another bidder, or for a bid of this one at another price. */

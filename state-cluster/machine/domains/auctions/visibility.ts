@@ -74,6 +74,12 @@ export function rankOf({ bidders, format }: Auction, bidder: Bidder): number | u
 /** Whether the bids of an auction were opened: it is sold, or has passed. */
 const isOpened = ({ status }: Auction): boolean => status === 'sold' || status === 'passed'
 
+/** Whether others may know that this bidder has bid: not of a sealed bid until it is opened, nor of a waiting absentee bid. */
+export function isKnownToBid({ auction, maxSeq, order }: Bidder): boolean {
+  if (auction.format.isSealed) return isOpened(auction)
+  return maxSeq > 0 || (order === 0 && auction.status !== 'scheduled')
+}
+
 /** How many bids all may know of: none until sealed ones are opened. */
 export function visibleCount(auction: Auction): number {
   return auction.format.isSealed && !isOpened(auction) ? 0 : auction.bidCount

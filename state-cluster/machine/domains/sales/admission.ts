@@ -4,15 +4,18 @@
  * A bidder owes at most what it has won, and its maximum in each lot where it leads, has a sealed bid or has left one before it opens. Leaves auctions
  * that are no lots alone.
  *
- * Invariant: no accepted bid brings what a bidder owes above its limit, so that sums stay safe integers.
- * Source: docs/spec.md PADDLE1, PADDLE3 to PADDLE8, CHARGE2, CHARGE4.
+ * What the staff of a sale read and do is measured at public prices instead, because they can set any limit: a refusal that
+ * depended on a hidden amount would let them find that amount by trial.
+ *
+ * Invariant: no bid of its own brings what a bidder owes above its limit, and sums stay safe integers.
+ * Source: docs/spec.md PADDLE1, PADDLE3 to PADDLE8, PADDLE10, CHARGE2, CHARGE4.
  */
 import { billOf, chargesOn } from '../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
 import type { DomainState, Rejected } from '../../domain.ts'
 import type { BidderFacts } from '../../formats/format.ts'
-import type { Auction } from '../auctions/auction.ts'
+import type { Auction, Bidder } from '../auctions/auction.ts'
 import { hasBid } from '../auctions/last-bid.ts'
 import type { Paddle } from './sales.ts'
 
@@ -40,20 +43,44 @@ export function refuseStranger(
   return sale.paddleOf(subject)?.status === 'approved' ? undefined : notAdmitted
 }
 
-/** Where the auction is a lot: whether the bidder could owe more than it may, or more than an amount. */
+/**
+ * Where the auction is a lot: whether the bidder could owe more than it may, or more than an amount. `isFloorBid`: the staff
+ * place the bid, so it is measured at public prices.
+ */
 export function refuseBeyondLimit(
   { sales }: DomainState,
   auction: Auction,
   subject: SubjectId,
   maxBid: Amount,
+  isFloorBid = false,
 ): Rejected | undefined {
   const sale = sales.ofLot(auction)
   const paddle = sale?.paddleOf(subject)
   if (sale === undefined || paddle === undefined) return undefined
   if (billOf(chargesOn(sale.charges, auction.terms.lotTerms?.fee), maxBid) === undefined)
     return { ok: false, code: 'amount_invalid' }
-  const owed = addCapped(exposureOf(paddle, auction), maxBid)
-  return owed > limitOf(paddle) ? { ok: false, code: 'over_limit' } : undefined
+  const isBeyond = isFloorBid
+    ? exceedsLimitInPublic(paddle, auction, maxBid, maxBid)
+    : addCapped(exposureOf(paddle, auction), maxBid) > limitOf(paddle)
+  return isBeyond ? { ok: false, code: 'over_limit' } : undefined
+}
+
+/** Whether the staff may not give this lot's lead back to a bidder, at this price and with this maximum (CLERK6, CLERK9). */
+export function exceedsLimitOnRestore(
+  { group }: DomainState,
+  paddle: Paddle,
+  auction: Auction,
+  { maxBid, price }: { readonly maxBid: Amount; readonly price: Amount },
+): boolean {
+  if (group.has('first_run_fixes')) return exceedsLimitInPublic(paddle, auction, price, maxBid)
+  return exposureOf(paddle, auction) - (auction.hammerPrice ?? 0) > limitOf(paddle) - maxBid
+}
+
+/** If the lot is sold, the bidder is its winner, and the hammer price is about to be taken back. */
+function exceedsLimitInPublic(paddle: Paddle, auction: Auction, price: Amount, maxBid: Amount): boolean {
+  const undone = auction.hammerPrice ?? 0
+  if (exposureOf(paddle, auction) - undone > Number.MAX_SAFE_INTEGER - maxBid) return true
+  return publicExposureOf(paddle, auction) - undone > limitOf(paddle) - price
 }
 
 /** Where the sale asks for deposits, the limit follows from what was paid, up to that of the sale. */
@@ -97,10 +124,14 @@ export function capToLimit(
 /** What the bidder pays at most if the lot closes now. */
 export function claimOn(auction: Auction, bidderId: SubjectId): Amount {
   const bidder = auction.bidderOf(bidderId)
-  if (bidder === undefined || auction.hasEnded) return 0
-  const isSealed = auction.format.isSealed
-  const mayWin = isSealed ? hasBid(bidder) : auction.highBidder === bidder || bidder.order > 0
-  return mayWin ? bidder.maxBid : 0
+  return bidder !== undefined && mayWin(bidder) ? bidder.maxBid : 0
+}
+
+/** Whether the bidder leads a lot that is not over, or has a sealed or absentee bid on it. */
+export function mayWin(bidder: Bidder | undefined): boolean {
+  if (bidder === undefined || bidder.auction.hasEnded) return false
+  const { format, highBidder } = bidder.auction
+  return format.isSealed ? hasBid(bidder) : highBidder === bidder || bidder.order > 0
 }
 
 /** After each change of the bids on an open auction, which may be a lot: counts anew what these bidders may owe for it. */

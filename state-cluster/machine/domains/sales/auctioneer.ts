@@ -21,7 +21,7 @@ import { placeBid } from '../auctions/place-bid.ts'
 import { stamp } from '../auctions/publish.ts'
 import { managingRequest } from '../auctions/requests.ts'
 import { askingBidAt, isBeyond, offeredBuyNow, visibleReserve } from '../auctions/visibility.ts'
-import { exposureOf, limitOf, noteClaims } from './admission.ts'
+import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
 import type { Announce, OpenLot, PlaceFloorBid, RetractBid, SetAskingBid } from './commands.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
 
@@ -84,14 +84,22 @@ function forgetLastRequest({ state }: ApplyContext, bidder: Bidder): void {
   state.changes.touch(bidder)
 }
 
-/** A plain bid for the bidder with this paddle. Refused as place_bid is; not_admitted where no bidder has the paddle. */
+/**
+ * A plain bid for the bidder with this paddle. Refused as place_bid is; not_admitted where no bidder has the paddle;
+ * already_leading or bid_binding where the bidder has a hidden amount on the lot (place-bid.ts).
+ */
 export function placeFloorBid(context: ApplyContext, command: PlaceFloorBid): Reply {
   const { amount, auctionId, paddle, requestId } = command
   let reply: Reply = refuse('not_admitted')
   const managed = manageLot(context, command, (auction) => {
     const subject = context.state.sales.ofLot(auction)?.paddles[paddle - 1]?.bidderId
+    const origin = context.state.group.has('first_run_fixes') ? 'floor' : 'bidder'
     if (subject !== undefined)
-      reply = placeBid(context, { type: 'place_bid', subject, requestId, auctionId, amount, kind: 'exact' })
+      reply = placeBid(
+        context,
+        { type: 'place_bid', subject, requestId, auctionId, amount, kind: 'exact' },
+        origin,
+      )
     if (!reply.ok) return reply
     forgetLastRequest(context, auction.bidderOf(subject as SubjectId) as Bidder)
     return undefined
@@ -114,7 +122,8 @@ export function retractBid(context: ApplyContext, command: RetractBid): Reply {
     const leader = last.highBidder === undefined ? undefined : auction.bidders[last.highBidder - 1]
     const paddle = leader && context.state.sales.ofLot(auction)?.paddleOf(leader.id)
     const leaderMax = leader === bidder ? last.maxBid : (leader?.maxBid ?? 0)
-    if (paddle !== undefined && exposureOf(paddle, auction) > limitOf(paddle) - leaderMax)
+    const lead = { maxBid: leaderMax, price: last.price ?? 0 }
+    if (paddle !== undefined && exceedsLimitOnRestore(context.state, paddle, auction, lead))
       return refuse('over_limit')
     bidder.maxBid = last.maxBid
     bidder.maxSeq = last.maxSeq
@@ -123,7 +132,7 @@ export function retractBid(context: ApplyContext, command: RetractBid): Reply {
     auction.highBidder = leader
     auction.bidCount--
     noteClaims(context.state, auction, bidder, leader)
-    auction.lot = { retractions: lot.retractions + 1 }
+    auction.lot = { retractions: lot.retractions + 1, ...(last.floorLeads && { floorLeads: true }) }
     const buyNow = offeredBuyNow(auction)
     context.publish({
       type: 'bid_retracted',

@@ -11,10 +11,10 @@
  * Source: docs/spec.md PADDLE7, PADDLE8.
  */
 import { amountMax, isAmount } from '../../../../protocol/money.ts'
-import type { ApplyContext, Rejected, Reply, RequestRules } from '../../domain.ts'
+import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../domain.ts'
 import type { Limits } from '../../limits.ts'
 import { refuse } from '../../refuse.ts'
-import { exposureOf, limitOf } from './admission.ts'
+import { exposureOf, limitOf, mayWin } from './admission.ts'
 import type { RecordDeposit } from './commands.ts'
 import { publishPaddleAct, replyOf } from './paddles.ts'
 import { Deposit, isLedBy, type Paddle, type Sale } from './sales.ts'
@@ -35,7 +35,7 @@ export function recordDeposit(context: ApplyContext, command: RecordDeposit): Re
     const isSame = known.paddle === paddle && known.kind === kind && known.amount === amount
     return isSame ? replyOf(paddle) : refuse('exists_already')
   }
-  const refusal = refuseAmount(paddle, command) ?? refuseRow(state.limits, sale, state.sales.rowCount)
+  const refusal = refuseAmount(state, paddle, command) ?? refuseRow(state.limits, sale, state.sales.rowCount)
   if (refusal !== undefined) return refusal
   const facts = { kind, amount, reference, atMs: context.atMs }
   state.sales.addDeposit(new Deposit(paddle, sale.deposits.length + 1, facts))
@@ -48,13 +48,20 @@ export function recordDeposit(context: ApplyContext, command: RecordDeposit): Re
 const isReference = (text: string): boolean => /^[\x21-\x7e]{1,64}$/.test(text)
 
 /** What leaves must be there, and what stays must cover the open lots on which the bidder may have to pay. */
-function refuseAmount(paddle: Paddle, { amount, kind }: RecordDeposit): Rejected | undefined {
-  const { claimed, deposit } = paddle
+function refuseAmount(
+  { group }: DomainState,
+  paddle: Paddle,
+  { amount, kind }: RecordDeposit,
+): Rejected | undefined {
+  const { bidderId, claimed, claims, deposit } = paddle
   if (kind === 'received') return deposit + amount > amountMax ? refuse('terms_invalid') : undefined
   if (amount > deposit) return refuse('deposit_short')
-  return claimed > 0 && exposureOf(paddle) > limitOf(paddle, deposit - amount)
-    ? refuse('over_limit')
-    : undefined
+  const limit = limitOf(paddle, deposit - amount)
+  // A hidden amount may be anything up to the limit. Comparing with the real one would reveal it, so the whole limit is kept.
+  const isNeeded = group.has('first_run_fixes')
+    ? limit < limitOf(paddle) && [...claims.keys()].some((lot) => mayWin(lot.bidderOf(bidderId)))
+    : claimed > 0 && exposureOf(paddle) > limit
+  return isNeeded ? refuse('over_limit') : undefined
 }
 
 function refuseRow(limits: Limits, { deposits }: Sale, rowCount: number): Rejected | undefined {

@@ -21,6 +21,7 @@ import { readLimit, readOfGroup } from '../../read.ts'
 import { aliasOf } from '../auctions/auction.ts'
 import { alias } from '../auctions/events.ts'
 import { viewOf } from '../auctions/views.ts'
+import { isKnownToBid } from '../auctions/visibility.ts'
 import type { Block, Sale } from './sales.ts'
 import {
   blockCodec,
@@ -115,7 +116,7 @@ const paddles = readOfGroup({
       .map((one) => paddleView(state.sales, one)),
 })
 
-/** Those that have bid on a lot, with their aliases there, in order of their numbers, after a number. */
+/** Paddles that have bid openly on a lot, with their aliases there, in order of their numbers, after a number. */
 const lotPaddles = readOfGroup({
   code: 121,
   args: record('paddles of a lot', { auctionId: id<AuctionId>(), after: count, limit: readLimit }),
@@ -125,6 +126,7 @@ const lotPaddles = readOfGroup({
     const auction = state.auctions.get(auctionId)
     const sale = auction && state.sales.ofLot(auction)
     return (auction?.bidders ?? [])
+      .filter(isKnownToBid)
       .flatMap((bidder) => {
         const paddle = sale?.paddleOf(bidder.id)
         return paddle === undefined || paddle.number <= after ? [] : [{ bidder, paddle }]

@@ -18,7 +18,7 @@ import type { Auction } from '../auctions/auction.ts'
 import { standingBidders } from '../auctions/lifecycle.ts'
 import { chargedOn, notify, publishPrivate, stamp } from '../auctions/publish.ts'
 import { askingBidAt, offeredBuyNow } from '../auctions/visibility.ts'
-import { exposureOf, limitOf, noteClaims } from './admission.ts'
+import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
 import { manageLot } from './auctioneer.ts'
 import type { ReopenLot } from './commands.ts'
 import { tellSale } from './follow-lot.ts'
@@ -51,8 +51,8 @@ function refuseToReopen({ state }: ApplyContext, auction: Auction, sale: Sale): 
   if (!isLast || state.auctions.inMemory(id) === undefined) return refuse('sale_moved_on')
   const paddle = highBidder && sale.paddleOf(highBidder.id)
   if (paddle === undefined) return undefined
-  const owed = exposureOf(paddle) - (auction.hammerPrice ?? 0)
-  return owed > limitOf(paddle) - (highBidder?.maxBid ?? 0) ? refuse('over_limit') : undefined
+  const lead = { maxBid: highBidder?.maxBid ?? 0, price: auction.price ?? 0 }
+  return exceedsLimitOnRestore(state, paddle, auction, lead) ? refuse('over_limit') : undefined
 }
 
 function takeBackEnd(context: ApplyContext, auction: Auction, sale: Sale): void {

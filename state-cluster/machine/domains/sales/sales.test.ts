@@ -496,16 +496,17 @@ describe('the auctioneer', () => {
     room.check()
   })
 
-  it('CLERK9: no lot is opened again where its bidder would owe more than its limit', () => {
+  it('CLERK9: no lot is opened again where its bidder would exceed its limit at public prices', () => {
     const room = opened({ limit: 1_000 })
     room.lot('2')
     room.accept('ann', 900, 'max', lot('1'))
     room.manage('close_auction', 'abe', lot('1'))
     // The hammer fell at 100, so there is room for another maximum.
     room.accept('ann', 850, 'max', lot('2'))
+    room.admit('ann', 'approved', 199)
     expect(room.clerk('reopen_lot', '1')).toMatchObject({ code: 'over_limit' })
     expect(room.view(lot('1')).status).toBe('sold')
-    room.admit('ann', 'approved', 1_750)
+    room.admit('ann', 'approved', 200)
     expect(room.clerk('reopen_lot', '1')).toMatchObject({ ok: true })
     expect(room.paddle('ann')).toMatchObject({ exposure: 1_750, won: 0 })
     room.check()
@@ -700,8 +701,11 @@ describe('the auctioneer', () => {
         expect(paid(room, reference, amount)).toMatchObject({ code: 'terms_invalid' })
       room.accept('ann', 2_200, 'max', lot('1'))
       expect(paid(room, 'b', 1_001, { kind: 'refunded' })).toMatchObject({ code: 'deposit_short' })
-      expect(paid(room, 'b', 451, { kind: 'refunded' })).toMatchObject({ code: 'over_limit' })
+      // The maximum is hidden, so the deposit covers the whole limit, unless the staff give the bidder a limit of its own.
+      expect(paid(room, 'b', 450, { kind: 'refunded' })).toMatchObject({ code: 'over_limit' })
+      room.admit('ann', 'approved', 2_200)
       expect(paid(room, 'b', 450, { kind: 'refunded' })).toMatchObject({ ok: true })
+      room.admit('ann', 'approved')
       room.check()
       // Once nothing more can be won, all may go.
       room.manage('close_auction', 'abe', lot('1'))
@@ -823,8 +827,22 @@ describe('the auctioneer', () => {
     })
   })
 
-  it('CLERK6: nobody leads again beyond its limit', () => {
+  it('CLERK6: nobody leads again beyond its limit at public prices', () => {
     const room = opened({ limit: 1_000 })
+    room.lot('2')
+    room.accept('ann', 800, 'max', lot('1'))
+    room.accept('bob', 900, 'max', lot('1'))
+    room.accept('ann', 700, 'max', lot('2'))
+    room.admit('ann', 'approved', 199)
+    expect(room.clerk('retract_bid', '1')).toMatchObject({ code: 'over_limit' })
+    room.admit('ann', 'approved', 200)
+    expect(room.clerk('retract_bid', '1')).toMatchObject({ ok: true })
+    room.check()
+  })
+
+  it('CLERK6 and CLERK9: without the feature, hidden maxima count against the limit', () => {
+    const room = opened({ limit: 1_000 })
+    room.state.group.features = knownFeatures.filter((one) => one !== featureNumbers.first_run_fixes)
     room.lot('2')
     room.accept('ann', 800, 'max', lot('1'))
     room.accept('bob', 900, 'max', lot('1'))
@@ -832,6 +850,35 @@ describe('the auctioneer', () => {
     expect(room.clerk('retract_bid', '1')).toMatchObject({ code: 'over_limit' })
     room.admit('ann', 'approved', 1_500)
     expect(room.clerk('retract_bid', '1')).toMatchObject({ ok: true })
+    room.manage('close_auction', 'abe', lot('1'))
+    room.admit('ann', 'approved', 1_499)
+    expect(room.clerk('reopen_lot', '1')).toMatchObject({ code: 'over_limit' })
+    room.admit('ann', 'approved', 1_500)
+    expect(room.clerk('reopen_lot', '1')).toMatchObject({ ok: true })
+  })
+
+  it('CLERK3 and PADDLE10: a floor bid raises a floor bid, but is never compared with a hidden amount', () => {
+    const room = opened({ limit: 1_000 })
+    room.lot('2', { format: 'sealed' })
+    room.lot('3')
+    const floor = (number: string, paddle: number, amount: number) =>
+      room.restart().clerk('place_floor_bid', number, { paddle, amount })
+    room.accept('ann', 400, 'max', lot('1'))
+    room.accept('ann', 400, 'max', lot('2'))
+    expect(room.paddle('ann')).toMatchObject({ exposure: 800, publicExposure: 100, publicLots: [lot('1')] })
+    for (const amount of [300, 500]) {
+      expect(floor('1', 1, amount)).toMatchObject({ code: 'already_leading' })
+      expect(floor('2', 1, amount)).toEqual({ ok: false, code: 'bid_binding' })
+    }
+    expect(floor('3', 1, 901)).toMatchObject({ code: 'over_limit' })
+    for (const [paddle, amount] of [
+      [1, 300],
+      [1, 400],
+      [2, 500],
+    ] as const)
+      expect(floor('3', paddle, amount)).toMatchObject({ ok: true })
+    room.clerk('retract_bid', '3')
+    expect(floor('3', 1, 500)).toMatchObject({ ok: true })
     room.check()
   })
 })

@@ -1,13 +1,15 @@
 /**
  * What others may read of sales, as they read it.
  *
- * Invariant: what a bidder owes, and its limit, are for itself, for the seller and for operators; servers see to that.
+ * Invariant: a paddle's `exposure` and `openLots` are for its bidder alone, and the rest also for the staff; servers see to that.
  * Source: docs/protocol.md "Sales"; docs/spec.md SALE4, PADDLE4.
  */
 import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { added, count, id, list, message, optional, text, type ValueOf } from '../../../../wire/codec.ts'
+import type { Bidder } from '../auctions/auction.ts'
 import { auctionViewCodec } from '../auctions/view.ts'
-import { exposureOf, limitOf } from './admission.ts'
+import { isKnownToBid } from '../auctions/visibility.ts'
+import { exposureOf, limitOf, publicExposureOf } from './admission.ts'
 import { depositKind, paddleStatus, saleTerms } from './commands.ts'
 import type { Paddle, Sale, Sales } from './sales.ts'
 
@@ -38,6 +40,9 @@ export const paddleViewCodec = message('paddle', {
   deposit: added(count),
   /** Lots that are not over and on which it has bid, in order of its bids. */
   openLots: list(id<AuctionId>()),
+  /** `exposure` and `openLots` as the staff may see them (PADDLE10). Absent if the state node runs release 0.3.0. */
+  publicExposure: added(count),
+  publicLots: added(list(id<AuctionId>())),
 })
 export type PaddleView = ValueOf<typeof paddleViewCodec>
 
@@ -46,6 +51,7 @@ export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
   const { bidderId, claims, number, won } = paddle
   const status = sales.blockOf(bidderId) === undefined ? paddle.status : 'blocked'
   const limit = limitOf(paddle)
+  const lots = [...claims.keys()]
   return {
     bidderId,
     paddle: number,
@@ -54,7 +60,12 @@ export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
     exposure: exposureOf(paddle),
     won,
     ...(paddle.sale.terms.deposit !== undefined && { deposit: paddle.deposit }),
-    openLots: [...claims.keys()].map(({ id }) => id).sort(),
+    openLots: lots.map(({ id }) => id).sort(),
+    publicExposure: publicExposureOf(paddle),
+    publicLots: lots
+      .filter((lot) => isKnownToBid(lot.bidderOf(bidderId) as Bidder))
+      .map(({ id }) => id)
+      .sort(),
   }
 }
 

@@ -1,0 +1,122 @@
+/**
+ * One run of the secrecy test: a real server and state node, bids with hidden amounts, and a transcript of everything that the
+ * people without a right to those amounts receive.
+ */
+import { mkdtemp, readFile, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { systemClock as clock } from '../../runtime/clock.ts'
+import { loadConfig } from '../../runtime/config.ts'
+import { createLogger } from '../../runtime/logger.ts'
+import { createMetrics } from '../../runtime/metrics.ts'
+import { openSingleNode } from '../../state-cluster/index.ts'
+import { serverSection, startServer } from '../index.ts'
+import { TestClient } from './test-server.ts'
+
+/** The subjects that must learn nothing, with their roles. `anonymous` has no token. */
+export const observers = {
+  sam: 'seller',
+  abe: 'seller',
+  operator: 'operator',
+  aud: 'auditor',
+  bob: 'bidder',
+  anonymous: '',
+} as const
+
+/** `ann` holds the hidden bids, and `owen` owns the auctions outside the sale. */
+const entitled = { ann: 'bidder', owen: 'seller' } as const
+
+export type Subject = keyof typeof observers | keyof typeof entitled
+
+export interface Received {
+  /** Who asked for what. */
+  readonly label: string
+  readonly status: number
+  readonly text: string
+}
+
+export class SecrecyRun {
+  readonly transcript: Received[] = []
+  /** Log lines and notifications. Their number depends on timing, so they are only searched for the amounts. */
+  readonly sideChannels: string[] = []
+  readonly #tokens = new Map<string, string>()
+  readonly #cleanups: (() => unknown)[] = []
+  #url = ''
+  #requests = 0
+
+  async start(): Promise<void> {
+    const dataDir = await mkdtemp(join(tmpdir(), 'martillo-secrecy-'))
+    this.#cleanups.push(() => rm(dataDir, { recursive: true, force: true }))
+    const cluster = await openSingleNode({
+      dataDir,
+      clock,
+      settings: { opensLedger: true },
+      onFatal: (error) => {
+        throw error
+      },
+    })
+    this.#cleanups.push(() => cluster.close())
+    const overrides = { port: 0, dataDir, drainGraceMs: 0 }
+    const server = await startServer({
+      config: loadConfig({ server: serverSection }, { env: {}, overrides }).server,
+      cluster,
+      clock,
+      random: Math.random,
+      logger: createLogger({
+        level: 'debug',
+        role: 'server',
+        destination: { write: (line) => this.sideChannels.push(line) },
+      }),
+      metrics: createMetrics({ withProcess: false }),
+      sink: { publish: async (messages) => void this.sideChannels.push(JSON.stringify(messages)) },
+    })
+    this.#cleanups.push(() => server.close())
+    this.#url = server.url
+    this.#tokens.set('operator', (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim())
+    for (const [subject, role] of Object.entries({ ...observers, ...entitled })) {
+      if (role === '' || role === 'operator') continue
+      const { token } = await this.arrange('operator', '/tokens', { subject, roles: [role] })
+      this.#tokens.set(subject, token as string)
+    }
+  }
+
+  async stop(): Promise<void> {
+    for (const cleanup of this.#cleanups.splice(0).reverse()) await cleanup()
+  }
+
+  /** Sends a request that sets the scene. It must succeed, and stays out of the transcript. */
+  async arrange(subject: Subject, path: string, body?: object): Promise<Record<string, unknown>> {
+    const { label, status, text } = await this.#send(subject, body ? 'POST' : 'GET', path, body)
+    if (status >= 300) throw new Error(`${label}: ${text}`)
+    return JSON.parse(text)
+  }
+
+  /** Sends a request and records the response. */
+  async observe(subject: Subject, method: string, path: string, body?: object): Promise<void> {
+    this.transcript.push(await this.#send(subject, method, path, body))
+  }
+
+  async connect(subject: Subject): Promise<TestClient> {
+    const token = this.#tokens.get(subject)
+    const client = new TestClient(this.#url, token === undefined ? {} : { token })
+    this.#cleanups.push(() => client.terminate())
+    await client.next('hello')
+    return client
+  }
+
+  async #send(subject: Subject, method: string, path: string, body?: object): Promise<Received> {
+    const token = this.#tokens.get(subject)
+    const response = await fetch(this.#url + path, {
+      method,
+      headers: {
+        // Ids are derived from this key, so they are the same in both runs.
+        'idempotency-key': `request-${++this.#requests}`,
+        ...(token !== undefined && { authorization: `Bearer ${token}` }),
+        ...(body !== undefined && { 'content-type': 'application/json' }),
+      },
+      ...(body !== undefined && { body: JSON.stringify(body) }),
+    })
+    const label = `${subject}: ${method} ${path} ${JSON.stringify(body) ?? ''}`
+    return { label, status: response.status, text: await response.text() }
+  }
+}
