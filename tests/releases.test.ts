@@ -95,21 +95,26 @@ test('COMPAT8, COMPAT9, COMPAT10: two builds begin a cluster without what one do
     const [{ url }] = cluster.servers as [Station]
     const token = cluster.operatorToken()
     expect((await call(url, 'GET', '/house', { token })).body).toMatchObject({
-      features: [],
-      featuresOff: expect.arrayContaining(['auction_formats', 'exchange', 'sales', 'test_feature']),
+      features: expect.arrayContaining(['auction_formats', 'exchange', 'sales']),
+      featuresOff: expect.arrayContaining(['first_run_fixes', 'test_feature']),
     })
-    // One of them an older leader can read, the other not.
-    const terms = { title: 'A thing', openingBid: 100, durationMs: 60_000 }
-    const later = [
-      { ...terms, format: 'sealed' },
-      { ...terms, format: 'multi_unit', formatTerms: { quantity: 9 } },
-    ]
-    const statuses = async (time: string): Promise<readonly number[]> => {
-      const make = async (body: object, at: number): Promise<number> =>
-        (await call(url, 'POST', '/auctions', { token, body, key: `${time}-${at}` })).status
-      return await Promise.all(later.map(make))
+    const post = async (path: string, body: object, by = token): Promise<Record<string, unknown>> =>
+      Object((await call(url, 'POST', path, { token: by, body })).body)
+    /** Leaves three absentee bids on a new lot, the highest last, and returns the lot once it is open. */
+    const openWithAbsenteeBids = async (): Promise<object> => {
+      const { id: sale } = await post('/sales', { title: 'A sale' })
+      const terms = { title: 'A chest', openingBid: 50_000, durationMs: 600_000 }
+      const opensAt = Date.now() + 3_600_000
+      const { id: auctionId } = await post(`/sales/${sale}/lots`, { ...terms, lot: '1', opensAt })
+      for (const [subject, amount] of Object.entries({ ann: 100_000, bob: 99_000, cy: 102_000 })) {
+        const bidder = String((await post('/tokens', { subject, roles: ['bidder'] }))['token'])
+        await post(`/sales/${sale}/paddle`, {}, bidder)
+        await post('/bids', { auctionId, amount }, bidder)
+      }
+      return await post(`/auctions/${auctionId}/open`, {})
     }
-    expect(await statuses('before')).toEqual([422, 422])
+    // Both builds compute the older release's result until the feature is on.
+    expect(await openWithAbsenteeBids()).toMatchObject({ highBidder: 'bidder-1', price: 100_000 })
     await cluster.untilEqual()
     const [first] = cluster.nodes as [Station]
     await first.stop()
@@ -119,8 +124,7 @@ test('COMPAT8, COMPAT9, COMPAT10: two builds begin a cluster without what one do
       const { status } = await call(url, 'POST', '/house', { token, body: { features: 'all' } })
       return status === 200
     })
-    expect(await statuses('before'), 'who was refused does not see the request count').toEqual([422, 422])
-    expect(await statuses('after')).toEqual([201, 201])
+    expect(await openWithAbsenteeBids()).toMatchObject({ highBidder: 'bidder-3', price: 102_000 })
     const fourth = await cluster.newNode(4)
     fourth.runsNext(older)
     await fourth.start()
