@@ -71,9 +71,8 @@ const notOpen =
 /** A name that resolves to addresses which webhooks may not reach. */
 export class AddressRefused extends Error {
   readonly code = 'address_refused'
-  /** The message goes into the log, so it does not name the buyer's host. */
-  constructor() {
-    super(`the host of the webhook is ${notOpen}`)
+  constructor(host: string) {
+    super(`${host} is ${notOpen}`)
     this.name = 'AddressRefused'
   }
 }
@@ -106,7 +105,7 @@ export function guardedLookup(resolve: Resolve, privateAllowed = false): LookupF
       if (error) return callback(error, [])
       const open = openAddresses(addresses, privateAllowed)
       const [first] = open
-      if (first === undefined) return callback(new AddressRefused(), [])
+      if (first === undefined) return callback(new AddressRefused(host), [])
       if (options.all) return callback(null, open)
       callback(null, first.address, first.family)
     })

@@ -218,7 +218,7 @@ export class Gate {
       this.#options.addresses.resolve(host, (error, all) => (error === null ? resolve(all) : reject(error))),
     )
     const open = openAddresses(found, this.#options.privateAllowed)
-    if (open.length === 0) throw new AddressRefused()
+    if (open.length === 0) throw new AddressRefused(host)
     return open.slice(0, addressesTriedMax)
   }
 
