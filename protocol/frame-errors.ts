@@ -34,7 +34,7 @@ export const frameErrors = {
   },
   limit_exceeded: { retry: false, title: 'A limit of the session is reached' },
   rate_limited: { retry: true, title: 'Too many frames; slow down' },
-  unavailable: { retry: true, title: 'No leader is reachable; nothing was decided' },
+  unavailable: { retry: true, title: 'The service is unavailable; nothing was decided' },
   outcome_unknown: {
     retry: true,
     title: 'It is not known whether this was decided; ask again with the same id',

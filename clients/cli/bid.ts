@@ -9,6 +9,7 @@ import type { Command } from 'commander'
 import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
 import { factsOfFormat, showsRanks } from '../../protocol/formats.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
+import { lotOfId } from '../../protocol/lots.ts'
 import { isShortOfAskingBid, rejections } from '../../protocol/rejection-codes.ts'
 import {
   amountText,
@@ -312,6 +313,12 @@ function refusalText(
   const next = (): string => {
     if (isShortOfAskingBid(code) && askingBid !== undefined)
       return ` (try: martillo bid ${view.id} ${amountText(askingBid, view.currency)})`
+    const saleId = lotOfId(view.id)?.saleId
+    if (code === 'not_admitted' && saleId !== undefined)
+      return ` (request a paddle, or see whether yours is approved: martillo sale enter ${saleId})`
+    if (code === 'over_limit') return ' (bid less, or ask the seller about a higher limit or a deposit)'
+    if (code === 'limit_exceeded')
+      return ' (the auction has as many bidders, or you have as many bids, as it allows)'
     return code === 'not_a_bidder' ? ' (bid without --token, or get one: martillo buyer add --name NAME)' : ''
   }
   return `refused: ${words}${asking}${next()}`

@@ -62,6 +62,9 @@ function ofProblem({ problem }: ProblemError): CliFailure {
   const text = detail === undefined ? title : `${title}: ${detail}`
   if (status >= 500) return new CliFailure(exitCodes.unreachable, `the house cannot answer: ${text}`, facts)
   if (status === 400) return new CliFailure(exitCodes.usage, withAdvice(text, code), facts)
+  // The server has said who may do it, and that is not always an operator.
+  if (code === 'not_the_seller' && detail !== undefined)
+    return new CliFailure(exitCodes.refused, `refused: ${text}`, facts)
   return new CliFailure(exitCodes.refused, withAdvice(`refused: ${text}`, code), facts)
 }
 

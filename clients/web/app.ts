@@ -95,12 +95,30 @@ export function heedBrowser(current: () => Connected | undefined): () => void {
   return () => ending.abort()
 }
 
+/** The page's own sentence for these codes fits only one of their causes, so the server's detail is shown. */
+const codesWithManyCauses: ReadonlySet<string> = new Set([
+  'field_invalid',
+  'terms_invalid',
+  'limit_exceeded',
+  'state_changed',
+  'bid_binding',
+  'not_admitted',
+  'over_limit',
+  'own_auction',
+  'already_leading',
+  'bidder_blocked',
+  'amount_invalid',
+  'auction_exists',
+  'exists_already',
+])
+
 /** What went wrong, as a sentence for the reader. */
 export function sentenceFor(error: unknown): string {
   if (error instanceof ProblemError) {
     const { code, detail } = error.problem
-    const isInForm = code === 'field_invalid' || code === 'terms_invalid'
-    return isInForm && detail !== undefined ? t`The house says: ${detail}.` : sentenceOf(code)
+    return codesWithManyCauses.has(code) && detail !== undefined
+      ? t`The house says: ${detail}.`
+      : sentenceOf(code)
   }
   if (error instanceof ClientError) {
     if (error.code === 'unreachable') return t`The house cannot be reached. Check your connection.`

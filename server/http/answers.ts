@@ -4,6 +4,8 @@
  * Which answer applies is decided by the caller. Invariant: every answer made here is JSON of a stable shape; a
  * refusal for rate or availability says after how many seconds to try again. Source: docs/protocol.md, "Problems".
  */
+
+import { frameErrors } from '../../protocol/frame-errors.ts'
 import { ignoredFieldsHeader, writeIgnoredFields } from '../../protocol/ignored-fields.ts'
 import {
   type ProblemCode,
@@ -74,9 +76,8 @@ export function rateAnswer(waitMs: number): HttpAnswer {
 export const forgotten =
   'so old a request is no longer remembered, and asking again does not help: the auction shows what counted'
 
-/** Of terms without a fault: they are refused as long as an older state node could not apply them, and their request for good. */
-const notSwitchedOn =
-  'the house does not do this yet: its operator switches it on by `martillo house configure --upgrade`; ask again then, with a new Idempotency-Key'
+/** A rejection with the text of rejection-causes.ts. */
+export type Explained = Rejected & { readonly detail?: string | undefined }
 
 /** What the machine's reply does not say, and the request and its auction do. */
 interface RejectionContext {
@@ -88,10 +89,10 @@ interface RejectionContext {
 
 /** A rejection of the machine as a problem. */
 export function rejectionAnswer(
-  reply: Rejected,
+  reply: Explained,
   { bidCount = 1, details }: RejectionContext = {},
 ): HttpAnswer {
-  const detail = details?.[reply.code] ?? (reply.code === 'terms_invalid' ? notSwitchedOn : undefined)
+  const detail = details?.[reply.code] ?? reply.detail
   if (reply.code === 'outcome_unknown') return problemAnswer(reply.code, { status: 409, detail: forgotten })
   return problemAnswer(reply.code, {
     status: statusOfRejection(reply.code, bidCount),
@@ -110,6 +111,24 @@ const faults: Readonly<Record<ClusterErrorCode, ClusterFault>> = {
   unknown: 'outcome_unknown',
   overloaded: 'overloaded',
   stopped: 'draining',
+}
+
+const faultDetails: Readonly<Partial<Record<ClusterErrorCode, string>>> = {
+  unavailable: 'no leader of the state nodes is reachable: try again shortly',
+  unsupported:
+    'the state nodes run an older version that does not support this: the operator must upgrade them',
+  unknown: 'send the request again with the same Idempotency-Key',
+}
+
+/** The cause of a failure of the cluster link, if the title of its code does not give it. */
+export function faultFacts(error: unknown): ProblemFacts {
+  const detail = error instanceof ClusterError ? faultDetails[error.code] : undefined
+  return detail === undefined ? {} : { detail }
+}
+
+/** The same for an error frame. */
+export function faultMessage(code: ClusterErrorCode): string {
+  return (code === 'unknown' ? undefined : faultDetails[code]) ?? frameErrors[faultOf(code)].title
 }
 
 /** The code for a client where the cluster has no reply. */

@@ -14,7 +14,8 @@ import type { Backlog } from '../backlog.ts'
 import type { HttpAnswer } from '../carrier/socket.ts'
 import { followNext } from '../following.ts'
 import type { ServerMetrics } from '../metrics.ts'
-import { problemAnswer, rateAnswer } from './answers.ts'
+import { type Explained, problemAnswer, rateAnswer } from './answers.ts'
+import { causeOf } from './rejection-causes.ts'
 import type { Call } from './route.ts'
 
 /** What makes a retry count once. */
@@ -22,11 +23,19 @@ export function requestOf({ requestId, ageMs }: Call): { requestId: Call['reques
   return ageMs === undefined ? { requestId } : { requestId, ageMs }
 }
 
-/** `span`: of the request, where that is followed. Rejects with `ClusterError`. */
-export function propose(cluster: Cluster, groupId: number, command: Command, span?: Span): Promise<Reply> {
+/** A rejection comes with its cause. `span`: of the request, if it is traced. Rejects with `ClusterError`. */
+export async function propose(
+  cluster: Cluster,
+  groupId: number,
+  command: Command,
+  span?: Span,
+): Promise<Reply> {
   const group = groupId as Cluster['groups'][number]
   followNext(cluster, group, command, span)
-  return cluster.propose(group, command)
+  const reply = await cluster.propose(group, command)
+  if (reply.ok) return reply
+  const explained: Explained = { ...reply, detail: await causeOf(cluster, group, command, reply) }
+  return explained
 }
 
 interface Trade {

@@ -45,7 +45,7 @@ import {
 } from '../exchange-frames.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
-import { identityOf, invalid, proposeCounted, refusalNow, senderOf } from './call-parts.ts'
+import { identityOf, invalid, propose, proposeCounted, refusalNow, senderOf } from './call-parts.ts'
 import { Candles } from './candles.ts'
 import type { Call, Handlers } from './route.ts'
 
@@ -118,7 +118,7 @@ async function decided(
   command: Command,
   status: number,
 ): Promise<HttpAnswer> {
-  const reply = await cluster.propose(cluster.groupOf(marketId as AuctionId), command)
+  const reply = await propose(cluster, cluster.groupOf(marketId as AuctionId), command)
   return reply.ok ? jsonAnswer(status, { done: true }) : rejectionAnswer(reply)
 }
 

@@ -18,7 +18,7 @@ import { newRequestId, requestIdOf } from '../derived-ids.ts'
 import type { Following, RequestKind } from '../following.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { Tally } from '../tally.ts'
-import { clusterFault, problemAnswer, rateAnswer } from './answers.ts'
+import { clusterFault, faultFacts, problemAnswer, rateAnswer } from './answers.ts'
 import { compressed } from './compression.ts'
 import type { Call, Content, Outcome, Route } from './route.ts'
 
@@ -363,7 +363,7 @@ function refusedRole(allow: readonly Role[], identity: Identity | undefined): Ht
 function faultAnswer(error: unknown): HttpAnswer {
   const fault = clusterFault(error)
   if (fault === undefined) throw error
-  return problemAnswer(fault)
+  return problemAnswer(fault, faultFacts(error))
 }
 
 /** The declared length of the body, 0 without one; `undefined` where it is no length, or two. */

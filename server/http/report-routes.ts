@@ -45,7 +45,8 @@ export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typ
           detail:
             'only auditors see who bid: get a token with `martillo token --role auditor --subject NAME`',
         })
-      if (exportPace.isFull) return problemAnswer('overloaded')
+      if (exportPace.isFull)
+        return problemAnswer('overloaded', { detail: 'too many exports are running: try again shortly' })
       return exportPace.inTurn((limit, waitedMs) => exportPage(context, table, query, { limit, waitedMs }))
     },
     listReportRuns: () => jsonAnswer(200, { runs: [...runs.values()].reverse() } satisfies ReportRunsBody),
@@ -56,7 +57,8 @@ export function reportHandlers(context: ReportContext): Pick<Handlers, keyof typ
     },
     async searchLogs({ query }) {
       if (searchLogs === undefined) return problemAnswer('not_found', { detail: 'this server keeps no logs' })
-      if (searches >= logSearchesMax) return problemAnswer('overloaded')
+      if (searches >= logSearchesMax)
+        return problemAnswer('overloaded', { detail: 'too many log searches are running: try again shortly' })
       searches += 1
       try {
         return jsonAnswer(200, await searchLogs(query))

@@ -124,10 +124,15 @@ function processHandlers({ admission, cluster, isDraining, registry }: RouteCont
     openSocket: () => problemAnswer('upgrade_required', {}, { Upgrade: 'websocket' }),
     isReady: () => {
       if (isDraining()) return problemAnswer('draining')
-      return cluster.status().ready ? jsonAnswer(200, { status: 'ready' }) : problemAnswer('unavailable')
+      return cluster.status().ready
+        ? jsonAnswer(200, { status: 'ready' })
+        : problemAnswer('unavailable', { detail: 'no leader of the state nodes is reachable' })
     },
     readMetrics: async (call) => {
-      if (!admission.isFromOperator(call.request, call.identity)) return problemAnswer('role_missing')
+      if (!admission.isFromOperator(call.request, call.identity))
+        return problemAnswer('role_missing', {
+          detail: "metrics need an operator's token, or a request from an operator network",
+        })
       const headers = { 'Content-Type': registry.contentType, 'Cache-Control': 'no-store' }
       return { status: 200, headers, body: await registry.text() }
     },

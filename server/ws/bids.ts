@@ -8,10 +8,9 @@
  */
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
-import { frameErrors } from '../../protocol/frame-errors.ts'
 import { assert } from '../../runtime/assert.ts'
 import { acceptedFrame, isSealedBid, rejectedFrame } from '../frames.ts'
-import { faultOf, forgotten } from '../http/answers.ts'
+import { faultMessage, faultOf, forgotten } from '../http/answers.ts'
 import type { Answer, CommandContext } from './commands.ts'
 import { refuse } from './refuse.ts'
 
@@ -23,7 +22,7 @@ export function bidAnswer({ clock, metrics }: CommandContext): Answer<BidFrame> 
     if (typeof outcome === 'string') {
       const code = faultOf(outcome)
       metrics.bids.add(1, { outcome: code })
-      refuse(session, id, { code, message: frameErrors[code].title })
+      refuse(session, id, { code, message: faultMessage(outcome) })
       return
     }
     if (outcome.ok) {

@@ -9,7 +9,6 @@
  */
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
-import { frameErrors } from '../../protocol/frame-errors.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { InvariantError } from '../../runtime/assert.ts'
 import { sleep } from '../../runtime/clock.ts'
@@ -29,7 +28,7 @@ import {
   orderCommand,
   searchCost,
 } from '../exchange-frames.ts'
-import { faultOf } from '../http/answers.ts'
+import { faultMessage, faultOf } from '../http/answers.ts'
 import type { Answer, Asked, CommandContext, Commands } from './commands.ts'
 import { refuse } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
@@ -93,7 +92,10 @@ export class Orders {
     const groupId = this.#groupOf(marketId)
     const epoch = epochOf(groupId)
     if (epoch === undefined) {
-      refuse(session, frame.id, { code: 'unavailable', message: frameErrors.unavailable.title })
+      refuse(session, frame.id, {
+        code: 'unavailable',
+        message: 'this server has not registered with the state nodes yet: try again shortly',
+      })
       return
     }
     const command: Command = {
@@ -138,7 +140,7 @@ export class Orders {
     if (typeof outcome === 'string') {
       const code = faultOf(outcome)
       metrics.orders.add(1, { outcome: code })
-      refuse(session, replyTo, { code, message: frameErrors[code].title })
+      refuse(session, replyTo, { code, message: faultMessage(outcome) })
       return
     }
     this.#charge(session, frame, outcome)
@@ -172,11 +174,11 @@ export class Orders {
     const { bookId, id: replyTo, requests, session: ofSession } = frame
     const seconds = (clock.monotonicMs() - sinceMs) / 1000
     const replies: Reply[] = []
-    let fault: ReturnType<typeof faultOf> | undefined
+    let fault: Parameters<typeof faultOf>[0] | undefined
     for (const [at, outcome] of outcomes.entries()) {
       if (typeof outcome === 'string') {
-        fault = faultOf(outcome)
-        metrics.orders.add(1, { outcome: fault })
+        fault = outcome
+        metrics.orders.add(1, { outcome: faultOf(fault) })
         continue
       }
       replies.push(outcome)
@@ -184,7 +186,7 @@ export class Orders {
       metrics.orders.add(1, { outcome: outcome.ok ? 'accepted' : outcome.code })
       metrics.orderSeconds.observe(seconds)
     }
-    if (fault !== undefined) refuse(session, replyTo, { code: fault, message: frameErrors[fault].title })
+    if (fault !== undefined) refuse(session, replyTo, { code: faultOf(fault), message: faultMessage(fault) })
     else {
       const answers = [...batchAnswers(replies)]
       const answer = { type: 'orders_batched', replyTo, bookId, session: ofSession, answers } as const
@@ -206,7 +208,7 @@ export class Orders {
     if (typeof outcome !== 'string') this.#charge(session, frame, outcome)
     if (typeof outcome === 'string') {
       const code = faultOf(outcome)
-      refuse(session, replyTo, { code, message: frameErrors[code].title })
+      refuse(session, replyTo, { code, message: faultMessage(outcome) })
     } else if (!outcome.ok)
       session.send(encodeServerFrame({ type: 'order_rejected', replyTo, code: outcome.code }))
     else if (outcome.type === 'session') {
