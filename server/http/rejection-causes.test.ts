@@ -88,8 +88,8 @@ test.each([
     () => transfer({ id: `${marketId}-ann-USD` }),
   ],
   ['withdrawal is more', 'funds_insufficient', () => transfer({ direction: 'withdrawal', amount: 1e9 })],
-  ['post-only', 'terms_invalid', () => place({ number: 1, force: 'ioc', postOnly: true })],
-  ['already passed', 'terms_invalid', () => place({ number: 2, force: 'gtd', until: 1 })],
+  ['post-only', 'terms_invalid', () => place({ number: 1, timeInForce: 'ioc', postOnly: true })],
+  ['already passed', 'terms_invalid', () => place({ number: 2, timeInForce: 'gtd', expiresAt: 1 })],
   [
     'id of a webhook',
     'terms_invalid',

@@ -72,7 +72,7 @@ function whyOrderInvalid({
 }: CommandOf<'place_order'>): string {
   const isImmediate = force === 'ioc' || force === 'fok'
   if ((force === 'gtd') !== (untilMs !== 0))
-    return 'an order has an expiry time if, and only if, its force is gtd'
+    return 'expiresAt and the timeInForce gtd belong together: give both or neither'
   if (isPostOnly === true && (isImmediate || stopPrice !== 0))
     return 'a post-only order cannot be ioc or fok, or have a stop price'
   if (price === 0 && !isImmediate) return 'an order without a price must be ioc or fok'
