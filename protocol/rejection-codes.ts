@@ -37,7 +37,10 @@ export const rejections = {
     title: 'This request id was used before and cannot be used for this request',
   },
   limit_exceeded: { status: 422, title: 'A limit of the house is reached' },
-  not_the_seller: { status: 403, title: 'This is reserved for the seller of the auction or sale' },
+  not_the_seller: {
+    status: 403,
+    title: 'Only the seller of the auction or sale, or authorised staff, may do this',
+  },
   not_paused: { status: 409, title: 'The auction is not paused' },
   terms_invalid: { status: 422, title: 'The request is not valid under the terms that apply' },
   auction_exists: { status: 409, title: 'There is already an auction or lot with this id' },
