@@ -72,7 +72,7 @@ export const rejections = {
   book_not_open: { status: 423, title: 'The book does not take such orders at the moment' },
   price_invalid: {
     status: 422,
-    title: 'The price or stop price is not a positive multiple of the tick of the book',
+    title: 'The price or stop price is not on a tick of the book',
   },
   price_outside_band: { status: 422, title: 'The price is too far from the reference price' },
   would_take: { status: 409, title: 'The order would trade at once, and must not' },
