@@ -1,3 +1,5 @@
+import { Readable } from 'node:stream'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, test } from 'vitest'
 import { edgeBench, type OpenEdge, ok, raw } from '../testing/edge-bench.ts'
 import { carrierContract } from './carrier-contract.ts'
@@ -50,5 +52,23 @@ describe('what uWebSockets.js does not do', () => {
     const { edge } = await open({ http: () => new Promise((resolve) => setTimeout(() => resolve(ok), 20)) })
     const get = 'GET / HTTP/1.1\r\nHost: x\r\n\r\n'
     expect(await raw(edge.port, get + get)).toBe('')
+  })
+})
+
+describe('long responses', () => {
+  const open = edgeBench(openUws)
+
+  test("a stream outlasts uWebSockets.js's own timeout of 10 s, with and without backpressure before the pause", async () => {
+    async function* withPause(chunks: number) {
+      for (let count = 0; count < chunks; count++) yield Buffer.alloc(16_384)
+      await sleep(14_000)
+      yield Buffer.alloc(1)
+    }
+    const sizes = [1, 1_000].map(async (chunks) => {
+      const stream = Readable.from(withPause(chunks), { objectMode: false })
+      const { url } = await open({ http: async () => ({ ...ok, stream }) })
+      return (await (await fetch(url)).arrayBuffer()).byteLength
+    })
+    expect(await Promise.all(sizes)).toEqual([16_385, 16_384_001])
   })
 })

@@ -368,6 +368,8 @@ function sendStream(response: NativeResponse, stream: Readable): void {
     isOpen = false
     end()
   }
+  // Pausing the input turns off the 10 s timeout, which writes do not renew. A client that stops reading still times out.
+  response.pause()
   response.onAborted(() => finish(() => stream.destroy()))
   response.onWritable(() => {
     stream.resume()
@@ -377,7 +379,14 @@ function sendStream(response: NativeResponse, stream: Readable): void {
     .on('data', (chunk: Uint8Array) => {
       if (isOpen) response.cork(() => response.write(chunk) || stream.pause())
     })
-    .on('end', () => finish(() => response.cork(() => response.end())))
+    .on('end', () =>
+      finish(() =>
+        response.cork(() => {
+          response.resume()
+          response.end()
+        }),
+      ),
+    )
     .on('error', () => undefined)
     .on('close', () => finish(() => response.close()))
 }
