@@ -154,12 +154,13 @@ test('TIMELINE5, TIMELINE6 and CLIENT23: a sale that ends again in a restored ho
   await until('she sees the first end', () => seen.status === 'sold' && seen.seq > 4)
   const { seq, price } = seen
 
-  for (const station of [server, node]) await station.kill()
+  const notifier = cluster.notifier as Station
+  for (const station of [server, notifier, node]) await station.kill()
   renameSync(node.dataDir, `${node.dataDir}.lost`)
   const argv = ['state', 'restore', path, '--data', node.dataDir, '--cluster', 'restored', '--json']
   succeeded(await martillo(argv))
   await node.start({ MARTILLO_CLUSTER: 'restored' })
-  await server.start()
+  await Promise.all([server.start(), notifier.start()])
   await until('she sees the house as it is now', () => seen.status === 'open' && seen.seq < seq)
   expect(seen.price).toBe(100)
   const second = await sell(2_000, 5_000)
