@@ -13,9 +13,12 @@ import { loggedTraces } from '../runtime/logged-traces.ts'
 import { logLevels } from '../runtime/logger.ts'
 import { type StartService, startServices } from '../runtime/services.ts'
 import { type OrderDesk, type RunningServer, serverSection, startServer } from '../server/index.ts'
-import { openSingleNode } from '../state-cluster/index.ts'
+import { type BackupSource, openSingleNode } from '../state-cluster/index.ts'
 import { startOrders } from './after-sale.ts'
 import { afterSaleSection } from './after-sale-settings.ts'
+import { backupDownloads, openLocalState } from './backup/downloads.ts'
+import { backupService } from './backup/service.ts'
+import { backupSection, describeDeployment } from './backup/settings.ts'
 import { buyersIn } from './buyer-source.ts'
 import { FollowedOrders } from './followed-orders.ts'
 import { houseLogs } from './house-logs.ts'
@@ -47,6 +50,7 @@ const sections = {
   state: stateSection,
   notifier: notifierConfig,
   afterSale: afterSaleSection,
+  backup: backupSection,
   traces: tracesSection,
 }
 
@@ -92,6 +96,7 @@ async function startHouse(
   const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
   const followed = new FollowedOrders(tracesOf('after-sale'))
   const cluster = await startState(start, options, logSpans(tracesOf('state'), clock, followed))
+  const backups = await startBackups(start, options, cluster.backupSource)
   const notifier = await start({
     ...deadlines,
     name: 'notifier',
@@ -130,6 +135,7 @@ async function startHouse(
           visitDeadLetters: visitDeadLetters({ config: config.notifier, dataFolder: dataDir, clock }),
         },
         webDir,
+        ...backups.downloads,
         traces: tracesOf('server'),
         searchLogs: houseLogs(options.logs, () => config.process.healthToken),
         ...(config.afterSale.afterSale && { orderDesk: () => orders }),
@@ -149,7 +155,35 @@ async function startHouse(
       logger: logger.child({ role: 'after-sale' }),
       metrics,
     })
+  await backups.startShipping()
   return server
+}
+
+/** Shipping starts last, when the keys and PostgreSQL exist. It stops after the server, so that it has the last bid. */
+async function startBackups(
+  start: StartService,
+  { clock, config, logger, metrics }: RoleOptions<LoadedConfig<typeof sections>>,
+  source: BackupSource,
+) {
+  const deployment = describeDeployment(config, join(config.server.dataDir, 'pictures'))
+  const shared = {
+    config: config.backup,
+    deployment,
+    clock,
+    metrics,
+    logger: logger.child({ role: 'backup' }),
+  }
+  const backup = await start(backupService({ ...shared, source: () => source }))
+  return {
+    downloads: backupDownloads({ ...shared, openState: () => openLocalState(source) }),
+    startShipping: () =>
+      start({
+        ...deadlines,
+        name: 'backup shipping',
+        start: async () => await backup?.start(config.afterSale.afterSale),
+        stop: async () => await backup?.releasePostgres(),
+      }),
+  }
 }
 
 function startState(

@@ -6,6 +6,8 @@
 
 import { type Command, Option } from 'commander'
 import { withKeyOption } from '../clients/cli/index.ts'
+import { registerBackupCommands, withBackupReadOptions } from './backup/register.ts'
+import type { ReadOptions } from './backup/restore-command.ts'
 import { type RoleName, roles, singleRoles } from './table.ts'
 import { addConfigOption } from './verbs/config-option.ts'
 import type { DoctorOptions } from './verbs/doctor.ts'
@@ -26,6 +28,7 @@ export function registerRoleVerbs(program: Command, shell: Shell): void {
   registerInit(program, shell)
   registerCheckConfig(program, shell)
   registerDoctor(program, shell)
+  registerBackupCommands(program, shell)
   registerVerify(program, shell)
   program.enablePositionalOptions()
   program.commandsGroup('The house in several processes:')
@@ -128,21 +131,27 @@ function registerDoctor(program: Command, shell: Shell): void {
 }
 
 function registerVerify(program: Command, { io }: Shell): void {
-  withKeyOption(program.command('verify <paths...>'))
-    .description('check receipts, bundles, checkpoints or a copied data folder, without asking the house')
+  withBackupReadOptions(withKeyOption(program.command('verify <paths...>')))
+    .description('check backups, receipts, bundles, checkpoints or a copied data folder, without a server')
     .option('--json', 'print machine-readable lines')
     .addHelpText(
       'after',
       `
 Exit codes: 0 proven, 1 not proven, 2 wrong usage.
 Examples:
+  $ martillo verify monday.tar.gz                          restores it into a temporary folder
   $ martillo verify bid.tlog-proof --key house.keys
   $ martillo verify sale.jsonl --key house.keys            also replays each auction
   $ martillo verify copy/ monday.checkpoint --key house.keys`,
     )
-    .action(async (paths: readonly string[], options: JsonOption & { readonly key?: readonly string[] }) => {
-      const { verify } = await import('./verbs/verify.ts')
-      await verify(paths, options, io)
+    .action(async (paths: readonly string[], options: ReadOptions & { readonly key?: readonly string[] }) => {
+      const { isBackup, verifyBackup } = await import('./backup/restore-command.ts')
+      const proofs: string[] = []
+      for (const path of paths) {
+        if (await isBackup(path)) await asFailures(() => verifyBackup(path, options, io))
+        else proofs.push(path)
+      }
+      if (proofs.length > 0) await (await import('./verbs/verify.ts')).verify(proofs, options, io)
     })
 }
 

@@ -32,6 +32,10 @@ import { type TcpOptions, tcpDial } from '../wire/tcp.ts'
 import { systemTiming } from '../wire/timing.ts'
 import { openRemoteDesk } from './after-sale.ts'
 import { servicesSection } from './after-sale-settings.ts'
+import { backupDownloads } from './backup/downloads.ts'
+import { backupService } from './backup/service.ts'
+import { backupSection, describeDeployment } from './backup/settings.ts'
+import { withNodeState } from './backup/state-nodes.ts'
 import { buyersIn } from './buyer-source.ts'
 import { followClusterKeys, keysService } from './cluster-keys.ts'
 import { type Health, openHealth } from './health.ts'
@@ -64,6 +68,7 @@ const sections = {
   secret: secretSection,
   tls: tlsSection,
   services: servicesSection,
+  backup: backupSection,
 }
 
 type Options = RoleOptions<LoadedConfig<typeof sections>>
@@ -151,6 +156,12 @@ async function startParts(
     stop: async (sink) => await sink?.close(),
   })
   const desk = await openRemoteDesk(start, config.services, logger)
+  const backups = { config: config.backup, deployment: describeDeployment(config), clock, metrics, logger }
+  // A server ships only pictures. The state nodes ship the rest.
+  await (await start(backupService({ ...backups, source: () => undefined })))?.start()
+  const healthToken = () => healthTokensOf(config.process, tcp.secrets)[0]
+  const { backupNodes: urls } = config.backup
+  const openState = () => withNodeState({ urls, token: healthToken() }, async (state) => state)
   const { server } = await start({
     name: 'server',
     startDeadlineMs: deadlines.startDeadlineMs,
@@ -158,7 +169,8 @@ async function startParts(
     async start() {
       const server = await startServer({
         ...serverOptions(options, { cluster, sink, traces }),
-        searchLogs: houseLogs(options.logs, () => healthTokensOf(config.process, tcp.secrets)[0]),
+        searchLogs: houseLogs(options.logs, healthToken),
+        ...(urls.length > 0 && backupDownloads({ ...backups, openState })),
         ...(desk && { orderDesk: () => desk }),
       })
       const heartbeats = startHeartbeats({

@@ -24,6 +24,8 @@ import {
 } from '../state-cluster/index.ts'
 import { type Address, formatAddress } from '../wire/stream.ts'
 import { refuseUnprotected, type TcpOptions } from '../wire/tcp.ts'
+import { backupService } from './backup/service.ts'
+import { backupSection, describeDeployment } from './backup/settings.ts'
 import { type Followed, followClusterKeys } from './cluster-keys.ts'
 import { openHealth } from './health.ts'
 import { type OnRare, rareEvents } from './rare-events.ts'
@@ -101,6 +103,7 @@ export const stateSections = {
   process: roleSection,
   state: stateNodeSection,
   cluster: clusterSection,
+  backup: backupSection,
   traces: tracesSection,
   secret: secretSection,
   tls: tlsSection,
@@ -203,23 +206,34 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
     throw withAdvice(error, config.state)
   })
   measureNode(metrics, () => resuming.node)
+  const closeAndThrow = async (error: unknown): Promise<never> => {
+    await resuming.close()
+    throw error
+  }
+  const backup = await backupService({
+    ...options,
+    config: config.backup,
+    deployment: describeDeployment(config),
+    source: () => resuming.node?.backupSource,
+  })
+    .start()
+    .catch(closeAndThrow)
   const health = await openHealth(config.process, {
     logFolder: options.logs.folder,
     metrics,
     isReady: () => resuming.node?.isReady() ?? false,
     tokens: () => healthTokensOf(config.process, tcp.secrets),
-    backup: () => resuming.node?.backup(),
+    backup: () => resuming.node?.backupSource.openSnapshot(),
     status: () => statusOf(nodeId, resuming.node),
-  }).catch(async (error: unknown) => {
-    await resuming.close()
-    throw error
-  })
+  }).catch(closeAndThrow)
+  await backup?.start()
   const { host, port, clusterId } = resuming
   logger.info('state_listening', { nodeId, clusterId, host, port, dataDir })
   const url = `tcp://${host}:${port}`
   return {
     facts: { url, nodeId, clusterId, host, port, dataDir, ...(health && { healthUrl: health.url }) },
     async stop() {
+      await backup?.stop()
       // The health port stays open during the hand-over: a node that stops is alive.
       await resuming.close()
       await traces.close()

@@ -128,7 +128,7 @@ export const serverSection = configSection(
     },
 
     pictures: {
-      is: text().refine(isPictureLocation, 'must be a folder, or s3://bucket/prefix').optional(),
+      is: text().refine(isStorageLocation, 'must be a folder, or s3://bucket/prefix').optional(),
       doc: 'Folder or s3://bucket/prefix for uploaded pictures, shared by all servers; absent: `martillo start` uses pictures/ in the data folder, `martillo server` takes no uploads',
     },
     picturesS3Endpoint: {
@@ -329,7 +329,8 @@ function isSecureUrl(value: string): boolean {
   return isHttpUrl(value) && (value.startsWith('https:') || isLoopback(hostIn(new URL(value).host)))
 }
 
-function isPictureLocation(value: string): boolean {
+/** A folder, or `s3://bucket/prefix`. */
+export function isStorageLocation(value: string): boolean {
   return !value.includes('://') || /^s3:\/\/[a-z\d][a-z\d.-]+(\/[\w.-]+)*\/?$/.test(value)
 }
 

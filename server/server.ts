@@ -39,6 +39,7 @@ import { Faults } from './faults.ts'
 import { Following } from './following.ts'
 import type { OrderDesk } from './http/after-sale-routes.ts'
 import { clusterFault } from './http/answers.ts'
+import type { OpenBackup } from './http/backup-routes.ts'
 import { ExportPace } from './http/export-pace.ts'
 import { Http } from './http/http.ts'
 import type { Notifications } from './http/notification-routes.ts'
@@ -88,6 +89,8 @@ export interface ServerOptions {
   readonly traces?: Traces
   /** Absent: this server has no access to logs. */
   readonly searchLogs?: SearchLogs
+  /** Absent: this server offers no backups. */
+  readonly openBackup?: OpenBackup
   /** Folder of the built web page. Absent or missing: none is served. */
   readonly webDir?: string
 }
@@ -414,6 +417,7 @@ class Server {
         exportPace: this.#exportPace,
         watchersOf: (auctionId) => this.#watchers.of(auctionId),
         searchLogs: this.#options.searchLogs,
+        openBackup: this.#options.openBackup,
         backlog: this.#backlog,
         isDraining: () => this.#isDraining,
         revoked: () => this.#revocations.look(),

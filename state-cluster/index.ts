@@ -33,10 +33,12 @@ export {
   streamKindOf,
   termsFault,
 } from './machine/index.ts'
-export { type Restored, type RestoreOptions, restoreBackup } from './node/backup.ts'
+export { checkBackup, type Restored, type RestoreOptions, restoreBackup } from './node/backup.ts'
+export type { BackupSource } from './node/backup-source.ts'
 export { type CheckedLedger, checkFolder } from './node/check-ledger.ts'
 export { type DroppedEntry, dropEntry } from './node/drop-entry.ts'
 export type { HostLoad, NodeRareEvent, StartProgress } from './node/host.ts'
+export { decodeLogBatches, encodeLogBatches, type LogBatch } from './node/log-replay.ts'
 export { type MembersByGroup, MembershipClient, type NewMember } from './node/membership-client.ts'
 export {
   clusterIdOf,

@@ -295,6 +295,12 @@ export const spanish: Readonly<Record<string, string>> = {
   'Sell one item': 'Vender un artículo',
   'Seller or clerk': 'Vendedor o asistente',
   Server: 'Servidor',
+  Backup: 'Copia de seguridad',
+  'Download backup': 'Descargar copia de seguridad',
+  'Downloaded {0}, encrypted.': 'Se descargó {0}, con cifrado.',
+  'Downloaded {0}, not encrypted.': 'Se descargó {0}, sin cifrar.',
+  'One file with all sales, bids, pictures and orders. It also holds personal data and secret keys, so keep it in a safe place.':
+    'Un archivo con todas las subastas, pujas, imágenes y pedidos. También contiene datos personales y claves secretas, así que guárdalo en un lugar seguro.',
   'Servers and groups': 'Servidores y grupos',
   Settings: 'Ajustes',
   'Sign-in failed. Try again.': 'No se pudo iniciar sesión. Inténtalo de nuevo.',

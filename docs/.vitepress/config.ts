@@ -10,6 +10,7 @@ const folder = new URL('..', import.meta.url)
 const listed = {
   Start: ['index', 'tutorial'],
   Guides: ['web', 'command-line', 'embedding', 'after-sale', 'exchange', 'running', 'running-behind-a-proxy'],
+  Operating: ['operating/backup'],
   Internals: ['design', 'raft', 'sim', 'performance', 'experiments', 'style'],
 }
 const others = readdirSync(folder)

@@ -187,6 +187,15 @@ export const houseOperations = {
     headers: ['ETag'],
     refusals: ['terms_invalid'],
   },
+  downloadBackup: {
+    method: 'POST',
+    path: '/backups',
+    summary: 'Streams a backup of the state, pictures, keys and embedded PostgreSQL',
+    allow: operator,
+    status: 200,
+    mediaTypes: ['application/octet-stream'],
+    refusals: ['not_found'],
+  },
 
   readStream: {
     method: 'GET',

@@ -3,13 +3,13 @@
  * Invariant: a backup file appears under its name only when it is whole and durable; nothing that exists is
  * overwritten. Source: docs/spec.md BACKUP1, BACKUP2, MEMBER5, STORE18.
  */
-import { createReadStream } from 'node:fs'
-import { mkdir, open, rename, rm } from 'node:fs/promises'
+import { createReadStream, existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { GroupId } from '../../protocol/ids.ts'
 import { systemClock } from '../../runtime/clock.ts'
 import { ConfigError } from '../../runtime/config.ts'
 import {
+  checkBackup,
   clusterIdOf,
   type DroppedEntry,
   dropEntry,
@@ -19,89 +19,69 @@ import {
   restoreBackup,
 } from '../../state-cluster/index.ts'
 import type { Address } from '../../wire/stream.ts'
+import { gzipMagic } from '../backup/archive.ts'
+import { BackupError } from '../backup/backup-error.ts'
+import { ageMagic } from '../backup/encryption.ts'
+import { formatTime } from '../backup/layout.ts'
+import type { NodeIdentity } from '../backup/restore.ts'
+import { withNodeState } from '../backup/state-nodes.ts'
+import { createFolder, inspected, peek, publishFile, startsWith, streamOfFile } from '../backup/streams.ts'
 import { memberOf } from '../state.ts'
-import { bearerOf } from './secrets.ts'
 
-/** The copy could not be made or read. */
-export class BackupError extends Error {
-  readonly code = 'backup_failed'
-  readonly retryable = true
-}
-
-/** Writes `<folder>/martillo-<time>.backup`, and resolves with its path and size. */
+/** Writes `<folder>/martillo-<time>.backup` from the first node that has caught up, and resolves with its path and size. */
 export async function backUp(options: {
   readonly folder: string
-  /** A node's health address: `http://127.0.0.1:9090`. */
-  readonly healthUrl: string
+  /** Health addresses of nodes, separated by commas. */
+  readonly healthUrls: string
   /** Of the health port. */
   readonly token: string | undefined
 }): Promise<{ readonly path: string; readonly bytes: number }> {
-  const { folder, healthUrl, token } = options
-  const response = await fetch(new URL('/backup', healthUrl), { headers: bearerOf(token) }).catch(
-    (cause: unknown) => {
-      throw new BackupError(`no state node answers at ${healthUrl}: give --health with its health port`, {
-        cause,
-      })
-    },
-  )
-  if (!response.ok || response.body === null) {
-    throw new BackupError(
-      `the node at ${healthUrl} gives no backup: ${response.status} ${await response.text()}`,
-    )
-  }
-  await mkdir(folder, { recursive: true })
-  const time = new Date(systemClock.nowMs()).toISOString().replace(/[:.]/g, '-')
-  const path = join(folder, `martillo-${time}.backup`)
-  const aside = `${path}.part`
-  const file = await open(aside, 'wx', 0o600)
-  let bytes = 0
-  try {
-    for await (const chunk of response.body) {
-      await file.write(chunk)
-      bytes += chunk.length
-    }
-    await file.sync()
-    await file.close()
-  } catch (cause) {
-    await file.close().catch(() => undefined)
-    await rm(aside, { force: true })
-    throw new BackupError(`the backup broke off after ${bytes} bytes: make it again`, { cause })
-  }
-  await rename(aside, path)
-  return { path, bytes }
+  const { folder, healthUrls, token } = options
+  const urls = healthUrls.split(',').flatMap((url) => url.trim() || [])
+  return await withNodeState({ urls, token }, async (state) => {
+    await createFolder(folder)
+    const path = join(folder, `martillo-${formatTime(systemClock.nowMs()).replace('.', '-')}.backup`)
+    return { path, bytes: await publishFile(path, inspected(state, checkBackup)) }
+  })
 }
 
-export async function restore(options: {
-  readonly file: string
-  readonly dataDir: string
+interface NodeOptions {
   readonly nodeId: string
   readonly cluster: string
   readonly members: string | undefined
-}): Promise<Restored> {
-  const { file, dataDir, cluster } = options
-  const members = (options.members ?? '').split(',').filter((entry) => entry !== '')
-  const read = members.map((entry) => {
-    const member = memberOf(entry)
-    if (member === undefined) throw new ConfigError([`a member is number=host:port, not ${entry}`])
-    return member
-  })
+}
+
+/** Reads the options that say which node a restored folder is for. Throws ConfigError. */
+export function readNodeIdentity(options: NodeOptions): NodeIdentity {
+  const entries = (options.members ?? '').split(',').filter((entry) => entry !== '')
+  const members = new Map<number, Address>(
+    entries.map((entry) => {
+      const member = memberOf(entry)
+      if (member === undefined) throw new ConfigError([`a member is number=host:port, not ${entry}`])
+      return member
+    }),
+  )
   const nodeId = Number(options.nodeId)
-  const known = new Map<number, Address>(read)
   if (!Number.isSafeInteger(nodeId) || nodeId < 1) throw new ConfigError(['--node-id is a number from 1'])
-  if (known.size > 0 && !known.has(nodeId)) throw new ConfigError([`node ${nodeId} is not among the members`])
-  const source = createReadStream(file)
-  try {
-    return await restoreBackup(source, {
-      dataDir,
-      nodeId,
-      clusterId: clusterIdOf(cluster),
-      members: known,
-      nowMs: systemClock.nowMs(),
-    })
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
-    throw new BackupError(`there is no backup ${file}`, { cause: error })
-  }
+  if (members.size > 0 && !members.has(nodeId))
+    throw new ConfigError([`node ${nodeId} is not among the members`])
+  return { nodeId, members, clusterId: clusterIdOf(options.cluster) }
+}
+
+export async function restore(
+  options: NodeOptions & { readonly file: string; readonly dataDir: string },
+): Promise<Restored> {
+  const { file, dataDir } = options
+  const node = readNodeIdentity(options)
+  if (!existsSync(file)) throw new BackupError(`there is no backup ${file}`)
+  const { all, head } = await peek(createReadStream(file), ageMagic.length)
+  if (startsWith(head, gzipMagic) || startsWith(head, ageMagic))
+    throw new BackupError(
+      `${file} is an archive: restore it with martillo restore, which takes the same options`,
+    )
+  // A first pass, so that a damaged file leaves no half-filled folder behind.
+  await checkBackup(all)
+  return await restoreBackup(streamOfFile(file), { ...node, dataDir, nowMs: systemClock.nowMs() })
 }
 
 /** Rejects with ConfigError, or StoreError where there is no such entry. */

@@ -115,7 +115,10 @@ function registerCopyVerbs(state: Command, shell: Shell): void {
   state
     .command('backup <folder>')
     .description('copy all state and history of a running node into a file in the folder')
-    .requiredOption('--health <url>', "the node's health address: http://127.0.0.1:9090")
+    .requiredOption(
+      '--health <urls>',
+      'health addresses of nodes, separated by commas; the first that has caught up is copied',
+    )
     .option('--json', 'print machine-readable lines')
     .action((folder: string, options: BackupOptions) =>
       asFailures(async () => {
@@ -124,7 +127,7 @@ function registerCopyVerbs(state: Command, shell: Shell): void {
           import('./secrets.ts'),
         ])
         const token = await healthTokenOf(shell)
-        const made = await backUp({ folder, healthUrl: options.health, token })
+        const made = await backUp({ folder, healthUrls: options.health, token })
         const text = `${made.path}  ${made.bytes} bytes`
         print(shell, options, { text, facts: { event: 'backed_up', ...made } })
       }),

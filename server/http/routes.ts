@@ -40,6 +40,7 @@ import type { ServerMetrics } from '../metrics.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale-routes.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { listAuctions, listOwnBids } from './auction-lists.ts'
+import { type BackupContext, backupHandlers } from './backup-routes.ts'
 import { blockHandlers } from './block-routes.ts'
 import { buyerHandlers } from './buyer-routes.ts'
 import {
@@ -66,7 +67,7 @@ import { signInHandlers } from './sign-in-routes.ts'
 import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
 import { tokenHandlers } from './token-routes.ts'
 
-export interface RouteContext extends ReportContext {
+export interface RouteContext extends ReportContext, BackupContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly clock: Clock
@@ -108,6 +109,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...endpointHandlers(context),
     ...ledgerHandlers(context),
     ...reportHandlers(context),
+    ...backupHandlers(context),
     ...blockHandlers(context.cluster),
     ...exchangeHandlers(context),
     ...afterSaleHandlers(context.orderDesk),

@@ -41,6 +41,12 @@ export function fileNamed(name: string): PictureFile | undefined {
   return { name, mediaType: format.mediaType, byteLength: Number(length) }
 }
 
+const stemOf = (bytes: Uint8Array): string =>
+  `${createHash('sha256').update(bytes).digest('hex').slice(0, 32)}-${bytes.length}`
+
+/** Whether these are the bytes that a picture was named after. */
+export const matchesName = (name: string, bytes: Uint8Array): boolean => name.startsWith(`${stemOf(bytes)}.`)
+
 type Inspected =
   | { readonly file: PictureFile; readonly width: number; readonly height: number }
   | { readonly fault: string }
@@ -54,8 +60,7 @@ export async function inspect(bytes: Uint8Array): Promise<Inspected> {
   if (width < 1 || height < 1) return { fault: 'the picture is damaged: export it again' }
   if (Math.max(width, height) > imageSideMax || width * height > picturePixelsMax)
     return { fault: `the picture is ${width} by ${height} pixels: scale it down` }
-  const hash = createHash('sha256').update(bytes).digest('hex').slice(0, 32)
-  const name = `${hash}-${bytes.length}.${format.extension}`
+  const name = `${stemOf(bytes)}.${format.extension}`
   return { file: { name, mediaType: format.mediaType, byteLength: bytes.length }, width, height }
 }
 

@@ -1,8 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { restoreBackup } from './backup.ts'
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { checkBackup, restoreBackup } from './backup.ts'
+import { NodeBench } from './testing/nodes.ts'
 
 let dataDir: string
 beforeEach(async () => {
@@ -23,6 +24,16 @@ describe('restoring', () => {
       code: 'foreign_data',
       message: 'the backup has format 2, this version reads 1: use the version that wrote it',
     })
+  })
+
+  it('BACKUP2: the backup of a node that has no data is refused', async () => {
+    const bench = new NodeBench()
+    onTestFinished(() => bench.close())
+    const founder = await bench.open(1, await bench.membersOf(3))
+    expect(await founder.backupSource.openSnapshot()).toBeUndefined()
+    await expect(checkBackup(founder.backup())).rejects.toThrow('the backup is empty')
+    const options = { dataDir, nodeId: 1, clusterId: 'new', members: new Map(), nowMs: 0 }
+    await expect(restoreBackup(founder.backup(), options)).rejects.toThrow('the backup is empty')
   })
 
   it('BACKUP2: other bytes than a backup, or a part of one, are refused', async () => {

@@ -27,6 +27,7 @@ import { houseUrlOf } from '../route.ts'
 import { t } from '../text.ts'
 import { webhooksOf } from '../webhooks.ts'
 import { momentInWords } from '../words.ts'
+import { backupPanel } from './backup.ts'
 
 const dayMs = 86_400_000
 
@@ -39,6 +40,7 @@ export function housePanels(app: App): readonly HTMLElement[] {
     webhooksPanel(app),
     deadLettersPanel(app),
     panel(t`Settings`, settings.element),
+    backupPanel(app),
     serversPanel(app),
   ]
 }

@@ -36,7 +36,7 @@ export const trustedKeys = {
 export const faultSentence = (error: unknown): string =>
   error instanceof ProofError ? t`Not proven: ${error.message}.` : sentenceFor(error)
 
-export function download(name: string, parts: Iterable<string>): void {
+export function download(name: string, parts: Iterable<string | Blob>): void {
   const href = URL.createObjectURL(new Blob([...parts]))
   h('a', { href, download: name }).click()
   setTimeout(() => URL.revokeObjectURL(href), 60_000)

@@ -1,0 +1,38 @@
+/** The operator's panel that downloads a backup of the whole deployment. */
+import type { Problem } from '../../../protocol/problems.ts'
+import { ClientError, ProblemError } from '../../core/index.ts'
+import type { App } from '../app.ts'
+import { form, hint, panel } from '../panels.ts'
+import { download } from '../proofs/parts.ts'
+import { houseUrlOf } from '../route.ts'
+import { t } from '../text.ts'
+
+export function backupPanel(app: App): HTMLElement {
+  const explanation = hint(
+    t`One file with all sales, bids, pictures and orders. It also holds personal data and secret keys, so keep it in a safe place.`,
+  )
+  const save = form(t`Download backup`, [explanation], async () => {
+    const { file, name } = await fetchBackup(app.identity?.token ?? '')
+    download(name, [file])
+    return name.endsWith('.age') ? t`Downloaded ${name}, encrypted.` : t`Downloaded ${name}, not encrypted.`
+  })
+  return panel(t`Backup`, save)
+}
+
+/** The file is offered only after all of it has arrived. */
+async function fetchBackup(token: string): Promise<{ readonly file: Blob; readonly name: string }> {
+  try {
+    const response = await fetch(`${houseUrlOf(location.href)}/backups`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${token}` },
+    })
+    if (!response.ok) throw new ProblemError((await response.json()) as Problem)
+    const [, name = 'martillo.tar.gz'] =
+      /filename="(.+)"/.exec(response.headers.get('content-disposition') ?? '') ?? []
+    return { file: await response.blob(), name }
+  } catch (cause) {
+    throw cause instanceof ProblemError
+      ? cause
+      : new ClientError('unreachable', 'the download failed', { cause })
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Copies new pictures from a folder to the continuous backup.
+ *
+ * It never deletes a copy: a picture that is missing from the folder may be the very loss that the backup is for.
+ */
+import { readFile, stat } from 'node:fs/promises'
+import { join } from 'node:path'
+import type { Destination } from './destination.ts'
+import { picturesFolder } from './layout.ts'
+import { listPictures, unlessAbsent } from './snapshot.ts'
+import { streamOf } from './streams.ts'
+
+const concurrentUploads = 4
+/** A folder's modification time is coarse, so one that changed this recently may have changed again. */
+const settleMs = 3_000
+/** How often the destination is listed again, in case copies were lost there. */
+const relistMs = 60 * 60_000
+
+export class PictureShipper {
+  readonly #folder: string
+  readonly #destination: Destination
+  /** Shipped or pending. */
+  #known = new Set<string>()
+  /** Taken from the end, so that a new picture does not wait behind a backlog. */
+  #pending: string[] = []
+  #listedAtMs = Number.NEGATIVE_INFINITY
+  #scannedVersion: number | undefined
+  #coveredAtMs: number
+
+  constructor(folder: string, destination: Destination) {
+    this.#folder = folder
+    this.#destination = destination
+    this.#coveredAtMs = destination.clock.monotonicMs()
+  }
+
+  /** Time since every picture was last known to be in the backup. */
+  get lagMs(): number {
+    return this.#destination.clock.monotonicMs() - this.#coveredAtMs
+  }
+
+  /** Resolves with whether more pictures are waiting. */
+  async ship(): Promise<boolean> {
+    const startedAtMs = this.#destination.clock.monotonicMs()
+    await this.#scan(startedAtMs)
+    const results = await Promise.allSettled(
+      this.#pending.splice(-concurrentUploads).map((name) => this.#upload(name)),
+    )
+    for (const result of results) if (result.status === 'rejected') throw result.reason
+    if (this.#pending.length === 0) this.#coveredAtMs = startedAtMs
+    return this.#pending.length > 0
+  }
+
+  async #scan(monotonicMs: number): Promise<void> {
+    const { clock, signal, store } = this.#destination
+    if (monotonicMs - this.#listedAtMs > relistMs) {
+      const names = await store.list(picturesFolder, signal)
+      this.#known = new Set(names.map((name) => name.replace(/\.age$/, '')))
+      this.#pending = []
+      this.#scannedVersion = undefined
+      this.#listedAtMs = monotonicMs
+    }
+    const version = (await stat(this.#folder).catch(unlessAbsent))?.mtimeMs
+    if (version === undefined || version === this.#scannedVersion) return
+    const isSettled = Math.abs(clock.nowMs() - version) > settleMs
+    for (const name of await listPictures(this.#folder)) {
+      if (!this.#known.has(name)) this.#pending.push(name)
+      this.#known.add(name)
+    }
+    this.#scannedVersion = isSettled ? version : undefined
+  }
+
+  async #upload(name: string): Promise<void> {
+    const { encrypt, signal, store } = this.#destination
+    try {
+      const bytes = await readFile(join(this.#folder, name)).catch(unlessAbsent)
+      if (bytes === undefined) this.#known.delete(name)
+      else if (encrypt === undefined) await store.put(`${picturesFolder}/${name}`, streamOf(bytes), signal)
+      else await store.put(`${picturesFolder}/${name}.age`, encrypt(streamOf(bytes)), signal)
+    } catch (error) {
+      this.#pending.unshift(name)
+      throw error
+    }
+  }
+}

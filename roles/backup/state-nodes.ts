@@ -1,0 +1,43 @@
+/** Fetches the state of a cluster from the first of its nodes that has caught up. */
+import { BackupError, describeError } from './backup-error.ts'
+import type { Bytes } from './streams.ts'
+
+/** A node needs a few seconds at most to decide whether it has caught up. A frozen one never responds. */
+const responseTimeoutMs = 15_000
+
+export interface StateNodes {
+  /** Health addresses, such as `http://127.0.0.1:9090`. */
+  readonly urls: readonly string[]
+  readonly token: string | undefined
+}
+
+/** Tries the nodes in order until `use` succeeds with the state of one. Rejects with every node's reason. */
+export async function withNodeState<Result>(
+  { token, urls }: StateNodes,
+  use: (state: Bytes) => Promise<Result>,
+): Promise<Result> {
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
+  const reasons: string[] = []
+  for (const url of urls) {
+    const request = new AbortController()
+    const timer = setTimeout(() => request.abort(new Error('no response in time')), responseTimeoutMs)
+    try {
+      const response = await fetch(new URL('/backup', url), { headers, signal: request.signal })
+      if (!response.ok || response.body === null)
+        throw new Error(`${response.status} ${(await response.text()).slice(0, 300)}`)
+      clearTimeout(timer)
+      return await use(response.body)
+    } catch (error) {
+      request.abort()
+      const { name, syscall } = error as NodeJS.ErrnoException
+      // Another node cannot help with a local disk that fails, or after Ctrl-C.
+      if (syscall !== undefined || name === 'AbortError') throw error
+      reasons.push(`${url}: ${describeError(error)}`)
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+  throw new BackupError(
+    `no state node gave a backup (--health takes their health ports): ${reasons.join('; ')}`,
+  )
+}
