@@ -7,7 +7,7 @@ import { defineConfig } from 'vite'
 
 const house = process.env['MARTILLO_URL'] ?? 'http://127.0.0.1:8080'
 const houseFolders =
-  '^/(auctions|sales|streams|blocks|house|share|sign-in|push|dead-letters|pictures(?!/demo)|bids|buyers|tokens|auction|up|livez|readyz)(/|\\?|$)'
+  '^/(auctions|sales|streams|blocks|house|share|sign-in|push|dead-letters|backups|pictures(?!/demo)|bids|buyers|tokens|auction|up|livez|readyz)(/|\\?|$)'
 
 export default defineConfig({
   root: 'clients/web',
