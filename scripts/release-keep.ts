@@ -94,6 +94,8 @@ async function keep(version: string): Promise<number> {
   const release: Release = { version, build: hash, packages: packagesOf(build), ...data }
   if (isRelease) cutRelease(root, version, new Date().toISOString().slice(0, 10))
   writeFileSync(join(folder, 'release.json'), `${JSON.stringify(release, null, 2)}\n`)
+  const script = ['--import', 'tsx', 'scripts/keep-start.ts', version]
+  if (spawnSync(process.execPath, script, { cwd: root, stdio: 'inherit' }).status !== 0) return 1
   // What led to a release is of no use beside it.
   for (const other of readdirSync(releasesFolder))
     if (isRelease && other.startsWith(`${version}-`)) rmSync(join(releasesFolder, other), { recursive: true })
