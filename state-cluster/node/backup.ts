@@ -17,6 +17,7 @@ import { inTimeline, nameIdOf, undecided } from '../../wire/cluster-id.ts'
 import { systemTiming } from '../../wire/timing.ts'
 import { groupsOf } from '../groups.ts'
 import { stats } from '../machine/index.ts'
+import { migrateBackupRecords } from '../migration/index.ts'
 import { newConfState } from '../raft/index.ts'
 import { AppliedState } from '../replica/applied-state.ts'
 import { type CheckpointPosition, readCheckpoint, writeOfCheckpoint } from '../storage/checkpoint.ts'
@@ -35,6 +36,8 @@ import { type LogBatch, replayLog } from './log-replay.ts'
 
 const formatName = 'martillo backup '
 const magic = Buffer.from(`${formatName}1\n`)
+/** Format 2 belongs to version 0.1.0, which is migrated. The next new format is 3. */
+const oldMagic = Buffer.from(`${formatName}2\n`)
 const recordHeadBytes = 8
 const recordBytesMax = 64 * 2 ** 20
 
@@ -202,7 +205,7 @@ interface StoredRows {
 async function storeRows(
   store: Store,
   source: AsyncIterable<Uint8Array>,
-  { clusterId, nodeId, members }: RestoreOptions,
+  { clusterId, dataDir, nodeId, members }: RestoreOptions,
 ): Promise<StoredRows> {
   const confState = newConfState(members.size === 0 ? [nodeId] : [...members.keys()].sort((a, b) => a - b))
   const positions = new Map<GroupId, CheckpointPosition>()
@@ -210,7 +213,7 @@ async function storeRows(
   let groupId = 0 as GroupId
   let rowCount = 0
   let isWhole = false
-  for await (const [kind, ...fields] of recordsOf(source)) {
+  for await (const [kind, ...fields] of readCurrentRecords(source, dataDir)) {
     if (kind === 'head') head = headOf(fields, clusterId)
     else if (kind === 'group') {
       const [id, index, term, stateHash] = fields as [GroupId, number, number, string]
@@ -267,7 +270,7 @@ function checkedRows(groupId: GroupId, fields: readonly unknown[]): StoreRow[] {
 
 /** Throws StoreError: `corrupt` where this is no backup, `foreign_data` where it is one in another format. */
 function checkMagic(bytes: Buffer): void {
-  if (bytes.equals(magic)) return
+  if (bytes.equals(magic) || bytes.equals(oldMagic)) return
   const text = bytes.toString('latin1')
   if (!text.startsWith(formatName)) throw corrupt('backup', 'this is none')
   const format = text.slice(formatName.length).trim()
@@ -277,7 +280,19 @@ function checkMagic(bytes: Buffer): void {
   )
 }
 
-/** The records of a stream, each with a checksum that holds. */
+/** The records of a backup in the current format, migrated if version 0.1.0 wrote it. */
+async function* readCurrentRecords(
+  source: AsyncIterable<Uint8Array>,
+  dataDir: string,
+): AsyncGenerator<readonly unknown[]> {
+  const records = recordsOf(source)
+  for await (const one of records) {
+    if (one[0] === 'old format') yield* migrateBackupRecords(records, dataDir)
+    else yield one
+  }
+}
+
+/** The records of a stream, each with a checksum that holds. A backup of 0.1.0 begins with the marker `['old format']`. */
 async function* recordsOf(source: AsyncIterable<Uint8Array>): AsyncGenerator<readonly unknown[]> {
   let buffered = Buffer.alloc(0)
   let isBegun = false
@@ -286,6 +301,7 @@ async function* recordsOf(source: AsyncIterable<Uint8Array>): AsyncGenerator<rea
     if (!isBegun) {
       if (buffered.length < magic.length) continue
       checkMagic(buffered.subarray(0, magic.length))
+      if (buffered.subarray(0, magic.length).equals(oldMagic)) yield ['old format']
       buffered = buffered.subarray(magic.length)
       isBegun = true
     }
