@@ -71,7 +71,7 @@ export const httpQueries = {
     item: z
       .literal('picture', { error: 'must be picture, or left out' })
       .exactOptional()
-      .describe('Gives each entry an `item` with only its first image'),
+      .describe('Reduces the `item` of each entry to its first image'),
     currency: word(/^[A-Z]{3}$/, 'must be three capital letters').exactOptional(),
     order: z
       .literal('closing', { error: 'must be closing, or left out' })

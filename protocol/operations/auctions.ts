@@ -61,7 +61,7 @@ export const auctionOperations = {
   listAuctions: {
     method: 'GET',
     path: '/auctions',
-    summary: 'Auctions, page by page, without the `item` of each',
+    summary: 'Auctions, page by page; a page ends early at 1 MiB',
     query: 'auctions',
     status: 200,
     answer: auctionsBody,

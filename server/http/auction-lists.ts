@@ -1,8 +1,8 @@
 /**
  * Lists of auctions: by creation, by deadline, by who has bid in them.
  *
- * Leaves order and cursors to the cluster. Invariant: a page is without the description of each auction, and ends early with a `next` once
- * it has `pageBytesMax`; nobody reads the bids of another.
+ * Leaves order and cursors to the cluster. Invariant: a page ends early, with a `next`, before its entries exceed
+ * `pageBytesMax`; nobody reads the bids of another.
  * Source: docs/protocol.md, "HTTP"; docs/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
 
@@ -39,7 +39,8 @@ interface Found {
   readonly parsedBytes?: number
 }
 
-const brief = ({ allocations: _all, item: _item, ...view }: AuctionView): AuctionView => view
+const withoutAllocations = ({ allocations: _all, ...view }: AuctionView): AuctionView => view
+const brief = ({ item: _item, ...view }: AuctionView): AuctionView => withoutAllocations(view)
 
 function pictured(view: AuctionView): AuctionView {
   const image = detailsOf(wireView(view).item).images?.[0]
@@ -62,7 +63,9 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
     const parsed = (q ?? item) === undefined ? [] : auctions
     return {
       ...rest,
-      auctions: auctions.filter(fits).map((view) => [item === undefined ? brief(view) : pictured(view)]),
+      auctions: auctions
+        .filter(fits)
+        .map((view) => [item === undefined ? withoutAllocations(view) : pictured(view)]),
       scanned: auctions.length,
       parsedBytes: parsed.reduce((sum, view) => sum + (view.item?.length ?? 0), 0),
     }
@@ -80,6 +83,21 @@ export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>): Promise<H
   return jsonAnswer(200, page)
 }
 
+const entriesOf = ({ auctions }: Found): AuctionsBody['auctions'] =>
+  auctions.map(([view, you]) => wireView(view, you))
+
+/** How many of the first entries fit into `bytesMax` bytes of JSON, and their size. */
+function measureFit(entries: readonly object[], bytesMax: number): { count: number; bytes: number } {
+  const fit = { count: 0, bytes: 0 }
+  for (const entry of entries) {
+    const bytes = fit.bytes + Buffer.byteLength(JSON.stringify(entry)) + ','.length
+    if (bytes > bytesMax) break
+    fit.bytes = bytes
+    fit.count += 1
+  }
+  return fit
+}
+
 /** A page, read part by part; it ends early also after a part that did so (ARCHIVE4, LIST1, LIST2). */
 async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promise<AuctionsBody> {
   const auctions: AuctionsBody['auctions'][number][] = []
@@ -89,12 +107,18 @@ async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promis
   let parts = 0
   do {
     const limit = Math.min(listedAtOnce, asked.limit - auctions.length)
-    const part = await read({ limit, ...(next !== undefined && { after: next }) })
-    const entries = part.auctions.map(([view, you]) => wireView(view, you))
+    const from = next === undefined ? {} : { after: next }
+    let part = await read({ limit, ...from })
+    let entries = entriesOf(part)
+    const fit = measureFit(entries, pageBytesMax - bytes)
+    if (fit.count < entries.length) {
+      if (fit.count === 0 && auctions.length > 0) break
+      // The cluster gives a cursor only for the end of a read, so read again as far as the entries fit.
+      part = await read({ limit: Math.max(1, fit.count), ...from })
+      entries = entriesOf(part)
+    }
     auctions.push(...entries)
-    // Only a page of several parts can grow beyond the bound.
-    if (asked.limit > listedAtOnce) bytes += JSON.stringify(entries).length
-    bytes += part.parsedBytes ?? 0
+    bytes += fit.bytes + (part.parsedBytes ?? 0)
     next = part.next
     isWhole = (part.scanned ?? entries.length) === limit
     parts += 1

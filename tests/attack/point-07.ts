@@ -66,7 +66,7 @@ async function listLargeItems(scene: Scene, house: House): Promise<void> {
   const response = await fetch(`${house.url}/auctions?limit=1000`)
   const { length } = await response.text()
   scene.fact('listingKiB', Math.round(length / 1024))
-  scene.holds('a listing has no items', length < auctions * 2000)
+  scene.holds('a listing is limited in bytes', length < 1.01 * 2 ** 20)
 }
 
 /** Requests without end from connections that never read. */
