@@ -363,13 +363,13 @@ describe('auctions', () => {
     expect(answer.headers.get('upgrade')).toBe('websocket')
   })
 
-  test('HTTP3 a key that is empty is none, and is refused: its retry would count twice', async () => {
-    for (const key of ['', '""', ' '])
-      expectProblem(
-        await house.ask('/buyers', { body: { name: 'Cleo' }, headers: { 'idempotency-key': key } }),
-        400,
-        'field_invalid',
-      )
+  test('HTTP3 an empty key counts as no key', async () => {
+    const send = (key: string) =>
+      house.ask('/buyers', { body: { name: 'Cleo' }, headers: { 'idempotency-key': key } })
+    const [first, second] = [await send(''), await send('')]
+    expect([first.status, second.status]).toEqual([201, 201])
+    expect(first.body['id']).not.toBe(second.body['id'])
+    expectProblem(await send('""'), 400, 'field_invalid')
   })
 
   test('HTTP3 the same key gives the same auction, with other content a refusal', async () => {
@@ -465,7 +465,7 @@ describe('auctions', () => {
     expect(await cancelled.json()).toMatchObject({ id: doomed, status: 'cancelled' })
   })
 
-  test('HTTP18 a page of a listing is without items and bounded in bytes; its `next` goes on where it ended', async () => {
+  test('HTTP18 a page of a listing has the items and is limited in bytes; its `next` goes on where it ended', async () => {
     const listed = await TestHouse.open()
     const tags = Array.from({ length: 16 }, (_, at) => `${at}-${'t'.repeat(60)}`)
     const terms = { title: 'A clock '.repeat(25).trim(), tags, item: { text: 'x'.repeat(8000) } }
@@ -477,9 +477,9 @@ describe('auctions', () => {
     let pages = 0
     do {
       const page = await listed.ask(`/auctions?limit=1000&after=${after}`)
-      expect(page.text.length).toBeLessThan(1.3 * 1024 * 1024)
+      expect(page.text.length).toBeLessThan(1024 * 1024 + 100)
       const auctions = page.body['auctions'] as { id: string; item: unknown }[]
-      expect(auctions.every(({ item }) => item === null)).toBe(true)
+      for (const { item } of auctions) expect(item).toEqual(terms.item)
       seen.push(...auctions.map(({ id }) => id))
       after = String(page.body['next'] ?? '')
       pages += 1

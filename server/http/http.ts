@@ -246,9 +246,9 @@ export class Http {
     }
     if (allow !== undefined && !allow.some((role) => hasRole(identity, role)))
       return refusedRole(allow, identity)
-    // One that is empty was meant to be a key: without it a retry would count twice.
+    // Some clients always send the header, and leave it empty when they have no key.
     const key = request.header('idempotency-key')
-    const requestId = request.has('idempotency-key') ? requestIdOf(key) : newRequestId()
+    const requestId = key === '' ? newRequestId() : requestIdOf(key)
     if (requestId === undefined)
       return problemAnswer('field_invalid', { detail: 'Idempotency-Key has up to 255 visible characters' })
     const ageMs = ageOf(request.header('idempotency-age'))

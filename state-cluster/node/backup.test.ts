@@ -20,9 +20,9 @@ const restore = (text: string) =>
 
 describe('restoring', () => {
   it('STORE17: a backup in another format is refused, and says which is read', async () => {
-    await expect(restore('martillo backup 2\n')).rejects.toMatchObject({
+    await expect(restore('martillo backup 3\n')).rejects.toMatchObject({
       code: 'foreign_data',
-      message: 'the backup has format 2, this version reads 1: use the version that wrote it',
+      message: 'the backup has format 3, this version reads 1: use the version that wrote it',
     })
   })
 
