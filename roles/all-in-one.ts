@@ -20,6 +20,7 @@ import { backupDownloads, openLocalState } from './backup/downloads.ts'
 import { backupService } from './backup/service.ts'
 import { backupSection, describeDeployment } from './backup/settings.ts'
 import { buyersIn } from './buyer-source.ts'
+import { warnOfFeaturesOff } from './features-off.ts'
 import { FollowedOrders } from './followed-orders.ts'
 import { houseLogs } from './house-logs.ts'
 import { rareEvents } from './rare-events.ts'
@@ -155,6 +156,7 @@ async function startHouse(
       logger: logger.child({ role: 'after-sale' }),
       metrics,
     })
+  await warnOfFeaturesOff(cluster, logger)
   await backups.startShipping()
   return server
 }

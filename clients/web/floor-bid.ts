@@ -131,5 +131,5 @@ function lineOf(number: number, paddle: PaddleBody | undefined, currency: string
   if (paddle.status !== 'approved') return t`${paddle.bidderId} cannot bid: ${statusWords[paddle.status]}.`
   const { exposure, limit } = paddle
   if (limit === undefined || currency === undefined) return paddle.bidderId
-  return t`${paddle.bidderId}: ${money(Math.max(0, limit - exposure), currency)} left of its limit.`
+  return t`${paddle.bidderId}: ${money(Math.max(0, limit - exposure), currency)} left of its limit at current prices.`
 }

@@ -192,7 +192,7 @@ export const spanish: Readonly<Record<string, string>> = {
   Clerks: 'Asistentes',
   Close: 'Cerrar',
   'Closes {0}': 'Cierra el {0}',
-  Committed: 'Comprometido',
+  'Committed at current prices': 'Comprometido a precios actuales',
   'Continue to your provider': 'Continuar con tu proveedor',
   'Copy it now. It is not shown again.': 'Cópialo ahora. No se volverá a mostrar.',
   'Copy link': 'Copiar enlace',
@@ -1007,5 +1007,5 @@ export const spanish: Readonly<Record<string, string>> = {
   '{0}, the latest first': '{0}, primero lo último',
   '{0}, to {1}': '{0}, para {1}',
   '{0}, {1} of them over': '{0}; terminados: {1}',
-  '{0}: {1} left of its limit.': '{0}: le quedan {1} de su límite.',
+  '{0}: {1} left of its limit at current prices.': '{0}: le quedan {1} de su límite a precios actuales.',
 }

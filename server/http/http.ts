@@ -314,7 +314,7 @@ export class Http {
     if (!isForAll) headers['Vary'] = [answer.headers['Vary'], 'Origin'].filter(Boolean).join(', ')
     if (origin !== '' && (isForAll || config.corsOrigins.includes(origin))) {
       headers['Access-Control-Allow-Origin'] = isForAll ? '*' : origin
-      headers['Access-Control-Expose-Headers'] = 'ETag, Location, Retry-After'
+      headers['Access-Control-Expose-Headers'] = 'ETag, Location, Retry-After, Ignored-Fields'
     }
     return { ...answer, headers, isLast }
   }

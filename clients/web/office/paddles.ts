@@ -58,7 +58,7 @@ export function paddlesPanel(app: App, sale: SaleBody): HTMLElement {
         [t`Paddle`, ({ bidderId, paddle }) => `${paddle} · ${bidderId}`],
         [t`Status`, ({ status }) => statusWords[status]],
         [t`Bidding limit`, ({ limit }) => limit !== undefined && money(limit, currency), 'end'],
-        [t`Committed`, ({ exposure }) => money(exposure, currency), 'end'],
+        [t`Committed at current prices`, ({ exposure }) => money(exposure, currency), 'end'],
         [t`Actions`, decisions, 'end'],
       ]),
     ]
