@@ -6,9 +6,9 @@
  */
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
-import { loadAmqpBus, subscriptions } from '../after-sale/index.ts'
-import { cpuMicrosOfTree } from '../tests/process-tree.ts'
-import { hasRabbitMq, noRabbitMq, RabbitMq } from '../tests/rabbitmq.ts'
+import { loadAmqpBus, subscriptions } from '../services/after-sale/index.ts'
+import { cpuMicrosOfTree } from '../tests/support/process-tree.ts'
+import { hasRabbitMq, noRabbitMq, RabbitMq } from '../tests/support/rabbitmq.ts'
 import { parts, type Rig, salesOf, untilDelivered, withRig } from './order-rig.ts'
 import { type BenchOptions, spreadOf } from './report.ts'
 

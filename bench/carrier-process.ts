@@ -5,9 +5,9 @@
  *
  * Invariant: the processor time that it reports is that of this process alone.
  */
-import { systemClock } from '../runtime/clock.ts'
-import { openEdge } from '../server/carrier/open-edge.ts'
-import type { Socket } from '../server/carrier/socket.ts'
+import { systemClock } from '../lib/runtime/clock.ts'
+import { openEdge } from '../server/transport/open-edge.ts'
+import type { Socket } from '../server/transport/socket.ts'
 
 export type Command =
   | { readonly command: 'cpu' }

@@ -8,7 +8,7 @@
  *
  * Invariant: the bench fails where log, state or memory are not flat, or an archived auction and its history are not
  * answered in 20 ms, in 99 of 100 cases.
- * Source: docs/spec.md ARCHIVE1, ARCHIVE3.
+ * Source: docs/reference/spec.md ARCHIVE1, ARCHIVE3.
  */
 import type { RequestId, SubjectId } from '../protocol/ids.ts'
 import type { Command, SingleNode } from '../state-cluster/index.ts'

@@ -5,7 +5,7 @@
  * leave when they are due, at 10,000, 60,000 and 1,000,000 a minute one after the other.
  *
  * Invariant: a wait counts from the moment when an order was due, so that a stall shows in every trade that it held up. It
- * passes only where both sides have a notice of every trade, and nothing happened that must not (docs/spec.md RARE1). dist/ must be built.
+ * passes only where both sides have a notice of every trade, and nothing happened that must not (docs/reference/spec.md RARE1). dist/ must be built.
  */
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import type { TradeReport } from './load/orders.ts'

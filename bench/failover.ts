@@ -2,7 +2,7 @@
  * Bench: a server dies with thousands of bidders, and another one takes them in.
  *
  * Invariant: it passes only where all are back with their first attempt, none was refused, and the bidders who were at the
- * other server all along never waited for so long that their client would have left it (docs/spec.md CLIENT17). dist/ must
+ * other server all along never waited for so long that their client would have left it (docs/reference/spec.md CLIENT17). dist/ must
  * be built.
  */
 import { setTimeout } from 'node:timers/promises'

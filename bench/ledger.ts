@@ -6,7 +6,7 @@
  */
 import type { AuctionId, RequestId, SubjectId } from '../protocol/ids.ts'
 import { reads } from '../state-cluster/index.ts'
-import { until } from '../tests/processes.ts'
+import { until } from '../tests/support/processes.ts'
 import { createAuction, groupId, serverId } from './bids.ts'
 import type { Contender } from './contender.ts'
 import { LoadedHouse } from './load/house.ts'

@@ -2,7 +2,7 @@
  * Bench: a hundred traders cancel half a million orders at once, beside bids.
  *
  * Invariant: it passes only where every trader has seen the end of each of its orders on the socket that it had, and nothing
- * happened that must not (docs/spec.md RARE1). dist/ must be built.
+ * happened that must not (docs/reference/spec.md RARE1). dist/ must be built.
  */
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import { LoadProcess } from './load/load.ts'

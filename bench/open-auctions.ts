@@ -10,7 +10,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { Agent, request } from 'node:http'
 import { cpus } from 'node:os'
 import { join } from 'node:path'
-import { removeFolder, startHouse, temporaryFolder, until } from '../tests/processes.ts'
+import { removeFolder, startHouse, temporaryFolder, until } from '../tests/support/processes.ts'
 
 /** Starts a house and waits until `/readyz` answers 200. */
 async function start(dataDir: string) {

@@ -14,14 +14,14 @@ import {
   type SalesSource,
   startAfterSale,
   startEmbedded,
-} from '../after-sale/index.ts'
+} from '../services/after-sale/index.ts'
 import { noCharges } from '../protocol/charges.ts'
-import { systemClock as clock, sleep } from '../runtime/clock.ts'
-import { createLogger } from '../runtime/logger.ts'
-import { createMetrics } from '../runtime/metrics.ts'
-import { startServices } from '../runtime/services.ts'
-import { actsOfHouse, audit, auditedOrders } from '../tests/drills/audit-orders.ts'
-import { removeFolder, temporaryFolder } from '../tests/processes.ts'
+import { systemClock as clock, sleep } from '../lib/runtime/clock.ts'
+import { createLogger } from '../lib/runtime/logger.ts'
+import { createMetrics } from '../lib/runtime/metrics.ts'
+import { startServices } from '../lib/runtime/services.ts'
+import { actsOfHouse, audit, auditedOrders } from '../tests/chaos/audit-orders.ts'
+import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 
 export const parts = { clock, random: Math.random, logger: createLogger({ level: 'warn', role: 'bench' }) }
 const deadlines = { startDeadlineMs: 300_000, stopDeadlineMs: 300_000 }

@@ -2,12 +2,12 @@
  * Sends real HTTP calls through the timeout, bulkhead and circuit breaker.
  *
  * Invariant: it passes only if every call is answered, none stalls, and the heap after garbage collection stays flat.
- * Source: docs/spec.md AFTER17.
+ * Source: docs/reference/spec.md AFTER17.
  */
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { HttpClient } from '../after-sale/index.ts'
-import { Door, taking } from '../tests/drills/door.ts'
+import { HttpClient } from '../services/after-sale/index.ts'
+import { Door, taking } from '../tests/chaos/door.ts'
 
 const inSequence = 1_000_000
 const inParallel = 10_000

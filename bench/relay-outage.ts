@@ -3,12 +3,12 @@
  *
  * The relay can neither read the log nor publish. Its replication connection stays open, which is the worst case for the disk.
  * Invariant: it passes only if the outage wrote more log than the bound, slots held back less, and every order ends once.
- * Source: docs/spec.md AFTER18.
+ * Source: docs/reference/spec.md AFTER18.
  */
-import { type Bus, consumerNames, directBus } from '../after-sale/index.ts'
-import { sleep } from '../runtime/clock.ts'
-import { until } from '../tests/processes.ts'
-import { tcpProxy } from '../tests/tcp-proxy.ts'
+import { type Bus, consumerNames, directBus } from '../services/after-sale/index.ts'
+import { sleep } from '../lib/runtime/clock.ts'
+import { until } from '../tests/support/processes.ts'
+import { tcpProxy } from '../tests/support/tcp-proxy.ts'
 import { parts, salesOf, untilDelivered, withRig } from './order-rig.ts'
 import type { BenchOptions } from './report.ts'
 

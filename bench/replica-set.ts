@@ -6,9 +6,9 @@
  * nodes. dist/ must be built.
  *
  * Invariant: it passes only when there were no snapshots, elections or unknown outcomes while it measured; only
- * answered bids count. Source: docs/spec.md RARE1.
+ * answered bids count. Source: docs/reference/spec.md RARE1.
  */
-import { TestCluster } from '../tests/cluster.ts'
+import { TestCluster } from '../tests/support/cluster.ts'
 import { auctionCount, createAuction, groupId, placeBid, serverId } from './bids.ts'
 import { LinkLoad } from './load/link.ts'
 import type { BenchOptions, Spread } from './report.ts'

@@ -6,9 +6,9 @@
  */
 import { join } from 'node:path'
 import { seededBid, seedFolders } from '../state-cluster/node/seed-folder.ts'
-import { TestCluster } from '../tests/cluster.ts'
-import { removeFolder, temporaryFolder, until } from '../tests/processes.ts'
-import type { Station } from '../tests/station.ts'
+import { TestCluster } from '../tests/support/cluster.ts'
+import { removeFolder, temporaryFolder, until } from '../tests/support/processes.ts'
+import type { Station } from '../tests/support/station.ts'
 import { LinkLoad } from './load/link.ts'
 import type { BenchOptions, Spread } from './report.ts'
 import { ownBytesOf } from './usage.ts'

@@ -3,7 +3,7 @@
  *
  * Bids go to 1,000 auctions in turn, with 64 in flight. The house counts by itself only what stood still for 500 ms.
  * Invariant: the profiler runs in all of them and costs them some processor time, so no figure of another bench comes from
- * here. dist/ must be built. Source: docs/spec.md RARE1.
+ * here. dist/ must be built. Source: docs/reference/spec.md RARE1.
  */
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import type { BenchOptions } from './report.ts'

@@ -2,11 +2,11 @@
  * Bench: bids beside strangers who ask for all that one address may.
  *
  * One crowd after the other comes, stays and goes, at the server that takes the bids. Invariant: it passes only where every bid was committed, none
- * waited for a second, and nothing happened that must not (docs/spec.md RARE1). dist/ must be built.
+ * waited for a second, and nothing happened that must not (docs/reference/spec.md RARE1). dist/ must be built.
  */
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { removeFolder, temporaryFolder } from '../tests/processes.ts'
+import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 import { largeLots, seedArchive, smallLots } from './load/archive.ts'
 import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
 import { LoadProcess } from './load/load.ts'

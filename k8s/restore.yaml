@@ -1,4 +1,4 @@
-# Restores one state node from a backup into its empty volume; docs/running.md says when, and replaces the words in capitals.
+# Restores one state node from a backup into its empty volume; docs/operating/running.md says when, and replaces the words in capitals.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

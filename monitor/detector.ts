@@ -6,13 +6,13 @@
  * machine that has too much to do, and of a process that has just begun, heartbeats have longer pauses, and a silence is one
  * after twice the longest.
  * Invariant: a server that announced its leave, or whose heartbeats arrive again, is no suspect; one that goes up and
- * down is given more time each time. Source: docs/spec.md WATCH3 to WATCH6.
+ * down is given more time each time. Source: docs/reference/spec.md WATCH3 to WATCH6.
  *
  *   up ──closed or silent──► down ──grace──► suspect ──opened or heartbeat──► up
  *    └──leaving──► left (nothing to do)
  */
 import type { GroupId, ServerId } from '../protocol/ids.ts'
-import { assert } from '../runtime/assert.ts'
+import { assert } from '../lib/runtime/assert.ts'
 import type { Heartbeat } from './heartbeat-codec.ts'
 
 export interface DetectorLimits {

@@ -5,14 +5,14 @@
  *     farewell    []                                            before a planned stop
  *
  * The handshake, the silence of a connection and its limits are those of `wire/`; a monitor sends nothing but its
- * hello. Invariant: a decoder returns a whole, checked value or throws. Source: docs/spec.md WATCH1 and WATCH2.
+ * hello. Invariant: a decoder returns a whole, checked value or throws. Source: docs/reference/spec.md WATCH1 and WATCH2.
  */
 import type { GroupId, ServerId } from '../protocol/ids.ts'
-import { type Codec, count, list, message, type ValueOf } from '../wire/codec.ts'
-import type { ConnectionLimits } from '../wire/connection.ts'
-import { type Hello, helloWithoutNode } from '../wire/handshake.ts'
-import { frameKinds } from '../wire/kinds.ts'
-import { malformed, packed, unpacked } from '../wire/tuples.ts'
+import { type Codec, count, list, message, type ValueOf } from '../lib/wire/codec.ts'
+import type { ConnectionLimits } from '../lib/wire/connection.ts'
+import { type Hello, helloWithoutNode } from '../lib/wire/handshake.ts'
+import { frameKinds } from '../lib/wire/kinds.ts'
+import { malformed, packed, unpacked } from '../lib/wire/tuples.ts'
 
 /** How often a server sends a heartbeat. */
 export const heartbeatMs = 60

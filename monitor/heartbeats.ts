@@ -2,17 +2,17 @@
  * The heartbeats that a server sends: one connection to each monitor.
  *
  * Invariant: a server works without any monitor; a monitor that cannot be reached is no fault and stops nothing.
- * Source: docs/spec.md WATCH1 and WATCH5.
+ * Source: docs/reference/spec.md WATCH1 and WATCH5.
  */
 import type { ServerId } from '../protocol/ids.ts'
-import type { BackoffLimits } from '../runtime/backoff.ts'
-import type { CancelTimer } from '../runtime/clock.ts'
-import type { Connection, ConnectionHandlers } from '../wire/connection.ts'
-import { Dialer } from '../wire/dialer.ts'
-import { judgeHello } from '../wire/handshake.ts'
-import { frameKinds } from '../wire/kinds.ts'
-import type { Address, Dial } from '../wire/stream.ts'
-import type { Timing } from '../wire/timing.ts'
+import type { BackoffLimits } from '../lib/runtime/backoff.ts'
+import type { CancelTimer } from '../lib/runtime/clock.ts'
+import type { Connection, ConnectionHandlers } from '../lib/wire/connection.ts'
+import { Dialer } from '../lib/wire/dialer.ts'
+import { judgeHello } from '../lib/wire/handshake.ts'
+import { frameKinds } from '../lib/wire/kinds.ts'
+import type { Address, Dial } from '../lib/wire/stream.ts'
+import type { Timing } from '../lib/wire/timing.ts'
 import {
   encodeHeartbeat,
   type Heartbeat,

@@ -2,12 +2,12 @@
  * The door of the monitor: starts one, and starts the heartbeats of a server.
  *
  * Invariant: once `startMonitor` resolves, servers can connect; once `stop` resolves, nothing runs. Environment,
- * signals and exits belong to main.ts. Source: docs/design.md, "Owners, the monitor, and fencing".
+ * signals and exits belong to main.ts. Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
-import type { Logger } from '../runtime/logger.ts'
+import type { Logger } from '../lib/runtime/logger.ts'
 import type { Cluster } from '../state-cluster/index.ts'
-import type { Address, Listen } from '../wire/stream.ts'
-import type { Timing } from '../wire/timing.ts'
+import type { Address, Listen } from '../lib/wire/stream.ts'
+import type { Timing } from '../lib/wire/timing.ts'
 import { Detector, detectorLimits, tickMs } from './detector.ts'
 import { openListener } from './listener.ts'
 import { Monitor, type MonitorContext, type MonitorStatus } from './monitor.ts'

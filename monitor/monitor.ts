@@ -4,12 +4,12 @@
  * It holds each group's lease or waits for it. While it holds the lease, it proposes one hand-over after another.
  * Invariant: it decides nothing and keeps nothing. The machine judges by stamps what a server owns, whether the lease
  * is still held, and what becomes of an auction. Everything that it loses when it ends is in the
- * state, or comes again with the next heartbeat. Source: docs/design.md, "Owners, the monitor, and fencing"; rules WATCH7–WATCH10.
+ * state, or comes again with the next heartbeat. Source: docs/internals/design.md, "Owners, the monitor, and fencing"; rules WATCH7–WATCH10.
  */
 
 import type { GroupId, ServerId } from '../protocol/ids.ts'
-import type { CancelTimer, Clock } from '../runtime/clock.ts'
-import type { Logger } from '../runtime/logger.ts'
+import type { CancelTimer, Clock } from '../lib/runtime/clock.ts'
+import type { Logger } from '../lib/runtime/logger.ts'
 import { type Cluster, ClusterError, type OwnersView, reads } from '../state-cluster/index.ts'
 import { type Detector, tickMs, type Watched } from './detector.ts'
 

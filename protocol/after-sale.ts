@@ -2,7 +2,7 @@
  * What the house says of an order after a sale, as schemas.
  *
  * Invariant: amounts are in minor units of `currency`, moments in epoch ms; who reads an order is its buyer, its seller, or an
- * operator. Source: docs/after-sale.md; docs/protocol.md, "HTTP".
+ * operator. Source: docs/guides/after-sale.md; docs/reference/protocol.md, "HTTP".
  */
 import { z } from 'zod'
 import { count, instantMs, list } from './fields.ts'

@@ -1,7 +1,7 @@
 /**
  * The public view of an auction, and the standing of one bidder.
  * Invariant: nothing here is secret: the reserve is a status, bidders are aliases (`bidder-1`, the same throughout
- * one auction); `you` is added for the one bidder whose frame it is. Source: docs/protocol.md, "Auction view".
+ * one auction); `you` is added for the one bidder whose frame it is. Source: docs/reference/protocol.md, "Auction view".
  */
 import { z } from 'zod'
 import { auctionStatuses } from './auction-statuses.ts'

@@ -1,7 +1,7 @@
 /**
  * What was traded in each minute: for servers and clients alike.
  *
- * Invariant: minutes rise, and one without a trade has no candle. Source: docs/exchange.md, "Market data".
+ * Invariant: minutes rise, and one without a trade has no candle. Source: docs/guides/exchange.md, "Market data".
  */
 
 /** Begin of the minute (epoch ms), first, highest, lowest and last price, lots. */

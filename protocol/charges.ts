@@ -5,7 +5,7 @@
  * House, clients and invoices compute with this one function, so that nobody pays another amount than it saw.
  *
  * Invariant: every part is an exact integer in minor units; premium and tax are each rounded once, half a unit up.
- * Source: docs/spec.md CHARGE1 to CHARGE4; docs/protocol.md, "Sales".
+ * Source: docs/reference/spec.md CHARGE1 to CHARGE4; docs/reference/protocol.md, "Sales".
  */
 import { type Amount, amountMax, isAmount } from './money.ts'
 

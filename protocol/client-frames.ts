@@ -2,7 +2,7 @@
  * The registry of client frames: one entry a type, its schema is its definition.
  * A new message is a new entry; the server answers frames by a table of `ClientFrameHandlers`, in which the missing
  * handler is then a compile error. Invariant: a `ClientFrame` has only checked fields; unknown fields are dropped,
- * unknown types refused. How bytes become values: `json.ts`, `msgpack.ts`. Source: docs/protocol.md, "WebSocket",
+ * unknown types refused. How bytes become values: `json.ts`, `msgpack.ts`. Source: docs/reference/protocol.md, "WebSocket",
  * spec WIRE1 to WIRE9.
  */
 import { z } from 'zod'

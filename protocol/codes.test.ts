@@ -1,4 +1,4 @@
-/** The catalogues of codes against each other, against the machine's, and against docs/codes.md. */
+/** The catalogues of codes against each other, against the machine's, and against docs/reference/codes.md. */
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { rejectionCodes } from '../state-cluster/machine/index.ts'
@@ -8,9 +8,9 @@ import { notificationKinds } from './notifications.ts'
 import { problem, problems } from './problems.ts'
 import { isRejectionCode, rejections, statusOfRejection } from './rejection-codes.ts'
 
-const page = readFileSync(new URL('../docs/codes.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../docs/reference/codes.md', import.meta.url), 'utf8')
 
-/** Rows of the table below a heading of docs/codes.md, as lists of cells. */
+/** Rows of the table below a heading of docs/reference/codes.md, as lists of cells. */
 function tableOf(heading: string): readonly (readonly string[])[] {
   const section = page.split(/^## /m).find((part) => part.startsWith(`${heading}\n`)) ?? ''
   return section
@@ -59,7 +59,7 @@ describe('WIRE13 codes', () => {
   })
 })
 
-describe('WIRE13 docs/codes.md', () => {
+describe('WIRE13 docs/reference/codes.md', () => {
   it('lists every problem with its status and words, and no other', () => {
     const rows = Object.entries(problems).map(([code, { status, title }]) => [code, String(status), title])
     expect(tableOf('Problems and rejections')).toEqual(rows)

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
-import { Random } from '../runtime/random.ts'
+import { Random } from '../lib/runtime/random.ts'
 import { commitmentOf, isCommitment, isNonce, type SealedBid } from './commitments.ts'
 import { sha256 } from './sha256.ts'
 
@@ -37,7 +37,7 @@ describe('a commitment', () => {
     nonce: '00112233445566778899aabbccddeeff',
   }
 
-  it('COMMIT2: is the digest of the five lines that docs/protocol.md shows', () => {
+  it('COMMIT2: is the digest of the five lines that docs/reference/protocol.md shows', () => {
     // printf 'martillo bid 1\nlot-7\nbuyer:ada\n125000\n00112233445566778899aabbccddeeff' | sha256sum
     expect(commitmentOf(bid)).toBe('26b2b372c02adf6f9a258fb2a737d587a17961f2d7611d005ae56000b5324389')
     expect(isCommitment(commitmentOf(bid))).toBe(true)

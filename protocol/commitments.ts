@@ -4,7 +4,7 @@
  * The bidder's client makes the commitment and keeps amount and nonce; the machine compares them when they are revealed.
  *
  * Invariant: no two bids have the same text, because no part of it contains a line feed; a released text never changes.
- * Source: docs/protocol.md "Commitments"; docs/spec.md COMMIT1, COMMIT2.
+ * Source: docs/reference/protocol.md "Commitments"; docs/reference/spec.md COMMIT1, COMMIT2.
  */
 import type { AuctionId, SubjectId } from './ids.ts'
 import type { Amount } from './money.ts'

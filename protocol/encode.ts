@@ -1,7 +1,7 @@
 /**
  * A server frame as text and as bytes, encoded once for all sockets.
  * Invariant: each encoding is made at most once, when the first socket of its subprotocol needs it; both have the
- * same content. The server decides who gets a frame. Source: docs/protocol.md, "Values".
+ * same content. The server decides who gets a frame. Source: docs/reference/protocol.md, "Values".
  */
 import { writeJson } from './json.ts'
 import { writeMsgpack } from './msgpack.ts'

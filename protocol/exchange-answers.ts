@@ -2,7 +2,7 @@
  * What the house answers over HTTP about the exchange, as schemas: markets, books, accounts, orders.
  *
  * Which request gets which is in `operations/exchange.ts`. Invariant: prices are in minor units of the quote asset a lot,
- * quantities in lots. Source: docs/exchange.md; docs/spec.md HTTP30.
+ * quantities in lots. Source: docs/guides/exchange.md; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { levels, phase, side, timeInForce } from './exchange.ts'

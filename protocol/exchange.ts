@@ -3,7 +3,7 @@
  *
  * The registries of frames and bodies take their entries from here. Names are those that traders' libraries use (side, time in
  * force, post-only). Invariant: prices are in minor units of the quote asset a lot, quantities in lots, both integers.
- * Source: docs/exchange.md.
+ * Source: docs/guides/exchange.md.
  */
 import { z } from 'zod'
 import { count, instantMs, integer, line, list, subjectId } from './fields.ts'

@@ -2,7 +2,7 @@
  * The tables of `GET /exports/TABLE`: the history of a house as flat rows.
  *
  * Times are epoch milliseconds and amounts are minor units. A column whose type ends in `?` may be null.
- * Invariant: released columns keep their place; new ones are appended. Source: docs/reports.md, "Export API".
+ * Invariant: released columns keep their place; new ones are appended. Source: docs/guides/reports.md, "Export API".
  */
 
 const deal = {

@@ -1,7 +1,7 @@
 /**
  * The kinds of fields in frames and bodies, as zod schemas.
  * Invariant: a field that passes is within `limits.ts`; a message says what was expected and never repeats the input.
- * The registries say which fields a frame or body has. Source: docs/protocol.md, "Values".
+ * The registries say which fields a frame or body has. Source: docs/reference/protocol.md, "Values".
  */
 import { z } from 'zod'
 import { chargesFault, taxBases } from './charges.ts'

@@ -5,7 +5,7 @@
  * of a page. What a format decides, and whether its terms agree, is in the machine.
  *
  * Invariant: the formats are exactly those of the auction machine (a test compares them); a released name keeps its rules,
- * and a released term its meaning. Source: docs/protocol.md, "Formats"; docs/spec.md FORMAT1 to FORMAT3.
+ * and a released term its meaning. Source: docs/reference/protocol.md, "Formats"; docs/reference/spec.md FORMAT1 to FORMAT3.
  */
 import { type Amount, amountMax } from './money.ts'
 

@@ -3,7 +3,7 @@
  * every message of both registries has at least one.
  */
 import { describe, expect, it } from 'vitest'
-import { goldenFrames } from '../tests/golden-frames.ts'
+import { goldenFrames } from '../tests/support/golden-frames.ts'
 import { clientFrames } from './client-frames.ts'
 import { decodeClientBinary, decodeClientText } from './decode.ts'
 import { encodeServerFrame } from './encode.ts'

@@ -3,7 +3,7 @@
  *
  * Which request gets which is in `operations/`; sales and the exchange have files of their own. Invariant: an answer has the
  * fields of its schema and no other: the tests of the server hold every answer to it (`testing/answer-check.ts`).
- * Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { auctionView, reserveStatus } from './auction-view.ts'

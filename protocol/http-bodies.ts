@@ -2,7 +2,7 @@
  * The registry of HTTP request bodies. Invariant: a body that was read has only checked fields, in the contract's own
  * words: aliases (`basePrice`, `price`, `duration` in minutes) and nulls are gone. Which request takes which is in
  * `operations/`; answers are in `http-answers.ts`.
- * Source: docs/protocol.md, "HTTP", spec WIRE20+.
+ * Source: docs/reference/protocol.md, "HTTP", spec WIRE20+.
  */
 
 import { z } from 'zod'

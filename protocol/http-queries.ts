@@ -2,7 +2,7 @@
  * The registry of parameters in addresses (`?status=open&limit=10`), as schemas.
  *
  * Which request takes which is in `operations/`. Invariant: one that is empty counts as left out, one that is not known is
- * ignored; numbers are digits alone. Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP8.
+ * ignored; numbers are digits alone. Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP8.
  */
 import { z } from 'zod'
 import { auctionStatus } from './auction-view.ts'

@@ -1,8 +1,8 @@
 /**
  * Bounds of the public contract: sizes, counts and ranges of frames and bodies.
  * Invariant: input within these bounds fits the machine's own; nothing unbounded passes the edge. Rates and numbers
- * of sockets are the server's settings, not the contract's. Source: docs/protocol.md, "HTTP", "WebSocket";
- * docs/design.md, "bounded".
+ * of sockets are the server's settings, not the contract's. Source: docs/reference/protocol.md, "HTTP", "WebSocket";
+ * docs/internals/design.md, "bounded".
  */
 
 /** Client frames, either subprotocol, in bytes of payload. A bigger one is an error and ends the socket with 1009. */

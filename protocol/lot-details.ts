@@ -5,7 +5,7 @@
  *
  * Invariant: an image has an https address without spaces, quotes or credentials, so that it can stand in a page as it is, or is a
  * picture of the house (`/pictures/…`).
- * Source: docs/protocol.md, "What a lot is"; docs/spec.md SALE10.
+ * Source: docs/reference/protocol.md, "What a lot is"; docs/reference/spec.md SALE10.
  */
 import { endpointLengthMax, imageSideMax, imagesMax, languagesMax, provenanceMax } from './limits.ts'
 import { type Amount, isAmount } from './money.ts'

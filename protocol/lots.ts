@@ -5,7 +5,7 @@
  * one group of the house.
  *
  * Invariant: the order of `placeOfLot` is that of a printed catalogue: 2, 12, 12A, 12B, 13.
- * Source: docs/spec.md SALE2.
+ * Source: docs/reference/spec.md SALE2.
  */
 import type { AuctionId, SaleId } from './ids.ts'
 

@@ -1,7 +1,7 @@
 /**
  * Money as integers in a currency's minor unit, and increment tables.
  * Invariant: an `Amount` is a safe integer from 0 to 2^53−1; nothing here makes a fraction.
- * Source: docs/protocol.md, "Values"; ISO 4217 for the digits of each currency.
+ * Source: docs/reference/protocol.md, "Values"; ISO 4217 for the digits of each currency.
  */
 
 /** Minor units (cents): an integer, 0 to 2^53−1. */

@@ -2,7 +2,7 @@
  * Notifications to buyers: their kinds, and the CloudEvent that carries each.
  * Invariant: the id of a message depends on timeline, group, outbox position and recipient alone, so a repeat has the
  * same id and can be dropped, and nothing else has. The owner expands an outbox entry to recipients; the notifier delivers. Source:
- * docs/protocol.md, "Notifications"; CloudEvents 1.0.2 §3.1; SQS: a deduplication id has up to 128 characters.
+ * docs/reference/protocol.md, "Notifications"; CloudEvents 1.0.2 §3.1; SQS: a deduplication id has up to 128 characters.
  */
 import { z } from 'zod'
 import { auctionView } from './auction-view.ts'

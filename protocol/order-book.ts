@@ -5,7 +5,7 @@
  *   LevelBook   the best levels: book_snapshot and book_changed
  *
  * Leaves sockets to its callers. Invariant: after the same events everybody has the same levels and the same checksum.
- * Source: docs/exchange.md, "Market data"; docs/spec.md TRADER1, TRADER3.
+ * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER1, TRADER3.
  */
 
 import type { BookEvent, BookPhase, Levels, Side } from './exchange.ts'

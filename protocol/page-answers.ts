@@ -2,7 +2,7 @@
  * Schemas of the answers to `operations/pages.ts`.
  *
  * Invariant: an answer has the fields of its schema and no others.
- * Source: docs/web.md; docs/spec.md HTTP30.
+ * Source: docs/guides/web.md; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { count, instantMs, list, subjectId } from './fields.ts'

@@ -5,7 +5,7 @@
  * computes the same price from the same time.
  *
  * Invariant: the price never rises with time, and never falls below the floor.
- * Source: docs/spec.md DUTCH2, DUTCH3; docs/protocol.md, "Dutch auctions".
+ * Source: docs/reference/spec.md DUTCH2, DUTCH3; docs/reference/protocol.md, "Dutch auctions".
  */
 import type { Amount } from './money.ts'
 

@@ -1,7 +1,7 @@
 /**
  * Every problem that HTTP answers with, by its stable code (RFC 9457, `application/problem+json`). Invariant:
- * each rejection of the house is a problem of the same code; `docs/codes.md` lists them all (a test compares).
- * The server decides which request gets which problem. Source: docs/protocol.md, "HTTP"; RFC 9457 §3.
+ * each rejection of the house is a problem of the same code; `docs/reference/codes.md` lists them all (a test compares).
+ * The server decides which request gets which problem. Source: docs/reference/protocol.md, "HTTP"; RFC 9457 §3.
  */
 import { z } from 'zod'
 import { amount, instantMs } from './fields.ts'

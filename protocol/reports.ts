@@ -2,7 +2,7 @@
  * Schemas of export pages, report progress and log lines.
  *
  * Invariant: times are epoch milliseconds, except in log lines, which are returned as they were written.
- * Source: docs/reports.md; docs/logs.md.
+ * Source: docs/guides/reports.md; docs/operating/logs.md.
  */
 import { z } from 'zod'
 import { count, instantMs, line, list } from './fields.ts'

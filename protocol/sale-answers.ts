@@ -2,7 +2,7 @@
  * What the house answers over HTTP about sales, as schemas: terms, lots, paddles, deposits, purchases.
  *
  * Which request gets which is in `operations/sales.ts`. Invariant: all amounts are in minor units of the sale's currency.
- * Source: docs/protocol.md, "Sales"; docs/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { auctionView } from './auction-view.ts'

@@ -1,7 +1,7 @@
 /**
  * Matches search words against an auction, the same way in server and browser.
  *
- * Invariant: case, accents and invisible characters do not count, and every word must be there, in any order. Source: docs/spec.md PAGE8.
+ * Invariant: case, accents and invisible characters do not count, and every word must be there, in any order. Source: docs/reference/spec.md PAGE8.
  */
 import type { AuctionView } from './auction-view.ts'
 import { detailsOf } from './lot-details.ts'

@@ -7,7 +7,7 @@
  *                                                       book/ID      what rests and is traded in a book
  *
  * A cursor names a place in a stream; clients keep it and never look into it. Invariant: a cursor that was read has one
- * place for each group, and says of which timeline each is. Source: docs/protocol.md, "Streams".
+ * place for each group, and says of which timeline each is. Source: docs/reference/protocol.md, "Streams".
  */
 import { z } from 'zod'
 import { isId } from './ids.ts'

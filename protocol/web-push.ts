@@ -4,7 +4,7 @@
  *     <endpoint>?martillo-push=<p256dh>.<auth>
  *
  * It is then stored, ordered and retried like any webhook. Invariant: `subscriptionOf` inverts `pushAddressOf`, and the keys are
- * not part of the endpoint that it returns. Source: RFC 8291; docs/spec.md PUSH1.
+ * not part of the endpoint that it returns. Source: RFC 8291; docs/reference/spec.md PUSH1.
  */
 export interface Subscription {
   readonly endpoint: string

@@ -3,7 +3,7 @@ import { readdirSync } from 'node:fs'
 import { expect, test } from 'vitest'
 
 test('each point of the list of attacks has a case of its number', async () => {
-  const folder = new URL('../tests/attack/', import.meta.url)
+  const folder = new URL('../tests/security/', import.meta.url)
   const names = readdirSync(folder).filter((name) => name.startsWith('point-'))
   const expected = Array.from({ length: 29 }, (_, at) => `point-${String(at + 1).padStart(2, '0')}.ts`)
   expect(names.sort()).toEqual(expected)

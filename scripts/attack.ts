@@ -10,10 +10,10 @@
  */
 import { readdirSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { type Attack, type AttackReport, Scene } from '../tests/attack/attack.ts'
-import { type FuzzReport, type FuzzSample, fuzz } from '../tests/attack/fuzz.ts'
+import { type Attack, type AttackReport, Scene } from '../tests/security/attack.ts'
+import { type FuzzReport, type FuzzSample, fuzz } from '../tests/security/fuzz.ts'
 
-const folder = new URL('../tests/attack/', import.meta.url)
+const folder = new URL('../tests/security/', import.meta.url)
 
 const help = `Usage: npm run --silent attack -- [POINT…] [--json]
        npm run --silent attack -- fuzz [--minutes N] [--seed N] [--json]

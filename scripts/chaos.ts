@@ -7,8 +7,8 @@
  * Invariant: no process outlives it; Ctrl-C kills all that it started.
  */
 import { parseArgs } from 'node:util'
-import { type DrillOptions, summaryOf } from '../tests/drills/drill.ts'
-import { drills } from '../tests/drills/index.ts'
+import { type DrillOptions, summaryOf } from '../tests/chaos/drill.ts'
+import { drills } from '../tests/chaos/index.ts'
 
 const help = `Usage: npm run --silent chaos -- DRILL… [--runs N | --minutes M] [--seed S] [--json]
 

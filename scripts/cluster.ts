@@ -10,9 +10,9 @@ import { randomBytes } from 'node:crypto'
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { startLocalQueue, variablesOf } from '../tests/local-queue.ts'
-import { root } from '../tests/processes.ts'
-import { Station } from '../tests/station.ts'
+import { startLocalQueue, variablesOf } from '../tests/support/local-queue.ts'
+import { root } from '../tests/support/processes.ts'
+import { Station } from '../tests/support/station.ts'
 
 const help = `Usage: npm run --silent cluster -- [--data FOLDER] [--shift N] [--source]
 

@@ -4,7 +4,7 @@
  * Writes the missing entries from what their owners declare (exact versions) and from their names (platform), and
  * records the checksum that the registry states for each entry without one.
  * Invariant: every optional dependency of every locked package has an entry; entries that were there stay as
- * they are, but for a checksum that was missing. What the registry does not have is printed: docs/dependencies.md lists
+ * they are, but for a checksum that was missing. What the registry does not have is printed: docs/internals/dependencies.md lists
  * it, and a test compares the two (lock.test.ts).
  */
 import { spawnSync } from 'node:child_process'

@@ -2,7 +2,7 @@
  * Holds compose.yaml to what the roles read, as the manifests of k8s/ are held to it.
  *
  * Invariant: each service starts with its settings, and every address in them is another service.
- * Source: docs/spec.md CONFIG1 to CONFIG7.
+ * Source: docs/reference/spec.md CONFIG1 to CONFIG7.
  */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'

@@ -5,7 +5,7 @@
  *
  * podman takes the part of a cluster: each start of a pod has a new address under the same names. Clients come through nginx.
  * Invariant: it passes only with a clean audit, with no bid refused because of it, and with no pod that a kubelet would have
- * restarted. Source: docs/running.md, "Check".
+ * restarted. Source: docs/operating/running.md, "Check".
  */
 import { writeFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'
@@ -19,10 +19,10 @@ import {
   spreadsOf,
   summaryOf,
   warmUp,
-} from '../tests/drills/drill.ts'
-import { Load } from '../tests/drills/load.ts'
-import { patient } from '../tests/drills/with-monitors.ts'
-import { until } from '../tests/processes.ts'
+} from '../tests/chaos/drill.ts'
+import { Load } from '../tests/chaos/load.ts'
+import { patient } from '../tests/chaos/with-monitors.ts'
+import { until } from '../tests/support/processes.ts'
 import { chosenOf, lose, replaceVolume, rollAll, type Scene } from './containers/faults.ts'
 import { buildImages, type Images, standInBase } from './containers/images.ts'
 import { startWrongly } from './containers/mistakes.ts'

@@ -3,7 +3,7 @@
  *
  * Leaves the kept build to release-keep.ts, and commit and tag to the maintainer.
  * Invariant: nothing is written unless all three can be.
- * Source: https://keepachangelog.com; docs/compatibility.md.
+ * Source: https://keepachangelog.com; docs/operating/compatibility.md.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

@@ -7,10 +7,10 @@
 
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { houseHttp } from '../tests/bidder.ts'
-import { openChromium } from '../tests/browser.ts'
-import { removeFolder, root, spawnMartillo, startHouse, temporaryFolder, until } from '../tests/processes.ts'
-import { inTerminal, martilloCommand } from '../tests/terminal.ts'
+import { houseHttp } from '../tests/support/bidder.ts'
+import { openChromium } from '../tests/support/browser.ts'
+import { removeFolder, root, spawnMartillo, startHouse, temporaryFolder, until } from '../tests/support/processes.ts'
+import { inTerminal, martilloCommand } from '../tests/support/terminal.ts'
 
 const folder = join(root, 'docs/pictures')
 const dataDir = temporaryFolder()

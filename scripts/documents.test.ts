@@ -1,4 +1,4 @@
-/** The published documents against the code, against docs/codes.md, and by the parsers of those who define their forms. */
+/** The published documents against the code, against docs/reference/codes.md, and by the parsers of those who define their forms. */
 import { readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { Validator } from '@seriousme/openapi-schema-validator'
@@ -29,8 +29,8 @@ describe('the published documents', () => {
     expect(document?.version()).toBe('3.0.0')
   })
 
-  test('HTTP31 have every code of docs/codes.md', () => {
-    const page = readFileSync(new URL('../docs/codes.md', import.meta.url), 'utf8')
+  test('HTTP31 have every code of docs/reference/codes.md', () => {
+    const page = readFileSync(new URL('../docs/reference/codes.md', import.meta.url), 'utf8')
     const documents = textOf('/openapi.json') + textOf('/asyncapi.json')
     const codes = [...page.matchAll(/^\| `?([A-Za-z0-9_]+)`? \|/gm)].map(([, code]) => code as string)
     const missing = codes.filter((code) => code !== 'code' && !new RegExp(`\\b${code}\\b`).test(documents))

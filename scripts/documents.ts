@@ -2,7 +2,7 @@
  * `npm run documents`: writes what is published of `protocol/`: documents, schemas, codes.
  *
  * `npm run documents -- --strict FILE` writes an OpenAPI document that refuses fields which it does not know, for the contract test.
- * Invariant: what it writes depends on the code and the day alone. Source: docs/compatibility.md, "Within version 1".
+ * Invariant: what it writes depends on the code and the day alone. Source: docs/operating/compatibility.md, "Within version 1".
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'

@@ -4,7 +4,7 @@
  * Both must do the same. Each seed gives a market of its own, with restarts in between. Several processes share the seeds. Leaves
  * both exchanges, and what is compared, to exchange-pair.ts.
  *
- * Invariant: a seed that finds a difference finds it again, however many processes there are. Source: docs/spec.md
+ * Invariant: a seed that finds a difference finds it again, however many processes there are. Source: docs/reference/spec.md
  * "The exchange", "The order book".
  */
 import { spawn } from 'node:child_process'
@@ -12,7 +12,7 @@ import { once } from 'node:events'
 import { availableParallelism } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { Random } from '../runtime/random.ts'
+import { Random } from '../lib/runtime/random.ts'
 import { ExchangePair } from '../state-cluster/machine/fuzz/exchange-pair.ts'
 
 /** Few: what a naive book does takes longer with every order that rests. */
@@ -69,7 +69,7 @@ function shared({ commands, seed }: Task, workers: number): readonly Task[] {
 
 async function inProcesses(tasks: readonly Task[]): Promise<boolean> {
   const [bundled, script] = ['bundled.mjs', 'exchange-fuzz.ts'].map((name) =>
-    fileURLToPath(new URL(`../scripts/${name}`, import.meta.url)),
+    fileURLToPath(new URL(`./${name}`, import.meta.url)),
   ) as [string, string]
   const codes = tasks.map(async ({ commands, seed }) => {
     const args = [bundled, script, '--commands', `${commands}`, '--seed', `${seed}`, '--workers', '1']

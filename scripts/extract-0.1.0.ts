@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'vite'
-import { removeFolder, root, temporaryFolder } from '../tests/processes.ts'
+import { removeFolder, root, temporaryFolder } from '../tests/support/processes.ts'
 
 const commit = '7d344b9a3b116a2d714b7149140835fa54855182'
 const entry = `

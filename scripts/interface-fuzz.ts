@@ -4,14 +4,14 @@
  * It sends what the document allows and what it forbids, and reads the answers strictly: a field or a status that the document does
  * not have is a failure, and so is any 5xx. Needs `npm run build`, Python 3.10 and PyPI; without these it says LEFT OUT.
  * Invariant: names in requests are those of things that exist as often as not, so that more than refusals is seen.
- * Source: docs/spec.md HTTP30.
+ * Source: docs/reference/spec.md HTTP30.
  */
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { houseHttp } from '../tests/bidder.ts'
-import { removeFolder, startHouse, temporaryFolder } from '../tests/processes.ts'
+import { houseHttp } from '../tests/support/bidder.ts'
+import { removeFolder, startHouse, temporaryFolder } from '../tests/support/processes.ts'
 import { openApi } from './documents/openapi.ts'
 import type { Json } from './documents/schemas.ts'
 

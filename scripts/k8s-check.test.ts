@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
-import { openHealth } from '../roles/health.ts'
-import { createMetrics } from '../runtime/metrics.ts'
+import { openHealth } from '../cmd/wiring/health.ts'
+import { createMetrics } from '../lib/runtime/metrics.ts'
 import { TestHouse } from '../server/testing/test-server.ts'
 import { faultsOf } from './k8s/check.ts'
 import type { K8sObject } from './k8s/objects.ts'

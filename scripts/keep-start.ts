@@ -1,5 +1,5 @@
 /**
- * Records the fixtures that tests/kept-start.ts describes, by running `martillo start` of an earlier version.
+ * Records the fixtures that tests/support/kept-start.ts describes, by running `martillo start` of an earlier version.
  *
  *   npx tsx scripts/keep-start.ts 0.3.0                       with the build of a kept release
  *   npx tsx scripts/keep-start.ts 0.1.0 FOLDER/dist/main.js   with any other build
@@ -19,7 +19,7 @@ import {
   type KeptRequest,
   readDeadLetters,
   refuseWebhooks,
-} from '../tests/kept-start.ts'
+} from '../tests/support/kept-start.ts'
 import {
   call,
   clusterEnv,
@@ -31,7 +31,7 @@ import {
   localEnv,
   removeFolder,
   temporaryFolder,
-} from '../tests/processes.ts'
+} from '../tests/support/processes.ts'
 import {
   keptReleases,
   packFolder,
@@ -39,7 +39,7 @@ import {
   unpackFiles,
   unpackRelease,
   writePart,
-} from '../tests/releases.ts'
+} from '../tests/support/releases.ts'
 
 const [version = '', givenMain] = process.argv.slice(2)
 const release = keptReleases().find((kept) => kept.version === version)

@@ -4,13 +4,13 @@
  * It has a bit of everything: auctions in every state, bids of each kind, buyers, settings, revoked tokens, archived
  * auctions. Leaves packing to release-keep.ts.
  * Invariant: everything goes through the public API of the build that is kept.
- * Source: docs/spec.md COMPAT1.
+ * Source: docs/reference/spec.md COMPAT1.
  */
 import { randomUUID } from 'node:crypto'
-import { houseHttp } from '../tests/bidder.ts'
-import type { TestCluster } from '../tests/cluster.ts'
-import { call, until } from '../tests/processes.ts'
-import type { Station } from '../tests/station.ts'
+import { houseHttp } from '../tests/support/bidder.ts'
+import type { TestCluster } from '../tests/support/cluster.ts'
+import { call, until } from '../tests/support/processes.ts'
+import type { Station } from '../tests/support/station.ts'
 
 const longMs = 30 * 86_400_000
 const shortMs = 1_500

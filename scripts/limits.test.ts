@@ -1,5 +1,5 @@
 /**
- * Holds docs/limits.md against the code.
+ * Holds docs/reference/limits.md against the code.
  *
  * A bound is a limit of the machine, a number among the settings of server and notifier, a constant of the contract,
  * or a constant `…Max` of server or notifier. Each has a row with its value, and no row is of nothing.
@@ -10,9 +10,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
-import { fixSection } from '../fix/config.ts'
-import { notifierConfig } from '../notifier/config.ts'
-import { slowAfterMs } from '../notifier/gate.ts'
+import { fixSection } from '../clients/fix/config.ts'
+import { notifierConfig } from '../services/notifier/config.ts'
+import { slowAfterMs } from '../services/notifier/gate.ts'
 import {
   addressFactor,
   allowances,
@@ -20,14 +20,14 @@ import {
   slotsSlow,
   slowShares,
   waitingFactor,
-} from '../notifier/parties.ts'
+} from '../services/notifier/parties.ts'
 import * as contract from '../protocol/limits.ts'
-import { variableOf } from '../runtime/config.ts'
+import { variableOf } from '../lib/runtime/config.ts'
 import { serverSection } from '../server/config.ts'
 import { limits } from '../state-cluster/machine/index.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const page = readFileSync(join(root, 'docs/limits.md'), 'utf8')
+const page = readFileSync(join(root, 'docs/reference/limits.md'), 'utf8')
 
 /** Settings that are no bounds. */
 const otherSettings = new Set(['port', 'fixPort'])
@@ -87,7 +87,7 @@ function pageBounds(section: string): Bounds {
   )
 }
 
-test('LIMIT5 every limit of the machine is in docs/limits.md, with its value', () => {
+test('LIMIT5 every limit of the machine is in docs/reference/limits.md, with its value', () => {
   expect(pageBounds('State of a group')).toEqual(boundsOf(...Object.entries(limits)))
 })
 

@@ -4,7 +4,7 @@
  * Pages are all Markdown files outside `testdata`. Commands are held to package.json and to what the command line
  * itself prints with `--help`.
  *
- * Invariant: what a reader can follow or type leads somewhere. Source: docs/style.md, "Comments".
+ * Invariant: what a reader can follow or type leads somewhere. Source: docs/internals/style.md, "Comments".
  */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync } from 'node:fs'

@@ -3,7 +3,7 @@
  *
  * All plants stand in one temporary folder with the biome.json of the repository, and the lint runs on it once.
  *
- * Invariant: a rule of biome.json that no longer fires fails this test. Source: docs/style.md.
+ * Invariant: a rule of biome.json that no longer fires fails this test. Source: docs/internals/style.md.
  */
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
 /**
- * The lock names a checksum for every package, but for those that docs/dependencies.md lists.
+ * The lock names a checksum for every package, but for those that docs/internals/dependencies.md lists.
  */
 import { createHash } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
@@ -16,7 +16,7 @@ interface Entry {
 
 const read = (path: string): string => readFileSync(new URL(`../${path}`, import.meta.url), 'utf8')
 const { packages } = JSON.parse(read('package-lock.json')) as { readonly packages: Record<string, Entry> }
-const page = read('docs/dependencies.md')
+const page = read('docs/internals/dependencies.md')
 const locked = Object.entries(packages).filter(([place, { link }]) => place !== '' && link !== true)
 const nameOf = (place: string, { name }: Entry): string =>
   name ?? place.slice(place.lastIndexOf('node_modules/') + 'node_modules/'.length)

@@ -5,7 +5,7 @@
  * order: in the flow it always loses its place. The report is made of replies and events. Buyers have one account and sellers
  * another. Leaves the format of files to order-flow.ts.
  *
- * Invariant: lines come in order of message and kind. Source: the header of matching.ts; docs/spec.md BOOK8.
+ * Invariant: lines come in order of message and kind. Source: the header of matching.ts; docs/reference/spec.md BOOK8.
  */
 
 import type { Flow, FlowMessage } from '../clients/cli/replay/order-flow.ts'

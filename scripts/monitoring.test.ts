@@ -9,11 +9,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { parse } from 'yaml'
-import { knownVariables, type RoleName, roles } from '../roles/table.ts'
-import { systemClock } from '../runtime/clock.ts'
-import { createMetrics } from '../runtime/metrics.ts'
-import { startLocalQueue, variablesOf } from '../tests/local-queue.ts'
-import { freePort, removeFolder, temporaryFolder } from '../tests/processes.ts'
+import { knownVariables, type RoleName, roles } from '../cmd/wiring/table.ts'
+import { systemClock } from '../lib/runtime/clock.ts'
+import { createMetrics } from '../lib/runtime/metrics.ts'
+import { startLocalQueue, variablesOf } from '../tests/support/local-queue.ts'
+import { freePort, removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
@@ -134,8 +134,8 @@ test('METRIC1: every alert and every panel reads metrics that the roles have', (
 })
 
 test('every alert has its entry in the runbook, and every entry its alert', () => {
-  const entries = [...read('docs/running.md').matchAll(/^### (Martillo\w+)$/gm)].map(([, name]) => name)
+  const entries = [...read('docs/operating/running.md').matchAll(/^### (Martillo\w+)$/gm)].map(([, name]) => name)
   expect(rules.map(({ alert }) => alert)).toEqual(entries)
   for (const { alert, annotations } of rules)
-    expect(annotations.runbook).toBe(`docs/running.md#${alert.toLowerCase()}`)
+    expect(annotations.runbook).toBe(`docs/operating/running.md#${alert.toLowerCase()}`)
 })

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { spanish } from '../clients/web/spanish.ts'
+import { spanish } from '../clients/web/base/spanish.ts'
 import { factsOfFormat } from '../protocol/formats.ts'
 import { pageTexts } from './page-texts.ts'
 

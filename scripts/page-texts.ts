@@ -1,7 +1,7 @@
 /**
  * Finds every text of the web page, as the keys of its catalogues.
  *
- * Invariant: a text is found wherever it stands, with `{0}` for its first value. Source: clients/web/text.ts.
+ * Invariant: a text is found wherever it stands, with `{0}` for its first value. Source: clients/web/base/text.ts.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

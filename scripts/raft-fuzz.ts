@@ -8,7 +8,7 @@
  */
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { Random } from '../runtime/random.ts'
+import { Random } from '../lib/runtime/random.ts'
 import { type FuzzResult, fuzz } from '../state-cluster/raft/fuzz/driver.ts'
 import { describeFaults, faultNamed, noFault } from '../state-cluster/raft/fuzz/faults.ts'
 import type { EpisodeOptions } from '../state-cluster/raft/fuzz/options.ts'

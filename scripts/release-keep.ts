@@ -4,15 +4,15 @@
  *     0.3.0-dev    kept to be tested, and replaced whenever it is kept again
  *     0.3.0        a release: package.json, its lock and CHANGELOG.md get the version; it is never replaced
  *
- * The packed forms are described in tests/releases.ts. Exit codes: 0 kept, 1 refused or failed, 2 wrong usage.
+ * The packed forms are described in tests/support/releases.ts. Exit codes: 0 kept, 1 refused or failed, 2 wrong usage.
  * Invariant: a release that is kept stays as it is; a build that is kept already changes nothing.
- * Source: docs/compatibility.md; docs/spec.md COMPAT12.
+ * Source: docs/operating/compatibility.md; docs/reference/spec.md COMPAT12.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { TestCluster } from '../tests/cluster.ts'
-import { healthHeaders, martillo, root, succeeded } from '../tests/processes.ts'
+import { TestCluster } from '../tests/support/cluster.ts'
+import { healthHeaders, martillo, root, succeeded } from '../tests/support/processes.ts'
 import {
   currentBuild,
   encodeBuild,
@@ -24,8 +24,8 @@ import {
   refusalToKeep,
   releasesFolder,
   writePart,
-} from '../tests/releases.ts'
-import type { Station } from '../tests/station.ts'
+} from '../tests/support/releases.ts'
+import type { Station } from '../tests/support/station.ts'
 import { cutRelease } from './cut-release.ts'
 import { keptSale } from './kept-sale.ts'
 

@@ -4,7 +4,7 @@
  * `npm run --silent schemas:check` compares them with those of the last release (`baseline.binpb`) and the generated code with
  * what they say. A release writes the baseline anew: `npm run --silent schemas:check -- --release`.
  * Invariant: exit code 0 only where every consumer of the released schemas can read what this version sends.
- * Source: buf documentation, "Breaking change detection"; docs/spec.md SCHEMA1, SCHEMA2.
+ * Source: buf documentation, "Breaking change detection"; docs/reference/spec.md SCHEMA1, SCHEMA2.
  */
 import { spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

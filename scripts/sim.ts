@@ -4,16 +4,16 @@
  * It prints the seed and all options first; a violation comes with the command that repeats it. Exit codes: 0 nothing
  * violated (and, with --planted, every planted fault found), 1 violated or missed, 2 wrong usage.
  *
- * Invariant: the same seed and options print the same output. Source: docs/sim.md.
+ * Invariant: the same seed and options print the same output. Source: docs/internals/sim.md.
  */
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { parseArgs } from 'node:util'
-import { hunt, huntSeedsMax, isCaught } from '../sim/hunt.ts'
-import { type FaultName, faultNames } from '../sim/options.ts'
-import { type Plant, plantNamed, plants } from '../sim/planted.ts'
-import { type RunRequest, type RunResult, run } from '../sim/run.ts'
-import { settlePromises } from '../sim/settle-promises.ts'
+import { hunt, huntSeedsMax, isCaught } from '../tests/sim/hunt.ts'
+import { type FaultName, faultNames } from '../tests/sim/options.ts'
+import { type Plant, plantNamed, plants } from '../tests/sim/planted.ts'
+import { type RunRequest, type RunResult, run } from '../tests/sim/run.ts'
+import { settlePromises } from '../tests/sim/settle-promises.ts'
 import { type BatchRecord, isBatchWorker, runBatches, serveBatches } from './batches.ts'
 
 const help = `Usage: npm run --silent sim -- [--seed N] [--seeds K | --planted] [--plant NAME | --world NAME] [--minutes M]
@@ -32,7 +32,7 @@ Options:
                     no rule
   --plant NAME      one run, or --seeds runs, with this planted fault; "list" names them
   --world NAME      the same worlds without it
-  --history FILE    writes what clients asked and got, and the committed log, as JSON lines (docs/sim.md)
+  --history FILE    writes what clients asked and got, and the committed log, as JSON lines (docs/internals/sim.md)
   --workers N       seeds or planted faults at the same time; default: the number of processors
   --json            one line of JSON a record
   --help            this text

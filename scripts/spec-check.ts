@@ -1,11 +1,11 @@
 /**
- * Compares docs/spec.md with the titles of the tests.
+ * Compares docs/reference/spec.md with the titles of the tests.
  *
  * `npm test -- --only spec` runs it. A rule is a list item that begins `**BID1**`. Exit code 1, with the names, when
  * one is missing on either side.
  *
  * Invariant: every rule begins the title of at least one test, and every number in a title is a rule.
- * Source: docs/style.md, "Tests".
+ * Source: docs/internals/style.md, "Tests".
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
@@ -23,7 +23,7 @@ function* testFiles(folder: string): Generator<string> {
   }
 }
 
-const spec = readFileSync(join(root, 'docs/spec.md'), 'utf8')
+const spec = readFileSync(join(root, 'docs/reference/spec.md'), 'utf8')
 const rules = [...spec.matchAll(/^\s*[-*] \*\*([A-Z]+\d+)\*\*/gm)].map((match) => match[1] as string)
 const repeated = rules.filter((rule, at) => rules.indexOf(rule) !== at)
 const families = new Set(rules.map((rule) => rule.replace(/\d+$/, '')))
@@ -42,10 +42,10 @@ const untested = rules.filter((rule) => !tested.has(rule))
 const unknown = [...tested].filter(
   ([rule]) => families.has(rule.replace(/\d+$/, '')) && !rules.includes(rule),
 )
-for (const rule of repeated) console.error(`spec: ${rule} stands twice in docs/spec.md`)
+for (const rule of repeated) console.error(`spec: ${rule} stands twice in docs/reference/spec.md`)
 for (const rule of untested) console.error(`spec: ${rule} has no test whose title begins with it`)
 for (const [rule, path] of unknown)
-  console.error(`spec: ${path} names ${rule}, which docs/spec.md does not have`)
+  console.error(`spec: ${path} names ${rule}, which docs/reference/spec.md does not have`)
 const wrong = repeated.length + untested.length + unknown.length
 console.log(`spec: ${rules.length} rules, ${rules.length - untested.length} tested`)
 process.exit(wrong > 0 || rules.length === 0 ? 1 : 0)

@@ -7,15 +7,15 @@
 export const slowUnit = [
   'sim/',
   'bench/',
-  'after-sale/after-sale.test.ts',
+  'services/after-sale/after-sale.test.ts',
   'clients/conformance/',
-  'reports/run.test.ts',
+  'clients/reports/run.test.ts',
   'scripts/client-package.test.ts',
   'scripts/k8s-check.test.ts',
   'scripts/matching.test.ts',
   'scripts/raft.test.ts',
-  'server/abuse.test.ts',
-  'server/carrier/node.test.ts',
+  'server/limits/abuse.test.ts',
+  'server/transport/node.test.ts',
   'state-cluster/machine/fuzz.test.ts',
   'state-cluster/node/single-node.test.ts',
   'state-cluster/raft/fuzz/',
@@ -29,9 +29,9 @@ export const slowUnit = [
 
 /** End-to-end tests run in `npm run test:all`, except for these, which pass once over each main path. */
 export const quickEndToEnd = [
-  'tests/command.test.ts',
-  'tests/cluster.test.ts',
-  'tests/demo.test.ts',
-  'tests/examples.test.ts',
-  'tests/order-page.test.ts',
+  'tests/e2e/command.test.ts',
+  'tests/e2e/cluster.test.ts',
+  'tests/e2e/demo.test.ts',
+  'tests/e2e/examples.test.ts',
+  'tests/browser/order-page.test.ts',
 ]

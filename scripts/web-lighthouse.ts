@@ -2,15 +2,15 @@
  * `npm run web:lighthouse`: Lighthouse on the list, a catalogue and a lot.
  *
  * Invariant: it uses Lighthouse's defaults (a slow phone on 4G, empty cache) and judges the median of three runs.
- * Source: docs/web.md, "Measurements".
+ * Source: docs/guides/web.md, "Measurements".
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import lighthouse from 'lighthouse'
 import { lotIdOf } from '../protocol/lots.ts'
-import { houseHttp } from '../tests/bidder.ts'
-import { freePort } from '../tests/processes.ts'
-import { addLots, tokenFor } from '../tests/views.ts'
+import { houseHttp } from '../tests/support/bidder.ts'
+import { freePort } from '../tests/support/processes.ts'
+import { addLots, tokenFor } from '../tests/browser/views.ts'
 import { check, onStage, outputFolder } from './web/stage.ts'
 
 const scoreMin = 95

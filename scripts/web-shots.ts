@@ -1,10 +1,10 @@
 /**
  * `npm run web:shots`: screenshots every view in both themes, languages and sizes.
  *
- * Invariant: every screenshot is also checked by axe and for overflow. Source: docs/web.md, "Measurements".
+ * Invariant: every screenshot is also checked by axe and for overflow. Source: docs/guides/web.md, "Measurements".
  */
 import { join } from 'node:path'
-import { findingsOn, furnish, screens, visit } from '../tests/views.ts'
+import { findingsOn, furnish, screens, visit } from '../tests/browser/views.ts'
 import { check, onStage, outputFolder } from './web/stage.ts'
 
 const looks = Object.entries(screens).flatMap(([screen, viewport]) =>

@@ -1,8 +1,8 @@
 /**
  * The server's settings: addresses, tokens, limits.
  *
- * Loading is left to `runtime/config.ts`. Invariant: each limit has a default, so that nothing in the server is
- * unbounded; limits that leave no room for each other are refused with the reason. Source: docs/spec.md CONFIG8, RATE,
+ * Loading is left to `lib/runtime/config.ts`. Invariant: each limit has a default, so that nothing in the server is
+ * unbounded; limits that leave no room for each other are refused with the reason. Source: docs/reference/spec.md CONFIG8, RATE,
  * FLOW.
  */
 import { isId } from '../protocol/ids.ts'
@@ -17,8 +17,8 @@ import {
   isHttpUrl,
   list,
   text,
-} from '../runtime/config.ts'
-import { hostIn, isLoopback, isNetwork } from '../runtime/networks.ts'
+} from '../lib/runtime/config.ts'
+import { hostIn, isLoopback, isNetwork } from '../lib/runtime/networks.ts'
 
 export const serverSection = configSection(
   'server',

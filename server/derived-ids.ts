@@ -3,7 +3,7 @@
  *
  * Any server derives the same ids. Invariant: the same subject, request id and content give the same auction or buyer
  * id, and no subject can choose the id of another's. Two strangers are the same subject only with the same random key,
- * or at the same address. Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP3, HTTP4; RFC 9562 §5.4, §5.7.
+ * or at the same address. Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP3, HTTP4; RFC 9562 §5.4, §5.7.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { type AuctionId, isRequestId, type RequestId, type SaleId, type SubjectId } from '../protocol/ids.ts'

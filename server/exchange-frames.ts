@@ -2,7 +2,7 @@
  * Events, views and commands of the exchange as the protocol has them.
  *
  * Leaves those of auctions to frames.ts. Invariant: what all may see names no trader, because each frame is built field by
- * field. Source: docs/exchange.md.
+ * field. Source: docs/guides/exchange.md.
  */
 import type { ClientFrameOf } from '../protocol/client-frames.ts'
 import type { BookEvent, Side } from '../protocol/exchange.ts'
@@ -17,7 +17,7 @@ import type {
 } from '../protocol/exchange-answers.ts'
 import type { SubjectId } from '../protocol/ids.ts'
 import type { StreamEventBody } from '../protocol/server-frames.ts'
-import { InvariantError } from '../runtime/assert.ts'
+import { InvariantError } from '../lib/runtime/assert.ts'
 import {
   type AccountView,
   type BookView,

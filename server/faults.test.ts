@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest'
-import { InvariantError } from '../runtime/assert.ts'
+import { InvariantError } from '../lib/runtime/assert.ts'
 import { ann, client, house, openOneHouse } from './testing/one-house.ts'
 import { SocketSession } from './ws/socket-session.ts'
 import { StreamReaders } from './ws/stream-readers.ts'

@@ -2,10 +2,10 @@
  * Decides what an unexpected error does to a server.
  *
  * A server holds no auction state, so an error in work for clients ends that request or those sockets, never the process.
- * Source: docs/spec.md HTTP15.
+ * Source: docs/reference/spec.md HTTP15.
  */
-import { InvariantError } from '../runtime/assert.ts'
-import type { Logger } from '../runtime/logger.ts'
+import { InvariantError } from '../lib/runtime/assert.ts'
+import type { Logger } from '../lib/runtime/logger.ts'
 
 export interface FaultsOptions {
   readonly logger: Logger

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { ManualClock } from '../runtime/clock.ts'
-import { passingTraces } from '../runtime/traces.ts'
+import { ManualClock } from '../lib/runtime/clock.ts'
+import { passingTraces } from '../lib/runtime/traces.ts'
 import { Following, followedPerSecondMax } from './following.ts'
 
 const context = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`

@@ -2,11 +2,11 @@
  * Follows requests of clients: a span for each, and its context with the command.
  *
  * Invariant: clients that follow their requests cost the log no more than `followedPerSecondMax` short commands; beyond that
- * they are served as others are, and not followed. Source: docs/spec.md TRACE1 to TRACE3.
+ * they are served as others are, and not followed. Source: docs/reference/spec.md TRACE1 to TRACE3.
  */
 import type { GroupId } from '../protocol/ids.ts'
-import type { Clock } from '../runtime/clock.ts'
-import { isFollowed, type Span, type Traces } from '../runtime/traces.ts'
+import type { Clock } from '../lib/runtime/clock.ts'
+import { isFollowed, type Span, type Traces } from '../lib/runtime/traces.ts'
 import { type Cluster, type Command, laneOf } from '../state-cluster/index.ts'
 
 export const followedPerSecondMax = 100

@@ -4,7 +4,7 @@
  * HTTP, WebSocket sessions and the publisher all show the replicated state through this file.
  *
  * Invariant: each frame is built field by field, so that nothing of an event's `secret` part, nor any field that the
- * protocol does not name, can slip into it. Source: docs/protocol.md, "WebSocket"; docs/design.md, "secrets stay
+ * protocol does not name, can slip into it. Source: docs/reference/protocol.md, "WebSocket"; docs/internals/design.md, "secrets stay
  * secret".
  */
 import type { Standing as WireStanding, AuctionView as WireView } from '../protocol/auction-view.ts'
@@ -18,7 +18,7 @@ import type {
   ServerFrame,
   StreamEventBody,
 } from '../protocol/server-frames.ts'
-import { assertNever, InvariantError } from '../runtime/assert.ts'
+import { assertNever, InvariantError } from '../lib/runtime/assert.ts'
 import {
   type AuctionView,
   type BidAccepted,

@@ -3,13 +3,13 @@
  *
  * Reading the environment, signals and exits are left to `main.ts`. Invariant: once `startServer` resolves, the port
  * is open and every part runs; once `close` resolves, no part runs and the port is free; a start that fails leaves
- * nothing running. Source: docs/design.md, "Processes".
+ * nothing running. Source: docs/internals/design.md, "Processes".
  */
-export { changeSecret, SecretFileError, secretFile } from './access/secrets.ts'
-export { ListenError } from './carrier/socket.ts'
-export { EdgeUnavailableError } from './carrier/uws.ts'
+export { changeSecret, SecretFileError, secretFile } from './auth/secrets.ts'
+export { ListenError } from './transport/socket.ts'
+export { EdgeUnavailableError } from './transport/uws.ts'
 export { isStorageLocation, type ServerConfig, serverSection } from './config.ts'
-export type { NotificationSink } from './duties/publisher.ts'
+export type { NotificationSink } from './jobs/publisher.ts'
 export type { OrderDesk } from './http/after-sale-routes.ts'
 export type { OpenBackup } from './http/backup-routes.ts'
 export type { SearchLogs } from './http/report-routes.ts'

@@ -2,12 +2,12 @@
  * The metrics of a server.
  *
  * They are counted where the work is done. Invariant: the values of a label are a closed list of the contract's codes;
- * no id, amount or address is ever a label. Source: docs/style.md, "Configuration, logs, metrics".
+ * no id, amount or address is ever a label. Source: docs/internals/style.md, "Configuration, logs, metrics".
  */
 import { closeCodes } from '../protocol/close-codes.ts'
 import { frameErrors } from '../protocol/frame-errors.ts'
 import { rejections } from '../protocol/rejection-codes.ts'
-import type { Metrics } from '../runtime/metrics.ts'
+import type { Metrics } from '../lib/runtime/metrics.ts'
 
 export type ServerMetrics = ReturnType<typeof serverMetrics>
 

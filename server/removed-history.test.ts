@@ -3,7 +3,7 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../protocol/ids.ts'
-import { systemClock } from '../runtime/clock.ts'
+import { systemClock } from '../lib/runtime/clock.ts'
 import { type Frame, TestHouse } from './testing/test-server.ts'
 
 const dayMs = 86_400_000

@@ -7,34 +7,34 @@
  * ```
  *
  * Invariant: the port is open only while every part runs; a start that fails ends its subscriptions. Leaves what a
- * frame or a request does to ws/ and http/, and the rules to the machine. Source: docs/design.md, "Processes".
+ * frame or a request does to ws/ and http/, and the rules to the machine. Source: docs/internals/design.md, "Processes".
  */
 
 import { join } from 'node:path'
 import type { FrameId } from '../protocol/client-frames.ts'
 import type { GroupId, ServerId } from '../protocol/ids.ts'
 import { messageBytesMax } from '../protocol/limits.ts'
-import { followChanges } from '../runtime/changes.ts'
-import { type CancelTimer, type Clock, sleep } from '../runtime/clock.ts'
-import type { Logger } from '../runtime/logger.ts'
-import type { Metrics } from '../runtime/metrics.ts'
-import { isLoopback } from '../runtime/networks.ts'
-import { passingTraces, type Traces } from '../runtime/traces.ts'
+import { followChanges } from '../lib/runtime/changes.ts'
+import { type CancelTimer, type Clock, sleep } from '../lib/runtime/clock.ts'
+import type { Logger } from '../lib/runtime/logger.ts'
+import type { Metrics } from '../lib/runtime/metrics.ts'
+import { isLoopback } from '../lib/runtime/networks.ts'
+import { passingTraces, type Traces } from '../lib/runtime/traces.ts'
 import { type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
-import { Admission } from './access/admission.ts'
-import type { Tokens } from './access/auth.ts'
-import type { Holder } from './access/budget.ts'
-import { keepOperatorToken, operatorFile } from './access/secrets.ts'
+import { Admission } from './auth/admission.ts'
+import type { Tokens } from './auth/auth.ts'
+import type { Holder } from './limits/budget.ts'
+import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
 import { Arrivals } from './arrivals.ts'
-import { Backlog } from './backlog.ts'
-import { openEdge } from './carrier/open-edge.ts'
-import type { Edge, EdgeHandlers } from './carrier/socket.ts'
-import { readTls, type TlsPair } from './carrier/tls-files.ts'
+import { Backlog } from './limits/backlog.ts'
+import { openEdge } from './transport/open-edge.ts'
+import type { Edge, EdgeHandlers } from './transport/socket.ts'
+import { readTls, type TlsPair } from './transport/tls-files.ts'
 import type { ServerConfig } from './config.ts'
-import { GroupDuties } from './duties/group-duties.ts'
-import { HouseTime } from './duties/house-time.ts'
-import type { NotificationSink } from './duties/publisher.ts'
-import { WatcherCounts } from './duties/watcher-counts.ts'
+import { GroupDuties } from './jobs/group-duties.ts'
+import { HouseTime } from './jobs/house-time.ts'
+import type { NotificationSink } from './jobs/publisher.ts'
+import { WatcherCounts } from './jobs/watcher-counts.ts'
 import { Faults } from './faults.ts'
 import { Following } from './following.ts'
 import type { OrderDesk } from './http/after-sale-routes.ts'
@@ -47,10 +47,10 @@ import { loadPages, type Pages } from './http/pages.ts'
 import type { SearchLogs } from './http/report-routes.ts'
 import { routes } from './http/routes.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
-import { ReadQueue } from './read-queue.ts'
-import { Revocations } from './revocations.ts'
-import { Tally } from './tally.ts'
-import { type OpenedTokens, openTokens } from './tokens.ts'
+import { ReadQueue } from './limits/read-queue.ts'
+import { Revocations } from './auth/revocations.ts'
+import { Tally } from './limits/tally.ts'
+import { type OpenedTokens, openTokens } from './auth/tokens.ts'
 import { warmUp } from './warm-up.ts'
 import { Books } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
@@ -487,7 +487,7 @@ class Server {
     if (isEncrypted || isLoopback(config.host)) return
     const remedy =
       'tokens and bids cross the network as plain text: give it a certificate (MARTILLO_SERVER_TLS_CERT, …_KEY), ' +
-      'put a proxy with TLS in front (docs/running-behind-a-proxy.md) and name it (MARTILLO_TRUSTED_PROXIES), ' +
+      'put a proxy with TLS in front (docs/operating/running-behind-a-proxy.md) and name it (MARTILLO_TRUSTED_PROXIES), ' +
       'or listen on 127.0.0.1'
     logger.warn('no_tls', { host: config.host, remedy })
   }

@@ -3,14 +3,14 @@
  *
  * Schemas are compiled, and the key that signs tokens is used once. When a server dies, all its clients come at once
  * to another one, which may have started a moment ago; the first of them must not wait for this. Invariant: the work
- * has no effect that a client can see. Source: docs/spec.md FLOW12.
+ * has no effect that a client can see. Source: docs/reference/spec.md FLOW12.
  */
 import type { ClientFrame } from '../protocol/client-frames.ts'
 import { decodeClientBinary, decodeClientText } from '../protocol/decode.ts'
 import type { AuctionId, RequestId, SubjectId } from '../protocol/ids.ts'
 import { writeJson } from '../protocol/json.ts'
 import { writeMsgpack } from '../protocol/msgpack.ts'
-import type { Tokens } from './access/auth.ts'
+import type { Tokens } from './auth/auth.ts'
 
 const auctionId = 'warm-up' as AuctionId
 const requestId = 'warm-up' as RequestId

@@ -3,7 +3,7 @@
  *
  * It is the same whether the replicas are in this process (node/) or in others (link/). Invariant: a reply means that
  * the command is durable on a quorum and applied once. `index.ts` exports it, with the functions that open one.
- * Source: docs/design.md.
+ * Source: docs/internals/design.md.
  */
 
 import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
  * Bidders on WebSockets, as many as a bench wants.
  *
- * Invariant: every bid is counted once: committed, refused or unanswered. Source: docs/protocol.md, "WebSocket".
+ * Invariant: every bid is counted once: committed, refused or unanswered. Source: docs/reference/protocol.md, "WebSocket".
  */
 import { spreadOf } from '../report.ts'
 import { type FrameSocket, openSocket } from './frame-socket.ts'

@@ -1,7 +1,7 @@
 /**
  * Many sessions that watch auctions, and only count what they get.
  *
- * Invariant: a session counts from the moment that it watches all that it should. Source: docs/protocol.md, "Events".
+ * Invariant: a session counts from the moment that it watches all that it should. Source: docs/reference/protocol.md, "Events".
  */
 import { openSocket } from './frame-socket.ts'
 import type { CountReport, GatherOrder } from './orders.ts'

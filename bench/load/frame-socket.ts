@@ -2,7 +2,7 @@
  * Frames of our protocol over the sockets of a house, or over those of Socket.IO.
  *
  * Invariant: the load does the same work for each that is measured; a frame costs it a few bytes more with Socket.IO.
- * Source: docs/protocol.md, "WebSocket"; the protocols of Engine.IO 4 and Socket.IO 5.
+ * Source: docs/reference/protocol.md, "WebSocket"; the protocols of Engine.IO 4 and Socket.IO 5.
  */
 import { RawSocket, type RawSocketEvents } from './raw-socket.ts'
 

@@ -3,14 +3,14 @@
  *
  * Real processes on real disks. Invariant: nothing outlives `close`. dist/ must be built.
  */
-import { TestCluster } from '../../tests/cluster.ts'
-import { removeFolder, startHouse, temporaryFolder, until } from '../../tests/processes.ts'
-import type { Station } from '../../tests/station.ts'
+import { TestCluster } from '../../tests/support/cluster.ts'
+import { removeFolder, startHouse, temporaryFolder, until } from '../../tests/support/processes.ts'
+import type { Station } from '../../tests/support/station.ts'
 import { cpuMsOf, ownBytesOf } from '../usage.ts'
 import { LoadProcess } from './load.ts'
 import { openMarket } from './market.ts'
 
-/** What must not happen to healthy nodes, whatever the load: docs/spec.md RARE1. */
+/** What must not happen to healthy nodes, whatever the load: docs/reference/spec.md RARE1. */
 const neverInHealth = ['campaigns', 'elections_won', 'snapshots_sent', 'unknown_outcomes', 'stalls'] as const
 export type Rare = Readonly<Partial<Record<(typeof neverInHealth)[number], number>>>
 

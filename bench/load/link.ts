@@ -5,11 +5,11 @@
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { type Command, connectCluster, type RemoteCluster } from '../../state-cluster/index.ts'
-import { clusterEnv } from '../../tests/processes.ts'
-import type { Station } from '../../tests/station.ts'
-import { parseSecrets } from '../../wire/proof.ts'
-import { tcpDial } from '../../wire/tcp.ts'
-import { systemTiming } from '../../wire/timing.ts'
+import { clusterEnv } from '../../tests/support/processes.ts'
+import type { Station } from '../../tests/support/station.ts'
+import { parseSecrets } from '../../lib/wire/proof.ts'
+import { tcpDial } from '../../lib/wire/tcp.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import { type Spread, spreadOf } from '../report.ts'
 
 const groupId = 0 as GroupId

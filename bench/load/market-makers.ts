@@ -2,7 +2,7 @@
  * Traders who have many orders resting, and who all cancel them at one moment.
  *
  * Each follows its account, as a real one does, and repeats a request that was refused.
- * Invariant: a cancellation is over when its trader has seen the end of every order. Source: docs/exchange.md.
+ * Invariant: a cancellation is over when its trader has seen the end of every order. Source: docs/guides/exchange.md.
  */
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
 import { spreadOf } from '../report.ts'

@@ -2,7 +2,7 @@
  * A market for traders in pairs.
  *
  * Each pair has a book of its own, and enough to trade in it.
- * Invariant: it may be opened again. Source: docs/exchange.md, "Run a market".
+ * Invariant: it may be opened again. Source: docs/guides/exchange.md, "Run a market".
  */
 export const marketId = 'bench'
 const atOnce = 32

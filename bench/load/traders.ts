@@ -5,7 +5,7 @@
  * other are one trade, also where some orders were refused. Orders leave when they are due, whatever was answered.
  *
  * Invariant: a trade counts from the moment when the later of its two orders was due until both traders have their notice, so
- * that a stall shows in all that it holds up (coordinated omission). Source: docs/exchange.md.
+ * that a stall shows in all that it holds up (coordinated omission). Source: docs/guides/exchange.md.
  */
 import { spreadOf } from '../report.ts'
 import { bookOf, marketId, traderOf } from './market.ts'

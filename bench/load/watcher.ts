@@ -1,7 +1,7 @@
 /**
  * One session that watches auctions, and notes when it sees what.
  *
- * Invariant: each event that was also answered gives one lag, whichever came first. Source: docs/protocol.md, "Events".
+ * Invariant: each event that was also answered gives one lag, whichever came first. Source: docs/reference/protocol.md, "Events".
  */
 import { spreadOf } from '../report.ts'
 import { openSocket } from './frame-socket.ts'

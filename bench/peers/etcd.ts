@@ -6,7 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { freePort, removeFolder, temporaryFolder, until } from '../../tests/processes.ts'
+import { freePort, removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
 import { Child } from '../child.ts'
 import type { Contender, Peer, Run } from '../contender.ts'
 import { cpuMsOf } from '../usage.ts'

@@ -1,7 +1,7 @@
 /**
  * What a server without rules answers and publishes, so that fan-out alone is compared.
  *
- * Invariant: its frames are as long as those of the house. Source: docs/protocol.md, "WebSocket".
+ * Invariant: its frames are as long as those of the house. Source: docs/reference/protocol.md, "WebSocket".
  */
 export interface ClientFrame {
   readonly type: 'subscribe' | 'place_bid'

@@ -6,7 +6,7 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { chownSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePort, removeFolder, temporaryFolder, until } from '../../tests/processes.ts'
+import { freePort, removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
 import type { Contender, Peer } from '../contender.ts'
 import { spreadOf } from '../report.ts'
 import { cpuMsOf } from '../usage.ts'

@@ -3,7 +3,7 @@
  *
  * Invariant: a watcher gets every event, unless it does not read.
  */
-import { loadNative } from '../../server/carrier/uws.ts'
+import { loadNative } from '../../server/transport/uws.ts'
 import { type ClientFrame, takeBid } from './lots.ts'
 
 const bufferedBytesMax = 1024 * 1024

@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { freePort, removeFolder, temporaryFolder } from '../../tests/processes.ts'
+import { freePort, removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { Child } from '../child.ts'
 import type { Contender } from '../contender.ts'
 import { LoadProcess } from '../load/load.ts'

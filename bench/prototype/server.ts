@@ -5,9 +5,9 @@
  * answered its block. Argument: the leader's port.
  */
 import { connect } from 'node:net'
-import { systemClock } from '../../runtime/clock.ts'
-import { openEdge } from '../../server/carrier/open-edge.ts'
-import type { Socket } from '../../server/carrier/socket.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { openEdge } from '../../server/transport/open-edge.ts'
+import type { Socket } from '../../server/transport/socket.ts'
 import { readBlocks, writeBlock } from './blocks.ts'
 
 interface Session {

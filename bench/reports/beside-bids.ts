@@ -5,7 +5,7 @@
  * Invariant: the rows that the report wrote meanwhile are counted, so a report that stands still cannot pass.
  */
 import type { ReportRunsBody } from '../../protocol/reports.ts'
-import { call } from '../../tests/processes.ts'
+import { call } from '../../tests/support/processes.ts'
 import { LoadProcess } from '../load/load.ts'
 import { median } from '../report.ts'
 import { type RunOptions, startRun } from './runs.ts'

@@ -3,15 +3,15 @@
  *
  * Each format is written once undisturbed. Then the follower that served it is killed, and each is written to a folder and to
  * S3 through another server, with five kills on the way. DuckDB reads the files.
- * Invariant: it passes only at full size and with every bound held; `missed` names the others. Source: docs/reports.md.
+ * Invariant: it passes only at full size and with every bound held; `missed` names the others. Source: docs/guides/reports.md.
  */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import { DuckDBInstance } from '@duckdb/node-api'
-import { TestCluster } from '../../tests/cluster.ts'
-import { startLocalS3 } from '../../tests/local-queue.ts'
-import { builtMain, call, removeFolder, temporaryFolder, until } from '../../tests/processes.ts'
-import type { Station } from '../../tests/station.ts'
+import { TestCluster } from '../../tests/support/cluster.ts'
+import { startLocalS3 } from '../../tests/support/local-queue.ts'
+import { builtMain, call, removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
+import type { Station } from '../../tests/support/station.ts'
 import type { BenchOptions } from '../report.ts'
 import { cpuMsOf } from '../usage.ts'
 import { besideBids } from './beside-bids.ts'

@@ -6,7 +6,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { collect, spawnMartillo, succeeded } from '../../tests/processes.ts'
+import { collect, spawnMartillo, succeeded } from '../../tests/support/processes.ts'
 
 export interface RunOptions {
   readonly month: string

@@ -9,7 +9,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import type { Profiler } from 'node:inspector'
 import { join } from 'node:path'
-import { removeFolder, temporaryFolder, until } from '../../tests/processes.ts'
+import { removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
 
 const probe = new URL('probe.mjs', import.meta.url)
 /** Of a turn: a function that has less is one of several. */

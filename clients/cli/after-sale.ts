@@ -2,7 +2,7 @@
  * `martillo after-sale …`: orders of what was sold, and those that do not go on.
  *
  * Invariant: with `--json` the output is the answer of the house, as it came.
- * Source: docs/after-sale.md.
+ * Source: docs/guides/after-sale.md.
  */
 import type { Command } from 'commander'
 import type { SaleOrderBody } from '../../protocol/after-sale.ts'

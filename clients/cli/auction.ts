@@ -11,7 +11,7 @@ import type { AuctionsQuery } from '../../protocol/http-queries.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { readJson } from '../../protocol/json.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
-import { systemClock } from '../../runtime/clock.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import {
   type AuctionAction,
   amountText,

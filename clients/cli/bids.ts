@@ -2,7 +2,7 @@
  * `martillo bids`: where a bidder has a bid, and what it has won.
  *
  * Invariant: no bidder is registered for it, and amounts are printed in the currency of their auctions.
- * Source: docs/spec.md LIST2, LIST3, CLI43.
+ * Source: docs/reference/spec.md LIST2, LIST3, CLI43.
  */
 import type { Command } from 'commander'
 import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
@@ -10,7 +10,7 @@ import type { AuctionId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import type { StreamEventBody } from '../../protocol/server-frames.ts'
 import { firstCursor } from '../../protocol/streams.ts'
-import { systemClock } from '../../runtime/clock.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'

@@ -2,11 +2,11 @@
  * Writes the catalogue of a sale as CSV.
  *
  * Invariant: a written catalogue reads back as the same lots, except for reserves, which no view has.
- * Source: docs/protocol.md, "Sales"; spec CLI41.
+ * Source: docs/reference/protocol.md, "Sales"; spec CLI41.
  */
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { lotOfId } from '../../protocol/lots.ts'
-import { csvField } from '../../reports/index.ts'
+import { csvField } from '../reports/index.ts'
 import { cellsOf } from '../core/catalogue/lot-cells.ts'
 import { resultColumns, termColumns } from '../core/catalogue/read.ts'
 import { amountText } from '../core/index.ts'

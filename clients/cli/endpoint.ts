@@ -1,6 +1,6 @@
 /**
  * `martillo endpoint …`: a buyer's further webhooks.
- * Invariant: a secret is printed once, by the verb that made it. Source: docs/spec.md ENDPOINT1 to ENDPOINT4.
+ * Invariant: a secret is printed once, by the verb that made it. Source: docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
  */
 import type { Command } from 'commander'
 import type { EndpointBody } from '../../protocol/http-answers.ts'

@@ -1,7 +1,7 @@
 /**
  * The failures of a run, as exit codes and as one line for people.
  * Invariant: 1 means that the house refused, 2 that the command was wrong, 3 that the house could not be reached.
- * Every line says what was wrong and, where something can be done, what. Source: docs/protocol.md, "Command line".
+ * Every line says what was wrong and, where something can be done, what. Source: docs/reference/protocol.md, "Command line".
  */
 
 import type { ProblemCode } from '../../protocol/problems.ts'

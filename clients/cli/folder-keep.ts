@@ -4,7 +4,7 @@
  * It is not the data folder, which may be that of the house.
  *
  * Invariant: a text is on the disk before `setItem` returns, and only its owner can read it (0600).
- * Source: docs/protocol.md, "Commitments"; docs/spec.md COMMIT8.
+ * Source: docs/reference/protocol.md, "Commitments"; docs/reference/spec.md COMMIT8.
  */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { homedir } from 'node:os'

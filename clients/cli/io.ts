@@ -1,7 +1,7 @@
 /**
  * The parts of the process that verbs may use: streams, environment, stop signal.
  * Invariant: no verb reads the process itself or ends it; its exit code is a return value. Nothing that others wrote
- * drives the terminal, whether a house, a file or an argument brought it (docs/spec.md CLI40).
+ * drives the terminal, whether a house, a file or an argument brought it (docs/reference/spec.md CLI40).
  */
 import { withHiddenReplaced } from '../../protocol/visible-text.ts'
 

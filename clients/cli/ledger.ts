@@ -2,7 +2,7 @@
  * `martillo ledger`, `receipt` and `audit`: proofs from a running house.
  *
  * `martillo verify` checks them later, without the house. Invariant: a checkpoint that is kept in a file is replaced only
- * by one that is proven to extend it. Source: docs/ledger.md; docs/spec.md LEDGER7, LEDGER8, AUDIT1.
+ * by one that is proven to extend it. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER7, LEDGER8, AUDIT1.
  */
 import { existsSync } from 'node:fs'
 import { rename, writeFile } from 'node:fs/promises'
@@ -18,7 +18,7 @@ import {
 import { fairnessOf } from '../../protocol/ledger/fairness.ts'
 import { isConsistent } from '../../protocol/ledger/merkle.ts'
 import { fromBase64, invalid } from '../../protocol/ledger/primitives.ts'
-import { nodePrimitives, sha256 } from '../../runtime/signatures.ts'
+import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
 import { type Audit, auditOf, bundleOf } from '../core/audit.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
@@ -149,7 +149,7 @@ async function showReceipt(id: string, options: Options, io: Io): Promise<void> 
   if (options.json) return printJson(io, outcome)
   const { lost } = outcome
   if (lost !== undefined)
-    note(io, `Your bid lost by rule ${lost.rule}: ${reasons[lost.rule] ?? 'see docs/spec.md'}.`)
+    note(io, `Your bid lost by rule ${lost.rule}: ${reasons[lost.rule] ?? 'see docs/reference/spec.md'}.`)
   else if (why) throw new CliFailure(exitCodes.refused, 'nothing has beaten your bid')
   io.stdout.write(inert((why && lost ? lost : outcome).receipt))
 }

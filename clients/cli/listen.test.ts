@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Webhook } from 'standardwebhooks'
 import { expect, it, onTestFinished } from 'vitest'
-import { bidNotification } from '../../notifier/testing/messages.ts'
+import { bidNotification } from '../../services/notifier/testing/messages.ts'
 import { startVerb, until } from './testing/harness.ts'
 
 const secret = `whsec_${randomBytes(32).toString('base64')}`

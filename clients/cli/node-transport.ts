@@ -5,7 +5,7 @@
  */
 import { WebSocket } from 'ws'
 import { frameBytesMax } from '../../protocol/limits.ts'
-import { systemClock } from '../../runtime/clock.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { type WebSocketClass, webSocketTransport } from '../core/index.ts'
 
 /** A message to a client is an auction's view at most. */

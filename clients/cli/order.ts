@@ -1,7 +1,7 @@
 /**
  * `martillo order …` and `martillo book`: trades in a book, and shows it.
  * Invariant: exit code 0 means that the house took the order, 1 that it refused it; an order that was sent is never sent again
- * under another number. Source: docs/exchange.md.
+ * under another number. Source: docs/guides/exchange.md.
  */
 import type { Command } from 'commander'
 import { type bookDepths, type Side, sides } from '../../protocol/exchange.ts'

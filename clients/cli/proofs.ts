@@ -1,15 +1,15 @@
 /**
  * What the verbs of the ledger share: trusted keys, failed proofs, and timelines as text.
  *
- * Invariant: a wrong key option is wrong usage (2), and a proof that does not hold is a refusal (1). Source: docs/spec.md LEDGER9.
+ * Invariant: a wrong key option is wrong usage (2), and a proof that does not hold is a refusal (1). Source: docs/reference/spec.md LEDGER9.
  */
 import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
 import { readPolicy } from '../../protocol/ledger/checkpoint.ts'
 import { detailsOf, type OpenedEntry } from '../../protocol/ledger/entry.ts'
 import { ProofError } from '../../protocol/ledger/primitives.ts'
-import { readSmallFile } from '../../runtime/bounded-file.ts'
-import { sha256 } from '../../runtime/signatures.ts'
+import { readSmallFile } from '../../lib/runtime/bounded-file.ts'
+import { sha256 } from '../../lib/runtime/signatures.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { plain } from './text.ts'
 

@@ -3,14 +3,14 @@
  *
  * Maximum bids are secret, so it writes one plain bid for each change of the high bidder: the last price that bidder held.
  * Invariant: it reads only public data; `rehearse --exact` under the same increments gives the same winners and prices.
- * Source: docs/spec.md TERMINAL6.
+ * Source: docs/reference/spec.md TERMINAL6.
  */
 import type { Command } from 'commander'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { BidEntry } from '../../protocol/http-answers.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { pageLimitMax as limit } from '../../protocol/limits.ts'
-import { csvField } from '../../reports/index.ts'
+import { csvField } from '../reports/index.ts'
 import { amountText, type HouseHttp, isEnded } from '../core/index.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'

@@ -1,7 +1,7 @@
 /**
  * `martillo rehearse FILE.csv`: runs a recorded sale through a house and compares.
  * Invariant: under the recorded rules, exit code 0 means that every auction had its recorded winner, and its recorded price or an explanation;
- * a file that cannot be read ends the run (2) before anything is sent. Source: docs/protocol.md, "Command line".
+ * a file that cannot be read ends the run (2) before anything is sent. Source: docs/reference/protocol.md, "Command line".
  */
 import { writeFileSync } from 'node:fs'
 import { type Command, Option } from 'commander'

@@ -18,8 +18,8 @@ import {
   sources,
   type Terms,
   type Unit,
-} from '../../reports/index.ts'
-import { isHttpUrl } from '../../runtime/config.ts'
+} from '../reports/index.ts'
+import { isHttpUrl } from '../../lib/runtime/config.ts'
 import { parseMoment } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 

@@ -1,7 +1,7 @@
 /**
  * Runs reports for the command line, and shows their progress there and on the page.
  *
- * Invariant: publishing progress never fails a run. Source: docs/spec.md REPORT8.
+ * Invariant: publishing progress never fails a run. Source: docs/reference/spec.md REPORT8.
  */
 import type { ReportRun } from '../../protocol/reports.ts'
 import { withHiddenReplaced } from '../../protocol/visible-text.ts'
@@ -15,8 +15,8 @@ import {
   type Result,
   runReport,
   SourceCache,
-} from '../../reports/index.ts'
-import { systemClock } from '../../runtime/clock.ts'
+} from '../reports/index.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { CliFailure, exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'

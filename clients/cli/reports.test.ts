@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { periodAt } from '../../reports/index.ts'
-import { systemClock } from '../../runtime/clock.ts'
+import { periodAt } from '../reports/index.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { openMarket } from '../../server/testing/market.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { root } from '../../tests/processes.ts'
+import { root } from '../../tests/support/processes.ts'
 import { readPeriod } from './report-options.ts'
 import { type Ran, startVerb, temporaryFolder } from './testing/harness.ts'
 
@@ -192,7 +192,7 @@ describe('martillo reports', () => {
         encode: ({ rows }) => ({ bytes: Buffer.from(rows.map((row) => row.join('|') + '\\n').join('')) }),
       }`,
     )
-    appendFileSync(join(copy, 'reports/formats/all.ts'), "export { pipes } from './pipes.ts'\n")
+    appendFileSync(join(copy, 'clients/reports/formats/all.ts'), "export { pipes } from './pipes.ts'\n")
     const argv = JSON.stringify([
       'reports',
       'run',

@@ -2,7 +2,7 @@
  * `martillo reports`: what happened in a house, as files for accountants, auditors and other programs.
  *
  * Invariant: a report covers a period that is over, so everyone gets the same bytes at any time, and an interrupted run
- * resumes. Source: docs/reports.md; docs/spec.md REPORT1 to REPORT8.
+ * resumes. Source: docs/guides/reports.md; docs/reference/spec.md REPORT1 to REPORT8.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -22,8 +22,8 @@ import {
   scheduleTickMs,
   sources,
   type Unit,
-} from '../../reports/index.ts'
-import { sleep, systemClock } from '../../runtime/clock.ts'
+} from '../reports/index.ts'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { policyText, withKeyOption } from './proofs.ts'

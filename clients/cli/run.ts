@@ -1,7 +1,7 @@
 /**
  * Parses the command line, runs one verb and turns failures into exit codes.
  * Invariant: `run` resolves to 0, 1, 2 or 3 and never ends the process; it rejects only with an unforeseen error. The
- * verbs of the roles (start, server, …) are registered by `main.ts` beside these. Source: docs/protocol.md, "Command
+ * verbs of the roles (start, server, …) are registered by `main.ts` beside these. Source: docs/reference/protocol.md, "Command
  * line".
  */
 

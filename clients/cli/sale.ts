@@ -2,7 +2,7 @@
  * `martillo sale …` and `martillo lot …`: sales, and what an auctioneer does.
  *
  * Invariant: a catalogue is added whole or not at all where its file has a fault; added again, it goes on where it ended.
- * Source: docs/protocol.md, "Sales"; spec CLI41, CLI42.
+ * Source: docs/reference/protocol.md, "Sales"; spec CLI41, CLI42.
  */
 
 import type { Command } from 'commander'
@@ -13,7 +13,7 @@ import type { RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { digitsOf } from '../../protocol/money.ts'
 import type { PurchaseBody, SaleBody } from '../../protocol/sale-answers.ts'
-import { systemClock } from '../../runtime/clock.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { type LotPlan, readCatalogue } from '../core/catalogue/read.ts'
 import { formatAmount, type HouseHttp } from '../core/index.ts'
 import { collect } from './buyer.ts'

@@ -1,14 +1,14 @@
 /**
  * The house that a command talks to: address, tokens, HTTP and sessions.
  * Invariant: a token on the command line comes before one in the environment, and that one before those in the data
- * folder; a token file written here can be read by its owner alone (0600). Source: docs/protocol.md, "Command line".
+ * folder; a token file written here can be read by its owner alone (0600). Source: docs/reference/protocol.md, "Command line".
  */
 
 import { randomUUID } from 'node:crypto'
 import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Command } from 'commander'
-import { sleep, systemClock } from '../../runtime/clock.ts'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { HouseHttp, type HouseHttpOptions, Session, type SessionOptions } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note } from './io.ts'

@@ -3,7 +3,7 @@
  * Invariant: no byte is replaced on the way: a byte-order mark or the named encoding decides, UTF-8 otherwise, and
  * text that is damaged ends the run (2) with file and line. Source: WHATWG Encoding; spec CLI14.
  */
-import { FileTooLargeError, readBoundedFile, smallFileBytesMax } from '../../runtime/bounded-file.ts'
+import { FileTooLargeError, readBoundedFile, smallFileBytesMax } from '../../lib/runtime/bounded-file.ts'
 import { usageFailure } from './failure.ts'
 
 const fileBytesMax = 256 * 1024 * 1024

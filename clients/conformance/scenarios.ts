@@ -2,7 +2,7 @@
  * What good and bad houses do, and what a client makes of it.
  *
  * Each scenario plays one house against one driver. Invariant: a scenario waits for what must come, and never for a time in which it
- * should; only what must not come is given a moment. Source: docs/spec.md CLIENT1 to CLIENT23.
+ * should; only what must not come is given a moment. Source: docs/reference/spec.md CLIENT1 to CLIENT23.
  */
 import { deepEqual, equal, ok } from 'node:assert/strict'
 import type { AuctionView } from '../../protocol/auction-view.ts'

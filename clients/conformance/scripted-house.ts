@@ -2,7 +2,7 @@
  * A house that does what a scenario tells it, good or bad.
  *
  * It speaks WebSocket and HTTP, and nothing of auctions. Invariant: every frame that a client sent is read once, in order; waiting for one that
- * does not come ends with what came. Source: docs/protocol.md, "WebSocket".
+ * does not come ends with what came. Source: docs/reference/protocol.md, "WebSocket".
  */
 import { createServer, type IncomingHttpHeaders, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'

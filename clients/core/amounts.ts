@@ -2,7 +2,7 @@
  * Amounts for people: text in units of a currency to minor units and back, exactly. Which digits and marks are usual
  * where the text was typed, the caller says as an `AmountNotation`. Invariant: no floating point is involved; text
  * that can be read in two ways, has more digits than the currency, or is beyond 2^53−1 minor units, is not an amount.
- * Source: docs/protocol.md, "Values"; ISO 4217 for the digits; spec MONEY3, CLIENT15.
+ * Source: docs/reference/protocol.md, "Values"; ISO 4217 for the digits; spec MONEY3, CLIENT15.
  */
 import { type Amount, amountMax, digitsOf } from '../../protocol/money.ts'
 

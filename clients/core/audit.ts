@@ -2,7 +2,7 @@
  * Collects the verified timeline of an id, and the data of a buyer.
  *
  * Invariant: a line is marked as proven only after this client has checked its proof against a cosigned checkpoint; one
- * that fails is kept and marked, never dropped. Source: docs/spec.md AUDIT1, AUDIT3.
+ * that fails is kept and marked, never dropped. Source: docs/reference/spec.md AUDIT1, AUDIT3.
  */
 import type { AuditBody, BuyerDataBody, LedgerBody } from '../../protocol/ledger/answers.ts'
 import { BundleWriter, bundleHeader } from '../../protocol/ledger/bundle.ts'

@@ -2,7 +2,7 @@
  * The books that a session watches, through lost sockets.
  *
  * Invariant: what a listener gets are the best levels as the house has them. A checksum that does not fit, and a new socket,
- * begin anew with a snapshot. Source: docs/exchange.md, "Market data"; spec CLIENT25.
+ * begin anew with a snapshot. Source: docs/guides/exchange.md, "Market data"; spec CLIENT25.
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
 import type { bookDepths, Side } from '../../protocol/exchange.ts'

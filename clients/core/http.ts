@@ -2,7 +2,7 @@
  * The house over HTTP, typed.
  * Invariant: a POST that makes something carries one Idempotency-Key through all its retries, so it counts once. A
  * refusal is a `ProblemError`; a call without an answer is a `ClientError`. Calls that the house wants repeated (429,
- * 503 with Retry-After) are repeated a few times. Source: docs/protocol.md, "HTTP".
+ * 503 with Retry-After) are repeated a few times. Source: docs/reference/protocol.md, "HTTP".
  */
 
 import type {

@@ -3,7 +3,7 @@
  *
  * Invariant: an order that was sent is never sent under another number, so it counts once at most. Where another client of the
  * same trader has used the number in that moment, the answer is `repeated`, as it is for a repeat of this one: the account says
- * which of both it was. Source: docs/exchange.md; spec ORDER1, CLIENT26.
+ * which of both it was. Source: docs/guides/exchange.md; spec ORDER1, CLIENT26.
  */
 import type { OrderAnswer } from '../../protocol/exchange-answers.ts'
 import { ClientError } from './errors.ts'

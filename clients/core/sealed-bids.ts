@@ -5,7 +5,7 @@
  * protocol/commitments.ts.
  *
  * Invariant: amount and nonce are kept before the commitment is sent, so no bid is with the house that cannot be revealed.
- * Source: docs/protocol.md, "Commitments"; docs/spec.md COMMIT8.
+ * Source: docs/reference/protocol.md, "Commitments"; docs/reference/spec.md COMMIT8.
  */
 import { commitmentOf, isNonce, nonceBytes } from '../../protocol/commitments.ts'
 import type { AuctionId } from '../../protocol/ids.ts'

@@ -3,7 +3,7 @@
  *
  * Invariant: a listener sees every event after its first cursor once, those of a group in their order, or learns that some
  * are removed: on each new socket the session continues from the last event that it saw, at whatever server.
- * Source: docs/protocol.md, "Streams"; spec CLIENT24.
+ * Source: docs/reference/protocol.md, "Streams"; spec CLIENT24.
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
 import { type FrameErrorCode, isRetried } from '../../protocol/frame-errors.ts'

@@ -5,21 +5,21 @@
  */
 
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
-import { money } from './money-text.ts'
-import { momentInWords } from './words.ts'
+import { money } from './base/money-text.ts'
+import { momentInWords } from './base/words.ts'
 import '@fontsource-variable/inter/wght.css'
 import '@fontsource-variable/newsreader/wght.css'
 import './style/index.css'
-import { type App, connect, heedBrowser, type View } from './app.ts'
-import { askTwice } from './ask-twice.ts'
-import { identityStore } from './identity.ts'
-import { laterView } from './later-view.ts'
-import { listPage } from './list-page.ts'
-import { lotPage } from './lot-page.ts'
-import { revealElsewhere } from './reveal-elsewhere.ts'
-import { houseUrlOf, type Route, routeOf } from './route.ts'
-import { applyTheme, footer, type Masthead, masthead, toast } from './shell.ts'
-import { language, t } from './text.ts'
+import { type App, connect, heedBrowser, type View } from './base/app.ts'
+import { askTwice } from './base/ask-twice.ts'
+import { identityStore } from './base/identity.ts'
+import { laterView } from './base/later-view.ts'
+import { listPage } from './browse/list-page.ts'
+import { lotPage } from './lot/lot-page.ts'
+import { revealElsewhere } from './lot/reveal-elsewhere.ts'
+import { houseUrlOf, type Route, routeOf } from './base/route.ts'
+import { applyTheme, footer, type Masthead, masthead, toast } from './base/shell.ts'
+import { language, t } from './base/text.ts'
 
 const main = document.getElementById('main') as HTMLElement
 const houseUrl = houseUrlOf(location.href)
@@ -30,7 +30,7 @@ function takeLink(): boolean {
   if (token === undefined) return false
   history.replaceState(null, '', '#/')
   // A token has dots; a one-time code (`martillo start` prints one) has none.
-  if (!token.includes('.')) void import('./sign-in.ts').then(({ redeemCode }) => redeemCode(app(), token))
+  if (!token.includes('.')) void import('./account/sign-in.ts').then(({ redeemCode }) => redeemCode(app(), token))
   return identities.write(token) !== undefined
 }
 let isLinked = takeLink()
@@ -103,28 +103,28 @@ function viewOf(route: Route): View {
     case 'auction':
       return lotPage(shown, route.id as AuctionId)
     case 'sales':
-      return laterView(t`Sales`, async () => (await import('./sales-page.ts')).salesPage(shown))
+      return laterView(t`Sales`, async () => (await import('./browse/sales-page.ts')).salesPage(shown))
     case 'sale':
       return laterView(t`Sale`, async () => {
-        const { salePage } = await import('./sale-page.ts')
+        const { salePage } = await import('./sale/sale-page.ts')
         return salePage(shown, route.id as SaleId)
       })
     case 'desk':
       return laterView(t`Desk`, async () => {
-        const { deskPage } = await import('./desk-page.ts')
+        const { deskPage } = await import('./desk/desk-page.ts')
         return deskPage(shown, route.id as SaleId)
       })
     case 'room':
       return laterView(t`Room`, async () => {
-        const { roomPage } = await import('./room-page.ts')
+        const { roomPage } = await import('./sale/room-page.ts')
         return roomPage(shown, route.id as SaleId)
       })
     case 'logs':
-      return laterView(t`Logs`, async () => (await import('./logs-page.ts')).logsPage(shown))
+      return laterView(t`Logs`, async () => (await import('./office/logs-page.ts')).logsPage(shown))
     case 'reports':
-      return laterView(t`Reports`, async () => (await import('./reports-page.ts')).reportsPage(shown))
+      return laterView(t`Reports`, async () => (await import('./office/reports-page.ts')).reportsPage(shown))
     case 'watching':
-      return laterView(t`Watch list`, async () => (await import('./watching-page.ts')).watchingPage(shown))
+      return laterView(t`Watch list`, async () => (await import('./browse/watching-page.ts')).watchingPage(shown))
     case 'office':
     case 'house':
     case 'manage':
@@ -132,11 +132,11 @@ function viewOf(route: Route): View {
         (await import('./office/index.ts')).officeView(shown, route),
       )
     case 'sell':
-      return laterView(t`Sell`, async () => (await import('./sell-page.ts')).sellPage(shown))
+      return laterView(t`Sell`, async () => (await import('./office/sell-page.ts')).sellPage(shown))
     case 'account':
-      return laterView(t`Your account`, async () => (await import('./account-page.ts')).accountPage(shown))
+      return laterView(t`Your account`, async () => (await import('./account/account-page.ts')).accountPage(shown))
     case 'order':
-      return laterView(t`Order`, async () => (await import('./order-page.ts')).orderPage(shown, route.id))
+      return laterView(t`Order`, async () => (await import('./orders/order-page.ts')).orderPage(shown, route.id))
     case 'audit':
       return laterView(t`Audit`, async () =>
         (await import('./proofs/audit-page.ts')).auditPage(shown, route.id),
@@ -150,9 +150,9 @@ function viewOf(route: Route): View {
         (await import('./proofs/verify-page.ts')).verifyPage(shown),
       )
     case 'markets':
-      return laterView(t`Markets`, async () => (await import('./markets-page.ts')).marketsPage(shown))
+      return laterView(t`Markets`, async () => (await import('./trade/markets-page.ts')).marketsPage(shown))
     case 'book':
-      return laterView(t`Book`, async () => (await import('./trade-page.ts')).tradePage(shown, route.id))
+      return laterView(t`Book`, async () => (await import('./trade/trade-page.ts')).tradePage(shown, route.id))
   }
 }
 
@@ -199,4 +199,4 @@ window.addEventListener('hashchange', () => {
 })
 heedBrowser(() => house)
 if (new URLSearchParams(location.search).has('state'))
-  void import('./sign-in.ts').then(({ finishOidc }) => finishOidc(app()))
+  void import('./account/sign-in.ts').then(({ finishOidc }) => finishOidc(app()))

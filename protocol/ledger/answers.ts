@@ -1,7 +1,7 @@
 /**
  * What the house answers about its ledger, as schemas.
  *
- * Invariant: hashes are base64, and checkpoints and receipts are their text formats, unchanged. Source: docs/ledger.md.
+ * Invariant: hashes are base64, and checkpoints and receipts are their text formats, unchanged. Source: docs/guides/ledger.md.
  */
 import { z } from 'zod'
 import { count, list } from '../fields.ts'

@@ -6,7 +6,7 @@
  *   {"index":6,"leaf":"…","secrets":[…],"proof":[…]}     in rising order
  *   {"entries":12,"digest":"…"}                          the same for the same events, whenever they are exported
  *
- * Invariant: a bundle has one spelling, so any changed byte fails its line. Source: docs/spec.md LEDGER9.
+ * Invariant: a bundle has one spelling, so any changed byte fails its line. Source: docs/reference/spec.md LEDGER9.
  */
 import { type Policy, type SignedCheckpoint, verifyCheckpoint } from './checkpoint.ts'
 import { type Entry, type OpenedEntry, verifyEntry } from './entry.ts'

@@ -3,7 +3,7 @@
  *
  * Invariant: a checkpoint counts only with valid cosignatures of a quorum of different trusted keys. Signatures of
  * unknown keys are ignored; a wrong one of a trusted key fails the checkpoint.
- * Source: c2sp.org/signed-note, c2sp.org/tlog-checkpoint, c2sp.org/tlog-cosignature; docs/spec.md LEDGER5.
+ * Source: c2sp.org/signed-note, c2sp.org/tlog-checkpoint, c2sp.org/tlog-cosignature; docs/reference/spec.md LEDGER5.
  */
 import { hashBytes, type TreeHead } from './merkle.ts'
 import {

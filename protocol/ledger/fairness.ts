@@ -2,7 +2,7 @@
  * Compares the order in which bids arrived with the order in which they counted.
  *
  * Invariant: it reads open fields of proven events alone. Refused bids are not in the journal, and so not here.
- * Source: docs/spec.md LEDGER12.
+ * Source: docs/reference/spec.md LEDGER12.
  */
 import type { LedgerEvent } from './entry.ts'
 

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
-import { sha256 } from '../../runtime/signatures.ts'
-import { sharedFile } from '../../tests/processes.ts'
+import { sha256 } from '../../lib/runtime/signatures.ts'
+import { sharedFile } from '../../tests/support/processes.ts'
 import { isConsistent, isIncluded } from './merkle.ts'
 
 const folder = sharedFile('merkle-proofs')

@@ -1,7 +1,7 @@
 /**
  * Operations of orders after a sale.
  *
- * Invariant: a house that runs without them answers each as not found. Source: docs/after-sale.md; docs/spec.md AFTER11, HTTP30.
+ * Invariant: a house that runs without them answers each as not found. Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER11, HTTP30.
  */
 import {
   offerBody,

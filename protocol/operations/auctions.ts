@@ -2,7 +2,7 @@
  * Operations of auctions and bids, and of what an auctioneer does with a lot.
  *
  * Invariant: everything that acts takes a role. The rules are left to the machine.
- * Source: docs/protocol.md, "HTTP" and "Sales"; docs/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "HTTP" and "Sales"; docs/reference/spec.md HTTP30.
  */
 import { auctionView } from '../auction-view.ts'
 import { auctionsBody, bidPlaced, bidsBody } from '../http-answers.ts'

@@ -2,7 +2,7 @@
  * Operations of the exchange: markets, books, accounts, orders.
  *
  * Invariant: all may read the market, each its own account alone. The rules are left to the machine.
- * Source: docs/exchange.md; docs/spec.md HTTP30.
+ * Source: docs/guides/exchange.md; docs/reference/spec.md HTTP30.
  */
 import {
   accountBody,

@@ -2,7 +2,7 @@
  * Operations of the process and the house: probes, buyers, tokens, settings, streams.
  *
  * Invariant: what changes the house takes an operator.
- * Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
 import {
   buyerRegistered,

@@ -3,7 +3,7 @@
  *
  * A new one is a new entry; the server answers them by a table in which the missing handler is then a compile error, and
  * `openapi.json` is made of them. Invariant: a released id, path and method stay.
- * Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
 
 import { afterSaleOperations } from './after-sale.ts'

@@ -1,7 +1,7 @@
 /**
  * Operations of the ledger: checkpoints, tiles, receipts and audits.
  *
- * Invariant: hashes are for everybody, events for those who may read them. Source: docs/ledger.md; docs/spec.md HTTP30.
+ * Invariant: hashes are for everybody, events for those who may read them. Source: docs/guides/ledger.md; docs/reference/spec.md HTTP30.
  */
 import { auditBody, buyerDataBody, consistencyBody, ledgerBody, outcomeBody } from '../ledger/answers.ts'
 import type { Operation } from './operation.ts'

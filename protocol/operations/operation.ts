@@ -3,7 +3,7 @@
  *
  * Invariant: the server has no path, method, role, parameter or body beside those of an operation (`server/http/http.ts`), and
  * answers with its `answer` or with a problem that `problemsOf` lists: the tests of the server hold every answer to it.
- * Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP30; RFC 9457.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30; RFC 9457.
  */
 import type { z } from 'zod'
 import { type HttpBodyName, httpBodies } from '../http-bodies.ts'

@@ -2,7 +2,7 @@
  * Operations that the web pages need: pictures, link previews, sign-in, profile, servers.
  *
  * Invariant: none of them changes the replicated state.
- * Source: docs/web.md; docs/spec.md PICTURE, SIGNIN, HTTP30.
+ * Source: docs/guides/web.md; docs/reference/spec.md PICTURE, SIGNIN, HTTP30.
  */
 import {
   buyerProfile,

@@ -2,7 +2,7 @@
  * Operations behind reports and logs.
  *
  * Invariant: each needs the role operator or auditor, and none changes the replicated state.
- * Source: docs/reports.md; docs/logs.md.
+ * Source: docs/guides/reports.md; docs/operating/logs.md.
  */
 import { tableNames } from '../export-tables.ts'
 import { exportBody, logLinesBody, reportRunsBody } from '../reports.ts'

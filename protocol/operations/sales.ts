@@ -2,7 +2,7 @@
  * Operations of sales: terms, lots, paddles, deposits, purchases, blocks.
  *
  * Invariant: what a bidder owes is for itself and for those who hold the sale. The rules are left to the machine.
- * Source: docs/protocol.md, "Sales"; docs/spec.md HTTP30.
+ * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
  */
 import { auctionView } from '../auction-view.ts'
 import {

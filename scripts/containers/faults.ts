@@ -1,12 +1,12 @@
 /**
  * Faults and planned changes of a deployment in containers, under load.
  *
- * Invariant: each leaves all pods ready. Commands are those of docs/running.md, run inside of pods.
- * Source: docs/running.md, "Change the cluster".
+ * Invariant: each leaves all pods ready. Commands are those of docs/operating/running.md, run inside of pods.
+ * Source: docs/operating/running.md, "Change the cluster".
  */
-import type { Field } from '../../tests/drills/drill.ts'
-import { groupOutage, untilAnyBids, wave } from '../../tests/drills/faults.ts'
-import { until } from '../../tests/processes.ts'
+import type { Field } from '../../tests/chaos/drill.ts'
+import { groupOutage, untilAnyBids, wave } from '../../tests/chaos/faults.ts'
+import { until } from '../../tests/support/processes.ts'
 import type { Images } from './images.ts'
 import type { Pod } from './pod.ts'
 import type { RunningSite } from './site.ts'
@@ -54,7 +54,7 @@ export async function lose(scene: Scene, role: string, pod: Pod): Promise<void> 
   await (await site.replace(pod, images.first)).untilReady()
 }
 
-/** Every role to the other image, state nodes first, as docs/running.md has it. */
+/** Every role to the other image, state nodes first, as docs/operating/running.md has it. */
 export async function rollAll(scene: Scene): Promise<void> {
   const { site, images, note, count } = scene
   for (const name of ['state', 'monitor', 'server', 'notifier'])
@@ -65,7 +65,7 @@ export async function rollAll(scene: Scene): Promise<void> {
     })
 }
 
-/** docs/running.md, "Replace a volume". */
+/** docs/operating/running.md, "Replace a volume". */
 export async function replaceVolume(scene: Scene): Promise<void> {
   const { site, images, note, count } = scene
   const [first, , third] = site.podsOf('state') as readonly [Pod, Pod, Pod]

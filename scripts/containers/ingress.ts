@@ -8,7 +8,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { freePort, until } from '../../tests/processes.ts'
+import { freePort, until } from '../../tests/support/processes.ts'
 import type { K8sObject } from '../k8s/objects.ts'
 
 export class Ingress {

@@ -1,15 +1,15 @@
 /**
- * Starts pods wrongly, and holds what they say to the table of docs/running.md.
+ * Starts pods wrongly, and holds what they say to the table of docs/operating/running.md.
  *
  * Invariant: each ends by itself with a code and a line that the table has, and leaves what it found as it was.
- * Source: docs/running.md, "When a pod does not start".
+ * Source: docs/operating/running.md, "When a pod does not start".
  */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Mistake, Pod } from './pod.ts'
 import type { RunningSite } from './site.ts'
 
-const page = fileURLToPath(new URL('../../docs/running.md', import.meta.url))
+const page = fileURLToPath(new URL('../../docs/operating/running.md', import.meta.url))
 
 interface Wrong extends Mistake {
   /** What the line has, and the table too. */
@@ -63,7 +63,7 @@ async function faultsOf(pod: Pod, image: string, wrongs: readonly Wrong[]): Prom
     if (code !== expected || !last.includes(says))
       faults.push(`${pod.name} was to end with ${expected} and "${says}", and ended with ${code}: ${last}`)
     else if (!rows.some((row) => row.test(last)))
-      faults.push(`docs/running.md does not have the line: ${last}`)
+      faults.push(`docs/operating/running.md does not have the line: ${last}`)
   }
   return faults
 }

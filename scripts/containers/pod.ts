@@ -9,7 +9,7 @@
 import { execFileSync } from 'node:child_process'
 import { appendFileSync, chmodSync, chownSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pause } from '../../tests/drills/load.ts'
+import { pause } from '../../tests/chaos/load.ts'
 import {
   type Container,
   type K8sObject,

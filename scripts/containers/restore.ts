@@ -2,7 +2,7 @@
  * Loses all state nodes, and brings them back from a backup.
  *
  * Invariant: what was there when the backup was made is there again, under the name of a new cluster.
- * Source: docs/running.md, "Backups"; k8s/restore.yaml.
+ * Source: docs/operating/running.md, "Backups"; k8s/restore.yaml.
  */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

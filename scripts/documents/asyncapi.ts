@@ -2,7 +2,7 @@
  * Builds the AsyncAPI document of the WebSocket from the registries of frames.
  *
  * Invariant: frames, answers and codes are those that server and clients use; written here is only how AsyncAPI says it. The house
- * is the application: it receives what clients send. Source: AsyncAPI 3.0.0; docs/spec.md HTTP31.
+ * is the application: it receives what clients send. Source: AsyncAPI 3.0.0; docs/reference/spec.md HTTP31.
  */
 import { auctionView } from '../../protocol/auction-view.ts'
 import { type ClientFrameType, clientFrames, frameAnswers } from '../../protocol/client-frames.ts'

@@ -2,10 +2,10 @@
  * Examples for the published documents, out of the golden frames.
  *
  * Invariant: an example passes the schema beside which it stands; where no golden frame fits there is none.
- * Source: docs/spec.md WIRE11.
+ * Source: docs/reference/spec.md WIRE11.
  */
 import type { z } from 'zod'
-import { type GoldenFrame, goldenFrames } from '../../tests/golden-frames.ts'
+import { type GoldenFrame, goldenFrames } from '../../tests/support/golden-frames.ts'
 
 type Fields = Readonly<Record<string, unknown>>
 

@@ -3,7 +3,7 @@
  * The house serves them beside its web page.
  *
  * `npm run documents` writes them, and a test compares them with the code. Invariant: a document whose content is the same keeps its
- * version, which is the day of its last change. Source: docs/compatibility.md, "Within version 1".
+ * version, which is the day of its last change. Source: docs/operating/compatibility.md, "Within version 1".
  */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'

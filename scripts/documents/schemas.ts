@@ -2,7 +2,7 @@
  * JSON Schemas of the contract, made of the zod schemas in `protocol/`.
  *
  * Invariant: nothing of a shape is written here. Published schemas are open: an answer may have fields that are not in them yet.
- * Strict ones, for tests, refuse such a field. Source: JSON Schema 2020-12; docs/compatibility.md, "Within version 1".
+ * Strict ones, for tests, refuse such a field. Source: JSON Schema 2020-12; docs/operating/compatibility.md, "Within version 1".
  */
 import { z } from 'zod'
 

@@ -2,7 +2,7 @@
  * All rules for the objects of one overlay.
  *
  * Invariant: objects that pass are valid for an API server, refer to what is there, and give every role what it needs to start,
- * to be found, and to stop in order. Whether a cluster has room for them is left to it. Source: docs/running.md.
+ * to be found, and to stop in order. Whether a cluster has room for them is left to it. Source: docs/operating/running.md.
  */
 import { networkFaults } from './network.ts'
 import { type K8sObject, workloadsOf } from './objects.ts'

@@ -5,8 +5,8 @@
  * Invariant: the two are equal between our pods, and open to the outside only what is needed there.
  * Source: ARCHITECTURE.md; the Kubernetes API, NetworkPolicy.
  */
-import { isIn, networks } from '../../runtime/networks.ts'
-import { parseAddress } from '../../wire/stream.ts'
+import { isIn, networks } from '../../lib/runtime/networks.ts'
+import { parseAddress } from '../../lib/wire/stream.ts'
 import { type K8sObject, type Labels, type Selector, selects, type Workload } from './objects.ts'
 import { portOf, targetOf } from './references.ts'
 import type { Process } from './settings.ts'

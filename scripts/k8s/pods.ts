@@ -2,9 +2,9 @@
  * Rules for pods: probes, stops, budgets, and what a restricted namespace asks for.
  *
  * Invariant: a pod that passes is admitted by the pod security standard `restricted`, is found alive and ready by routes that its
- * role has, and has the time to stop that its own settings promise. Source: docs/running.md.
+ * role has, and has the time to stop that its own settings promise. Source: docs/operating/running.md.
  */
-import { deadlines } from '../../roles/settings.ts'
+import { deadlines } from '../../cmd/wiring/settings.ts'
 import {
   type Container,
   type K8sObject,

@@ -2,7 +2,7 @@
  * Whether everything that an object names is there: what no schema can say.
  *
  * Invariant: a name that nothing in the same overlay has is a fault, unless the docs say that a person makes it.
- * Source: docs/running.md, "Secrets".
+ * Source: docs/operating/running.md, "Secrets".
  */
 import {
   type Container,

@@ -2,21 +2,21 @@
  * Loads the settings of each container, as its role would.
  *
  * Names, kinds, ranges and rules are those of the role itself. Invariant: what would end a pod at its start with a line about
- * its settings is a fault here. Source: docs/spec.md CONFIG1 to CONFIG7.
+ * its settings is a fault here. Source: docs/reference/spec.md CONFIG1 to CONFIG7.
  */
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { roleSection, secretSection } from '../../roles/settings.ts'
-import { knownVariables, type RoleName, roles } from '../../roles/table.ts'
+import { roleSection, secretSection } from '../../cmd/wiring/settings.ts'
+import { knownVariables, type RoleName, roles } from '../../cmd/wiring/table.ts'
 import {
   ConfigError,
   type ConfigSections,
   loadConfig,
   variableOf,
   variablesOf,
-} from '../../runtime/config.ts'
-import { isLoopback } from '../../runtime/networks.ts'
+} from '../../lib/runtime/config.ts'
+import { isLoopback } from '../../lib/runtime/networks.ts'
 import type { Container, EnvVariable, K8sObject, Workload } from './objects.ts'
 import { keysOf, portOf, secretOfAfterSale, secretOfHouse } from './references.ts'
 

@@ -1,14 +1,14 @@
 /**
  * A built house and Chromium, for the commands that measure the pages.
  *
- * Invariant: both end with the command, whose exit code is 1 if any check failed. Source: docs/web.md, "Measurements".
+ * Invariant: both end with the command, whose exit code is 1 if any check failed. Source: docs/guides/web.md, "Measurements".
  */
 
 import { chmodSync, mkdirSync } from 'node:fs'
 import { availableParallelism, loadavg } from 'node:os'
 import { join } from 'node:path'
-import { type Browser, openChromium } from '../../tests/browser.ts'
-import { type House, removeFolder, root, startHouse, temporaryFolder } from '../../tests/processes.ts'
+import { type Browser, openChromium } from '../../tests/support/browser.ts'
+import { type House, removeFolder, root, startHouse, temporaryFolder } from '../../tests/support/processes.ts'
 
 export async function onStage(
   args: { readonly house?: readonly string[]; readonly browser?: readonly string[] },

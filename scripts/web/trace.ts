@@ -4,7 +4,7 @@
  * Invariant: each task has its elapsed time and its processor time; a large gap between them means that the machine was busy.
  * Source: Chromium's Trace Event Format.
  */
-import type { Browser, Page } from '../../tests/browser.ts'
+import type { Browser, Page } from '../../tests/support/browser.ts'
 import { check } from './stage.ts'
 
 export const longMs = 50

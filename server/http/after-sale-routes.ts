@@ -3,7 +3,7 @@
  *
  * What is sold goes its way without these; they show it, and let an operator go on with what is parked.
  * Invariant: an order is shown to its buyer, its seller and operators; to others there is none.
- * Source: docs/after-sale.md; docs/spec.md AFTER11.
+ * Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER11.
  */
 import type {
   OfferBody,
@@ -15,8 +15,8 @@ import type {
   SaleOrdersBody,
 } from '../../protocol/after-sale.ts'
 import type { afterSaleOperations } from '../../protocol/operations/after-sale.ts'
-import { hasRole } from '../access/auth.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import { hasRole } from '../auth/auth.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import { identityOf } from './call-parts.ts'
 import type { Handlers } from './route.ts'
@@ -96,7 +96,7 @@ export function afterSaleHandlers(
       byId(params['id'], 'reporting has no events of this order', (found, id) => found.saga(id)),
     showOrderTotals: ({ query }) =>
       asked(async (found) =>
-        okOr('this house runs without reporting: see docs/after-sale.md', await found.totals(query)),
+        okOr('this house runs without reporting: see docs/guides/after-sale.md', await found.totals(query)),
       ),
     listOffers: (call) =>
       asked(async (found) =>

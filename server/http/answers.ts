@@ -2,7 +2,7 @@
  * Builds HTTP answers: JSON bodies, and problems (RFC 9457).
  *
  * Which answer applies is decided by the caller. Invariant: every answer made here is JSON of a stable shape; a
- * refusal for rate or availability says after how many seconds to try again. Source: docs/protocol.md, "Problems".
+ * refusal for rate or availability says after how many seconds to try again. Source: docs/reference/protocol.md, "Problems".
  */
 
 import { frameErrors } from '../../protocol/frame-errors.ts'
@@ -21,7 +21,7 @@ import {
   ReadRefusedError,
   type Rejected,
 } from '../../state-cluster/index.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 
 const apiHeaders = { 'Cache-Control': 'no-store', 'X-Content-Type-Options': 'nosniff' }
 

@@ -3,7 +3,7 @@
  *
  * Leaves order and cursors to the cluster. Invariant: a page ends early, with a `next`, before its entries exceed
  * `pageBytesMax`; nobody reads the bids of another.
- * Source: docs/protocol.md, "HTTP"; docs/spec.md AUCTION5, LIST1, LIST2, HTTP18.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
 
 import type { AuctionsBody } from '../../protocol/http-answers.ts'
@@ -12,7 +12,7 @@ import { pageBytesMax } from '../../protocol/limits.ts'
 import { detailsOf, thumbnailOf } from '../../protocol/lot-details.ts'
 import { hasWords, searchTextOf } from '../../protocol/search.ts'
 import { type AuctionView, reads, type Standing } from '../../state-cluster/index.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { wireView } from '../frames.ts'
 import { jsonAnswer } from './answers.ts'
 import { identityOf, invalid } from './call-parts.ts'

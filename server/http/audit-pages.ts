@@ -2,7 +2,7 @@
  * Gathers the events of one id for an audit, page by page.
  *
  * An id is looked up in every kind of stream, so nobody has to say what it names. Proofs are left to ledger-routes.ts.
- * Invariant: who follows `next` gets each event of these streams once. Source: docs/spec.md AUDIT1.
+ * Invariant: who follows `next` gets each event of these streams once. Source: docs/reference/spec.md AUDIT1.
  */
 import type { AuctionId, GroupId, SubjectId } from '../../protocol/ids.ts'
 import type { AuditBody } from '../../protocol/ledger/answers.ts'

@@ -4,8 +4,8 @@
  * A failure after the response has started drops the connection, so a client never takes a part for the whole.
  */
 import { Readable } from 'node:stream'
-import type { Clock } from '../../runtime/clock.ts'
-import type { Logger } from '../../runtime/logger.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
 import { problemAnswer } from './answers.ts'
 import { identityOf } from './call-parts.ts'
 import type { Handlers } from './route.ts'

@@ -3,7 +3,7 @@
  *
  * Each group has the whole list. Invariant: all groups have it as the first one, once nobody changes it; who repeats a request that
  * was answered by an error changes nothing twice.
- * Source: docs/protocol.md, "Sales"; docs/spec.md PADDLE5.
+ * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md PADDLE5.
  */
 import { randomUUID } from 'node:crypto'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
@@ -11,7 +11,7 @@ import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import type { BlocksBody } from '../../protocol/sale-answers.ts'
 import { type Cluster, type Rejected, reads } from '../../state-cluster/index.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
 import type { Call, Handlers } from './route.ts'

@@ -2,16 +2,16 @@
  * The parts of a call that several routes read, and the answers that they share.
  *
  * Invariant: nothing here knows a route.
- * Source: docs/protocol.md, "HTTP".
+ * Source: docs/reference/protocol.md, "HTTP".
  */
-import { assert } from '../../runtime/assert.ts'
-import type { Clock } from '../../runtime/clock.ts'
-import type { Span } from '../../runtime/traces.ts'
+import { assert } from '../../lib/runtime/assert.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Span } from '../../lib/runtime/traces.ts'
 import type { Cluster, Command, Reply, Sender } from '../../state-cluster/index.ts'
-import type { Admission } from '../access/admission.ts'
-import type { Identity } from '../access/auth.ts'
-import type { Backlog } from '../backlog.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { Admission } from '../auth/admission.ts'
+import type { Identity } from '../auth/auth.ts'
+import type { Backlog } from '../limits/backlog.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { followNext } from '../following.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { type Explained, problemAnswer, rateAnswer } from './answers.ts'

@@ -4,8 +4,8 @@
  * A book is read from its latest events on when somebody asks for the first time, and goes on from there each time. Those who ask
  * meanwhile wait for the same reading.
  *
- * Invariant: a minute is there whole or not at all, and an event is read once. Source: docs/exchange.md, "Market data";
- * docs/spec.md TRADER5.
+ * Invariant: a minute is there whole or not at all, and an event is read once. Source: docs/guides/exchange.md, "Market data";
+ * docs/reference/spec.md TRADER5.
  */
 import { addTrade, type Candle } from '../../protocol/candles.ts'
 import type { AuctionId } from '../../protocol/ids.ts'

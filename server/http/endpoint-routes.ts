@@ -2,15 +2,15 @@
  * The handlers of a buyer's further webhooks.
  *
  * Invariant: only the buyer and operators see or change them; a secret is in the answer that makes it, and in no other.
- * Source: docs/protocol.md, "Notifications"; docs/spec.md ENDPOINT1 to ENDPOINT4.
+ * Source: docs/reference/protocol.md, "Notifications"; docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
  */
 import type { EndpointBody, EndpointsBody } from '../../protocol/http-answers.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { type NotificationKind, signerOf } from '../../protocol/notifications.ts'
 import { type BuyerView, type Cluster, type Command, reads } from '../../state-cluster/index.ts'
-import { hasRole } from '../access/auth.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import { hasRole } from '../auth/auth.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose } from './call-parts.ts'
 import type { Notifications } from './notification-routes.ts'

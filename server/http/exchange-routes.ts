@@ -2,7 +2,7 @@
  * The handlers of the exchange: markets, books, accounts, transfers, orders.
  *
  * The rules are left to the machine, tokens and rates to http.ts. Invariant: the trader is always the token's subject, never a
- * field; a repeat of any of these requests does no more than the first. Source: docs/exchange.md.
+ * field; a repeat of any of these requests does no more than the first. Source: docs/guides/exchange.md.
  */
 import type {
   AccountBody,
@@ -15,7 +15,7 @@ import type {
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
 import { writeCursor } from '../../protocol/streams.ts'
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import {
   type Cluster,
   type Command,
@@ -24,10 +24,10 @@ import {
   reads,
   replyOf,
 } from '../../state-cluster/index.ts'
-import type { Admission } from '../access/admission.ts'
-import { hasRole } from '../access/auth.ts'
-import type { Backlog } from '../backlog.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { Admission } from '../auth/admission.ts'
+import { hasRole } from '../auth/auth.ts'
+import type { Backlog } from '../limits/backlog.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import {
   accountBody,
   batchAnswers,

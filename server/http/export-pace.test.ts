@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import { ExportPace } from './export-pace.ts'
 
 test('REPORT6 exports slow down when the p99 of bids rises, and recover when it falls', async () => {

@@ -4,9 +4,9 @@
  * The baseline is the p99 of bids and orders while no export runs. Exports get a share of wall time, which is halved when the
  * p99 exceeds the baseline and grows slowly otherwise (additive increase, multiplicative decrease).
  * Invariant: a server reads one page at a time, exports always make progress, and an idle server never delays them.
- * Source: docs/spec.md REPORT6.
+ * Source: docs/reference/spec.md REPORT6.
  */
-import { type Clock, sleep } from '../../runtime/clock.ts'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 
 const shares = { least: 0.02, first: 0.1, most: 0.5, step: 0.01 }
 /** A p99 up to this multiple of the baseline is not a rise. */

@@ -3,7 +3,7 @@
  *
  * They are the outage settings, the features, and the time where it has to be shifted. Who may do it is decided by the routes. Invariant: a success shows
  * what the groups held after the change. Groups that differ are listed, a change that some groups may have missed is a
- * problem that names them, and the same request again makes them equal. Source: docs/spec.md HOUSE4 to HOUSE6,
+ * problem that names them, and the same request again makes them equal. Source: docs/reference/spec.md HOUSE4 to HOUSE6,
  * HOUSE9.
  */
 
@@ -11,7 +11,7 @@ import type { HouseBody, HouseGroup } from '../../protocol/http-answers.ts'
 import { forEver, type HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { IncrementTable } from '../../protocol/money.ts'
-import { assert } from '../../runtime/assert.ts'
+import { assert } from '../../lib/runtime/assert.ts'
 import {
   archiveAfterMsDefault,
   type Cluster,
@@ -27,7 +27,7 @@ import {
   settingsFault,
   settingsVersion,
 } from '../../state-cluster/index.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { clusterFault, jsonAnswer, problemAnswer } from './answers.ts'
 
 type Groups = Pick<Cluster, 'groups' | 'read' | 'processes' | 'propose'>

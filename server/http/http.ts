@@ -2,22 +2,22 @@
  * Answers HTTP requests: route, body, token, role, rate, handler.
  *
  * The routes are in `routes.ts`. Invariant: every request gets the answer of its route or page, or a problem with a
- * stable code; a body is read to its bound and no further. Source: docs/protocol.md, "HTTP"; RFC 9110; docs/spec.md
+ * stable code; a body is read to its bound and no further. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/reference/spec.md
  * HTTP.
  */
 import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../protocol/limits.ts'
 import type { ProblemCode } from '../../protocol/problems.ts'
 import type { Role } from '../../protocol/server-frames.ts'
-import type { Clock } from '../../runtime/clock.ts'
-import type { Admission } from '../access/admission.ts'
-import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../access/auth.ts'
-import type { Holder } from '../access/budget.ts'
-import type { BodyRead, HttpAnswer, HttpExchange, HttpRequest } from '../carrier/socket.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Admission } from '../auth/admission.ts'
+import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../auth/auth.ts'
+import type { Holder } from '../limits/budget.ts'
+import type { BodyRead, HttpAnswer, HttpExchange, HttpRequest } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { newRequestId, requestIdOf } from '../derived-ids.ts'
 import type { Following, RequestKind } from '../following.ts'
 import type { ServerMetrics } from '../metrics.ts'
-import { Tally } from '../tally.ts'
+import { Tally } from '../limits/tally.ts'
 import { clusterFault, faultFacts, problemAnswer, rateAnswer } from './answers.ts'
 import { compressed } from './compression.ts'
 import type { Call, Content, Outcome, Route } from './route.ts'

@@ -2,7 +2,7 @@
  * The ledger over HTTP: checkpoints, tiles, receipts and audits.
  *
  * Invariant: the secrets of a bid go to its bidder and to auditors alone; an auditor gets maxima and the reserve only when
- * the auction is over. Source: docs/ledger.md; docs/spec.md LEDGER7, LEDGER8, AUDIT2.
+ * the auction is over. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER7, LEDGER8, AUDIT2.
  */
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, type GroupId, isId, type SubjectId } from '../../protocol/ids.ts'
@@ -11,7 +11,7 @@ import { writePolicy } from '../../protocol/ledger/checkpoint.ts'
 import { type Entry, writeReceipt } from '../../protocol/ledger/entry.ts'
 import { tileWidth } from '../../protocol/ledger/merkle.ts'
 import type { ledgerOperations } from '../../protocol/operations/ledger.ts'
-import { type Clock, sleep } from '../../runtime/clock.ts'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import {
   type Cluster,
   ClusterError,
@@ -19,8 +19,8 @@ import {
   proofsPerReadMax,
   reads,
 } from '../../state-cluster/index.ts'
-import { hasRole } from '../access/auth.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import { hasRole } from '../auth/auth.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import type { OrderDesk } from './after-sale-routes.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import { auditPage, bidderOf, ledBy } from './audit-pages.ts'

@@ -2,7 +2,7 @@
  * Why an auction cannot be read: there is none, or its history was removed.
  *
  * Routes answer it as a problem, sockets as an error of a frame.
- * Invariant: an auction that can be read is never reported as missing. Source: docs/spec.md ARCHIVE6.
+ * Invariant: an auction that can be read is never reported as missing. Source: docs/reference/spec.md ARCHIVE6.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'

@@ -2,10 +2,10 @@
  * Handlers for the push key and for dead letters.
  *
  * Invariant: one visit of the dead letters runs at a time, so two clicks do not deliver a letter twice.
- * Source: docs/spec.md OFFICE4, PUSH1.
+ * Source: docs/reference/spec.md OFFICE4, PUSH1.
  */
 import type { DeadLetterSettledBody, DeadLettersBody } from '../../protocol/page-answers.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import type { Handlers } from './route.ts'
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 import { PacedReads, pacedCallsMax, pacedCallsPerAskerMax } from './paced-reads.ts'
 

@@ -2,9 +2,9 @@
  * Keeps costly reads that anybody may cause from crowding out bids.
  *
  * Invariant: one such read runs at a time, and pauses make up for the time that they take. One asker holds a bounded
- * part of a bounded queue. Source: docs/spec.md LEDGER13.
+ * part of a bounded queue. Source: docs/reference/spec.md LEDGER13.
  */
-import { type Clock, sleep } from '../../runtime/clock.ts'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 
 export const pacedCallsMax = 256

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { pictureBytesMax } from '../../protocol/limits.ts'
-import { type Clock, systemClock } from '../../runtime/clock.ts'
-import { startLocalQueue, variablesOf } from '../../tests/local-queue.ts'
-import { removeFolder, temporaryFolder } from '../../tests/processes.ts'
+import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
+import { startLocalQueue, variablesOf } from '../../tests/support/local-queue.ts'
+import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { TestHouse } from '../testing/test-server.ts'
 
 const png = readFileSync(new URL('../../clients/web/public/icon-192.png', import.meta.url))

@@ -2,7 +2,7 @@
  * Read-only handlers for the web pages: link previews, a buyer's profile, servers.
  *
  * Invariant: a seller's text is escaped before it enters HTML; a profile is for its buyer and for operators.
- * Source: The Open Graph protocol; docs/spec.md PAGE1, PAGE2.
+ * Source: The Open Graph protocol; docs/reference/spec.md PAGE1, PAGE2.
  */
 
 import type { AuctionView } from '../../protocol/auction-view.ts'
@@ -10,8 +10,8 @@ import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
 import { detailsOf } from '../../protocol/lot-details.ts'
 import type { ServersBody, WatchersBody } from '../../protocol/page-answers.ts'
 import { reads } from '../../state-cluster/index.ts'
-import type { Admission } from '../access/admission.ts'
-import { hasRole } from '../access/auth.ts'
+import type { Admission } from '../auth/admission.ts'
+import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import { wireView } from '../frames.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'

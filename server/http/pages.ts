@@ -4,12 +4,12 @@
  * API routes come first; http.ts sees to that. The build has compressed the files that get smaller by it.
  *
  * Invariant: a request path is only a key of a map of the files that existed at the start, so no path leads out of the folder;
- * the policy of a page forbids everything that the page does not need. Source: RFC 9111; CSP Level 3; docs/spec.md HTTP12.
+ * the policy of a page forbids everything that the page does not need. Source: RFC 9111; CSP Level 3; docs/reference/spec.md HTTP12.
  */
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
 import { extname, join, sep } from 'node:path'
-import type { HttpAnswer, HttpRequest } from '../carrier/socket.ts'
+import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { acceptsGzip } from './compression.ts'
 
 const contentTypes: Readonly<Record<string, string>> = {

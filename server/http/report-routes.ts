@@ -3,17 +3,17 @@
  *
  * An export reads one group after the other. Its cursor is `GROUP`, or `GROUP.TIMELINE.HEAD.FLOOR.POSITION.KEY`.
  * Invariant: a cursor is valid at every server, and an export sees everything that was committed before it began.
- * Source: docs/spec.md REPORT5, REPORT8, LOG7.
+ * Source: docs/reference/spec.md REPORT5, REPORT8, LOG7.
  */
 
 import { exportTables, type TableName, tableNames } from '../../protocol/export-tables.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { reportOperations } from '../../protocol/operations/reports.ts'
 import type { ExportBody, LogLinesBody, ReportRunsBody } from '../../protocol/reports.ts'
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import { type Cluster, type ExportCursor, reads } from '../../state-cluster/index.ts'
-import { hasRole } from '../access/auth.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import { hasRole } from '../auth/auth.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import type { ExportPace } from './export-pace.ts'
 import type { Handlers } from './route.ts'

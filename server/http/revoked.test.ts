@@ -4,13 +4,13 @@ import { once } from 'node:events'
 import { request } from 'node:http'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
 import type { SubjectId } from '../../protocol/ids.ts'
-import { systemClock } from '../../runtime/clock.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { reads } from '../../state-cluster/index.ts'
-import { Tokens } from '../access/auth.ts'
+import { Tokens } from '../auth/auth.ts'
 import { eventually, TestHouse } from '../testing/test-server.ts'
 
 const provider = vi.hoisted(() => ({ claims: {} }))
-vi.mock('../access/oidc.ts', () => ({ discover: async () => ({ finish: async () => provider.claims }) }))
+vi.mock('../auth/oidc.ts', () => ({ discover: async () => ({ finish: async () => provider.claims }) }))
 
 let house: TestHouse
 let aheadMs = 0

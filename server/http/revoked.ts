@@ -8,7 +8,7 @@
  */
 import type { GroupId, SubjectId } from '../../protocol/ids.ts'
 import { type Cluster, type RevokedTokens, reads } from '../../state-cluster/index.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { problemAnswer } from './answers.ts'
 
 export const firstGroup = (cluster: Pick<Cluster, 'groups'>): GroupId => cluster.groups[0] ?? (0 as GroupId)

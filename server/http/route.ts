@@ -2,17 +2,17 @@
  * A route: an operation of the contract with the handler that answers it.
  *
  * Paths, methods, roles, parameters and bodies are those of `protocol/operations`. Invariant: a handler gets parameters and a
- * body that passed their schemas. Source: docs/protocol.md, "HTTP"; docs/spec.md HTTP30.
+ * body that passed their schemas. Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
 import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../protocol/http-bodies.ts'
 import { type HttpQueryName, type HttpQueryOf, readHttpQuery } from '../../protocol/http-queries.ts'
 import type { RequestId } from '../../protocol/ids.ts'
 import { type OperationId, type OperationOf, operations } from '../../protocol/operations/index.ts'
 import type { Operation } from '../../protocol/operations/operation.ts'
-import type { Span } from '../../runtime/traces.ts'
+import type { Span } from '../../lib/runtime/traces.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
-import type { Identity } from '../access/auth.ts'
-import type { HttpAnswer, HttpRequest } from '../carrier/socket.ts'
+import type { Identity } from '../auth/auth.ts'
+import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { problemAnswer, withIgnoredFields } from './answers.ts'
 
 /** What a handler is called with. */

@@ -3,7 +3,7 @@
  *
  * Paths, roles, parameters and bodies are in `protocol/operations`. The rules of an auction are left to the machine, tokens and rates to http.ts. Invariant: the bidder, seller or buyer
  * is always the token's subject, never a field; ids of new things derive from subject and request id, so that a retry
- * gets the same thing. Source: docs/protocol.md, "HTTP".
+ * gets the same thing. Source: docs/reference/protocol.md, "HTTP".
  */
 
 import { showsRanks } from '../../protocol/formats.ts'
@@ -15,10 +15,10 @@ import { pageLimitMax } from '../../protocol/limits.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
 import { isShortOfAskingBid } from '../../protocol/rejection-codes.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../protocol/streams.ts'
-import { assert } from '../../runtime/assert.ts'
-import type { Clock } from '../../runtime/clock.ts'
-import type { Logger } from '../../runtime/logger.ts'
-import type { Metrics } from '../../runtime/metrics.ts'
+import { assert } from '../../lib/runtime/assert.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type {
   AuctionTerms,
   AuctionView,
@@ -28,11 +28,11 @@ import type {
   Expected,
 } from '../../state-cluster/index.ts'
 import { reads, termsFault } from '../../state-cluster/index.ts'
-import type { Admission } from '../access/admission.ts'
-import { hasRole, type Tokens } from '../access/auth.ts'
+import type { Admission } from '../auth/admission.ts'
+import { hasRole, type Tokens } from '../auth/auth.ts'
 import type { Arrivals } from '../arrivals.ts'
-import type { Backlog } from '../backlog.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import type { Backlog } from '../limits/backlog.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { auctionIdOf } from '../derived-ids.ts'
 import { bidEntry, isSealedBid, streamEventBody, unitsOf, wireStanding, wireView } from '../frames.ts'

@@ -4,7 +4,7 @@
  * A lot is an auction, and read, bid on and managed as one. Leaves its creation to the route of auctions.
  *
  * Invariant: only the bidder sees an exposure that includes its hidden amounts; the staff get `staffPaddleBody`.
- * Source: docs/protocol.md, "Sales"; docs/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
+ * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
 import { billOf, chargesOn, noCharges } from '../../protocol/charges.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
@@ -29,8 +29,8 @@ import {
   type SaleView,
   saleFault,
 } from '../../state-cluster/index.ts'
-import { hasRole } from '../access/auth.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import { hasRole } from '../auth/auth.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { saleIdOf } from '../derived-ids.ts'
 import { wireView } from '../frames.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'

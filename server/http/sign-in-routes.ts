@@ -3,18 +3,18 @@
  *
  * Codes live in the memory of one server, because they work only on its machine.
  * Invariant: a code gives its token at most once; roles of a single sign-on come only from `tokenRoles`.
- * Source: docs/spec.md SIGNIN1, SIGNIN2.
+ * Source: docs/reference/spec.md SIGNIN1, SIGNIN2.
  */
 import { randomBytes } from 'node:crypto'
 import { nameLengthMax } from '../../protocol/limits.ts'
-import type { Clock } from '../../runtime/clock.ts'
-import type { Logger } from '../../runtime/logger.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
-import { type Admission, isLocal } from '../access/admission.ts'
-import { bearerToken, type Tokens } from '../access/auth.ts'
-import type { Provider } from '../access/oidc.ts'
-import { outsideRoles, outsideSubject, roleMapping } from '../access/outside.ts'
-import type { HttpAnswer } from '../carrier/socket.ts'
+import { type Admission, isLocal } from '../auth/admission.ts'
+import { bearerToken, type Tokens } from '../auth/auth.ts'
+import type { Provider } from '../auth/oidc.ts'
+import { outsideRoles, outsideSubject, roleMapping } from '../auth/outside.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer, rateAnswer } from './answers.ts'
 import { awaitRevoked, isRevoked } from './revoked.ts'
@@ -87,7 +87,7 @@ function oidcHandlers({ admission, clock, cluster, config, logger, tokens }: Sig
     // Each call can cost the provider a request.
     const waitMs = admission.registration(undefined, call.address, clock.monotonicMs())
     if (waitMs > 0) return rateAnswer(waitMs)
-    discovered ??= import('../access/oidc.ts').then(({ discover }) => discover(config))
+    discovered ??= import('../auth/oidc.ts').then(({ discover }) => discover(config))
     const provider = await discovered.catch(failed)
     if (provider !== undefined) return await use(provider)
     discovered = undefined

@@ -4,13 +4,13 @@
  * Each group of the house has a part of a stream. The routes and `ws/stream-readers.ts` send the pages.
  * Invariant: a reader that continues from the cursor of each page gets every event of the stream once, those of a group in
  * their order, but for what is removed by age, which the page says; nobody reads the account of another, and only operators and auditors read sales and acts.
- * Source: docs/protocol.md, "Streams"; docs/spec.md STREAM4, STREAM5.
+ * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM4, STREAM5.
  */
 import type { AuctionId, GroupId, SaleId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import { firstCursor, type Place, readCursor, type StreamName } from '../../protocol/streams.ts'
 import { type Cluster, reads, type StreamEvent } from '../../state-cluster/index.ts'
-import { hasRole, type Identity } from '../access/auth.ts'
+import { hasRole, type Identity } from '../auth/auth.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
 
 /** A stream, and the groups that have a part of it. */

@@ -2,7 +2,7 @@
  * Holds the answers of a running server to the contract.
  *
  * `TestHouse.ask` gives it every answer, so that each test of the server is one of the contract too. Invariant: an answer with a
- * status, a code or a field that `protocol/operations` does not name is a fault. Source: docs/spec.md HTTP30.
+ * status, a code or a field that `protocol/operations` does not name is a fault. Source: docs/reference/spec.md HTTP30.
  */
 import { operations } from '../../protocol/operations/index.ts'
 import { type Operation, problemsOf } from '../../protocol/operations/operation.ts'

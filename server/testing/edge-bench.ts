@@ -6,8 +6,8 @@
 import { connect } from 'node:net'
 import { afterEach } from 'vitest'
 import WebSocket from 'ws'
-import { systemClock } from '../../runtime/clock.ts'
-import type { Edge, EdgeHandlers, EdgeOptions, HttpAnswer, Socket } from '../carrier/socket.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import type { Edge, EdgeHandlers, EdgeOptions, HttpAnswer, Socket } from '../transport/socket.ts'
 
 /** Opens the carrier under test. */
 export type OpenEdge = (options: EdgeOptions, handlers: EdgeHandlers<string>) => Promise<Edge>

@@ -3,9 +3,9 @@
  *
  * It drops messages as the real one does. Invariant: published messages leave at a sweep, or before a message that is
  * sent directly to the same socket. A socket over its limit takes no direct message; of the published ones it drops
- * the rest of the batch and reports the first. Source: docs/spec.md EDGE7; uws.ts.
+ * the rest of the batch and reports the first. Source: docs/reference/spec.md EDGE7; uws.ts.
  */
-import type { Socket } from '../carrier/socket.ts'
+import type { Socket } from '../transport/socket.ts'
 
 export interface CarrierEvents {
   dropped(socket: FakeSocket, message: string): void

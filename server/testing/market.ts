@@ -1,6 +1,6 @@
 /**
  * Opens a market for tests, with a book and two traders.
- * Invariant: each market of a house has a name of its own. Source: docs/exchange.md.
+ * Invariant: each market of a house has a name of its own. Source: docs/guides/exchange.md.
  */
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { TestHouse } from './test-server.ts'

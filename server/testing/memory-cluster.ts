@@ -3,10 +3,10 @@
  *
  * Tests use it for the code in front of the cluster, and cause faults through its fields. Invariant: the commands of
  * one event-loop turn are applied as one entry; then replies and feed leave in the order of the machine. Nothing
- * outlives the process. Source: docs/spec.md ENTRY3; state-cluster/cluster.ts.
+ * outlives the process. Source: docs/reference/spec.md ENTRY3; state-cluster/cluster.ts.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import {
   type Added,
   type Batch,

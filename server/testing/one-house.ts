@@ -2,7 +2,7 @@
  * One house for all tests of a file, with a seller and two bidders.
  *
  * A file calls `openOneHouse` at its top and reads the other exports in its tests. Invariant: a test leaves no fault of
- * the cluster and no socket to the next one, and no frame that it got broke the contract. Source: docs/style.md, "Tests".
+ * the cluster and no socket to the next one, and no frame that it got broke the contract. Source: docs/internals/style.md, "Tests".
  */
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { type ClientOptions, type TestClient, TestHouse } from './test-server.ts'

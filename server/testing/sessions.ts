@@ -2,11 +2,11 @@
  * Sessions on fake sockets, and auctions for them to watch.
  *
  * Leaves to the tests what stands between cluster and sessions. Invariant: no rate ends such a session.
- * Source: docs/style.md, "Tests".
+ * Source: docs/internals/style.md, "Tests".
  */
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { jsonSubprotocol } from '../../protocol/subprotocols.ts'
-import { TokenBucket } from '../access/token-bucket.ts'
+import { TokenBucket } from '../limits/token-bucket.ts'
 import { SocketSession } from '../ws/socket-session.ts'
 import type { FakeSocket } from './fake-carrier.ts'
 import type { MemoryCluster } from './memory-cluster.ts'

@@ -3,7 +3,7 @@
  *
  * Invariant: what it took is in `texts` in order, as JSON, for tests that look for what must not be in there.
  */
-import type { NotificationSink } from '../duties/publisher.ts'
+import type { NotificationSink } from '../jobs/publisher.ts'
 
 export function sinkInto(texts: string[]): NotificationSink {
   return {

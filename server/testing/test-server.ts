@@ -1,7 +1,7 @@
 /**
  * A real server on a free port, with a cluster in memory and clients.
  *
- * Invariant: `close` closes everything that was opened, and removes the temporary folder. Source: docs/style.md,
+ * Invariant: `close` closes everything that was opened, and removes the temporary folder. Source: docs/internals/style.md,
  * "Tests".
  */
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
@@ -12,10 +12,10 @@ import { type ClientFrameType, frameAnswers } from '../../protocol/client-frames
 import { readMsgpack, writeMsgpack } from '../../protocol/msgpack.ts'
 import { serverFrameFault } from '../../protocol/server-frames.ts'
 import { jsonSubprotocol, msgpackSubprotocol } from '../../protocol/subprotocols.ts'
-import { type Clock, systemClock } from '../../runtime/clock.ts'
-import { loadConfig } from '../../runtime/config.ts'
-import { createLogger } from '../../runtime/logger.ts'
-import { createMetrics } from '../../runtime/metrics.ts'
+import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
+import { loadConfig } from '../../lib/runtime/config.ts'
+import { createLogger } from '../../lib/runtime/logger.ts'
+import { createMetrics } from '../../lib/runtime/metrics.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import { type NotificationSink, type RunningServer, serverSection, startServer } from '../index.ts'
 import { answerFault } from './answer-check.ts'

@@ -3,12 +3,12 @@
  *
  * Leaves the wait for its outcome to commands.ts, and whether it may be proposed to frame-handlers.ts.
  *
- * Invariant: a rejection is `bid_rejected`; an `error` says that nothing is known to be decided. Source: docs/protocol.md,
+ * Invariant: a rejection is `bid_rejected`; an `error` says that nothing is known to be decided. Source: docs/reference/protocol.md,
  * "WebSocket".
  */
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
-import { assert } from '../../runtime/assert.ts'
+import { assert } from '../../lib/runtime/assert.ts'
 import { acceptedFrame, isSealedBid, rejectedFrame } from '../frames.ts'
 import { faultMessage, faultOf, forgotten } from '../http/answers.ts'
 import type { Answer, CommandContext } from './commands.ts'

@@ -8,7 +8,7 @@
  * Every order of a watched book is in memory here, so that levels need no read. It stays for a while when nobody watches any
  * more: a stranger who comes and goes does not have it read each time. Who needs every event follows the stream of the book
  * (stream-readers.ts). Invariant: a socket that has read all has the same levels as this server; one that reads slowly
- * gets the latest levels in place of what it missed. Source: docs/exchange.md, "Market data"; docs/spec.md TRADER4, FLOW14.
+ * gets the latest levels in place of what it missed. Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER4, FLOW14.
  */
 import type { FrameId } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'

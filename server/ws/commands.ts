@@ -4,11 +4,11 @@
  * They travel with the other commands of their turn, and one promise serves all of a batch: each is answered by its place
  * in it. Whether one may be proposed, and what its answer says, is left to bids.ts and orders.ts.
  *
- * Invariant: every command is answered once, whatever happens to another one. Source: docs/protocol.md, "WebSocket";
- * docs/spec.md LINK15.
+ * Invariant: every command is answered once, whatever happens to another one. Source: docs/reference/protocol.md, "WebSocket";
+ * docs/reference/spec.md LINK15.
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import {
   type Added,
   type Batch,
@@ -17,8 +17,8 @@ import {
   outcomeAt,
   type Reply,
 } from '../../state-cluster/index.ts'
-import type { Backlog } from '../backlog.ts'
-import type { Tally } from '../tally.ts'
+import type { Backlog } from '../limits/backlog.ts'
+import type { Tally } from '../limits/tally.ts'
 import { type FaultContext, refuseByFault } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 

@@ -3,7 +3,7 @@
  *
  * With them, clients that come back from another server are resumed without a read. Older events are left to reads.
  * Invariant: the events after `base` have no gap, and neither the feed nor a read has given a newer one. Source:
- * docs/spec.md FLOW12.
+ * docs/reference/spec.md FLOW12.
  *
  *   base ── event ── event ── … ── newest        at most `eventsMax` events; the oldest becomes the base
  */

@@ -8,9 +8,9 @@ import {
   type RequestId,
   type SubjectId,
 } from '../../protocol/ids.ts'
-import { ManualClock } from '../../runtime/clock.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import { ClusterError, reads } from '../../state-cluster/index.ts'
-import type { Identity } from '../access/auth.ts'
+import type { Identity } from '../auth/auth.ts'
 import { FakeCarrier, type FakeSocket } from '../testing/fake-carrier.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'
 import { openAuction, sessionOn } from '../testing/sessions.ts'

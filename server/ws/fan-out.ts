@@ -5,8 +5,8 @@
  * sent twice. `subscription.ts` draws its stages; sockets and their queues are in `socket-session.ts`, and
  * `sections.ts` decides in which turn a socket gets an event. Invariant:
  * after its snapshot, or after a `since` that was resumed, a subscription gets every public event once, in order of
- * `seq`; a `resync` replaces the events that a slow reader does not get. Source: docs/protocol.md, "WebSocket";
- * docs/spec.md FLOW.
+ * `seq`; a `resync` replaces the events that a slow reader does not get. Source: docs/reference/protocol.md, "WebSocket";
+ * docs/reference/spec.md FLOW.
  */
 
 import type { FrameId } from '../../protocol/client-frames.ts'
@@ -14,7 +14,7 @@ import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { resumedEventsMax } from '../../protocol/limits.ts'
 import { jsonSubprotocol } from '../../protocol/subprotocols.ts'
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import {
   type AuctionView,
   type Cluster,
@@ -28,8 +28,8 @@ import {
   reads,
   type Standing,
 } from '../../state-cluster/index.ts'
-import { hasRole } from '../access/auth.ts'
-import type { Holder } from '../access/budget.ts'
+import { hasRole } from '../auth/auth.ts'
+import type { Holder } from '../limits/budget.ts'
 import { privateEventFrame, publicEventFrame, wireStanding, wireView } from '../frames.ts'
 import { missingAuction } from '../http/missing-auction.ts'
 import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'

@@ -3,7 +3,7 @@
  *
  * The rules of auctions and orders are left to the machine; the gateway decodes frames and limits their rate. Invariant: each
  * frame with an `id` gets exactly one answer with that `replyTo`, while its socket lives; a bid is made by the token's
- * subject, never by a field. Source: docs/protocol.md, "WebSocket".
+ * subject, never by a field. Source: docs/reference/protocol.md, "WebSocket".
  */
 
 import type { ClientFrameHandlers, ClientFrameOf, FrameId } from '../../protocol/client-frames.ts'
@@ -12,11 +12,11 @@ import { type FrameErrorCode, frameErrors } from '../../protocol/frame-errors.ts
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import { booksPerSocketMax, streamsPerSocketMax } from '../../protocol/limits.ts'
 import { readStreamName } from '../../protocol/streams.ts'
-import { assert } from '../../runtime/assert.ts'
-import type { Span } from '../../runtime/traces.ts'
+import { assert } from '../../lib/runtime/assert.ts'
+import type { Span } from '../../lib/runtime/traces.ts'
 import type { Cluster, Command, Rejected } from '../../state-cluster/index.ts'
-import type { Admission } from '../access/admission.ts'
-import { hasRole, type Identity } from '../access/auth.ts'
+import type { Admission } from '../auth/admission.ts'
+import { hasRole, type Identity } from '../auth/auth.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { OrderRequest } from '../exchange-frames.ts'
 import { type Following, followNext } from '../following.ts'

@@ -7,7 +7,7 @@ import type { RequestId } from '../../protocol/ids.ts'
 import { writeMsgpack } from '../../protocol/msgpack.ts'
 import { protocolVersion } from '../../protocol/server-frames.ts'
 import { jsonSubprotocol, msgpackSubprotocol } from '../../protocol/subprotocols.ts'
-import { ManualClock } from '../../runtime/clock.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import { ann, bob, client, house, openOneHouse } from '../testing/one-house.ts'
 import { eventually, type Frame, type TestClient, TestHouse } from '../testing/test-server.ts'
 

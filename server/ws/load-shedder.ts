@@ -7,14 +7,14 @@
  *
  * Invariant: a refused frame is not proposed. A client that waits for its answers is never closed, nor is one that floods
  * alone: the rate of its socket bounds it.
- * Source: docs/spec.md LOAD1, LOAD4.
+ * Source: docs/reference/spec.md LOAD1, LOAD4.
  */
 import { type FrameId, idOfBid, leadingIdOfBid } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import { readJson } from '../../protocol/json.ts'
 import { readMsgpack } from '../../protocol/msgpack.ts'
 import { msgpackSubprotocol } from '../../protocol/subprotocols.ts'
-import { TokenBucket } from '../access/token-bucket.ts'
+import { TokenBucket } from '../limits/token-bucket.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { tooBusy } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'

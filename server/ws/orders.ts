@@ -4,14 +4,14 @@
  * The rules of an order are left to the machine, the wait for its outcome to commands.ts.
  *
  * Invariant: an order is placed by the token's subject, never by a field. What a session of a socket has placed is cancelled
- * once the socket is gone: by this server, and where that dies by the machine. Source: docs/exchange.md; docs/spec.md ORDER5,
+ * once the socket is gone: by this server, and where that dies by the machine. Source: docs/guides/exchange.md; docs/reference/spec.md ORDER5,
  * ORDER6.
  */
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { InvariantError } from '../../runtime/assert.ts'
-import { sleep } from '../../runtime/clock.ts'
+import { InvariantError } from '../../lib/runtime/assert.ts'
+import { sleep } from '../../lib/runtime/clock.ts'
 import {
   type Cluster,
   ClusterError,
@@ -19,7 +19,7 @@ import {
   type Command,
   type Reply,
 } from '../../state-cluster/index.ts'
-import type { Admission } from '../access/admission.ts'
+import type { Admission } from '../auth/admission.ts'
 import {
   batchAnswers,
   batchCommands,

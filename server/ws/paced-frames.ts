@@ -3,7 +3,7 @@
  *
  * uWebSockets.js reads all that its sockets have sent in one turn. A few hundred sockets that each subscribe to thousands of
  * auctions would make that turn last for seconds. Bids and orders pass by: backlog.ts bounds them.
- * Invariant: the paced frames of a session are handled in their order, and sessions take turns. Source: docs/spec.md LOAD7.
+ * Invariant: the paced frames of a session are handled in their order, and sessions take turns. Source: docs/reference/spec.md LOAD7.
  */
 import type { ClientFrame } from '../../protocol/client-frames.ts'
 import type { SocketSession } from './socket-session.ts'

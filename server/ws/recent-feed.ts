@@ -3,7 +3,7 @@
  *
  * In a busy group the feed is further on by the time a page arrives. Without these, a follower would never reach it, and
  * would read one page after the other for ever. Nothing is kept while nobody reads.
- * Invariant: `after` gives all that the feed has brought after a position, or nothing. Source: docs/spec.md STREAM7.
+ * Invariant: `after` gives all that the feed has brought after a position, or nothing. Source: docs/reference/spec.md STREAM7.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import type { FeedBatch } from '../../state-cluster/index.ts'

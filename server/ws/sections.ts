@@ -6,7 +6,7 @@
  * last turn, in one write for each socket.
  *
  * Invariant: a socket gets its frames in the order that it would without sections, because its section is released before
- * anything else is sent to it, unless it is being closed. Source: docs/spec.md FLOW13.
+ * anything else is sent to it, unless it is being closed. Source: docs/reference/spec.md FLOW13.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
 

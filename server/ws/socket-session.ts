@@ -3,8 +3,8 @@
  *
  * Published events do not pass through here; `fan-out.ts` handles them. Invariant: answers and private frames are sent
  * in order and none is left out. While the client does not read they wait here; beyond `queuedBytesMax` the session is
- * closed with 4413. The frames of one turn are sent in one system call. Source: docs/protocol.md, "WebSocket";
- * docs/spec.md FLOW.
+ * closed with 4413. The frames of one turn are sent in one system call. Source: docs/reference/protocol.md, "WebSocket";
+ * docs/reference/spec.md FLOW.
  */
 
 import type { FrameId } from '../../protocol/client-frames.ts'
@@ -13,10 +13,10 @@ import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { type ServerFrame, serverFrames } from '../../protocol/server-frames.ts'
 import { jsonSubprotocol, type Subprotocol } from '../../protocol/subprotocols.ts'
-import type { Identity, TokenCheck } from '../access/auth.ts'
-import type { Holder } from '../access/budget.ts'
-import type { TokenBucket } from '../access/token-bucket.ts'
-import type { Socket } from '../carrier/socket.ts'
+import type { Identity, TokenCheck } from '../auth/auth.ts'
+import type { Holder } from '../limits/budget.ts'
+import type { TokenBucket } from '../limits/token-bucket.ts'
+import type { Socket } from '../transport/socket.ts'
 import type { Section } from './sections.ts'
 import type { SubscriptionOf } from './subscription.ts'
 

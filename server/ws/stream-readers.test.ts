@@ -2,7 +2,7 @@
 import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
 import type { AuctionId, GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
-import { ManualClock } from '../../runtime/clock.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import { ClusterError, type StreamEvent } from '../../state-cluster/index.ts'
 import { placesOf, streamOf } from '../http/stream-pages.ts'
 import { FakeCarrier, type FakeSocket } from '../testing/fake-carrier.ts'

@@ -7,7 +7,7 @@
  * A stream with few followers is sent at once, one with many by a sweep. Leaves who may read what, and pages, to
  * `http/stream-pages.ts`. Invariant: a follower gets every event after its cursor once, those of a group in their order. It
  * becomes live only when its last page and recent-feed.ts reach as far as the feed has come.
- * Source: docs/protocol.md, "Streams"; docs/spec.md STREAM5, STREAM7, FLOW14.
+ * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM5, STREAM7, FLOW14.
  */
 import type { FrameId } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
@@ -21,7 +21,7 @@ import {
   type StreamEvent,
   streamKindOf,
 } from '../../state-cluster/index.ts'
-import type { Holder } from '../access/budget.ts'
+import type { Holder } from '../limits/budget.ts'
 import { streamEventBody } from '../frames.ts'
 import {
   cursorUnknown,

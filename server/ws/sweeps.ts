@@ -3,7 +3,7 @@
  *
  * Strangers decide how many follow a stream, watch a book or subscribe, and bids must not wait for that. Watchers of auctions have sections.ts.
  * Invariant: a turn costs about `turnCost`, and sweeps take turns, so a small one does not wait for the end of a large one.
- * Source: docs/spec.md FLOW14.
+ * Source: docs/reference/spec.md FLOW14.
  */
 
 /** Yields the cost of each step, in frames. */

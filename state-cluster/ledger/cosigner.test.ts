@@ -6,7 +6,7 @@ import {
   readPolicy,
   verifyCheckpoint,
 } from '../../protocol/ledger/checkpoint.ts'
-import { nodePrimitives, sha256, signerOf } from '../../runtime/signatures.ts'
+import { nodePrimitives, sha256, signerOf } from '../../lib/runtime/signatures.ts'
 import type { LedgerHead } from '../machine/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
 import { Cosigner, type LedgerAlarm } from './cosigner.ts'

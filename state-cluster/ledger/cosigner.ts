@@ -4,7 +4,7 @@
  * The leader signs the size that it has reached. A node that hears of a size signs its own root for that size as soon as it
  * has applied so far. A root that differs is passed on, so that two signatures of one key for one size meet somewhere.
  * Invariant: a node signs only roots that it has computed itself, and publishes only what a majority of the voters signed.
- * Source: c2sp.org/tlog-cosignature; docs/spec.md LEDGER5, LEDGER6.
+ * Source: c2sp.org/tlog-cosignature; docs/reference/spec.md LEDGER5, LEDGER6.
  */
 import {
   checkpointText,
@@ -15,7 +15,7 @@ import {
   writeKey,
 } from '../../protocol/ledger/checkpoint.ts'
 import { areEqual, utf8 } from '../../protocol/ledger/primitives.ts'
-import { isSignedBy, type Signer, sha256 } from '../../runtime/signatures.ts'
+import { isSignedBy, type Signer, sha256 } from '../../lib/runtime/signatures.ts'
 import type { LedgerHead } from '../machine/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
 import type { Ledger } from './ledger.ts'

@@ -4,7 +4,7 @@
  * Hashes of leaves are public and events are easy to guess, so each leaf and each secret has a salt of its own. Salts are
  * not stored: they are the AES-CTR key stream of the ledger's seed, 48 bytes for each position.
  * Invariant: a leaf depends on seed, position and event alone, and never changes once released, names of fields included.
- * Source: RFC 8785; protocol/ledger/entry.ts; docs/spec.md LEDGER3.
+ * Source: RFC 8785; protocol/ledger/entry.ts; docs/reference/spec.md LEDGER3.
  */
 import { createCipheriv, hash } from 'node:crypto'
 import { type BidPlaced, type Leaf, type StreamEvent, splitSecrets } from '../machine/index.ts'

@@ -3,7 +3,7 @@
  *
  * Events wait here and are hashed in batches, after the replies to their commands have left. Signing is left to cosigner.ts.
  * Invariant: leaf `i` is the event at position `base + i + 1`, and whatever is read or frozen includes all events added.
- * Source: docs/ledger.md; docs/spec.md LEDGER1, LEDGER2.
+ * Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER2.
  */
 import { hash } from 'node:crypto'
 import { consistencySpans, inclusionSpans, type Span, tileWidth } from '../../protocol/ledger/merkle.ts'

@@ -7,7 +7,7 @@ import {
   isIncluded,
   nodeHash,
 } from '../../protocol/ledger/merkle.ts'
-import { sha256 } from '../../runtime/signatures.ts'
+import { sha256 } from '../../lib/runtime/signatures.ts'
 import { removalsAfter } from '../storage/history-end.ts'
 import { encodeBytes, eventsRange } from '../storage/layout.ts'
 import { MemoryDisk } from '../storage/memory-store.ts'

@@ -3,11 +3,11 @@
  *
  * Level 0 has the hash of each leaf, and each level above the root of 256 hashes below. Nodes between levels are computed.
  * Invariant: the tree keeps no state beside its levels, so a start, a snapshot and a restore need nothing else.
- * Source: RFC 6962 §2.1; c2sp.org/tlog-tiles; docs/spec.md LEDGER2.
+ * Source: RFC 6962 §2.1; c2sp.org/tlog-tiles; docs/reference/spec.md LEDGER2.
  */
 import { hash } from 'node:crypto'
 import { hashBytes, nodeHash, type Span, splitOf, tileWidth } from '../../protocol/ledger/merkle.ts'
-import { sha256 } from '../../runtime/signatures.ts'
+import { sha256 } from '../../lib/runtime/signatures.ts'
 import type { EventsWrite } from '../storage/checkpoint.ts'
 import { HashList, type HashListPlace } from '../storage/hash-list.ts'
 

@@ -2,11 +2,11 @@
  * The port between `LinkService` and the replicas of its process.
  *
  * Leadership and commitment are left to the replicas. Invariant: a read answers from the local applied state at one
- * moment; a watcher gets an entry before any read shows it. Source: docs/design.md, "Life of a bid"; docs/spec.md
+ * moment; a watcher gets an entry before any read shows it. Source: docs/internals/design.md, "Life of a bid"; docs/reference/spec.md
  * LINK9.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import type { Address } from '../../wire/stream.ts'
+import type { Address } from '../../lib/wire/stream.ts'
 import type { BatchOutcome, Cluster, ClusterStatus } from '../cluster.ts'
 import type { Command } from '../machine/index.ts'
 import type { CommandBatch } from '../replica/command-batch.ts'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { CodecError } from '../../wire/codec.ts'
-import { packTuple, unpackTuple } from '../../wire/tuples.ts'
+import { CodecError } from '../../lib/wire/codec.ts'
+import { packTuple, unpackTuple } from '../../lib/wire/tuples.ts'
 import { changeOutcome, type MemberRow, memberChange, memberRows } from './member-wire.ts'
 
 const travel = (value: unknown): unknown => unpackTuple(packTuple([value]))[0]

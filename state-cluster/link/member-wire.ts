@@ -2,7 +2,7 @@
  * Members of a group on the link: changes, their outcome, and the list.
  *
  * Which change is allowed is left to the leader. Invariant: a decoder returns a whole, checked value or throws
- * `CodecError`. Source: docs/spec.md MEMBER1 to MEMBER5.
+ * `CodecError`. Source: docs/reference/spec.md MEMBER1 to MEMBER5.
  */
 import {
   type Codec,
@@ -17,8 +17,8 @@ import {
   union,
   variant,
   word,
-} from '../../wire/codec.ts'
-import type { Address } from '../../wire/stream.ts'
+} from '../../lib/wire/codec.ts'
+import type { Address } from '../../lib/wire/stream.ts'
 import { senderCodec } from '../machine/index.ts'
 import {
   type ChangeOutcome,

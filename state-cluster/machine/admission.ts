@@ -7,9 +7,9 @@
  * refusal, so that all leaders answer it alike. Leaves rejections by the state to `apply`, and the bytes to the replica.
  *
  * Invariant: a command that may not be repeated has no request id, and is not one that changes nothing the second time.
- * Source: docs/spec.md HOUSE2, LINK6, STORE18, COMPAT7, COMPAT8.
+ * Source: docs/reference/spec.md HOUSE2, LINK6, STORE18, COMPAT7, COMPAT8.
  */
-import { isIdText } from '../../wire/codec.ts'
+import { isIdText } from '../../lib/wire/codec.ts'
 import type { Command, RequestedCommand } from './domain.ts'
 import type { Group, Lane } from './group.ts'
 import { digestOf } from './request-memory.ts'

@@ -4,7 +4,7 @@
  * Leaves the order of events to the commands, and whether an outbox entry is queued to outbox.ts.
  *
  * Invariant: events leave in the order in which they were published.
- * Source: docs/spec.md ENTRY3, OUTBOX1, REQUEST1, REQUEST2, REQUEST7, TIME8, TIMELINE1, TRACE3.
+ * Source: docs/reference/spec.md ENTRY3, OUTBOX1, REQUEST1, REQUEST2, REQUEST7, TIME8, TIMELINE1, TRACE3.
  */
 
 import type { ServerId } from '../../protocol/ids.ts'

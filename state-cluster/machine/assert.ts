@@ -5,7 +5,7 @@
  * not continue with that state: the process ends and starts again from the log. Leaves the end of the process to main.
  *
  * Invariant: the facts of an error never contain a reserve or a maximum bid.
- * Source: docs/style.md "Errors" 3.
+ * Source: docs/internals/style.md "Errors" 3.
  */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError'

@@ -5,9 +5,9 @@
  * Leaves the meaning of a record to its codec.
  *
  * Invariant: numbers rise by one and are never reused; a block without live records has no row.
- * Source: docs/spec.md OUTBOX1, HASH3.
+ * Source: docs/reference/spec.md OUTBOX1, HASH3.
  */
-import type { Plain } from '../../wire/codec.ts'
+import type { Plain } from '../../lib/wire/codec.ts'
 import { fail } from './assert.ts'
 import { type Changes, Stored } from './changes.ts'
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Plain } from '../../wire/codec.ts'
+import type { Plain } from '../../lib/wire/codec.ts'
 import { Changes, type RowChange, Stored } from './changes.ts'
 
 class Thing extends Stored {

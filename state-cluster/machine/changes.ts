@@ -7,10 +7,10 @@
  * Invariant: between entries, the hash is the sum over all rows, in whatever order they came, and `take` gives each
  * changed row once. For that, code that changes a stored object calls `touch` or `drop` in the same entry. If a dropped
  * key comes back before the next `take`, then with the same object.
- * Source: docs/spec.md HASH1–HASH3.
+ * Source: docs/reference/spec.md HASH1–HASH3.
  */
 
-import type { Plain } from '../../wire/codec.ts'
+import type { Plain } from '../../lib/wire/codec.ts'
 import { hashPlain, hexOf } from './plain.ts'
 
 /** One row of the canonical snapshot. `key` is unique within its kind, at most 160 characters of ASCII. */

@@ -5,9 +5,9 @@
  *
  * Invariant: `decodeEntry(encodeEntry(entry))` equals `entry`, except that −0 becomes 0. Data that does not fit throws
  * `CodecError`; half a command is never returned.
- * Source: docs/design.md "Life of a bid"; docs/spec.md ENTRY1, ENTRY5, REQUEST9.
+ * Source: docs/internals/design.md "Life of a bid"; docs/reference/spec.md ENTRY1, ENTRY5, REQUEST9.
  */
-import { corrupt, count, list, type Plain, record, type ValueOf } from '../../wire/codec.ts'
+import { corrupt, count, list, type Plain, record, type ValueOf } from '../../lib/wire/codec.ts'
 import type { Command } from './domain.ts'
 import { laneCodec } from './group.ts'
 import { commandCodec } from './tables.ts'

@@ -5,10 +5,10 @@
  * of them. A domain declares its types by `declare module`, as members of the interfaces below.
  *
  * Invariant: a domain's codes are within its own range, and a released code keeps its meaning for ever.
- * Source: docs/design.md "Domains"; docs/spec.md ENTRY1.
+ * Source: docs/internals/design.md "Domains"; docs/reference/spec.md ENTRY1.
  */
 import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { type Plain, type RecordOf, record, type Shape, type Variant } from '../../wire/codec.ts'
+import { type Plain, type RecordOf, record, type Shape, type Variant } from '../../lib/wire/codec.ts'
 import type { Changes, Row, Stored } from './changes.ts'
 import type { FeatureName } from './features.ts'
 import type { Group, Lane } from './group.ts'

@@ -5,10 +5,10 @@
  * wire, and each event to its domain. Data that does not fit throws `CodecError`.
  *
  * Invariant: a decoded event equals the one that was encoded.
- * Source: docs/spec.md AUCTION3, ENTRY3.
+ * Source: docs/reference/spec.md AUCTION3, ENTRY3.
  */
 import { idLengthMax, type ServerId } from '../../protocol/ids.ts'
-import { type Codec, corrupt, count, type Plain, record, text } from '../../wire/codec.ts'
+import { type Codec, corrupt, count, type Plain, record, text } from '../../lib/wire/codec.ts'
 import type { Reply, StreamEvent, StreamRules } from './domain.ts'
 import { eventCodec, streamRulesOf, streamRulesOfTuple } from './tables.ts'
 

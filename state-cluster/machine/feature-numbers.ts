@@ -4,7 +4,7 @@
  * Leaves to features.ts what a feature is and how it is switched on. A test may put a table of its own in place of this file.
  *
  * Invariant: a released number keeps its meaning for ever and is never used again.
- * Source: docs/spec.md HOUSE2.
+ * Source: docs/reference/spec.md HOUSE2.
  */
 export const featureNumbers = {
   /** Formats beside the English one, with terms of their own, and bids that are withdrawn, for many units, or commitments. */

@@ -7,7 +7,7 @@
  * Leaves the table itself to feature-numbers.ts.
  *
  * Invariant: a replica that meets an unknown number ends, because it cannot compute what the others do.
- * Source: docs/spec.md HOUSE2, HOUSE3; docs/style.md "Adding things".
+ * Source: docs/reference/spec.md HOUSE2, HOUSE3; docs/internals/style.md "Adding things".
  */
 import { InvariantError } from './assert.ts'
 import { featureNumbers } from './feature-numbers.ts'

@@ -5,9 +5,9 @@
  * house's settings to domains/house.
  *
  * Invariant: the running numbers only rise, and `lastAtMs` falls by `shift_clock` alone.
- * Source: docs/spec.md ENTRY2, ENTRY5, HOUSE2, OUTBOX1, REQUEST4.
+ * Source: docs/reference/spec.md ENTRY2, ENTRY5, HOUSE2, OUTBOX1, REQUEST4.
  */
-import { added, type Codec, count, integer, list, type Plain, record } from '../../wire/codec.ts'
+import { added, type Codec, count, integer, list, type Plain, record } from '../../lib/wire/codec.ts'
 import { Stored } from './changes.ts'
 import { type FeatureName, featureNumberOf } from './features.ts'
 

@@ -7,7 +7,7 @@
  * Leaves the log, the disk and the clock to its callers.
  *
  * Invariant: nothing that is exported here reads a clock, draws a random number or does I/O.
- * Source: docs/design.md "Two pure cores and one shell"; docs/style.md "Purity".
+ * Source: docs/internals/design.md "Two pure cores and one shell"; docs/internals/style.md "Purity".
  */
 
 export { isApplicable, laneOf, mayRepeat, refusalOf, refusalOfNewer } from './admission.ts'
@@ -86,11 +86,11 @@ export { type Replayed, replayAuction } from './domains/ledger/replay.ts'
 export type { Leaf, LedgerHead, LedgerReader, ProvenLeaf } from './domains/ledger/view.ts'
 export { type Deadline, deadlinesOf } from './domains/owners/deadlines.ts'
 export { type OwnersView, type OwnerView, ownersView, ownersViewCodec } from './domains/owners/view.ts'
-export { removalOf } from './domains/retention/removal.ts'
-export { saleFault } from './domains/sales/create-sale.ts'
-export { lotFault } from './domains/sales/lots.ts'
-export { isLedBy } from './domains/sales/sales.ts'
-export type { PaddleView, SaleView } from './domains/sales/view.ts'
+export { removalOf } from './domains/auctions/retention/removal.ts'
+export { saleFault } from './domains/auctions/sales/create-sale.ts'
+export { lotFault } from './domains/auctions/sales/lots.ts'
+export { isLedBy } from './domains/auctions/sales/sales.ts'
+export type { PaddleView, SaleView } from './domains/auctions/sales/view.ts'
 export { type MachineStats, stats } from './domains/stats.ts'
 export type { TracedEvent } from './events.ts'
 export {
@@ -106,7 +106,7 @@ export {
 } from './events.ts'
 export type { ExportCursor } from './exports/scan.ts'
 export { FeatureUnknownError, featureNameOf, featureNumberOf, knownFeatures } from './features.ts'
-export { formats } from './formats/registry.ts'
+export { formats } from './domains/auctions/formats/registry.ts'
 export { type Lane, laneCodec } from './group.ts'
 export { type Limits, limits, stampMsMax } from './limits.ts'
 export { type OutboxEntry, outboxEntry as outboxEntryCodec, outboxPage } from './outbox.ts'

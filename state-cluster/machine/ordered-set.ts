@@ -7,7 +7,7 @@
  * Invariant: no chunk is empty, chunks rise, and two neighbours together hold more than half a chunk. Numbers and strings
  * need no order of their own: strings compare by UTF-16 units, never by locale. Where the values are objects, what their order depends
  * on stays as it is while they are in a set.
- * Source: docs/spec.md AUCTION5, BUYER1.
+ * Source: docs/reference/spec.md AUCTION5, BUYER1.
  */
 const chunkMax = 128
 

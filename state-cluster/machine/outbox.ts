@@ -8,10 +8,10 @@
  * Invariant: positions rise by one in the group and never repeat; an entry stays until its owner acknowledges it, or a
  * later one of the same kind, recipient and auction replaces it. Entries that are gone, which only memory has, count
  * nowhere.
- * Source: docs/spec.md OUTBOX1–OUTBOX7; docs/design.md "Notifications".
+ * Source: docs/reference/spec.md OUTBOX1–OUTBOX7; docs/internals/design.md "Notifications".
  */
 import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { added, count, id, optional, type Plain, record, text, type ValueOf } from '../../wire/codec.ts'
+import { added, count, id, optional, type Plain, record, text, type ValueOf } from '../../lib/wire/codec.ts'
 import { fail } from './assert.ts'
 import { BlockLog, type Numbered } from './blocks.ts'
 import type { Changes } from './changes.ts'

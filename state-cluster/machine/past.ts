@@ -6,7 +6,7 @@
  *
  * Invariant: it ends with the last entry, also where the disk has later events from before a crash. So at one entry all
  * replicas read the same.
- * Source: docs/spec.md ARCHIVE3.
+ * Source: docs/reference/spec.md ARCHIVE3.
  */
 import type { PastPort, StreamEvent, StreamKinds } from './domain.ts'
 import type { PlacedEvent, StreamId } from './events.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import type { Plain } from '../../wire/codec.ts'
+import type { Plain } from '../../lib/wire/codec.ts'
 import { hashPlain, hexOf } from './plain.ts'
 
 const hex = (value: Plain, seed = 1): string => hexOf(hashPlain(seed, value))

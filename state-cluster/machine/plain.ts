@@ -6,9 +6,9 @@
  *
  * Invariant: equal values have equal hashes on every machine. Types and lengths are marked, so different values are
  * never mixed as the same words.
- * Source: docs/spec.md HASH2; the mixing steps are those of MurmurHash3 (public domain).
+ * Source: docs/reference/spec.md HASH2; the mixing steps are those of MurmurHash3 (public domain).
  */
-import { integer, type Plain } from '../../wire/codec.ts'
+import { integer, type Plain } from '../../lib/wire/codec.ts'
 
 /** Two 32-bit lanes, signed as JavaScript's bit operations leave them. */
 export interface Lanes {

@@ -5,11 +5,11 @@
  * callers, and so is how fresh it must be.
  *
  * Invariant: a read never changes the state, and sees it at one moment. A code keeps its meaning.
- * Source: docs/spec.md LINK1, LINK2.
+ * Source: docs/reference/spec.md LINK1, LINK2.
  */
 
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
-import { type Codec, integer } from '../../wire/codec.ts'
+import { type Codec, integer } from '../../lib/wire/codec.ts'
 import type { PublicEvent } from './domain.ts'
 import type { LedgerReader } from './domains/ledger/view.ts'
 import type { PlacedEvent, StreamId } from './events.ts'

@@ -4,7 +4,7 @@
  * Leaves each read to its domain; those of the outbox and of streams are the trunk's.
  *
  * Invariant: a new read is an entry in the `reads` of its domain.
- * Source: docs/spec.md LINK1; CONTRIBUTING.md.
+ * Source: docs/reference/spec.md LINK1; CONTRIBUTING.md.
  */
 
 import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
@@ -19,17 +19,17 @@ import {
   record,
   text,
   word,
-} from '../../wire/codec.ts'
+} from '../../lib/wire/codec.ts'
 import { auctionReads } from './domains/auctions/reads.ts'
 import { buyerReads } from './domains/buyers/reads.ts'
-import { commitmentReads } from './domains/commitments/reads.ts'
+import { commitmentReads } from './domains/auctions/commitments/reads.ts'
 import { exchangeReads } from './domains/exchange/reads.ts'
 import { houseReads } from './domains/house/reads.ts'
 import { ledgerReads } from './domains/ledger/reads.ts'
 import { ownerReads } from './domains/owners/reads.ts'
-import { rankReads } from './domains/ranks/reads.ts'
-import { keptAfter, retentionReads } from './domains/retention/reads.ts'
-import { saleReads } from './domains/sales/reads.ts'
+import { rankReads } from './domains/auctions/ranks/reads.ts'
+import { keptAfter, retentionReads } from './domains/auctions/retention/reads.ts'
+import { saleReads } from './domains/auctions/sales/reads.ts'
 import { placedEvent } from './events.ts'
 import { exportPage } from './exports/scan.ts'
 import { outboxEntry, outboxPage } from './outbox.ts'

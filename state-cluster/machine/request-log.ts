@@ -7,9 +7,9 @@
  *
  * Invariant: rows do not depend on how a block is kept. Numbers rise by one, a block without live requests has no row,
  * and one that lost most of its requests frees their text by the next checkpoint.
- * Source: docs/spec.md REQUEST1, REQUEST4, HASH1.
+ * Source: docs/reference/spec.md REQUEST1, REQUEST4, HASH1.
  */
-import type { Plain } from '../../wire/codec.ts'
+import type { Plain } from '../../lib/wire/codec.ts'
 import { fail } from './assert.ts'
 import { type Changes, Stored } from './changes.ts'
 

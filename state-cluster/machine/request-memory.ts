@@ -7,10 +7,10 @@
  *
  * Invariant: exactly those requests are known that are not older than the window, and among the latest of their subject
  * and of the group up to the bounds.
- * Source: docs/spec.md REQUEST1–REQUEST5, REQUEST7, REQUEST8; docs/protocol.md "Retries".
+ * Source: docs/reference/spec.md REQUEST1–REQUEST5, REQUEST7, REQUEST8; docs/reference/protocol.md "Retries".
  */
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
-import { count, id, record, type ValueOf } from '../../wire/codec.ts'
+import { count, id, record, type ValueOf } from '../../lib/wire/codec.ts'
 import type { Changes } from './changes.ts'
 import type { Command, CommandDefinition, Reply, RequestRules } from './domain.ts'
 import type { Group } from './group.ts'

@@ -5,10 +5,10 @@
  *
  * Invariant: the fields stand first and last in a command's tuple, around its own. So a leader finds them in one that only
  * a newer version knows.
- * Source: docs/spec.md REQUEST1, REQUEST8, COMPAT8.
+ * Source: docs/reference/spec.md REQUEST1, REQUEST8, COMPAT8.
  */
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
-import { added, count, id, record, type ValueOf } from '../../wire/codec.ts'
+import { added, count, id, record, type ValueOf } from '../../lib/wire/codec.ts'
 import { lane } from './plain.ts'
 
 /** The subject, and the id that makes a retry count once. */

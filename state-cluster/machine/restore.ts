@@ -6,9 +6,9 @@
  * of a domain to its loader, and layouts to the classes of the rows.
  *
  * Invariant: the state has the hash of the one whose rows they are, and behaves like it.
- * Source: docs/spec.md HASH1, HASH4, HOUSE2, SNAP4.
+ * Source: docs/reference/spec.md HASH1, HASH4, HOUSE2, SNAP4.
  */
-import { corrupt } from '../../wire/codec.ts'
+import { corrupt } from '../../lib/wire/codec.ts'
 import type { Row } from './changes.ts'
 import type { RowLoader } from './domain.ts'
 import { domains } from './domains/registry.ts'

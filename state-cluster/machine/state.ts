@@ -7,7 +7,7 @@
  *
  * Invariant: two states built from the same entries, or restored from the same rows, behave the same for ever and have
  * equal hashes.
- * Source: docs/spec.md HASH1, HASH2, HOUSE3, ARCHIVE3.
+ * Source: docs/reference/spec.md HASH1, HASH2, HOUSE3, ARCHIVE3.
  */
 import { Changes, type Row, type RowChange, type Stored } from './changes.ts'
 import type { StateParts } from './domain.ts'

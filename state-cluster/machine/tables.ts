@@ -5,7 +5,7 @@
  * its code comes through here: log entries, rows, history, links between processes.
  *
  * Invariant: a code means one thing in its table, and is in the range of its domain.
- * Source: docs/spec.md ENTRY1; domain.ts.
+ * Source: docs/reference/spec.md ENTRY1; domain.ts.
  */
 import {
   added,
@@ -18,7 +18,7 @@ import {
   union,
   type Variant,
   word,
-} from '../../wire/codec.ts'
+} from '../../lib/wire/codec.ts'
 import {
   type Accepted,
   accepted,

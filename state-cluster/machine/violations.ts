@@ -4,7 +4,7 @@
  * Each domain checks its own part. Costs O(state).
  *
  * Invariant: a check changes nothing that a command could see; no violation means an empty list.
- * Source: docs/design.md "What must never happen".
+ * Source: docs/internals/design.md "What must never happen".
  */
 import type { SubjectId } from '../../protocol/ids.ts'
 import { domains } from './domains/registry.ts'

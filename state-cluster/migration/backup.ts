@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { GroupId } from '../../protocol/ids.ts'
-import { systemTiming } from '../../wire/timing.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import { newConfState } from '../raft/index.ts'
 import { writeOfCheckpoint } from '../storage/checkpoint.ts'
 import { corrupt } from '../storage/layout.ts'

@@ -5,7 +5,7 @@
  * result has no feature switched on.
  */
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import type { Plain } from '../../wire/codec.ts'
+import type { Plain } from '../../lib/wire/codec.ts'
 import { type OutboxKind, type Row, restoring, type State } from '../machine/index.ts'
 import { idHash } from '../machine/request-memory.ts'
 import { decodeReply, type OldRow } from './build-0.1.0.js'

@@ -3,7 +3,7 @@
  *
  *   checkpoint + log ──old-group.ts──► old rows, old events ──convert-*.ts──► a checkpoint of today, with an empty log
  *
- * folder.ts and backup.ts apply the conversion to a directory and to a backup. Source: docs/compatibility.md.
+ * folder.ts and backup.ts apply the conversion to a directory and to a backup. Source: docs/operating/compatibility.md.
  */
 export { migrateBackupRecords } from './backup.ts'
 export { type Migrated, migratingFolder, openMigrated } from './folder.ts'

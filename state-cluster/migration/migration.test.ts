@@ -1,10 +1,10 @@
-/** What the command answers after a migration is compared with version 0.1.0 in tests/older-data.test.ts. */
+/** What the command answers after a migration is compared with version 0.1.0 in tests/e2e/older-data.test.ts. */
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test, vi } from 'vitest'
-import { removeFolder, temporaryFolder } from '../../tests/processes.ts'
-import { readPart, unpackFiles } from '../../tests/releases.ts'
-import { systemTiming } from '../../wire/timing.ts'
+import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
+import { readPart, unpackFiles } from '../../tests/support/releases.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import { groupsOf } from '../groups.ts'
 import { violationsOf } from '../machine/index.ts'
 import { recoverFolder } from '../node/recover.ts'

@@ -1,7 +1,7 @@
 /**
  * What a backup reads from a running node: a snapshot that is known to be up to date, and the applied log.
  */
-import { sleep } from '../../runtime/clock.ts'
+import { sleep } from '../../lib/runtime/clock.ts'
 import { machineDataOf } from '../replica/members.ts'
 import type { Replica } from '../replica/replica.ts'
 import { backupOf } from './backup.ts'

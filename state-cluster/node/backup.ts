@@ -9,12 +9,12 @@
  * Invariant: a backup is one checkpoint of each group with everything that was applied when it was requested; what
  * is restored has the state hash that the backup names, or is not restored. A restored cluster has another name than
  * the one that was copied, and a timeline of its own, so that nobody who knew the old one takes the new one for it.
- * Source: docs/spec.md BACKUP1, BACKUP2, TIMELINE4.
+ * Source: docs/reference/spec.md BACKUP1, BACKUP2, TIMELINE4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { crc32 } from '../../runtime/checksum.ts'
-import { inTimeline, nameIdOf, undecided } from '../../wire/cluster-id.ts'
-import { systemTiming } from '../../wire/timing.ts'
+import { crc32 } from '../../lib/runtime/checksum.ts'
+import { inTimeline, nameIdOf, undecided } from '../../lib/wire/cluster-id.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import { groupsOf } from '../groups.ts'
 import { stats } from '../machine/index.ts'
 import { migrateBackupRecords } from '../migration/index.ts'

@@ -3,9 +3,9 @@
  *
  * It compares after each round of peer-clocks.ts; the figures also become metrics. Who leads is decided by the replicas.
  * Invariant: an event is reported when it begins and once a minute while it lasts, never at every round.
- * Source: docs/spec.md TIME4.
+ * Source: docs/reference/spec.md TIME4.
  */
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import { clockBoundMs, type PeerClocks } from '../peers/peer-clocks.ts'
 import type { Replica } from '../replica/replica.ts'
 

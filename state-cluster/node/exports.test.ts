@@ -2,8 +2,8 @@
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { systemClock } from '../../runtime/clock.ts'
-import { removeFolder, temporaryFolder } from '../../tests/processes.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { type Command, type ExportCursor, openSingleNode, reads } from '../index.ts'
 import { seedFolders } from './seed-folder.ts'
 

@@ -11,11 +11,11 @@
  */
 
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
-import { assert } from '../../runtime/assert.ts'
-import type { Clock } from '../../runtime/clock.ts'
-import { signerOf } from '../../runtime/signatures.ts'
-import { timelineIn } from '../../wire/cluster-id.ts'
-import { systemTiming, type Timing } from '../../wire/timing.ts'
+import { assert } from '../../lib/runtime/assert.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { signerOf } from '../../lib/runtime/signatures.ts'
+import { timelineIn } from '../../lib/wire/cluster-id.ts'
+import { systemTiming, type Timing } from '../../lib/wire/timing.ts'
 import {
   type Added,
   type Cluster,

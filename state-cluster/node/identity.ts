@@ -10,10 +10,10 @@
  * Invariant: nobody takes part in a vote or an acknowledgement before every node that counts it has noted its
  * incarnation durably, in the record that makes it a member. So a folder in the place of a lost one is known as
  * another to all who relied on the lost one. Older states of one folder are for own-promise.ts and the replica.
- * Source: docs/spec.md IDENT1 to IDENT5; docs/raft.md, duty 11.
+ * Source: docs/reference/spec.md IDENT1 to IDENT5; docs/internals/raft.md, duty 11.
  */
 
-import type { Hello, Refusal } from '../../wire/handshake.ts'
+import type { Hello, Refusal } from '../../lib/wire/handshake.ts'
 import type { Members } from '../storage/member-record.ts'
 
 /** The members of one group. */

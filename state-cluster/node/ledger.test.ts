@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { readCheckpoint } from '../../protocol/ledger/checkpoint.ts'
-import { Random } from '../../runtime/random.ts'
-import { sha256 } from '../../runtime/signatures.ts'
-import { systemTiming } from '../../wire/timing.ts'
+import { Random } from '../../lib/runtime/random.ts'
+import { sha256 } from '../../lib/runtime/signatures.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import {
   type Cluster,
   checkFolder,

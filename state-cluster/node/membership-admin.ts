@@ -3,10 +3,10 @@
  *
  * Invariant: only a leader answers that has applied everything committed before it led. So no answer is older than a
  * change that was acknowledged, also where another node led meanwhile.
- * Source: docs/spec.md MEMBER1, MEMBER4.
+ * Source: docs/reference/spec.md MEMBER1, MEMBER4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import type { Address } from '../../wire/stream.ts'
+import type { Address } from '../../lib/wire/stream.ts'
 import type { MembershipAdmin } from '../link/service/service.ts'
 import { refused } from '../replica/membership.ts'
 import type { Replica } from '../replica/replica.ts'

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { freePort } from '../../tests/ports.ts'
+import { freePort } from '../../tests/support/ports.ts'
 import type { FeedBatch } from '../cluster.ts'
 import type { StateNode } from '../index.ts'
 import { reads } from '../machine/index.ts'

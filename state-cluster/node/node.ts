@@ -7,14 +7,14 @@
  * All share one address. main.ts has settings, signals and exits.
  * Invariant: a node takes part only in the cluster, and under the number, that its folder was made for; whom it
  * connects to follows from the members in the log, and until then from the list that it was started with.
- * Source: docs/spec.md NODE1 to NODE3, IDENT1 to IDENT5, MEMBER1 to MEMBER4.
+ * Source: docs/reference/spec.md NODE1 to NODE3, IDENT1 to IDENT5, MEMBER1 to MEMBER4.
  */
 
 import { createHash } from 'node:crypto'
 import type { GroupId } from '../../protocol/ids.ts'
-import { sleep } from '../../runtime/clock.ts'
-import { NoteLimit } from '../../runtime/note-limit.ts'
-import { Acceptor } from '../../wire/acceptor.ts'
+import { sleep } from '../../lib/runtime/clock.ts'
+import { NoteLimit } from '../../lib/runtime/note-limit.ts'
+import { Acceptor } from '../../lib/wire/acceptor.ts'
 import {
   areNamesakes,
   bornAs,
@@ -24,12 +24,12 @@ import {
   nameIdOf,
   toBeBorn,
   undecided,
-} from '../../wire/cluster-id.ts'
-import type { TransportError } from '../../wire/errors.ts'
-import { type Hello, type Refusal, settingsHash } from '../../wire/handshake.ts'
-import type { Address, Dial, Listen } from '../../wire/stream.ts'
-import { type TcpOptions, tcpDial, tcpListen } from '../../wire/tcp.ts'
-import { systemTiming, type Timing } from '../../wire/timing.ts'
+} from '../../lib/wire/cluster-id.ts'
+import type { TransportError } from '../../lib/wire/errors.ts'
+import { type Hello, type Refusal, settingsHash } from '../../lib/wire/handshake.ts'
+import type { Address, Dial, Listen } from '../../lib/wire/stream.ts'
+import { type TcpOptions, tcpDial, tcpListen } from '../../lib/wire/tcp.ts'
+import { systemTiming, type Timing } from '../../lib/wire/timing.ts'
 import type { ClusterStatus } from '../cluster.ts'
 import type { LinkBackend, Member } from '../link/backend.ts'
 import { LinkService } from '../link/service/service.ts'

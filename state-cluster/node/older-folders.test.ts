@@ -1,10 +1,10 @@
-/** Folders, logs and backups of the kept releases: tests/releases.ts. */
+/** Folders, logs and backups of the kept releases: tests/support/releases.ts. */
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
-import { keptReleases, type Release, readPart, unpackFolder } from '../../tests/releases.ts'
+import { keptReleases, type Release, readPart, unpackFolder } from '../../tests/support/releases.ts'
 import { decodeEntry as decodeMachineEntry, rows, stateHash } from '../machine/index.ts'
 import { TestGroup } from '../machine/testing/test-group.ts'
 import { readCheckpoint } from '../storage/checkpoint.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ManualClock } from '../../runtime/clock.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import { archiveNeeded } from '../replica/applied-state.ts'
 import { ReadTurns } from './read-turns.ts'
 

@@ -4,10 +4,10 @@
  * A page of history takes a millisecond or more. A few hundred in one turn would hold up Raft until followers elect another
  * leader. A read of archived auctions may take fifty, so those wait in a queue of their own and get half of the time.
  * Invariant: reads of one queue run in the order in which they came, and at least one runs in each turn. Callers bound how
- * many wait in the first. Source: docs/spec.md LOAD5, LOAD8.
+ * many wait in the first. Source: docs/reference/spec.md LOAD5, LOAD8.
  */
-import { sleep } from '../../runtime/clock.ts'
-import type { Timing } from '../../wire/timing.ts'
+import { sleep } from '../../lib/runtime/clock.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 import { ClusterError } from '../cluster.ts'
 import { archiveNeeded } from '../replica/applied-state.ts'
 

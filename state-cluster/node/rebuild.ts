@@ -7,9 +7,9 @@
  *
  * Invariant: the old folder is touched only when nobody counts on it any more, and is set aside, not removed; broken
  * off anywhere, the command may be given again. The caller talks to the cluster.
- * Source: docs/spec.md REBUILD1; Raft dissertation §4.2.
+ * Source: docs/reference/spec.md REBUILD1; Raft dissertation §4.2.
  */
-import { nameIdOf } from '../../wire/cluster-id.ts'
+import { nameIdOf } from '../../lib/wire/cluster-id.ts'
 import { newConfState } from '../raft/index.ts'
 import { type DataFolder, dataFolder } from '../storage/data-folder.ts'
 import { newIncarnation, readMeta, type StoreMeta } from '../storage/meta.ts'

@@ -3,10 +3,10 @@
  * Invariant: what this folder held stays, also what was never acknowledged; what others alone had is lost. The
  * cluster gets another name and a timeline of its own, so that no old node, and no server that remembers the lost part,
  * takes it for the one it knew, and two folders that are recovered under one name are strangers.
- * Source: docs/spec.md MEMBER5, TIMELINE4.
+ * Source: docs/reference/spec.md MEMBER5, TIMELINE4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { inTimeline, nameIdOf } from '../../wire/cluster-id.ts'
+import { inTimeline, nameIdOf } from '../../lib/wire/cluster-id.ts'
 import { groupsOf } from '../groups.ts'
 import { openMigrated } from '../migration/index.ts'
 import { EMPTY_BYTES, type Entry, newConfState } from '../raft/index.ts'

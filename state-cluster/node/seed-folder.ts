@@ -5,12 +5,12 @@
  * log, and written by the checkpoints of production; each node gets a copy. The nodes find the members in the list that
  * they are started with, as after a restore.
  * Invariant: a replica that had applied the same entries would have written the same.
- * Source: docs/spec.md BACKUP2, STORE7.
+ * Source: docs/reference/spec.md BACKUP2, STORE7.
  */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { systemTiming } from '../../wire/timing.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import { type Command, encodeEntry, entryVersion, isPublic } from '../machine/index.ts'
 import { newConfState } from '../raft/index.ts'
 import { AppliedState } from '../replica/applied-state.ts'

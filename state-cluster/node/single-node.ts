@@ -4,7 +4,7 @@
  * Invariant: resolved means that commands are taken: the state is loaded and the log after it replayed.
  */
 import { randomBytes } from 'node:crypto'
-import { assert } from '../../runtime/assert.ts'
+import { assert } from '../../lib/runtime/assert.ts'
 import { type Cluster, ClusterError } from '../cluster.ts'
 import { type Migrated, migratingFolder } from '../migration/index.ts'
 import { newConfState } from '../raft/index.ts'

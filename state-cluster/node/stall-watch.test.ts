@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ManualClock } from '../../runtime/clock.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import { type StallKind, StallWatch } from './stall-watch.ts'
 
 const microtasks = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))

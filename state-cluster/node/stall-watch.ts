@@ -4,9 +4,9 @@
  *   every 100 ms: was this timer late? has the empty commit of a while ago ended?
  *
  * Invariant: a stall is reported once, when it is over, with its length; the watch writes nothing and keeps one commit
- * in flight at most. What the process does about it is not its business. Source: docs/spec.md RARE1.
+ * in flight at most. What the process does about it is not its business. Source: docs/reference/spec.md RARE1.
  */
-import type { CancelTimer, Clock } from '../../runtime/clock.ts'
+import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 
 export const stallKinds = ['disk', 'loop'] as const
 export type StallKind = (typeof stallKinds)[number]

@@ -5,7 +5,7 @@
  * Invariant: work deferred in one turn runs in order, without anything in between; work that is deferred meanwhile
  * runs after the next turn.
  */
-import type { Timing } from '../../wire/timing.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 
 /** The timing with an `afterTurn` that gathers. What throws in it ends the process, as in any timer. */
 export function gatherTurns(timing: Timing): Timing {

@@ -1,9 +1,9 @@
 /**
  * A node's signature of a ledger checkpoint, as it travels between peers.
  *
- * Invariant: it holds all that is needed to check it, so any node may pass it on. Source: docs/spec.md LEDGER6.
+ * Invariant: it holds all that is needed to check it, so any node may pass it on. Source: docs/reference/spec.md LEDGER6.
  */
-import { bytes, count, message, text, type ValueOf } from '../../wire/codec.ts'
+import { bytes, count, message, text, type ValueOf } from '../../lib/wire/codec.ts'
 
 export const cosignature = message('cosignature', {
   origin: text(128),

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { type Clock, ManualClock } from '../../runtime/clock.ts'
-import { systemTiming } from '../../wire/timing.ts'
-import { packTuple } from '../../wire/tuples.ts'
+import { type Clock, ManualClock } from '../../lib/runtime/clock.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
+import { packTuple } from '../../lib/wire/tuples.ts'
 import { type HouseReading, PeerClocks } from './peer-clocks.ts'
 import { group } from './testing/fixtures.ts'
 

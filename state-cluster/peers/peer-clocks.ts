@@ -5,13 +5,13 @@
  * follows how far apart two clocks are, give or take half of it. What a majority agrees on counts as the time.
  * Invariant: offsets are kept against the own monotonic clock, so that a jump of the own wall clock changes no other
  * node's; a reading that is old or came slowly does not count. What follows from it is the replica's and the node's.
- * Source: docs/spec.md TIME3; K. Marzullo, "Maintaining the time in a distributed system" (1984); RFC 5905, §8.
+ * Source: docs/reference/spec.md TIME3; K. Marzullo, "Maintaining the time in a distributed system" (1984); RFC 5905, §8.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import type { CancelTimer } from '../../runtime/clock.ts'
-import { type Codec, count, flag, integer, list, message, optional, type ValueOf } from '../../wire/codec.ts'
-import type { Timing } from '../../wire/timing.ts'
-import { packed, unpacked } from '../../wire/tuples.ts'
+import type { CancelTimer } from '../../lib/runtime/clock.ts'
+import { type Codec, count, flag, integer, list, message, optional, type ValueOf } from '../../lib/wire/codec.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
+import { packed, unpacked } from '../../lib/wire/tuples.ts'
 import { groupIdMax } from './raft-codec.ts'
 
 /** What a node says of house time in a group. */

@@ -13,23 +13,23 @@
  */
 
 import type { GroupId } from '../../protocol/ids.ts'
-import { assert } from '../../runtime/assert.ts'
-import type { BackoffLimits } from '../../runtime/backoff.ts'
-import type { RoleOwner } from '../../wire/acceptor.ts'
-import { type Codec, count, integer, message, text } from '../../wire/codec.ts'
+import { assert } from '../../lib/runtime/assert.ts'
+import type { BackoffLimits } from '../../lib/runtime/backoff.ts'
+import type { RoleOwner } from '../../lib/wire/acceptor.ts'
+import { type Codec, count, integer, message, text } from '../../lib/wire/codec.ts'
 import {
   type Connection,
   type ConnectionHandlers,
   type ConnectionLimits,
   connectionLimits,
-} from '../../wire/connection.ts'
-import { Dialer } from '../../wire/dialer.ts'
-import { TransportError } from '../../wire/errors.ts'
-import { type Hello, judgeHello, type Refusal } from '../../wire/handshake.ts'
-import { frameKinds } from '../../wire/kinds.ts'
-import { type Address, type Dial, formatAddress } from '../../wire/stream.ts'
-import type { Timing } from '../../wire/timing.ts'
-import { malformed, packed, unpacked } from '../../wire/tuples.ts'
+} from '../../lib/wire/connection.ts'
+import { Dialer } from '../../lib/wire/dialer.ts'
+import { TransportError } from '../../lib/wire/errors.ts'
+import { type Hello, judgeHello, type Refusal } from '../../lib/wire/handshake.ts'
+import { frameKinds } from '../../lib/wire/kinds.ts'
+import { type Address, type Dial, formatAddress } from '../../lib/wire/stream.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
+import { malformed, packed, unpacked } from '../../lib/wire/tuples.ts'
 import type { Message } from '../raft/types.ts'
 import { type Cosignature, cosignature } from './cosignature.ts'
 import type { PeerHandlers, PeerStats, PeerTransport, SnapshotSource } from './peer-transport.ts'

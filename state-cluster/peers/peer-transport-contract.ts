@@ -3,11 +3,11 @@
  *
  * It runs on the transport over sockets and on the one in memory. A harness opens nodes that know each other and
  * record what they receive. Invariant: every implementation passes the same tests, unchanged.
- * Source: docs/spec.md PEER8 to PEER14.
+ * Source: docs/reference/spec.md PEER8 to PEER14.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { InvariantError } from '../../runtime/assert.ts'
-import { until } from '../../wire/testing/fixtures.ts'
+import { InvariantError } from '../../lib/runtime/assert.ts'
+import { until } from '../../lib/wire/testing/fixtures.ts'
 import type { PeerTransport, SnapshotRow } from './peer-transport.ts'
 import { group, rowsOf, snapshotMessage, textMessage, type Witness } from './testing/fixtures.ts'
 

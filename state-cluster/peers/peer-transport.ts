@@ -5,12 +5,12 @@
  * implements it over byte streams. Invariants: `send` never waits and never throws because of a peer; a message arrives
  * whole or not at all, at most once and in order on one connection; handlers are never called from within a call of
  * this port. Raft copes with lost messages.
- * Source: docs/spec.md PEER1 to PEER14; docs/design.md.
+ * Source: docs/reference/spec.md PEER1 to PEER14; docs/internals/design.md.
  */
 
 import type { GroupId } from '../../protocol/ids.ts'
-import type { TransportError } from '../../wire/errors.ts'
-import type { Address } from '../../wire/stream.ts'
+import type { TransportError } from '../../lib/wire/errors.ts'
+import type { Address } from '../../lib/wire/stream.ts'
 import type { Message } from '../raft/types.ts'
 import type { Cosignature } from './cosignature.ts'
 import type { SnapshotRow } from './snapshot-codec.ts'

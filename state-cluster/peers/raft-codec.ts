@@ -10,7 +10,7 @@
  * of a node to itself and to its storage threads never leave. Source: raftpb of etcd-io/raft 3.6.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { assert } from '../../runtime/assert.ts'
+import { assert } from '../../lib/runtime/assert.ts'
 import {
   bytes,
   type Codec,
@@ -22,8 +22,8 @@ import {
   record,
   type ValueOf,
   word,
-} from '../../wire/codec.ts'
-import { malformed, packed, unpacked } from '../../wire/tuples.ts'
+} from '../../lib/wire/codec.ts'
+import { malformed, packed, unpacked } from '../../lib/wire/tuples.ts'
 import type { Entry, EntryType, Message, MessageType, Snapshot } from '../raft/types.ts'
 import { EMPTY_BYTES, EMPTY_ENTRIES, EMPTY_MESSAGES } from '../raft/types.ts'
 

@@ -12,8 +12,8 @@
  * The crc32 of a chunk continues that of the chunk before it, so it covers all rows so far and their order;
  * that of the end is the last one. Invariant: decoded rows are views of the frame they came in, never more.
  */
-import { type Codec, count, flag, integer, record, text, type ValueOf } from '../../wire/codec.ts'
-import { malformed, packed, unpacked } from '../../wire/tuples.ts'
+import { type Codec, count, flag, integer, record, text, type ValueOf } from '../../lib/wire/codec.ts'
+import { malformed, packed, unpacked } from '../../lib/wire/tuples.ts'
 
 export interface SnapshotRow {
   readonly key: Uint8Array

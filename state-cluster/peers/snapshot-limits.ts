@@ -1,8 +1,8 @@
 /**
  * The bounds of snapshot transfers, shared by both halves. Invariant: memory per transfer stays below
- * `windowChunks` × (`chunkBytes` + `rowBytesMax`) on either side. Source: docs/spec.md PEER12.
+ * `windowChunks` × (`chunkBytes` + `rowBytesMax`) on either side. Source: docs/reference/spec.md PEER12.
  */
-import type { FrameKind } from '../../wire/kinds.ts'
+import type { FrameKind } from '../../lib/wire/kinds.ts'
 
 export interface SnapshotLimits {
   /** A chunk is sent once it has this many bytes; its last row may go beyond. */

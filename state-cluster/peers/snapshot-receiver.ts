@@ -3,14 +3,14 @@
  *
  * It checks order and checksums, hands rows to the sink one chunk at a time, grants credit as they are stored, and
  * delivers the raft message at the end. Invariant: a sink gets `finish` only after every row arrived whole and in
- * order; otherwise it gets `abort`, once. Source: docs/spec.md PEER12 to PEER14.
+ * order; otherwise it gets `abort`, once. Source: docs/reference/spec.md PEER12 to PEER14.
  */
-import { crc32 } from '../../runtime/checksum.ts'
-import type { CancelTimer } from '../../runtime/clock.ts'
-import { TransportError, toTransportError } from '../../wire/errors.ts'
-import { frameKinds } from '../../wire/kinds.ts'
-import type { Timing } from '../../wire/timing.ts'
-import { malformed } from '../../wire/tuples.ts'
+import { crc32 } from '../../lib/runtime/checksum.ts'
+import type { CancelTimer } from '../../lib/runtime/clock.ts'
+import { TransportError, toTransportError } from '../../lib/wire/errors.ts'
+import { frameKinds } from '../../lib/wire/kinds.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
+import { malformed } from '../../lib/wire/tuples.ts'
 import type { SnapshotSink } from './peer-transport.ts'
 import { decodeRaftMessage, type GroupMessage } from './raft-codec.ts'
 import {

@@ -3,14 +3,14 @@
  *
  * It gathers rows into chunks and has a few chunks in flight at a time; each transfer ends exactly once, done or
  * aborted. Invariant: never more than `windowChunks` beyond what the receiver has stored, so neither side's memory
- * depends on the size of the state. Source: docs/spec.md PEER12 to PEER14.
+ * depends on the size of the state. Source: docs/reference/spec.md PEER12 to PEER14.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { crc32 } from '../../runtime/checksum.ts'
-import type { CancelTimer } from '../../runtime/clock.ts'
-import { TransportError, toTransportError } from '../../wire/errors.ts'
-import { frameKinds } from '../../wire/kinds.ts'
-import type { Timing } from '../../wire/timing.ts'
+import { crc32 } from '../../lib/runtime/checksum.ts'
+import type { CancelTimer } from '../../lib/runtime/clock.ts'
+import { TransportError, toTransportError } from '../../lib/wire/errors.ts'
+import { frameKinds } from '../../lib/wire/kinds.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 import type { Message } from '../raft/types.ts'
 import type { SnapshotSource } from './peer-transport.ts'
 import { encodeRaftMessage } from './raft-codec.ts'

@@ -130,7 +130,7 @@ export interface ReadState {
 /**
  * What the caller has to do before it calls `advance()`. Without asynchronous storage writes, in this order:
  * persist `entries`, `hardState` and `snapshot` (durably when `mustSync`, and always when there is a snapshot),
- * then send `messages`, then apply `snapshot` and `committedEntries`; docs/raft.md has the details. With them, `messages` carries MsgStorageAppend and MsgStorageApply,
+ * then send `messages`, then apply `snapshot` and `committedEntries`; docs/internals/raft.md has the details. With them, `messages` carries MsgStorageAppend and MsgStorageApply,
  * which repeat the other fields and say what to answer; the fields themselves are then only for reading.
  */
 export interface Ready {

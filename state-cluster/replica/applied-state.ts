@@ -7,7 +7,7 @@
  */
 
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
-import type { Timing } from '../../wire/timing.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 import { Ledger } from '../ledger/ledger.ts'
 import {
   type Applied,

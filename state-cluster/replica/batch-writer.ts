@@ -5,7 +5,7 @@
  *
  * Who takes them sends or queues them, and settles them. Invariant: a command that cannot be read again is refused
  * alone, and the others travel; a command that may not be repeated travels alone; the batches of a lane keep the order of the calls.
- * Source: docs/spec.md LINK5, LINK15, STORE11, STORE18.
+ * Source: docs/reference/spec.md LINK5, LINK15, STORE11, STORE18.
  */
 import type { Batch, BatchOutcome } from '../cluster.ts'
 import { type Command, type Lane, laneOf, mayRepeat, type Rejected } from '../machine/index.ts'

@@ -7,7 +7,7 @@
  *
  * Nearly all commands are bids. What is rare in one (an id that is no id, an amount of more than 32 bits, a quantity) is
  * left to command-bytes.ts. Invariant: what is written here are the bytes that the codec gives, and what is recognized decodes
- * to a bid. Source: `placeBid` in machine/domains/auctions/commands.ts; docs/spec.md LINK15.
+ * to a bid. Source: `placeBid` in machine/domains/auctions/commands.ts; docs/reference/spec.md LINK15.
  */
 import { commandCodes, type PlaceBid } from '../machine/index.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { ManualClock } from '../../runtime/clock.ts'
-import { systemTiming } from '../../wire/timing.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import { CheckpointPacer } from './checkpoint-pacer.ts'
 
 /** A checkpoint of so many rows whose writes take no time, in a process that has a turn every millisecond. */

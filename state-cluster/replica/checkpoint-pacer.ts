@@ -5,10 +5,10 @@
  * every bid waits for that. Paced, it does a little in each turn, in step with the changes that arrive meanwhile.
  *
  * Invariant: it never holds a checkpoint back for more than `spreadMsMax`, nor once the next one is nearly due.
- * Source: docs/spec.md STORE24; PostgreSQL's `checkpoint_completion_target`.
+ * Source: docs/reference/spec.md STORE24; PostgreSQL's `checkpoint_completion_target`.
  */
-import type { CancelTimer } from '../../runtime/clock.ts'
-import type { Timing } from '../../wire/timing.ts'
+import type { CancelTimer } from '../../lib/runtime/clock.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 
 /** A checkpoint is to be written when the next one is due by this part. */
 const completionTarget = 0.8

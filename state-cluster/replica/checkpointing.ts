@@ -2,10 +2,10 @@
  * Checkpoints, log compaction and removal of history of one replica, in the background.
  * Invariant: one piece of work runs at a time; the log is compacted only up to a checkpoint that is durable; a failure
  * is reported once. What a checkpoint is, is up to applied-state.ts; the replica decides when to look for work.
- * Source: docs/spec.md STORE7, STORE8, STORE16, STORE23, STORE24, ARCHIVE5.
+ * Source: docs/reference/spec.md STORE7, STORE8, STORE16, STORE23, STORE24, ARCHIVE5.
  */
 
-import type { Timing } from '../../wire/timing.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 import type { DiskLog } from '../storage/disk-log.ts'
 import type { Store, StoreWrite } from '../storage/store.ts'
 import type { AppliedState } from './applied-state.ts'

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { CodecError } from '../../wire/codec.ts'
+import { CodecError } from '../../lib/wire/codec.ts'
 import { type Command, decodeEntry, entryVersion, type MachineEntry, refusalOf } from '../machine/index.ts'
 import type { RefusedRequest } from '../machine/requested.ts'
 import { Stream } from '../machine/testing/streams.ts'

@@ -9,10 +9,10 @@
  * to batch-writer.ts, the check of each command to command-bytes.ts, and how many batches make an entry to leading.ts.
  *
  * Invariant: a batch goes into one entry, whole, or into none, and its commands are not encoded again; one that not every
- * replica can apply has its refusal in its place. Source: docs/spec.md LINK15, STORE10, STORE18, COMPAT7, COMPAT8;
- * docs/design.md "Life of a bid".
+ * replica can apply has its refusal in its place. Source: docs/reference/spec.md LINK15, STORE10, STORE18, COMPAT7, COMPAT8;
+ * docs/internals/design.md "Life of a bid".
  */
-import { corrupt } from '../../wire/codec.ts'
+import { corrupt } from '../../lib/wire/codec.ts'
 import {
   type Bounded,
   type Command,

@@ -7,9 +7,9 @@
  * `apply` can read them. Bids have a way of their own, in bid-bytes.ts; joining commands is left to command-batch.ts.
  *
  * Invariant: bytes that pass here decode to the same command at every replica, in whatever entry they stand.
- * Source: docs/spec.md STORE18, LINK15; the MessagePack specification.
+ * Source: docs/reference/spec.md STORE18, LINK15; the MessagePack specification.
  */
-import { CodecError, corrupt, knownHere } from '../../wire/codec.ts'
+import { CodecError, corrupt, knownHere } from '../../lib/wire/codec.ts'
 import { type Command, decodeCommand, encodeCommand, type Rejected } from '../machine/index.ts'
 import { packTogether, unpack } from '../storage/pack.ts'
 import { bidBytesMax, writeBid } from './bid-bytes.ts'

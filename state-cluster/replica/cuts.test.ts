@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest'
-import { Random } from '../../runtime/random.ts'
+import { Random } from '../../lib/runtime/random.ts'
 import { type Command, laneOf, restoring } from '../machine/index.ts'
 import { limits } from '../machine/limits.ts'
 import { cancelUpTo, openingOf, quote } from '../machine/testing/quotes.ts'

@@ -2,7 +2,7 @@
  * Finds divergence: replicas of a group with different state hashes at one index.
  * Invariant: a replica counts as divergent only when a majority of the voters agree on another hash than its own, so
  * that one damaged state stops one node, also where that node leads. A bounded number of indexes is remembered.
- * Source: docs/design.md; docs/spec.md GUARD1.
+ * Source: docs/internals/design.md; docs/reference/spec.md GUARD1.
  */
 
 /** Replicas send each other their hash as of every so many entries … */

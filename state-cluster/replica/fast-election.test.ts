@@ -1,7 +1,7 @@
 /** Who campaigns when the leader's process has ended, when, and how often. */
 import { describe, expect, it } from 'vitest'
-import { ManualClock } from '../../runtime/clock.ts'
-import { systemTiming } from '../../wire/timing.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import type { RawNode } from '../raft/index.ts'
 import { FastElection } from './fast-election.ts'
 

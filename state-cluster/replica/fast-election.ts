@@ -4,10 +4,10 @@
  * They campaign one after the other, in the order of the members, so that they do not split the votes, and without
  * waiting for the election timeout. Invariant: a voter campaigns `triesMax` times at most, and never while it knows a
  * leader; pre-vote keeps this from disturbing a leader that still lives. Where no try succeeds, the election timeout
- * takes over. Source: docs/spec.md NODE2; Raft dissertation §9.6.
+ * takes over. Source: docs/reference/spec.md NODE2; Raft dissertation §9.6.
  */
-import type { CancelTimer } from '../../runtime/clock.ts'
-import type { Timing } from '../../wire/timing.ts'
+import type { CancelTimer } from '../../lib/runtime/clock.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 import { NONE, type RawNode } from '../raft/index.ts'
 
 /** Between the campaigns of two voters: enough for an election over a network. */

@@ -3,7 +3,7 @@
  *
  * Subscribers receive events, watchers everything. What they do with it is not the replica's concern.
  * Invariant: each receives what is applied, in order of index, from the moment it subscribed until it unsubscribes,
- * and nothing twice. Source: docs/spec.md STORE13, LINK8.
+ * and nothing twice. Source: docs/reference/spec.md STORE13, LINK8.
  */
 import type { FeedBatch } from '../cluster.ts'
 import { NONE } from '../raft/index.ts'

@@ -9,7 +9,7 @@
  * Invariant: nothing goes that the last durable checkpoint does not count as removed, so a replica that starts from there
  * finds all that it needs. What a crash cuts off is made again: an auction leaves `ended` after all else. The cost is that
  * of what is removed, however much stays.
- * Source: docs/spec.md ARCHIVE5, ARCHIVE6.
+ * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { removalOf, streamCodes } from '../machine/index.ts'

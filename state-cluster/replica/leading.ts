@@ -9,10 +9,10 @@
  * leader's own: the features of a new group, the opening of its ledger, or the timeline of a house that was restored or recovered. The replica has
  * the turns and what is committed, batch-writer.ts and command-batch.ts the bytes, pending-commands.ts who waits,
  * stamp-clock.ts the time.
- * Source: docs/spec.md STORE10 to STORE12, STORE14, STORE18, ENTRY6, ENTRY8, TIME1, TIME2, TIMELINE3, HOUSE3, COMPAT8.
+ * Source: docs/reference/spec.md STORE10 to STORE12, STORE14, STORE18, ENTRY6, ENTRY8, TIME1, TIME2, TIMELINE3, HOUSE3, COMPAT8.
  */
 
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import { type Added, type BatchOutcome, ClusterError, type ClusterErrorCode } from '../cluster.ts'
 import {
   type ActFacts,

@@ -7,7 +7,7 @@
  * Invariant: an entry after the position of a snapshot that is under way, or after the last acknowledgement of a member
  * that was heard from lately, is not given up; a member that the log no longer reaches keeps nothing. Only a leader
  * knows what others have: it says so to the rest, who keep the same, because any of them may lead next.
- * How many bytes that may be is up to disk-log.ts, when to compact to checkpointing.ts. Source: docs/spec.md SNAP5.
+ * How many bytes that may be is up to disk-log.ts, when to compact to checkpointing.ts. Source: docs/reference/spec.md SNAP5.
  */
 import type { Progress, RawNode } from '../raft/index.ts'
 

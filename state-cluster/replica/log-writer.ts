@@ -7,7 +7,7 @@
  * A snapshot replaces log and state. Invariant: the responses of an append leave only when it, and every append
  * before it, is durable; while a snapshot is installed, later appends wait, and they are slowed down while the state falls
  * behind on its way to the disk. The replica decides when a MsgSnap may be stepped; the `SnapshotInstaller` knows what a
- * snapshot's state is. Source: docs/raft.md, the caller's duties 1 to 4; docs/spec.md STORE1, STORE5, STORE23, SNAP2.
+ * snapshot's state is. Source: docs/internals/raft.md, the caller's duties 1 to 4; docs/reference/spec.md STORE1, STORE5, STORE23, SNAP2.
  */
 import type { HardState, Message, Snapshot } from '../raft/index.ts'
 import type { DiskLog, LogAppend, LogPosition } from '../storage/disk-log.ts'

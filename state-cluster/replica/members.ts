@@ -7,7 +7,7 @@
  * and installed snapshots alone; every requested change ends once, by what was applied or by the reason why not. A change
  * and its act are one entry: neither is there without the other.
  * The replica decides on turns, time and the end; membership.ts judges changes.
- * Source: docs/raft.md, duties 6, 9 and 18; docs/spec.md MEMBER1 to MEMBER4.
+ * Source: docs/internals/raft.md, duties 6, 9 and 18; docs/reference/spec.md MEMBER1 to MEMBER4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import type { ActFacts, EntryTuple, Sender } from '../machine/index.ts'

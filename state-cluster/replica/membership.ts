@@ -2,7 +2,7 @@
  * Which membership changes a leader may propose: one node at a time, learners first.
  * Invariant: nothing is proposed after which the voters that are known to be reachable would be no majority; a
  * voter that leads is not removed while it leads. Every change ends once, by what was applied or why not.
- * Source: docs/raft.md, duties 6 and 18; Raft dissertation §4.2; docs/spec.md MEMBER1 to MEMBER4.
+ * Source: docs/internals/raft.md, duties 6 and 18; Raft dissertation §4.2; docs/reference/spec.md MEMBER1 to MEMBER4.
  */
 import type { Sender } from '../machine/index.ts'
 import type { ConfState, Status } from '../raft/index.ts'

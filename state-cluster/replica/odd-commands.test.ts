@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { Random } from '../../runtime/random.ts'
+import { Random } from '../../lib/runtime/random.ts'
 import {
   apply,
   type Command,

@@ -10,9 +10,9 @@
  * `unknown` only where the entry may still be committed, or a part of the batch has run. An entry is known by index and term, because a later term may
  * put another one at the same index. Commands that wait, queued and in flight, are bounded in number and bytes: who
  * adds a batch asks before whether it fits. Stamping and proposing are done by leading.ts.
- * Source: Raft dissertation §3.5 (log matching); docs/spec.md STORE10, STORE11, ENTRY6.
+ * Source: Raft dissertation §3.5 (log matching); docs/reference/spec.md STORE10, STORE11, ENTRY6.
  */
-import { assert } from '../../runtime/assert.ts'
+import { assert } from '../../lib/runtime/assert.ts'
 import type { ClusterErrorCode } from '../cluster.ts'
 
 export interface PendingBatch<Reply> {

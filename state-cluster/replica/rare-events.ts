@@ -3,7 +3,7 @@
  *
  * A replica reports each through one port, when it happens. Invariant: the labels of an event are the closed lists
  * here; nothing that a client sends is among them. Counting and logging are done by node.ts and the roles.
- * Source: docs/spec.md RARE1.
+ * Source: docs/reference/spec.md RARE1.
  */
 
 /**

@@ -2,7 +2,7 @@
  * Linearizable reads of one group that wait for their read index.
  * Invariant: every request is answered once: by the index that Raft has confirmed, or by `undefined` when leadership is
  * lost or the confirmation does not come in time.
- * Source: docs/raft.md, duty 16; Raft dissertation §6.4.
+ * Source: docs/internals/raft.md, duty 16; Raft dissertation §6.4.
  */
 import type { ReadState } from '../raft/index.ts'
 

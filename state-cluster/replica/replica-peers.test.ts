@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../runtime/random.ts'
+import { Random } from '../../lib/runtime/random.ts'
 import { type Row, stateHash, streamCodes } from '../machine/index.ts'
 import { newConfState } from '../raft/index.ts'
 import { eventsRange, incomingRange, installingKey, isEventKey, keyAfter } from '../storage/layout.ts'

@@ -9,10 +9,10 @@
  * and no promise to a peer leaves, before what it rests on is durable; every committed entry is applied once, in
  * order. A failing disk, a damaged value or a broken invariant ends the replica: it answers nothing more, and reports
  * why, once, to `onFatal`. Clock, randomness, disk and peers are ports, so the simulator runs this very code.
- * Source: docs/raft.md, the caller's duties and the replica's turn.
+ * Source: docs/internals/raft.md, the caller's duties and the replica's turn.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { type CancelTimer, sleep } from '../../runtime/clock.ts'
+import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import { type Added, type BatchOutcome, ClusterError, replyOf } from '../cluster.ts'
 import {
   type Applied,

@@ -6,7 +6,7 @@
  */
 
 import type { GroupId } from '../../protocol/ids.ts'
-import type { Timing } from '../../wire/timing.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 import type { TracedEvent } from '../machine/index.ts'
 import type { WallClocks } from '../peers/peer-clocks.ts'
 import type { PeerTransport } from '../peers/peer-transport.ts'

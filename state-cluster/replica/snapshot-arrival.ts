@@ -6,10 +6,10 @@
  *
  * Invariant: what comes touches nothing that is in use until the replica installs it; the rows of one snapshot are never
  * among those of another. Rows stay after a transfer that broke, and the next one of the same state goes on after them,
- * also in the middle of the history; blocks of history stay in any case. A restart forgets the rows. Source: docs/spec.md SNAP2, SNAP6, SNAP7.
+ * also in the middle of the history; blocks of history stay in any case. A restart forgets the rows. Source: docs/reference/spec.md SNAP2, SNAP6, SNAP7.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { TransportError } from '../../wire/errors.ts'
+import { TransportError } from '../../lib/wire/errors.ts'
 import type { SnapshotSink } from '../peers/peer-transport.ts'
 import type { Snapshot } from '../raft/index.ts'
 import { lastOfferedIn, straysIn, wantsOf } from '../storage/history-offer.ts'

@@ -3,7 +3,7 @@
  *
  *   data  [state hash, members]     position and configuration are in Raft's own metadata
  *
- * Invariant: what cannot be read is StoreError `corrupt`. Source: docs/raft.md, the caller's duty 9.
+ * Invariant: what cannot be read is StoreError `corrupt`. Source: docs/internals/raft.md, the caller's duty 9.
  */
 import type { Snapshot } from '../raft/index.ts'
 import type { CheckpointPosition } from '../storage/checkpoint.ts'

@@ -5,10 +5,10 @@
  * Invariant: what `begin` gives is committed together with the new log, so that a crash is followed by a start from
  * before or, through `finishInstall`, from after; the state that `finish` gives is loaded from what is durable.
  * How rows arrive is up to snapshot-arrival.ts, the log to log-writer.ts.
- * Source: docs/raft.md, the caller's duty 4; docs/spec.md SNAP2 to SNAP4.
+ * Source: docs/internals/raft.md, the caller's duty 4; docs/reference/spec.md SNAP2 to SNAP4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import type { Timing } from '../../wire/timing.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
 import { finishInstall, writeOfInstalling } from '../storage/incoming-snapshot.ts'
 import { type Members, writeOfMembers } from '../storage/member-record.ts'
 import type { Store } from '../storage/store.ts'

@@ -5,7 +5,7 @@
  *   [1]         after which row of the state may I go on?        (empty: from the beginning)
  *   [2]         after which stream of the history may I go on?   (empty: from the beginning)
  *
- * Invariant: a question that is none of these is StoreError `corrupt`. Source: docs/spec.md SNAP6, SNAP7.
+ * Invariant: a question that is none of these is StoreError `corrupt`. Source: docs/reference/spec.md SNAP6, SNAP7.
  */
 import { corrupt } from '../storage/layout.ts'
 import { pack, unpack } from '../storage/pack.ts'

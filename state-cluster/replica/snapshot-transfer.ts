@@ -5,10 +5,10 @@
  * the bytes; snapshot-arrival.ts takes them in.
  * Invariant: a transfer is one checkpoint, read from one view; one that broke off goes on with that view for as long as it
  * is kept, and the log after it is kept with it.
- * Source: docs/raft.md, the caller's duties 5, 9 and 12; docs/spec.md SNAP1 to SNAP7.
+ * Source: docs/internals/raft.md, the caller's duties 5, 9 and 12; docs/reference/spec.md SNAP1 to SNAP7.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { TransportError } from '../../wire/errors.ts'
+import { TransportError } from '../../lib/wire/errors.ts'
 import type { PeerTransport, SnapshotQuestion, SnapshotSource } from '../peers/peer-transport.ts'
 import type { Message } from '../raft/index.ts'
 import { type CheckpointPosition, readCheckpoint } from '../storage/checkpoint.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { ManualClock } from '../../runtime/clock.ts'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import type { AgreedTime } from '../peers/peer-clocks.ts'
 import { StampClock } from './stamp-clock.ts'
 

@@ -7,9 +7,9 @@
  * Only where nothing was counted (all nodes were down) is a gap taken over at once, forwards, and only from wall clocks
  * that a majority of the voters agrees on. Invariant: house time goes between 9/10 and 11/10 as fast as the monotonic
  * clock, but for such a gap and for the command that shifts it. Who agrees is decided by peer-clocks.ts, when to stamp
- * by leading.ts. Source: docs/spec.md TIME1, TIME2, TIME6.
+ * by leading.ts. Source: docs/reference/spec.md TIME1, TIME2, TIME6.
  */
-import type { Clock } from '../../runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import type { AgreedTime } from '../peers/peer-clocks.ts'
 import { behindMsMax } from './start-clock.ts'
 

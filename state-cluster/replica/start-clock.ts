@@ -3,7 +3,7 @@
  *
  * Several nodes compare their clocks; a lone one has only the last stamp to compare with. Invariant: house time is not
  * carried on from a clock that is earlier than the last stamp or months later, unless an operator accepts it.
- * Source: docs/spec.md TIME5.
+ * Source: docs/reference/spec.md TIME5.
  */
 
 /** A clock this much before the last stamp is wrong, or the stamps are; less is corrected slowly. */

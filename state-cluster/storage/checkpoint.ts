@@ -10,7 +10,7 @@
  * again.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { assert } from '../../runtime/assert.ts'
+import { assert } from '../../lib/runtime/assert.ts'
 import { type ConfState, newConfState } from '../raft/index.ts'
 import {
   checkpointKey,

@@ -5,7 +5,7 @@
  *
  * What a transaction is, is up to the store. Invariant: at most one is in flight; commits resolve in the order of the calls,
  * before the next transaction begins; after a failure nothing is tried again, and every later commit is rejected with it.
- * Source: docs/spec.md STORE1 to STORE3.
+ * Source: docs/reference/spec.md STORE1 to STORE3.
  */
 import { StoreError, type StoreWrite } from './store.ts'
 

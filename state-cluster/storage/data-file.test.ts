@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { Random } from '../../runtime/random.ts'
+import { Random } from '../../lib/runtime/random.ts'
 import { checkDataFile, isMade } from './data-file.ts'
 import { openLmdbStore } from './lmdb-store.ts'
 import type { StoreWrite } from './store.ts'

@@ -9,7 +9,7 @@
  *     node      | low 2 | high 2 | flags 2 | key length 2 | key | value, or page 8, txn 8, count 8 |
  *
  * Left to others: what the values mean, and their checksums (layout.ts). Invariant: nothing is written to the file;
- * every page that a tree names lies within it, or the file is refused. Source: liblmdb mdb.c; docs/spec.md STORE19.
+ * every page that a tree names lies within it, or the file is refused. Source: liblmdb mdb.c; docs/reference/spec.md STORE19.
  */
 import { closeSync, existsSync, fstatSync, fsyncSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'

@@ -5,7 +5,7 @@
  *
  * `dataFolder` is the real one; the simulator has its own. Left to others: what the rows mean (layout.ts).
  * Invariant: a folder that had data is not taken for a new one: `open` then throws StoreError `data_lost`, until its
- * data were set aside. Source: docs/spec.md STORE19, REBUILD1.
+ * data were set aside. Source: docs/reference/spec.md STORE19, REBUILD1.
  */
 
 import { existsSync, renameSync } from 'node:fs'

@@ -6,7 +6,7 @@
  *           └─ both ─► LMDB, with the rows of the log beside the others and a number ─► journal, with that number
  *
  * Invariant: a commit of both kinds is there whole or not at all. It counts once LMDB has it; a start that finds another
- * number in the journal brings it there (`unfinished`). While one is under way all later commits wait. Source: docs/spec.md
+ * number in the journal brings it there (`unfinished`). While one is under way all later commits wait. Source: docs/reference/spec.md
  * STORE21.
  */
 import { corrupt, decodeBytes, encodeBytes, isLogKey, jointDoneKey, jointKey } from './layout.ts'

@@ -5,11 +5,11 @@
  * `lastIndex`, and what the core reads here is durable: `writesOf` returns what to commit, and `settle`, called in
  * the same order once that commit has resolved, makes it readable. A hole or a damaged entry is StoreError `corrupt`,
  * never a shorter log. The commit index is the highest of three: that of the hard state, that beside the last entry,
- * and the checkpoint's. The replica decides when to compact. Source: raft/storage.ts; docs/raft.md, the caller's
- * duties; docs/spec.md STORE5.
+ * and the checkpoint's. The replica decides when to compact. Source: raft/storage.ts; docs/internals/raft.md, the caller's
+ * duties; docs/reference/spec.md STORE5.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { assert } from '../../runtime/assert.ts'
+import { assert } from '../../lib/runtime/assert.ts'
 import {
   type ConfState,
   EMPTY_BYTES,

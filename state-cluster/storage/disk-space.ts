@@ -3,7 +3,7 @@
  *
  * LMDB's own handling of a failed write overruns a buffer, and a store that was never full can be opened again at once when
  * there is space. So some is never used up. Invariant: no transaction begins that may fill the disk; the refusal is a
- * StoreError `disk_full` that leaves the store intact. Source: docs/spec.md STORE4.
+ * StoreError `disk_full` that leaves the store intact. Source: docs/reference/spec.md STORE4.
  */
 import { statfsSync } from 'node:fs'
 import { transactionBytesMax } from './commit-queue.ts'

@@ -5,7 +5,7 @@
  *
  * Its blocks are among those of the history, so checkpoints, snapshots and backups carry them. Hash `i` of level `l` covers
  * the events up to position `base + (i + 1) × 256^l`.
- * Invariant: as with events, the disk may be ahead of the list, and a write never shortens a block. Source: docs/spec.md LEDGER2.
+ * Invariant: as with events, the disk may be ahead of the list, and a write never shortens a block. Source: docs/reference/spec.md LEDGER2.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { hashBytes, tileWidth } from '../../protocol/ledger/merkle.ts'

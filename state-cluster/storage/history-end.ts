@@ -6,7 +6,7 @@
  * follow, so these must go. Leaves the position to the caller, who knows the state.
  *
  * Invariant: all events up to the position stay. It reads the last blocks of each stream alone.
- * Source: docs/spec.md BACKUP2.
+ * Source: docs/reference/spec.md BACKUP2.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { blockUpTo } from './history.ts'

@@ -8,7 +8,7 @@
  * has the same last block has all of it; otherwise its own last block is the first that may differ. Strays are blocks that
  * the leader has removed.
  * Invariant: both sides hold one page of streams at a time, however many there are; a follower that has nothing wants
- * everything. Sending the blocks is up to the caller, and so is the removal of strays. Source: docs/spec.md SNAP6.
+ * everything. Sending the blocks is up to the caller, and so is the removal of strays. Source: docs/reference/spec.md SNAP6.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import {

@@ -5,7 +5,7 @@
  *
  * Invariant: an event after the given position stays. A block that has such an event stays whole, until that one goes too:
  * readers are not shown what is before it.
- * Source: docs/spec.md ARCHIVE5, ARCHIVE6.
+ * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { endsBy } from './history.ts'

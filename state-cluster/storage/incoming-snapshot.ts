@@ -8,7 +8,7 @@
  * sender has removed go in the end. What remains of the old log goes first, in as many commits as it takes.
  * Invariant: until the commit that says "installing", the old state is untouched; from then on the new one is
  * whole in the incoming area until its checkpoint counts, so that a crash at any point is followed by a start from
- * before or, through `finishInstall`, from after. The replica decides when. Source: docs/raft.md, duty 4.
+ * before or, through `finishInstall`, from after. The replica decides when. Source: docs/internals/raft.md, duty 4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { newConfState } from '../raft/index.ts'

@@ -9,10 +9,10 @@
  * like one. A file has its size from the beginning, with zeros or old records at the end: one that is shorter was cut.
  *
  * Invariant: a record is read whole or not at all. A last record that was cut off is the end of the journal; one that is
- * damaged before others is StoreError `data_damaged`. Source: docs/spec.md STORE22.
+ * damaged before others is StoreError `data_damaged`. Source: docs/reference/spec.md STORE22.
  */
 import { dirname } from 'node:path'
-import { crc32 } from '../../runtime/checksum.ts'
+import { crc32 } from '../../lib/runtime/checksum.ts'
 import { fileFault } from './data-file.ts'
 import type { StoreError, StoreWrite } from './store.ts'
 

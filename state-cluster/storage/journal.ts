@@ -9,7 +9,7 @@
  * them becomes the next. What a quiet group keeps in many files moves to a new one.
  *
  * Invariant: that of `Store`, for keys of the log. A failed write ends the journal; the next start reads it up to the last
- * whole record. Bytes are in journal-file.ts. Source: docs/spec.md STORE22.
+ * whole record. Bytes are in journal-file.ts. Source: docs/reference/spec.md STORE22.
  */
 import { randomBytes } from 'node:crypto'
 import {

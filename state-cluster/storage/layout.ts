@@ -6,7 +6,7 @@
  * rest. So a value that was changed, or that is under another key, is found when it is read: StoreError `corrupt`.
  */
 import type { GroupId } from '../../protocol/ids.ts'
-import { crc32 } from '../../runtime/checksum.ts'
+import { crc32 } from '../../lib/runtime/checksum.ts'
 import type { Entry, EntryType, HardState } from '../raft/index.ts'
 import { allocate } from './slab.ts'
 import { StoreError, type StoreRange } from './store.ts'

@@ -5,7 +5,7 @@
  * costs a few kilobytes.
  * Invariant: `cutFor` errs by less than one mark, and never towards keeping more than the bound allows. Entries that
  * were on the disk before `added` was first called count as nothing: nothing is known of them. The decision to cut is
- * that of disk-log.ts. Source: docs/spec.md SNAP5.
+ * that of disk-log.ts. Source: docs/reference/spec.md SNAP5.
  */
 
 interface Mark {

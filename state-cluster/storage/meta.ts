@@ -4,7 +4,7 @@
  * There is one for the whole environment, written with its first groups in one commit. Invariant: a folder is only
  * ever used by the node of the cluster that made it, in a format that this version knows; anything else is StoreError
  * `foreign_data`, before anything is written. The incarnation is drawn when the folder is made and never changes, so
- * that another folder under the same number can be distinguished from this one. Source: docs/spec.md IDENT1.
+ * that another folder under the same number can be distinguished from this one. Source: docs/reference/spec.md IDENT1.
  */
 import { randomBytes } from 'node:crypto'
 import { corrupt, decodeBytes, encodeBytes, metaKey } from './layout.ts'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../runtime/random.ts'
+import { Random } from '../../lib/runtime/random.ts'
 import { Places } from './places.ts'
 
 const place = (length: number, file = { liveBytes: 0 }) => ({ file, at: 7, length })

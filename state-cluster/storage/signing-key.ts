@@ -2,7 +2,7 @@
  * The key with which a node signs checkpoints of the ledger.
  *
  * It is a file beside the state, so that a rebuild keeps it, and no snapshot for another node carries it.
- * Invariant: a key is durable before it signs, and a damaged one is never silently replaced. Source: docs/spec.md LEDGER5.
+ * Invariant: a key is durable before it signs, and a damaged one is never silently replaced. Source: docs/reference/spec.md LEDGER5.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../runtime/random.ts'
+import { Random } from '../../lib/runtime/random.ts'
 import type { NamedRow } from './layout.ts'
 import { inOrder, inOrderByTurns } from './staged-order.ts'
 

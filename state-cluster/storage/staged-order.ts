@@ -3,7 +3,7 @@
  *
  * A checkpoint under full load stages some hundred thousand rows. Sorted in one go, they would keep a leader from its
  * heartbeats for seconds while it begins to send a snapshot, and another would be elected.
- * Invariant: the order is that of the bytes, as in the store. Source: docs/spec.md SNAP9.
+ * Invariant: the order is that of the bytes, as in the store. Source: docs/reference/spec.md SNAP9.
  */
 import type { NamedRow } from './layout.ts'
 

@@ -5,11 +5,11 @@
  *     a market of silver ─► two traders
  *
  * Invariant: it is a client as any other, acts by tokens of its own, and ends with Ctrl-C. What it did stays in the house.
- * Source: docs/spec.md CLI52.
+ * Source: docs/reference/spec.md CLI52.
  */
 import type { Command } from 'commander'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
-import { Random } from '../../../runtime/random.ts'
+import { Random } from '../../../lib/runtime/random.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { usageFailure } from '../failure.ts'
 import { type Io, printJson, printLine } from '../io.ts'

@@ -3,7 +3,7 @@
  *
  * Invariant: each order has a number above all before it, also after a new start.
  */
-import { sleep, systemClock } from '../../../runtime/clock.ts'
+import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { type Demo, refusable } from './sale.ts'
 

@@ -5,8 +5,8 @@
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
-import { sleep, systemClock } from '../../../runtime/clock.ts'
-import type { Random } from '../../../runtime/random.ts'
+import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
+import type { Random } from '../../../lib/runtime/random.ts'
 import { type HouseHttp, isEnded, ProblemError } from '../../core/index.ts'
 import { things } from './things.ts'
 

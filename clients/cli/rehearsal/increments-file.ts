@@ -2,7 +2,7 @@
  * A table of increments from a file, in one of three forms.
  * Values separated as in CSV (`from,step` in units), the command line's own form (`0:0.50,100:5`), or JSON as POST
  * /auctions takes it (minor units). Invariant: only a lawful table is returned; anything else ends the run (2).
- * Source: docs/protocol.md, "Command line"; spec CLI15.
+ * Source: docs/reference/protocol.md, "Command line"; spec CLI15.
  */
 import { readJson } from '../../../protocol/json.ts'
 import { type IncrementBand, type IncrementTable, incrementTableFault } from '../../../protocol/money.ts'

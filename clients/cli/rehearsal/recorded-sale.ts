@@ -2,7 +2,7 @@
  * A recorded sale, read from CSV: auctions, bids by time, winners and prices.
  * Invariant: amounts are minor units; every row is one bid; a fault names file and line and ends the run before
  * anything was sent. Columns: `auctionid,item,days,openbid,price,bidtime,bidder,bid`, in any order; others are
- * ignored. Names are compared in Unicode normal form C. Source: docs/protocol.md, "Command line".
+ * ignored. Names are compared in Unicode normal form C. Source: docs/reference/protocol.md, "Command line".
  */
 import type { Amount } from '../../../protocol/money.ts'
 import { amountFault, parseAmount } from '../../core/index.ts'

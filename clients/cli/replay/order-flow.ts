@@ -11,7 +11,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { readJson } from '../../../protocol/json.ts'
-import { readBoundedFile } from '../../../runtime/bounded-file.ts'
+import { readBoundedFile } from '../../../lib/runtime/bounded-file.ts'
 
 export interface FlowMessage {
   readonly type: 'new' | 'cancel' | 'modify'

@@ -3,7 +3,7 @@
  *
  * A column that is not a known field is published only if neither its heading nor any of its values looks private, or if the
  * seller asks for it. The command line and the back office show these decisions before they send anything.
- * Source: docs/web.md, "Importing a catalogue"; docs/spec.md CLI41.
+ * Source: docs/guides/web.md, "Importing a catalogue"; docs/reference/spec.md CLI41.
  */
 import {
   foldHeading,

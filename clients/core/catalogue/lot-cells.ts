@@ -4,7 +4,7 @@
  * `description:es` is the text in a language, `low` and `high` are the estimate, `images` has addresses with spaces between
  * them, or JSON where more is known of an image, and `provenance` has a line for each owner. Each other cell is a fact.
  *
- * Invariant: the cells of a lot give the same lot. Source: docs/protocol.md, "What a lot is"; spec CLI41.
+ * Invariant: the cells of a lot give the same lot. Source: docs/reference/protocol.md, "What a lot is"; spec CLI41.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { readJson } from '../../../protocol/json.ts'

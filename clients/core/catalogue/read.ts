@@ -3,7 +3,7 @@
  *
  * entries.ts turns the file into requests, and columns.ts decides which columns become public. This file checks the requests.
  *
- * Invariant: every fault is reported with its line. Source: docs/protocol.md, "Sales"; spec CLI41.
+ * Invariant: every fault is reported with its line. Source: docs/reference/protocol.md, "Sales"; spec CLI41.
  */
 import { buyNowFault, ownTermsFault } from '../../../protocol/formats.ts'
 import { type HttpRequestOf, readHttpBody } from '../../../protocol/http-bodies.ts'

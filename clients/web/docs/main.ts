@@ -2,7 +2,7 @@
  * The page `/docs`: shows openapi.json to people.
  *
  * Swagger UI draws it. Invariant: it asks no host but its own house, and runs under the policy of all pages.
- * Source: docs/spec.md HTTP32.
+ * Source: docs/reference/spec.md HTTP32.
  */
 import 'swagger-ui-dist/swagger-ui.css'
 import drawer from 'swagger-ui-dist/swagger-ui-bundle.js?url'

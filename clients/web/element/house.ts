@@ -8,8 +8,8 @@
  * closed.
  */
 import type { Keep } from '../../core/index.ts'
-import { type Connected, connect, heedBrowser } from '../app.ts'
-import { identityOf } from '../identity.ts'
+import { type Connected, connect, heedBrowser } from '../base/app.ts'
+import { identityOf } from '../base/identity.ts'
 
 /** `isRenewal`: the house no longer accepts the token that was given last. */
 export type TokenSource = (isRenewal: boolean) => string | undefined | Promise<string | undefined>

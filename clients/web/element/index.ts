@@ -3,15 +3,15 @@
  *
  * The house serves this as one file, /martillo-auction.js, and is found by where that came from (or by the attribute `house`). The
  * page says who its reader is by `MartilloAuction.tokens`. Invariant: nothing of the page is read or changed outside the element, and
- * without a token nothing can be bid. Source: docs/embedding.md; docs/spec.md CLIENT27.
+ * without a token nothing can be bid. Source: docs/guides/embedding.md; docs/reference/spec.md CLIENT27.
  */
 
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isId } from '../../../protocol/ids.ts'
-import type { Connected, LotApp, Tone } from '../app.ts'
-import { askTwice } from '../ask-twice.ts'
-import { h, icon } from '../dom.ts'
-import { houseUrlOf } from '../route.ts'
+import type { Connected, LotApp, Tone } from '../base/app.ts'
+import { askTwice } from '../base/ask-twice.ts'
+import { h, icon } from '../base/dom.ts'
+import { houseUrlOf } from '../base/route.ts'
 import { SharedHouses, type TokenSource } from './house.ts'
 import { lotView } from './lot-view.ts'
 import { styles } from './styles.ts'

@@ -1,11 +1,11 @@
 /** The operator's panel that downloads a backup of the whole deployment. */
 import type { Problem } from '../../../protocol/problems.ts'
 import { ClientError, ProblemError } from '../../core/index.ts'
-import type { App } from '../app.ts'
-import { form, hint, panel } from '../panels.ts'
+import type { App } from '../base/app.ts'
+import { form, hint, panel } from '../base/panels.ts'
 import { download } from '../proofs/parts.ts'
-import { houseUrlOf } from '../route.ts'
-import { t } from '../text.ts'
+import { houseUrlOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
 
 export function backupPanel(app: App): HTMLElement {
   const explanation = hint(

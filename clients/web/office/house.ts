@@ -2,14 +2,14 @@
  * The operator's panels: access, blocked bidders, webhooks, settings, servers.
  *
  * Invariant: a revocation always names one account, and only settings that were edited are sent.
- * Source: docs/spec.md OFFICE3.
+ * Source: docs/reference/spec.md OFFICE3.
  */
 import type { HouseSettings } from '../../../protocol/http-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { BlocksBody } from '../../../protocol/sale-answers.ts'
-import type { App } from '../app.ts'
-import { h } from '../dom.ts'
-import { field, select, textInput } from '../field.ts'
+import type { App } from '../base/app.ts'
+import { h } from '../base/dom.ts'
+import { field, select, textInput } from '../base/field.ts'
 import {
   action,
   actions,
@@ -22,11 +22,11 @@ import {
   secretField,
   side,
   table,
-} from '../panels.ts'
-import { houseUrlOf } from '../route.ts'
-import { t } from '../text.ts'
-import { webhooksOf } from '../webhooks.ts'
-import { momentInWords } from '../words.ts'
+} from '../base/panels.ts'
+import { houseUrlOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { webhooksOf } from '../account/webhooks.ts'
+import { momentInWords } from '../base/words.ts'
 import { backupPanel } from './backup.ts'
 
 const dayMs = 86_400_000

@@ -1,8 +1,8 @@
 /** Shows what each column of a catalogue becomes, with a tick box to publish a column that looks private. */
 import { type Column, canBeMadePublic } from '../../core/catalogue/columns.ts'
-import { h, setText, show } from '../dom.ts'
-import { table } from '../panels.ts'
-import { t } from '../text.ts'
+import { h, setText, show } from '../base/dom.ts'
+import { table } from '../base/panels.ts'
+import { t } from '../base/text.ts'
 
 function describeFinding({ kind, line }: NonNullable<Column['found']>): string {
   return {

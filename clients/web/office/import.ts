@@ -4,20 +4,20 @@
  *     show the columns ─► check every line ─► confirm ─► upload pictures ─► create lots
  *
  * Invariant: nothing is sent while a line has a fault; lots that the sale already has are skipped, so an interrupted import
- * can be run again. Source: docs/spec.md OFFICE1.
+ * can be run again. Source: docs/reference/spec.md OFFICE1.
  */
 import './no-eval.ts'
 import type { LotsBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import { readEntries } from '../../core/catalogue/entries.ts'
 import { type Catalogue, CatalogueError, type LotPlan, readCatalogue } from '../../core/catalogue/read.ts'
-import type { App } from '../app.ts'
-import { h, show } from '../dom.ts'
-import { field } from '../field.ts'
-import { localMoment, zoneName } from '../local-moment.ts'
-import { allPages, form, InputError, messageOf, numberField, panel, side, table } from '../panels.ts'
-import { pictureInput, uploadPicture } from '../picture-upload.ts'
-import { numberOf } from '../sale-lots.ts'
-import { t } from '../text.ts'
+import type { App } from '../base/app.ts'
+import { h, show } from '../base/dom.ts'
+import { field } from '../base/field.ts'
+import { localMoment, zoneName } from '../base/local-moment.ts'
+import { allPages, form, InputError, messageOf, numberField, panel, side, table } from '../base/panels.ts'
+import { pictureInput, uploadPicture } from './picture-upload.ts'
+import { numberOf } from '../sale/sale-lots.ts'
+import { t } from '../base/text.ts'
 import { ColumnsPreview, summarizeColumns } from './import-columns.ts'
 
 const fileBytesMax = 32 * 1024 * 1024

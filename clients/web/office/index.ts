@@ -1,17 +1,17 @@
 /**
  * The back office: a seller's sales, one sale, and the operator's view of the house.
  *
- * Invariant: it hides what a role cannot use, but only the house decides what is allowed. Source: docs/spec.md OFFICE.
+ * Invariant: it hides what a role cannot use, but only the house decides what is allowed. Source: docs/reference/spec.md OFFICE.
  */
 
 import type { SaleId } from '../../../protocol/ids.ts'
-import type { App, View } from '../app.ts'
-import { type Child, h } from '../dom.ts'
-import { type Identity, maySell } from '../identity.ts'
-import { ordersPanel } from '../orders-panel.ts'
-import { actions, loaded } from '../panels.ts'
-import { hashOf, type Route } from '../route.ts'
-import { t } from '../text.ts'
+import type { App, View } from '../base/app.ts'
+import { type Child, h } from '../base/dom.ts'
+import { type Identity, maySell } from '../base/identity.ts'
+import { ordersPanel } from '../orders/orders-panel.ts'
+import { actions, loaded } from '../base/panels.ts'
+import { hashOf, type Route } from '../base/route.ts'
+import { t } from '../base/text.ts'
 import { housePanels } from './house.ts'
 import { importPanel } from './import.ts'
 import { paddlesPanel } from './paddles.ts'

@@ -1,14 +1,14 @@
 /**
  * The bidders of a sale: approve, refuse, block, set limits.
  *
- * Invariant: a change of status keeps a bidder's own limit. Source: docs/spec.md OFFICE2, PADDLE1.
+ * Invariant: a change of status keeps a bidder's own limit. Source: docs/reference/spec.md OFFICE2, PADDLE1.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { PaddleBody, PaddlesBody, SaleBody } from '../../../protocol/sale-answers.ts'
-import type { App } from '../app.ts'
-import { h } from '../dom.ts'
-import { field, textInput } from '../field.ts'
-import { money } from '../money-text.ts'
+import type { App } from '../base/app.ts'
+import { h } from '../base/dom.ts'
+import { field, textInput } from '../base/field.ts'
+import { money } from '../base/money-text.ts'
 import {
   action,
   actions,
@@ -20,8 +20,8 @@ import {
   panel,
   side,
   table,
-} from '../panels.ts'
-import { t } from '../text.ts'
+} from '../base/panels.ts'
+import { t } from '../base/text.ts'
 
 type Status = PaddleBody['status']
 

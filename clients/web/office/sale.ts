@@ -2,22 +2,22 @@
  * The lots and the results of a sale, as tables.
  *
  * Invariant: a lot is withdrawn only after a confirmation, and only in the state that the table shows.
- * Source: docs/spec.md OFFICE2.
+ * Source: docs/reference/spec.md OFFICE2.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import type { LotsBody, PurchasesBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
-import type { App } from '../app.ts'
-import { headline, statusInWords } from '../auction-card.ts'
-import { h } from '../dom.ts'
-import { smallPicture } from '../lot-picture.ts'
-import { money } from '../money-text.ts'
-import { action, allPages, loaded, panel, table } from '../panels.ts'
-import { hashOf } from '../route.ts'
-import { numberOf } from '../sale-lots.ts'
-import { termsList } from '../terms-list.ts'
-import { t } from '../text.ts'
+import type { App } from '../base/app.ts'
+import { headline, statusInWords } from '../browse/auction-card.ts'
+import { h } from '../base/dom.ts'
+import { smallPicture } from '../lot/lot-picture.ts'
+import { money } from '../base/money-text.ts'
+import { action, allPages, loaded, panel, table } from '../base/panels.ts'
+import { hashOf } from '../base/route.ts'
+import { numberOf } from '../sale/sale-lots.ts'
+import { termsList } from '../base/terms-list.ts'
+import { t } from '../base/text.ts'
 
 const titleOf = ({ id, item, title }: AuctionView): HTMLElement =>
   h('a', { class: 'table-lot', href: hashOf({ page: 'auction', id }) }, smallPicture(item, ''), title)

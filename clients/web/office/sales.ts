@@ -1,18 +1,18 @@
 /**
  * A seller's sales, and the form that creates one.
  *
- * Invariant: sending the same form twice creates one sale. Source: docs/spec.md OFFICE1.
+ * Invariant: sending the same form twice creates one sale. Source: docs/reference/spec.md OFFICE1.
  */
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../protocol/limits.ts'
 import type { SalesBody } from '../../../protocol/sale-answers.ts'
 import { newId } from '../../core/index.ts'
-import type { App } from '../app.ts'
-import { h } from '../dom.ts'
-import { field, select, textInput } from '../field.ts'
-import { allPages, amountField, amountIn, form, loaded, numberField, panel, side, table } from '../panels.ts'
-import { hashOf } from '../route.ts'
-import { t } from '../text.ts'
+import type { App } from '../base/app.ts'
+import { h } from '../base/dom.ts'
+import { field, select, textInput } from '../base/field.ts'
+import { allPages, amountField, amountIn, form, loaded, numberField, panel, side, table } from '../base/panels.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
 
 export function salesPanel({ http, identity }: App): HTMLElement {
   const { element } = loaded(async () => {

@@ -1,16 +1,16 @@
 /**
  * The audit viewer: all that happened to one id, each line proven in this browser.
  *
- * Invariant: the page says whose keys it has trusted, and whether the timeline is whole. Source: docs/spec.md AUDIT3.
+ * Invariant: the page says whose keys it has trusted, and whether the timeline is whole. Source: docs/reference/spec.md AUDIT3.
  */
 import { isId } from '../../../protocol/ids.ts'
 import { fairnessOf } from '../../../protocol/ledger/fairness.ts'
 import { type Audit, auditOf, bundleOf } from '../../core/audit.ts'
-import type { App, View } from '../app.ts'
-import { append, button, type Child, h, setText } from '../dom.ts'
-import { field, textInput } from '../field.ts'
-import { hashOf } from '../route.ts'
-import { t } from '../text.ts'
+import type { App, View } from '../base/app.ts'
+import { append, button, type Child, h, setText } from '../base/dom.ts'
+import { field, textInput } from '../base/field.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
 import {
   browserCrypto,
   download,

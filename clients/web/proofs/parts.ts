@@ -2,16 +2,16 @@
  * What the pages of proofs share: the browser's cryptography, trusted keys, files, and timelines.
  *
  * Invariant: a proof mark is drawn from this browser's own check, and says so in words beside its colour.
- * Source: docs/spec.md AUDIT3.
+ * Source: docs/reference/spec.md AUDIT3.
  */
 import { detailsOf, type OpenedEntry } from '../../../protocol/ledger/entry.ts'
 import { invalid, type Primitives, ProofError } from '../../../protocol/ledger/primitives.ts'
 import { sha256Bytes } from '../../../protocol/sha256.ts'
-import { sentenceFor } from '../app.ts'
-import { type Child, h, icon } from '../dom.ts'
-import { money } from '../money-text.ts'
-import { hashOf, houseUrlOf } from '../route.ts'
-import { t } from '../text.ts'
+import { sentenceFor } from '../base/app.ts'
+import { type Child, h, icon } from '../base/dom.ts'
+import { money } from '../base/money-text.ts'
+import { hashOf, houseUrlOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
 import './proofs.css'
 
 export const browserCrypto: Primitives = {

@@ -1,17 +1,17 @@
 /**
  * A bidder's receipt, and why its bid lost.
  *
- * Invariant: a receipt is shown and offered for download only after it was verified here. Source: docs/spec.md LEDGER8.
+ * Invariant: a receipt is shown and offered for download only after it was verified here. Source: docs/reference/spec.md LEDGER8.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { LedgerBody, OutcomeBody } from '../../../protocol/ledger/answers.ts'
 import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
 import { verifyText } from '../../../protocol/ledger/verify.ts'
 import { ProblemError } from '../../core/index.ts'
-import type { App, View } from '../app.ts'
-import { button, h, setText } from '../dom.ts'
-import { hashOf } from '../route.ts'
-import { t } from '../text.ts'
+import type { App, View } from '../base/app.ts'
+import { button, h, setText } from '../base/dom.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
 import { browserCrypto, download, faultSentence, proofPage, timeline, trustedKeys } from './parts.ts'
 
 const reasons: Readonly<Record<string, string>> = {

@@ -1,15 +1,15 @@
 /**
  * Checks a receipt, a bundle or a checkpoint in the browser.
  *
- * Invariant: the file goes nowhere, and the check needs no connection. Source: docs/spec.md LEDGER9.
+ * Invariant: the file goes nowhere, and the check needs no connection. Source: docs/reference/spec.md LEDGER9.
  */
 import type { LedgerBody } from '../../../protocol/ledger/answers.ts'
 import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
 import { verifyText } from '../../../protocol/ledger/verify.ts'
-import type { App, View } from '../app.ts'
-import { button, h, setText } from '../dom.ts'
-import { field } from '../field.ts'
-import { t } from '../text.ts'
+import type { App, View } from '../base/app.ts'
+import { button, h, setText } from '../base/dom.ts'
+import { field } from '../base/field.ts'
+import { t } from '../base/text.ts'
 import { browserCrypto, faultSentence, proofPage, timeline, trustedKeys } from './parts.ts'
 
 const fileBytesMax = 2 ** 24

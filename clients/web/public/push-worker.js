@@ -2,7 +2,7 @@
  * Shows push notifications, and opens the lot when one is clicked.
  *
  * Its texts come in its own address, so that they are in the reader's language.
- * Invariant: it handles no requests and caches nothing, so a price is never stale. Source: docs/spec.md PUSH2.
+ * Invariant: it handles no requests and caches nothing, so a price is never stale. Source: docs/reference/spec.md PUSH2.
  */
 const texts = new URLSearchParams(self.location.search)
 

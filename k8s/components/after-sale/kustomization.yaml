@@ -1,4 +1,4 @@
-# The five after-sale services. List this before cluster-tls. Databases and the Secret are yours: see docs/after-sale.md.
+# The five after-sale services. List this before cluster-tls. Databases and the Secret are yours: see docs/guides/after-sale.md.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

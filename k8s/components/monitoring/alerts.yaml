@@ -1,4 +1,4 @@
-# Each alert is about something that a person must do; docs/running.md says what. Metrics are those that the roles have: a
+# Each alert is about something that a person must do; docs/operating/running.md says what. Metrics are those that the roles have: a
 # test compares them.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
@@ -16,7 +16,7 @@ spec:
             severity: critical
           annotations:
             summary: "No server is ready: nobody can bid."
-            runbook: docs/running.md#martillonoserverready
+            runbook: docs/operating/running.md#martillonoserverready
         - alert: MartilloBidsRefused
           expr: |-
             sum by (namespace) (rate(martillo_server_bids_total{outcome=~"unavailable|overloaded"}[1m])) > 0
@@ -25,7 +25,7 @@ spec:
             severity: critical
           annotations:
             summary: "Bids are refused because no leader answers or a bound is reached."
-            runbook: docs/running.md#martillobidsrefused
+            runbook: docs/operating/running.md#martillobidsrefused
         - alert: MartilloBidsSlow
           expr: |-
             histogram_quantile(0.99, sum by (namespace, le) (rate(martillo_server_bid_seconds_bucket[5m]))) > 0.2
@@ -34,7 +34,7 @@ spec:
             severity: warning
           annotations:
             summary: "One bid in a hundred waits longer than 200 ms for its answer."
-            runbook: docs/running.md#martillobidsslow
+            runbook: docs/operating/running.md#martillobidsslow
         - alert: MartilloDeadlinesLate
           expr: |-
             histogram_quantile(0.99, sum by (namespace, le) (rate(martillo_server_conduct_late_seconds_bucket[5m]))) > 0.5
@@ -43,7 +43,7 @@ spec:
             severity: warning
           annotations:
             summary: "Auctions open and close more than 500 ms late."
-            runbook: docs/running.md#martillodeadlineslate
+            runbook: docs/operating/running.md#martillodeadlineslate
         - alert: MartilloLedgersDiffer
           expr: |-
             increase(martillo_state_ledger_alarms_total[15m]) > 0
@@ -52,7 +52,7 @@ spec:
             severity: critical
           annotations:
             summary: "A state node has signed a ledger that contradicts another."
-            runbook: docs/running.md#martilloledgersdiffer
+            runbook: docs/operating/running.md#martilloledgersdiffer
         - alert: MartilloServerFaults
           expr: |-
             sum by (namespace, pod) (increase(martillo_server_faults_total[5m])) > 0
@@ -60,7 +60,7 @@ spec:
             severity: warning
           annotations:
             summary: "A handler of a server has failed."
-            runbook: docs/running.md#martilloserverfaults
+            runbook: docs/operating/running.md#martilloserverfaults
         - alert: MartilloNodeNotReady
           expr: |-
             martillo_state_ready_ratio == 0
@@ -69,7 +69,7 @@ spec:
             severity: warning
           annotations:
             summary: "A state node does not follow a leader: one more failure may stop the house."
-            runbook: docs/running.md#martillonodenotready
+            runbook: docs/operating/running.md#martillonodenotready
         - alert: MartilloElectionsOften
           expr: |-
             sum by (namespace) (increase(martillo_state_elections_won_total[10m])) > 5
@@ -77,7 +77,7 @@ spec:
             severity: warning
           annotations:
             summary: "The leader changes again and again; each change costs bidders some hundred milliseconds."
-            runbook: docs/running.md#martilloelectionsoften
+            runbook: docs/operating/running.md#martilloelectionsoften
         - alert: MartilloDiskStalls
           expr: |-
             sum by (namespace, pod) (increase(martillo_state_stalls_total{kind="disk"}[10m])) > 3
@@ -85,7 +85,7 @@ spec:
             severity: warning
           annotations:
             summary: "The disk of a state node stands still for 500 ms and more."
-            runbook: docs/running.md#martillodiskstalls
+            runbook: docs/operating/running.md#martillodiskstalls
         - alert: MartilloNodeLags
           expr: |-
             martillo_state_unapplied_entries > 10000
@@ -94,7 +94,7 @@ spec:
             severity: warning
           annotations:
             summary: "A state node applies entries more slowly than they come."
-            runbook: docs/running.md#martillonodelags
+            runbook: docs/operating/running.md#martillonodelags
         - alert: MartilloVolumeFilling
           expr: |-
             kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-martillo-state-.*"} / kubelet_volume_stats_capacity_bytes < 0.2
@@ -103,7 +103,7 @@ spec:
             severity: warning
           annotations:
             summary: "The volume of a state node is nearly full. A full one takes the node out of the cluster."
-            runbook: docs/running.md#martillovolumefilling
+            runbook: docs/operating/running.md#martillovolumefilling
         - alert: MartilloClockOff
           expr: |-
             abs(martillo_clock_offset_seconds) > 1
@@ -112,7 +112,7 @@ spec:
             severity: warning
           annotations:
             summary: "The clock of a machine is off by more than a second."
-            runbook: docs/running.md#martilloclockoff
+            runbook: docs/operating/running.md#martilloclockoff
         - alert: MartilloHouseTimeOff
           expr: |-
             abs(martillo_state_leader_house_offset_seconds) > 1
@@ -121,7 +121,7 @@ spec:
             severity: warning
           annotations:
             summary: "House time, by which auctions close, is off by more than a second."
-            runbook: docs/running.md#martillohousetimeoff
+            runbook: docs/operating/running.md#martillohousetimeoff
         - alert: MartilloNoMonitorActs
           expr: |-
             max by (namespace) (martillo_monitor_acting_ratio) == 0
@@ -130,7 +130,7 @@ spec:
             severity: warning
           annotations:
             summary: "No monitor acts: the auctions of a server that dies are not handed over."
-            runbook: docs/running.md#martillonomonitoracts
+            runbook: docs/operating/running.md#martillonomonitoracts
         - alert: MartilloNotificationsWait
           expr: |-
             sum by (namespace) (rate(martillo_server_notification_failures_total[5m])) > 0
@@ -139,7 +139,7 @@ spec:
             severity: warning
           annotations:
             summary: "The queue does not take notifications. They wait in the state."
-            runbook: docs/running.md#martillonotificationswait
+            runbook: docs/operating/running.md#martillonotificationswait
         - alert: MartilloAuthorityAway
           expr: |-
             sum by (namespace) (increase(martillo_server_authority_failures_total[10m])) > 3
@@ -148,7 +148,7 @@ spec:
             severity: warning
           annotations:
             summary: "The authority that signs tokens does not give its keys. Bidders whose token is not known yet cannot sign in."
-            runbook: docs/running.md#martilloauthorityaway
+            runbook: docs/operating/running.md#martilloauthorityaway
         - alert: MartilloDeadLetters
           expr: |-
             sum by (namespace) (increase(martillo_notifications_settled_total{outcome="dead_lettered"}[1h])) > 100
@@ -156,7 +156,7 @@ spec:
             severity: warning
           annotations:
             summary: "Many notifications could not be delivered."
-            runbook: docs/running.md#martillodeadletters
+            runbook: docs/operating/running.md#martillodeadletters
         - alert: MartilloOrdersWaiting
           expr: |-
             max by (namespace, service) (martillo_after_sale_queue_age_seconds) > 120
@@ -165,7 +165,7 @@ spec:
             severity: warning
           annotations:
             summary: "An after-sale service has work that is more than two minutes old."
-            runbook: docs/running.md#martilloorderswaiting
+            runbook: docs/operating/running.md#martilloorderswaiting
         - alert: MartilloBackupMissing
           expr: |-
             time() - kube_cronjob_status_last_successful_time{cronjob="martillo-backup"} > 93600
@@ -173,4 +173,4 @@ spec:
             severity: warning
           annotations:
             summary: "The last backup is older than 26 hours."
-            runbook: docs/running.md#martillobackupmissing
+            runbook: docs/operating/running.md#martillobackupmissing

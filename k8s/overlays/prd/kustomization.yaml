@@ -1,4 +1,4 @@
-# Production. The image is written by `scripts/promote.ts` alone. Secrets are made once (docs/running.md).
+# Production. The image is written by `scripts/promote.ts` alone. Secrets are made once (docs/operating/running.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: martillo-prd

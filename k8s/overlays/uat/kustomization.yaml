@@ -1,4 +1,4 @@
-# Acceptance: as production is, smaller. The image is written by `scripts/promote.ts` alone. Secrets are made once (docs/running.md).
+# Acceptance: as production is, smaller. The image is written by `scripts/promote.ts` alone. Secrets are made once (docs/operating/running.md).
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: martillo-uat

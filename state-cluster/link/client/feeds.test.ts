@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { count } from '../../../wire/codec.ts'
-import type { TransportError } from '../../../wire/errors.ts'
+import { count } from '../../../lib/wire/codec.ts'
+import type { TransportError } from '../../../lib/wire/errors.ts'
 import type { FeedBatch } from '../../cluster.ts'
 import { group } from '../../peers/testing/fixtures.ts'
 import { decodeReplyBody, decodeRequest, encodeDone, type ReplyBody } from '../wire.ts'

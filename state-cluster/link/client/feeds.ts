@@ -3,13 +3,13 @@
  *
  * Which node is preferred is decided in remote.ts. Invariant: every listener of a group gets each batch after its
  * beginning exactly once and in order of index, across nodes and reconnects. Where a node no longer has the missed
- * batches, every listener gets the gap before the feed continues. Source: docs/spec.md LINK8.
+ * batches, every listener gets the gap before the feed continues. Source: docs/reference/spec.md LINK8.
  */
 
 import type { GroupId } from '../../../protocol/ids.ts'
-import { count } from '../../../wire/codec.ts'
-import { TransportError } from '../../../wire/errors.ts'
-import { understood } from '../../../wire/tuples.ts'
+import { count } from '../../../lib/wire/codec.ts'
+import { TransportError } from '../../../lib/wire/errors.ts'
+import { understood } from '../../../lib/wire/tuples.ts'
 import type { FeedBatch, FeedGap } from '../../cluster.ts'
 import { encodeRequest, type GroupIndex } from '../wire.ts'
 import type { NodeLink } from './node-link.ts'

@@ -3,18 +3,18 @@
  *
  * It sends requests, receives replies and pushed frames, and reconnects after an end. The requests are left to its
  * users. Invariant: each request that was taken ends once, with the node's reply or with the cause of its loss. The
- * owner is informed of the end of a connection before the requests that it ends. Source: docs/spec.md LINK1 to LINK4.
+ * owner is informed of the end of a connection before the requests that it ends. Source: docs/reference/spec.md LINK1 to LINK4.
  */
 import type { GroupId } from '../../../protocol/ids.ts'
-import type { BackoffLimits } from '../../../runtime/backoff.ts'
-import type { Connection, ConnectionHandlers, ConnectionLimits } from '../../../wire/connection.ts'
-import { Dialer } from '../../../wire/dialer.ts'
-import { TransportError } from '../../../wire/errors.ts'
-import { type Hello, judgeHello } from '../../../wire/handshake.ts'
-import { frameKinds } from '../../../wire/kinds.ts'
-import type { Address, Dial } from '../../../wire/stream.ts'
-import type { Timing } from '../../../wire/timing.ts'
-import { malformed } from '../../../wire/tuples.ts'
+import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'
+import type { Connection, ConnectionHandlers, ConnectionLimits } from '../../../lib/wire/connection.ts'
+import { Dialer } from '../../../lib/wire/dialer.ts'
+import { TransportError } from '../../../lib/wire/errors.ts'
+import { type Hello, judgeHello } from '../../../lib/wire/handshake.ts'
+import { frameKinds } from '../../../lib/wire/kinds.ts'
+import type { Address, Dial } from '../../../lib/wire/stream.ts'
+import type { Timing } from '../../../lib/wire/timing.ts'
+import { malformed } from '../../../lib/wire/tuples.ts'
 import type { FeedBatch } from '../../cluster.ts'
 import { knownFeatures } from '../../machine/index.ts'
 import type { LeaderView } from '../../replica/feed.ts'

@@ -4,9 +4,9 @@
  * While a server is paused, requests wait in its sockets, and their clients send them again to other servers. The first
  * copy then reaches the log last, so it must not look new.
  * Invariant: a pause of `heldUpMsMin` or more is noticed, whether a timer or a request comes first after it.
- * Source: docs/spec.md LINK17, REQUEST9.
+ * Source: docs/reference/spec.md LINK17, REQUEST9.
  */
-import type { CancelTimer, Clock } from '../../../runtime/clock.ts'
+import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 
 /** A request that was held up for this long may have been overtaken by its own retry. */
 export const heldUpMsMin = 500

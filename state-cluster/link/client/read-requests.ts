@@ -3,14 +3,14 @@
  *
  * These are all requests but proposals: reads, read indexes, status, members and membership changes, which may be
  * repeated safely. Each is sent until it is answered or its time is up. Invariant: every request ends once; the open
- * requests are bounded; no request but the first of a link ends more than two connections. Source: docs/spec.md LINK9,
+ * requests are bounded; no request but the first of a link ends more than two connections. Source: docs/reference/spec.md LINK9,
  * LINK10, LINK12, LINK13, MEMBER4.
  */
-import { Backoff } from '../../../runtime/backoff.ts'
-import type { CancelTimer } from '../../../runtime/clock.ts'
-import { TransportError } from '../../../wire/errors.ts'
-import type { Timing } from '../../../wire/timing.ts'
-import { understood } from '../../../wire/tuples.ts'
+import { Backoff } from '../../../lib/runtime/backoff.ts'
+import type { CancelTimer } from '../../../lib/runtime/clock.ts'
+import { TransportError } from '../../../lib/wire/errors.ts'
+import type { Timing } from '../../../lib/wire/timing.ts'
+import { understood } from '../../../lib/wire/tuples.ts'
 import { ClusterError } from '../../cluster.ts'
 import { ReadRefusedError } from '../../machine/index.ts'
 import type { Failure, ReplyBody } from '../wire.ts'

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { until } from '../../../wire/testing/fixtures.ts'
-import { TcpProxy } from '../../../wire/testing/tcp-proxy.ts'
+import { until } from '../../../lib/wire/testing/fixtures.ts'
+import { TcpProxy } from '../../../lib/wire/testing/tcp-proxy.ts'
 import type { FeedGap } from '../../cluster.ts'
 import { reads } from '../../machine/index.ts'
 import { createAuction, FakeCluster } from '../testing/fake-cluster.ts'

@@ -4,20 +4,20 @@
  * It keeps a connection to every state node that it knows. Proposals go to each group's leader. Reads and feeds come
  * from one preferred node, while that is connected and knows the leaders. Invariants: no answer is older than an
  * earlier answer or feed batch of this link. A feed continues across nodes without repeats, or reports a gap. Every
- * call has one outcome. Listeners are called before the promises of later replies. Source: docs/spec.md LINK1 to
+ * call has one outcome. Listeners are called before the promises of later replies. Source: docs/reference/spec.md LINK1 to
  * LINK14; `Cluster` in cluster.ts.
  */
 import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
-import type { BackoffLimits } from '../../../runtime/backoff.ts'
-import type { CancelTimer } from '../../../runtime/clock.ts'
-import { isDecided } from '../../../wire/cluster-id.ts'
-import { count } from '../../../wire/codec.ts'
-import { type ConnectionLimits, connectionLimits } from '../../../wire/connection.ts'
-import type { TransportError, TransportErrorCode } from '../../../wire/errors.ts'
-import type { Hello } from '../../../wire/handshake.ts'
-import { type Address, type Dial, formatAddress } from '../../../wire/stream.ts'
-import type { Timing } from '../../../wire/timing.ts'
-import { malformed } from '../../../wire/tuples.ts'
+import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'
+import type { CancelTimer } from '../../../lib/runtime/clock.ts'
+import { isDecided } from '../../../lib/wire/cluster-id.ts'
+import { count } from '../../../lib/wire/codec.ts'
+import { type ConnectionLimits, connectionLimits } from '../../../lib/wire/connection.ts'
+import type { TransportError, TransportErrorCode } from '../../../lib/wire/errors.ts'
+import type { Hello } from '../../../lib/wire/handshake.ts'
+import { type Address, type Dial, formatAddress } from '../../../lib/wire/stream.ts'
+import type { Timing } from '../../../lib/wire/timing.ts'
+import { malformed } from '../../../lib/wire/tuples.ts'
 import {
   type Added,
   type Cluster,

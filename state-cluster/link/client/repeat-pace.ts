@@ -6,11 +6,11 @@
  *
  * While it is open, everything may be sent; sending is left to retry-queue.ts. Invariant: while it is closed, at most
  * one attempt is in progress, and the pauses after failed attempts grow, with jitter, until the leader or its term
- * changes or nothing is left to repeat. Source: docs/spec.md LINK13.
+ * changes or nothing is left to repeat. Source: docs/reference/spec.md LINK13.
  */
-import { Backoff } from '../../../runtime/backoff.ts'
-import type { CancelTimer } from '../../../runtime/clock.ts'
-import type { Timing } from '../../../wire/timing.ts'
+import { Backoff } from '../../../lib/runtime/backoff.ts'
+import type { CancelTimer } from '../../../lib/runtime/clock.ts'
+import type { Timing } from '../../../lib/wire/timing.ts'
 
 const pauses = { baseMs: 20, maxMs: 500 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { ManualClock } from '../../../runtime/clock.ts'
-import { systemTiming } from '../../../wire/timing.ts'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { systemTiming } from '../../../lib/wire/timing.ts'
 import { type BatchOutcome, type ClusterErrorCode, replyOf } from '../../cluster.ts'
 import type { Command, Reply } from '../../machine/index.ts'
 import { group } from '../../peers/testing/fixtures.ts'

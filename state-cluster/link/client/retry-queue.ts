@@ -10,14 +10,14 @@
  * A batch is written once: a repeat is the same bytes, with the batch's age beside them. It counts once, because each of
  * its commands does. Invariant: every batch settles once, at the latest at its deadline; it is `unavailable`,
  * `overloaded` or `unsupported` only if it was certainly not proposed; the waiting commands are bounded. Source:
- * docs/spec.md LINK5 to LINK7, LINK12, LINK13, LINK15, LINK17.
+ * docs/reference/spec.md LINK5 to LINK7, LINK12, LINK13, LINK15, LINK17.
  */
 import type { GroupId } from '../../../protocol/ids.ts'
-import type { CancelTimer } from '../../../runtime/clock.ts'
-import { corrupt } from '../../../wire/codec.ts'
-import { TransportError } from '../../../wire/errors.ts'
-import type { Timing } from '../../../wire/timing.ts'
-import { understood } from '../../../wire/tuples.ts'
+import type { CancelTimer } from '../../../lib/runtime/clock.ts'
+import { corrupt } from '../../../lib/wire/codec.ts'
+import { TransportError } from '../../../lib/wire/errors.ts'
+import type { Timing } from '../../../lib/wire/timing.ts'
+import { understood } from '../../../lib/wire/tuples.ts'
 import type { Added, BatchOutcome } from '../../cluster.ts'
 import type { Command, Lane } from '../../machine/index.ts'
 import { BatchWriter } from '../../replica/batch-writer.ts'

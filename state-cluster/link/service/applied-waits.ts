@@ -2,9 +2,9 @@
  * Waits until a group has applied an index, for a limited time.
  *
  * Invariant: each wait ends once, with whether the index was reached; the requests in flight bound their number.
- * Source: docs/spec.md LINK9.
+ * Source: docs/reference/spec.md LINK9.
  */
-import type { Clock } from '../../../runtime/clock.ts'
+import type { Clock } from '../../../lib/runtime/clock.ts'
 
 interface Wait {
   readonly index: number

@@ -2,7 +2,7 @@
  * The recent feed of one group, encoded once for all clients.
  *
  * Clients keep their own positions. Invariant: every batch with an index above `floor` is here, in order, and their
- * bytes are bounded; a client below the floor has missed batches and needs a gap. Source: docs/spec.md LINK8.
+ * bytes are bounded; a client below the floor has missed batches and needs a gap. Source: docs/reference/spec.md LINK8.
  */
 
 interface Kept {

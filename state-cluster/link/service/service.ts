@@ -4,20 +4,20 @@
  * It serves the connections of role `link` from a `LinkBackend`, keeps the recent feed of each group, and sends every
  * client the leader of each group. The queues of one client are in link-session.ts. Invariant: one request proposes
  * its commands once, and none of them where a batch is malformed; every request is answered once, unless its connection
- * ends; a read is never older than the index that it asks for. Source: docs/spec.md LINK1 to LINK12, LINK15, COMPAT6 to
+ * ends; a read is never older than the index that it asks for. Source: docs/reference/spec.md LINK1 to LINK12, LINK15, COMPAT6 to
  * COMPAT9.
  */
 import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
-import type { Clock } from '../../../runtime/clock.ts'
-import type { RoleOwner } from '../../../wire/acceptor.ts'
-import { any, count, knownHere } from '../../../wire/codec.ts'
-import type { Connection, ConnectionHandlers } from '../../../wire/connection.ts'
-import type { TransportError } from '../../../wire/errors.ts'
-import { frameBytesMax } from '../../../wire/frame.ts'
-import { type Hello, principalOf, type Refusal } from '../../../wire/handshake.ts'
-import { frameKinds } from '../../../wire/kinds.ts'
-import type { Timing } from '../../../wire/timing.ts'
-import { malformed, understood } from '../../../wire/tuples.ts'
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { RoleOwner } from '../../../lib/wire/acceptor.ts'
+import { any, count, knownHere } from '../../../lib/wire/codec.ts'
+import type { Connection, ConnectionHandlers } from '../../../lib/wire/connection.ts'
+import type { TransportError } from '../../../lib/wire/errors.ts'
+import { frameBytesMax } from '../../../lib/wire/frame.ts'
+import { type Hello, principalOf, type Refusal } from '../../../lib/wire/handshake.ts'
+import { frameKinds } from '../../../lib/wire/kinds.ts'
+import type { Timing } from '../../../lib/wire/timing.ts'
+import { malformed, understood } from '../../../lib/wire/tuples.ts'
 import { ClusterError, presenceReportMs } from '../../cluster.ts'
 import { groupsOfRead } from '../../groups.ts'
 import { type Command, featureNameOf, ReadRefusedError, readOfCode } from '../../machine/index.ts'

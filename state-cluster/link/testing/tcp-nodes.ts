@@ -2,15 +2,15 @@
  * State nodes and link clients over TCP, for tests of the link.
  *
  * The nodes share one log (fake-cluster.ts); connections, handshakes and frames are the real ones.
- * Invariant: `closeAll` closes everything that was given to `keep`, the last first. Source: docs/style.md, "Tests".
+ * Invariant: `closeAll` closes everything that was given to `keep`, the last first. Source: docs/internals/style.md, "Tests".
  */
 import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
-import { freePort } from '../../../tests/ports.ts'
-import { Acceptor } from '../../../wire/acceptor.ts'
-import type { Address } from '../../../wire/stream.ts'
-import { type TcpOptions, tcpDial, tcpListen } from '../../../wire/tcp.ts'
-import { helloOf, quickLimits } from '../../../wire/testing/fixtures.ts'
-import { systemTiming } from '../../../wire/timing.ts'
+import { freePort } from '../../../tests/support/ports.ts'
+import { Acceptor } from '../../../lib/wire/acceptor.ts'
+import type { Address } from '../../../lib/wire/stream.ts'
+import { type TcpOptions, tcpDial, tcpListen } from '../../../lib/wire/tcp.ts'
+import { helloOf, quickLimits } from '../../../lib/wire/testing/fixtures.ts'
+import { systemTiming } from '../../../lib/wire/timing.ts'
 import type { FeedBatch, FeedGap } from '../../cluster.ts'
 import { isPublic, type Reply } from '../../machine/index.ts'
 import { group } from '../../peers/testing/fixtures.ts'

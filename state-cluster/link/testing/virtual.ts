@@ -2,18 +2,18 @@
  * State nodes and link clients in one thread and virtual time.
  *
  * It is a small simulator for the link alone. Frames take delays that the seed determines, and nothing happens unless
- * the test runs the world. Invariant: the same seed and the same calls give the same history. Source: docs/design.md,
+ * the test runs the world. Invariant: the same seed and the same calls give the same history. Source: docs/internals/design.md,
  * "The simulator".
  */
-import { ManualClock } from '../../../runtime/clock.ts'
-import { Random } from '../../../runtime/random.ts'
-import { Acceptor } from '../../../wire/acceptor.ts'
-import type { ConnectionLimits } from '../../../wire/connection.ts'
-import type { Hello } from '../../../wire/handshake.ts'
-import { MemoryWires } from '../../../wire/memory-stream.ts'
-import type { Address } from '../../../wire/stream.ts'
-import { helloOf } from '../../../wire/testing/fixtures.ts'
-import { systemTiming, type Timing } from '../../../wire/timing.ts'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { Random } from '../../../lib/runtime/random.ts'
+import { Acceptor } from '../../../lib/wire/acceptor.ts'
+import type { ConnectionLimits } from '../../../lib/wire/connection.ts'
+import type { Hello } from '../../../lib/wire/handshake.ts'
+import { MemoryWires } from '../../../lib/wire/memory-stream.ts'
+import type { Address } from '../../../lib/wire/stream.ts'
+import { helloOf } from '../../../lib/wire/testing/fixtures.ts'
+import { systemTiming, type Timing } from '../../../lib/wire/timing.ts'
 import { connectCluster, type RemoteCluster, type RemoteLimits } from '../client/remote.ts'
 import { LinkService, type LinkServiceOptions } from '../service/service.ts'
 import type { FakeNode } from './fake-cluster.ts'

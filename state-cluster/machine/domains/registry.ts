@@ -4,20 +4,20 @@
  * Their order is that of their codes, in which a store gives rows: a domain comes after those whose rows it names.
  *
  * Invariant: a domain stays once its codes are released.
- * Source: docs/design.md "Domains"; CONTRIBUTING.md.
+ * Source: docs/internals/design.md "Domains"; CONTRIBUTING.md.
  */
 
 import type { Domain } from '../domain.ts'
 import { auctions } from './auctions/index.ts'
 import { buyers } from './buyers/index.ts'
-import { commitments } from './commitments/index.ts'
+import { commitments } from './auctions/commitments/index.ts'
 import { exchange } from './exchange/index.ts'
 import { house } from './house/index.ts'
 import { ledger } from './ledger/index.ts'
 import { owners } from './owners/index.ts'
-import { ranks } from './ranks/index.ts'
-import { retention } from './retention/index.ts'
-import { sales } from './sales/index.ts'
+import { ranks } from './auctions/ranks/index.ts'
+import { retention } from './auctions/retention/index.ts'
+import { sales } from './auctions/sales/index.ts'
 import { traces } from './traces/index.ts'
 
 export const domains: readonly Domain[] = [

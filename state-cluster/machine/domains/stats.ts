@@ -2,7 +2,7 @@
  * Counts of one group's state, for status pages and metrics.
  *
  * Invariant: a call costs O(1).
- * Source: docs/design.md "What must never happen", bounded.
+ * Source: docs/internals/design.md "What must never happen", bounded.
  */
 import type { State } from '../state.ts'
 

@@ -2,7 +2,7 @@
  * Turns events into the rows of the export tables.
  *
  * Invariant: a row depends only on its event and on terms that never change. No row holds a maximum bid or a reserve.
- * Source: protocol/export-tables.ts; docs/spec.md REPORT5.
+ * Source: protocol/export-tables.ts; docs/reference/spec.md REPORT5.
  */
 import type { TableName, TableRecord } from '../../../protocol/export-tables.ts'
 import type { StreamEvent, StreamKinds } from '../domain.ts'

@@ -4,7 +4,7 @@
  * Rows come in the order of the disk: by stream key, then by position. They leave as JSON text, so a server forwards them
  * without decoding them.
  * Invariant: the rows after a cursor are the same on every replica and for every page size, and one page does a bounded amount
- * of work. Source: docs/spec.md REPORT5.
+ * of work. Source: docs/reference/spec.md REPORT5.
  */
 import { exportTables, type TableName } from '../../../protocol/export-tables.ts'
 import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../protocol/ids.ts'
@@ -18,7 +18,7 @@ import {
   text,
   type ValueOf,
   word,
-} from '../../../wire/codec.ts'
+} from '../../../lib/wire/codec.ts'
 import type { PlacedEvent } from '../events.ts'
 import { type Read, type ReadSource, readOfGroup } from '../read.ts'
 import { streamCodes } from '../tables.ts'

@@ -5,7 +5,7 @@
  * the machine, not even the search in the increment table. Leaves deadlines, requests and events out.
  *
  * Invariant: the bids are the only state.
- * Source: docs/protocol.md "English auction rules".
+ * Source: docs/reference/protocol.md "English auction rules".
  */
 export interface NaiveTerms {
   readonly openingBid: number

@@ -4,7 +4,7 @@
  * Leaves the loading to restore.ts, which works in steps.
  *
  * Invariant: the steps are those of a replica, so a test loads rows in the way that production does.
- * Source: docs/spec.md HASH1, SNAP4.
+ * Source: docs/reference/spec.md HASH1, SNAP4.
  */
 import type { Row } from '../changes.ts'
 import type { Limits } from '../limits.ts'

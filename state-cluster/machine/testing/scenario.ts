@@ -4,7 +4,7 @@
  * Leaves the comparison to scenarios.test.ts. A line outside the grammar below throws `ScenarioError`.
  *
  * Invariant: the output depends on the lines alone, so a changed rule shows as a changed trace.
- * Source: docs/style.md "Tests".
+ * Source: docs/internals/style.md "Tests".
  */
 import { commitmentOf } from '../../../protocol/commitments.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'

@@ -6,7 +6,7 @@
  * Invariant: the total is at most 100.
  * Source: domain.ts.
  */
-import { count, type Plain, variant } from '../../../wire/codec.ts'
+import { count, type Plain, variant } from '../../../lib/wire/codec.ts'
 import { Stored } from '../changes.ts'
 import type { ApplyContext } from '../domain.ts'
 import { accepted, type Domain, type Reply } from '../domain.ts'

@@ -4,7 +4,7 @@
  * Leaves the log to the test.
  *
  * Invariant: events are in the history before the next entry is applied, as in a replica.
- * Source: docs/spec.md ARCHIVE3.
+ * Source: docs/reference/spec.md ARCHIVE3.
  */
 import { apply } from '../apply.ts'
 import type { Row } from '../changes.ts'

@@ -5,7 +5,7 @@
  */
 import fc from 'fast-check'
 import type { GroupId } from '../../../protocol/ids.ts'
-import type { TransportError } from '../../../wire/errors.ts'
+import type { TransportError } from '../../../lib/wire/errors.ts'
 import {
   EMPTY_BYTES,
   EMPTY_MESSAGES,

@@ -1,6 +1,6 @@
 /** The random driver: nothing is violated, runs repeat, and every fault that can be planted is found. */
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../../runtime/random.ts'
+import { Random } from '../../../lib/runtime/random.ts'
 import { type FuzzResult, fuzz } from './driver.ts'
 import { faultNamed, faultNames } from './faults.ts'
 import { TraceHash } from './random.ts'

@@ -460,7 +460,7 @@ export class Episode {
     )
   }
 
-  /** Without these two options a group can be left without a leader: docs/raft.md, duties 17 and 18. */
+  /** Without these two options a group can be left without a leader: docs/internals/raft.md, duties 17 and 18. */
   get #mustElect(): boolean {
     return this.#options.preVote && this.#options.commitInVotes
   }

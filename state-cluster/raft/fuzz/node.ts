@@ -1,7 +1,7 @@
 /**
  * One node of the random driver: core, disk, state machine and unfinished work.
  *
- * It does the caller's duties of docs/raft.md in small steps. Anything can happen between two steps, also a loss of power.
+ * It does the caller's duties of docs/internals/raft.md in small steps. Anything can happen between two steps, also a loss of power.
  *
  * ```
  *   synchronous   takeReady: hand out, write │ finishReady: sync, send, apply, advance

@@ -1,7 +1,7 @@
 /**
  * The random numbers of the driver, as a port, and the hash of a run.
  *
- * The generator is the caller's, since the core imports nothing: runtime/random.ts has this shape.
+ * The generator is the caller's, since the core imports nothing: lib/runtime/random.ts has this shape.
  *
  * Invariant: the hash depends on the integers and their order alone.
  *

@@ -2,7 +2,7 @@
  * What became of each command that an episode's leaders have taken.
  *
  * Invariant: a command that was answered with a reply is applied; one that was refused as not proposed never is, on
- * any node; every promise of a node that lives settles once. Source: docs/spec.md STORE10.
+ * any node; every promise of a node that lives settles once. Source: docs/reference/spec.md STORE10.
  */
 import { Violation } from '../../raft/fuzz/violation.ts'
 

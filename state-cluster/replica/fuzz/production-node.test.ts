@@ -1,6 +1,6 @@
 /** The random driver over the code of production: nothing is violated, runs repeat, and every planted fault is found. */
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../../runtime/random.ts'
+import { Random } from '../../../lib/runtime/random.ts'
 import { type FuzzResult, fuzz } from '../../raft/fuzz/driver.ts'
 import { faultNamed } from '../../raft/fuzz/faults.ts'
 import { DiskLog } from '../../storage/disk-log.ts'

@@ -9,12 +9,12 @@
  * It runs log-writer.ts, disk-log.ts, pending-commands.ts, fast-election.ts and incoming-snapshot.ts as the replica
  * does, with a hash as its state machine. Invariant: between any two commits anything can happen, power loss
  * included; what this node has answered (votes, terms, and commit indexes known with entries) is on its disk when
- * it starts again. Errors of the code under test are thrown by `settle`. Source: docs/raft.md, the caller's duties.
+ * it starts again. Errors of the code under test are thrown by `settle`. Source: docs/internals/raft.md, the caller's duties.
  */
 
 import type { GroupId } from '../../../protocol/ids.ts'
-import { ManualClock } from '../../../runtime/clock.ts'
-import { systemTiming } from '../../../wire/timing.ts'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { systemTiming } from '../../../lib/wire/timing.ts'
 import {
   type DriverNode,
   foldEntry,

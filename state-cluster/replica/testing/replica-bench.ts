@@ -6,10 +6,10 @@
  */
 
 import type { GroupId } from '../../../protocol/ids.ts'
-import { ManualClock } from '../../../runtime/clock.ts'
-import { Random } from '../../../runtime/random.ts'
-import { TransportError } from '../../../wire/errors.ts'
-import { systemTiming } from '../../../wire/timing.ts'
+import { ManualClock } from '../../../lib/runtime/clock.ts'
+import { Random } from '../../../lib/runtime/random.ts'
+import { TransportError } from '../../../lib/wire/errors.ts'
+import { systemTiming } from '../../../lib/wire/timing.ts'
 import { decodeEntry as decodeMachineEntry, type MachineEntry } from '../../machine/index.ts'
 import { gatherTurns } from '../../node/turns.ts'
 import type { SnapshotSource } from '../../peers/peer-transport.ts'

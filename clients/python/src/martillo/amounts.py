@@ -1,7 +1,7 @@
 """Amounts as people write them, in minor units and back.
 
 Invariant: no floating point is involved; text with more digits than the currency has, or with marks between groups, is refused.
-Source: docs/spec.md CLIENT15, MONEY3.
+Source: docs/reference/spec.md CLIENT15, MONEY3.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Bids that wait for their answer.
 
 Invariant: a bid keeps one request id and is sent again on each new socket, until it is answered or its patience is over; so it
-counts at most once and has one outcome. Source: docs/spec.md CLIENT7 to CLIENT9.
+counts at most once and has one outcome. Source: docs/reference/spec.md CLIENT7 to CLIENT9.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Everything else over HTTP: one call for every operation of `/openapi.json`.
 
 Invariant: a POST carries one Idempotency-Key through all its repeats, so it counts once. 429 and 503 are repeated after the
-pause that the house names, a few times. Source: docs/spec.md CLIENT14.
+pause that the house names, a few times. Source: docs/reference/spec.md CLIENT14.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
     connecting --hello--> open --lost, drain, heartbeat--> reconnecting --hello--> open
          close(), a token that is not valid --> closed, permanently
 
-Invariant: at most one socket is in use, and what an abandoned one still delivers is dropped. Source: docs/spec.md CLIENT1 to CLIENT23.
+Invariant: at most one socket is in use, and what an abandoned one still delivers is dropped. Source: docs/reference/spec.md CLIENT1 to CLIENT23.
 """
 
 from __future__ import annotations

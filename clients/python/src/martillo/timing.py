@@ -1,7 +1,7 @@
 """Pauses between attempts, and the clock of the house.
 
 Invariant: between two samples the estimate of the house's clock runs with the monotonic clock of this machine, so that a
-jump of the wall clock moves no countdown. Source: docs/spec.md CLIENT3, CLIENT13, CLIENT17.
+jump of the wall clock moves no countdown. Source: docs/reference/spec.md CLIENT3, CLIENT13, CLIENT17.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
 """Watched auctions: a view of each, kept by its events.
 
 Invariant: a watcher has a snapshot first, then events whose `seq` rises by one, none twice. After a gap, a `resync` or a new socket
-the session subscribes again from the last event. Source: docs/spec.md CLIENT10 to CLIENT12, CLIENT16, CLIENT22, CLIENT23.
+the session subscribes again from the last event. Source: docs/reference/spec.md CLIENT10 to CLIENT12, CLIENT16, CLIENT22, CLIENT23.
 """
 
 from __future__ import annotations

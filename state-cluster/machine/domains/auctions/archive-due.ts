@@ -6,7 +6,7 @@
  * Events: auction_archived, bidders_archived, auction_catalogued.
  *
  * Invariant: the auction that ended first leaves first, and one that has not ended never does.
- * Source: docs/spec.md ARCHIVE1, ARCHIVE2.
+ * Source: docs/reference/spec.md ARCHIVE1, ARCHIVE2.
  */
 import type { ApplyContext } from '../../domain.ts'
 import { rowCountOf } from './archive.ts'

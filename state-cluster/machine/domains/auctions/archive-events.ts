@@ -7,7 +7,7 @@
  * They are for the house itself, which answers from them; no client reads them. Leaves what a row has to rows.ts.
  *
  * Invariant: a full block of the largest events still fits the history's blocks, and a released code keeps its meaning.
- * Source: docs/spec.md ARCHIVE2, ARCHIVE4.
+ * Source: docs/reference/spec.md ARCHIVE2, ARCHIVE4.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import {
@@ -23,7 +23,7 @@ import {
   type Variant,
   type VariantOf,
   variant,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { auctionStatus } from './events.ts'
 
 export const biddersPerEvent = 128

@@ -5,7 +5,7 @@
  * them in one entry would stop the group. The cost is counted in rows and against stamps, not by what a replica has cached or
  * how fast it is, so all decide alike. This is the virtual scheduling of GCRA (ITU-T I.371).
  *
- * Invariant: commands on auctions in memory are never refused here. Source: docs/spec.md ARCHIVE9.
+ * Invariant: commands on auctions in memory are never refused here. Source: docs/reference/spec.md ARCHIVE9.
  */
 import type { ApplyContext, Rejected, RequestedCommand } from '../../domain.ts'
 import { rowCountOf } from './archive.ts'

@@ -7,7 +7,7 @@
  *
  * Invariant: an archived auction never changes, and is no part of the state: no index, heap or hash has it. Whether it is
  * removed follows from the state, not from what is still on the disk.
- * Source: docs/spec.md ARCHIVE3, ARCHIVE6.
+ * Source: docs/reference/spec.md ARCHIVE3, ARCHIVE6.
  */
 import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../domain.ts'

@@ -8,7 +8,7 @@
  *
  * Invariant: the indexes agree with every auction, because `setStatus` alone changes a status, `moveClose` the deadline of an
  * open auction, and `addBidder` who has bid.
- * Source: docs/spec.md AUCTION5, ARCHIVE3.
+ * Source: docs/reference/spec.md AUCTION5, ARCHIVE3.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { Changes } from '../../changes.ts'

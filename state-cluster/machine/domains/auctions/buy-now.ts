@@ -6,11 +6,11 @@
  * won and lost. Outbox entries: WON_AUCTION, END_OF_AUCTION. The format decides whether the price is still offered.
  *
  * Invariant: an accepted buy_now ends the auction, and its bidder is the winner at the fixed price.
- * Source: docs/spec.md BID2, BUYNOW1–BUYNOW3.
+ * Source: docs/reference/spec.md BID2, BUYNOW1–BUYNOW3.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse, refuseBid, refuseMissing } from '../../refuse.ts'
-import { refuseBeyondLimit } from '../sales/admission.ts'
+import { refuseBeyondLimit } from './sales/admission.ts'
 import type { BuyNow } from './commands.ts'
 import { sell } from './lifecycle.ts'
 import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'

@@ -4,7 +4,7 @@
  * It follows from the bidders of the auctions, and is in no row. Most bidders are in one auction, and cost one number.
  *
  * Invariant: an ordinal is here once for each bidder of its auction, also for one whose bid was taken back.
- * Source: docs/spec.md LIST2.
+ * Source: docs/reference/spec.md LIST2.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { mergeAfter, OrderedSet } from '../../ordered-set.ts'

@@ -5,7 +5,7 @@
  * the others to the catalogue.
  *
  * Invariant: an ordinal up to the last one is in memory, archived, or removed.
- * Source: docs/spec.md AUCTION5, ARCHIVE4.
+ * Source: docs/reference/spec.md AUCTION5, ARCHIVE4.
  */
 import type { Auction } from './auction.ts'
 

@@ -6,7 +6,7 @@
  * Leaves the steps of a cancellation to lifecycle.ts.
  *
  * Invariant: a cancelled auction has no winner, and nobody gets won or lost.
- * Source: docs/spec.md CLOSE4, CLOSE5, CLOSE7.
+ * Source: docs/reference/spec.md CLOSE4, CLOSE5, CLOSE7.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuseByTime } from '../../refuse.ts'

@@ -6,7 +6,7 @@
  * Invariant: the order is that of (deadline, group, ordinal), and a cursor names a place in it, not an auction. So none is skipped
  * whose deadline moves on between two pages; it comes again, later. A page costs O(limit), or with a tag that few auctions
  * have as much as these, and never looks at more than `lookedAtMax` in a group.
- * Source: docs/spec.md LIST1.
+ * Source: docs/reference/spec.md LIST1.
  */
 import type { DomainState } from '../../domain.ts'
 import { mergeAfter } from '../../ordered-set.ts'

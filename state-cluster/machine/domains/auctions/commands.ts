@@ -5,7 +5,7 @@
  * files of the commands, which index.ts lists.
  *
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
- * Source: docs/spec.md ENTRY1; docs/design.md "Life of a bid".
+ * Source: docs/reference/spec.md ENTRY1; docs/internals/design.md "Life of a bid".
  */
 import type { OwnTerms } from '../../../../protocol/formats.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
@@ -31,7 +31,7 @@ import {
   type VariantOf,
   variant,
   word,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import type { FeatureName } from '../../features.ts'
 import { requested, resent } from '../../requested.ts'
 import { reason } from '../house/acts.ts'

@@ -7,17 +7,17 @@
  *
  * Invariant: an id names one auction for ever. The same seller with the same terms gets the auction that exists, and
  * nothing changes. The house's table counts from the creation on; a later change of it does not reach the auction.
- * Source: docs/spec.md HOUSE8, AUCTION1, AUCTION2, AUCTION6, OPEN1, OWNER2, OWNER5, LIMIT1.
+ * Source: docs/reference/spec.md HOUSE8, AUCTION1, AUCTION2, AUCTION6, OPEN1, OWNER2, OWNER5, LIMIT1.
  */
 
 import { completeTerms } from '../../../../protocol/formats.ts'
 import type { IncrementTable } from '../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
-import type { Format } from '../../formats/format.ts'
-import { formatOf } from '../../formats/registry.ts'
+import type { Format } from './formats/format.ts'
+import { formatOf } from './formats/registry.ts'
 import { refuse } from '../../refuse.ts'
 import { publishCreation } from '../house/acts.ts'
-import { addLot, refuseLot } from '../sales/lots.ts'
+import { addLot, refuseLot } from './sales/lots.ts'
 import { Auction, Terms } from './auction.ts'
 import type { CreateAuction } from './commands.ts'
 import { open } from './lifecycle.ts'

@@ -6,7 +6,7 @@
  *
  * Invariant: public events of one auction have `seq` 1, 2, 3 … without a gap, and no reserve, maximum or bidder id
  * outside `secret`.
- * Source: docs/spec.md AUCTION3, AUCTION4, ENTRY3; docs/design.md "What must never happen".
+ * Source: docs/reference/spec.md AUCTION3, AUCTION4, ENTRY3; docs/internals/design.md "What must never happen".
  */
 import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
@@ -30,7 +30,7 @@ import {
   type VariantOf,
   variant,
   word,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { type BidKind, bidKind } from './commands.ts'
 
 export type AuctionStatus = 'scheduled' | 'open' | 'paused' | 'sold' | 'passed' | 'cancelled'

@@ -7,7 +7,7 @@
  * Events: auction_extended, reason operator. Leaves soft close and outages to lifecycle.ts and outage.ts.
  *
  * Invariant: a deadline that has passed is not moved here.
- * Source: docs/spec.md CLOSE4, CLOSE6, CLOSE7, LIMIT3.
+ * Source: docs/reference/spec.md CLOSE4, CLOSE6, CLOSE7, LIMIT3.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { isWithin } from '../../limits.ts'

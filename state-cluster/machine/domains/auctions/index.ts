@@ -2,10 +2,10 @@
  * The domain of auctions, each of one thing under one clock.
  *
  * Invariant: what an auction ended as never changes.
- * Source: docs/spec.md AUCTION1 to AUCTION7, BID1 to BID13, CLOSE1 to CLOSE8.
+ * Source: docs/reference/spec.md AUCTION1 to AUCTION7, BID1 to BID13, CLOSE1 to CLOSE8.
  */
 import type { ApplyContext, CommandDefinition, Domain } from '../../domain.ts'
-import { formatOf } from '../../formats/registry.ts'
+import { formatOf } from './formats/registry.ts'
 import { archiveDue } from './archive-due.ts'
 import { archiveEvents, catalogueEvents } from './archive-events.ts'
 import { auctionKind, bidderKind, termsKind } from './auction.ts'

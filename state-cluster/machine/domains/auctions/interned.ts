@@ -5,7 +5,7 @@
  * is emptied, and its values stay shared by the auctions that have them. Leaves rows to the classes of the values.
  *
  * Invariant: the returned value equals the given one; nothing here is a row or affects a decision.
- * Source: docs/design.md "What must never happen", bounded.
+ * Source: docs/internals/design.md "What must never happen", bounded.
  */
 import { flattenTable, type IncrementBand, type IncrementTable } from '../../../../protocol/money.ts'
 import type { SoftClose } from './commands.ts'

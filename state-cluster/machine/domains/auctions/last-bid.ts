@@ -4,7 +4,7 @@
  * Leaves putting it back to domains/sales/auctioneer.ts.
  *
  * Invariant: what it gives for a lot is all that a bid changes.
- * Source: docs/spec.md CLERK4, SEALED3.
+ * Source: docs/reference/spec.md CLERK4, SEALED3.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Auction, Bidder } from './auction.ts'

@@ -6,16 +6,16 @@
  *
  * Invariant: an auction ends once, unless it is a lot that is reopened; its result never changes, and it is never sold at worse
  * than its reserve.
- * Source: docs/spec.md OPEN1, SOFT1, SOFT2, PAUSE1–PAUSE3, CLOSE1–CLOSE6, RESERVE2.
+ * Source: docs/reference/spec.md OPEN1, SOFT1, SOFT2, PAUSE1–PAUSE3, CLOSE1–CLOSE6, RESERVE2.
  */
 
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
 import { fail } from '../../assert.ts'
 import type { ApplyContext } from '../../domain.ts'
-import type { Allocation, BidderFacts, Hammer } from '../../formats/format.ts'
-import { beginReveal, dropUnrevealed, forfeitsOf, publishForfeit } from '../commitments/reveal-phase.ts'
-import { followLot } from '../sales/follow-lot.ts'
-import { laterLots } from '../sales/later-lots.ts'
+import type { Allocation, BidderFacts, Hammer } from './formats/format.ts'
+import { beginReveal, dropUnrevealed, forfeitsOf, publishForfeit } from './commitments/reveal-phase.ts'
+import { followLot } from './sales/follow-lot.ts'
+import { laterLots } from './sales/later-lots.ts'
 import { type Auction, aliasOf, type Bidder } from './auction.ts'
 import type { AuctionExtended, AuctionStatus } from './events.ts'
 import { hasBid } from './last-bid.ts'

@@ -5,9 +5,9 @@
  * Leaves the commands of the auctioneer to domains/sales.
  *
  * Invariant: `last` is what recordBid found, so putting it back gives the auction as it was before that bid.
- * Source: docs/spec.md CLERK2, CLERK4.
+ * Source: docs/reference/spec.md CLERK2, CLERK4.
  */
-import { added, count, flag, optional, record, type ValueOf } from '../../../../wire/codec.ts'
+import { added, count, flag, optional, record, type ValueOf } from '../../../../lib/wire/codec.ts'
 
 const lastBid = record('last bid', {
   /** Of who made it. */

@@ -3,9 +3,9 @@
  *
  * Invariant: the first only rises, so an auction that has left memory gives its place to no other. The second falls where a
  * lot is opened again.
- * Source: docs/spec.md AUCTION5, ARCHIVE4.
+ * Source: docs/reference/spec.md AUCTION5, ARCHIVE4.
  */
-import { count, type Plain, record } from '../../../../wire/codec.ts'
+import { count, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 
 export const madeKind = 67

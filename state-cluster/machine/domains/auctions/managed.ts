@@ -5,13 +5,13 @@
  * was decided by the server, from its token.
  *
  * Invariant: only the auction's seller, an auctioneer of its sale or an operator gets past `manage`.
- * Source: docs/spec.md CLOSE4, CLOSE8.
+ * Source: docs/reference/spec.md CLOSE4, CLOSE8.
  */
 import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState, Rejected } from '../../domain.ts'
 import { refuse, refuseMissing } from '../../refuse.ts'
 import { publishAct } from '../house/acts.ts'
-import { isLedBy } from '../sales/sales.ts'
+import { isLedBy } from './sales/sales.ts'
 import type { Auction } from './auction.ts'
 import type { Expected } from './commands.ts'
 import type { AuctionChanged } from './replies.ts'

@@ -7,13 +7,13 @@
  *
  * Invariant: the events are all that were published to the bidder of this auction from the given one on, but for ranks and
  * those that are removed by age, or none.
- * Source: docs/spec.md AUCTION7.
+ * Source: docs/reference/spec.md AUCTION7.
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { PrivateEvent, StreamEvent } from '../../domain.ts'
 import type { ReadSource } from '../../read.ts'
 import { isPrivate, streamCodes } from '../../tables.ts'
-import { keptAfter } from '../retention/reads.ts'
+import { keptAfter } from './retention/reads.ts'
 import type { OwnSince } from './view.ts'
 import { standingAt } from './visibility.ts'
 

@@ -8,7 +8,7 @@
  *
  * Invariant: the order is that of creation, whether an auction is archived or not. A page costs O(limit × tags) for those
  * in memory, and a bounded number of reads for the others: where it ends early for that, it has a cursor.
- * Source: docs/spec.md AUCTION5, ARCHIVE4, LIST2.
+ * Source: docs/reference/spec.md AUCTION5, ARCHIVE4, LIST2.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { DomainState, StreamEvent } from '../../domain.ts'

@@ -6,7 +6,7 @@
  * Events: auction_paused. Leaves the return of the remaining time to resume-auction.ts.
  *
  * Invariant: an auction whose deadline has passed cannot be paused, so a pause never postpones a due close.
- * Source: docs/spec.md PAUSE1, PAUSE3, CLOSE4, CLOSE7.
+ * Source: docs/reference/spec.md PAUSE1, PAUSE3, CLOSE4, CLOSE7.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuseByTime } from '../../refuse.ts'

@@ -10,7 +10,7 @@
  * ranks (ranks/keep-ranked.ts).
  *
  * Invariant: a bid at or after the deadline is never accepted, and one accepted bid makes one bid_placed.
- * Source: docs/spec.md BID1–BID13; docs/design.md "What must never happen".
+ * Source: docs/reference/spec.md BID1–BID13; docs/internals/design.md "What must never happen".
  */
 
 import type { SubjectId } from '../../../../protocol/ids.ts'
@@ -18,10 +18,10 @@ import { type Amount, isAmount } from '../../../../protocol/money.ts'
 import { fail } from '../../assert.ts'
 import type { ApplyContext, Rejected, Reply } from '../../domain.ts'
 import { refuse, refuseBid, refuseByTime, refuseMissing } from '../../refuse.ts'
-import { revealForMsOf } from '../commitments/terms.ts'
-import { keepRanked } from '../ranks/keep-ranked.ts'
-import { leaveBid, takesAbsenteeBids } from '../sales/absentee-bids.ts'
-import { noteClaims, refuseBeyondLimit, refuseStranger } from '../sales/admission.ts'
+import { revealForMsOf } from './commitments/terms.ts'
+import { keepRanked } from './ranks/keep-ranked.ts'
+import { leaveBid, takesAbsenteeBids } from './sales/absentee-bids.ts'
+import { noteClaims, refuseBeyondLimit, refuseStranger } from './sales/admission.ts'
 import { type Auction, aliasOf, Bidder } from './auction.ts'
 import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
 import type { BidPlaced } from './events.ts'

@@ -5,7 +5,7 @@
  * begin, the price stands. Leaves the price at a moment to protocol/price-schedule.ts, which clients use as well.
  *
  * Invariant: a new schedule is always in the event that brings it, so that clients compute the machine's price.
- * Source: docs/spec.md DUTCH2–DUTCH5.
+ * Source: docs/reference/spec.md DUTCH2–DUTCH5.
  */
 import {
   continued,

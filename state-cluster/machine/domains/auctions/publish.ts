@@ -5,7 +5,7 @@
  *
  * Invariant: an event is public and takes the auction's next `seq`, or private and repeats the last one. A public event
  * has secret facts in its `secret` field only.
- * Source: docs/spec.md ENTRY3, AUCTION3, AUCTION4, OUTBOX2.
+ * Source: docs/reference/spec.md ENTRY3, AUCTION3, AUCTION4, OUTBOX2.
  */
 import { billOf, chargesOn } from '../../../../protocol/charges.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'

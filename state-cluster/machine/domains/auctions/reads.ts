@@ -2,7 +2,7 @@
  * The reads of auctions: views, standings, histories.
  *
  * Invariant: nothing secret is in an answer, but for a bidder's own standing and events.
- * Source: docs/spec.md AUCTION5, AUCTION7, LIST1, LIST2, LINK1.
+ * Source: docs/reference/spec.md AUCTION5, AUCTION7, LIST1, LIST2, LINK1.
  */
 import { type AuctionId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
 import {
@@ -15,7 +15,7 @@ import {
   message,
   optional,
   record,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import type { PrivateEvent, PublicEvent } from '../../domain.ts'
 import { decodeEvent, decodeHistory, encodeEvent, encodeHistory } from '../../events.ts'
 import { type Read, type ReadSource, readLimit, readOfGroup } from '../../read.ts'

@@ -2,7 +2,7 @@
  * The accepted replies of auctions, with stable codes.
  *
  * Invariant: a reply tells its bidder nothing of others' maxima.
- * Source: docs/spec.md REQUEST1, AUCTION4.
+ * Source: docs/reference/spec.md REQUEST1, AUCTION4.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
@@ -16,7 +16,7 @@ import {
   text,
   type Variant,
   type VariantOf,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { accepted } from '../../domain.ts'
 import { bidderStatus, bidderStatusCodes, type Standing } from './events.ts'
 

@@ -4,7 +4,7 @@
  * Leaves the order of the steps to apply.ts.
  *
  * Invariant: nothing here changes an auction's outcome, and a last accepted request is answered with its first reply.
- * Source: docs/spec.md REQUEST6, REQUEST8.
+ * Source: docs/reference/spec.md REQUEST6, REQUEST8.
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState, RequestRules } from '../../domain.ts'

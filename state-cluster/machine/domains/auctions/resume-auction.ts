@@ -6,7 +6,7 @@
  * Events: auction_resumed.
  *
  * Invariant: the auction has the time that was left at the pause, and any extension made meanwhile.
- * Source: docs/spec.md PAUSE1–PAUSE3, CLOSE4, LIMIT3.
+ * Source: docs/reference/spec.md PAUSE1–PAUSE3, CLOSE4, LIMIT3.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse, refuseByTime } from '../../refuse.ts'

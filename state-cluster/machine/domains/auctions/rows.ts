@@ -5,7 +5,7 @@
  * what belongs together to loader.ts and archive.ts.
  *
  * Invariant: what is read has the row that it was read from. Other rows throw `CodecError`.
- * Source: docs/spec.md HASH1, HASH4.
+ * Source: docs/reference/spec.md HASH1, HASH4.
  */
 import { completeTerms } from '../../../../protocol/formats.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
@@ -21,8 +21,8 @@ import {
   record,
   text,
   type ValueOf,
-} from '../../../../wire/codec.ts'
-import { formatOf } from '../../formats/registry.ts'
+} from '../../../../lib/wire/codec.ts'
+import { formatOf } from './formats/registry.ts'
 import { lane } from '../../plain.ts'
 import { Auction, Bidder, type Owner, Terms } from './auction.ts'
 import { increments, lotTerms, ownTerms, softClose } from './commands.ts'

@@ -5,12 +5,12 @@
  * tells of it, so that nothing that others read changes by it. Leaves to the format what a bid must be, and who wins.
  *
  * Invariant: until `bids_opened`, views and events are what they would be without any bid.
- * Source: docs/spec.md SEALED2–SEALED5.
+ * Source: docs/reference/spec.md SEALED2–SEALED5.
  */
 import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'
-import type { Offer } from '../../formats/format.ts'
-import { noteClaims } from '../sales/admission.ts'
+import type { Offer } from './formats/format.ts'
+import { noteClaims } from './sales/admission.ts'
 import { type Auction, Bidder } from './auction.ts'
 import type { PlaceBid } from './commands.ts'
 import { stamp } from './publish.ts'

@@ -4,11 +4,11 @@
  * The edge checks shapes and gives better messages. Leaves what only a format can judge to its `termsFault`.
  *
  * Invariant: terms that pass never lead to a broken invariant later.
- * Source: docs/spec.md AUCTION1, BUYER3.
+ * Source: docs/reference/spec.md AUCTION1, BUYER3.
  */
 import { ownTermsFault } from '../../../../protocol/formats.ts'
 import { incrementTableFault, isAmount } from '../../../../protocol/money.ts'
-import { formatOf, formats } from '../../formats/registry.ts'
+import { formatOf, formats } from './formats/registry.ts'
 import { isWithin, type Limits, limits } from '../../limits.ts'
 import type { AuctionTerms, SoftClose } from './commands.ts'
 

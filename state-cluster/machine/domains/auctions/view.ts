@@ -5,7 +5,7 @@
  *
  * Invariant: no field has a reserve, a maximum bid or a bidder's id; bidders are aliases, a reserve is a status. But
  * for `OwnSince`, which is a bidder's own.
- * Source: docs/protocol.md "Auction view"; docs/spec.md AUCTION4, RESERVE3.
+ * Source: docs/reference/protocol.md "Auction view"; docs/reference/spec.md AUCTION4, RESERVE3.
  */
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import {
@@ -20,7 +20,7 @@ import {
   record,
   text,
   type ValueOf,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import type { PrivateEvent } from '../../domain.ts'
 import { increments, ownTerms, softClose } from './commands.ts'
 import { allocation, auctionStatus, reserveStatus, type Standing, schedule, standing } from './events.ts'

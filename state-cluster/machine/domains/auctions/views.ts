@@ -4,7 +4,7 @@
  * Leaves the types to view.ts, what may be seen of bids to visibility.ts, and lists to page.ts.
  *
  * Invariant: nothing here changes the state. Only a bidder's own standing is secret.
- * Source: docs/protocol.md "Auction view".
+ * Source: docs/reference/protocol.md "Auction view".
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../domain.ts'

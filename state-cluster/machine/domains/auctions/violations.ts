@@ -5,7 +5,7 @@
  * rows. Costs O(state).
  *
  * Invariant: a check reads the state and never changes it.
- * Source: docs/design.md "What must never happen".
+ * Source: docs/internals/design.md "What must never happen".
  */
 import type { DomainState } from '../../domain.ts'
 import { Server } from '../owners/servers.ts'

@@ -6,7 +6,7 @@
  *
  * Invariant: while bids are sealed, nobody learns a price, a high bidder or a standing, but for its own rank. In an open format only maxima
  * are hidden.
- * Source: docs/spec.md AUCTION4, RANK1, RESERVE3; formats/format.ts.
+ * Source: docs/reference/spec.md AUCTION4, RANK1, RESERVE3; formats/format.ts.
  */
 import type { Amount } from '../../../../protocol/money.ts'
 import { type Auction, aliasOf, type Bidder } from './auction.ts'

@@ -6,11 +6,11 @@
  * bid_binding (others have seen the bid, or its rank) · no_bid, checked in this order. Events and outbox entries: none.
  *
  * Invariant: a bid that others have seen stands, and one by which its bidder has learned a rank.
- * Source: docs/spec.md SEALED3, RANK2.
+ * Source: docs/reference/spec.md SEALED3, RANK2.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse, refuseMissing } from '../../refuse.ts'
-import { takesAbsenteeBids, withdrawAbsenteeBid } from '../sales/absentee-bids.ts'
+import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import type { WithdrawBid } from './commands.ts'
 import { refuseUnlessBiddable } from './place-bid.ts'
 import { takeBack } from './sealed-bids.ts'

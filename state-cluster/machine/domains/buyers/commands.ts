@@ -4,7 +4,7 @@
  * Leaves the rules to the files of the commands, which index.ts lists.
  *
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
- * Source: docs/spec.md ENTRY1, BUYER1 to BUYER7.
+ * Source: docs/reference/spec.md ENTRY1, BUYER1 to BUYER7.
  */
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import {
@@ -18,7 +18,7 @@ import {
   text,
   type VariantOf,
   variant,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { accepted } from '../../domain.ts'
 import { requested, resent } from '../../requested.ts'
 

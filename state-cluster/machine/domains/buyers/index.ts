@@ -2,7 +2,7 @@
  * The domain of buyers: who is registered, with which interests, and where notifications go.
  *
  * Invariant: buyers live in the first group of a cluster.
- * Source: docs/spec.md BUYER1 to BUYER7.
+ * Source: docs/reference/spec.md BUYER1 to BUYER7.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Domain } from '../../domain.ts'

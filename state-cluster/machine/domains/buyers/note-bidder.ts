@@ -5,7 +5,7 @@
  * group; its own bids are noted there without a command.
  *
  * Invariant: a buyer that has bid, in whichever group, is neither displaced nor forgotten from then on.
- * Source: docs/spec.md BUYER5, BUYER6.
+ * Source: docs/reference/spec.md BUYER5, BUYER6.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import type { NoteBidder } from './commands.ts'

@@ -7,7 +7,7 @@
  * and the memory of requests to request-memory.ts.
  *
  * Invariant: a refused registration changes nothing; only a buyer changes itself; who has bid is never displaced.
- * Source: docs/spec.md BUYER1–BUYER6, LIMIT1, LIMIT4.
+ * Source: docs/reference/spec.md BUYER1–BUYER6, LIMIT1, LIMIT4.
  */
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../domain.ts'

@@ -5,7 +5,7 @@
  * ask: the buyer itself and operators.
  *
  * Invariant: bids stay as they are; the id of a buyer that has bid is never given to another.
- * Source: docs/spec.md BUYER7.
+ * Source: docs/reference/spec.md BUYER7.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import type { RemoveBuyer } from './commands.ts'

@@ -5,7 +5,7 @@
  *
  * Invariant: a tag is in the table exactly while an auction or buyer has it. Every set is sorted, so a page costs
  * O(limit), however many auctions have ended.
- * Source: docs/spec.md AUCTION5, BUYER1, LIMIT1.
+ * Source: docs/reference/spec.md AUCTION5, BUYER1, LIMIT1.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { OrderedSet } from '../../ordered-set.ts'

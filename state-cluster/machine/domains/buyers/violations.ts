@@ -2,7 +2,7 @@
  * Checks the buyers of a state, for the simulator and tests.
  *
  * Invariant: a check reads the state and never changes it. Costs O(buyers).
- * Source: docs/spec.md BUYER5, LIMIT1.
+ * Source: docs/reference/spec.md BUYER5, LIMIT1.
  */
 import type { DomainState } from '../../domain.ts'
 

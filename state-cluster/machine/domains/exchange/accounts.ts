@@ -7,7 +7,7 @@
  * funds_insufficient · limit_exceeded · done. Events: act_done, order_ended, funds_moved, transfer_made.
  *
  * Invariant: a transfer counts once, however long ago it was: its name is in the history. What orders hold cannot be withdrawn.
- * Source: docs/spec.md FUNDS1, FUNDS4, MARKET2.
+ * Source: docs/reference/spec.md FUNDS1, FUNDS4, MARKET2.
  */
 import type { ApplyContext, Reply, StreamEvent } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

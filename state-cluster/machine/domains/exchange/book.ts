@@ -4,9 +4,9 @@
  * Leaves to matching.ts and uncross.ts who trades, and to phases.ts what a change of phase does.
  *
  * Invariant: an order that is not over is in exactly one of the four ladders.
- * Source: docs/spec.md BOOK1, STOP1, BAND1.
+ * Source: docs/reference/spec.md BOOK1, STOP1, BAND1.
  */
-import { added, count, id, type Plain, record } from '../../../../wire/codec.ts'
+import { added, count, id, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 import { type BookTerms, bookTerms, type PlannedPhase, phasePlan, phaseWord } from './commands.ts'
 import { Ladder } from './ladder.ts'

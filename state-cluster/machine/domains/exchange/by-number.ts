@@ -5,7 +5,7 @@
  * trader chooses its numbers, it slows down nobody: a hash table would have let it. Leaves to its user that numbers differ.
  *
  * Invariant: `entries` has the number of each item in the place before it, and at most as many holes as items.
- * Source: docs/spec.md ORDER1.
+ * Source: docs/reference/spec.md ORDER1.
  */
 import { fail } from '../../assert.ts'
 

@@ -6,7 +6,7 @@
  * market_not_found · account_not_found · orders_cancelled. Events: order_ended, order_removed. In any phase.
  *
  * Invariant: both may be repeated: an order that came later has a higher number.
- * Source: docs/spec.md ORDER4.
+ * Source: docs/reference/spec.md ORDER4.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

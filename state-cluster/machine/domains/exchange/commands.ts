@@ -5,7 +5,7 @@
  * rules to the files of the commands, which index.ts lists.
  *
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
- * Source: docs/spec.md ENTRY1, ORDER1.
+ * Source: docs/reference/spec.md ENTRY1, ORDER1.
  */
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import {
@@ -26,7 +26,7 @@ import {
   type VariantOf,
   variant,
   word,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { accepted } from '../../domain.ts'
 import { sender } from '../house/acts.ts'
 import type { Phase } from './phase.ts'

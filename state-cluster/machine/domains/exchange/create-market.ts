@@ -5,7 +5,7 @@
  * exists_already (with other terms) · market_not_found · terms_invalid · limit_exceeded. Events: act_done.
  *
  * Invariant: a market and its terms never change. A new book is closed.
- * Source: docs/spec.md MARKET1.
+ * Source: docs/reference/spec.md MARKET1.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { isWithin } from '../../limits.ts'

@@ -5,9 +5,9 @@
  *
  * Invariant: an order that rests is in the queue of its book, in the list of its account, among `orders`, and with the heap
  * or set by which it ends; an order that does not is in none of them.
- * Source: docs/spec.md BOOK3, ORDER1, HASH1.
+ * Source: docs/reference/spec.md BOOK3, ORDER1, HASH1.
  */
-import { count, type Plain, record } from '../../../../wire/codec.ts'
+import { count, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { type Changes, Stored } from '../../changes.ts'
 import { DueHeap } from '../owners/due.ts'
 import type { Book } from './book.ts'

@@ -6,7 +6,7 @@
  * matching.ts who trades with whom.
  *
  * Invariant: a level is there exactly while it has orders, and `quantity` is the sum of what is left of them.
- * Source: docs/spec.md BOOK1, BOOK2.
+ * Source: docs/reference/spec.md BOOK1, BOOK2.
  */
 /*
  * chunks   [ 90 91 93 ] [ 94 97 98 ]      buyers: the highest price is the best, and stands last

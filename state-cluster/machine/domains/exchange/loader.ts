@@ -2,9 +2,9 @@
  * Puts the exchange together from saved rows, whatever order they come in.
  *
  * Invariant: queues, lists and heaps are those of the state that was saved, because an order's ordinal is its place in time.
- * Source: docs/spec.md HASH1, BOOK9.
+ * Source: docs/reference/spec.md HASH1, BOOK9.
  */
-import { corrupt } from '../../../../wire/codec.ts'
+import { corrupt } from '../../../../lib/wire/codec.ts'
 import type { Row } from '../../changes.ts'
 import type { DomainState, RowLoader } from '../../domain.ts'
 import { Book, bookKind, bookRow } from './book.ts'

@@ -2,10 +2,10 @@
  * A market: assets, and the accounts of those who trade in its books.
  *
  * Invariant: of each asset, the accounts have together what was deposited and not withdrawn.
- * Source: docs/spec.md FUNDS1.
+ * Source: docs/reference/spec.md FUNDS1.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { count, id, list, type Plain, record, text } from '../../../../wire/codec.ts'
+import { count, id, list, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 import { type Account, keyOf } from './order.ts'
 

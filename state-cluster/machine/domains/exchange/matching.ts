@@ -5,7 +5,7 @@
  * (`refusalOf`). Leaves money, events and rows to its caller, through the port `Clearing`, and auctions to uncross.ts.
  *
  * Invariant: after a command in continuous trading no buyer offers what a seller asks, and nobody trades with itself.
- * Source: docs/spec.md BOOK1, BOOK3 to BOOK7, STOP1, STOP2, BAND1.
+ * Source: docs/reference/spec.md BOOK1, BOOK3 to BOOK7, STOP1, STOP2, BAND1.
  */
 import type { Book } from './book.ts'
 import type { Ladder } from './ladder.ts'

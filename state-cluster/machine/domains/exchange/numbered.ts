@@ -6,7 +6,7 @@
  * the rules of an order to the commands.
  *
  * Invariant: a number is used whether the order is accepted or refused, and never again.
- * Source: docs/spec.md ORDER1, ORDER2.
+ * Source: docs/reference/spec.md ORDER1, ORDER2.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, RejectionCode, Reply } from '../../domain.ts'

@@ -6,10 +6,10 @@
  *
  * Invariant: among orders of one price the lower ordinal trades first. What an account holds is the sum of what its orders
  * hold.
- * Source: docs/spec.md BOOK1, BOOK3, BOOK5, FUNDS1.
+ * Source: docs/reference/spec.md BOOK1, BOOK3, BOOK5, FUNDS1.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { added, count, flag, id, list, mark, type Plain, record, word } from '../../../../wire/codec.ts'
+import { added, count, flag, id, list, mark, type Plain, record, word } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 import { ByNumber } from './by-number.ts'
 import { type BookTerms, type Force, forceCodes, type SelfTrade, selfTradeCodes } from './commands.ts'

@@ -4,7 +4,7 @@
  * Each account has its own, one list for each session. Leaves the lists to by-number.ts, and queues to the books.
  *
  * Invariant: an order is in it exactly while it has a row. Its number was used before it comes.
- * Source: docs/spec.md ORDER1.
+ * Source: docs/reference/spec.md ORDER1.
  */
 import type { ByNumber } from './by-number.ts'
 import type { Market } from './market.ts'

@@ -10,7 +10,7 @@
  * one command makes. Leaves to phases.ts what a change does.
  *
  * Invariant: orders trade in `continuous` and `uncrossing` alone.
- * Source: docs/spec.md PHASE1.
+ * Source: docs/reference/spec.md PHASE1.
  */
 export type Phase =
   | 'pre_open'

@@ -10,7 +10,7 @@
  *   volatility_auction:                                     into continuous after its time
  *
  * Invariant: in continuous trading no buyer offers what a seller asks. An entry ends at most `ordersEndedPerEntry` orders by time.
- * Source: docs/spec.md PHASE1 to PHASE3, UNCROSS2.
+ * Source: docs/reference/spec.md PHASE1 to PHASE3, UNCROSS2.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

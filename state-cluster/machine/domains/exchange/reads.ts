@@ -4,7 +4,7 @@
  * Pages of orders are of different moments: each says the `seq` of its book, so that a reader who has the events since the
  * first page can put them together (protocol/order-book.ts).
  *
- * Invariant: what all may read names no trader. Source: docs/spec.md TRADER2, TRADER3, LINK1.
+ * Invariant: what all may read names no trader. Source: docs/reference/spec.md TRADER2, TRADER3, LINK1.
  */
 import { type AuctionId, type GroupId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
 import {
@@ -20,7 +20,7 @@ import {
   text,
   type ValueOf,
   word,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { readLimit, readOfGroup } from '../../read.ts'
 import type { Book } from './book.ts'
 import { bookTerms, type Force, forceCodes, phasePlan, phaseWord } from './commands.ts'

@@ -8,7 +8,7 @@
  * Events: order_changed or order_refused; those of an order that comes in.
  *
  * Invariant: only less at the same price keeps its place. A refused replacement leaves the order as it is.
- * Source: docs/spec.md ORDER3.
+ * Source: docs/reference/spec.md ORDER3.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

@@ -4,10 +4,10 @@
  * Leaves to sessions.ts when one begins and ends.
  *
  * Invariant: an epoch of a session is given out once, and a session that is over has no orders and gets none.
- * Source: docs/spec.md ORDER5, ORDER6.
+ * Source: docs/reference/spec.md ORDER5, ORDER6.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
-import { count, flag, type Plain, record, text } from '../../../../wire/codec.ts'
+import { count, flag, type Plain, record, text } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 import type { Account } from './order.ts'
 

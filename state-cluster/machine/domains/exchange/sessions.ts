@@ -7,7 +7,7 @@
  *
  * Invariant: one connection has a session at a time. The end of an older one never touches orders of a later one, and no order
  * comes into one that is over.
- * Source: docs/spec.md ORDER5, ORDER6.
+ * Source: docs/reference/spec.md ORDER5, ORDER6.
  */
 import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

@@ -5,7 +5,7 @@
  * settled with the trade, in the same command. Leaves the decision to matching.ts and uncross.ts.
  *
  * Invariant: no balance is ever negative. An order that is over holds nothing. What one account loses, others get.
- * Source: docs/spec.md FUNDS1 to FUNDS3, TRADER1, TRADER2.
+ * Source: docs/reference/spec.md FUNDS1 to FUNDS3, TRADER1, TRADER2.
  */
 import type { ApplyContext } from '../../domain.ts'
 import type { Book } from './book.ts'

@@ -1,6 +1,6 @@
 /** The exchange against a naive one: what happens, who has what, and the same again after any restart. */
 import { describe, expect, it } from 'vitest'
-import { Random } from '../../../../runtime/random.ts'
+import { Random } from '../../../../lib/runtime/random.ts'
 import { ExchangePair } from '../../fuzz/exchange-pair.ts'
 
 describe('the exchange and a naive one', () => {

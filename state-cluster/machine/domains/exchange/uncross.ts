@@ -6,7 +6,7 @@
  * between the best offers counts, not only those that orders name. Leaves money, events and rows to its caller.
  *
  * Invariant: afterwards no buyer offers what a seller asks.
- * Source: docs/spec.md UNCROSS1, UNCROSS2; the order of the rules is that of Xetra's market model.
+ * Source: docs/reference/spec.md UNCROSS1, UNCROSS2; the order of the rules is that of Xetra's market model.
  */
 import type { Book } from './book.ts'
 import type { Level } from './ladder.ts'

@@ -2,7 +2,7 @@
  * Checks the exchange of a state, for the simulator and tests.
  *
  * Costs O(state). Invariant: a check reads the state and never changes it.
- * Source: docs/spec.md FUNDS1, BOOK1; docs/design.md "What must never happen".
+ * Source: docs/reference/spec.md FUNDS1, BOOK1; docs/internals/design.md "What must never happen".
  */
 import type { DomainState } from '../../domain.ts'
 import type { Book } from './book.ts'

@@ -6,7 +6,7 @@
  * Leaves the acts themselves to the commands, which publish one each time they are carried out.
  *
  * Invariant: a refused command, and the repeat of a request, leave no act.
- * Source: docs/spec.md STREAM3.
+ * Source: docs/reference/spec.md STREAM3.
  */
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import {
@@ -20,7 +20,7 @@ import {
   type VariantOf,
   variant,
   word,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import type { ApplyContext } from '../../domain.ts'
 
 /** Characters of a reason, at the most. */

@@ -7,7 +7,7 @@
  *
  * Invariant: two timelines that begin from one state share no epoch, but for one chance in a million; a timeline that
  * has begun is not begun again.
- * Source: docs/spec.md TIMELINE1, TIMELINE2.
+ * Source: docs/reference/spec.md TIMELINE1, TIMELINE2.
  */
 import { epochsPerTimeline, timelineOf } from '../../../../protocol/ids.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'

@@ -4,7 +4,7 @@
  * Leaves the rules to the files of the commands, which index.ts lists.
  *
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
- * Source: docs/spec.md ENTRY1, HOUSE1 to HOUSE9, COMPAT8.
+ * Source: docs/reference/spec.md ENTRY1, HOUSE1 to HOUSE9, COMPAT8.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { IncrementsByCurrency, IncrementTable } from '../../../../protocol/money.ts'
@@ -24,7 +24,7 @@ import {
   type ValueOf,
   type VariantOf,
   variant,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { refusedRequest } from '../../requested.ts'
 import { increments } from '../auctions/commands.ts'
 import { actFields, sender } from './acts.ts'

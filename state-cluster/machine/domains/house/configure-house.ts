@@ -8,7 +8,7 @@
  * differ from the others. Leaves the meaning of features to features.ts.
  *
  * Invariant: a feature that is on stays on.
- * Source: docs/spec.md HOUSE1, HOUSE2, HOUSE9.
+ * Source: docs/reference/spec.md HOUSE1, HOUSE2, HOUSE9.
  */
 import { houseIncrementsFault } from '../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'

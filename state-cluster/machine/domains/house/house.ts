@@ -4,10 +4,10 @@
  * Leaves the checks of a change to the commands.
  *
  * Invariant: there is one row, from the first change on.
- * Source: docs/spec.md HOUSE1, HOUSE7, TIMELINE1.
+ * Source: docs/reference/spec.md HOUSE1, HOUSE7, TIMELINE1.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { count, id, list, type Plain, pair, record, text, type ValueOf } from '../../../../wire/codec.ts'
+import { count, id, list, type Plain, pair, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 import { type HouseSettings, houseSettings } from './commands.ts'
 

@@ -2,7 +2,7 @@
  * The domain of the house as a whole: settings, features, time, tokens, timelines.
  *
  * Invariant: there is one house in a group, with one row.
- * Source: docs/spec.md HOUSE1 to HOUSE9, TIME8, TIMELINE1.
+ * Source: docs/reference/spec.md HOUSE1 to HOUSE9, TIME8, TIMELINE1.
  */
 import type { ApplyContext, CommandDefinition, Domain } from '../../domain.ts'
 import { knownFeatures } from '../../features.ts'

@@ -4,7 +4,7 @@
  * Such as an issued token. Input: the facts of the act. Replies: done. Events: act_done.
  *
  * Invariant: it changes nothing but the stream of the house.
- * Source: docs/spec.md STREAM3.
+ * Source: docs/reference/spec.md STREAM3.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { publishAct } from './acts.ts'

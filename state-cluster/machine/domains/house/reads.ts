@@ -1,10 +1,10 @@
 /**
  * The read of the house as one group has it.
  *
- * Source: docs/spec.md HOUSE1, LINK1. Invariant: it has no secret.
+ * Source: docs/reference/spec.md HOUSE1, LINK1. Invariant: it has no secret.
  */
 import type { GroupId } from '../../../../protocol/ids.ts'
-import { type Codec, count, record } from '../../../../wire/codec.ts'
+import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
 import { readOfGroup } from '../../read.ts'
 import { houseView, houseViewCodec } from './view.ts'
 

@@ -5,7 +5,7 @@
  * Events: none. Leaves to admission.ts which commands are refused so.
  *
  * Invariant: what was refused so does not count later, when every replica can apply it.
- * Source: docs/spec.md REQUEST7, COMPAT8.
+ * Source: docs/reference/spec.md REQUEST7, COMPAT8.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

@@ -5,7 +5,7 @@
  * subjects). Events: act_done. Leaves the refusal of tokens to the servers, which read the house's facts.
  *
  * Invariant: a moment never goes back, and none lies after the stamp.
- * Source: docs/spec.md HOUSE7.
+ * Source: docs/reference/spec.md HOUSE7.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

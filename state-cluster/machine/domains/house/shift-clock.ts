@@ -5,7 +5,7 @@
  * times: an open auction keeps the time that it had left; then act_done.
  *
  * Invariant: no other command lets stamps fall.
- * Source: docs/spec.md TIME8.
+ * Source: docs/reference/spec.md TIME8.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { isWithin, stampMsMax } from '../../limits.ts'

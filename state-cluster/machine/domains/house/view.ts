@@ -2,9 +2,9 @@
  * What others may read of the house as one group has it.
  *
  * Invariant: nothing here changes the state.
- * Source: docs/spec.md HOUSE1, HOUSE2, HOUSE7.
+ * Source: docs/reference/spec.md HOUSE1, HOUSE2, HOUSE7.
  */
-import { added, count, list, mark, message, type ValueOf } from '../../../../wire/codec.ts'
+import { added, count, list, mark, message, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { DomainState } from '../../domain.ts'
 import { houseSettings } from './commands.ts'
 import { revokedSubjects } from './house.ts'

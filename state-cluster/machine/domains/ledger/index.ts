@@ -1,7 +1,7 @@
 /**
  * The domain of the ledger: where it begins, and the records that an audit needs.
  *
- * Invariant: no rule and no reply depends on it. Source: docs/ledger.md; docs/spec.md LEDGER1, LEDGER4.
+ * Invariant: no rule and no reply depends on it. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER4.
  */
 import type { Domain } from '../../domain.ts'
 import { dossierEvents, trailEvents } from './events.ts'

@@ -2,9 +2,9 @@
  * open_ledger: from this entry on, every event of the group is in its ledger.
  *
  * Input: a secret seed, which the leader draws. Replies: done. Events: none. The tree itself is built outside the machine.
- * Invariant: a ledger is opened once and never closed. Source: docs/spec.md LEDGER1.
+ * Invariant: a ledger is opened once and never closed. Source: docs/reference/spec.md LEDGER1.
  */
-import { count, type Plain, record, text, type VariantOf, variant } from '../../../../wire/codec.ts'
+import { count, type Plain, record, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'
 

@@ -2,7 +2,7 @@
  * Finds a bidder's last bid in an auction, and the event that decided against it.
  *
  * Invariant: the rule follows from public events and the bidder's own bid, so it tells nothing of another maximum.
- * Source: docs/spec.md LEDGER8.
+ * Source: docs/reference/spec.md LEDGER8.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { PlacedEvent } from '../../events.ts'

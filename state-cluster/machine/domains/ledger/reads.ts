@@ -2,7 +2,7 @@
  * The reads of the ledger: heads, proofs and tiles.
  *
  * Invariant: whatever is outside the ledger is answered with `undefined`, and one read hashes a bounded number of tiles.
- * Source: docs/spec.md LEDGER7, LINK1.
+ * Source: docs/reference/spec.md LEDGER7, LINK1.
  */
 import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import {
@@ -16,7 +16,7 @@ import {
   optional,
   record,
   text,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { placedEvent } from '../../events.ts'
 import { readOfGroup } from '../../read.ts'
 import { outcomeOf, placedAt } from './outcome.ts'

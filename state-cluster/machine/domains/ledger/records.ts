@@ -2,7 +2,7 @@
  * Writes dossiers and trails, from the other events of an entry.
  *
  * Invariant: nothing is written while the ledger is not open, and nothing of a sealed bid before `bids_opened`.
- * Source: docs/spec.md LEDGER4, SEALED2.
+ * Source: docs/reference/spec.md LEDGER4, SEALED2.
  */
 
 import { type AuctionId, isId } from '../../../../protocol/ids.ts'

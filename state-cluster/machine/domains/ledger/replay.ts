@@ -3,16 +3,16 @@
  *
  * The rules are those of its format, which the house itself decides by. What an operator, an auctioneer or an outage did
  * is taken as recorded; what follows from rules (prices, who leads, soft close, the hammer) is computed.
- * Invariant: it needs nothing but the events of the auction, its dossier and its acts. Source: docs/spec.md LEDGER10.
+ * Invariant: it needs nothing but the events of the auction, its dossier and its acts. Source: docs/reference/spec.md LEDGER10.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
 import type { PublicEvent, StreamEvent } from '../../domain.ts'
-import type { AuctionFacts, BidDecision, BidderFacts, Format, Hammer } from '../../formats/format.ts'
-import { formatOf } from '../../formats/registry.ts'
+import type { AuctionFacts, BidDecision, BidderFacts, Format, Hammer } from '../auctions/formats/format.ts'
+import { formatOf } from '../auctions/formats/registry.ts'
 import { isPublic } from '../../tables.ts'
 import type { AuctionStatus, BidPlaced } from '../auctions/events.ts'
-import { absenteeRequestId } from '../sales/absentee-bids.ts'
+import { absenteeRequestId } from '../auctions/sales/absentee-bids.ts'
 import type { BidUnsealed, TermsRecorded } from './events.ts'
 
 export type Replayed =

@@ -2,9 +2,9 @@
  * What is read of a ledger, and the port by which a replica answers.
  *
  * Invariant: a leaf comes with all its secrets; the server decides which of them a client gets.
- * Source: docs/spec.md LEDGER7.
+ * Source: docs/reference/spec.md LEDGER7.
  */
-import { count, list, message, optional, text, type ValueOf } from '../../../../wire/codec.ts'
+import { count, list, message, optional, text, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { PlacedEvent } from '../../events.ts'
 
 export const ledgerHead = message('head of a ledger', {

@@ -5,7 +5,7 @@
  * the owner does not have is passed over, so a repeated command changes nothing. Leaves publishing to the server.
  *
  * Invariant: an entry leaves only by its own position; entries between the named ones stay.
- * Source: docs/spec.md OWNER1, OUTBOX3, OUTBOX5.
+ * Source: docs/reference/spec.md OWNER1, OUTBOX3, OUTBOX5.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

@@ -6,7 +6,7 @@
  *
  * Invariant: the token rises each time a free lease is taken, beyond all of an earlier timeline; a renewal keeps the
  * token and never shortens the lease.
- * Source: docs/spec.md MONITOR1, MONITOR2.
+ * Source: docs/reference/spec.md MONITOR1, MONITOR2.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { isWithin } from '../../limits.ts'

@@ -4,7 +4,7 @@
  * Leaves the rules to the files of the commands, which index.ts lists.
  *
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
- * Source: docs/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
+ * Source: docs/reference/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import {
@@ -17,7 +17,7 @@ import {
   optional,
   type VariantOf,
   variant,
-} from '../../../../wire/codec.ts'
+} from '../../../../lib/wire/codec.ts'
 import { accepted } from '../../domain.ts'
 
 const enlisted = { serverId: id<ServerId>(), epoch: count }

@@ -8,14 +8,14 @@
  *
  * Invariant: after an outage, nothing is opened or closed before every affected auction has been extended, even if
  * that takes several pulses.
- * Source: docs/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3.
+ * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3.
  */
 
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
 import { close, open } from '../auctions/lifecycle.ts'
 import { lastPriceAtMs, moveClockOn } from '../auctions/price-clock.ts'
-import { placeAbsenteeBids } from '../sales/opening-bids.ts'
+import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
 import type { Conduct } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
 import type { Server } from './servers.ts'

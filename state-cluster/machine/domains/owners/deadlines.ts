@@ -5,7 +5,7 @@
  *
  * Invariant: a server is named once, with the earliest close that the entry's events gave to one of its auctions; the
  * owner is the one in the state after the entry.
- * Source: docs/spec.md CONDUCT3.
+ * Source: docs/reference/spec.md CONDUCT3.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState, StreamEvent } from '../../domain.ts'

@@ -6,7 +6,7 @@
  * Leaves the measure of outages to outage.ts.
  *
  * Invariant: each enlistment raises the epoch, so commands of an earlier start are refused.
- * Source: docs/spec.md OWNER1, OWNER4, OUTAGE7.
+ * Source: docs/reference/spec.md OWNER1, OWNER4, OUTAGE7.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

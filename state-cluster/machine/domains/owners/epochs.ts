@@ -2,9 +2,9 @@
  * The highest epoch of a server whose row is gone, as one row.
  *
  * Invariant: it only rises, and a new row of a server begins above it, so no epoch is given out twice.
- * Source: docs/spec.md OWNER10.
+ * Source: docs/reference/spec.md OWNER10.
  */
-import { count, type Plain, record } from '../../../../wire/codec.ts'
+import { count, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 
 export const epochsKind = 50

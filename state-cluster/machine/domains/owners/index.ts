@@ -2,7 +2,7 @@
  * The domain of owners: servers that conduct auctions, and their monitor.
  *
  * Invariant: an epoch or a token is given out once, so a former holder is recognized.
- * Source: docs/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9.
+ * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, Domain } from '../../domain.ts'

@@ -4,9 +4,9 @@
  * There is no row before the first monitor asked. Leaves taking and renewing to acquire-monitor-lease.ts.
  *
  * Invariant: the token rises with every new holder, so a late command of a former holder is recognized.
- * Source: docs/spec.md MONITOR1–MONITOR3; docs/design.md "Owners, the monitor, and fencing".
+ * Source: docs/reference/spec.md MONITOR1–MONITOR3; docs/internals/design.md "Owners, the monitor, and fencing".
  */
-import { count, id, type Plain, record } from '../../../../wire/codec.ts'
+import { count, id, type Plain, record } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
 
 export const leaseKind = 49

@@ -6,7 +6,7 @@
  *
  * Invariant: an outage is measured between stamps and extends each auction once, before anything is opened or closed. A
  * closed auction never reopens.
- * Source: docs/spec.md OUTAGE1–OUTAGE9.
+ * Source: docs/reference/spec.md OUTAGE1–OUTAGE9.
  */
 import { nextFallAfter, type PriceSchedule } from '../../../../protocol/price-schedule.ts'
 import type { ApplyContext } from '../../domain.ts'

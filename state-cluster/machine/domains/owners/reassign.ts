@@ -6,7 +6,7 @@
  * (outage). Leaves the moves to hand-over.ts and the detection of dead servers to the monitor.
  *
  * Invariant: a server is fenced in the same command that finds it dead, and one that enlisted since is left alone.
- * Source: docs/spec.md MONITOR3, OWNER7, OWNER8, OUTAGE6.
+ * Source: docs/reference/spec.md MONITOR3, OWNER7, OWNER8, OUTAGE6.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

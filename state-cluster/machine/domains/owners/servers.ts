@@ -6,10 +6,10 @@
  *
  * Invariant: a scheduled auction is in its owner's `openings`, an open one in `running`, a paused one in `paused`, and an
  * ended one in none.
- * Source: docs/spec.md OWNER1–OWNER6, OWNER10, DUE1.
+ * Source: docs/reference/spec.md OWNER1–OWNER6, OWNER10, DUE1.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
-import { type Codec, count, flag, type Plain, record, word } from '../../../../wire/codec.ts'
+import { type Codec, count, flag, type Plain, record, word } from '../../../../lib/wire/codec.ts'
 import { type Changes, Stored } from '../../changes.ts'
 import type { Limits } from '../../limits.ts'
 import type { Auction, Owner } from '../auctions/auction.ts'

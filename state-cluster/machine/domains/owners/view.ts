@@ -2,10 +2,10 @@
  * What others may read of a group's servers and its monitor.
  *
  * Invariant: nothing here changes the state.
- * Source: docs/spec.md OWNER1, MONITOR1.
+ * Source: docs/reference/spec.md OWNER1, MONITOR1.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
-import { count, id, list, message, optional, type ValueOf } from '../../../../wire/codec.ts'
+import { count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { DomainState } from '../../domain.ts'
 import { serverStanding } from './servers.ts'
 

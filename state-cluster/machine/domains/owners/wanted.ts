@@ -2,7 +2,7 @@
  * Decides whether an outbox entry that repeats with each bid is wanted.
  *
  * Invariant: entries that do not repeat are always wanted.
- * Source: docs/spec.md OUTBOX8.
+ * Source: docs/reference/spec.md OUTBOX8.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState, OutboxKind } from '../../domain.ts'

@@ -5,9 +5,9 @@
  * one trace goes from the client's request to the webhook. Spans are written by the processes.
  *
  * Invariant: no rule and no reply depends on it; it keeps nothing of its own.
- * Source: docs/spec.md TRACE3; W3C Trace Context, "traceparent".
+ * Source: docs/reference/spec.md TRACE3; W3C Trace Context, "traceparent".
  */
-import { corrupt, text, type VariantOf, variant } from '../../../../wire/codec.ts'
+import { corrupt, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
 import type { ApplyContext, Domain, Reply } from '../../domain.ts'
 
 /** `00-` trace id `-` span id `-` flags */

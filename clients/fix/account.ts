@@ -1,0 +1,237 @@
+/**
+ * The events of an account as numbered reports, new and repeated.
+ *
+ *   checkpoint ──events of the stream──► reports with their numbers ──► now ──follow──► new ones
+ *
+ * Invariant: each event of the session is reported under one number, in the order of the account, through lost connections and a
+ * kill of this process. Source: docs/guides/fix.md, "Sequence numbers"; docs/reference/protocol.md, "Streams"; spec FIX3, FIX4.
+ */
+import { type FollowEvent, ProblemError } from '../core/index.ts'
+import type { OwnOrderBody } from '../../protocol/exchange-answers.ts'
+import { pageLimitMax } from '../../protocol/limits.ts'
+import type { StreamEventBody } from '../../protocol/server-frames.ts'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
+import type { House } from './house.ts'
+import type { Field } from './message.ts'
+import { Numbers } from './numbers.ts'
+import { type OrderFacts, type ReportContext, Reports } from './reports.ts'
+import type { Sender } from './sender.ts'
+import type { Checkpoint, SessionStore } from './store.ts'
+
+/** The session cannot continue from its sequence numbers. */
+export class NumbersLost extends Error {
+  readonly code = 'numbers_lost'
+  readonly retryable = false
+  /** Only a reset helps. Otherwise a later logon may succeed. */
+  readonly isFinal: boolean
+
+  constructor(message: string, isFinal = false) {
+    super(message)
+    this.isFinal = isFinal
+  }
+}
+
+export const resetAdvice = 'Log on with ResetSeqNumFlag=Y'
+const removedText = `Events of the account have expired. ${resetAdvice}`
+const behindText = `The account has fewer events than were already reported. Try again later, or log on with ResetSeqNumFlag=Y`
+/** A server may be a moment behind the one that was asked before. */
+const behindMsMax = 5_000
+const lookAgainMs = 50
+/** After so many events, and twice as many as there are orders, they are not read again. */
+const checkpointEvery = 1_000
+
+interface NumberedReport {
+  readonly number: number
+  readonly fields: readonly Field[]
+}
+
+export interface AccountOptions {
+  readonly house: House
+  readonly store: SessionStore
+  readonly reports: ReportContext
+  readonly clock: Clock
+  /** A new event, which has to be sent. */
+  readonly onReport: (number: number, fields: readonly Field[]) => void
+  /** Nothing more will come. */
+  readonly onEnd: (reason: string) => void
+}
+
+export class Account {
+  readonly #options: AccountOptions
+  numbers: Numbers
+  reports: Reports
+  #cursor: string
+  #seq: number
+  #sinceCheckpoint = 0
+
+  private constructor(options: AccountOptions, from: Checkpoint) {
+    this.#options = options
+    this.numbers = new Numbers(from.number, options.store.own)
+    this.reports = new Reports(options.reports, from.orders)
+    this.#cursor = from.cursor
+    this.#seq = from.seq
+  }
+
+  /** With all events until now. Rejects with `NumbersLost`, `ClientError` or `ProblemError`. */
+  static async open(options: AccountOptions, isReset: boolean): Promise<Account> {
+    const { clock, store } = options
+    if (isReset || store.last === undefined) store.reset(await present(options))
+    const account = new Account(options, store.last as Checkpoint)
+    const untilMs = clock.monotonicMs() + behindMsMax
+    for (;;) {
+      const isEnd = await account.#readPage()
+      if (isEnd && !account.numbers.isBehind) return account
+      if (isEnd && clock.monotonicMs() > untilMs) throw new NumbersLost(behindText)
+      if (isEnd) await sleep(clock, lookAgainMs)
+    }
+  }
+
+  /** Whether a report was numbered after the client was last heard from. The client may be missing that report. */
+  get hasUnconfirmedReports(): boolean {
+    const { confirmed, own } = this.#options.store
+    const [from, to] = own.at(-1) ?? [1, 1]
+    return confirmed < this.numbers.next && (from > confirmed || to < this.numbers.next)
+  }
+
+  /** Restarts the sequence numbers at 1 from the current position in the account stream. */
+  restartNumbers(): void {
+    const { store } = this.#options
+    store.reset({ number: 1, cursor: this.#cursor, seq: this.#seq, orders: this.reports.orders })
+    this.numbers = new Numbers(1, store.own)
+  }
+
+  /** Reports every event from now on. */
+  follow(): void {
+    this.#options.house.session.follow('account', (event) => this.#onFollow(event), this.#cursor)
+  }
+
+  /** Resends the messages numbered `from` to `to`. Stops early when `isWanted` turns false. */
+  async resend(sender: Sender, from: number, to: number, isWanted: () => boolean): Promise<void> {
+    const { clock, reports: context, store } = this.#options
+    const checkpoint = store.before(from)
+    if (checkpoint === undefined)
+      throw new NumbersLost(
+        `Messages before ${store.last?.number} are no longer available. ${resetAdvice}`,
+        true,
+      )
+    const numbers = new Numbers(checkpoint.number, store.own)
+    const reports = new Reports(context, checkpoint.orders)
+    const untilMs = clock.monotonicMs() + behindMsMax
+    let { cursor } = checkpoint
+    let next = from
+    while (numbers.next <= to) {
+      const page = await this.#page(cursor)
+      if (!isWanted()) return
+      cursor = page.next
+      for (const { event } of page.events) {
+        if (numbers.next > to) break
+        if (!reports.isOwn(event) || event.seq <= checkpoint.seq) continue
+        const fields = reports.take(event)
+        const number = numbers.event()
+        if (number < next) continue
+        sender.ownAgain(next, number)
+        sender.again(number, fields)
+        next = number + 1
+      }
+      while (!sender.hasRoom && isWanted()) await sleep(clock, lookAgainMs)
+      if (!page.isEnd || numbers.next > to) continue
+      if (clock.monotonicMs() > untilMs) throw new NumbersLost(behindText)
+      await sleep(clock, lookAgainMs)
+    }
+    if (isWanted()) sender.ownAgain(next, to + 1)
+  }
+
+  async #readPage(): Promise<boolean> {
+    const page = await this.#page(this.#cursor)
+    for (const { cursor, event } of page.events) this.#see(event, cursor)
+    this.#cursor = page.next
+    return page.isEnd
+  }
+
+  async #page(after: string) {
+    const page = await this.#options.house.http
+      .stream('account', { after, limit: pageLimitMax })
+      .catch((error: unknown) => {
+        // The position is unknown to the server, for example after a restore from a backup.
+        const isUnknown = error instanceof ProblemError && error.problem.code === 'cursor_unknown'
+        throw isUnknown ? new NumbersLost(`${error.message}. ${resetAdvice}`, true) : error
+      })
+    if (page.removedUntil !== undefined) throw new NumbersLost(removedText, true)
+    return page
+  }
+
+  #see(event: StreamEventBody, cursor: string): NumberedReport | undefined {
+    this.#cursor = cursor
+    if (!this.reports.isOwn(event) || event.seq <= this.#seq) return undefined
+    const fields = this.reports.take(event)
+    this.#seq = event.seq
+    const number = this.numbers.event()
+    this.#sinceCheckpoint += 1
+    if (this.#sinceCheckpoint >= checkpointEvery && !this.numbers.isBehind) this.#noteCheckpoint()
+    return { number, fields }
+  }
+
+  #noteCheckpoint(): void {
+    const { orders } = this.reports
+    if (this.#sinceCheckpoint < 2 * orders.length) return
+    this.#sinceCheckpoint = 0
+    const checkpoint = { number: this.numbers.next, cursor: this.#cursor, seq: this.#seq, orders }
+    this.#options.store.noteCheckpoint(checkpoint)
+  }
+
+  #onFollow(event: FollowEvent): void {
+    const { onEnd, onReport } = this.#options
+    if (event.type === 'refused') onEnd(`${event.message}. ${resetAdvice}`)
+    else if (event.type === 'removed') onEnd(removedText)
+    else if (event.type === 'event') {
+      let seen: NumberedReport | undefined
+      try {
+        seen = this.#see(event.event, event.cursor)
+      } catch (error) {
+        if (!(error instanceof NumbersLost)) throw error
+        onEnd(error.message)
+        return
+      }
+      if (seen !== undefined) onReport(seen.number, seen.fields)
+    }
+  }
+}
+
+/** A new beginning: what rests now, and all that happens from now on. */
+async function present({ house, reports, store }: AccountOptions): Promise<Checkpoint> {
+  const cursor = await new Promise<string>((resolve, reject) => {
+    const end = house.session.follow('account', (event) => {
+      if (event.type === 'refused') reject(new NumbersLost(event.message))
+      if (event.type !== 'following') return
+      end()
+      resolve(event.cursor)
+    })
+    house.session.opened().catch(reject)
+  })
+  const { marketId, session } = reports
+  for (;;) {
+    const first = await house.http.account(marketId, { limit: pageLimitMax })
+    const orders = [...first.orders]
+    let page = first
+    while (page.next !== undefined && page.seq === first.seq) {
+      page = await house.http.account(marketId, { after: page.next, limit: pageLimitMax })
+      orders.push(...page.orders)
+    }
+    // Something happened between two pages.
+    if (page.seq !== first.seq) continue
+    const names = store.log.latestReplacements()
+    const own = orders
+      .filter((order) => order.session === session)
+      .map((order) => factsOf(order, names.get(order.number)))
+    return { number: 1, cursor, seq: first.seq, orders: own }
+  }
+}
+
+/** What was paid for the part that is filled is not known any more; it was at most the limit. */
+function factsOf(
+  { bookId, left, number, orderId, price, quantity, side }: OwnOrderBody,
+  name = number,
+): OrderFacts {
+  const filled = quantity - left
+  return { number, orderId, bookId, side, name, price, quantity, filled, paid: filled * price }
+}

@@ -1,0 +1,204 @@
+/**
+ * Authenticates a Logon and assembles its session.
+ *
+ * The token in Password decides who trades. The session file is named after the token's subject, so no client can continue
+ * another trader's session. Source: docs/guides/fix.md, "Log on"; spec FIX1.
+ */
+import { createHash } from 'node:crypto'
+import { join } from 'node:path'
+import { ClientError, ProblemError, type Transport } from '../core/index.ts'
+import type { AccountBody } from '../../protocol/exchange-answers.ts'
+import { isId } from '../../protocol/ids.ts'
+import { sessionsPerAccountMax } from '../../protocol/limits.ts'
+import { InvariantError } from '../../lib/runtime/assert.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { Account, NumbersLost, resetAdvice } from './account.ts'
+import { Books, openHouse } from './house.ts'
+import { type FixMessage, fixVersion, readTimestamp } from './message.ts'
+import type { Addresses, ByteSocket } from './sender.ts'
+import { Sender } from './sender.ts'
+import { FixSession, tooLowText } from './session.ts'
+import { SessionStore } from './store.ts'
+import { tag } from './tags.ts'
+import { Trader } from './trader.ts'
+import { isTimely, validate } from './validation.ts'
+
+export interface LogonContext {
+  readonly clock: Clock
+  readonly transport: Transport
+  readonly urls: readonly [string, ...string[]]
+  /** Of the files of sessions. */
+  readonly folder: string
+  /** Takes the session over from its previous connection, if any. Throws LogonRefused if that connection must stay. */
+  readonly claim: (name: string) => void
+  /** This process failed at a session, which is over. */
+  readonly fault: (error: unknown) => void
+}
+
+export interface OpenSession {
+  readonly name: string
+  readonly session: FixSession
+  /** So many orders wait that no more should be read. */
+  readonly isFull: () => boolean
+}
+
+/**
+ * When the client gets a Logout with the reason. That Logout is outside the session's sequence, but QuickFIX counts it, and would
+ * skip the next message that it has not received yet. That is harmless before the first message (`if_first`), because message 1 is
+ * our Logon, and when the session can only continue with a reset (`always`).
+ */
+type Explain = 'if_first' | 'always' | 'never'
+
+export class LogonRefused extends Error {
+  readonly code = 'logon_refused'
+  readonly retryable = false
+  readonly explain: Explain
+
+  constructor(message: string, explain: Explain = 'if_first') {
+    super(message)
+    this.explain = explain
+  }
+}
+
+const heartbeatSecondsMax = 3_600
+const waitingMax = 1_000
+
+/** What a logon says of its session. Throws LogonRefused. */
+function readLogon(logon: FixMessage, nowMs: number) {
+  const refuse = (text: string): never => {
+    throw new LogonRefused(text)
+  }
+  const client = logon.get(tag.senderCompId) ?? ''
+  const marketId = logon.get(tag.targetCompId) ?? ''
+  const sub = logon.get(tag.senderSubId)
+  const session = sub === undefined ? 0 : /^\d{1,2}$/.test(sub) ? Number(sub) : sessionsPerAccountMax
+  const seconds = logon.number(tag.heartBtInt) ?? -1
+  const token = logon.get(tag.password) ?? ''
+  const violation = validate(logon)
+  if (logon.version !== fixVersion) throw new LogonRefused(`BeginString must be ${fixVersion}`, 'never')
+  if (violation !== undefined) refuse(`${violation.text}: ${violation.tag}`)
+  if (!isTimely(readTimestamp(logon.get(tag.sendingTime) ?? '') ?? 0, nowMs))
+    throw new LogonRefused("SendingTime is more than two minutes from the gateway's clock", 'never')
+  if (logon.isSet(tag.resetSeqNumFlag) && logon.number(tag.msgSeqNum) !== 1)
+    throw new LogonRefused('MsgSeqNum must be 1 when ResetSeqNumFlag is Y', 'always')
+  if (logon.number(tag.msgSeqNum) === 0) refuse('MsgSeqNum must be 1 or more')
+  if (client === '' || client.length > 128) refuse('SenderCompID must have 1 to 128 characters')
+  if (!isId(marketId)) refuse('TargetCompID must be the id of a market')
+  if (session >= sessionsPerAccountMax)
+    refuse(`SenderSubID must be 0 to ${sessionsPerAccountMax - 1}, or absent`)
+  if (seconds < 0 || seconds > heartbeatSecondsMax) refuse(`HeartBtInt must be 0 to ${heartbeatSecondsMax}`)
+  if ((logon.get(tag.encryptMethod) ?? '0') !== '0') refuse('EncryptMethod must be 0')
+  if (token === '') refuse('Password (554) must be a Martillo token')
+  return { client, marketId, session, sub, seconds, token, isReset: logon.isSet(tag.resetSeqNumFlag) }
+}
+
+/** Rejects with LogonRefused. `onEnd`: the session is over. */
+export async function openSession(
+  logon: FixMessage,
+  socket: ByteSocket,
+  context: LogonContext,
+  onEnd: (reason: string) => void,
+): Promise<OpenSession> {
+  const { claim, clock, fault, folder, transport, urls } = context
+  const { client, isReset, marketId, seconds, session: number, sub, token } = readLogon(logon, clock.nowMs())
+  const house = openHouse(urls, token, clock, transport)
+  let store: SessionStore | undefined
+  try {
+    const owner = await house.http.account(marketId, { limit: 1 })
+    const books = new Books(house.http, clock, marketId)
+    await books.load()
+    const name = [marketId, owner.subject, number, client].join('\n')
+    claim(name)
+    const file = new SessionStore(join(folder, `${createHash('sha256').update(name).digest('hex')}.log`))
+    store = file
+    const tooLow = checkNumber(logon, file, usedTo(owner, number) > 0)
+    const addresses: Addresses = [
+      [tag.senderCompId, marketId],
+      [tag.targetCompId, client],
+      ...(sub === undefined ? [] : ([[tag.targetSubId, sub]] as const)),
+    ]
+    const sender = new Sender(socket, file, addresses, clock, fault)
+    const quoteOf = (bookId: string): string => {
+      const book = books.get(bookId)
+      if (book === undefined) throw new NumbersLost('The market has a new book. Log on again')
+      return book.quote
+    }
+    const end = (reason: string): void => session.end(reason)
+    const account = await Account.open(
+      {
+        ...{ house, store: file, clock, onEnd: end },
+        reports: { marketId, session: number, log: file.log, quoteOf },
+        onReport: (at, fields) => sender.event(at, fields),
+      },
+      isReset,
+    )
+    const trader = new Trader({
+      ...{ account, books, clock, house, marketId, session: number, store: file },
+      usedTo: usedTo(owner, number),
+      hasRoom: () => sender.hasRoom,
+      nowMs: () => clock.nowMs(),
+      send: (...fields) => session.send(...fields),
+      onDone: () => session.noteDone(),
+      onFault(error) {
+        const isOfHouse = error instanceof ClientError || error instanceof ProblemError
+        if (!isOfHouse) fault(error)
+        end(
+          isOfHouse
+            ? `The exchange is not responding: ${error.message}`
+            : 'The gateway failed to process a message',
+        )
+      },
+    })
+    const session: FixSession = new FixSession({
+      ...{ account, client, clock, marketId, sender, store: file, heartbeatMs: seconds * 1_000 },
+      onMessage: (message, at) => trader.take(message, at),
+      unfinished: () => trader.orders.oldest,
+      onReset: () => trader.orders.forgetNumbers(),
+      onEnd(reason) {
+        trader.end()
+        house.session.close()
+        file.close()
+        onEnd(reason)
+      },
+    })
+    if (tooLow !== undefined) {
+      // The session sends this Logout, so it has a sequence number of its own.
+      session.end(tooLow)
+      throw new LogonRefused(tooLow, 'never')
+    }
+    session.start(logon)
+    account.follow()
+    // The token has expired or was revoked.
+    house.session.on('state', ({ name: state, reason }) => {
+      if (state === 'closed') end(`The exchange closed the connection: ${reason}`)
+    })
+    return { name, session, isFull: () => trader.orders.length > waitingMax }
+  } catch (error) {
+    store?.close()
+    house.session.close()
+    throw refusalOf(error)
+  }
+}
+
+/** Throws LogonRefused, or returns the text for a number that is too low and that the session itself must answer. */
+function checkNumber(logon: FixMessage, store: SessionStore, hasTraded: boolean): string | undefined {
+  const received = logon.number(tag.msgSeqNum) ?? 0
+  // Without its file, a session that has traded cannot tell which reports the client has, or which resent orders are repeats.
+  if (store.last === undefined && received !== 1 && hasTraded)
+    throw new LogonRefused(`This gateway has no sequence numbers for the session. ${resetAdvice}`, 'always')
+  if (received >= store.incoming || logon.isSet(tag.resetSeqNumFlag) || logon.isSet(tag.possDupFlag))
+    return undefined
+  const text = tooLowText(store.incoming, received)
+  if (received === 1) throw new LogonRefused(text)
+  return text
+}
+
+const usedTo = ({ numbers }: AccountBody, session: number): number => numbers[session] ?? 0
+
+function refusalOf(error: unknown): unknown {
+  if (error instanceof LogonRefused || error instanceof InvariantError) return error
+  if (error instanceof NumbersLost)
+    return new LogonRefused(error.message, error.isFinal ? 'always' : 'if_first')
+  if (error instanceof ProblemError || error instanceof ClientError) return new LogonRefused(error.message)
+  return error
+}

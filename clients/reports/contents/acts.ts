@@ -1,0 +1,23 @@
+/**
+ * Who did what in the house, and why.
+ *
+ * Invariant: it has a row for every act of the stream `house`.
+ * Source: docs/guides/reports.md.
+ */
+import { columnsOf, type Report } from '../report.ts'
+
+export const acts: Report<'acts'> = {
+  name: 'acts',
+  description: 'what operators, sellers and the house itself did, and why',
+  table: 'acts',
+  columns: columnsOf({
+    time: 'time',
+    act: 'text',
+    object: 'text',
+    role: 'text',
+    actor: 'text',
+    request: 'text',
+    reason: 'text',
+  }),
+  rowOf: (one) => [one.time, one.act, one.object, one.role, one.actor, one.request, one.reason],
+}

@@ -1,0 +1,43 @@
+/**
+ * Buyers' statements: hammer price, premium, tax and fee of each lot.
+ *
+ * Invariant: the charges are those recorded at the sale; an undone sale is a credit, so amounts can be summed.
+ * Source: docs/guides/reports.md.
+ */
+import { decimalOf } from '../decimals.ts'
+import { columnsOf, type Report } from '../report.ts'
+
+export const buyers: Report<'bills'> = {
+  name: 'buyers',
+  description: "buyers' statements: hammer price, premium, tax and fee; as PDF, invoices",
+  table: 'bills',
+  terms: ['party', 'issuer'],
+  statement: { title: 'Invoice', party: 'buyer' },
+  columns: columnsOf({
+    time: 'time',
+    what: 'text',
+    buyer: 'text',
+    auction: 'text',
+    title: 'text',
+    quantity: 'integer',
+    currency: 'text',
+    hammer_price: 'decimal',
+    premium: 'decimal',
+    tax: 'decimal',
+    fee: 'decimal',
+    total: 'decimal',
+  }),
+  rowOf(
+    { auction, buyer, currency, fee, hammerPrice, premium, quantity, tax, time, title, what },
+    { party = buyer },
+  ) {
+    if (party !== buyer) return undefined
+    // A bill that is too large for an amount has no parts.
+    const total = premium === undefined ? undefined : hammerPrice + premium + (tax ?? 0) + (fee ?? 0)
+    const sign = what === 'undone' ? -1 : 1
+    const amounts = [hammerPrice, premium, tax, fee, total].map((one) =>
+      decimalOf(one && sign * one, currency),
+    )
+    return [time, what, buyer, auction, title, quantity, currency, ...amounts]
+  },
+}

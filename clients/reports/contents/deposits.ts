@@ -1,0 +1,34 @@
+/**
+ * Deposits that bidders paid, got back or forfeited.
+ *
+ * Invariant: each row is one movement, with its reference.
+ * Source: docs/guides/reports.md.
+ */
+import { decimalOf } from '../decimals.ts'
+import { columnsOf, type Report } from '../report.ts'
+
+export const deposits: Report<'deposits'> = {
+  name: 'deposits',
+  description: 'deposits of bidders: paid, returned, forfeited',
+  table: 'deposits',
+  columns: columnsOf({
+    time: 'time',
+    what: 'text',
+    sale: 'text',
+    auction: 'text',
+    bidder: 'text',
+    currency: 'text',
+    amount: 'decimal',
+    reference: 'text',
+  }),
+  rowOf: (one) => [
+    one.time,
+    one.what,
+    one.sale,
+    one.auction,
+    one.bidder,
+    one.currency,
+    decimalOf(one.amount, one.currency),
+    one.reference,
+  ],
+}

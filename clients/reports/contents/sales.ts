@@ -1,0 +1,34 @@
+/**
+ * Sales results: what was sold, to whom and for how much.
+ *
+ * Invariant: no row is ever changed; a sale that no longer counts gets a later row, `undone`.
+ * Source: docs/guides/reports.md.
+ */
+import { decimalOf } from '../decimals.ts'
+import { columnsOf, type Report } from '../report.ts'
+
+export const sales: Report<'sales'> = {
+  name: 'sales',
+  description: 'what was sold, to whom and for how much',
+  table: 'sales',
+  columns: columnsOf({
+    time: 'time',
+    what: 'text',
+    auction: 'text',
+    seller: 'text',
+    buyer: 'text',
+    quantity: 'integer',
+    currency: 'text',
+    hammer_price: 'decimal',
+  }),
+  rowOf: (one) => [
+    one.time,
+    one.what,
+    one.auction,
+    one.seller,
+    one.buyer,
+    one.quantity,
+    one.currency,
+    decimalOf(one.hammerPrice, one.currency),
+  ],
+}

@@ -1,0 +1,34 @@
+/**
+ * Trades of the exchange, by book.
+ *
+ * Invariant: it is the public tape and names no trader; `side` is that of the incoming order.
+ * Source: docs/guides/reports.md.
+ */
+import { decimalOf } from '../decimals.ts'
+import { columnsOf, type Report } from '../report.ts'
+
+export const trades: Report<'trades'> = {
+  name: 'trades',
+  description: 'trades of the exchange, as the public tape shows them',
+  table: 'trades',
+  columns: columnsOf({
+    time: 'time',
+    book: 'text',
+    seq: 'integer',
+    resting_order: 'integer',
+    side: 'text',
+    currency: 'text',
+    price: 'decimal',
+    quantity: 'integer',
+  }),
+  rowOf: (one) => [
+    one.time,
+    one.book,
+    one.seq,
+    one.restingOrder,
+    one.side,
+    one.currency,
+    decimalOf(one.price, one.currency),
+    one.quantity,
+  ],
+}

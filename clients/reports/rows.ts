@@ -1,0 +1,176 @@
+/**
+ * Reads the pages of an export and encodes them in batches.
+ *
+ * Invariant: batches have a fixed number of rows, so the bytes depend neither on page sizes nor on where a run resumed.
+ * Memory holds one batch and two pages. Source: docs/reference/spec.md REPORT1.
+ */
+import { z } from 'zod'
+import { exportTables, type TableName, type TableRecord } from '../../protocol/export-tables.ts'
+import { type ExportBody, exportBody } from '../../protocol/reports.ts'
+import {
+  type Column,
+  type Period,
+  type Report,
+  ReportError,
+  type ReportFormat,
+  type Row,
+  type Terms,
+} from './report.ts'
+import { type Join, joinedColumns, joiner } from './source.ts'
+
+/** A period counts as over this long after its end. The clocks of a house differ by less. */
+export const settleMs = 60_000
+
+/** Everything that determines the bytes of a file. */
+export interface Job {
+  readonly report: Report
+  readonly format: ReportFormat
+  readonly period: Period
+  readonly terms: Terms
+  readonly joins: readonly Join[]
+}
+
+export type ReadPage = (
+  table: TableName,
+  query: { readonly from: number; readonly to: number; readonly after?: string },
+) => Promise<ExportBody>
+
+/** The start of a batch. */
+export const markSchema = z.object({
+  /** Its first row comes `skip` rows after this cursor. */
+  cursor: z.string().optional(),
+  skip: z.int(),
+  /** Rows, bytes and notes before it. */
+  rows: z.int(),
+  offset: z.int(),
+  notes: z.int(),
+})
+export type Mark = z.infer<typeof markSchema>
+
+export const firstMark: Mark = { skip: 0, rows: 0, offset: 0, notes: 0 }
+
+interface Chunk {
+  readonly start: Mark
+  readonly bytes: Uint8Array
+  /** Up to its end. */
+  readonly rows: number
+}
+
+export const columnsOfJob = ({ joins, report }: Job): readonly Column[] => [
+  ...report.columns,
+  ...joins.flatMap(joinedColumns),
+]
+
+/** The bytes of a file from a mark on. `notes` has those before the mark, and gets the new ones. */
+export async function* chunksOf(
+  job: Job,
+  read: ReadPage,
+  from = firstMark,
+  notes: string[] = [],
+): AsyncGenerator<Chunk, void> {
+  const { format, period, report, terms } = job
+  const { batchRows = 1_000, rowsMax } = format
+  const columns = columnsOfJob(job)
+  let start = from
+  let batch: Row[] = []
+  const encode = async (isLast: boolean): Promise<Chunk> => {
+    const { bytes, note } = await format.encode({
+      report,
+      period,
+      terms,
+      columns,
+      rows: batch,
+      offset: start.offset,
+      notes,
+      isLast,
+    })
+    if (note !== undefined) notes.push(note)
+    return { start, bytes, rows: start.rows + batch.length }
+  }
+  let { skip } = from
+  for await (const { cursor, rows } of pagesOf(job, read, from.cursor)) {
+    for (let at = skip; at < rows.length; at++) {
+      if (batch.length === rowsMax)
+        throw new ReportError(
+          'too_large',
+          `${format.name} holds at most ${rowsMax} rows: choose a shorter period, one --party, or csv`,
+        )
+      if (batch.push(rows[at] as Row) < batchRows || rowsMax !== undefined) continue
+      const chunk = await encode(false)
+      batch = []
+      start = {
+        cursor,
+        skip: at + 1,
+        rows: chunk.rows,
+        offset: start.offset + chunk.bytes.length,
+        notes: notes.length,
+      }
+      yield chunk
+    }
+    skip = Math.max(0, skip - rows.length)
+  }
+  yield await encode(true)
+}
+
+/** Rows are checked in `recordsOf`, which is many times faster than a schema. */
+const pageSchema = z.object({
+  ...exportBody.shape,
+  head: exportBody.shape.head.loose(),
+  rows: z.custom(Array.isArray),
+})
+
+const badData = (what: string): ReportError =>
+  new ReportError('bad_data', `the house sent ${what}: check --url, and use the same version as the house`)
+
+async function* pagesOf({ joins, period, report, terms }: Job, read: ReadPage, first: string | undefined) {
+  const joiners = joins.map((join) => joiner(join, report))
+  const ask = (after: string | undefined): Promise<ExportBody> => {
+    const page = read(report.table, {
+      from: period.fromMs,
+      to: period.toMs,
+      ...(after !== undefined && { after }),
+    })
+    // It may fail before it is awaited.
+    page.catch(() => undefined)
+    return page
+  }
+  for (let cursor = first, coming = ask(first); ; ) {
+    const page = await coming
+    if (!pageSchema.safeParse(page).success || (page.next ?? null) === cursor)
+      throw badData('a malformed page')
+    if (page.serverTime < period.toMs + settleMs)
+      throw new ReportError(
+        'not_over',
+        `the period is not over yet by the clock of the house (${new Date(page.serverTime).toISOString()})`,
+      )
+    if (page.next !== undefined) coming = ask(page.next)
+    const rows = recordsOf(report.table, page)
+      .map((record) => report.rowOf(record, terms))
+      .filter((row) => row !== undefined)
+    yield {
+      cursor,
+      rows: joiners.length === 0 ? rows : rows.map((row) => row.concat(...joiners.map((join) => join(row)))),
+    }
+    if (page.next === undefined) return
+    cursor = page.next
+  }
+}
+
+function recordsOf(table: TableName, page: ExportBody): readonly TableRecord<TableName>[] {
+  const fields = Object.entries<string>(exportTables[table]).map(([name, type]) => ({
+    name,
+    at: page.columns.indexOf(name),
+    isText: type.startsWith('string'),
+    isOptional: type.endsWith('?'),
+  }))
+  return page.rows.map((row) => {
+    const record: Record<string, unknown> = {}
+    for (const { at, isOptional, isText, name } of fields) {
+      const value = row?.[at]
+      const isValid = isText ? typeof value === 'string' : Number.isSafeInteger(value)
+      if (!isValid && !(isOptional && value === null)) throw badData(`a row without a valid ${name}`)
+      record[name] = value ?? undefined
+    }
+    return record as TableRecord<TableName>
+  })
+}

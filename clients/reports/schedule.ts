@@ -1,0 +1,59 @@
+/**
+ * Writes the reports of every period that has ended.
+ *
+ * The folder remembers the first period, so a schedule that was down catches up.
+ * Invariant: a report that fails, or waits for a source, is tried again later and does not hold up the others.
+ * Source: docs/reference/spec.md REPORT7.
+ */
+import { join } from 'node:path'
+import { instantMs } from '../../protocol/fields.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { lastPeriod, type NamedPeriod, periodsSince, type Unit } from './calendar.ts'
+import { parsed, readText, writeAtomically } from './files.ts'
+import { fileNameOf, type Plan } from './run.ts'
+
+export const scheduleTickMs = 60_000
+const retryMsMax = 3_600_000
+
+interface ScheduleOptions {
+  readonly unit: Unit
+  /** Default: as the folder remembers, or the last period. */
+  readonly sinceMs?: number | undefined
+  readonly folder: string
+  readonly clock: Clock
+  readonly signal: AbortSignal
+  readonly plansOf: (period: NamedPeriod) => readonly Plan[]
+  /** Resolves with whether the report is complete, with all its sources. */
+  readonly run: (plan: Plan) => Promise<boolean>
+}
+
+export class Schedule {
+  readonly #options: ScheduleOptions
+  readonly #sinceMs: number
+  readonly #done = new Set<string>()
+  readonly #retries = new Map<string, { readonly waitMs: number; readonly atMs: number }>()
+
+  constructor(options: ScheduleOptions) {
+    const { clock, folder, sinceMs, unit } = options
+    const path = join(folder, `schedule-${unit}.json`)
+    this.#options = options
+    this.#sinceMs =
+      sinceMs ?? parsed(instantMs, readText(path)) ?? lastPeriod(unit, clock.nowMs()).period.fromMs
+    writeAtomically(path, String(this.#sinceMs))
+  }
+
+  /** Runs what is due. Resolves with the number of reports that are still incomplete. */
+  async tick(): Promise<number> {
+    const { clock, plansOf, run, signal, unit } = this.#options
+    const plans = [...periodsSince(unit, this.#sinceMs, clock.nowMs())].flatMap(plansOf)
+    for (const plan of plans) {
+      const name = fileNameOf(plan)
+      const retry = this.#retries.get(name) ?? { waitMs: scheduleTickMs / 2, atMs: 0 }
+      if (signal.aborted || this.#done.has(name) || clock.nowMs() < retry.atMs) continue
+      const waitMs = Math.min(2 * retry.waitMs, retryMsMax)
+      if (await run(plan)) this.#done.add(name)
+      else this.#retries.set(name, { waitMs, atMs: clock.nowMs() + waitMs })
+    }
+    return plans.filter((plan) => !this.#done.has(fileNameOf(plan))).length
+  }
+}

@@ -1,0 +1,100 @@
+/**
+ * The interface of a source: outside data that reports join.
+ *
+ * A connector only parses. Fetching, limits, the breaker and the cache are in source-cache.ts.
+ * Invariant: every joined value names the snapshot and the place in it that it came from. Source: docs/reference/spec.md SOURCE1.
+ */
+import { z } from 'zod'
+import { firstFault } from '../../protocol/fields.ts'
+import type { Column, Report, Row } from './report.ts'
+
+export interface Found {
+  /** One for each column of the source. */
+  readonly cells: Row
+  /** Where they are in the document, as `line=12`. */
+  readonly place: string
+}
+
+/** Takes a row's values for the source's `keys`. */
+export type Lookup = (key: Row) => Found | undefined
+
+export interface Source {
+  readonly name: string
+  readonly description: string
+  /** The report columns to join on. Of each list, the first that the report has. */
+  readonly keys: readonly (readonly string[])[]
+  readonly columns: readonly Column[]
+  /** How long a fetched document counts as fresh. */
+  readonly refreshMs: number
+  /** Throws if the document is malformed. */
+  parse(text: string): Lookup | Promise<Lookup>
+}
+
+/** One version of a source's document. */
+export const snapshotSchema = z.object({
+  /** The address, without credentials and query. */
+  origin: z.string(),
+  fetchedAt: z.number(),
+  sha256: z.string().regex(/^[0-9a-f]{64}$/),
+})
+export type Snapshot = z.infer<typeof snapshotSchema>
+
+/** A source as one file uses it. Without a snapshot its columns are pending. */
+export interface Join {
+  readonly source: Source
+  readonly snapshot?: Snapshot
+  readonly lookup?: Lookup
+}
+
+/** The indexes of the key columns; `undefined` if the report lacks one. */
+export function keyColumns({ keys }: Source, { columns }: Report): readonly number[] | undefined {
+  const names = columns.map(({ name }) => name)
+  const indexes = keys.map((any) => names.indexOf(any.find((name) => names.includes(name)) ?? ''))
+  return indexes.includes(-1) ? undefined : indexes
+}
+
+export const joinedColumns = ({ source }: Join): readonly Column[] => [
+  ...source.columns,
+  { name: `${source.name}_source`, type: 'text' },
+]
+
+/** Returns the function that gives a row's cells for `joinedColumns`. */
+export function joiner({ lookup, snapshot, source }: Join, report: Report): (row: Row) => Row {
+  const indexes = keyColumns(source, report) ?? []
+  const missing = [...source.columns.map(() => undefined), snapshot === undefined ? 'pending' : undefined]
+  return (row) => {
+    const found = lookup?.(indexes.map((at) => row[at]))
+    return found === undefined ? missing : [...found.cells, `${snapshot?.sha256.slice(0, 12)}#${found.place}`]
+  }
+}
+
+/** Text from outside, bounded because it is repeated in every row that joins it. Empty means absent. */
+export const sourceText = z
+  .string()
+  .max(1_000)
+  .optional()
+  .transform((text) => text || undefined)
+
+/** Throws an error that names the place and the field. */
+export function checked<T>(schema: z.ZodType<T>, value: unknown, place: string): T {
+  const read = schema.safeParse(value)
+  if (read.success) return read.data
+  throw new Error(`${place}: ${firstFault(read.error).message}`)
+}
+
+/** Indexes CSV with a heading by one column. Of two records with the same key the later one counts. */
+export async function csvLookup(text: string, key: string, fields: readonly string[]): Promise<Lookup> {
+  const { parse } = await import('csv-parse/sync')
+  const [heading = [], ...records] = parse(text, { skip_empty_lines: true })
+  if (!heading.includes(key)) throw new Error(`the heading has no column "${key}"`)
+  const index = new Map<unknown, Found>()
+  for (const [at, record] of records.entries()) {
+    // As in RFC 7111, the heading is row 1.
+    const place = `row=${at + 2}`
+    const cells = fields.map((field) =>
+      checked(sourceText, record[heading.indexOf(field)], `${place}, ${field}`),
+    )
+    index.set(record[heading.indexOf(key)], { cells, place })
+  }
+  return ([id]) => index.get(id)
+}

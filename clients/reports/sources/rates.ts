@@ -1,0 +1,41 @@
+/**
+ * Daily exchange rates, as `{"base":"EUR","rates":{"2026-11-20":{"USD":1.08}}}`.
+ *
+ * A rate is the price of one unit of the base in the row's currency.
+ * Invariant: a row gets the rate of its day in UTC, or the latest of the seven days before; never a later one.
+ */
+import { z } from 'zod'
+import { currency } from '../../../protocol/fields.ts'
+import { readJson } from '../../../protocol/json.ts'
+import { columnsOf } from '../report.ts'
+import { checked, type Source } from '../source.ts'
+
+const dayMs = 86_400_000
+const daysBackMax = 7
+const series = z.object({
+  base: currency,
+  rates: z.record(z.iso.date(), z.record(z.string(), z.number().positive())),
+})
+
+export const rates: Source = {
+  name: 'rates',
+  description: 'daily exchange rates (JSON)',
+  keys: [['time'], ['currency']],
+  columns: columnsOf({ rate_base: 'text', rate: 'text' }),
+  refreshMs: 6 * 3_600_000,
+  parse(text) {
+    const json = readJson(text)
+    if (!json.ok) throw new Error(`the document: ${json.message}`)
+    const { base, rates: byDate } = checked(series, json.value, 'the document')
+    const dates = new Map(Object.keys(byDate).map((date) => [Date.parse(date) / dayMs, date]))
+    return ([time, code]) => {
+      if (code === base) return { cells: [base, '1'], place: '/base' }
+      for (let back = 0; back <= daysBackMax; back++) {
+        const date = dates.get(Math.floor(Number(time) / dayMs) - back) ?? ''
+        const rate = byDate[date]?.[String(code)]
+        if (typeof rate === 'number') return { cells: [base, String(rate)], place: `/rates/${date}/${code}` }
+      }
+      return undefined
+    }
+  },
+}

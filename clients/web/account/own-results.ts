@@ -1,0 +1,61 @@
+/**
+ * What became of the reader's bids, by the stream of its account, which is followed.
+ * Invariant: at most `pagesMax` pages are read of what was before; the session brings the rest.
+ * Source: docs/reference/protocol.md, "Streams".
+ */
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { noteResult, type OwnResult } from '../browse/own-mark.ts'
+
+const pageSize = 1_000
+const pagesMax = 50
+
+export interface OwnResults {
+  /** Those that changed last come last. */
+  readonly results: ReadonlyMap<AuctionId, OwnResult>
+  leave(): void
+}
+
+/** `changed` is called once all is read, and at each event after that; `failed` with a sentence where it cannot be read. */
+export function ownResults(
+  { http, session }: App,
+  changed: () => void,
+  failed: (sentence: string) => void = () => undefined,
+): OwnResults {
+  const results = new Map<AuctionId, OwnResult>()
+  let hasLeft = false
+  let stop: (() => void) | undefined
+
+  async function read(): Promise<void> {
+    let after = '0'
+    for (let page = 0; page < pagesMax; page += 1) {
+      const { events, isEnd, next } = await http.stream('account', { after, limit: pageSize })
+      if (hasLeft) return
+      for (const { event } of events) noteResult(results, event)
+      after = next
+      if (isEnd) break
+    }
+    changed()
+    stop = session.follow(
+      'account',
+      (heard) => {
+        if (heard.type !== 'event') return
+        noteResult(results, heard.event)
+        changed()
+      },
+      after,
+    )
+  }
+
+  read().catch((error: unknown) => {
+    const sentence = sentenceFor(error)
+    if (!hasLeft) failed(sentence)
+  })
+  return {
+    results,
+    leave() {
+      hasLeft = true
+      stop?.()
+    },
+  }
+}

@@ -1,0 +1,80 @@
+/**
+ * Turns push notifications on and off for this browser.
+ *
+ * Invariant: the browser asks for permission only after a click; signing out ends the subscription.
+ * Source: Push API; docs/reference/spec.md PUSH2.
+ */
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { pushAddressOf, type Subscription, subscriptionOf } from '../../../protocol/web-push.ts'
+import { newId } from '../../core/index.ts'
+import type { App } from '../base/app.ts'
+import { action, actions, hint, InputError, loaded } from '../base/panels.ts'
+import { t } from '../base/text.ts'
+
+const isSupported = 'serviceWorker' in navigator && 'PushManager' in window
+
+/** Another application of the same origin may have a worker with a wider scope. */
+async function subscribed(): Promise<PushSubscription | null> {
+  const worker = isSupported ? await navigator.serviceWorker.getRegistration() : undefined
+  return worker?.scope === new URL('.', location.href).href
+    ? await worker.pushManager.getSubscription()
+    : null
+}
+
+/** The id under which the house has a subscription. */
+async function idOf(
+  { http }: App,
+  buyerId: SubjectId,
+  own: PushSubscription | null,
+): Promise<string | undefined> {
+  if (own === null) return undefined
+  const { endpoints } = await http.endpoints(buyerId)
+  return endpoints.find(({ url }) => subscriptionOf(url)?.endpoint === own.endpoint)?.id
+}
+
+export async function stopPush(app: App, buyerId: SubjectId): Promise<void> {
+  const own = await subscribed()
+  await own?.unsubscribe()
+  const id = await idOf(app, buyerId, own)
+  if (id !== undefined) await app.http.removeEndpoint(buyerId, id)
+}
+
+async function subscribe(applicationServerKey: string): Promise<Subscription> {
+  try {
+    await Notification.requestPermission()
+    // One that is left may belong to another account.
+    await (await subscribed())?.unsubscribe()
+    const texts = new URLSearchParams({ OUTBID: t`You are outbid`, WON_AUCTION: t`You won` })
+    const { pushManager } = await navigator.serviceWorker.register(`./push-worker.js?${texts}`)
+    await navigator.serviceWorker.ready
+    return (
+      await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey })
+    ).toJSON() as unknown as Subscription
+  } catch {
+    throw new InputError(t`The browser refused. Allow notifications for this site and try again.`)
+  }
+}
+
+/** `undefined` where the browser or the house has no push. */
+export async function pushSwitch(app: App, buyerId: SubjectId): Promise<HTMLElement | undefined> {
+  const { publicKey } = await app.http.pushKey()
+  if (!isSupported || publicKey === undefined) return undefined
+  const start = async (): Promise<void> => {
+    const url = pushAddressOf(await subscribe(publicKey))
+    await app.http.setEndpoint(buyerId, `push-${newId().slice(0, 16)}`, {
+      url,
+      kinds: ['OUTBID', 'WON_AUCTION'],
+    })
+  }
+  const { element, reload } = loaded(
+    async (): Promise<HTMLElement[]> => [
+      actions(
+        (await idOf(app, buyerId, await subscribed())) === undefined
+          ? action(app, t`Turn on notifications`, '', () => start().then(reload))
+          : action(app, t`Turn off notifications`, '', () => stopPush(app, buyerId).then(reload)),
+        hint(t`On this device, when you are outbid or win.`),
+      ),
+    ],
+  )
+  return element
+}

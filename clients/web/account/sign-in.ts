@@ -1,0 +1,50 @@
+/**
+ * Signs the reader in with a one-time code, or through an identity provider.
+ *
+ * Invariant: a provider's response counts only in the tab that asked for it, once, and leaves the address at once.
+ * Source: docs/reference/spec.md SIGNIN1, SIGNIN2.
+ */
+import type { OidcStartedBody } from '../../../protocol/page-answers.ts'
+import { ProblemError } from '../../core/index.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { t } from '../base/text.ts'
+
+const pendingKey = `martillo.oidc:${new URL('.', location.href).pathname}`
+
+type Pending = Omit<OidcStartedBody, 'url'> & { readonly next?: string }
+
+const isRefused = (error: unknown): boolean => error instanceof ProblemError && error.problem.status <= 401
+
+export async function redeemCode(app: App, code: string): Promise<void> {
+  try {
+    app.signIn((await app.http.redeemSignInCode(code)).token, undefined, '#/office')
+    app.say(t`You are signed in.`, 'good')
+  } catch (error) {
+    const used = t`This link is used, expired, or for another machine. Get a new one with “martillo token”.`
+    app.say(isRefused(error) ? used : sentenceFor(error), 'bad')
+  }
+}
+
+/** Leaves the page for the provider's. */
+export async function startOidc({ cameFrom, http }: App): Promise<void> {
+  const { url, ...pending } = await http.startOidc()
+  sessionStorage.setItem(pendingKey, JSON.stringify({ ...pending, next: cameFrom }))
+  location.assign(url)
+}
+
+export async function finishOidc(app: App): Promise<void> {
+  const query = location.search
+  const kept = sessionStorage.getItem(pendingKey)
+  sessionStorage.removeItem(pendingKey)
+  history.replaceState(null, '', location.pathname + location.hash)
+  const failed = t`Sign-in failed. Try again.`
+  if (kept === null) return app.say(failed, 'bad')
+  const { next, ...pending } = JSON.parse(kept) as Pending
+  try {
+    const { name, token } = await app.http.finishOidc({ ...pending, query })
+    app.signIn(token, name, next)
+    app.say(t`You are signed in.`, 'good')
+  } catch (error) {
+    app.say(isRefused(error) ? failed : sentenceFor(error), 'bad')
+  }
+}

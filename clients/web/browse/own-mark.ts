@@ -1,0 +1,87 @@
+/**
+ * How a reader stands in the auctions of a list. Pure.
+ * Invariant: it never says that the reader leads after a bid of somebody else, nor that it is outbid where it may lead
+ * again: then it says only that it has bid.
+ */
+import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import type { StreamEventBody } from '../../../protocol/server-frames.ts'
+import type { WatchEvent } from '../../core/index.ts'
+import { t } from '../base/text.ts'
+
+export interface OwnMark {
+  readonly status: Standing['status'] | 'bid'
+  /** The reader's own alias in the auction, once it was seen to lead. */
+  readonly alias?: string
+}
+
+export const noMark: OwnMark = { status: 'none' }
+
+/** The marks of a list, by auction. */
+export type OwnMarks = Map<AuctionId, OwnMark>
+
+const named = (status: OwnMark['status'], alias: string | null | undefined): OwnMark =>
+  alias == null ? { status } : { status, alias }
+
+/** After a standing that the house gave. */
+export function markOf(you: Standing | undefined, { highBidder }: AuctionView, before = noMark): OwnMark {
+  if (you === undefined) return before
+  const isSealed = you.status === 'none' && you.maxBid !== undefined
+  return named(isSealed ? 'bid' : you.status, you.status === 'winning' ? highBidder : before.alias)
+}
+
+/** After an event that all see. */
+export function markAfter(mark: OwnMark, event: WatchEvent): OwnMark {
+  if (event.type === 'refused') return mark
+  if (event.type === 'snapshot') return markOf(event.auction.you, event.auction, mark)
+  const { alias, status } = mark
+  if (status === 'none') return mark
+  const { highBidder, winner } = event.auction
+  switch (event.event.type) {
+    case 'bid_placed':
+      if (alias !== undefined) return named(highBidder === alias ? 'winning' : 'outbid', alias)
+      return status === 'outbid' ? named('bid', alias) : mark
+    case 'bid_retracted':
+      return named('bid', alias)
+    case 'lot_reopened':
+      if (alias === undefined) return named('bid', alias)
+      return named(highBidder === alias ? 'winning' : 'outbid', alias)
+    case 'auction_sold':
+      return alias === undefined ? mark : named(winner === alias ? 'won' : 'lost', alias)
+    case 'auction_passed':
+    case 'auction_cancelled':
+      return noMark
+    default:
+      return mark
+  }
+}
+
+const words: Readonly<Record<OwnMark['status'], string>> = {
+  none: '',
+  bid: t`You have bid`,
+  winning: t`You lead`,
+  outbid: t`You are outbid`,
+  won: t`You won`,
+  lost: t`Somebody else won`,
+}
+
+export const markInWords = ({ status }: OwnMark): string => words[status]
+
+export interface OwnResult {
+  readonly auctionId: AuctionId
+  readonly status: 'outbid' | 'won' | 'lost'
+  readonly price: Amount
+  readonly atMs: number
+}
+
+/** The results after one more event; others than those private to a bidder change nothing. */
+export function noteResult(results: Map<AuctionId, OwnResult>, event: StreamEventBody): void {
+  // A lot that was won is open again.
+  if (event.type === 'leading') results.delete(event.auctionId)
+  if (event.type !== 'outbid' && event.type !== 'won' && event.type !== 'lost') return
+  const { auctionId, price, serverTime: atMs, type: status } = event
+  // Again at the end: the order is that of the last events.
+  results.delete(auctionId)
+  results.set(auctionId, { auctionId, status, price, atMs })
+}

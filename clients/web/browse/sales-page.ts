@@ -1,0 +1,100 @@
+/**
+ * The sales of the house, those made last first.
+ * Invariant: when a sale begins is read from its first lot, for the sales that are shown alone; after `leave` nothing is
+ * drawn. Source: docs/reference/protocol.md, "Sales".
+ */
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { type App, sentenceFor, type View } from '../base/app.ts'
+import { chargesInWords } from '../lot/bill-words.ts'
+import { button, h, setText, show } from '../base/dom.ts'
+import { hashOf } from '../base/route.ts'
+import { plural, t } from '../base/text.ts'
+import { momentInWords } from '../base/words.ts'
+
+const pageSize = 1_000
+const cardsStep = 24
+
+export function salesPage(app: App): View {
+  let hasLeft = false
+  /** Those that have no card yet; the next one is the last. */
+  const waiting: SaleBody[] = []
+  const cards = h('ul', { class: 'cards', 'aria-label': t`Sales` })
+  const notice = h('div', { class: 'empty', role: 'status', hidden: true })
+  const more = button(t`Show more`, () => showMore(), { class: 'button button-wide', hidden: true })
+
+  /** The house lists those that were made first first. */
+  async function load(): Promise<void> {
+    show(notice, false)
+    try {
+      waiting.length = 0
+      let after: string | undefined
+      do {
+        const page = await app.http.sales({ limit: pageSize, ...(after !== undefined && { after }) })
+        waiting.push(...page.sales)
+        after = page.next
+      } while (after !== undefined && !hasLeft)
+      if (!hasLeft) showMore()
+    } catch (error) {
+      if (hasLeft) return
+      notice.replaceChildren(
+        h('p', {}, sentenceFor(error)),
+        button(t`Try again`, () => void load()),
+      )
+      show(notice, true)
+    }
+  }
+
+  function showMore(): void {
+    for (let left = cardsStep; left > 0 && waiting.length > 0; left -= 1)
+      cards.append(saleCard(app, waiting.pop() as SaleBody))
+    show(more, waiting.length > 0)
+    show(notice, cards.childElementCount === 0)
+    notice.replaceChildren(
+      h('p', { class: 'empty-title' }, t`No sales are planned.`),
+      h('p', {}, t`A sale has many lots, which are sold one after the other.`),
+      h('a', { class: 'button', href: '#/' }, t`To the auctions`),
+    )
+  }
+
+  void load()
+  return {
+    element: h(
+      'section',
+      { class: 'page' },
+      h('div', { class: 'page-head' }, h('h1', {}, t`Sales`)),
+      cards,
+      notice,
+      more,
+    ),
+    title: t`Sales`,
+    leave() {
+      hasLeft = true
+    },
+  }
+}
+
+function saleCard({ http }: App, sale: SaleBody): HTMLElement {
+  const { charges, currency, id, lots, place, title } = sale
+  const begins = h('span', { class: 'card-time' })
+  const card = h(
+    'a',
+    { class: 'card', href: hashOf({ page: 'sale', id }) },
+    h('h2', { class: 'card-title' }, title),
+    place !== undefined && h('p', { class: 'card-tags' }, place),
+    h('p', { class: 'hint card-figures' }, chargesInWords(charges, currency)),
+    h(
+      'div',
+      { class: 'card-foot' },
+      h('span', {}, plural(lots, { one: t`1 lot`, other: t`${lots} lots` })),
+      begins,
+    ),
+  )
+  http.lots(id, { limit: 1 }).then(
+    ({ lots: [first] }) => {
+      if (first !== undefined) setText(begins, momentInWords(first.opensAt))
+    },
+    // Without its time the card is still right. Errors of our own are thrown.
+    (error: unknown) => void sentenceFor(error),
+  )
+  return h('li', { class: 'card-item' }, card)
+}

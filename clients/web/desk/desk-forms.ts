@@ -1,0 +1,95 @@
+/**
+ * Two small forms of the desk: asking for an amount, and speaking to all.
+ *
+ * Invariant: what was typed stays until the house has taken it.
+ * Source: docs/reference/spec.md CLERK2, SALE5.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { announcementLengthMax } from '../../../protocol/limits.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import { amountEntry } from '../lot/amount-entry.ts'
+import { h, setText, show } from '../base/dom.ts'
+import { typedAmount } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+
+export interface DeskForm {
+  readonly element: HTMLElement
+  update(auction: AuctionView): void
+  focus(): void
+}
+
+/** `set` sends the amount, and resolves with whether it counts. */
+export function askingForm(set: (amount: Amount) => Promise<boolean>): DeskForm {
+  let currency = ''
+  const note = h('p', { class: 'hint', id: 'asking-note', role: 'status' })
+  const entry = amountEntry('asking-amount', 'asking-note', () => {
+    entry.setInvalid(false)
+    setText(note, '')
+  })
+  const element = h(
+    'form',
+    { class: 'desk-form' },
+    h('label', { for: 'asking-amount', class: 'field-label' }, t`Ask for`),
+    h('div', { class: 'field-row' }, entry.element, h('button', { class: 'button' }, t`Ask`)),
+    note,
+  )
+  element.addEventListener('submit', (event) => {
+    event.preventDefault()
+    const typed = typedAmount(entry.text(), currency)
+    entry.setInvalid(!typed.ok)
+    if (!typed.ok) {
+      setText(note, typed.doubt ?? t`That is not an amount.`)
+      return
+    }
+    leaveForm(element)
+    void set(typed.amount).then((isSet) => {
+      if (!isSet) entry.focus()
+    })
+  })
+  return {
+    element,
+    update(auction) {
+      show(element, auction.status === 'open' && auction.format === 'english')
+      currency = auction.currency
+      entry.showCurrency(currency)
+      if (entry.isFollowing() || entry.text() === '') entry.fill(auction.askingBid, currency)
+    },
+    focus: entry.focus,
+  }
+}
+
+/** `say` sends the text, and resolves with whether all hear it. */
+export function sayForm(say: (text: string) => Promise<boolean>): DeskForm {
+  const text = h('input', {
+    id: 'say-text',
+    type: 'text',
+    autocomplete: 'off',
+    maxlength: announcementLengthMax,
+  })
+  const element = h(
+    'form',
+    { class: 'desk-form' },
+    h('label', { for: 'say-text', class: 'field-label' }, t`Say to all`),
+    h('div', { class: 'field-row' }, text, h('button', { class: 'button' }, t`Say`)),
+  )
+  element.addEventListener('submit', (event) => {
+    event.preventDefault()
+    if (text.value.trim() === '') return
+    leaveForm(element)
+    void say(text.value.trim()).then((isSaid) => {
+      if (isSaid) text.value = ''
+      else text.focus()
+    })
+  })
+  return {
+    element,
+    update: ({ status }) => show(element, status === 'scheduled' || status === 'open' || status === 'paused'),
+    focus: () => text.focus(),
+  }
+}
+
+/** Takes the focus out of a form that was sent, so that the keys of the desk work again. */
+export function leaveForm(form: HTMLElement): void {
+  const focused = document.activeElement
+  if (focused instanceof HTMLElement && form.contains(focused)) focused.blur()
+}

@@ -1,0 +1,44 @@
+/**
+ * The keys of the desk. Each stands for a button or a field.
+ *
+ * Invariant: a key counts only while no field or dialog has the focus, and not while it is held down.
+ * Source: WCAG 2.2, 2.1.4: keys of one character can be switched off.
+ */
+import { h } from '../base/dom.ts'
+import { t } from '../base/text.ts'
+
+const keysKey = 'martillo.desk.keys'
+
+export interface DeskKeys {
+  /** The switch, with what the keys do. */
+  readonly element: HTMLElement
+  leave(): void
+}
+
+/** `pressed` gets each key in lower case, and returns whether it means something. */
+export function deskKeys(pressed: (key: string) => boolean): DeskKeys {
+  const toggle = h('input', { type: 'checkbox', id: 'desk-keys' })
+  toggle.checked = localStorage.getItem(keysKey) !== 'off'
+  toggle.addEventListener('change', () => localStorage.setItem(keysKey, toggle.checked ? 'on' : 'off'))
+
+  function typed(event: KeyboardEvent): void {
+    if (!toggle.checked || event.ctrlKey || event.metaKey || event.altKey || event.repeat) return
+    const fields = 'input:not([type=checkbox]), textarea, select, dialog'
+    if (event.target instanceof Element && event.target.closest(fields)) return
+    if (pressed(event.key.toLowerCase())) event.preventDefault()
+  }
+  document.addEventListener('keydown', typed)
+  return {
+    element: h(
+      'p',
+      { class: 'hint desk-keys' },
+      toggle,
+      h(
+        'label',
+        { for: 'desk-keys' },
+        t`Keys: the letters on the buttons; a digit begins a paddle, A asks for an amount, M speaks to all`,
+      ),
+    ),
+    leave: () => document.removeEventListener('keydown', typed),
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * Shows the lot at the rostrum to its auctioneer: price, leader, time, bids.
+ *
+ * Leaves what can be done with it to desk-controls.ts.
+ *
+ * Invariant: everything shown comes from `lot-model.ts`, kept up to date by `live-lot.ts`.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { App } from '../base/app.ts'
+import { statusInWords } from '../browse/auction-card.ts'
+import { h, setAttribute, setText, show } from '../base/dom.ts'
+import { historyList } from '../lot/history-list.ts'
+import { lotClock } from '../lot/lot-clock.ts'
+import { estimateOf } from '../lot/lot-description.ts'
+import type { LotState } from '../lot/lot-model.ts'
+import { lotPrice } from '../lot/lot-price.ts'
+import { money } from '../base/money-text.ts'
+import { hashOf } from '../base/route.ts'
+import { numberOf } from '../sale/sale-lots.ts'
+import { type ShownLot, shownLot } from '../lot/shown-lot.ts'
+import { t } from '../base/text.ts'
+
+export interface DeskLot extends ShownLot {
+  /** The bids on it, newest first. */
+  readonly bids: HTMLElement
+}
+
+/** `changed` gets each state, and the last one again when more paddles are known. */
+export function deskLot(app: App, auctionId: AuctionId, changed: (state: LotState) => void): DeskLot {
+  const bids = historyList((alias) => lot.nameOf(alias))
+  const lot = shownLot(app, auctionId, changed, (nameOf) => {
+    const parts = lotParts(nameOf)
+    return {
+      element: parts.element,
+      draw(auction, isUnheard, state) {
+        parts.draw(auction, isUnheard)
+        bids.update(state)
+      },
+      tick(auction, nowMs, isUnheard) {
+        bids.tick(nowMs)
+        return parts.tick(auction, nowMs, isUnheard)
+      },
+    }
+  })
+  return { ...lot, bids: bids.element }
+}
+
+function lotParts(nameOf: (alias: string) => string) {
+  const status = h('span', { class: 'pill' })
+  const title = h('a', {})
+  const number = h('span', { class: 'front-number' })
+  const facts = h('p', { class: 'hint' })
+  const price = lotPrice(nameOf)
+  const clock = lotClock()
+  const asking = h('p', { class: 'lot-price' })
+  const askingBox = h('div', {}, h('p', { class: 'figure-label' }, t`Asking`), asking)
+  return {
+    element: h(
+      'div',
+      {},
+      h('div', { class: 'lot-pills' }, status),
+      h('h2', { class: 'desk-title' }, number, ' ', title),
+      facts,
+      h('div', { class: 'desk-figures' }, price.element, askingBox, clock.element),
+    ),
+    draw(auction: AuctionView, isUnheard: boolean): void {
+      setText(number, t`Lot ${numberOf(auction)}`)
+      setText(title, auction.title)
+      setAttribute(title, 'href', hashOf({ page: 'auction', id: auction.id }))
+      setText(status, isUnheard ? t`Not current` : statusInWords(auction.status))
+      setAttribute(status, 'data-status', isUnheard ? 'stale' : auction.status)
+      setText(facts, factsOf(auction).join(' · '))
+      price.update(auction, undefined, isUnheard)
+      show(askingBox, auction.status === 'open')
+      setText(asking, money(auction.askingBid, auction.currency))
+    },
+    tick: clock.tick,
+  }
+}
+
+function factsOf(auction: AuctionView): readonly string[] {
+  const estimate = estimateOf(auction)
+  const reserve = { none: undefined, met: t`Reserve met`, not_met: t`Reserve not met` }[auction.reserve]
+  return [estimate && t`Estimate ${estimate}`, reserve].filter((one) => one !== undefined)
+}

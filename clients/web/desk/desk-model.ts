@@ -1,0 +1,90 @@
+/**
+ * What an auctioneer can do at the desk, by the lot at the rostrum. Pure.
+ *
+ * Invariant: an act is offered only where the house would carry it out as things are, and one key has one act.
+ * Source: docs/reference/spec.md CLERK1 to CLERK11.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { isEnded } from '../../core/index.ts'
+import { money } from '../base/money-text.ts'
+import { numberOf, type SaleLots } from '../sale/sale-lots.ts'
+import { t } from '../base/text.ts'
+import { isSecret } from '../base/words.ts'
+
+export const deskActs = [
+  'open',
+  'hammer',
+  'warn',
+  'retract',
+  'reopen',
+  'extend',
+  'pause',
+  'resume',
+  'withdraw',
+] as const
+export type DeskAct = (typeof deskActs)[number]
+
+/** Absent: what is rarely meant has no key. */
+export const keyOfAct: Readonly<Partial<Record<DeskAct, string>>> = {
+  open: 'n',
+  warn: 'w',
+  hammer: 'h',
+  retract: 'u',
+  reopen: 'r',
+  extend: 'e',
+  pause: 'p',
+  resume: 'p',
+}
+
+const isRunning = ({ status }: AuctionView): boolean => status === 'open' || status === 'paused'
+
+/**
+ * The lot at the rostrum. It stays there after its end, so that the hammer can be taken back, until another one is open.
+ * `undefined`: the sale has no lots, or they are not known yet.
+ */
+export function lotAtRostrum(lots: SaleLots, current: AuctionId | undefined): AuctionView | undefined {
+  const now = current && lots.get(current)
+  const next = lots.front(current)
+  return now === undefined || (next !== undefined && isRunning(next)) ? (next ?? lots.all.at(-1)) : now
+}
+
+/** The lot that is opened next: the one at the rostrum, or the first after it in the catalogue that has not opened. */
+export function lotToOpen({ all }: SaleLots, current: AuctionView | undefined): AuctionView | undefined {
+  if (current === undefined) return all.find(({ status }) => status === 'scheduled')
+  if (current.status === 'scheduled') return current
+  if (!isEnded(current)) return undefined
+  const place = all.findIndex(({ id }) => id === current.id)
+  return [...all.slice(place + 1), ...all.slice(0, place)].find(({ status }) => status === 'scheduled')
+}
+
+/** The acts that are possible, each with the words of its button. `leader` names the high bidder. */
+export function actsFor(
+  lot: AuctionView | undefined,
+  next: AuctionView | undefined,
+  leader: string | undefined,
+): ReadonlyMap<DeskAct, string> {
+  const acts = new Map<DeskAct, string>()
+  if (next !== undefined) acts.set('open', t`Open lot ${numberOf(next)}`)
+  if (lot === undefined) return acts
+  if (lot.status === 'open' && lot.revealing !== true) {
+    acts.set('hammer', hammerWords(lot, leader))
+    acts.set('warn', t`Fair warning`)
+    if (lot.bidCount > 0) acts.set('retract', t`Take back the last bid`)
+    acts.set('extend', t`One minute more`)
+    acts.set('pause', t`Pause`)
+  }
+  if (lot.status === 'paused') acts.set('resume', t`Go on`)
+  if (!isEnded(lot)) acts.set('withdraw', t`Withdraw the lot`)
+  else if (lot.format === 'english') acts.set('reopen', t`Open lot ${numberOf(lot)} again`)
+  return acts
+}
+
+/** What the hammer would mean at this moment. */
+function hammerWords(lot: AuctionView, leader: string | undefined): string {
+  const { currency, price, reserve } = lot
+  if (isSecret(lot)) return t`Hammer: open the bids`
+  if (price === null || leader === undefined) return t`Hammer: no bids`
+  if (reserve === 'not_met') return t`Hammer: below the reserve`
+  return t`Sell to ${leader} for ${money(price, currency)}`
+}

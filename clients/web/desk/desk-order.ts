@@ -1,0 +1,66 @@
+/**
+ * The lots before and after the one at the rostrum, to go to.
+ *
+ * Invariant: at most `beforeCount` and `afterCount` of them are drawn, whatever the size of the catalogue.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { isEnded } from '../../core/index.ts'
+import { statusInWords } from '../browse/auction-card.ts'
+import { h, setAttribute } from '../base/dom.ts'
+import { money } from '../base/money-text.ts'
+import { numberOf, type SaleLots } from '../sale/sale-lots.ts'
+import { t } from '../base/text.ts'
+
+const beforeCount = 3
+const afterCount = 12
+
+export interface DeskOrder {
+  readonly element: HTMLElement
+  update(lots: SaleLots, current: AuctionView | undefined): void
+}
+
+/** `choose` brings a lot to the rostrum. */
+export function deskOrder(choose: (id: AuctionId) => void): DeskOrder {
+  const list = h('ol', { class: 'desk-order' })
+  let drawn = ''
+  return {
+    element: h(
+      'section',
+      { class: 'panel', 'aria-labelledby': 'order-title' },
+      h('h2', { id: 'order-title' }, t`Lots`),
+      list,
+    ),
+    update({ all }, current) {
+      const place = all.findIndex(({ id }) => id === current?.id)
+      const shown = all.slice(Math.max(0, place - beforeCount), Math.max(0, place) + afterCount + 1)
+      const key =
+        shown.map(({ id, status, hammerPrice }) => `${id} ${status} ${hammerPrice}`).join() + current?.id
+      // A row under a finger stays as long as nothing has changed.
+      if (key === drawn) return
+      drawn = key
+      list.replaceChildren(...shown.map((lot) => h('li', {}, rowOf(lot, lot.id === current?.id))))
+    },
+  }
+
+  function rowOf(lot: AuctionView, isCurrent: boolean): HTMLElement {
+    const row = h(
+      'button',
+      { type: 'button' },
+      h('span', { class: 'desk-order-number' }, numberOf(lot)),
+      h('span', { class: 'desk-order-title' }, lot.title),
+      h('span', { class: 'row-note' }, noteOf(lot)),
+    )
+    setAttribute(row, 'aria-current', isCurrent ? 'true' : undefined)
+    row.addEventListener('click', () => choose(lot.id))
+    return row
+  }
+}
+
+function noteOf(lot: AuctionView): string {
+  const { currency, hammerPrice, openingBid, status } = lot
+  if (hammerPrice != null) return money(hammerPrice, currency)
+  return status === 'scheduled' && !isEnded(lot)
+    ? t`from ${money(openingBid, currency)}`
+    : statusInWords(status)
+}

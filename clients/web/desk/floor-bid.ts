@@ -1,0 +1,135 @@
+/**
+ * The form for a bid from the room: a paddle and an amount.
+ *
+ * Who types a number sees at once whose paddle it is and what its limit still allows.
+ *
+ * Invariant: the amount follows the asking bid until the clerk types another one, and again after each bid.
+ * Source: docs/reference/spec.md CLERK3, PADDLE4.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import type { PaddleBody } from '../../../protocol/sale-answers.ts'
+import { amountEntry } from '../lot/amount-entry.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { leaveForm } from './desk-forms.ts'
+import { h, setText, show } from '../base/dom.ts'
+import { money, typedAmount } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+
+const lookAfterMs = 200
+const paddleDigitsMax = 7
+
+export interface FloorBid {
+  readonly element: HTMLElement
+  update(auction: AuctionView): void
+  /** Begins a bid with the first digit of a paddle. */
+  begin(digit: string): void
+  leave(): void
+}
+
+/** `place` sends the bid, and resolves with whether it counts. */
+export function floorBid(
+  { http }: App,
+  saleId: SaleId,
+  place: (paddle: number, amount: Amount) => Promise<boolean>,
+): FloorBid {
+  let auction: AuctionView | undefined
+  let timer = 0
+  const paddle = h('input', {
+    id: 'floor-paddle',
+    inputmode: 'numeric',
+    autocomplete: 'off',
+    maxlength: paddleDigitsMax,
+    'aria-describedby': 'floor-note',
+  })
+  const amount = amountEntry('floor-amount', 'floor-note', () => amount.setInvalid(false))
+  const note = h('p', { class: 'hint', id: 'floor-note', role: 'status' })
+  const send = h('button', { class: 'button button-primary' }, t`Place`)
+  const element = h(
+    'form',
+    { class: 'floor-bid', 'aria-label': t`Bid from the room` },
+    h('div', {}, h('label', { for: 'floor-paddle', class: 'field-label' }, t`Paddle`), paddle),
+    h('div', {}, h('label', { for: 'floor-amount', class: 'field-label' }, t`Amount`), amount.element),
+    send,
+    note,
+  )
+
+  const numberTyped = (): number | undefined =>
+    /^[1-9]\d*$/.test(paddle.value.trim()) ? Number(paddle.value) : undefined
+
+  async function look(): Promise<void> {
+    const number = numberTyped()
+    if (number === undefined) return
+    try {
+      const page = await http.paddles(saleId, { after: number - 1, limit: 1 })
+      if (numberTyped() === number) setText(note, lineOf(number, page.paddles[0], auction?.currency))
+    } catch (error) {
+      // The bid itself says what is wrong. Errors of our own are thrown.
+      sentenceFor(error)
+    }
+  }
+
+  paddle.addEventListener('input', () => {
+    setText(note, '')
+    window.clearTimeout(timer)
+    timer = window.setTimeout(() => void look(), lookAfterMs)
+  })
+
+  element.addEventListener('submit', (event) => {
+    event.preventDefault()
+    const number = numberTyped()
+    if (number === undefined) {
+      setText(note, t`Which paddle? Type its number.`)
+      paddle.focus()
+      return
+    }
+    if (auction === undefined) return
+    const typed = typedAmount(amount.text(), auction.currency)
+    if (!typed.ok) {
+      amount.setInvalid(true)
+      setText(note, typed.doubt ?? t`That is not an amount.`)
+      amount.focus()
+      return
+    }
+    send.disabled = true
+    leaveForm(element)
+    void place(number, typed.amount).then((isPlaced) => {
+      send.disabled = false
+      if (!isPlaced) {
+        paddle.focus()
+        return
+      }
+      paddle.value = ''
+      setText(note, '')
+      if (auction !== undefined) amount.fill(auction.askingBid, auction.currency)
+    })
+  })
+
+  return {
+    element,
+    update(next) {
+      const isOther = auction?.id !== next.id
+      auction = next
+      show(element, next.status === 'open' && next.revealing !== true)
+      amount.showCurrency(next.currency)
+      if (isOther || amount.isFollowing()) amount.fill(next.askingBid, next.currency)
+    },
+    begin(digit) {
+      paddle.value = digit
+      paddle.focus()
+      paddle.dispatchEvent(new Event('input'))
+    },
+    leave: () => window.clearTimeout(timer),
+  }
+}
+
+const statusWords = { approved: '', waiting: t`waits for a paddle`, refused: t`refused`, blocked: t`blocked` }
+
+function lineOf(number: number, paddle: PaddleBody | undefined, currency: string | undefined): string {
+  if (paddle?.paddle !== number) return t`There is no paddle ${number}.`
+  if (paddle.status !== 'approved') return t`${paddle.bidderId} cannot bid: ${statusWords[paddle.status]}.`
+  const { exposure, limit } = paddle
+  if (limit === undefined || currency === undefined) return paddle.bidderId
+  return t`${paddle.bidderId}: ${money(Math.max(0, limit - exposure), currency)} left of its limit at current prices.`
+}

@@ -1,0 +1,114 @@
+/**
+ * Bidders who wait for a paddle, for those who decide.
+ *
+ * Invariant: a decision is sent once; a paddle that was decided does not wait again, so only later ones are looked at.
+ * Source: docs/reference/spec.md PADDLE1.
+ */
+import type { SaleId } from '../../../protocol/ids.ts'
+import type { PaddleBody } from '../../../protocol/sale-answers.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { button, h, show } from '../base/dom.ts'
+import { t } from '../base/text.ts'
+
+const lookEveryMs = 5_000
+const paddlesPerRequest = 1_000
+/** More are shown once some of these are decided. */
+const shownMax = 20
+
+export interface WaitingPaddles {
+  readonly element: HTMLElement
+  leave(): void
+}
+
+export function waitingPaddles(app: App, saleId: SaleId): WaitingPaddles {
+  const { http } = app
+  const waiting = new Map<number, PaddleBody>()
+  const rows = new Map<number, HTMLElement>()
+  const list = h('ul', { class: 'waiting' })
+  const element = h(
+    'section',
+    { class: 'panel', 'aria-labelledby': 'waiting-title', hidden: true },
+    h('h2', { id: 'waiting-title' }, t`Waiting for a paddle`),
+    list,
+  )
+  let hasLeft = false
+  let isBusy = false
+  /** All paddles up to this one are decided. */
+  let decidedUpTo = 0
+
+  async function look(): Promise<void> {
+    if (isBusy || document.hidden) return
+    isBusy = true
+    try {
+      let after: number | undefined = decidedUpTo
+      const found = new Map<number, PaddleBody>()
+      let last = after
+      while (after !== undefined) {
+        const page = await http.paddles(saleId, { after, limit: paddlesPerRequest })
+        for (const paddle of page.paddles) {
+          if (paddle.status === 'waiting') found.set(paddle.paddle, paddle)
+          last = paddle.paddle
+        }
+        after = page.next
+      }
+      decidedUpTo = Math.min(last, ...[...found.keys()].map((number) => number - 1))
+      waiting.clear()
+      for (const [number, paddle] of found) waiting.set(number, paddle)
+      draw()
+    } catch (error) {
+      // It is asked again. Errors of our own are thrown.
+      sentenceFor(error)
+    }
+    isBusy = false
+  }
+
+  async function decide(paddle: PaddleBody, status: 'approved' | 'refused'): Promise<void> {
+    try {
+      await http.admitBidder(saleId, { bidderId: paddle.bidderId, status })
+      waiting.delete(paddle.paddle)
+    } catch (error) {
+      // Its buttons are there again.
+      rows.delete(paddle.paddle)
+      app.say(sentenceFor(error), 'bad')
+    }
+    draw()
+  }
+
+  function rowOf(paddle: PaddleBody): HTMLElement {
+    const { bidderId, paddle: number } = paddle
+    const press = (status: 'approved' | 'refused') => () => {
+      for (const one of buttons) one.disabled = true
+      void decide(paddle, status)
+    }
+    const buttons = [
+      button(t`Approve`, press('approved'), { 'aria-label': t`Approve paddle ${number}` }),
+      button(t`Refuse`, press('refused'), {
+        class: 'button button-quiet',
+        'aria-label': t`Refuse paddle ${number}`,
+      }),
+    ]
+    return h('li', {}, h('span', {}, h('strong', {}, String(number)), ` ${bidderId}`), ...buttons)
+  }
+
+  function draw(): void {
+    if (hasLeft) return
+    const shown = [...waiting.values()].slice(0, shownMax)
+    for (const number of rows.keys()) if (!waiting.has(number)) rows.delete(number)
+    for (const paddle of shown) if (!rows.has(paddle.paddle)) rows.set(paddle.paddle, rowOf(paddle))
+    const elements = shown.map(({ paddle }) => rows.get(paddle) as HTMLElement)
+    // Rows that stay are not touched, so that the focus stays too.
+    if (elements.length !== list.children.length || elements.some((one, at) => list.children[at] !== one))
+      list.replaceChildren(...elements)
+    show(element, elements.length > 0)
+  }
+
+  const timer = window.setInterval(() => void look(), lookEveryMs)
+  void look()
+  return {
+    element,
+    leave() {
+      hasLeft = true
+      window.clearInterval(timer)
+    },
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * What the bid in the field would cost, on a lot of a sale.
+ * Invariant: it is about the amount in the field and nothing else; where that is no amount it is empty.
+ * Source: spec SALE8.
+ */
+import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import { chargesOn } from '../../../protocol/charges.ts'
+import type { BidKind } from '../../../protocol/fields.ts'
+import { billWords } from './bill-words.ts'
+import { h, setAttribute, setText, show } from '../base/dom.ts'
+import { money, typedAmount } from '../base/money-text.ts'
+import { roomFor } from '../sale/paddle-words.ts'
+import type { SaleVisit } from '../sale/sale-visit.ts'
+import { t } from '../base/text.ts'
+
+export interface BidBill {
+  readonly element: HTMLElement
+  update(
+    typed: string,
+    kind: BidKind,
+    lot: { readonly auction: AuctionView; readonly you: Standing },
+    visit: SaleVisit | undefined,
+  ): void
+}
+
+export function bidBill(id: string): BidBill {
+  const total = h('strong')
+  const parts = h('span')
+  const element = h('p', { class: 'bill', id }, total, parts)
+  return {
+    element,
+    update(typed, kind, { auction, you }, visit) {
+      const { currency } = auction
+      const read = typedAmount(typed, currency)
+      const sale = visit?.sale ?? undefined
+      show(element, sale !== undefined && read.ok)
+      if (sale === undefined || !read.ok) return
+      const room = visit?.paddle == null ? undefined : roomFor(visit.paddle, auction, you)
+      // The first of sealed bids pays what it says; all others may pay less than their maximum.
+      const isLimit = kind === 'max' && auction.format !== 'sealed'
+      const words = billWords(chargesOn(sale.charges, auction.lotFee), read.amount, currency, isLimit)
+      const isBeyond = words === undefined || (room !== undefined && read.amount > room)
+      setText(total, words === undefined ? t`Nobody can pay that` : words.total)
+      setText(
+        parts,
+        isBeyond && room !== undefined
+          ? t`Your limit in this sale allows a bid of ${money(room, currency)} here.`
+          : (words?.parts ?? ''),
+      )
+      setAttribute(element, 'data-tone', isBeyond ? 'bad' : undefined)
+    },
+  }
+}

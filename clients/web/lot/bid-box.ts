@@ -1,0 +1,234 @@
+/**
+ * Where a bid is made: amount, quick raises, kind of bid, buy now.
+ * Invariant: while the reader types, nothing overwrites it; a bid under way cannot be sent a second time; the
+ * amount that the reader sees is the amount that is sent, to the cent. No message claims a lead that is lost or not
+ * known to last.
+ */
+import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import type { BidKind } from '../../../protocol/fields.ts'
+import { showsRanks } from '../../../protocol/formats.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import { amountEntry } from './amount-entry.ts'
+import { bidBill } from './bid-bill.ts'
+import { bidKindSwitch } from './bid-kind-switch.ts'
+import {
+  acceptedWords,
+  type BidContext,
+  hasSealedBid,
+  readBid,
+  rejectedWords,
+  submitWords,
+} from './bid-words.ts'
+import { button, h, setAttribute, setText, show } from '../base/dom.ts'
+import type { Identity } from '../base/identity.ts'
+import { isStale, type LotState } from './lot-model.ts'
+import { money } from '../base/money-text.ts'
+import { quickRaises } from './quick-raises.ts'
+import { leastBid } from './raises.ts'
+import { hashOf } from '../base/route.ts'
+import type { SaleVisit } from '../sale/sale-visit.ts'
+import { t } from '../base/text.ts'
+import { isAwaited, isSecret, unitsOf } from '../base/words.ts'
+
+export interface BidActions {
+  readonly bid: (amount: Amount, kind: BidKind, quantity?: number) => void
+  readonly buyNow: () => void
+  /** Takes back a sealed bid. */
+  readonly withdraw: () => void
+}
+
+/** Why a reader may not bid, and where to change that. */
+export interface Barrier {
+  readonly text: string
+  readonly label: string
+}
+
+export interface BidBox {
+  readonly element: HTMLElement
+  /** `visit`: the auction is a lot of that sale, whose panel says who may bid. */
+  update(state: LotState, isConnected: boolean, visit?: SaleVisit): void
+}
+
+/** What keeps this reader from bidding; `undefined` for a bidder. */
+export function barrierFor(identity: Identity | undefined): Barrier | undefined {
+  if (identity === undefined)
+    return {
+      text: t`To bid, tell the house who you are. It takes a name, nothing else.`,
+      label: t`Register to bid`,
+    }
+  if (identity.roles.includes('bidder')) return undefined
+  return { text: t`You are signed in, but not as a bidder.`, label: t`Change account` }
+}
+
+export function bidBox(actions: BidActions, barrier: Barrier | undefined): BidBox {
+  const form = bidForm(actions)
+  const notice = barrierNotice(barrier)
+  const element = h('div', { class: 'bid-box' }, form.element, notice)
+  return {
+    element,
+    update(state, isConnected, visit) {
+      const { auction } = state
+      if (auction === undefined) return
+      const isOpen = (auction.status === 'open' && auction.revealing !== true) || isAwaited(auction)
+      const mayBid = barrier === undefined
+      const isLot = visit !== undefined && visit.sale !== null
+      const isShown = isOpen && (!isLot || (mayBid && visit.isAdmitted))
+      show(element, isShown)
+      show(form.element, isShown && mayBid)
+      show(notice, isShown && !mayBid)
+      if (isShown && mayBid) form.update(state, contextOf(auction, state.you), isConnected, visit)
+    },
+  }
+}
+
+function contextOf(auction: AuctionView, you: Standing): BidContext {
+  // Where ranks are all that is seen, the next bid goes beyond the reader's own one.
+  const leadingMaximum = you.status === 'winning' || showsRanks(auction) ? you.maxBid : undefined
+  return { auction, you, least: leastBid(auction, auction.askingBid, leadingMaximum) }
+}
+
+function barrierNotice(barrier: Barrier | undefined): HTMLElement {
+  const link = { class: 'button button-primary button-wide', href: hashOf({ page: 'account' }) }
+  return h(
+    'div',
+    { class: 'barrier' },
+    h('p', {}, barrier?.text ?? ''),
+    barrier && h('a', link, barrier.label),
+  )
+}
+
+/** The form of a reader who may bid, for an auction that is open. */
+function bidForm(actions: BidActions) {
+  let context: BidContext | undefined
+  let sale: SaleVisit | undefined
+  let drawnOutcome: LotState['outcome']
+  /** Whether the message is that of the outcome, and not a fault of what was typed since. */
+  let isOutcomeShown = false
+  const message = h('p', { class: 'message', id: 'bid-message', role: 'alert' })
+  const amount = amountEntry('bid-amount', 'bid-message bid-bill bid-help', () => {
+    say('')
+    drawBill()
+  })
+  const quick = quickRaises(fill)
+  const kind = bidKindSwitch('bid-help', drawBill)
+  const bill = bidBill('bid-bill')
+  const units = unitsField()
+  const submit = submitButton()
+  const others = otherButtons(actions)
+  const heading = h('div', { class: 'bid-row' }, units.priceLabel, kind.element)
+  const entry = [units.element, heading, amount.element, quick.element, kind.help, bill.element, message]
+  const element = h('form', { class: 'bid-form', novalidate: true }, ...entry, submit, ...others.elements)
+
+  function drawBill(): void {
+    if (context !== undefined) bill.update(amount.text(), kind.chosen(), context, sale)
+  }
+
+  function say(text: string, isGood = false): void {
+    isOutcomeShown = false
+    setText(message, text)
+    setAttribute(message, 'data-tone', text === '' ? undefined : isGood ? 'good' : 'bad')
+    amount.setInvalid(text !== '' && !isGood)
+  }
+
+  function fill(value: Amount): void {
+    if (context === undefined) return
+    amount.fill(value, context.auction.currency)
+    say('')
+    drawBill()
+  }
+
+  function send(): void {
+    if (context === undefined || !units.input.reportValidity()) return
+    const read = readBid(amount.text(), context)
+    if (read.ok) {
+      actions.bid(read.amount, kind.chosen(), units.read())
+      return
+    }
+    say(read.fault)
+    amount.focus()
+  }
+
+  /** What an accepted bid was answered holds only as long as the standing that it brought. */
+  function withdrawOutcome(state: LotState): void {
+    if (!isOutcomeShown || drawnOutcome?.type !== 'bid_accepted') return
+    if (isStale(state) || state.you.status !== drawnOutcome.you.status) say('')
+  }
+
+  /** A new outcome once: an accepted bid fills in the next amount, and then both kinds are put in words. */
+  function drawOutcome({ outcome, you }: LotState, { auction, least }: BidContext): void {
+    if (outcome === drawnOutcome) return
+    drawnOutcome = outcome
+    if (outcome === undefined) return
+    if (outcome.type === 'bid_accepted') {
+      fill(least)
+      say(acceptedWords(outcome.you, you, auction), outcome.you.status !== 'outbid')
+    } else say(rejectedWords(outcome.code, outcome.askingBid, auction))
+    isOutcomeShown = true
+  }
+
+  element.addEventListener('submit', (event) => {
+    event.preventDefault()
+    send()
+  })
+  return {
+    element,
+    update(state: LotState, next: BidContext, isConnected: boolean, visit: SaleVisit | undefined): void {
+      const before = context?.least
+      context = next
+      sale = visit
+      const { auction, least, you } = next
+      amount.showCurrency(auction.currency)
+      if (before === undefined || (before !== least && amount.isFollowing())) fill(least)
+      quick.update(auction, least)
+      for (const part of [kind, units]) part.update(auction)
+      const isPending = state.pending !== undefined
+      submit.disabled = isPending || !isConnected
+      setText(submit, submitWords(isPending, isConnected, you, auction))
+      others.update(next, !isPending && isConnected)
+      drawBill()
+      // A bid that was sent again may be answered before the page is current; its confirmation waits until then.
+      if (!isStale(state) || state.outcome?.type !== 'bid_accepted') drawOutcome(state, next)
+      withdrawOutcome(state)
+    },
+  }
+}
+
+/** What a bidder can do beside bidding: buy at once, and take a sealed bid back. */
+function otherButtons(actions: BidActions) {
+  const buyNow = button('', () => actions.buyNow(), { class: 'button button-wide' })
+  const withdraw = button(t`Withdraw your bid`, () => actions.withdraw(), { class: 'button button-wide' })
+  return {
+    elements: [buyNow, withdraw],
+    update({ auction, you }: BidContext, isReady: boolean): void {
+      buyNow.disabled = !isReady
+      withdraw.disabled = !isReady
+      show(withdraw, ((isSecret(auction) && !showsRanks(auction)) || isAwaited(auction)) && hasSealedBid(you))
+      show(buyNow, auction.buyNow !== null && !isAwaited(auction))
+      if (auction.buyNow !== null) setText(buyNow, t`Buy now for ${money(auction.buyNow, auction.currency)}`)
+    },
+  }
+}
+
+/** How many units a bid is for. Hidden where one thing is sold. */
+function unitsField() {
+  const input = h('input', { type: 'number', required: true, min: 1, value: 1 })
+  const element = h('label', { class: 'field-label bid-units', hidden: true }, t`Units`, input)
+  const priceLabel = h('label', { for: 'bid-amount', class: 'field-label' }, t`Your bid`)
+  return {
+    element,
+    input,
+    priceLabel,
+    read: () => (element.hidden ? undefined : input.valueAsNumber),
+    update(auction: AuctionView): void {
+      if (unitsOf(auction) === undefined) return
+      show(element, true)
+      setAttribute(input, 'max', String(unitsOf(auction)))
+      setText(priceLabel, t`Price per unit`)
+    },
+  }
+}
+
+function submitButton(): HTMLButtonElement {
+  const attributes = { type: 'submit', class: 'button button-primary button-wide button-tall' }
+  return h('button', attributes, t`Place bid`)
+}

@@ -1,0 +1,57 @@
+/**
+ * A switch between a hidden maximum and an exact bid, made of two radio buttons.
+ * Invariant: one kind is chosen at all times, and the help text is about that one.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { BidKind } from '../../../protocol/fields.ts'
+import { h, setText, show } from '../base/dom.ts'
+import { t } from '../base/text.ts'
+import { isAwaited, isFalling, isSecret } from '../base/words.ts'
+
+export interface BidKindSwitch {
+  readonly element: HTMLElement
+  readonly help: HTMLElement
+  chosen(): BidKind
+  /** Says "down to" where the price falls. Hidden where there is one kind alone. */
+  update(auction: AuctionView): void
+}
+
+const kindWords: Readonly<Record<BidKind, { readonly label: string; readonly help: string }>> = {
+  max: {
+    label: t`Up to`,
+    help: t`The house bids for you, only as far as needed. Nobody sees this amount.`,
+  },
+  exact: { label: t`Exactly`, help: t`Your bid is this amount, even if a lesser bid would do.` },
+}
+
+/** `changed` is called when the reader chooses the other kind. */
+export function bidKindSwitch(helpId: string, changed: () => void): BidKindSwitch {
+  let chosen: BidKind = 'max'
+  const help = h('p', { class: 'hint', id: helpId }, kindWords[chosen].help)
+  const labels = { max: h('label', {}, kindWords.max.label), exact: h('label', {}, kindWords.exact.label) }
+  const parts = (['max', 'exact'] as const).map((kind) => {
+    const id = `bid-kind-${kind}`
+    const input = h('input', { type: 'radio', name: 'bid-kind', id, value: kind, checked: kind === chosen })
+    input.addEventListener('change', () => {
+      chosen = kind
+      setText(help, kindWords[kind].help)
+      changed()
+    })
+    labels[kind].htmlFor = id
+    return [input, labels[kind]]
+  })
+  const legend = h('legend', { class: 'visually-hidden' }, t`Kind of bid`)
+  const element = h('fieldset', { class: 'switch' }, legend, ...parts.flat())
+  return {
+    element,
+    help,
+    chosen: () => chosen,
+    update(auction) {
+      setText(labels.max, isFalling(auction) ? t`Down to` : kindWords.max.label)
+      // With a price of the moment, and with sealed bids, there is no limit that the house would bid up to.
+      const hasKinds = auction.schedule === undefined && !isSecret(auction) && !isAwaited(auction)
+      show(element, hasKinds)
+      show(help, hasKinds)
+    },
+  }
+}

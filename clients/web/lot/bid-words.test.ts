@@ -1,0 +1,96 @@
+import { describe, expect, it } from 'vitest'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { view } from '../../core/testing/frames.ts'
+import { acceptedWords, readBid, rejectedWords, submitWords } from './bid-words.ts'
+
+const auction = view({ askingBid: 1_000, currency: 'USD' })
+
+describe('a typed bid', () => {
+  it('passes from the asking bid on', () => {
+    const context = { auction, you: { status: 'none' }, least: 1_000 } as const
+    expect(readBid('10', context)).toEqual({ ok: true, amount: 1_000 })
+    expect(readBid('9.99', context)).toEqual({ ok: false, fault: 'The asking bid is $10.00.' })
+    expect(readBid('10.000', context)).toMatchObject({
+      ok: false,
+      fault: expect.stringContaining('10.000 can be read as 10000 USD'),
+    })
+    expect(readBid('ten', context)).toEqual({ ok: false, fault: 'Type an amount such as 10.' })
+  })
+
+  it('is above the own maximum while the reader has the high bid', () => {
+    const context = { auction, you: { status: 'winning', maxBid: 2_000 }, least: 2_100 } as const
+    expect(readBid('20.00', context)).toMatchObject({ ok: false })
+    expect(readBid('20.01', context)).toEqual({ ok: true, amount: 2_001 })
+  })
+
+  it('may be below a maximum that was outbid', () => {
+    const context = { auction, you: { status: 'outbid', maxBid: 2_000 }, least: 1_000 } as const
+    expect(readBid('15', context)).toEqual({ ok: true, amount: 1_500 })
+  })
+})
+
+describe('the words of the bid box', () => {
+  it('COMMIT8: say that a hidden bid needs this browser after the close', () => {
+    const hidden = view({ format: 'sealed', formatTerms: { revealForMs: 60_000 } })
+    const you = { status: 'none', commitment: 'a'.repeat(64) } as const
+    expect(submitWords(false, true, { status: 'none' }, hidden)).toBe('Place hidden bid')
+    expect(submitWords(false, true, you, hidden)).toBe('Replace your hidden bid')
+    expect(acceptedWords(you, you, hidden)).toContain('This browser reveals it after the close')
+    expect(acceptedWords({ status: 'none' }, you, hidden)).toBe('You have no bid any more.')
+  })
+
+  it('name a bid under way before a lost connection', () => {
+    expect(submitWords(true, false, { status: 'none' }, auction)).toBe('Sending your bid…')
+    expect(submitWords(false, false, { status: 'winning' }, auction)).toBe('Reconnecting…')
+    expect(submitWords(false, true, { status: 'winning' }, auction)).toBe('Raise your maximum')
+    expect(submitWords(false, true, { status: 'outbid' }, auction)).toBe('Place bid')
+  })
+
+  it('report an accepted bid by the answer, with the maximum that is known now', () => {
+    expect(acceptedWords({ status: 'outbid' }, { status: 'outbid' }, auction)).toContain('$10.00 or more')
+    expect(acceptedWords({ status: 'winning' }, { status: 'winning', maxBid: 1_500 }, auction)).toBe(
+      'You lead, with a maximum of $15.00.',
+    )
+  })
+
+  it('RANK2: ask for less than the own bid where bidders see ranks', () => {
+    const ranks = view({
+      format: 'reverse',
+      formatTerms: { visibility: 'rank' },
+      askingBid: 1_000,
+      currency: 'USD',
+    })
+    const you = { status: 'none', maxBid: 900 } as const
+    const context = { auction: ranks, you, least: 850 }
+    expect(readBid('8.51', context)).toEqual({ ok: false, fault: 'Your next bid is $8.50 or less.' })
+    expect(readBid('8.50', context)).toEqual({ ok: true, amount: 850 })
+    expect(submitWords(false, true, you, ranks)).toBe('Lower your sealed bid')
+    expect(acceptedWords(you, you, ranks)).toContain('only their own place')
+  })
+
+  it('REVERSE1: say less and minimum where the price falls', () => {
+    const reverse = { ...auction, format: 'reverse' }
+    const context = { auction: reverse, you: { status: 'winning', maxBid: 900 }, least: 800 } as const
+    expect(readBid('10.01', context)).toMatchObject({ ok: false, fault: 'The asking bid is $10.00.' })
+    expect(readBid('9', context)).toMatchObject({ ok: false, fault: expect.stringContaining('minimum') })
+    expect(readBid('8.99', context)).toEqual({ ok: true, amount: 899 })
+    expect(submitWords(false, true, { status: 'winning' }, reverse)).toBe('Lower your minimum')
+    expect(rejectedWords('bid_too_high', 1_200, reverse)).toContain('$12.00 or less')
+  })
+
+  it('name the asking bid only after a bid that was too low', () => {
+    expect(rejectedWords('bid_too_low', 1_200, auction)).toContain('$12.00 or more')
+    expect(rejectedWords('auction_closed', 1_200, auction)).not.toContain('$')
+  })
+})
+
+describe('ABSENT1 a maximum on a lot that is not open yet', () => {
+  it('is left, replaced, and kept from others', () => {
+    const lot = view({ id: 'spring:1' as AuctionId, status: 'scheduled' })
+    const left = { status: 'none', maxBid: 2_000 } as const
+    expect(submitWords(false, true, { status: 'none' }, lot)).toBe('Leave a maximum')
+    expect(submitWords(false, true, left, lot)).toBe('Replace your maximum')
+    expect(acceptedWords(left, left, lot)).toContain('once the lot opens')
+    expect(submitWords(false, true, left, { ...lot, status: 'open' })).toBe('Place bid')
+  })
+})

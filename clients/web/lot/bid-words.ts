@@ -1,0 +1,93 @@
+/**
+ * What a typed bid amounts to, and what the bid box says about it. Pure.
+ * Invariant: an amount that passes reaches the asking bid, and goes beyond the reader's own limit while it has the high
+ * bid.
+ */
+import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import { showsRanks } from '../../../protocol/formats.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import { isShortOfAskingBid } from '../../../protocol/rejection-codes.ts'
+import { money, plainAmount, typedAmount } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+import { isAwaited, isFalling, isHidden, isSecret, sentenceOf, unitsOf, wayInWords } from '../base/words.ts'
+
+export type BidRead =
+  | { readonly ok: true; readonly amount: Amount }
+  | { readonly ok: false; readonly fault: string }
+
+/** What a bid is read against. */
+export interface BidContext {
+  readonly auction: AuctionView
+  readonly you: Standing
+  /** The least that is worth bidding now. */
+  readonly least: Amount
+}
+
+export function readBid(typed: string, { auction, you, least }: BidContext): BidRead {
+  const { askingBid, currency } = auction
+  const read = typedAmount(typed, currency)
+  if (!read.ok)
+    return { ok: false, fault: read.doubt ?? t`Type an amount such as ${plainAmount(least, currency)}.` }
+  const { amount } = read
+  const beats = (one: Amount, other: Amount): boolean => (isFalling(auction) ? one < other : one > other)
+  const { limit } = wayInWords(auction)
+  if (beats(askingBid, amount))
+    return { ok: false, fault: t`The asking bid is ${money(askingBid, currency)}.` }
+  if (showsRanks(auction) && you.maxBid !== undefined && beats(least, amount))
+    return { ok: false, fault: t`Your next bid is ${money(least, currency)} or less.` }
+  if (you.status === 'winning' && you.maxBid !== undefined && !beats(amount, you.maxBid))
+    return {
+      ok: false,
+      fault: t`You lead already, with a ${limit} of ${money(you.maxBid, currency)}. Only a bid beyond that changes anything.`,
+    }
+  return { ok: true, amount }
+}
+
+/** Whether the reader has a bid that is opened at the close. */
+export const hasSealedBid = ({ commitment, maxBid }: Standing): boolean =>
+  maxBid !== undefined || commitment !== undefined
+
+/** The label of the button that sends the bid. */
+export function submitWords(
+  isPending: boolean,
+  isConnected: boolean,
+  you: Standing,
+  auction: AuctionView,
+): string {
+  if (isPending) return t`Sending your bid…`
+  if (!isConnected) return t`Reconnecting…`
+  if (auction.schedule !== undefined) return t`Take it at this price`
+  if (isHidden(auction)) return hasSealedBid(you) ? t`Replace your hidden bid` : t`Place hidden bid`
+  if (isAwaited(auction)) return hasSealedBid(you) ? t`Replace your maximum` : t`Leave a maximum`
+  if (unitsOf(auction) !== undefined) return t`Place sealed bid`
+  const { change, limit } = wayInWords(auction)
+  if (isSecret(auction)) return hasSealedBid(you) ? t`${change} your sealed bid` : t`Place sealed bid`
+  return you.status === 'winning' ? t`${change} your ${limit}` : t`Place bid`
+}
+
+/** `answered` is the standing in the answer; `now` the latest one known. */
+export function acceptedWords(answered: Standing, now: Standing, auction: AuctionView): string {
+  const { limit, orBetter } = wayInWords(auction)
+  if (answered.status === 'outbid')
+    return t`Your bid counts, but somebody's ${limit} is better. To lead, bid ${money(auction.askingBid, auction.currency)} ${orBetter}.`
+  if (answered.status === 'won') return t`It is yours.`
+  if (answered.commitment !== undefined)
+    return t`Not even the house knows your bid. This browser reveals it after the close: have a page of the house open then.`
+  if (answered.status === 'none' && answered.maxBid !== undefined && isAwaited(auction))
+    return t`The house bids for you once the lot opens. Nobody sees your maximum.`
+  if (answered.status === 'none')
+    return answered.maxBid === undefined
+      ? t`You have no bid any more.`
+      : showsRanks(auction)
+        ? t`Other bidders see only their own place, not your bid.`
+        : t`Nobody sees your bid until the close.`
+  if (now.maxBid === undefined) return t`You lead.`
+  return t`You lead, with a ${limit} of ${money(now.maxBid, auction.currency)}.`
+}
+
+export function rejectedWords(code: string, askingBid: Amount | undefined, auction: AuctionView): string {
+  const sentence = sentenceOf(code)
+  return isShortOfAskingBid(code) && askingBid !== undefined
+    ? t`${sentence} Bid ${money(askingBid, auction.currency)} ${wayInWords(auction).orBetter}.`
+    : sentence
+}

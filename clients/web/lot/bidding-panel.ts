@@ -1,0 +1,80 @@
+/**
+ * The bidding panel of an auction: price, clock, standing and bid box.
+ * Invariant: the seller of an auction sees no bid box; everybody else sees one, or why they may not bid.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { LotApp } from '../base/app.ts'
+import { type BidActions, barrierFor, bidBox } from './bid-box.ts'
+import { h, setAttribute, show } from '../base/dom.ts'
+import { lotClock } from './lot-clock.ts'
+import { isStale, type LotState } from './lot-model.ts'
+import { lotPrice } from './lot-price.ts'
+import type { LotRequests } from './lot-requests.ts'
+import { revealBox } from './reveal-box.ts'
+import type { SaleVisit } from '../sale/sale-visit.ts'
+import { standingOf } from './standing.ts'
+import { lineBanner } from './standing-banner.ts'
+import { t } from '../base/text.ts'
+
+export interface BiddingPanel {
+  readonly element: HTMLElement
+  update(state: LotState, auction: AuctionView): void
+  /** Draws the bid box alone: the connection has changed, or the reader's place in the sale. */
+  updateBox(state: LotState): void
+  /** Draws the time left; returns in how many ms it changes. */
+  tick(auction: AuctionView, serverNowMs: number, isStale: boolean): number
+}
+
+/** `visit`: that of the sale whose lot the auction is. */
+export function biddingPanel(
+  { session, identity }: LotApp,
+  requests: LotRequests,
+  visit?: SaleVisit,
+): BiddingPanel {
+  const price = lotPrice()
+  const clock = lotClock()
+  const fall = h('progress', { class: 'fall', 'aria-label': t`Price falls`, hidden: true })
+  const standing = lineBanner()
+  const actions: BidActions = {
+    bid: (amount, kind, quantity) => void requests.bid(amount, kind, quantity),
+    buyNow: () => void requests.buyNow(visit?.sale?.charges),
+    withdraw: () => void requests.withdraw(),
+  }
+  const box = bidBox(actions, barrierFor(identity))
+  const hidden = revealBox(requests, identity)
+  const element = h(
+    'section',
+    { class: 'panel lot-panel', 'aria-label': t`Bidding` },
+    h('div', { class: 'lot-figures' }, price.element, clock.element),
+    fall,
+    standing.element,
+    box.element,
+    hidden.element,
+  )
+
+  function updateBox(state: LotState): void {
+    hidden.update(state, session.state.name === 'open' && !isStale(state))
+    const isOwn = identity !== undefined && state.auction?.sellerId === identity.id
+    if (isOwn) show(box.element, false)
+    else box.update(state, session.state.name === 'open' && !isStale(state), visit)
+  }
+
+  return {
+    element,
+    update(state, auction) {
+      setAttribute(element, 'data-stale', isStale(state) ? 'true' : undefined)
+      price.update(auction, state.alias, isStale(state))
+      const { askingBid, openingBid, schedule, status } = auction
+      if (schedule !== undefined)
+        Object.assign(fall, {
+          max: openingBid - schedule.floor,
+          value: askingBid - schedule.floor,
+          hidden: status !== 'open',
+        })
+      standing.update(standingOf(state))
+      updateBox(state)
+    },
+    updateBox,
+    tick: clock.tick,
+  }
+}

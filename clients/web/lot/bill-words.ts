@@ -1,0 +1,69 @@
+/**
+ * What a lot costs beside its hammer price, in words. Pure.
+ * Invariant: all sums are those of `protocol/charges.ts`, with which the house computes too. Source: spec CHARGE1 to CHARGE3.
+ */
+import { billOf, type Charges } from '../../../protocol/charges.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import { money } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+
+export interface BillWords {
+  /** As `You would pay at most €1,300.00`. */
+  readonly total: string
+  /** As `€1,000.00 hammer price + €250.00 premium + €50.00 tax`. */
+  readonly parts: string
+}
+
+/** `isLimit`: the hammer may fall at less. `undefined` where no amount is that high. */
+export function billWords(
+  charges: Charges,
+  hammer: Amount,
+  currency: string,
+  isLimit: boolean,
+): BillWords | undefined {
+  const bill = billOf(charges, hammer)
+  if (bill === undefined) return undefined
+  const added = (
+    [
+      [bill.premium, t`premium`],
+      [bill.tax, t`tax`],
+      [bill.fee, t`fee`],
+    ] as const
+  ).filter(([amount]) => amount > 0)
+  return {
+    total: isLimit
+      ? t`You would pay at most ${money(bill.total, currency)}`
+      : t`You would pay ${money(bill.total, currency)}`,
+    parts:
+      added.length === 0
+        ? t`Nothing is added to the hammer price.`
+        : [
+            t`${money(hammer, currency)} hammer price`,
+            ...added.map(([amount, name]) => `${money(amount, currency)} ${name}`),
+          ].join(' + '),
+  }
+}
+
+const percent = (basisPoints: number): string => `${basisPoints / 100}%`
+
+const taxedWords = { hammer: t`the hammer price`, premium: t`the premium`, both: t`both` } as const
+
+/** The charges of a sale, as `Buyer’s premium 25%; 20% tax on the premium; €2.00 for each lot`. */
+export function chargesInWords(
+  { feePerLot, premium, taxBasisPoints, taxOn }: Charges,
+  currency: string,
+): string {
+  const bands = premium.map(({ basisPoints, from }) =>
+    from === 0 ? percent(basisPoints) : t`${percent(basisPoints)} of what is above ${money(from, currency)}`,
+  )
+  const hasPremium = premium.some(({ basisPoints }) => basisPoints > 0)
+  const taxed = hasPremium ? taxedWords[taxOn] : taxedWords.hammer
+  const parts = [
+    hasPremium && t`Buyer’s premium ${bands.join(', ')}`,
+    taxBasisPoints > 0 &&
+      (hasPremium || taxOn !== 'premium') &&
+      t`${percent(taxBasisPoints)} tax on ${taxed}`,
+    feePerLot > 0 && t`${money(feePerLot, currency)} for each lot`,
+  ].filter((part) => part !== false)
+  return parts.length === 0 ? t`Nothing is added to the hammer price` : parts.join('; ')
+}

@@ -1,0 +1,141 @@
+/**
+ * One auction as a live state, for the parts of a page that show it.
+ * Invariant: everything shown comes from `lot-model.ts`; this file turns events into its actions and hands each
+ * new state to the parts. After the returned function was called nothing is drawn, and no watch or timer is left.
+ */
+
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { viewAt, type WatchEvent } from '../../core/index.ts'
+import type { LotApp } from '../base/app.ts'
+import { emptyLot, type LotAction, type LotState, lotReducer } from './lot-model.ts'
+import { LotRequests } from './lot-requests.ts'
+import { staleMark } from '../base/stale-mark.ts'
+import { throttled } from '../base/throttle.ts'
+
+export const idleMs = 1_000
+
+/** What shows an auction. */
+export interface LotParts {
+  readonly element: HTMLElement
+  draw(state: LotState, before: LotState): void
+  /** Something has happened, of which readers of screens should hear. */
+  announce(auction: AuctionView): void
+  /** Draws again what depends on more than the auction: the connection, or the reader's place in a sale. */
+  refresh(state: LotState): void
+  /** Draws what changes with time; returns in how many ms it does. */
+  tick(state: LotState, serverNowMs: number): number
+  leave(): void
+}
+
+export interface LiveLot {
+  readonly element: HTMLElement
+  /** Something beside the auction has changed. */
+  refresh(): void
+  leave(): void
+}
+
+/** Shows an auction in the parts that `partsOf` makes, until it is left. */
+export function liveLot(
+  app: LotApp,
+  auctionId: AuctionId,
+  partsOf: (requests: LotRequests) => LotParts,
+): LiveLot {
+  const { session, ticker } = app
+  let state: LotState = emptyLot
+  let drawn = state
+  let hasLeft = false
+  const requests = new LotRequests(app, auctionId, {
+    state: () => state,
+    dispatch,
+    hasLeft: () => hasLeft,
+  })
+  const parts = partsOf(requests)
+
+  const drawSoon = throttled(drawNow)
+
+  function draw(): void {
+    const before = drawn
+    drawn = state
+    parts.draw(state, before)
+  }
+
+  function drawNow(): void {
+    if (hasLeft || state === drawn) return
+    draw()
+    if (state.auction !== undefined) ticker.refresh()
+  }
+
+  function dispatch(action: LotAction): void {
+    state = lotReducer(state, action)
+    // Bids of others may come by the hundred. A change of the reader's own standing never waits.
+    const isBid = action.type === 'event' && action.event.type === 'bid_placed'
+    if (isBid && state.you.status === drawn.you.status) drawSoon()
+    else drawNow()
+  }
+
+  /** Shows a price that falls by the clock; returns in how many ms it falls next. */
+  function fall(nowMs: number): number {
+    const { auction } = state
+    if (auction === undefined) return idleMs
+    const { view, nextMs } = viewAt(auction, nowMs)
+    if (view !== auction) {
+      state = { ...state, auction: view }
+      draw()
+    }
+    return nextMs
+  }
+
+  function onWatchEvent(event: WatchEvent): void {
+    if (event.type === 'refused') dispatch({ type: 'refused', code: event.code })
+    else if (event.type === 'event') {
+      dispatch({ type: 'event', auction: event.auction, event: event.event })
+      parts.announce(event.auction)
+    } else {
+      dispatch({ type: 'snapshot', auction: event.auction })
+      void requests.loadHistory(event.auction)
+    }
+  }
+
+  const ends = [
+    ...watching(app, auctionId, dispatch, onWatchEvent),
+    session.on('state', () => parts.refresh(state)),
+    ticker.add((nowMs) => Math.min(fall(nowMs), parts.tick(state, nowMs))),
+  ]
+  return {
+    element: parts.element,
+    refresh: () => parts.refresh(state),
+    leave() {
+      hasLeft = true
+      parts.leave()
+      for (const end of ends) end()
+    },
+  }
+}
+
+/** Hears of the auction, of the reader's standing in it, and of whether both are current. */
+function watching(
+  { session }: LotApp,
+  auctionId: AuctionId,
+  dispatch: (action: LotAction) => void,
+  onWatchEvent: (event: WatchEvent) => void,
+): readonly (() => void)[] {
+  let heardMs = session.serverNowMs()
+  const mark = staleMark({
+    stale: () => dispatch({ type: 'stale', sinceMs: heardMs }),
+    current: () => dispatch({ type: 'current' }),
+  })
+  return [
+    session.watch(auctionId, onWatchEvent, (isCurrent) => {
+      if (!isCurrent) heardMs = session.serverNowMs() - session.silentMs
+      mark.setCurrent(isCurrent)
+    }),
+    session.on('private', (event) => {
+      if (event.auctionId === auctionId) dispatch({ type: 'private', event })
+    }),
+    session.on('standing', ({ auctionId: of, you, seq }) => {
+      if (of === auctionId) dispatch({ type: 'standing', you, seq })
+    }),
+    () => mark.leave(),
+  ]
+}

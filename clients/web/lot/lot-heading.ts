@@ -1,0 +1,64 @@
+/**
+ * The head of an auction's page: status, reserve, title and tags.
+ * Invariant: status and reserve follow every view; title, tags and sale are set once, because an auction never
+ * changes them.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { statusInWords } from '../browse/auction-card.ts'
+import { h, icon, setAttribute, setText, show } from '../base/dom.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+
+export interface LotHeading {
+  readonly element: HTMLElement
+  /** Sets the parts that never change. */
+  introduce(auction: AuctionView): void
+  /** The auction is a lot of a sale: leads back to that. */
+  showSale(sale: SaleBody): void
+  /** `isStale`: the status may have changed unseen. */
+  update(auction: AuctionView, isStale: boolean): void
+}
+
+/** `number`: that of the lot, where the auction is one. */
+export function lotHeading(number: string | undefined, actions: HTMLElement): LotHeading {
+  const status = h('span', { class: 'pill' })
+  const reserve = h('span', { class: 'pill pill-quiet' })
+  const title = h('h1', { class: 'lot-title' })
+  const tags = h('p', { class: 'lot-tags' })
+  const backWords = h('span', {}, t`Auctions`)
+  const list = hashOf({ page: 'list', filter: { status: 'open' } })
+  const back = h('a', { class: 'back', href: list }, icon('back'), backWords)
+  const lot = h('span', { class: 'pill pill-quiet', hidden: true }, t`Lot ${number ?? ''}`)
+  const element = h(
+    'div',
+    { class: 'lot-head' },
+    back,
+    h('div', { class: 'lot-pills' }, lot, status, reserve),
+    title,
+    tags,
+    actions,
+  )
+  return {
+    element,
+    introduce(auction) {
+      setText(title, auction.title)
+      tags.replaceChildren(...auction.tags.map(tagLink))
+    },
+    showSale({ id, title: name }) {
+      setText(backWords, name)
+      back.href = hashOf({ page: 'sale', id })
+      show(lot, true)
+    },
+    update(auction, isStale) {
+      setText(status, isStale ? t`Not current` : statusInWords(auction.status))
+      setAttribute(status, 'data-status', isStale ? 'stale' : auction.status)
+      show(reserve, auction.reserve !== 'none')
+      setText(reserve, auction.reserve === 'met' ? t`Reserve met` : t`Reserve not met`)
+    },
+  }
+}
+
+function tagLink(tag: string): HTMLElement {
+  return h('a', { class: 'tag', href: hashOf({ page: 'list', filter: { status: 'open', tag } }) }, tag)
+}

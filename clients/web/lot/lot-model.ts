@@ -1,0 +1,234 @@
+/**
+ * The state of an auction's page: public view, history, and the reader's standing.
+ * It is a reducer: each snapshot, event, answer or page of history gives the next state.
+ * Invariant: history holds each bid once, in order of `seq`, at most `historyMax` of them; "you lead" is never
+ * shown after a bid of somebody else was seen to lead, nor while that may have happened unseen. `lot-page.ts` draws it.
+ */
+import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import type { BidKind } from '../../../protocol/fields.ts'
+import type { BidEntry } from '../../../protocol/http-answers.ts'
+import { timelineOf } from '../../../protocol/ids.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import type { PrivateEventFrame, PublicEventFrame, ServerFrameOf } from '../../../protocol/server-frames.ts'
+import { type BidOutcome, isEnded } from '../../core/index.ts'
+
+type BidPlaced = ServerFrameOf<'bid_placed'>
+
+/** Bids that are kept; the oldest go first. */
+export const historyMax = 2_000
+
+export interface HistoryBid {
+  readonly seq: number
+  readonly atMs: number
+  /** Alias. */
+  readonly bidder: string
+  readonly price: Amount
+  readonly highBidder: string
+  /** Bids that counted, with this one. */
+  readonly bidCount: number
+}
+
+export interface PendingBid {
+  /** Absent: buy now. */
+  readonly amount?: Amount
+  readonly kind: BidKind
+}
+
+export interface LotState {
+  /** Absent until the first snapshot. */
+  readonly auction?: AuctionView
+  readonly history: readonly HistoryBid[]
+  /** Whether bids older than those in `history` can be loaded. */
+  readonly hasEarlier: boolean
+  /** The house has removed the bids since the page was opened. */
+  readonly isRemoved?: true
+  readonly you: Standing
+  /** The last event that `you` is known to count; older ones do not change it. */
+  readonly youSeq: number
+  /** The reader's own alias, once a bid of its own was seen. */
+  readonly alias?: string
+  readonly pending?: PendingBid
+  /** How the last bid of this page ended. */
+  readonly outcome?: BidOutcome
+  /** The house refused the watch, with this code. */
+  readonly refused?: string
+  /** The view may be out of date: until when (server's time) it was that of the house. Absent while it is current. */
+  readonly staleSinceMs?: number
+}
+
+export type LotAction =
+  | { readonly type: 'snapshot'; readonly auction: AuctionView }
+  | { readonly type: 'event'; readonly auction: AuctionView; readonly event: PublicEventFrame }
+  | { readonly type: 'private'; readonly event: PrivateEventFrame }
+  /** After a new connection: the standing by then, before the missed events. */
+  | { readonly type: 'standing'; readonly you: Standing; readonly seq: number }
+  | { readonly type: 'history'; readonly bids: readonly BidEntry[]; readonly hasEarlier?: boolean }
+  | { readonly type: 'history_removed' }
+  | { readonly type: 'bid_sent'; readonly bid: PendingBid }
+  | { readonly type: 'bid_answered'; readonly outcome: BidOutcome }
+  /** No answer: the network failed, or the house refused the frame. */
+  | { readonly type: 'bid_failed' }
+  | { readonly type: 'refused'; readonly code: string }
+  | { readonly type: 'stale'; readonly sinceMs: number }
+  | { readonly type: 'current' }
+
+export const emptyLot: LotState = { history: [], hasEarlier: false, you: { status: 'none' }, youSeq: 0 }
+
+export function lotReducer(state: LotState, action: LotAction): LotState {
+  switch (action.type) {
+    case 'snapshot':
+      return afterSnapshot(state, action.auction)
+    case 'event':
+      return afterEvent({ ...state, auction: action.auction }, action.event)
+    case 'private':
+      return afterPrivate(state, action.event)
+    case 'standing':
+      // It was read before a bid that has been answered since.
+      if (action.seq < state.youSeq) return state
+      return withStanding({ ...state, youSeq: action.seq }, action.you)
+    case 'history':
+      return afterHistory(state, action.bids, action.hasEarlier)
+    case 'history_removed':
+      return { ...state, isRemoved: true, hasEarlier: false }
+    case 'bid_sent':
+      return without({ ...state, pending: action.bid }, 'outcome')
+    case 'bid_answered':
+      return afterAnswer(without({ ...state, outcome: action.outcome }, 'pending'), action.outcome)
+    case 'bid_failed':
+      return without(state, 'pending')
+    case 'refused':
+      return { ...state, refused: action.code }
+    case 'stale':
+      return { ...state, staleSinceMs: action.sinceMs }
+    case 'current':
+      return without(state, 'staleSinceMs')
+  }
+}
+
+function afterPrivate(state: LotState, event: PrivateEventFrame): LotState {
+  // An offer is for the seller's panel of offers; that it is time to reveal, the view says too.
+  if (event.type === 'offer_made' || event.type === 'reveal_due' || event.seq < state.youSeq) return state
+  // A rank says nothing of how the auction ended.
+  if (event.type === 'ranked') return withStanding(state, { ...event.you, status: state.you.status })
+  return withStanding(state, event.you)
+}
+
+/** In a house that was restored or recovered, what was known beside the auction is of another history. */
+function afterSnapshot(state: LotState, auction: AuctionView): LotState {
+  const { auction: before, staleSinceMs } = state
+  const isOther = before !== undefined && timelineOf(before.epoch) !== timelineOf(auction.epoch)
+  const kept = isOther ? { ...emptyLot, ...(staleSinceMs !== undefined && { staleSinceMs }) } : state
+  return withStanding({ ...kept, auction }, auction.you ?? kept.you)
+}
+
+type OptionalField = 'pending' | 'outcome' | 'staleSinceMs'
+
+function without(state: LotState, field: OptionalField): LotState {
+  const { [field]: _, ...rest } = state
+  return rest as Omit<LotState, OptionalField>
+}
+
+/** Whether what the page shows may have changed unseen. What has ended does not change. */
+export function isStale({ staleSinceMs, auction }: LotState): boolean {
+  return staleSinceMs !== undefined && auction !== undefined && !isEnded(auction)
+}
+
+function afterEvent(state: LotState, event: PublicEventFrame): LotState {
+  if (event.type === 'bid_placed') {
+    const { bidder, seq } = event
+    const history = merged(state.history, [historyBid(event)])
+    const { outcome } = state
+    const isOwn = outcome?.type === 'bid_accepted' && outcome.seq === seq
+    return inferred(isOwn ? { ...state, history, alias: bidder } : { ...state, history })
+  }
+  return inferred(state)
+}
+
+function afterAnswer(state: LotState, outcome: BidOutcome): LotState {
+  if (outcome.type !== 'bid_accepted') return state
+  // A sealed bid is no event; without an amount it was withdrawn.
+  if (outcome.you.status === 'none')
+    return { ...state, you: { ...outcome.you, ...latestRank(state.you, {}) } }
+  const own = state.history.find(({ seq }) => seq === outcome.seq)
+  const named = own === undefined ? state : { ...state, alias: own.bidder }
+  // An answer may be overtaken by the events that follow it: then those say who leads.
+  const isOvertaken = (state.auction?.seq ?? 0) > outcome.seq
+  return isOvertaken
+    ? inferred(withStanding(named, { ...outcome.you, status: named.you.status }))
+    : withStanding({ ...named, youSeq: Math.max(named.youSeq, outcome.seq) }, outcome.you)
+}
+
+function afterHistory(state: LotState, bids: readonly BidEntry[], hasEarlier = state.hasEarlier): LotState {
+  const alias = bids.find(({ you }) => you !== undefined)?.bidder ?? state.alias
+  const history = merged(state.history, bids.map(historyBid))
+  const next = { ...state, history, hasEarlier: hasEarlier && history.length < historyMax }
+  return alias === undefined ? next : inferred({ ...next, alias })
+}
+
+/** The standing that public events imply, once the reader's alias is known. */
+function inferred(state: LotState): LotState {
+  const { auction, alias, you, youSeq } = state
+  if (auction === undefined || alias === undefined || auction.seq < youSeq) return state
+  if (auction.status === 'sold') return withStanding(state, { ...you, status: isWinner(auction, alias) })
+  if (auction.status === 'cancelled') return withStanding(state, { ...you, status: 'none' })
+  if (isEnded(auction)) return withStanding(state, { ...you, status: 'lost' })
+  return withStanding(state, { ...you, status: auction.highBidder === alias ? 'winning' : 'outbid' })
+}
+
+function isWinner(auction: AuctionView, alias: string): 'won' | 'lost' {
+  return auction.winner === alias ? 'won' : 'lost'
+}
+
+function withStanding(state: LotState, you: Standing): LotState {
+  const { commitment, status } = you
+  if (commitment !== undefined) return { ...state, you: { status, commitment } }
+  const maxBid = you.maxBid ?? state.you.maxBid
+  const known = maxBid === undefined ? { status } : { status, maxBid }
+  return { ...state, you: { ...known, ...latestRank(state.you, you) } }
+}
+
+type Rank = Pick<Standing, 'rank' | 'rankAt'>
+
+/** Of two ranks the later one: a view that was asked for may come after an event that it does not count. */
+function latestRank(known: Rank, heard: Rank): Rank {
+  const { rank, rankAt } = (heard.rankAt ?? -1) >= (known.rankAt ?? 0) ? heard : known
+  return rank === undefined || rankAt === undefined ? {} : { rank, rankAt }
+}
+
+function historyBid({
+  bidCount,
+  bidder,
+  highBidder,
+  price,
+  seq,
+  serverTime,
+}: BidEntry | BidPlaced): HistoryBid {
+  return { seq, atMs: serverTime, bidder, price, highBidder, bidCount }
+}
+
+/** The bids, by `seq`, that the auctioneer has taken back: those after them count from the same number again. */
+export function retractedBids({ auction, history }: LotState): ReadonlySet<number> {
+  const retracted = new Set<number>()
+  // A bid that came before its view is not counted there yet.
+  let least =
+    auction === undefined || auction.seq < (history.at(-1)?.seq ?? 0) ? Infinity : auction.bidCount + 1
+  for (const { bidCount, seq } of [...history].reverse()) {
+    if (bidCount >= least) retracted.add(seq)
+    else least = bidCount
+  }
+  return retracted
+}
+
+/** Two runs of bids as one: in order of `seq`, each once. */
+function merged(a: readonly HistoryBid[], b: readonly HistoryBid[]): readonly HistoryBid[] {
+  const last = a.at(-1)?.seq ?? 0
+  const joined =
+    b.every(({ seq }) => seq > last) && isRising(b)
+      ? [...a, ...b]
+      : [...new Map([...a, ...b].map((bid) => [bid.seq, bid])).values()].sort((x, y) => x.seq - y.seq)
+  return joined.length > historyMax ? joined.slice(-historyMax) : joined
+}
+
+function isRising(bids: readonly HistoryBid[]): boolean {
+  return bids.every((bid, at) => at === 0 || bid.seq > (bids[at - 1] as HistoryBid).seq)
+}

@@ -1,0 +1,176 @@
+/**
+ * The page of one auction, live.
+ * Of a lot it also has the sale, and the reader's paddle there.
+ * Invariant: everything shown comes from `lot-model.ts`, kept up to date by `live-lot.ts`; each part draws what it is
+ * handed.
+ */
+
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import type { App, View } from '../base/app.ts'
+import { biddingPanel } from './bidding-panel.ts'
+import { bidsPanel } from './bids-panel.ts'
+import { h, setAttribute, show } from '../base/dom.ts'
+import { idleMs, type LotParts, liveLot } from './live-lot.ts'
+import { lotActions } from './lot-actions.ts'
+import { descriptionOf } from './lot-description.ts'
+import { lotHeading } from './lot-heading.ts'
+import { isStale } from './lot-model.ts'
+import { lotOrders } from '../orders/lot-orders.ts'
+import type { LotRequests } from './lot-requests.ts'
+import { lotTerms } from './lot-terms.ts'
+import { lotWatchers } from './lot-watchers.ts'
+import { offersPanel } from './offers-panel.ts'
+import { paddlePanel } from '../sale/paddle-panel.ts'
+import { priceAnnouncer } from './price-announcer.ts'
+import { type Rostrum, rostrum } from './rostrum.ts'
+import { SaleVisit } from '../sale/sale-visit.ts'
+import { isManageable, sellerDesk } from './seller-desk.ts'
+import { t } from '../base/text.ts'
+import { unitBids } from './unit-bids.ts'
+import { sentenceOf } from '../base/words.ts'
+
+export function lotPage(app: App, auctionId: AuctionId): View {
+  const lot = lotOfId(auctionId)
+  const said = rostrum()
+  const visit =
+    lot &&
+    new SaleVisit(app, lot.saleId, {
+      changed: () => live.refresh(),
+      happened: (event) => {
+        if (event.type === 'announced' && event.lot === lot.number) said.say(event)
+      },
+    })
+  const live = liveLot(app, auctionId, (requests) => lotParts(app, auctionId, requests, { said, visit }))
+  return {
+    element: live.element,
+    title: t`Auction`,
+    leave() {
+      live.leave()
+      visit?.leave()
+    },
+  }
+}
+
+interface Saleroom {
+  readonly said: Rostrum
+  /** Absent where the auction is no lot. */
+  readonly visit: SaleVisit | undefined
+}
+
+/** The parts of the page; each draws what it is handed. */
+function lotParts(
+  app: App,
+  auctionId: AuctionId,
+  requests: LotRequests,
+  { said, visit }: Saleroom,
+): LotParts {
+  const { session, identity } = app
+  const watchers = lotWatchers(app)
+  const heading = lotHeading(lotOfId(auctionId)?.number, lotActions(app, auctionId, watchers.element))
+  const bidding = biddingPanel(app, requests, visit)
+  const paddle = visit && paddlePanel(app, visit)
+  const orders = lotOrders(app)
+  const desk = identity === undefined ? undefined : sellerDesk(app, auctionId)
+  const description = h('div', { class: 'lot-description' })
+  const bids = bidsPanel({
+    loadEarlier: () => requests.loadEarlier(),
+    serverNowMs: () => session.serverNowMs(),
+  })
+  const offers = offersPanel(app, auctionId)
+  const units = unitBids(app, requests)
+  const terms = lotTerms()
+  const announcer = priceAnnouncer()
+  const receipt = h('a', { class: 'button', href: `#/receipt/${auctionId}`, hidden: true }, t`Your receipt`)
+  const side = h(
+    'div',
+    { class: 'lot-side' },
+    ...[said.element, bidding.element, orders.element, paddle?.element, desk?.element, receipt],
+  )
+  const panels = [units, offers, bids, terms].map(({ element }) => element)
+  const main = h('div', { class: 'lot-main' }, description, ...panels)
+  const frame = lotFrame([heading.element, side, main], announcer.element)
+
+  function introduce(auction: AuctionView): void {
+    heading.introduce(auction)
+    document.title = `${auction.title} · Martillo`
+    description.replaceChildren(...descriptionOf(auction))
+    show(description, description.childElementCount > 0)
+  }
+
+  function drawDesk(auction: AuctionView): void {
+    if (desk === undefined) return
+    const mayManage = identity?.roles.includes('operator') === true || auction.sellerId === identity?.id
+    desk.update(auction)
+    show(desk.element, mayManage && isManageable(auction))
+  }
+
+  return {
+    element: frame.element,
+    announce: announcer.announce,
+    draw(state, before) {
+      const { auction } = state
+      if (auction === undefined) {
+        if (state.refused !== undefined) frame.showRefused(state.refused)
+        return
+      }
+      frame.showBody(isStale(state))
+      if (isStale(state)) announcer.withdraw()
+      heading.update(auction, isStale(state))
+      said.update(auction)
+      bidding.update(state, auction)
+      bids.update(state)
+      if (before.auction === undefined) introduce(auction)
+      units.update(state, before)
+      offers.update(auction)
+      orders.update(auction, state.you)
+      terms.update(auction)
+      watchers.update(auction)
+      show(receipt, (state.you?.status ?? 'none') !== 'none')
+      drawDesk(auction)
+      // An answer may have changed what the bidder owes, or say that it is no longer admitted.
+      if (state.outcome !== undefined && state.outcome !== before.outcome) visit?.look()
+    },
+    refresh(state) {
+      if (visit?.sale != null) heading.showSale(visit.sale)
+      paddle?.update()
+      bidding.updateBox(state)
+    },
+    tick(state, serverNowMs) {
+      const { auction } = state
+      bids.tick(serverNowMs)
+      return auction === undefined ? idleMs : bidding.tick(auction, serverNowMs, isStale(state))
+    },
+    leave() {
+      bids.leave()
+      offers.leave()
+      orders.leave()
+      announcer.leave()
+      watchers.leave()
+    },
+  }
+}
+
+/** The page around its body: a placeholder first, then the body or the reason why there is none. */
+function lotFrame(body: readonly HTMLElement[], announcer: HTMLElement) {
+  const waiting = h('div', { class: 'lot-waiting placeholder', 'aria-hidden': 'true' })
+  const problem = h('div', { class: 'empty', role: 'alert', hidden: true })
+  const lot = h('div', { class: 'lot', hidden: true }, ...body)
+  return {
+    element: h('section', { class: 'page' }, waiting, problem, lot, announcer),
+    showBody(isStale: boolean): void {
+      show(waiting, false)
+      show(lot, true)
+      setAttribute(lot, 'data-stale', isStale ? 'true' : undefined)
+    },
+    showRefused(code: string): void {
+      show(waiting, false)
+      show(problem, true)
+      problem.replaceChildren(
+        h('p', { class: 'empty-title' }, sentenceOf(code)),
+        h('a', { class: 'button', href: '#/' }, t`To the auctions`),
+      )
+    },
+  }
+}

@@ -1,0 +1,153 @@
+/**
+ * Sends the requests of an auction's page and turns the answers into actions.
+ * Invariant: every bid that is sent ends in one action, answered or failed; a failed request is shown to the
+ * reader, unless the page has left or the auction does not exist, which the page shows itself.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { type Charges, chargesOn } from '../../../protocol/charges.ts'
+import type { BidKind } from '../../../protocol/fields.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import { type BidOutcome, ProblemError } from '../../core/index.ts'
+import { type LotApp, sentenceFor } from '../base/app.ts'
+import { billWords } from './bill-words.ts'
+import type { LotAction, LotState } from './lot-model.ts'
+import { money } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+import { isFalling, isHidden } from '../base/words.ts'
+
+/** Events whose bids one request covers. */
+const historyPage = 500
+
+/** One digit too many, or too few, is the usual slip. */
+function isLargeJump(auction: AuctionView, amount: Amount): boolean {
+  const { askingBid } = auction
+  return askingBid > 0 && (isFalling(auction) ? amount * 10 <= askingBid : amount >= askingBid * 10)
+}
+
+/** The page's state, as its requests see it. */
+export interface LotStore {
+  readonly state: () => LotState
+  /** Ignored once the page has left. */
+  readonly dispatch: (action: LotAction) => void
+  readonly hasLeft: () => boolean
+}
+
+export class LotRequests {
+  readonly #app: LotApp
+  readonly #auctionId: AuctionId
+  readonly #store: LotStore
+
+  constructor(app: LotApp, auctionId: AuctionId, store: LotStore) {
+    this.#app = app
+    this.#auctionId = auctionId
+    this.#store = store
+  }
+
+  /** Loads the bids that are missing after a snapshot: after a gap the rest, at first the latest ones. */
+  async loadHistory(auction: AuctionView): Promise<void> {
+    const { history, hasEarlier: hadEarlier } = this.#store.state()
+    const known = history.at(-1)?.seq
+    const after = known ?? Math.max(0, auction.seq - historyPage)
+    const hasEarlier = known === undefined ? after > 0 : hadEarlier
+    for (let from = after; ; ) {
+      const page = await this.#bidsAfter(from)
+      if (page === undefined) return
+      this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier })
+      if (page.next === undefined) return
+      from = page.next
+    }
+  }
+
+  /** Loads one page of bids older than those that are known. */
+  async loadEarlier(): Promise<void> {
+    const first = this.#store.state().history[0]?.seq
+    if (first === undefined) return
+    const after = Math.max(0, first - 1 - historyPage)
+    const page = await this.#bidsAfter(after)
+    if (page !== undefined) this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier: after > 0 })
+  }
+
+  async bid(amount: Amount, kind: BidKind, quantity?: number): Promise<void> {
+    const { auction } = this.#store.state()
+    const { sealedBids, session } = this.#app
+    if (auction !== undefined && isLargeJump(auction, amount)) {
+      const [bid, asking] = [money(amount, auction.currency), money(auction.askingBid, auction.currency)]
+      const isMeant = await this.#app.ask(t`The asking bid is ${asking}. Do you mean ${bid}?`, t`Bid ${bid}`)
+      if (!isMeant || this.#store.hasLeft()) return
+    }
+    this.#store.dispatch({ type: 'bid_sent', bid: { amount, kind } })
+    await this.#settle(
+      auction !== undefined && isHidden(auction)
+        ? sealedBids.commit(this.#auctionId, amount)
+        : session.placeBid({
+            auctionId: this.#auctionId,
+            amount,
+            kind,
+            ...(quantity !== undefined && { quantity }),
+          }),
+    )
+  }
+
+  /** Whether a bid that is hidden from the house was made in this browser, on whichever page. */
+  get hasHiddenBid(): boolean {
+    return this.#app.sealedBids.hasBid(this.#auctionId)
+  }
+
+  /** Reveals the reader's hidden bid, where there is one. */
+  async reveal(): Promise<void> {
+    const revealed = await this.#answered(this.#app.sealedBids.reveal(this.#auctionId))
+    if (revealed === undefined) return
+    if (revealed.type === 'bid_accepted' || revealed.type === 'bid_rejected')
+      this.#store.dispatch({ type: 'bid_answered', outcome: revealed })
+    else if (revealed.type === 'not_kept')
+      this.#app.say(
+        t`This browser does not have your bid. Open this page in the one where you made it.`,
+        'bad',
+      )
+  }
+
+  /** Asks the reader first: buying ends the auction. `charges`: those of the sale whose lot it is. */
+  async buyNow(charges?: Charges): Promise<void> {
+    const { auction } = this.#store.state()
+    if (auction === undefined || auction.buyNow === null) return
+    const price = money(auction.buyNow, auction.currency)
+    const bill =
+      charges && billWords(chargesOn(charges, auction.lotFee), auction.buyNow, auction.currency, false)
+    const cost = bill === undefined ? '' : ` ${bill.total}.`
+    const question = t`Buy “${auction.title}” for ${price}?${cost} This ends the auction.`
+    if (!(await this.#app.ask(question, t`Buy for ${price}`))) return
+    this.#store.dispatch({ type: 'bid_sent', bid: { kind: 'exact' } })
+    await this.#settle(this.#app.session.buyNow({ auctionId: this.#auctionId }))
+  }
+
+  /** Takes back a sealed bid; of several, the one at `amount`. */
+  async withdraw(amount?: Amount): Promise<void> {
+    this.#store.dispatch({ type: 'bid_sent', bid: { kind: 'exact' } })
+    await this.#settle(
+      this.#app.session.withdrawBid({ auctionId: this.#auctionId, ...(amount !== undefined && { amount }) }),
+    )
+  }
+
+  async #settle(sent: Promise<BidOutcome>): Promise<void> {
+    const outcome = await this.#answered(sent)
+    this.#store.dispatch(outcome === undefined ? { type: 'bid_failed' } : { type: 'bid_answered', outcome })
+  }
+
+  #bidsAfter(after: number) {
+    return this.#answered(this.#app.http.bids(this.#auctionId, { after, limit: historyPage }))
+  }
+
+  /** The answer; `undefined` after a failure, which is shown. */
+  async #answered<Answer>(sent: Promise<Answer>): Promise<Answer | undefined> {
+    try {
+      return await sent
+    } catch (error) {
+      const code = error instanceof ProblemError ? error.problem.code : undefined
+      if (code === 'history_removed') this.#store.dispatch({ type: 'history_removed' })
+      else if (!this.#store.hasLeft() && code !== 'auction_not_found')
+        this.#app.say(sentenceFor(error), 'bad')
+      return undefined
+    }
+  }
+}

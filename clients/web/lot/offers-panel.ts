@@ -1,0 +1,80 @@
+/**
+ * All bids of an auction, for those who may see them.
+ * It is for auctions in which each bidder sees its own rank alone.
+ * Invariant: the house decides who they are; where it shows nothing there is no panel. An older answer never replaces a later one.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { showsRanks } from '../../../protocol/formats.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { App } from '../base/app.ts'
+import { h, show } from '../base/dom.ts'
+import type { Identity } from '../base/identity.ts'
+import { money } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
+import { aliasInWords } from '../base/words.ts'
+
+export interface OffersPanel {
+  readonly element: HTMLElement
+  update(auction: AuctionView): void
+  leave(): void
+}
+
+/** Others need not ask: they are many, and all would at once. */
+function mayRead({ formatTerms, sellerId, status }: AuctionView, identity: Identity | undefined): boolean {
+  const isOver = status === 'sold' || status === 'passed'
+  return (
+    (isOver && formatTerms?.['afterClose'] === 'ranking') ||
+    identity?.id === sellerId ||
+    identity?.roles.includes('operator') === true
+  )
+}
+
+export function offersPanel({ http, identity, session }: App, auctionId: AuctionId): OffersPanel {
+  const list = h('ol', { class: 'offers' })
+  const title = h('h2', { id: 'offers-title' }, t`All bids, the best first`)
+  const element = h(
+    'section',
+    { class: 'panel', 'aria-labelledby': 'offers-title', hidden: true },
+    title,
+    list,
+  )
+  let drawnSeq = -1
+  let asked = 0
+
+  async function load(): Promise<void> {
+    asked += 1
+    const turn = asked
+    // A house that is away says nothing; the next event asks again.
+    const auction = await http.auction(auctionId).catch(() => undefined)
+    if (auction === undefined || turn !== asked) return
+    const { currency, ranking = [] } = auction
+    list.replaceChildren(
+      ...ranking.map(({ amount, bidder }) =>
+        h('li', {}, `${money(amount, currency)} · ${aliasInWords(bidder)}`),
+      ),
+    )
+    show(element, ranking.length > 0)
+  }
+
+  const ends = [
+    session.on('private', (event) => {
+      if (event.type === 'offer_made' && event.auctionId === auctionId) void load()
+    }),
+    // What was offered while the connection was lost is not sent again.
+    session.on('hello', () => {
+      if (drawnSeq !== -1) void load()
+    }),
+  ]
+  return {
+    element,
+    update(auction) {
+      if (!showsRanks(auction) || auction.seq === drawnSeq || !mayRead(auction, identity)) return
+      drawnSeq = auction.seq
+      void load()
+    },
+    leave() {
+      asked += 1
+      for (const end of ends) end()
+    },
+  }
+}

@@ -1,0 +1,37 @@
+/**
+ * Buttons that fill in a suggested amount.
+ * Invariant: the buttons are replaced only when their amounts change, so that one under a finger stays.
+ */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import { button, h, show } from '../base/dom.ts'
+import { shortMoney } from '../base/money-text.ts'
+import { raises } from './raises.ts'
+import { t } from '../base/text.ts'
+
+export interface QuickRaises {
+  readonly element: HTMLElement
+  update(auction: AuctionView, least: Amount): void
+}
+
+export function quickRaises(choose: (amount: Amount) => void): QuickRaises {
+  const element = h('div', { class: 'quick', role: 'group', 'aria-label': t`Suggested amounts` })
+  let drawn = ''
+  return {
+    element,
+    update(auction, least) {
+      const { currency } = auction
+      // A falling price is taken as it is.
+      show(element, auction.schedule === undefined)
+      const amounts = raises(auction, least)
+      const key = `${currency}${amounts.join()}`
+      if (key === drawn) return
+      drawn = key
+      element.replaceChildren(
+        ...amounts.map((amount) =>
+          button(shortMoney(amount, currency), () => choose(amount), { class: 'button button-chip' }),
+        ),
+      )
+    },
+  }
+}

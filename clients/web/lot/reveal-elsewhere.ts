@@ -1,0 +1,33 @@
+/**
+ * Reveals a hidden bid while its bidder looks at another page.
+ * Invariant: nothing is revealed before the house has said that bids are closed. The page of the auction itself does it with
+ * `reveal-box.ts`.
+ */
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { SealedBids, Session } from '../../core/index.ts'
+import type { App } from '../base/app.ts'
+import { t } from '../base/text.ts'
+
+interface Elsewhere {
+  readonly session: Pick<Session, 'on'>
+  readonly sealedBids: Pick<SealedBids, 'hasBid' | 'reveal'>
+  /** Whether the page of this auction is open here. */
+  readonly isShown: (auctionId: AuctionId) => boolean
+  readonly say: App['say']
+}
+
+/** Until the returned function is called. */
+export function revealElsewhere({ isShown, sealedBids, say, session }: Elsewhere): () => void {
+  async function reveal(auctionId: AuctionId): Promise<void> {
+    const outcome = await sealedBids.reveal(auctionId).catch(() => undefined)
+    // Another page was faster.
+    if (outcome?.type === 'nothing_hidden') return
+    if (outcome?.type === 'bid_accepted') say(t`Bids are closed, and your hidden bid is revealed.`, 'good')
+    else say(t`A bid of yours is still hidden. Open its auction to reveal it in time.`, 'bad')
+  }
+  return session.on('private', ({ auctionId, type }) => {
+    if (type !== 'reveal_due' || isShown(auctionId)) return
+    if (sealedBids.hasBid(auctionId)) void reveal(auctionId)
+    else say(t`Bids are closed. Reveal yours in the browser where you made it.`, 'bad')
+  })
+}

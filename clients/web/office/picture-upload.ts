@@ -1,0 +1,48 @@
+/**
+ * Scales a photo in the browser and uploads it with a thumbnail.
+ *
+ * Invariant: only redrawn pixels leave the browser, so metadata such as the GPS position of a photo is never published.
+ * Source: docs/reference/spec.md OFFICE1.
+ */
+import { pictureBytesMax } from '../../../protocol/limits.ts'
+import type { HouseHttp } from '../../core/index.ts'
+import { h } from '../base/dom.ts'
+import { InputError } from '../base/panels.ts'
+import { t } from '../base/text.ts'
+
+/** The longer side, in pixels. */
+const pictureSide = 2_000
+const thumbnailSide = 480
+
+export const pictureInput = (): HTMLInputElement =>
+  h('input', { type: 'file', multiple: true, accept: 'image/jpeg,image/png,image/webp,image/avif' })
+
+/** Resolves with an entry for `item.images`. Throws `InputError` for a file that the browser cannot decode. */
+export async function uploadPicture(http: HouseHttp, file: File) {
+  const bitmap = await createImageBitmap(file).catch(() => {
+    throw new InputError(t`${file.name} cannot be read as a picture. Save it as JPEG and try again.`)
+  })
+  const upload = async (side: number) => {
+    const blob = await scaled(bitmap, side)
+    return await http.uploadPicture(new Uint8Array(await blob.arrayBuffer()), blob.type)
+  }
+  try {
+    return { ...(await upload(pictureSide)), thumbnail: (await upload(thumbnailSide)).url }
+  } finally {
+    bitmap.close()
+  }
+}
+
+async function scaled(bitmap: ImageBitmap, side: number): Promise<Blob> {
+  const scale = Math.min(1, side / Math.max(bitmap.width, bitmap.height))
+  const pixels = (length: number): number => Math.max(1, Math.round(length * scale))
+  const canvas = new OffscreenCanvas(pixels(bitmap.width), pixels(bitmap.height))
+  const context = canvas.getContext('2d') as OffscreenCanvasRenderingContext2D
+  // JPEG, which every browser writes and every link preview reads, has no transparency.
+  context.fillStyle = 'white'
+  context.fillRect(0, 0, canvas.width, canvas.height)
+  context.imageSmoothingQuality = 'high'
+  context.drawImage(bitmap, 0, 0, canvas.width, canvas.height)
+  const blob = await canvas.convertToBlob({ type: 'image/jpeg', quality: 0.82 })
+  return blob.size <= pictureBytesMax ? blob : await scaled(bitmap, side * 0.75)
+}

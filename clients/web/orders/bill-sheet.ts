@@ -1,0 +1,43 @@
+/**
+ * The bill of an order, on paper.
+ *
+ * It says who owes whom what for which lot, and whether it was paid.
+ * It is on the page all the time, and seen only in print (`style/order.css`); browsers save it as PDF.
+ * Invariant: its amounts are those of the order, as the house gave them last.
+ */
+import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import { h, setText } from '../base/dom.ts'
+import { orderTerms, paymentInWords } from './order-steps.ts'
+import { termRows } from '../base/terms-list.ts'
+import { t } from '../base/text.ts'
+import { momentInWords } from '../base/words.ts'
+
+export interface BillSheet {
+  readonly element: HTMLElement
+  update(order: SaleOrderBody, title: string): void
+}
+
+export function billSheet(): BillSheet {
+  const parties = h('dl', { class: 'terms' })
+  const lot = h('h2')
+  const amounts = h('dl', { class: 'terms' })
+  const payment = h('p')
+  return {
+    element: h('section', { class: 'bill-sheet' }, h('h1', {}, t`Bill`), parties, lot, amounts, payment),
+    update(order, title) {
+      const { buyerId, id, path, sellerId } = order
+      const sold = path.find(({ event }) => event === 'SaleMade')
+      parties.replaceChildren(
+        ...termRows([
+          [t`Number`, id],
+          ...(sold === undefined ? [] : [[t`Sold`, momentInWords(sold.at)] as const]),
+          [t`Seller`, sellerId],
+          [t`Buyer`, buyerId],
+        ]),
+      )
+      setText(lot, title)
+      amounts.replaceChildren(...termRows(orderTerms(order)))
+      setText(payment, paymentInWords(order))
+    },
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * What follows the sale of an auction, on its page.
+ *
+ * It is for the buyer, the seller and the house.
+ * Invariant: nobody else asks for it; a house that runs without orders shows no such panel.
+ */
+import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
+import type { App } from '../base/app.ts'
+import { auctionLookup } from '../base/auction-lookup.ts'
+import { h, show } from '../base/dom.ts'
+import type { Identity } from '../base/identity.ts'
+import { followOrders } from './order-feed.ts'
+import { orderRow } from './order-rows.ts'
+import { orderView } from './order-view.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+
+/** Of an auction of many units, which has an order for each buyer. */
+const rowsMax = 20
+
+export interface LotOrders {
+  readonly element: HTMLElement
+  update(auction: AuctionView, you: Standing): void
+  leave(): void
+}
+
+type Query = Parameters<typeof followOrders>[1]
+
+/** `undefined`: nothing here is the reader's. */
+function queryOf(
+  { id: auction, sellerId, status }: AuctionView,
+  you: Standing,
+  identity: Identity | undefined,
+): Query | undefined {
+  if (status !== 'sold' || identity === undefined) return undefined
+  if (identity.roles.includes('operator')) return { auction, limit: rowsMax }
+  if (sellerId === identity.id) return { auction, seller: identity.id, limit: rowsMax }
+  return you.status === 'won' ? { auction, buyer: identity.id, limit: 1 } : undefined
+}
+
+export function lotOrders(app: App): LotOrders {
+  const lookUp = auctionLookup(app)
+  const one = orderView()
+  const link = h('a', { class: 'button button-wide' }, t`Open the order`)
+  const single = h('div', { class: 'order' }, one.element, link)
+  const many = h('ol', { class: 'rows', 'aria-label': t`Orders of this auction` })
+  const element = h(
+    'section',
+    { class: 'panel', 'aria-labelledby': 'lot-orders', hidden: true },
+    h('h2', { id: 'lot-orders' }, t`After the sale`),
+    single,
+    many,
+  )
+  let asked: string | undefined
+  let stop = (): void => undefined
+
+  function follow(query: Query | undefined): void {
+    stop()
+    stop = () => undefined
+    show(element, false)
+    if (query === undefined) return
+    stop = followOrders(app, query, {
+      changed(orders) {
+        const [order] = orders
+        show(element, order !== undefined)
+        show(single, orders.length === 1)
+        show(many, orders.length > 1)
+        if (order === undefined) return
+        if (orders.length > 1) return many.replaceChildren(...orders.map((each) => orderRow(each, lookUp)))
+        one.update(order)
+        link.href = hashOf({ page: 'order', id: order.id })
+      },
+    })
+  }
+
+  return {
+    element,
+    update(auction, you) {
+      const query = queryOf(auction, you, app.identity)
+      const key = JSON.stringify(query)
+      if (key === asked) return
+      asked = key
+      follow(query)
+    },
+    leave: () => stop(),
+  }
+}

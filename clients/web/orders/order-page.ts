@@ -1,0 +1,78 @@
+/**
+ * The page of one order after a sale, as it happens.
+ * Invariant: the house decides who sees it; to all others there is no such order.
+ */
+import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { App, View } from '../base/app.ts'
+import { auctionLookup } from '../base/auction-lookup.ts'
+import { billSheet } from './bill-sheet.ts'
+import { button, h, icon, setText, show } from '../base/dom.ts'
+import { followOrder } from './order-feed.ts'
+import { orderView } from './order-view.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { sentenceOf } from '../base/words.ts'
+
+export function orderPage(app: App, id: string): View {
+  const title = h('h1', {}, t`An order`)
+  const lot = h('a', { class: 'button' }, t`To the auction`)
+  const view = orderView()
+  const bill = billSheet()
+  const panel = h(
+    'section',
+    { class: 'panel', 'aria-label': t`Order`, hidden: true },
+    view.element,
+    h(
+      'div',
+      { class: 'form-end' },
+      button(t`Print the bill`, () => window.print()),
+      lot,
+    ),
+  )
+  const isKnown = app.identity !== undefined
+  const waiting = isKnown ? t`Looking it up…` : sentenceOf('token_missing')
+  const note = h('p', { class: 'hint', role: 'status' }, waiting)
+  const lookUp = auctionLookup(app)
+
+  function draw(order: SaleOrderBody): void {
+    const { auctionId } = order
+    lot.href = hashOf({ page: 'auction', id: auctionId })
+    view.update(order)
+    void lookUp(auctionId as AuctionId).then((auction) => {
+      if (auction !== undefined) setText(title, auction.title)
+      bill.update(order, auction?.title ?? t`Auction ${auctionId}`)
+    })
+  }
+
+  const stop = isKnown
+    ? followOrder(app, id, {
+        changed([order]) {
+          if (order === undefined) return
+          draw(order)
+          show(panel, true)
+          show(note, false)
+        },
+        absent: () => setText(note, t`There is no such order, or it is not yours.`),
+        failed: (sentence) => setText(note, sentence),
+      })
+    : undefined
+  return {
+    element: h(
+      'section',
+      { class: 'page page-narrow' },
+      h(
+        'a',
+        { class: 'back', href: hashOf({ page: 'account' }) },
+        icon('back'),
+        h('span', {}, t`Your account`),
+      ),
+      h('div', { class: 'page-head' }, title),
+      panel,
+      note,
+      bill.element,
+    ),
+    title: t`Order`,
+    leave: () => stop?.(),
+  }
+}

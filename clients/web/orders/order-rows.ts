@@ -1,0 +1,36 @@
+/**
+ * Orders after a sale as lines, each of which leads to its order.
+ * Invariant: what an auction is called is asked for once.
+ */
+import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import type { AuctionLookup } from '../base/auction-lookup.ts'
+import { h, setText } from '../base/dom.ts'
+import { money } from '../base/money-text.ts'
+import { isEnded, orderInWords } from './order-steps.ts'
+import { ownRow } from '../account/own-row.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { momentInWords } from '../base/words.ts'
+
+const colours: Readonly<Record<string, string>> = {
+  delivered: 'won',
+  returning: 'outbid',
+  cancelled: 'outbid',
+}
+
+export function orderRow(order: SaleOrderBody, lookUp: AuctionLookup): HTMLElement {
+  const { auctionId, currency, id, path, state, total } = order
+  const title = h('span', { class: 'row-title' }, t`An auction`)
+  void lookUp(auctionId as AuctionId).then((auction) => {
+    if (auction !== undefined) setText(title, auction.title)
+  })
+  const last = Math.max(...path.map(({ at }) => at))
+  return ownRow({
+    href: hashOf({ page: 'order', id }),
+    title,
+    amount: h('span', { class: 'row-price' }, money(total, currency)),
+    when: isEnded(order) ? momentInWords(last) : t`since ${momentInWords(last)}`,
+    mark: { text: orderInWords(order), status: colours[state] ?? 'none' },
+  })
+}

@@ -1,0 +1,92 @@
+import { describe, expect, it } from 'vitest'
+import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import { orderLine, orderTerms, paymentInWords, stepsOf } from './order-steps.ts'
+
+function orderIn(
+  state: string,
+  events: readonly string[],
+  changes: Partial<SaleOrderBody> = {},
+): SaleOrderBody {
+  return {
+    id: 'order',
+    state,
+    auctionId: 'clock',
+    sellerId: 'bob',
+    buyerId: 'ada',
+    currency: 'EUR',
+    hammerPrice: 1_000,
+    premium: 250,
+    tax: 0,
+    fee: 0,
+    total: 1_250,
+    quantity: 1,
+    path: events.map((event, at) => ({ event, from: 'somebody', at: at + 1 })),
+    ...changes,
+  }
+}
+
+const textOf = (order: SaleOrderBody): readonly string[] =>
+  stepsOf(order).map(({ text, tone }) => `${tone}: ${text}`)
+
+describe('AFTER14 the way of an order', () => {
+  it.each([
+    ['created', ['SaleMade'], ['done: Sold', 'now: Payment', 'next: Packing', 'next: Delivery']],
+    [
+      'prepared',
+      ['SaleMade', 'PaymentTaken', 'OrderPrepared'],
+      ['done: Sold', 'done: Paid', 'done: Packed', 'now: Delivery'],
+    ],
+    ['cancelled', ['SaleMade', 'PaymentRefused'], ['done: Sold', 'failed: The payment was refused']],
+    [
+      'paid',
+      ['SaleMade', 'PaymentTaken', 'SaleUndone'],
+      ['done: Sold', 'done: Paid', 'failed: The sale does not count', 'now: Taking it back'],
+    ],
+    ['delivered', ['SaleMade', 'SomethingNewer'], ['done: Sold', 'done: SomethingNewer']],
+    ['elsewhere', ['SaleMade'], ['done: Sold']],
+  ])('in state %s has what happened, then what comes', (state, events, steps) => {
+    expect(textOf(orderIn(state, events))).toEqual(steps)
+  })
+
+  it('is in the order in which things happened, not in which the orders heard of them', () => {
+    const order = orderIn('cancelled', [], {
+      path: [
+        { event: 'PaymentRefunded', from: 'payments', at: 9 },
+        { event: 'OrderUnprepared', from: 'distribution', at: 8 },
+      ],
+    })
+    expect(textOf(order)).toEqual(['done: Back in the stock', 'done: Money returned'])
+  })
+})
+
+describe('AFTER14 what is owed', () => {
+  it.each([
+    ['created', ['SaleMade'], /^Not paid yet/],
+    ['paid', ['SaleMade', 'PaymentTaken'], /^Paid on .*19[67]/],
+    ['returning', ['SaleMade', 'PaymentTaken', 'PreparationFailed'], /^Paid on/],
+    ['cancelled', ['SaleMade', 'PaymentTaken', 'PaymentRefunded'], /returned on .*19[67]/],
+    ['cancelled', ['SaleMade', 'PaymentRefused'], /Nothing is owed/],
+  ])('in state %s the bill says so', (state, events, words) => {
+    expect(paymentInWords(orderIn(state, events))).toMatch(words)
+  })
+
+  it.each([
+    ['created', ['SaleMade'], '€12.50'],
+    ['paid', ['SaleMade', 'PaymentTaken'], '€0.00'],
+    ['cancelled', ['SaleMade', 'PaymentRefused'], '€0.00'],
+  ])('in state %s is the total or nothing', (state, events, owed) => {
+    expect(new Map(orderTerms(orderIn(state, events))).get('Still owed')).toBe(owed)
+  })
+
+  it('an order that failed says why, and whether money came back', () => {
+    const reason = 'no such address'
+    expect(
+      orderLine(orderIn('cancelled', ['SaleMade', 'PaymentTaken', 'DeliveryFailed'], { reason })),
+    ).toEqual({
+      tone: 'bad',
+      title: 'Cancelled',
+      text: 'Reason: no such address. The money was returned.',
+    })
+    expect(orderLine(orderIn('cancelled', ['SaleMade', 'PaymentRefused'])).text).toBe('No money was taken.')
+  })
+})

@@ -1,0 +1,131 @@
+/**
+ * The way of an order after a sale, in words. Pure.
+ *
+ * The same words are for who bought and for who sold.
+ * Invariant: a step that happened has its time; those to come follow from the state alone.
+ * Source: docs/guides/after-sale.md, "The way of an order".
+ */
+import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import { money } from '../base/money-text.ts'
+import type { StandingLine } from '../lot/standing.ts'
+import type { TermRow } from '../base/terms-list.ts'
+import { t } from '../base/text.ts'
+import { momentInWords } from '../base/words.ts'
+
+export interface OrderStep {
+  readonly text: string
+  readonly tone: 'done' | 'failed' | 'now' | 'next'
+  /** Only of what happened. */
+  readonly atMs?: number
+}
+
+const happened: Readonly<Record<string, string>> = {
+  SaleMade: t`Sold`,
+  PaymentTaken: t`Paid`,
+  OrderPrepared: t`Packed`,
+  OrderDelivered: t`Delivered`,
+  OrderUnprepared: t`Back in the stock`,
+  PaymentRefunded: t`Money returned`,
+}
+
+const failed: Readonly<Record<string, string>> = {
+  SaleUndone: t`The sale does not count`,
+  PaymentRefused: t`The payment was refused`,
+  PreparationFailed: t`It could not be packed`,
+  DeliveryFailed: t`It could not be delivered`,
+}
+
+/** What is under way in a state, then what follows. */
+const toCome: Readonly<Record<string, readonly string[]>> = {
+  created: [t`Payment`, t`Packing`, t`Delivery`],
+  paid: [t`Packing`, t`Delivery`],
+  prepared: [t`Delivery`],
+  returning: [t`Return of the money`],
+}
+
+/** Those that happened, by their time, then those to come. */
+export function stepsOf({ path, state }: SaleOrderBody): readonly OrderStep[] {
+  const past = path
+    .toSorted((one, other) => one.at - other.at)
+    .map(({ at: atMs, event }): OrderStep => {
+      const fault = failed[event]
+      return fault === undefined
+        ? { text: happened[event] ?? event, tone: 'done', atMs }
+        : { text: fault, tone: 'failed', atMs }
+    })
+  const isTakenBack = state !== 'returning' && path.some(({ event }) => event === 'SaleUndone')
+  const next = isTakenBack && toCome[state] !== undefined ? [t`Taking it back`] : (toCome[state] ?? [])
+  return [...past, ...next.map((text, at): OrderStep => ({ text, tone: at === 0 ? 'now' : 'next' }))]
+}
+
+export const isEnded = ({ state }: SaleOrderBody): boolean => state === 'delivered' || state === 'cancelled'
+
+/** How an order stands, in a few words for a list. */
+export function orderInWords({ state }: SaleOrderBody): string {
+  const words: Readonly<Record<string, string>> = {
+    created: t`To be paid`,
+    paid: t`Being packed`,
+    prepared: t`On its way`,
+    delivered: t`Delivered`,
+    returning: t`Money on its way back`,
+    cancelled: t`Cancelled`,
+  }
+  return words[state] ?? state
+}
+
+export function orderLine(order: SaleOrderBody): StandingLine {
+  const { currency, path, reason, state, total } = order
+  const title = orderInWords(order)
+  const why = reason === undefined ? '' : t`Reason: ${reason}.`
+  const wasPaid = path.some(({ event }) => event === 'PaymentTaken')
+  switch (state) {
+    case 'created':
+      return { tone: 'plain', title, text: t`${money(total, currency)} is owed. The house asks for it now.` }
+    case 'paid':
+      return { tone: 'good', title, text: t`${money(total, currency)} is paid.` }
+    case 'prepared':
+      return { tone: 'good', title, text: t`The carrier has it, or gets it next.` }
+    case 'delivered':
+      return { tone: 'good', title, text: t`Paid, packed and delivered.` }
+    case 'returning':
+      return { tone: 'bad', title, text: why }
+    case 'cancelled':
+      return {
+        tone: 'bad',
+        title,
+        text: `${why} ${wasPaid ? t`The money was returned.` : t`No money was taken.`}`.trim(),
+      }
+    default:
+      return { tone: 'plain', title, text: why }
+  }
+}
+
+/** What became of the money, as a sentence for the bill. */
+export function paymentInWords({ path, state }: SaleOrderBody): string {
+  const at = (wanted: string): string | undefined => {
+    const found = path.find(({ event }) => event === wanted)
+    return found && momentInWords(found.at)
+  }
+  const [paid, returned] = [at('PaymentTaken'), at('PaymentRefunded')]
+  if (returned !== undefined) return t`Cancelled. The money was returned on ${returned}.`
+  if (state === 'cancelled') return t`Cancelled. Nothing is owed.`
+  return paid === undefined ? t`Not paid yet.` : t`Paid on ${paid}.`
+}
+
+/** What it costs, part by part, and what of that is owed. */
+export function orderTerms(order: SaleOrderBody): readonly TermRow[] {
+  const { currency, fee, hammerPrice, premium, quantity, state, tax, total, trackingNumber } = order
+  const parts = [
+    [t`Premium`, premium],
+    [t`Tax`, tax],
+    [t`Fee`, fee],
+  ] as const
+  return [
+    ...(quantity > 1 ? [[t`Units`, String(quantity)] as const] : []),
+    [t`Hammer price`, money(hammerPrice, currency)],
+    ...parts.flatMap(([name, amount]) => (amount > 0 ? [[name, money(amount, currency)] as const] : [])),
+    [t`Total`, money(total, currency)],
+    [t`Still owed`, money(state === 'created' ? total : 0, currency)],
+    ...(trackingNumber === undefined ? [] : [[t`Tracking number`, trackingNumber] as const]),
+  ]
+}

@@ -1,0 +1,51 @@
+/**
+ * One order after a sale.
+ *
+ * Shows how it stands, what happened and when, what comes, and what it costs.
+ * Invariant: all of it is of the last answer of the house; `order-steps.ts` has the words.
+ */
+import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
+import { h, setText } from '../base/dom.ts'
+import { isEnded, type OrderStep, orderLine, orderTerms, stepsOf } from './order-steps.ts'
+import { lineBanner } from '../lot/standing-banner.ts'
+import { termRows } from '../base/terms-list.ts'
+import { t } from '../base/text.ts'
+import { momentInWords, timeInWords } from '../base/words.ts'
+
+export interface OrderView {
+  readonly element: HTMLElement
+  update(order: SaleOrderBody): void
+}
+
+export function orderView(): OrderView {
+  const banner = lineBanner()
+  const steps = h('ol', { class: 'steps', 'aria-label': t`What happened, and what comes` })
+  const terms = h('dl', { class: 'terms' })
+  const number = h('p', { class: 'hint' })
+  return {
+    element: h('div', { class: 'order' }, banner.element, steps, terms, number),
+    update(order) {
+      banner.update(orderLine(order))
+      steps.replaceChildren(...stepsOf(order).map(stepOf))
+      steps.dataset['ended'] = String(isEnded(order))
+      terms.replaceChildren(...termRows(orderTerms(order)))
+      setText(number, t`Order ${order.id}`)
+    },
+  }
+}
+
+function stepOf({ atMs, text, tone }: OrderStep): HTMLElement {
+  const isToday = atMs !== undefined && new Date(atMs).toDateString() === new Date().toDateString()
+  return h(
+    'li',
+    { class: 'step', 'data-tone': tone, 'aria-current': tone === 'now' ? 'step' : undefined },
+    h('span', {}, text),
+    atMs === undefined
+      ? h('span', { class: 'step-time' }, tone === 'now' ? t`under way` : '')
+      : h(
+          'time',
+          { class: 'step-time', datetime: new Date(atMs).toISOString() },
+          isToday ? timeInWords(atMs) : momentInWords(atMs),
+        ),
+  )
+}

@@ -1,0 +1,83 @@
+/**
+ * The latest orders of the reader under its account, as they go on.
+ *
+ * A bidder has what it bought, a seller what it sold, an operator those of all.
+ * Invariant: a house that runs without orders shows no such panel.
+ */
+import type { App } from '../base/app.ts'
+import { auctionLookup } from '../base/auction-lookup.ts'
+import { button, h, setText, show } from '../base/dom.ts'
+import type { Identity } from '../base/identity.ts'
+import { followOrders } from './order-feed.ts'
+import { orderRow } from './order-rows.ts'
+import { t } from '../base/text.ts'
+
+const linesStep = 20
+/** As many as the house gives at once. */
+const linesMax = 1_000
+
+type Side = 'bought' | 'sold' | 'all'
+
+const titles: Readonly<Record<Side, string>> = {
+  bought: t`What you bought`,
+  sold: t`What you sold`,
+  all: t`Orders of the house`,
+}
+
+export interface OrdersPanel {
+  readonly element: HTMLElement
+  leave(): void
+}
+
+export function sidesOf({ roles }: Identity): readonly Side[] {
+  if (roles.includes('operator')) return ['all']
+  return [
+    ...(roles.includes('bidder') ? ['bought' as const] : []),
+    ...(roles.includes('seller') ? ['sold' as const] : []),
+  ]
+}
+
+export function ordersPanel(app: App, { id }: Identity, side: Side): OrdersPanel {
+  const lookUp = auctionLookup(app)
+  const list = h('ol', { class: 'rows', 'aria-label': t`${titles[side]}, the latest first` })
+  const note = h('p', { class: 'hint', role: 'status' })
+  const more = button(t`Show more`, () => follow(limit + linesStep), {
+    class: 'button button-wide',
+    hidden: true,
+  })
+  const element = h(
+    'section',
+    { class: 'panel own-bids', 'aria-labelledby': `orders-${side}`, hidden: true },
+    h('h2', { id: `orders-${side}` }, titles[side]),
+    list,
+    more,
+    note,
+  )
+  let limit = linesStep
+  let stop = (): void => undefined
+
+  function follow(count: number): void {
+    limit = Math.min(linesMax, count)
+    stop()
+    stop = followOrders(
+      app,
+      { limit, ...(side === 'bought' && { buyer: id }), ...(side === 'sold' && { seller: id }) },
+      {
+        changed(orders) {
+          list.replaceChildren(...orders.map((order) => orderRow(order, lookUp)))
+          show(more, orders.length === limit && limit < linesMax)
+          setText(note, t`What is sold appears here, with its payment and its way to the buyer.`)
+          show(note, orders.length === 0)
+          show(element, true)
+        },
+        failed(sentence) {
+          setText(note, sentence)
+          show(element, true)
+        },
+      },
+    )
+  }
+
+  follow(limit)
+  return { element, leave: () => stop() }
+}

@@ -1,0 +1,94 @@
+/**
+ * The lots of a sale, kept up to date by its catalogue and its stream.
+ *
+ * Leaves to others which lot is in front, and prices, which come from the lots that are watched.
+ *
+ * Invariant: after `leave` nothing is called, and no timer is left.
+ * Source: docs/reference/protocol.md, "Sales"; spec SALE4, SALE5.
+ */
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { lotIdOf } from '../../../protocol/lots.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { type LotChanged, SaleLots } from './sale-lots.ts'
+
+/** The first page is small so that it shows soon. */
+const lotsAtFirst = 100
+const lotsPerRequest = 500
+const againMs = 3_000
+
+export interface SaleFeedListener {
+  /** Lots were added, or have changed their status. */
+  readonly arranged: () => void
+  /** One lot has changed, by the stream of the sale. */
+  readonly changed: (id: AuctionId) => void
+}
+
+export class SaleFeed {
+  readonly lots = new SaleLots()
+  readonly #http: App['http']
+  readonly #saleId: SaleId
+  readonly #listener: SaleFeedListener
+  readonly #timers = new Set<number>()
+  #hasLeft = false
+
+  constructor({ http }: App, saleId: SaleId, listener: SaleFeedListener) {
+    this.#http = http
+    this.#saleId = saleId
+    this.#listener = listener
+  }
+
+  /** Reads the catalogue page by page; each page is shown as it comes. */
+  async load(after?: string): Promise<void> {
+    let next = after
+    try {
+      do {
+        const query = next === undefined ? { limit: lotsAtFirst } : { limit: lotsPerRequest, after: next }
+        const page = await this.#http.lots(this.#saleId, query)
+        if (this.#hasLeft) return
+        this.lots.add(page.lots)
+        next = page.next
+        this.lots.isComplete = next === undefined
+        this.#listener.arranged()
+      } while (next !== undefined)
+    } catch (error) {
+      // The masthead shows a lost connection; the rest of the catalogue is asked for again. Other errors are thrown.
+      sentenceFor(error)
+      this.later(againMs, () => void this.load(next))
+    }
+  }
+
+  /** Takes an event of the sale's stream. */
+  happened(event: LotChanged): void {
+    const id = lotIdOf(event.saleId, event.lot)
+    if (this.lots.change(event) === undefined) void this.#meet(id)
+    else this.#listener.changed(id)
+    this.#listener.arranged()
+  }
+
+  /** Calls once after a pause, unless the page has left by then. */
+  later(delayMs: number, run: () => void): void {
+    const timer = window.setTimeout(() => {
+      this.#timers.delete(timer)
+      if (!this.#hasLeft) run()
+    }, delayMs)
+    this.#timers.add(timer)
+  }
+
+  leave(): void {
+    this.#hasLeft = true
+    for (const timer of this.#timers) window.clearTimeout(timer)
+  }
+
+  /** A lot that was added after the catalogue was read. */
+  async #meet(id: AuctionId): Promise<void> {
+    try {
+      const lot = await this.#http.auction(id)
+      if (this.#hasLeft) return
+      this.lots.add([lot])
+      this.#listener.arranged()
+    } catch (error) {
+      // Its next event asks again. Other errors are thrown.
+      sentenceFor(error)
+    }
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * The head of a sale's page: title, place, time, charges, results.
+ * Invariant: times and counts are those of the lots, and are shown once all lots are known.
+ */
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { chargesInWords } from '../lot/bill-words.ts'
+import { h, icon, setAttribute, setText, show } from '../base/dom.ts'
+import { spanInWords } from '../lot/lot-terms.ts'
+import { money } from '../base/money-text.ts'
+import { hashOf } from '../base/route.ts'
+import type { SaleLots } from './sale-lots.ts'
+import { type TermRow, termRows, termsList } from '../base/terms-list.ts'
+import { t } from '../base/text.ts'
+import { momentInWords } from '../base/words.ts'
+
+export interface SaleHeading {
+  readonly element: HTMLElement
+  update(sale: SaleBody, lots: SaleLots): void
+}
+
+type Stage = 'scheduled' | 'open' | 'over'
+
+const stageWords: Readonly<Record<Stage, string>> = {
+  scheduled: t`Upcoming sale`,
+  open: t`Live sale`,
+  over: t`Sale over`,
+}
+
+export function stageOf({ all, totals: { over } }: SaleLots): Stage {
+  if (all.length > 0 && over === all.length) return 'over'
+  return over > 0 || all.some(({ status }) => status !== 'scheduled') ? 'open' : 'scheduled'
+}
+
+export function saleHeading(): SaleHeading {
+  const stage = h('span', { class: 'pill', hidden: true })
+  const title = h('h1', { class: 'lot-title' })
+  const where = h('p', { class: 'sale-where' })
+  const back = h('a', { class: 'back', href: hashOf({ page: 'sales' }) }, icon('back'), t`Sales`)
+  const pills = h('div', { class: 'lot-pills' }, stage)
+  return {
+    element: h('div', { class: 'lot-head' }, back, pills, title, where),
+    update(sale, lots) {
+      setText(title, sale.title)
+      show(stage, lots.isComplete && lots.all.length > 0)
+      setText(stage, stageWords[stageOf(lots)])
+      setAttribute(stage, 'data-status', stageOf(lots))
+      const { place } = sale
+      setText(where, [place, opensAt(lots)].filter((one) => one !== undefined).join(' · '))
+    },
+  }
+}
+
+/** When the first lot opens, or has opened. */
+function opensAt({ all, isComplete }: SaleLots): string | undefined {
+  if (!isComplete || all.length === 0) return undefined
+  return momentInWords(all.reduce((least, lot) => Math.min(least, lot.opensAt), Number.POSITIVE_INFINITY))
+}
+
+/** What holds for all lots, and how far they are. */
+export function saleTerms(): { readonly element: HTMLElement; readonly update: SaleHeading['update'] } {
+  const element = termsList([])
+  element.classList.add('sale-terms')
+  return { element, update: (sale, lots) => element.replaceChildren(...termRows(rowsOf(sale, lots))) }
+}
+
+function rowsOf(
+  { charges, closesEveryMs, currency, deposit, limit }: SaleBody,
+  lots: SaleLots,
+): readonly TermRow[] {
+  const { all, isComplete, totals } = lots
+  const isKnown = isComplete && all.length > 0
+  const rows: (TermRow | false)[] = [
+    [t`Beside the hammer price`, chargesInWords(charges, currency)],
+    limit !== undefined && [t`Limit of each bidder`, money(limit, currency)],
+    deposit !== undefined && [
+      t`Deposit`,
+      t`At least ${money(deposit.least, currency)}; you may bid up to ${deposit.multiple} times what you have paid`,
+    ],
+    closesEveryMs !== undefined && [
+      t`Closing`,
+      t`One lot after the other, ${spanInWords(closesEveryMs)} apart: a late bid on one moves all after it`,
+    ],
+    isKnown && [
+      t`Lots`,
+      totals.over === 0 ? String(all.length) : t`${all.length}, ${totals.over} of them over`,
+    ],
+    isKnown &&
+      totals.over > 0 && [t`Sold so far`, t`${totals.sold} for ${money(totals.hammer, currency)} together`],
+  ]
+  return rows.filter((row) => row !== false)
+}

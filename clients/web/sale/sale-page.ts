@@ -1,0 +1,127 @@
+/**
+ * The page of one sale: the lot in front, the catalogue, the reader's paddle.
+ * Invariant: it only arranges its parts; what they show is decided by `saleroom.ts` and `sale-visit.ts`.
+ * Source: docs/reference/protocol.md, "Sales".
+ */
+import type { SaleId } from '../../../protocol/ids.ts'
+import { type App, sentenceFor, type View } from '../base/app.ts'
+import { h, show } from '../base/dom.ts'
+import { frontLot } from './front-lot.ts'
+import { ownResults } from '../account/own-results.ts'
+import { paddlePanel } from './paddle-panel.ts'
+import { hashOf } from '../base/route.ts'
+import { saleCatalogue } from './sale-catalogue.ts'
+import { saleHeading, saleTerms } from './sale-heading.ts'
+import { SaleVisit } from './sale-visit.ts'
+import { Saleroom } from './saleroom.ts'
+import { t } from '../base/text.ts'
+import { sentenceOf } from '../base/words.ts'
+
+/** The lot in front comes over the socket. After this long the catalogue is shown without it. */
+const frontWaitMs = 3_000
+
+export function salePage(app: App, saleId: SaleId): View {
+  const visit = new SaleVisit(app, saleId, { changed, happened: (event) => room.happened(event) })
+  let waitsForFront = true
+  let patience = window.setTimeout(stopWaiting, frontWaitMs)
+  const front = h('div', { class: 'front-place' })
+  const room = new Saleroom(app, visit, {
+    frontOf: (id, follows, noted) =>
+      frontLot(app, id, visit, follows, (state) => {
+        noted(state)
+        stopWaiting()
+      }),
+    showFront: (lot) => front.replaceChildren(...(lot === undefined ? [] : [lot.element])),
+    arrange,
+    showLot(id) {
+      const lot = room.lots.get(id)
+      if (lot !== undefined) catalogue.update(lot)
+    },
+  })
+  const heading = saleHeading()
+  const terms = saleTerms()
+  const paddle = paddlePanel(app, visit)
+  const catalogue = saleCatalogue(app, room.lots, room.marks, (lot) => room.lots.add([lot]))
+  const own = app.identity && ownResults(app, noteResults)
+  const desk = h(
+    'a',
+    { class: 'button', href: hashOf({ page: 'desk', id: saleId }), hidden: true },
+    t`Lead this sale`,
+  )
+  void holds(app, saleId).then((isSo) => show(desk, isSo))
+  const side = h('div', { class: 'lot-side' }, desk, front, paddle.element)
+  const main = h('div', { class: 'lot-main' }, terms.element, catalogue.element)
+  const body = h('div', { class: 'lot sale', hidden: true }, heading.element, side, main)
+  const waiting = h('div', { class: 'lot-waiting placeholder', 'aria-hidden': 'true' })
+  const missing = missingNotice()
+
+  function changed(): void {
+    const { sale } = visit
+    show(missing, sale === null)
+    if (sale === null) show(waiting, false)
+    if (sale == null) return
+    document.title = `${sale.title} · Martillo`
+    paddle.update()
+    room.refresh()
+  }
+
+  function stopWaiting(): void {
+    if (!waitsForFront) return
+    waitsForFront = false
+    window.clearTimeout(patience)
+    // In a task of its own, so that input is handled in between.
+    patience = window.setTimeout(arrange)
+  }
+
+  function arrange(): void {
+    // Terms, the lot in front and the first rows appear together, so that nothing moves under the reader.
+    if (visit.sale == null || !(room.lots.isComplete || room.lots.all.length > 0)) return
+    if (waitsForFront && front.hasChildNodes()) return
+    show(waiting, false)
+    show(body, true)
+    for (const part of [heading, terms]) part.update(visit.sale, room.lots)
+    catalogue.arrange()
+  }
+
+  /** What was won and lost is over; of all else the lots themselves know more. */
+  function noteResults(): void {
+    for (const { auctionId, status } of own?.results.values() ?? [])
+      if (status !== 'outbid' && auctionId.startsWith(`${saleId}:`)) room.marks.set(auctionId, { status })
+    arrange()
+  }
+
+  void room.load()
+  return {
+    element: h('section', { class: 'page' }, waiting, missing, body),
+    title: t`Sale`,
+    leave() {
+      window.clearTimeout(patience)
+      visit.leave()
+      own?.leave()
+      room.leave()
+      catalogue.leave()
+    },
+  }
+}
+
+function missingNotice(): HTMLElement {
+  return h(
+    'div',
+    { class: 'empty', role: 'alert', hidden: true },
+    h('p', { class: 'empty-title' }, sentenceOf('sale_not_found')),
+    h('a', { class: 'button', href: hashOf({ page: 'sales' }) }, t`To the sales`),
+  )
+}
+
+/** Whether the reader holds the sale: only those may read its paddles. */
+async function holds({ http, identity }: App, saleId: SaleId): Promise<boolean> {
+  if (identity?.roles.some((role) => role === 'seller' || role === 'operator') !== true) return false
+  try {
+    await http.paddles(saleId, { limit: 1 })
+    return true
+  } catch (error) {
+    // Errors of our own are thrown.
+    sentenceFor(error)
+    return false
+  }
+}

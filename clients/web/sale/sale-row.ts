@@ -1,0 +1,144 @@
+/**
+ * One lot in the catalogue, live while it is on the screen.
+ * Invariant: a row that is not watched shows what was known last, and says so once it is seen; what has ended is not
+ * watched. Source: spec CLIENT21.
+ */
+
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { isEnded, type WatchEvent } from '../../core/index.ts'
+import type { App } from '../base/app.ts'
+import { flash, headline, statusInWords, timeOf } from '../browse/auction-card.ts'
+import { h, setAttribute, setText, show } from '../base/dom.ts'
+import { estimateOf } from '../lot/lot-description.ts'
+import { smallPicture } from '../lot/lot-picture.ts'
+import { money } from '../base/money-text.ts'
+import { markAfter, markInWords, noMark, type OwnMark, type OwnMarks } from '../browse/own-mark.ts'
+import { hashOf } from '../base/route.ts'
+import { numberOf } from './sale-lots.ts'
+import { staleMark } from '../base/stale-mark.ts'
+import { t } from '../base/text.ts'
+import { throttled } from '../base/throttle.ts'
+import { bidsInWords, isSecret } from '../base/words.ts'
+
+/** A row is watched once it has stayed this long, so that scrolling past it costs the house nothing. */
+const stayMs = 300
+
+export interface SaleRow {
+  readonly element: HTMLElement
+  /** What the stream of the sale says of the lot. */
+  update(lot: AuctionView): void
+  /** Draws again: the reader's mark may have changed. */
+  draw(): void
+  leave(): void
+}
+
+/** The elements of a row, and how they show a lot. */
+function rowParts(lot: AuctionView) {
+  const note = h('span', { class: 'row-note' })
+  const own = h('span', { class: 'row-own' })
+  const label = h('span', { class: 'row-label' })
+  const price = h('span', { class: 'row-price' })
+  const status = h('span', { class: 'pill' })
+  const time = h('span', { class: 'row-time' })
+  const estimate = estimateOf(lot)
+  const link = h(
+    'a',
+    { class: 'row', href: hashOf({ page: 'auction', id: lot.id }) },
+    h('span', { class: 'row-number' }, h('span', { class: 'visually-hidden' }, t`Lot `), numberOf(lot)),
+    smallPicture(lot.item, 'row-picture'),
+    h('span', { class: 'row-what' }, h('span', { class: 'row-title' }, lot.title), note, own),
+    h('span', { class: 'row-amount' }, label, price),
+    h('span', { class: 'row-state' }, status, time),
+  )
+  return {
+    element: h('li', {}, link),
+    draw(auction: AuctionView, mark: OwnMark, isStale: boolean): void {
+      const { amount, label: words } = headline(auction, isStale)
+      const before = price.textContent
+      setText(label, words)
+      setText(price, money(amount, auction.currency))
+      if (before !== '' && before !== price.textContent) flash(price)
+      const bids = auction.bidCount > 0 || isSecret(auction) ? bidsInWords(auction) : undefined
+      const notes = [estimate && t`Estimate ${estimate}`, bids]
+      setText(note, notes.filter((one) => one !== undefined).join(' · '))
+      setText(own, markInWords(mark))
+      setAttribute(own, 'data-own', mark.status)
+      show(own, mark.status !== 'none')
+      setText(status, isStale ? t`Not current` : statusInWords(auction.status))
+      setAttribute(status, 'data-status', isStale ? 'stale' : auction.status)
+      setAttribute(link, 'data-status', auction.status)
+      setAttribute(link, 'data-stale', isStale ? 'true' : undefined)
+    },
+    tick(auction: AuctionView, nowMs: number, isStale: boolean): number {
+      const { nextChangeMs, text, urgency } = timeOf(auction, nowMs, isStale)
+      setText(time, text)
+      setAttribute(time, 'data-urgency', urgency)
+      return nextChangeMs
+    },
+  }
+}
+
+/** Notes in `marks` how the reader stands in the lot; `learned` gets each newer view of it. */
+export function saleRow(
+  { session, ticker }: App,
+  first: AuctionView,
+  marks: OwnMarks,
+  learned: (lot: AuctionView) => void,
+): SaleRow {
+  let lot = first
+  let isStale = false
+  let ends: readonly (() => void)[] = []
+  const parts = rowParts(lot)
+  const draw = (): void => parts.draw(lot, marks.get(lot.id) ?? noMark, isStale && !isEnded(lot))
+  const drawSoon = throttled(draw)
+
+  function onEvent(event: WatchEvent): void {
+    if (event.type === 'refused') return
+    lot = event.auction
+    marks.set(lot.id, markAfter(marks.get(lot.id) ?? noMark, event))
+    stale.setCurrent(true)
+    drawSoon()
+    learned(lot)
+    // No event follows the end. The watch may not be assigned yet while its first event arrives.
+    if (isEnded(lot)) queueMicrotask(stop)
+  }
+  const setStale = (next: boolean): void => {
+    isStale = next
+    draw()
+  }
+  const stale = staleMark({ stale: () => setStale(true), current: () => setStale(false) })
+
+  function stop(): void {
+    for (const end of ends) end()
+    ends = []
+    stale.leave()
+  }
+
+  function follow(): void {
+    stop()
+    const ticking = ticker.add((nowMs) => parts.tick(lot, nowMs, isStale))
+    ends = [ticking]
+    if (isEnded(lot)) return
+    stale.setCurrent(false)
+    ends = [ticking, session.watch(lot.id, onEvent, stale.setCurrent)]
+  }
+
+  draw()
+  parts.tick(lot, session.serverNowMs(), false)
+  const staying = window.setTimeout(follow, stayMs)
+  return {
+    element: parts.element,
+    update(next) {
+      const isReopened = isEnded(lot) && !isEnded(next)
+      lot = next
+      draw()
+      ticker.refresh()
+      if (isReopened) follow()
+    },
+    draw,
+    leave() {
+      window.clearTimeout(staying)
+      stop()
+    },
+  }
+}

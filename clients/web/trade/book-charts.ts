@@ -1,0 +1,109 @@
+/**
+ * The charts of a book: candles of minutes, and its depth.
+ * Invariant: the levels are in the ladder as well, and trades in the list of trades.
+ */
+import uPlot from 'uplot'
+import type { Candle } from '../../../protocol/candles.ts'
+import type { Levels } from '../../../protocol/exchange.ts'
+import { chartFrame, roomAround } from '../base/chart-frame.ts'
+import { withTotals } from './trade-model.ts'
+
+export interface BookCharts {
+  readonly candles: HTMLElement
+  readonly depth: HTMLElement
+  showCandles(candles: readonly Candle[]): void
+  showDepth(bids: Levels, asks: Levels): void
+  leave(): void
+}
+
+const minuteS = 60
+/** The axis has room for as many at least, so that one candle is no wall. */
+const candlesMin = 30
+const quiet = { legend: { show: false }, cursor: { show: false } }
+
+/** `priceText` says a price as an axis does. */
+export function bookCharts(priceText: (price: number) => string): BookCharts {
+  const priceLabel = (price: number): string => priceText(Math.round(price))
+  const candles = chartFrame(240, ({ axis, colour, timeAxis }) => ({
+    ...quiet,
+    padding: [12, 12, 0, 0],
+    scales: {
+      x: { range: (_, from, to) => [Math.min(from, to - candlesMin * minuteS) - minuteS / 2, to + minuteS] },
+      y: { range: (_, low, high) => roomAround(low, high) },
+    },
+    axes: [timeAxis, axis(priceLabel)],
+    // The candles are drawn from all four at once; each counts for the range.
+    series: [
+      {},
+      ...['open', 'high', 'low', 'close'].map((label) => ({
+        label,
+        paths: () => null,
+        points: { show: false },
+      })),
+    ],
+    hooks: { draw: [(plot) => drawCandles(plot, colour('--accent'), colour('--alert'))] },
+  }))
+  const depth = chartFrame(180, ({ axis, colour }) => ({
+    ...quiet,
+    padding: [12, 12, 0, 0],
+    scales: {
+      x: { time: false, range: (_, low, high) => roomAround(low, high) },
+      y: { range: (_, _low, high) => [0, Math.max(1, high * 1.1)] },
+    },
+    axes: [{ ...axis(priceLabel), size: 30, space: 80 }, axis((lots) => String(Math.round(lots)))],
+    series: [
+      {},
+      { ...stepped(-1), stroke: colour('--accent'), fill: colour('--accent-wash') },
+      { ...stepped(1), stroke: colour('--alert'), fill: colour('--alert-wash') },
+    ],
+  }))
+  return {
+    candles: candles.element,
+    depth: depth.element,
+    showCandles(all) {
+      const column = (at: number): number[] => all.map((candle) => candle[at] as number)
+      candles.show([column(0).map((atMs) => atMs / 1_000), column(1), column(2), column(3), column(4)])
+    },
+    showDepth(bids, asks) {
+      const buyers = withTotals(bids, bids.length).toReversed()
+      const sellers = withTotals(asks, asks.length)
+      const prices = [...buyers, ...sellers].map(({ price }) => price)
+      const none = (levels: readonly unknown[]): null[] => levels.map(() => null)
+      const totals = (levels: typeof sellers): number[] => levels.map(({ total }) => total)
+      depth.show([prices, [...totals(buyers), ...none(sellers)], [...none(buyers), ...totals(sellers)]])
+    },
+    leave() {
+      candles.leave()
+      depth.leave()
+    },
+  }
+}
+
+function stepped(align: -1 | 1): Partial<uPlot.Series> {
+  const paths = uPlot.paths.stepped?.({ align })
+  return { width: 2, points: { show: false }, ...(paths === undefined ? {} : { paths }) }
+}
+
+function drawCandles(plot: uPlot, rising: string, falling: string): void {
+  const { ctx } = plot
+  const [times, opens, highs, lows, closes] = plot.data as unknown as readonly (readonly number[])[]
+  if (times === undefined) return
+  const x = (seconds: number): number => Math.round(plot.valToPos(seconds, 'x', true))
+  const y = (price: number | undefined): number => Math.round(plot.valToPos(price ?? 0, 'y', true))
+  const width = Math.max(1, Math.round(0.7 * (x(minuteS) - x(0))))
+  ctx.save()
+  for (const [at, time] of times.entries()) {
+    const [open, close] = [y(opens?.[at]), y(closes?.[at])]
+    const middle = x(time + minuteS / 2)
+    ctx.fillStyle = close <= open ? rising : falling
+    const [high, low] = [y(highs?.[at]), y(lows?.[at])]
+    ctx.fillRect(middle - 1, high, 2, Math.max(1, low - high))
+    ctx.fillRect(
+      middle - Math.floor(width / 2),
+      Math.min(open, close),
+      width,
+      Math.max(2, Math.abs(close - open)),
+    )
+  }
+  ctx.restore()
+}

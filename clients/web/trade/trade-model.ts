@@ -1,0 +1,113 @@
+/**
+ * Computes totals of levels, figures, and the order that a reader has typed.
+ * Invariant: no floating point; an order is sent as it is shown, or not at all. Source: docs/guides/exchange.md.
+ */
+
+import type { Levels, Side, TimeInForce } from '../../../protocol/exchange.ts'
+import type { BookBody } from '../../../protocol/exchange-answers.ts'
+import { amountText } from '../../core/index.ts'
+import { typedAmount } from '../base/money-text.ts'
+
+export interface Level {
+  readonly price: number
+  readonly lots: number
+  /** With all better levels. */
+  readonly total: number
+}
+
+/** The best `count` levels, the best first. */
+export function withTotals(levels: Levels, count: number): readonly Level[] {
+  let total = 0
+  return levels.slice(0, count).map(([price, lots]) => {
+    total += lots
+    return { price, lots, total }
+  })
+}
+
+const isCurrency = (asset: string): boolean => /^[A-Z]{3}$/.test(asset)
+
+/** An amount of an asset, without its name: in units where that is a currency, else in its smallest ones. */
+export function figure(amount: number, asset: string, locale?: string): string {
+  const text = isCurrency(asset) ? amountText(amount, asset) : String(amount)
+  const digits = text.split('.')[1]?.length ?? 0
+  const format = new Intl.NumberFormat(locale, {
+    minimumFractionDigits: digits,
+    maximumFractionDigits: digits,
+  })
+  return format.format(text as Intl.StringNumericLiteral)
+}
+
+/** Lots times price, where that is an amount. */
+export function costOf(price: number, lots: number): number | undefined {
+  const cost = price * lots
+  return Number.isSafeInteger(cost) ? cost : undefined
+}
+
+export interface Typed {
+  readonly side: Side
+  readonly price: string
+  readonly lots: string
+  readonly force: TimeInForce
+  readonly stopPrice: string
+  readonly isPostOnly: boolean
+}
+
+export type OrderFields = 'price' | 'lots' | 'stopPrice'
+
+/** An order without its number. */
+export interface NewOrder {
+  readonly bookId: string
+  readonly side: Side
+  readonly quantity: number
+  readonly price?: number
+  readonly timeInForce?: TimeInForce
+  readonly stopPrice?: number
+  readonly postOnly?: true
+}
+
+export type OrderRead =
+  | { readonly ok: true; readonly order: NewOrder }
+  | {
+      readonly ok: false
+      readonly field: OrderFields
+      /** A price that is none, or one that is on no tick. */
+      readonly fault: 'invalid' | 'off_tick'
+    }
+
+/** Reads what was typed as an order for this book. */
+export function readOrder(
+  typed: Typed,
+  book: Pick<BookBody, 'id' | 'quote' | 'tick'>,
+  locale?: string,
+): OrderRead {
+  const lots = /^\d{1,16}$/.test(typed.lots.trim()) ? Number(typed.lots) : 0
+  if (!Number.isSafeInteger(lots) || lots === 0) return { ok: false, field: 'lots', fault: 'invalid' }
+  const prices: { price?: number; stopPrice?: number } = {}
+  for (const field of ['price', 'stopPrice'] as const) {
+    const text = typed[field].trim()
+    if (text === '') continue
+    const price = priceOf(text, book.quote, locale)
+    if (price === undefined) return { ok: false, field, fault: 'invalid' }
+    if (price % book.tick !== 0) return { ok: false, field, fault: 'off_tick' }
+    prices[field] = price
+  }
+  // Without a price it counts at once, whatever else is chosen.
+  const rests = prices.price !== undefined
+  return {
+    ok: true,
+    order: {
+      ...{ bookId: book.id, side: typed.side, quantity: lots, ...prices },
+      ...(rests && { timeInForce: typed.force }),
+      ...(rests && typed.isPostOnly && { postOnly: true as const }),
+    },
+  }
+}
+
+function priceOf(text: string, quote: string, locale: string | undefined): number | undefined {
+  if (isCurrency(quote)) {
+    const read = typedAmount(text, quote, locale)
+    return read.ok && read.amount > 0 ? read.amount : undefined
+  }
+  const price = /^\d{1,16}$/.test(text) ? Number(text) : 0
+  return Number.isSafeInteger(price) && price > 0 ? price : undefined
+}

@@ -1,0 +1,121 @@
+/**
+ * `martillo state backup | restore | recover | drop-entry`: copies of a node, and last resorts.
+ * Invariant: a backup file appears under its name only when it is whole and durable; nothing that exists is
+ * overwritten. Source: docs/reference/spec.md BACKUP1, BACKUP2, MEMBER5, STORE18.
+ */
+import { createReadStream, existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { GroupId } from '../../protocol/ids.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { ConfigError } from '../../lib/runtime/config.ts'
+import {
+  checkBackup,
+  clusterIdOf,
+  type DroppedEntry,
+  dropEntry,
+  type Recovered,
+  type Restored,
+  recoverFolder,
+  restoreBackup,
+} from '../../state-cluster/index.ts'
+import type { Address } from '../../lib/wire/stream.ts'
+import { gzipMagic } from '../backup/archive.ts'
+import { BackupError } from '../backup/backup-error.ts'
+import { ageMagic } from '../backup/encryption.ts'
+import { formatTime } from '../backup/layout.ts'
+import type { NodeIdentity } from '../backup/restore.ts'
+import { withNodeState } from '../backup/state-nodes.ts'
+import { createFolder, inspected, peek, publishFile, startsWith, streamOfFile } from '../backup/streams.ts'
+import { memberOf } from '../state.ts'
+
+/** Writes `<folder>/martillo-<time>.backup` from the first node that has caught up, and resolves with its path and size. */
+export async function backUp(options: {
+  readonly folder: string
+  /** Health addresses of nodes, separated by commas. */
+  readonly healthUrls: string
+  /** Of the health port. */
+  readonly token: string | undefined
+}): Promise<{ readonly path: string; readonly bytes: number }> {
+  const { folder, healthUrls, token } = options
+  const urls = healthUrls.split(',').flatMap((url) => url.trim() || [])
+  return await withNodeState({ urls, token }, async (state) => {
+    await createFolder(folder)
+    const path = join(folder, `martillo-${formatTime(systemClock.nowMs()).replace('.', '-')}.backup`)
+    return { path, bytes: await publishFile(path, inspected(state, checkBackup)) }
+  })
+}
+
+interface NodeOptions {
+  readonly nodeId: string
+  readonly cluster: string
+  readonly members: string | undefined
+}
+
+/** Reads the options that say which node a restored folder is for. Throws ConfigError. */
+export function readNodeIdentity(options: NodeOptions): NodeIdentity {
+  const entries = (options.members ?? '').split(',').filter((entry) => entry !== '')
+  const members = new Map<number, Address>(
+    entries.map((entry) => {
+      const member = memberOf(entry)
+      if (member === undefined) throw new ConfigError([`a member is number=host:port, not ${entry}`])
+      return member
+    }),
+  )
+  const nodeId = Number(options.nodeId)
+  if (!Number.isSafeInteger(nodeId) || nodeId < 1) throw new ConfigError(['--node-id is a number from 1'])
+  if (members.size > 0 && !members.has(nodeId))
+    throw new ConfigError([`node ${nodeId} is not among the members`])
+  return { nodeId, members, clusterId: clusterIdOf(options.cluster) }
+}
+
+export async function restore(
+  options: NodeOptions & { readonly file: string; readonly dataDir: string },
+): Promise<Restored> {
+  const { file, dataDir } = options
+  const node = readNodeIdentity(options)
+  if (!existsSync(file)) throw new BackupError(`there is no backup ${file}`)
+  const { all, head } = await peek(createReadStream(file), ageMagic.length)
+  if (startsWith(head, gzipMagic) || startsWith(head, ageMagic))
+    throw new BackupError(
+      `${file} is an archive: restore it with martillo restore, which takes the same options`,
+    )
+  // A first pass, so that a damaged file leaves no half-filled folder behind.
+  await checkBackup(all)
+  return await restoreBackup(streamOfFile(file), { ...node, dataDir, nowMs: systemClock.nowMs() })
+}
+
+/** Rejects with ConfigError, or StoreError where there is no such entry. */
+export async function drop(options: {
+  readonly data: string
+  readonly index: string
+  readonly term: string
+  readonly group: string
+  readonly acceptLoss?: boolean
+}): Promise<DroppedEntry> {
+  if (options.acceptLoss !== true) {
+    throw new ConfigError([
+      'the command of the entry will have no effect: give --accept-loss if no node can apply it',
+    ])
+  }
+  const number = (name: 'index' | 'term' | 'group'): number => {
+    const text = options[name]
+    if (!/^\d{1,15}$/.test(text)) throw new ConfigError([`--${name} is a whole number, not ${text}`])
+    return Number(text)
+  }
+  const place = { groupId: number('group') as GroupId, index: number('index'), term: number('term') }
+  return await dropEntry({ dataDir: options.data, ...place, nowMs: systemClock.nowMs() })
+}
+
+export async function recover(options: {
+  readonly dataDir: string
+  readonly cluster: string
+  readonly isLossAccepted: boolean
+}): Promise<Recovered> {
+  if (!options.isLossAccepted) {
+    throw new ConfigError([
+      'what only the other nodes had is lost, acknowledged or not; give --accept-loss if the majority is lost permanently',
+    ])
+  }
+  const { dataDir, cluster } = options
+  return await recoverFolder({ dataDir, clusterId: clusterIdOf(cluster), nowMs: systemClock.nowMs() })
+}

@@ -1,0 +1,127 @@
+/**
+ * `martillo state members | join | leave | replace | rebuild`: the verbs that change members.
+ * They read what the operator wrote and connect; `MembershipClient` makes the changes.
+ * Invariant: each verb may be repeated, and continues where the last run ended.
+ * Source: docs/reference/spec.md MEMBER1 to MEMBER4, REBUILD1.
+ */
+import { randomBytes } from 'node:crypto'
+import { hostname, userInfo } from 'node:os'
+import { idLengthMax, type SubjectId } from '../../protocol/ids.ts'
+import { ConfigError, type LoadedConfig } from '../../lib/runtime/config.ts'
+import {
+  connectCluster,
+  type MembersByGroup,
+  MembershipClient,
+  type NewMember,
+  reasonLengthMax,
+} from '../../state-cluster/index.ts'
+import { tcpDial } from '../../lib/wire/tcp.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
+import {
+  addressOf,
+  roleSection,
+  secretSection,
+  stateNodesOf,
+  stateNodesSection,
+  tcpOptionsOf,
+  tlsSection,
+} from '../wiring/settings.ts'
+import { memberOf } from '../state.ts'
+
+export const memberSections = {
+  process: roleSection,
+  link: stateNodesSection,
+  secret: secretSection,
+  tls: tlsSection,
+}
+
+export type MemberVerb =
+  | { readonly verb: 'members' }
+  /** `member`: `4=host:port`. */
+  | { readonly verb: 'join'; readonly member: string }
+  | { readonly verb: 'leave'; readonly nodeId: string }
+  | { readonly verb: 'replace'; readonly nodeId: string; readonly member: string }
+  /** `at`: `host:port`, where the node is no member any more. */
+  | {
+      readonly verb: 'rebuild'
+      readonly nodeId: string
+      readonly dataDir: string
+      readonly at: string | undefined
+    }
+
+/** What the certificate of an operator's command must name. */
+const toolPrincipal = 'tool:members'
+
+/** Nodes that start or stop refuse for a moment; beyond it, the operator has to change something. */
+const refusedMsMax = 2_000
+
+/** Resolves with the members as they are then. Rejects with MembershipError, ConfigError or ClusterError. */
+export async function runMemberVerb(
+  verb: MemberVerb,
+  config: LoadedConfig<typeof memberSections>,
+  { reason, say }: { readonly reason?: string | undefined; readonly say: (text: string) => void },
+): Promise<MembersByGroup> {
+  if (reason !== undefined && reason.length > reasonLengthMax)
+    throw new ConfigError([`--reason has at most ${reasonLengthMax} characters`])
+  const cluster = await connectCluster({
+    nodes: stateNodesOf(config.link),
+    dial: tcpDial(await tcpOptionsOf(config)),
+    timing: systemTiming,
+    instance: `members.${randomBytes(4).toString('hex')}`,
+    principal: toolPrincipal,
+    limits: { refusedMsMax },
+  })
+  const by = { subject: personHere(), ...(reason !== undefined && { reason }) }
+  const client = new MembershipClient({ cluster, timing: systemTiming, say, by })
+  try {
+    if (verb.verb === 'join') await client.join(newMember(verb.member))
+    // The old one leaves by the change that makes the new one a voter, unless that had been added before.
+    if (verb.verb === 'replace') {
+      await client.join({ ...newMember(verb.member), replaces: nodeIdOf(verb.nodeId) })
+    }
+    if (verb.verb === 'leave' || verb.verb === 'replace') await client.leave(nodeIdOf(verb.nodeId))
+    if (verb.verb === 'rebuild') await rebuild(client, verb, say)
+    return await client.members()
+  } finally {
+    await cluster.close()
+  }
+}
+
+/** `user@machine`, as an id: who the stream of the house names. */
+function personHere(): SubjectId {
+  const name = `${nameOfUser()}@${hostname()}`
+  return name.replaceAll(/[^A-Za-z0-9._:@-]/g, '_').slice(0, idLengthMax) as SubjectId
+}
+
+/** In a container a user may have no name. */
+function nameOfUser(): string {
+  try {
+    return userInfo().username
+  } catch {
+    return 'operator'
+  }
+}
+
+async function rebuild(
+  client: MembershipClient,
+  { nodeId, dataDir, at }: Extract<MemberVerb, { verb: 'rebuild' }>,
+  say: (text: string) => void,
+): Promise<void> {
+  const address = at === undefined ? undefined : addressOf(at)
+  if (at !== undefined && address === undefined) throw new ConfigError([`--at is host:port, not ${at}`])
+  const aside = await client.rebuild({ nodeId: nodeIdOf(nodeId), dataDir, ...(address && { address }) })
+  if (aside !== undefined) say(`the node's former folder is ${aside}: remove it when all is well`)
+  say(`start node ${nodeId} again as before: it votes when it has caught up`)
+}
+
+function newMember(text: string): NewMember {
+  const member = memberOf(text)
+  if (member === undefined) throw new ConfigError([`a member is number=host:port, not ${text}`])
+  const [nodeId, address] = member
+  return { nodeId, address }
+}
+
+function nodeIdOf(text: string): number {
+  if (!/^[1-9]\d{0,9}$/.test(text)) throw new ConfigError([`a node is a number from 1, not ${text}`])
+  return Number(text)
+}

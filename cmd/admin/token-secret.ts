@@ -1,0 +1,83 @@
+/**
+ * `martillo change-token-secret` replaces the key that signs tokens, `martillo webhook-key` keeps that of webhooks.
+ *
+ * The first is for a house whose key is in its data folder. In several processes the settings change it, and where the
+ * key of webhooks follows from it, the second writes that one to a file first. Invariant: no receiver of webhooks gets
+ * another secret by a change of the key for tokens; a file that exists is never overwritten but by a new key for tokens.
+ * Source: docs/reference/spec.md AUTH16, NOTE6.
+ */
+import { open } from 'node:fs/promises'
+import { join } from 'node:path'
+import { webhookKeyFromTokens } from '../../services/notifier/index.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { ConfigError, type ConfigOf, loadConfig } from '../../lib/runtime/config.ts'
+import { changeSecret, secretFile, serverSection } from '../../server/index.ts'
+import { SettingFileError } from '../wiring/settings.ts'
+import { knownVariables } from '../wiring/table.ts'
+import { print, type Shell } from './shell.ts'
+
+const dayMs = 24 * 60 * 60 * 1000
+const keepDaysMax = 366
+
+interface ChangeOptions {
+  readonly data?: string
+  readonly keepDays?: string
+  readonly json?: true
+}
+
+async function settingsOf(
+  { io }: Shell,
+  overrides: Readonly<Record<string, unknown>>,
+): Promise<ConfigOf<typeof serverSection.settings>> {
+  const sections = { server: serverSection }
+  return loadConfig(sections, { env: io.env, known: await knownVariables(), overrides }).server
+}
+
+export async function changeTokenSecret(options: ChangeOptions, shell: Shell): Promise<void> {
+  const config = await settingsOf(shell, options.data === undefined ? {} : { dataDir: options.data })
+  if (config.jwtSecret !== undefined)
+    throw new ConfigError([
+      'the key is MARTILLO_JWT_SECRET: set the next one as MARTILLO_JWT_SECRET_OTHER on every server, then exchange the two',
+    ])
+  const nowMs = systemClock.nowMs()
+  const keepMs =
+    options.keepDays === undefined ? config.tokenTtlSeconds * 1000 : daysOf(options.keepDays) * dayMs
+  const untilMs = keepMs === 0 ? 0 : nowMs + keepMs
+  await changeSecret(join(config.dataDir, secretFile), untilMs, nowMs)
+  const until = untilMs === 0 ? undefined : new Date(untilMs).toISOString()
+  const text =
+    until === undefined
+      ? 'A new key signs tokens; all tokens of the one before end'
+      : `A new key signs tokens; those of the one before count until ${until}`
+  print(shell, options, {
+    text,
+    facts: { event: 'token_secret_changed', ...(until === undefined ? {} : { until }) },
+  })
+}
+
+function daysOf(text: string): number {
+  const days = /^\d{1,3}$/.test(text) ? Number(text) : Number.NaN
+  if (!(days <= keepDaysMax)) throw new ConfigError([`--keep-days must be 0 to ${keepDaysMax}`])
+  return days
+}
+
+export async function writeWebhookKey(
+  options: { readonly file: string; readonly json?: true },
+  shell: Shell,
+): Promise<void> {
+  const { file } = options
+  const { jwtSecret } = await settingsOf(shell, {})
+  if (jwtSecret === undefined)
+    throw new ConfigError(['MARTILLO_JWT_SECRET is missing: without it the key is in webhook.key already'])
+  try {
+    const handle = await open(file, 'wx', 0o600)
+    await handle.writeFile(`${webhookKeyFromTokens(jwtSecret).toString('base64')}\n`)
+    await handle.sync()
+    await handle.close()
+  } catch (cause) {
+    const why = (cause as NodeJS.ErrnoException).code === 'EEXIST' ? 'it exists already' : String(cause)
+    throw new SettingFileError(`cannot make ${file}: ${why}`, { cause })
+  }
+  const text = `The key that signs webhooks now is in ${file}: set MARTILLO_WEBHOOK_KEY_FILE on servers and notifiers`
+  print(shell, options, { text, facts: { event: 'webhook_key_written', file } })
+}

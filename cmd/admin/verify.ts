@@ -1,0 +1,189 @@
+/**
+ * `martillo verify`: checks receipts, bundles, checkpoints and data folders offline.
+ *
+ * It is here and not among the clients because it replays auctions by the machine's rules, and opens folders.
+ * Invariant: it ends with 0 only if every path is proven, and says what it could not replay. Source: docs/reference/spec.md LEDGER9 to LEDGER11.
+ */
+import type { Stats } from 'node:fs'
+import { access, constants, stat } from 'node:fs/promises'
+import {
+  asProof,
+  CliFailure,
+  exitCodes,
+  type Io,
+  ProgressLine,
+  policyText,
+  printJson,
+  printLine,
+  timelineText,
+} from '../../clients/cli/index.ts'
+import { type Verified, verifyBundle } from '../../protocol/ledger/bundle.ts'
+import {
+  forkBetween,
+  type Policy,
+  readPolicy,
+  type SignedCheckpoint,
+} from '../../protocol/ledger/checkpoint.ts'
+import type { LedgerEvent, OpenedEntry } from '../../protocol/ledger/entry.ts'
+import { base64, invalid } from '../../protocol/ledger/primitives.ts'
+import { verifyText } from '../../protocol/ledger/verify.ts'
+import { FileTooLargeError, readBoundedFile, readBoundedLines } from '../../lib/runtime/bounded-file.ts'
+import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
+import { checkFolder, replayAuction, StoreError, type StreamEvent } from '../../state-cluster/index.ts'
+
+/** A larger file can only be a bundle, and is read line by line. */
+const wholeBytesMax = 2 ** 24
+/** A pipe has no size to decide by, so it is read whole. */
+const pipedBytesMax = 2 ** 28
+
+type Say = (text: string, facts: object) => void
+
+export async function verify(
+  paths: readonly string[],
+  options: { readonly json?: true; readonly key?: readonly string[] },
+  io: Io,
+): Promise<void> {
+  const say: Say = (text, facts) => (options.json ? printJson(io, facts) : printLine(io, text))
+  const found = await Promise.all(paths.map(async (path) => ({ path, stats: await statsOf(path) })))
+  const checkpoints: SignedCheckpoint[] = []
+  for (const { path, stats } of found.filter((one) => !one.stats.isDirectory())) {
+    const policy = readPolicy(sha256, policyText(options.key ?? []))
+    checkpoints.push(
+      ...(await asProof(path, () => verifyFile(path, { policy, stats, earlier: checkpoints }, say))),
+    )
+  }
+  for (const { path } of found.filter((one) => one.stats.isDirectory()))
+    await asProof(path, () => verifyFolder(path, checkpoints, new ProgressLine(io), say))
+}
+
+async function statsOf(path: string): Promise<Stats> {
+  try {
+    await access(path, constants.R_OK)
+    return await stat(path)
+  } catch (error) {
+    throw new CliFailure(exitCodes.usage, `cannot read ${path}: ${(error as Error).message}`)
+  }
+}
+
+interface FileOptions {
+  readonly policy: Policy
+  readonly stats: Stats
+  /** Of the files before this one. */
+  readonly earlier: readonly SignedCheckpoint[]
+}
+
+async function readProof(path: string, { size }: Stats, policy: Policy): Promise<Verified> {
+  try {
+    return size > wholeBytesMax
+      ? await verifyBundle(nodePrimitives, policy, readBoundedLines(path, wholeBytesMax))
+      : await verifyText(nodePrimitives, policy, readBoundedFile(path, pipedBytesMax).toString('utf8'))
+  } catch (error) {
+    if (!(error instanceof FileTooLargeError)) throw error
+    return invalid(`${error.message}, so this is not a receipt, a checkpoint or a bundle`)
+  }
+}
+
+async function verifyFile(
+  path: string,
+  { earlier, policy, stats }: FileOptions,
+  say: Say,
+): Promise<readonly SignedCheckpoint[]> {
+  const { checkpoints, digest, entries } = await readProof(path, stats, policy)
+  for (const checkpoint of checkpoints) {
+    const { origin, size } = checkpoint
+    const liars = earlier.map((other) => forkBetween(other, checkpoint)).find((names) => names !== undefined)
+    if (liars !== undefined)
+      invalid(
+        `${origin} has two roots at size ${size}; both are signed by ${liars.join(', ') || 'no single key'}`,
+      )
+    const signers = checkpoint.signers.map(({ name }) => name)
+    say(`${path}: ${origin} with ${size} events is signed by ${signers.join(', ')}`, {
+      event: 'checkpoint',
+      path,
+      origin,
+      size,
+      signers,
+    })
+  }
+  if (digest === undefined)
+    for (const entry of entries)
+      say(timelineText(entry), { event: 'receipt', path, position: entry.position, proves: entry.event })
+  else {
+    for (const [auctionId, own] of byAuction(entries)) replay(auctionId, own, say)
+    say(`${entries.length} events are proven; their digest is ${digest}`, {
+      event: 'bundle',
+      path,
+      entries: entries.length,
+      digest,
+    })
+  }
+  return checkpoints
+}
+
+function byAuction(entries: readonly OpenedEntry[]): ReadonlyMap<unknown, readonly OpenedEntry[]> {
+  const all = new Map(entries.map(({ event }) => [event['auctionId'], [] as OpenedEntry[]]))
+  all.delete(undefined)
+  for (const entry of entries) all.get(entry.event['auctionId'] ?? entry.event['object'])?.push(entry)
+  return all
+}
+
+function replay(auctionId: unknown, entries: readonly OpenedEntry[], say: Say): void {
+  const events = entries.map(({ event }) => eventOf(event))
+  const terms = events.find((event) => event.type === 'terms_recorded')
+  if (terms === undefined || entries.some(({ withheld }) => withheld > 0)) {
+    const why =
+      terms === undefined
+        ? 'the bundle does not have its terms'
+        : 'secrets are withheld; an auditor gets them once it is over'
+    say(`${auctionId} is not replayed: ${why}`, { event: 'not_replayed', auctionId, why })
+    return
+  }
+  const result = replayAuction(terms, events)
+  if (!result.ok) invalid(`${auctionId} breaks its rules at seq ${result.seq}: ${result.fault}`)
+  const { ok: _, ...facts } = result
+  const end =
+    result.winner === undefined
+      ? result.status
+      : `sold to ${result.winner} at ${result.hammerPrice} minor units of ${terms.currency}`
+  say(`${auctionId} replays by its rules: ${result.bidCount} bids, ${end}`, {
+    event: 'replayed',
+    auctionId,
+    ...facts,
+  })
+}
+
+/** The machine keeps the secrets of a bid apart. */
+function eventOf(event: LedgerEvent): StreamEvent {
+  return (event.type === 'bid_placed' ? { ...event, secret: event } : event) as unknown as StreamEvent
+}
+
+async function verifyFolder(
+  path: string,
+  checkpoints: readonly SignedCheckpoint[],
+  progress: ProgressLine,
+  say: Say,
+): Promise<void> {
+  const onProgress = (done: number, total: number): void =>
+    progress.show(() => `${done} of ${total} events checked`)
+  const ledgers = await checkFolder(path, { checkpoints, onProgress })
+    .catch((error: unknown) => {
+      if (!(error instanceof StoreError)) throw error
+      if (['corrupt', 'data_damaged', 'data_lost'].includes(error.code)) invalid(error.message)
+      throw new CliFailure(exitCodes.usage, error.message)
+    })
+    .finally(() => progress.end())
+  for (const ledger of ledgers) {
+    const { origin, removed, signedSize, size } = ledger
+    const gone = removed === 0 ? '' : `, and ${removed} are gone (the house removes history by age)`
+    const signed =
+      signedSize === 0
+        ? 'add a checkpoint that you kept to rule out a rewrite of both'
+        : `the first ${signedSize} are as signed`
+    say(`${path}: ${size - removed} events match the ledger ${origin}${gone}; ${signed}`, {
+      event: 'folder',
+      path,
+      ...ledger,
+      root: base64(ledger.root),
+    })
+  }
+}

@@ -1,0 +1,219 @@
+/**
+ * `martillo start`: the whole house on one machine, in this process.
+ * State, notifier, server and, where it is asked for, what follows a sale start in that order and stop in the reverse one.
+ * Invariant: nobody is served before the state is loaded, and the state is closed after all that uses it. A start
+ * that fails leaves nothing running and nothing locked. Source: docs/internals/design.md, "Processes".
+ */
+
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { notifierConfig, startNotifier, visitDeadLetters } from '../services/notifier/index.ts'
+import { choice, configSection, integer, type LoadedConfig } from '../lib/runtime/config.ts'
+import { loggedTraces } from '../lib/runtime/logged-traces.ts'
+import { logLevels } from '../lib/runtime/logger.ts'
+import { type StartService, startServices } from '../lib/runtime/services.ts'
+import { type OrderDesk, type RunningServer, serverSection, startServer } from '../server/index.ts'
+import { type BackupSource, openSingleNode } from '../state-cluster/index.ts'
+import { startOrders } from './wiring/after-sale.ts'
+import { afterSaleSection } from './wiring/after-sale-settings.ts'
+import { backupDownloads, openLocalState } from './backup/downloads.ts'
+import { backupService } from './backup/service.ts'
+import { backupSection, describeDeployment } from './backup/settings.ts'
+import { buyersIn } from './wiring/buyer-source.ts'
+import { warnOfFeaturesOff } from './wiring/features-off.ts'
+import { FollowedOrders } from './wiring/followed-orders.ts'
+import { houseLogs } from './wiring/house-logs.ts'
+import { rareEvents } from './wiring/rare-events.ts'
+import { defineRole, type RoleOptions } from './wiring/role.ts'
+import { acceptClockSetting, deadlines, ledgerSetting, roleSection, webDir } from './wiring/settings.ts'
+import { logSpans, tracesSection, tracesService } from './wiring/traces.ts'
+
+const processSection = configSection('process', {
+  logLevel: {
+    is: choice(logLevels).optional(),
+    doc: 'Least important log line written; not set: warn for `martillo start`',
+  },
+  healthToken: roleSection.settings.healthToken,
+})
+
+const stateSection = configSection('state', {
+  groupCount: {
+    is: integer(1, 1024).default(1),
+    doc: 'Raft groups of a new data folder; an existing one keeps its number',
+  },
+  acceptClock: acceptClockSetting,
+  ledger: ledgerSetting,
+})
+
+const sections = {
+  process: processSection,
+  server: serverSection,
+  state: stateSection,
+  notifier: notifierConfig,
+  afterSale: afterSaleSection,
+  backup: backupSection,
+  traces: tracesSection,
+}
+
+export const allInOne = defineRole({
+  name: 'house',
+  sections,
+  logLevel: 'warn',
+  async start(options) {
+    const { clock, logger, config } = options
+    const { started, stop } = await startServices({ clock, logger }, (start) => startHouse(start, options))
+    return { facts: { url: started.url, dataDir: config.server.dataDir }, stop }
+  },
+  greeting: ({ dataDir, signIn, url }) => `
+Martillo is open at ${url}
+
+  look    open that address in a browser${
+    signIn === undefined
+      ? ''
+      : `
+  run it  ${signIn}
+          opens the back office; works once, on this machine, within 10 minutes`
+  }
+  sell    npx martillo auction create --title "A ship's clock" --opening 10
+  bid     npx martillo bid ID 12.50
+  watch   npx martillo watch ID
+
+Everything is kept in ${dataDir}. Ctrl-C stops the house.
+
+`,
+})
+
+/** Loading a state of millions of auctions takes minutes; the other starts are bounded by their own retries. */
+const loadDeadlineMs = 60 * 60_000
+
+async function startHouse(
+  start: StartService,
+  options: RoleOptions<LoadedConfig<typeof sections>>,
+): Promise<RunningServer> {
+  const { config, clock, logger, metrics } = options
+  const { dataDir, drainGraceMs } = config.server
+  const hadBuyers = existsSync(join(dataDir, 'state'))
+  const traces = await start(tracesService(config.traces, 'house', options))
+  const tracesOf = (role: string) => loggedTraces(traces, logger.child({ role }), clock)
+  const followed = new FollowedOrders(tracesOf('after-sale'))
+  const cluster = await startState(start, options, logSpans(tracesOf('state'), clock, followed))
+  const backups = await startBackups(start, options, cluster.backupSource)
+  const notifier = await start({
+    ...deadlines,
+    name: 'notifier',
+    start: () =>
+      startNotifier({
+        config: config.notifier,
+        dataFolder: dataDir,
+        hadBuyers,
+        buyers: () => buyersIn(cluster),
+        clock,
+        logger: logger.child({ role: 'notifier' }),
+        metrics,
+        random: Math.random,
+        traces: tracesOf('notifier'),
+      }),
+    stop: (notifier) => notifier.stop(),
+  })
+  let orders: OrderDesk | undefined
+  const server = await start({
+    name: 'server',
+    startDeadlineMs: deadlines.startDeadlineMs,
+    stopDeadlineMs: deadlines.stopDeadlineMs + drainGraceMs,
+    start: () =>
+      startServer({
+        config: { ...config.server, pictures: config.server.pictures ?? join(dataDir, 'pictures') },
+        cluster,
+        clock,
+        random: Math.random,
+        logger: logger.child({ role: 'server' }),
+        metrics,
+        sink: notifier.sink,
+        webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
+        notifications: {
+          pushKey: notifier.pushKey,
+          eraseRemoved: () => notifier.eraseRemoved(),
+          visitDeadLetters: visitDeadLetters({ config: config.notifier, dataFolder: dataDir, clock }),
+        },
+        webDir,
+        ...backups.downloads,
+        traces: tracesOf('server'),
+        searchLogs: houseLogs(options.logs, () => config.process.healthToken),
+        ...(config.afterSale.afterSale && { orderDesk: () => orders }),
+      }),
+    async stop(server) {
+      await server.drain()
+      await server.close()
+    },
+  })
+  if (config.afterSale.afterSale)
+    orders = await startOrders(start, {
+      config: config.afterSale,
+      dataDir,
+      followed,
+      cluster,
+      clock,
+      logger: logger.child({ role: 'after-sale' }),
+      metrics,
+    })
+  await warnOfFeaturesOff(cluster, logger)
+  await backups.startShipping()
+  return server
+}
+
+/** Shipping starts last, when the keys and PostgreSQL exist. It stops after the server, so that it has the last bid. */
+async function startBackups(
+  start: StartService,
+  { clock, config, logger, metrics }: RoleOptions<LoadedConfig<typeof sections>>,
+  source: BackupSource,
+) {
+  const deployment = describeDeployment(config, join(config.server.dataDir, 'pictures'))
+  const shared = {
+    config: config.backup,
+    deployment,
+    clock,
+    metrics,
+    logger: logger.child({ role: 'backup' }),
+  }
+  const backup = await start(backupService({ ...shared, source: () => source }))
+  return {
+    downloads: backupDownloads({ ...shared, openState: () => openLocalState(source) }),
+    startShipping: () =>
+      start({
+        ...deadlines,
+        name: 'backup shipping',
+        start: async () => await backup?.start(config.afterSale.afterSale),
+        stop: async () => await backup?.releasePostgres(),
+      }),
+  }
+}
+
+function startState(
+  start: StartService,
+  options: RoleOptions<LoadedConfig<typeof sections>>,
+  onTraces: ReturnType<typeof logSpans>,
+) {
+  const { config, clock, logger, onProgress, onFatal } = options
+  const { dataDir } = config.server
+  const { groupCount, acceptClock } = config.state
+  const onRare = rareEvents(options)
+  return start({
+    ...deadlines,
+    name: 'state',
+    startDeadlineMs: loadDeadlineMs,
+    start: () =>
+      openSingleNode({
+        dataDir,
+        clock,
+        groupCount,
+        settings: { acceptClock, opensLedger: config.state.ledger },
+        onRare,
+        onTraces,
+        onProgress,
+        onMigrated: (facts) => logger.warn('data_migrated', { ...facts }),
+        onClock: (event, facts) => logger.warn(event, facts),
+        onFatal,
+      }),
+    stop: (cluster) => cluster.close(),
+  })
+}

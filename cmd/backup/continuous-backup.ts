@@ -1,0 +1,204 @@
+/**
+ * Runs the continuous backup of one process: three loops, for the log, snapshots and pictures, and their metrics.
+ */
+import { setMaxListeners } from 'node:events'
+import { join } from 'node:path'
+import { Backoff } from '../../lib/runtime/backoff.ts'
+import { sleep } from '../../lib/runtime/clock.ts'
+import { Loop } from '../../lib/runtime/loop.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
+import { withDeadline } from '../../lib/runtime/services.ts'
+import type { BackupSource } from '../../state-cluster/index.ts'
+import type { Destination } from './destination.ts'
+import { loadEncryption } from './encryption.ts'
+import { openObjectStore } from './object-store.ts'
+import { PictureShipper } from './picture-shipper.ts'
+import type { BackupConfig } from './settings.ts'
+import type { Deployment } from './snapshot.ts'
+import { StateShipper } from './state-shipper.ts'
+
+/** How long a process that stops keeps trying to ship its last entries. */
+const flushMs = 10_000
+/** A snapshot is expensive, so one that fails is retried more and more rarely. */
+const snapshotRetries = { baseMs: 1_000, maxMs: 5 * 60_000 }
+const lastWalMs = 2_000
+const hourMs = 60 * 60_000
+
+export interface ContinuousBackupOptions extends Pick<Destination, 'clock' | 'logger'> {
+  readonly config: BackupConfig
+  readonly deployment: Deployment
+  readonly metrics: Metrics
+  /** The node of this process, if it has one and it is open. */
+  readonly source: () => BackupSource | undefined
+}
+
+export class ContinuousBackup {
+  readonly #options: ContinuousBackupOptions
+  readonly #destination: Destination
+  readonly #abort: AbortController
+  readonly #pictures: PictureShipper | undefined
+  readonly #countFailure: () => void
+  readonly #snapshotBackoff = new Backoff(snapshotRetries, Math.random)
+  #snapshotRetryAtMs = 0
+  #state: StateShipper | undefined
+  #openWal: Parameters<StateShipper['followPostgres']>[0]
+  #loops: readonly Loop[] = []
+  #snapshotLoop: Loop | undefined
+
+  /** Does not contact the destination, so that a bucket that is down cannot keep a sale from starting. */
+  static async open(location: string, options: ContinuousBackupOptions): Promise<ContinuousBackup> {
+    const { clock, config, logger } = options
+    const abort = new AbortController()
+    setMaxListeners(0, abort.signal)
+    const store = await openObjectStore(location, config.backupS3Endpoint)
+    const encrypt = await loadEncryption({ recipient: config.backupRecipient })
+    return new ContinuousBackup(options, { store, encrypt, signal: abort.signal, clock, logger }, abort)
+  }
+
+  constructor(options: ContinuousBackupOptions, destination: Destination, abort: AbortController) {
+    const { clock, deployment, metrics } = options
+    this.#options = options
+    this.#destination = destination
+    this.#abort = abort
+    const { picturesDir } = deployment
+    this.#pictures = picturesDir === undefined ? undefined : new PictureShipper(picturesDir, destination)
+    metrics.gauge({
+      name: 'martillo_backup_lag_seconds',
+      help: 'Time since the continuous backup last held everything that this process ships; 0 on a node that does not ship.',
+      read: () => Math.max(this.#state?.lagMs ?? 0, this.#pictures?.lagMs ?? 0) / 1_000,
+    })
+    metrics.gauge({
+      name: 'martillo_backup_shipping_ratio',
+      help: '1 on the node that ships the log, once the continuous backup has a snapshot to restore from.',
+      read: () => +(this.#state?.isRestorable ?? false),
+    })
+    metrics.gauge({
+      name: 'martillo_backup_snapshot_age_seconds',
+      help: 'Age of the latest snapshot in the continuous backup; 0 if this process knows of none.',
+      read: () => Math.max(0, clock.nowMs() - (this.#state?.snapshotAtMs ?? Infinity)) / 1_000,
+    })
+    const failures = metrics.counter({
+      name: 'martillo_backup_failures_total',
+      help: 'Failed attempts to write to the continuous backup.',
+    })
+    this.#countFailure = () => failures.add(1)
+  }
+
+  /** `hasAfterSale`: this process runs the after-sale services. If they use the embedded PostgreSQL, its WAL is shipped. */
+  async start(hasAfterSale = false): Promise<void> {
+    if (hasAfterSale) {
+      const { findEmbeddedUrl, WalReader } = await import('../../services/after-sale/index.ts')
+      const folder = join(this.#options.deployment.dataDir, 'after-sale')
+      if ((await findEmbeddedUrl(folder)) !== undefined) this.#openWal = () => WalReader.open(folder)
+    }
+    this.#snapshotLoop = this.#repeat('snapshot', () => this.#shipSnapshot())
+    this.#loops = [
+      this.#repeat('log', () => this.#shipSegment()),
+      this.#repeat('pictures', async () => (await this.#pictures?.ship()) ?? false),
+    ]
+  }
+
+  /** Call it before PostgreSQL stops. It waits a moment for the last WAL to be shipped. */
+  async releasePostgres(): Promise<void> {
+    const { clock } = this.#options
+    const sinceMs = clock.monotonicMs()
+    while (this.#openWal !== undefined && this.#state?.isRestorable === true) {
+      const waitedMs = clock.monotonicMs() - sinceMs
+      if (this.#state.lagMs < waitedMs || waitedMs > lastWalMs) break
+      this.#loops[0]?.wake()
+      await sleep(clock, 20)
+    }
+    this.#openWal = undefined
+    this.#state?.followPostgres(undefined)
+  }
+
+  /** Ships what is left, for a few seconds at most. */
+  async stop(): Promise<void> {
+    const { clock, logger } = this.#options
+    const snapshots = this.#snapshotLoop?.stop()
+    try {
+      if (snapshots !== undefined)
+        await withDeadline({
+          work: this.#flush(snapshots),
+          deadlineMs: flushMs,
+          what: 'shipping the last changes',
+          clock,
+        })
+    } catch (error) {
+      logger.error('backup_incomplete', {
+        error,
+        effect: 'the last changes are shipped after the next start',
+      })
+    }
+    this.#abort.abort()
+    this.#state?.close()
+    // A snapshot reads the store, which is closed next.
+    await withDeadline({
+      work: Promise.resolve(snapshots),
+      deadlineMs: flushMs,
+      what: 'a snapshot',
+      clock,
+    }).catch(() => undefined)
+  }
+
+  async #flush(snapshots: Promise<void>): Promise<void> {
+    await Promise.all(this.#loops.map((loop) => loop.stop()))
+    while (await this.#shipSegment());
+    if (this.#state?.isRestorable === false) {
+      await snapshots
+      await this.#state?.shipSnapshot()
+    }
+    await this.#state?.writeStatus()
+    while (await this.#pictures?.ship());
+  }
+
+  #repeat(part: string, work: () => Promise<boolean>): Loop {
+    const { clock, config, logger } = this.#options
+    return new Loop({
+      clock,
+      random: Math.random,
+      idleMs: config.backupIntervalMs,
+      turn: () =>
+        work().catch((error: unknown) => {
+          this.#countFailure()
+          throw error
+        }),
+      onFault: (error) => logger.error('backup_failed', { part, destination: config.backupTo, error }),
+    })
+  }
+
+  async #shipSegment(): Promise<boolean> {
+    const { config, deployment, source: currentSource } = this.#options
+    const current = currentSource()
+    const source = current?.leadsFirstGroup === true ? current : undefined
+    if (source !== this.#state?.source) {
+      this.#state?.close()
+      this.#state =
+        source &&
+        new StateShipper({
+          source,
+          deployment,
+          destination: this.#destination,
+          snapshotEveryMs: config.backupSnapshotHours * hourMs,
+          keepMs: config.backupKeepDays * 24 * hourMs,
+        })
+      this.#state?.followPostgres(this.#openWal)
+    }
+    const hasMore = (await this.#state?.shipSegment()) ?? false
+    if (this.#state?.isRestorable === false) this.#snapshotLoop?.wake()
+    return hasMore
+  }
+
+  async #shipSnapshot(): Promise<boolean> {
+    const { clock } = this.#options
+    if (clock.monotonicMs() < this.#snapshotRetryAtMs) return false
+    try {
+      await this.#state?.shipSnapshot()
+      this.#snapshotBackoff.reset()
+      return false
+    } catch (error) {
+      this.#snapshotRetryAtMs = clock.monotonicMs() + this.#snapshotBackoff.nextMs()
+      throw error
+    }
+  }
+}

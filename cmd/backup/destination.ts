@@ -1,0 +1,14 @@
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import type { Encrypt } from './encryption.ts'
+import type { ObjectStore } from './object-store.ts'
+
+/** What every writer of a continuous backup needs. */
+export interface Destination {
+  readonly store: ObjectStore
+  readonly encrypt: Encrypt | undefined
+  /** Aborts all requests when the process stops. */
+  readonly signal: AbortSignal
+  readonly clock: Clock
+  readonly logger: Logger
+}

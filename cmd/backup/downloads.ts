@@ -1,0 +1,43 @@
+/** Gives a server the archives that operators download. The code that writes them is loaded on first use. */
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { OpenBackup } from '../../server/index.ts'
+import type { BackupSource } from '../../state-cluster/index.ts'
+import { BackupError } from './backup-error.ts'
+import type { BackupConfig } from './settings.ts'
+import type { Deployment } from './snapshot.ts'
+import type { Bytes } from './streams.ts'
+
+export interface DownloadOptions {
+  readonly config: BackupConfig
+  readonly deployment: Deployment
+  readonly clock: Clock
+  readonly openState: () => Promise<Bytes>
+}
+
+/** Returns the server's options: none if downloads are turned off. */
+export function backupDownloads(options: DownloadOptions): { readonly openBackup?: OpenBackup } {
+  const { clock, config, deployment, openState } = options
+  if (!config.backupDownloads) return {}
+  return {
+    async openBackup() {
+      const [{ writeArchive }, { loadEncryption }, { snapshotEntries }] = await Promise.all([
+        import('./archive.ts'),
+        import('./encryption.ts'),
+        import('./snapshot.ts'),
+      ])
+      const encrypt = await loadEncryption({ recipient: config.backupRecipient })
+      const state = await openState()
+      const archive = writeArchive(snapshotEntries({ ...deployment, state, nowMs: clock.nowMs() }))
+      return {
+        body: encrypt?.(archive) ?? archive,
+        extension: encrypt === undefined ? 'tar.gz' : 'tar.gz.age',
+      }
+    },
+  }
+}
+
+export async function openLocalState(source: BackupSource): Promise<Bytes> {
+  const state = await source.openSnapshot()
+  if (state === undefined) throw new BackupError('this node has not caught up with a leader')
+  return state
+}

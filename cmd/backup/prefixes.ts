@@ -1,0 +1,57 @@
+/**
+ * Chooses which prefix of a continuous backup to restore.
+ *
+ * The newest prefix is not always the right one. A service that restarts on a lost disk begins an empty deployment, and a
+ * trial restore may have run beside production. So the choice is made only if it is clear, and is left to the operator
+ * otherwise.
+ */
+import { timelineIn } from '../../lib/wire/cluster-id.ts'
+import { BackupError } from './backup-error.ts'
+import { isPrefix, listComplete, readStatus, type Status, type TimedObject } from './layout.ts'
+import type { ObjectStore } from './object-store.ts'
+
+export interface Prefix {
+  readonly name: string
+  /** Oldest first; never empty. */
+  readonly snapshots: readonly TimedObject[]
+  readonly status: Status | undefined
+  readonly fromMs: number
+  /** Up to a few seconds before the last segment. */
+  readonly toMs: number
+}
+
+/** Oldest first. */
+export async function listPrefixes(store: ObjectStore, signal: AbortSignal): Promise<readonly Prefix[]> {
+  const prefixes: Prefix[] = []
+  for (const name of (await store.list('', signal)).filter(isPrefix)) {
+    const snapshots = await listComplete(store, `${name}/snapshots`, signal)
+    const [first] = snapshots
+    if (first === undefined) continue
+    const status = await readStatus(store, name, signal)
+    prefixes.push({ name, snapshots, status, fromMs: first.atMs, toMs: status?.atMs ?? first.atMs })
+  }
+  return prefixes.sort((a, b) => a.fromMs - b.fromMs)
+}
+
+export function choosePrefix(all: readonly Prefix[], wanted: string | undefined, atMs: number): Prefix {
+  const choices = all.map(describePrefix).join('; ')
+  if (all.length === 0) throw new BackupError('it holds no snapshot of a continuous backup')
+  const named = all.filter(({ name }) => wanted === undefined || name === wanted)
+  if (named.length === 0) throw new BackupError(`it has no prefix ${wanted}. It has: ${choices}`)
+  const withData = named.filter(({ status }) => status === undefined || status.auctions + status.buyers > 0)
+  const candidates = (withData.length > 0 ? withData : named).filter(({ fromMs }) => fromMs <= atMs)
+  const newest = candidates.at(-1)
+  if (newest === undefined) throw new BackupError(`it does not reach back to that time. It has: ${choices}`)
+  const isOneHistory = candidates.every(({ fromMs, name }, at) => {
+    const previous = candidates[at - 1]
+    return previous === undefined || (timelineIn(name) !== undefined && previous.toMs <= fromMs)
+  })
+  if (!isOneHistory)
+    throw new BackupError(`it holds several deployments, so choose one with --prefix: ${choices}`)
+  return newest
+}
+
+function describePrefix({ fromMs, name, status, toMs }: Prefix): string {
+  const counts = status === undefined ? '' : `, ${status.auctions} auctions, ${status.buyers} buyers`
+  return `${name} (${new Date(fromMs).toISOString()} to ${new Date(toMs).toISOString()}${counts})`
+}

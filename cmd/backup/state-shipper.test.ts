@@ -1,0 +1,171 @@
+/** The shipper and the restore against a real node and a directory, driven step by step. */
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import type { GroupId } from '../../protocol/ids.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import { openSingleNode, type SingleNode } from '../../state-cluster/index.ts'
+import { createAuction, enlistServer } from '../../state-cluster/replica/testing/workload.ts'
+import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
+import { restoreContinuous } from './continuous-restore.ts'
+import { type ObjectStore, openObjectStore } from './object-store.ts'
+import { choosePrefix, type Prefix } from './prefixes.ts'
+import { singleNode } from './restore.ts'
+import { StateShipper } from './state-shipper.ts'
+
+const group = 0 as GroupId
+const hourMs = 3_600_000
+
+async function openBench(settings = {}) {
+  const folder = temporaryFolder()
+  const [dataDir, location] = [join(folder, 'data'), join(folder, 'backups')]
+  const node = await openSingleNode({ dataDir, settings, onFatal: (error) => expect.fail(error.message) })
+  onTestFinished(() => node.close().then(() => removeFolder(folder)))
+  await node.propose(group, enlistServer)
+  const { signal } = new AbortController()
+  const directory = await openObjectStore(location, undefined)
+  const control = { isDown: false, aheadMs: 0, warnings: [] as string[] }
+  const store: ObjectStore = {
+    ...directory,
+    put: (...args) =>
+      control.isDown ? Promise.reject(new Error('the bucket is down')) : directory.put(...args),
+  }
+  const clock = { ...systemClock, nowMs: () => Date.now() + control.aheadMs }
+  const logger = {
+    info: () => undefined,
+    warn: (event: string) => control.warnings.push(event),
+  } as unknown as Logger
+  let auctions = 0
+  let restores = 0
+  return {
+    control,
+    dataDir,
+    node,
+    list: (part: string) => readdirSync(join(location, node.clusterId, part)),
+    newShipper: () =>
+      new StateShipper({
+        source: node.backupSource,
+        deployment: { dataDir, elsewhere: [] },
+        destination: { store, encrypt: undefined, signal, clock, logger },
+        snapshotEveryMs: hourMs,
+        keepMs: 3 * hourMs,
+      }),
+    async create(count: number) {
+      for (let left = count; left > 0; left--) await node.propose(group, createAuction(auctions++))
+    },
+    /** Restores, and checks that the result is the node's present state. */
+    async expectRestorable() {
+      const target = join(folder, `restored-${restores++}`)
+      mkdirSync(target)
+      const context = {
+        folder: target,
+        node: singleNode(),
+        decrypter: undefined,
+        keepsPictures: true,
+        signal,
+      }
+      const { groups } = await restoreContinuous(
+        { location, store, prefix: undefined, atMs: Infinity },
+        context,
+      )
+      const [present] = node.status().groups
+      expect(groups).toEqual([{ groupId: 0, index: present?.appliedIndex, stateHash: present?.stateHash }])
+      return target
+    },
+  }
+}
+
+async function shipAll(shipper: StateShipper) {
+  while (await shipper.shipSegment());
+  await shipper.shipSnapshot()
+  await shipper.shipSegment()
+}
+
+/** Makes a checkpoint, after which the log is compacted. */
+async function checkpoint(node: SingleNode) {
+  for await (const _ of (await node.backupSource.openSnapshot()) ?? []);
+}
+
+test('the log is kept during an outage and shipped after it, with a key that changed meanwhile', async () => {
+  const bench = await openBench({ logTailBytesMax: 256 })
+  const shipper = bench.newShipper()
+  await shipAll(shipper)
+  bench.control.isDown = true
+  await bench.create(30)
+  writeFileSync(join(bench.dataDir, 'jwt.secret'), 'rotated')
+  await expect(shipper.shipSegment()).rejects.toThrow('down')
+  await checkpoint(bench.node)
+  await bench.create(1)
+  await checkpoint(bench.node)
+  bench.control.isDown = false
+  await shipAll(shipper)
+  expect(bench.list('snapshots')).toHaveLength(1)
+  expect(readFileSync(join(await bench.expectRestorable(), 'jwt.secret'), 'utf8')).toBe('rotated')
+})
+
+test('when the log was compacted beyond the backup, a new snapshot closes the gap', async () => {
+  const bench = await openBench({ logTailBytesMax: 256, logKeptBytesMax: 0 })
+  const shipper = bench.newShipper()
+  await shipAll(shipper)
+  const [shipped = 0] = bench.node.backupSource.appliedIndexes()
+  await bench.create(30)
+  await checkpoint(bench.node)
+  await expect
+    .poll(() => bench.node.status().groups[0]?.firstIndex, { timeout: 60_000 })
+    .toBeGreaterThan(shipped + 1)
+  await shipper.shipSegment()
+  expect(bench.control.warnings).toEqual(['backup_log_gap'])
+  expect(shipper.isRestorable).toBe(false)
+  await bench.create(1)
+  await shipAll(shipper)
+  expect(bench.list('snapshots')).toHaveLength(2)
+  await bench.expectRestorable()
+})
+
+test('a new process continues without a snapshot, and old objects go only after a snapshot has succeeded', async () => {
+  const bench = await openBench()
+  await shipAll(bench.newShipper())
+  await bench.create(2)
+  const shipper = bench.newShipper()
+  await shipAll(shipper)
+  const [first, ...others] = bench.list('snapshots')
+  expect(others).toEqual([])
+  const [firstSegment] = bench.list('log')
+
+  bench.control.aheadMs = 2 * hourMs
+  await bench.create(1)
+  await shipAll(shipper)
+  bench.control.aheadMs = 6 * hourMs
+  bench.control.isDown = true
+  await expect(shipper.shipSnapshot()).rejects.toThrow('down')
+  expect(bench.list('snapshots')).toEqual([first, expect.any(String)])
+  bench.control.isDown = false
+  await shipAll(shipper)
+  expect(bench.list('snapshots')).toHaveLength(2)
+  expect(bench.list('snapshots')).not.toContain(first)
+  expect(bench.list('log')).not.toContain(firstSegment)
+  await bench.create(1)
+  await shipAll(shipper)
+  await bench.expectRestorable()
+})
+
+test('a prefix is chosen only if the choice is clear', () => {
+  const prefix = (name: string, fromMs: number, toMs: number, auctions = 1): Prefix => ({
+    name,
+    fromMs,
+    toMs,
+    snapshots: [],
+    status: { auctions, buyers: 0, indexes: [], atMs: toMs },
+  })
+  const original = prefix('a', 0, 100)
+  const choose = (others: Prefix[], atMs = Infinity, wanted?: string) =>
+    choosePrefix([original, ...others], wanted, atMs).name
+  expect(choose([prefix('b.restored', 200, 300)])).toBe('b.restored')
+  expect(choose([prefix('b.restored', 200, 300)], 50)).toBe('a')
+  expect(choose([prefix('empty', 200, 300, 0)])).toBe('a')
+  expect(() => choose([prefix('unrelated', 200, 300)])).toThrow('--prefix')
+  expect(() => choose([prefix('trial.restored', 50, 60)])).toThrow('--prefix')
+  expect(choose([prefix('trial.restored', 50, 60)], Infinity, 'a')).toBe('a')
+  expect(() => choose([], Infinity, 'other')).toThrow('no prefix other')
+})

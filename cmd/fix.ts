@@ -1,0 +1,73 @@
+/**
+ * `martillo fix`: traders reach the exchange by FIX 4.4.
+ * It is a client of the house: any server may be behind it, and each trader acts with its own token.
+ * Invariant: what it must not lose is in the house; its folder has the numbers of its sessions.
+ * Source: docs/guides/fix.md.
+ */
+import { join } from 'node:path'
+import { nodeTransport } from '../clients/cli/index.ts'
+import { Acceptor, fixSection } from '../clients/fix/index.ts'
+import { startServices } from '../lib/runtime/services.ts'
+import { openHealth } from './wiring/health.ts'
+import { defineRole } from './wiring/role.ts'
+import { deadlines, folderSection, healthTokensOf, roleSection, textOf } from './wiring/settings.ts'
+
+export const fixRole = defineRole({
+  name: 'fix',
+  sections: { process: roleSection, folder: folderSection, fix: fixSection },
+  logLevel: 'info',
+  async start({ config, clock, logger, logs, metrics }) {
+    const { fixHost: host, fixPort, fixSessionsMax, fixTlsCertFile, fixTlsKeyFile, houseUrls } = config.fix
+    const [first = '', ...others] = houseUrls.map((url) => url.replace(/\/+$/, ''))
+    let acceptor: Acceptor | undefined
+    const { started, stop } = await startServices({ clock, logger }, async (start) => {
+      const health = await start({
+        ...deadlines,
+        name: 'health',
+        start: () =>
+          openHealth(config.process, {
+            logFolder: logs.folder,
+            metrics,
+            tokens: () => healthTokensOf(config.process),
+            isReady: () => acceptor !== undefined,
+            status: () => ({ sessions: acceptor?.sessionCount ?? 0 }),
+          }),
+        stop: async (health) => health?.close(),
+      })
+      acceptor = await start({
+        ...deadlines,
+        name: 'fix',
+        start: async () => {
+          const tls =
+            fixTlsCertFile === undefined || fixTlsKeyFile === undefined
+              ? {}
+              : { tls: { cert: await textOf(fixTlsCertFile), key: await textOf(fixTlsKeyFile) } }
+          return await Acceptor.listen({
+            ...{
+              host,
+              port: fixPort,
+              connectionsMax: fixSessionsMax,
+              clock,
+              logger,
+              transport: nodeTransport,
+            },
+            ...tls,
+            urls: [first, ...others],
+            folder: join(config.folder.dataDir, 'fix'),
+          })
+        },
+        stop: (running) => running.close(),
+      })
+      return { health, port: acceptor.port }
+    })
+    const { health, port } = started
+    return {
+      facts: {
+        url: `tcp://${host}:${port}`,
+        house: houseUrls.join(','),
+        ...(health && { healthUrl: health.url }),
+      },
+      stop,
+    }
+  },
+})

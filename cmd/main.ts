@@ -1,0 +1,100 @@
+#!/usr/bin/env node
+/**
+ * `martillo`: the one command.
+ * Client verbs come from clients/cli, the verbs of the roles from roles/. No other file of the process reads the
+ * environment, handles signals or exits.
+ * Invariant: the exit code is one of the contract (0 done, 1 refused or failed, 2 wrong usage, 3 no house answers),
+ * or 128 and the signal's number when a signal comes before there is anything to stop, or twice.
+ * Source: docs/reference/protocol.md, "Command line".
+ */
+import { readFileSync } from 'node:fs'
+import { constants } from 'node:os'
+import { inspect } from 'node:util'
+import { exitCodes, run } from '../clients/cli/index.ts'
+import { registerRoleVerbs, roleNames, type Shell } from './wiring/index.ts'
+import { runInBackground } from '../lib/runtime/background.ts'
+import { ProcessOutput } from '../lib/runtime/process-output.ts'
+
+// Its warning about Node versions is for those who update dependencies, not for those who run a sale.
+process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'
+
+const argv = process.argv.slice(2)
+const stopping = new AbortController()
+/** Whether a signal is left to the verb. A role that still starts has nothing to stop: the signal ends it at once. */
+let stopsItself = !(roleNames as readonly string[]).includes(argv[0] ?? '')
+let isServing = false
+let isExiting = false
+let hasLostOutput = false
+
+/** How long a server that has stopped waits for a stalled reader, so that the reader cannot hold up a restart. */
+const serverFlushMs = 10_000
+
+const stdout = new ProcessOutput(process.stdout, (error) => {
+  // A reader that has seen enough (`| head`) is no error.
+  if (error.code !== 'EPIPE') {
+    hasLostOutput = true
+    stderr.write(`martillo: cannot write to standard output: ${error.message}\n`)
+  }
+  if (isServing) stopping.abort()
+  // A command that is about to fail gets the chance to set its own exit code.
+  else setImmediate(() => void exitAfterFlush(exitCodes.done))
+})
+const stderr = new ProcessOutput(process.stderr, (error) => {
+  if (error.code !== 'EPIPE') hasLostOutput = true
+})
+
+/** Exits once all output is written. The first call decides the exit code, but lost output is never a success. */
+async function exitAfterFlush(code: number): Promise<void> {
+  if (isExiting) return
+  isExiting = true
+  stopsItself = false
+  if (isServing) setTimeout(() => process.exit(code || exitCodes.refused), serverFlushMs)
+  await stdout.flush()
+  await stderr.flush()
+  process.exit(code === exitCodes.done && hasLostOutput ? exitCodes.refused : code)
+}
+
+const shell: Shell = {
+  io: {
+    stdout,
+    stderr,
+    env: process.env,
+    signal: stopping.signal,
+    runInBackground,
+  },
+  serving() {
+    stopsItself = true
+    isServing = true
+  },
+  setEnv(name, value) {
+    process.env[name] = value
+  },
+  origins: new Map(),
+  exit: (code) => process.exit(code),
+}
+
+for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+  process.on(signal, () => {
+    if (stopping.signal.aborted || !stopsItself) process.exit(128 + constants.signals[signal])
+    stopping.abort()
+  })
+}
+// A client command reports a bug after the output so far. A role must not keep running, so Node ends it immediately.
+if (stopsItself)
+  process.on('uncaughtException', (error) => {
+    stderr.write(`${inspect(error)}\n`)
+    hasLostOutput = true
+    stopping.abort()
+    void exitAfterFlush(exitCodes.refused)
+  })
+
+/** The package is above the compiled `main.js`, and beside this file when it runs from source. */
+function versionOfPackage(): string {
+  const path = import.meta.url.endsWith('.ts') ? '../package.json' : '../package.json'
+  const read = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as { version: string }
+  return read.version
+}
+
+await exitAfterFlush(
+  await run(argv, shell.io, versionOfPackage(), (program) => registerRoleVerbs(program, shell)),
+)

@@ -1,0 +1,108 @@
+/**
+ * `martillo notifier`: posts notifications from the queue to the buyers' webhooks.
+ * All notifiers and servers need the same key for signatures: MARTILLO_WEBHOOK_KEY_FILE, or else it follows from
+ * MARTILLO_JWT_SECRET. Any number of notifiers share one queue.
+ * Invariant: it keeps nothing that it could lose; what it did not finish is still in the queue.
+ * Source: docs/internals/design.md, "Notifications".
+ */
+
+import { constants, getPriority, setPriority } from 'node:os'
+import { notifierConfig, sharedWebhookKey, startNotifier } from '../services/notifier/index.ts'
+import { ConfigError, configSection } from '../lib/runtime/config.ts'
+import { loggedTraces } from '../lib/runtime/logged-traces.ts'
+import { startServices } from '../lib/runtime/services.ts'
+import { serverSection } from '../server/index.ts'
+import { linkBuyers } from './wiring/buyer-source.ts'
+import { followSecrets, keysService } from './wiring/cluster-keys.ts'
+import { openHealth } from './wiring/health.ts'
+import { defineRole } from './wiring/role.ts'
+import {
+  deadlines,
+  folderSection,
+  healthTokensOf,
+  roleSection,
+  secretSection,
+  stateNodesSection,
+  tlsSection,
+} from './wiring/settings.ts'
+import { tracesSection, tracesService } from './wiring/traces.ts'
+
+const tokensSection = configSection('tokens', {
+  jwtSecret: {
+    ...serverSection.settings.jwtSecret,
+    doc: 'Key that signs tokens, as the servers have it; without a webhook key file, webhooks are signed by what follows from it',
+  },
+})
+
+export const notifierRole = defineRole({
+  name: 'notifier',
+  sections: {
+    process: roleSection,
+    folder: folderSection,
+    tokens: tokensSection,
+    notifier: notifierConfig,
+    traces: tracesSection,
+    secret: secretSection,
+    link: stateNodesSection,
+    tls: tlsSection,
+  },
+  logLevel: 'info',
+  async start({ config, clock, logger, logs, metrics }) {
+    // Where it shares a machine with servers, bids go before webhooks.
+    setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL))
+    const { sqsQueueUrl: queueUrl } = config.notifier
+    if (queueUrl === undefined)
+      throw new ConfigError(['SQS_QUEUE_URL is missing: it names the queue that the servers publish to'])
+    const key = sharedWebhookKey(config.notifier, config.tokens.jwtSecret)
+    /** Until then the process is alive, but not ready. */
+    let hasStarted = false
+    const { started, stop } = await startServices({ clock, logger }, async (start) => {
+      const { inUse } = await start(keysService(() => followSecrets(config.secret, { clock, logger })))
+      const health = await start({
+        ...deadlines,
+        name: 'health',
+        start: () =>
+          openHealth(config.process, {
+            logFolder: logs.folder,
+            metrics,
+            tokens: () => healthTokensOf(config.process, inUse.secrets),
+            isReady: () => hasStarted,
+            status: () => ({ queueUrl }),
+          }),
+        stop: async (health) => health?.close(),
+      })
+      const traces = await start(tracesService(config.traces, 'notifier', { clock, logger, metrics }))
+      const link = await start({
+        ...deadlines,
+        name: 'link',
+        start: () => linkBuyers({ config, clock, logger }),
+        stop: (link) => link.close(),
+      })
+      await start({
+        ...deadlines,
+        name: 'notifier',
+        stopDeadlineMs: deadlines.stopDeadlineMs + config.notifier.notifierStopGraceMs,
+        start: () =>
+          startNotifier({
+            config: config.notifier,
+            dataFolder: config.folder.dataDir,
+            ...(key === undefined ? {} : { key }),
+            buyers: link.current,
+            clock,
+            logger,
+            metrics,
+            random: Math.random,
+            traces: loggedTraces(traces, logger, clock),
+          }),
+        stop: (notifier) => notifier.stop(),
+      })
+      hasStarted = true
+      return health
+    })
+    // A program that starts roles waits for a line with a `url`: that of what the role listens to.
+    return {
+      facts: { url: started?.url ?? queueUrl, queueUrl, ...(started && { healthUrl: started.url }) },
+      stop,
+    }
+  },
+})

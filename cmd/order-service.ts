@@ -1,0 +1,129 @@
+/**
+ * `martillo orders`, `payments`, `distribution`, `delivery` and `reporting`: one after-sale service in its own process.
+ *
+ * Only orders connects to the state cluster.
+ * Invariant: the process starts and waits while its database, the broker or another service is down.
+ * Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER19.
+ */
+
+import { randomBytes } from 'node:crypto'
+import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts'
+import { ConfigError, configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
+import { type StartService, startServices } from '../lib/runtime/services.ts'
+import { connectCluster } from '../state-cluster/index.ts'
+import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
+import { systemTiming } from '../lib/wire/timing.ts'
+import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './wiring/after-sale.ts'
+import { afterSaleSection, servicesSection, settingOfDatabase } from './wiring/after-sale-settings.ts'
+import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
+import { openHealth } from './wiring/health.ts'
+import { defineRole, type Role, type RoleOptions } from './wiring/role.ts'
+import {
+  folderSection,
+  healthTokensOf,
+  linkDeadlines,
+  linkFault,
+  roleSection,
+  secretSection,
+  stateNodesOf,
+  stateNodesSection,
+  tlsSection,
+} from './wiring/settings.ts'
+
+const sections = {
+  process: roleSection,
+  folder: folderSection,
+  listen: configSection('listen', {
+    host: { is: text().default('127.0.0.1'), doc: 'Address to listen on' },
+    port: {
+      is: integer(0, 65_535).default(7_200),
+      doc: 'Port for servers and the other services; 0 picks one',
+    },
+  }),
+  afterSale: afterSaleSection,
+  services: servicesSection,
+}
+const ordersSections = { ...sections, link: stateNodesSection, secret: secretSection, tls: tlsSection }
+
+type Options = RoleOptions<LoadedConfig<typeof sections>>
+type Link = Awaited<ReturnType<typeof openLink>>
+
+export function orderServiceRole(name: ConsumerName): Role {
+  const common = { name, logLevel: 'info' } as const
+  return name === 'orders'
+    ? defineRole({
+        ...common,
+        sections: ordersSections,
+        start: (options) => run(name, options, (start) => openLink(start, options)),
+      })
+    : defineRole({ ...common, sections, start: (options) => run(name, options) })
+}
+
+function checkSettings(name: ConsumerName, { afterSale, services }: Options['config']): void {
+  const prefix = `MARTILLO_${name.toUpperCase()}`
+  const problems: string[] = []
+  if (afterSale[`${name}DatabaseUrl`] === undefined)
+    problems.push(`set ${prefix}_DATABASE_URL to the database of ${name}`)
+  if (!services.afterSaleServices.some((entry) => entry.startsWith(`${name}=`)))
+    problems.push(
+      `set MARTILLO_AFTER_SALE_SERVICES to the addresses of all services, including ${name}=http://host:port`,
+    )
+  if (
+    name !== 'orders' &&
+    name !== 'reporting' &&
+    (afterSale[`${name}Url`] ?? afterSale.providersDatabaseUrl) === undefined
+  )
+    problems.push(`set ${prefix}_URL, or MARTILLO_PROVIDERS_DATABASE_URL for the built-in provider`)
+  if (problems.length > 0) throw new ConfigError(problems)
+}
+
+async function run(name: ConsumerName, options: Options, connect?: (start: StartService) => Promise<Link>) {
+  const { clock, config, logger, metrics } = options
+  checkSettings(name, config)
+  const { HttpBus, openServicePort, subscriptions } = await loadAfterSale()
+  const { started: facts, stop } = await startServices({ clock, logger }, async (start) => {
+    const link = await connect?.(start)
+    const parts = { clock, logger, metrics, config: config.afterSale, cluster: link?.cluster }
+    const peers = await openPeers(start, config.services, logger)
+    const bus = (await openBroker(start, parts, [...peers.keys()])) ?? new HttpBus(peers, subscriptions)
+    const urlOf = (database: DatabaseName): string => config.afterSale[settingOfDatabase(database)] as string
+    const running = await startConfigured(start, parts, { names: [name], bus, urlOf })
+    const token = config.services.afterSaleToken as string
+    const { url } = await open(start, 'port', () =>
+      openServicePort(running, bus, token, { ...config.listen, clock, logger }),
+    )
+    const isReady = (): boolean => name === 'reporting' || running[name]?.isWriter === true
+    const health = await open(start, 'health', () =>
+      openHealth(config.process, {
+        metrics,
+        tokens: () => healthTokensOf(config.process, link?.tcp.secrets),
+        isReady,
+        status: () => ({ service: name, isReady: isReady() }),
+      }),
+    )
+    return { url, ...(health && { healthUrl: health.url }) }
+  })
+  return { facts, stop }
+}
+
+async function openLink(start: StartService, options: RoleOptions<LoadedConfig<typeof ordersSections>>) {
+  const { clock, config, logger } = options
+  const nodes = stateNodesOf(config.link)
+  const tcp: TcpOptions = (await start(keysService(() => followClusterKeys(config, options)))).inUse
+  const cluster = await start({
+    ...linkDeadlines(config.link),
+    name: 'link',
+    start: () =>
+      connectCluster({
+        nodes,
+        dial: tcpDial(tcp),
+        timing: { ...systemTiming, clock },
+        instance: `orders.${randomBytes(4).toString('hex')}`,
+        principal: 'server:orders',
+        limits: { startTimeoutMs: config.link.stateWaitMs },
+        fault: linkFault(logger, clock),
+      }),
+    stop: (cluster) => cluster.close(),
+  })
+  return { cluster, tcp }
+}

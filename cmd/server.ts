@@ -1,0 +1,244 @@
+/**
+ * `martillo server`: one server of a house in several processes.
+ * All servers need one secret for tokens: MARTILLO_JWT_SECRET, or one data folder's jwt.secret copied to each.
+ * Where it knows the webhook key (notifier.ts), it gives buyers the secret that verifies their webhooks.
+ * Probes and scrapes have a port of their own where one is set, which opens before all else.
+ * Invariant: it serves after a state node has answered. Without a queue, notifications stay in the outbox, and the
+ * log says so. Source: docs/internals/design.md, "Processes"; docs/reference/spec.md HEALTH6.
+ */
+
+import { randomBytes } from 'node:crypto'
+import { startHeartbeats } from '../monitor/index.ts'
+import {
+  Erasure,
+  eraseLetters,
+  notifierConfig,
+  openSink,
+  pushKeyOf,
+  sharedWebhookKey,
+  visitDeadLetters,
+  webhookSecretOf,
+} from '../services/notifier/index.ts'
+import type { ServerId } from '../protocol/ids.ts'
+import { ConfigError, type LoadedConfig } from '../lib/runtime/config.ts'
+import { loggedTraces } from '../lib/runtime/logged-traces.ts'
+import type { Metrics } from '../lib/runtime/metrics.ts'
+import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
+import type { Traces } from '../lib/runtime/traces.ts'
+import { type RunningServer, type ServerOptions, serverSection, startServer } from '../server/index.ts'
+import { type CountLink, connectCluster } from '../state-cluster/index.ts'
+import type { Address } from '../lib/wire/stream.ts'
+import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
+import { systemTiming } from '../lib/wire/timing.ts'
+import { openRemoteDesk } from './wiring/after-sale.ts'
+import { servicesSection } from './wiring/after-sale-settings.ts'
+import { backupDownloads } from './backup/downloads.ts'
+import { backupService } from './backup/service.ts'
+import { backupSection, describeDeployment } from './backup/settings.ts'
+import { withNodeState } from './backup/state-nodes.ts'
+import { buyersIn } from './wiring/buyer-source.ts'
+import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
+import { type Health, openHealth } from './wiring/health.ts'
+import { houseLogs } from './wiring/house-logs.ts'
+import { defineRole, type RoleOptions } from './wiring/role.ts'
+import {
+  addressesOf,
+  deadlines,
+  healthTokensOf,
+  linkDeadlines,
+  linkFault,
+  monitorsSection,
+  roleSection,
+  secretSection,
+  stateNodesOf,
+  stateNodesSection,
+  tlsSection,
+  warnIfOpen,
+  webDir,
+} from './wiring/settings.ts'
+import { tracesSection, tracesService } from './wiring/traces.ts'
+
+const sections = {
+  process: roleSection,
+  server: serverSection,
+  link: stateNodesSection,
+  watch: monitorsSection,
+  notifier: notifierConfig,
+  traces: tracesSection,
+  secret: secretSection,
+  tls: tlsSection,
+  services: servicesSection,
+  backup: backupSection,
+}
+
+type Options = RoleOptions<LoadedConfig<typeof sections>>
+
+export const serverRole = defineRole({
+  name: 'server',
+  sections,
+  logLevel: 'info',
+  async start(options) {
+    const { config, clock, logger } = options
+    if (config.server.jwtSecretOther !== undefined && config.notifier.webhookKeyFile === undefined)
+      throw new ConfigError([
+        'MARTILLO_JWT_SECRET_OTHER changes the key of webhooks too, which follows from MARTILLO_JWT_SECRET: ' +
+          'write that one first (martillo webhook-key --file PATH) and set MARTILLO_WEBHOOK_KEY_FILE',
+      ])
+    const nodes = stateNodesOf(config.link)
+    const { started, stop } = await startServices({ clock, logger }, async (start) => {
+      const { inUse: tcp } = await start(keysService(() => followClusterKeys(config, options)))
+      warnIfOpen(logger, tcp)
+      /** Until then the process is alive, but not ready. */
+      let server: RunningServer | undefined
+      await start(healthService(options, tcp, () => server))
+      server = await startParts(start, options, { nodes, tcp })
+      return server
+    })
+    const { serverId, dataDir } = config.server
+    return { facts: { url: started.url, serverId, dataDir }, stop }
+  },
+})
+
+/** Clients cannot reach it where only their port is open to them, nor fill it. */
+function healthService(
+  { config, logs, metrics }: Options,
+  tcp: TcpOptions,
+  server: () => RunningServer | undefined,
+): Service<Health | undefined> {
+  return {
+    ...deadlines,
+    name: 'health',
+    start: () =>
+      openHealth(config.process, {
+        logFolder: logs.folder,
+        metrics,
+        tokens: () => healthTokensOf(config.process, tcp.secrets),
+        isReady: () => server()?.isReady() ?? false,
+        status: () => ({ serverId: config.server.serverId, ...server()?.load() }),
+      }),
+    stop: async (health) => health?.close(),
+  }
+}
+
+async function startParts(
+  start: StartService,
+  options: Options,
+  { nodes, tcp }: { readonly nodes: readonly Address[]; readonly tcp: TcpOptions },
+): Promise<RunningServer> {
+  const { config, clock, logger, metrics } = options
+  const instance = `${config.server.serverId}.${randomBytes(4).toString('hex')}`
+  const cluster = await start({
+    ...linkDeadlines(config.link),
+    name: 'link',
+    start: () =>
+      connectCluster({
+        nodes,
+        dial: tcpDial(tcp),
+        timing: { ...systemTiming, clock },
+        instance,
+        principal: `server:${config.server.serverId}`,
+        limits: { startTimeoutMs: config.link.stateWaitMs },
+        fault: linkFault(logger, clock),
+        count: linkCounter(metrics),
+      }),
+    stop: (cluster) => cluster.close(),
+  })
+  const traces = await start(tracesService(config.traces, 'server', options))
+  const sink = await start({
+    ...deadlines,
+    name: 'queue',
+    async start() {
+      if (config.notifier.sqsQueueUrl !== undefined)
+        return await openSink({ ...options, config: config.notifier, random: Math.random })
+      logger.warn('notifications_kept', { reason: 'SQS_QUEUE_URL is not set: they stay in the outbox' })
+      return undefined
+    },
+    stop: async (sink) => await sink?.close(),
+  })
+  const desk = await openRemoteDesk(start, config.services, logger)
+  const backups = { config: config.backup, deployment: describeDeployment(config), clock, metrics, logger }
+  // A server ships only pictures. The state nodes ship the rest.
+  await (await start(backupService({ ...backups, source: () => undefined })))?.start()
+  const healthToken = () => healthTokensOf(config.process, tcp.secrets)[0]
+  const { backupNodes: urls } = config.backup
+  const openState = () => withNodeState({ urls, token: healthToken() }, async (state) => state)
+  const { server } = await start({
+    name: 'server',
+    startDeadlineMs: deadlines.startDeadlineMs,
+    stopDeadlineMs: deadlines.stopDeadlineMs + config.server.drainGraceMs,
+    async start() {
+      const server = await startServer({
+        ...serverOptions(options, { cluster, sink, traces }),
+        searchLogs: houseLogs(options.logs, healthToken),
+        ...(urls.length > 0 && backupDownloads({ ...backups, openState })),
+        ...(desk && { orderDesk: () => desk }),
+      })
+      const heartbeats = startHeartbeats({
+        monitors: addressesOf(config.watch.monitors),
+        serverId: config.server.serverId as ServerId,
+        instance,
+        dial: tcpDial(tcp),
+        timing: { ...systemTiming, clock },
+        load: server.load,
+      })
+      return { server, heartbeats }
+    },
+    async stop({ server, heartbeats }) {
+      heartbeats.leave()
+      await server.drain()
+      await server.close()
+      heartbeats.close()
+    },
+  })
+  return server
+}
+
+/** Counts what the link to the state nodes sends again, and what it never hears of. */
+function linkCounter(metrics: Metrics): CountLink {
+  const repeats = metrics.counter({
+    name: 'martillo_server_link_repeats_total',
+    help: 'Commands that had to be sent to the state nodes again.',
+  })
+  const unknown = metrics.counter({
+    name: 'martillo_server_link_unknown_outcomes_total',
+    help: 'Commands of which it is not known whether they count.',
+  })
+  return (what, count) => (what === 'repeat' ? repeats : unknown).add(count)
+}
+
+function serverOptions(
+  { config, clock, logger, metrics }: Options,
+  {
+    cluster,
+    sink,
+    traces,
+  }: { cluster: ServerOptions['cluster']; sink: ServerOptions['sink']; traces: Traces },
+): ServerOptions {
+  const key = sharedWebhookKey(config.notifier, config.server.jwtSecret)
+  const visit = visitDeadLetters({ config: config.notifier, dataFolder: config.server.dataDir, clock })
+  const erasure = new Erasure({
+    buyers: () => buyersIn(cluster),
+    steps: [eraseLetters(visit)],
+    clock,
+    logger,
+  })
+  return {
+    config: config.server,
+    cluster,
+    clock,
+    random: Math.random,
+    logger,
+    metrics,
+    webDir,
+    traces: loggedTraces(traces, logger, clock),
+    ...(sink !== undefined && {
+      sink,
+      notifications: {
+        pushKey: pushKeyOf(config.notifier, key),
+        visitDeadLetters: visit,
+        eraseRemoved: () => erasure.run(),
+      },
+    }),
+    ...(key === undefined ? {} : { webhookSecretOf: (buyerId) => webhookSecretOf(key, buyerId) }),
+  }
+}

@@ -1,0 +1,205 @@
+/**
+ * Builds the after-sale services from settings, for `martillo start` and for single roles.
+ *
+ * Invariant: no after-sale code is loaded unless a setting asks for it, and auctions never wait for it.
+ * Source: docs/guides/after-sale.md.
+ */
+
+import { join } from 'node:path'
+import type {
+  AfterSaleOptions,
+  Bus,
+  ConsumerName,
+  DatabaseName,
+  Desk,
+  HttpClient,
+  HttpClientOptions,
+  Running,
+  UnpaidPolicy,
+} from '../../services/after-sale/index.ts'
+import type { ConfigOf } from '../../lib/runtime/config.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import type { StartService } from '../../lib/runtime/services.ts'
+import type { Cluster } from '../../state-cluster/index.ts'
+import {
+  type afterSaleSection,
+  serviceEntry,
+  type servicesSection,
+  settingOfDatabase,
+} from './after-sale-settings.ts'
+import type { FollowedOrders } from './followed-orders.ts'
+import type { RoleParts } from './role.ts'
+import { salesSource } from './sales-source.ts'
+import { deadlines } from './settings.ts'
+import { relist, underbidderOf } from './unpaid-lots.ts'
+
+export const loadAfterSale = () => import('../../services/after-sale/index.ts')
+
+interface Options extends Pick<RoleParts, 'clock' | 'metrics'> {
+  readonly config: ConfigOf<typeof afterSaleSection.settings>
+  readonly logger: Logger
+  /** Needed where orders runs. */
+  readonly cluster: Cluster | undefined
+  readonly followed?: FollowedOrders
+}
+
+/** Starts a part that has a `close` method. */
+export function open<Part extends { close(): unknown } | undefined>(
+  start: StartService,
+  name: string,
+  make: () => Part | Promise<Part>,
+): Promise<Part> {
+  return start({
+    ...deadlines,
+    name,
+    start: async () => await make(),
+    stop: async (part) => await part?.close(),
+  })
+}
+
+/** Runs all services in this process. Databases that the settings do not name go on a server in the data folder. */
+export async function startOrders(
+  start: StartService,
+  options: Options & { readonly dataDir: string },
+): Promise<Desk> {
+  const { clock, config, dataDir, logger } = options
+  const { consumerNames, databaseNames, directBus, localDesk, startEmbedded } = await loadAfterSale()
+  const urls = new Map(databaseNames.map((name) => [name, config[settingOfDatabase(name)]]))
+  const missing = databaseNames.filter((name) => urls.get(name) === undefined)
+  // Reporting is optional, so a house with external databases does not get a server for it alone.
+  if (missing.some((name) => name !== 'reporting')) {
+    const server = await start({
+      ...deadlines,
+      // The first start creates a database cluster, which takes a while on a slow disk.
+      startDeadlineMs: 5 * 60_000,
+      name: 'postgres',
+      start: () =>
+        startEmbedded(join(dataDir, 'after-sale'), clock, (error) =>
+          logger.error('postgres_down', { error }),
+        ),
+      stop: (server) => server.stop(),
+    })
+    for (const name of missing) urls.set(name, await server.urlOf(name))
+  }
+  const names = consumerNames.filter((name) => urls.get(name) !== undefined)
+  const bus = (await openBroker(start, options, names)) ?? directBus(names)
+  const urlOf = (name: DatabaseName): string => urls.get(name) as string
+  return localDesk(await startConfigured(start, options, { names, bus, urlOf }), clock)
+}
+
+/** Resolves with undefined if no broker is configured. Only `consumers` get a queue. */
+export async function openBroker(
+  start: StartService,
+  { clock, config, logger }: Options,
+  consumers: readonly string[],
+): Promise<Bus | undefined> {
+  const { amqpUrl: url } = config
+  if (url === undefined) return undefined
+  const { loadAmqpBus, subscriptions: all } = await loadAfterSale()
+  const AmqpBus = await loadAmqpBus()
+  const subscriptions = Object.fromEntries(Object.entries(all).filter(([name]) => consumers.includes(name)))
+  return await open(
+    start,
+    'amqp',
+    () => new AmqpBus({ url, subscriptions, clock, random: Math.random, logger }),
+  )
+}
+
+export async function startConfigured(
+  start: StartService,
+  options: Options,
+  layout: Required<Pick<AfterSaleOptions, 'names' | 'bus' | 'urlOf'>>,
+): Promise<Running> {
+  const { clock, cluster, config, followed, logger, metrics } = options
+  const { listenForCarrier, orderIdOf, startAfterSale } = await loadAfterSale()
+  const source = cluster && salesSource(cluster, logger)
+  const running = await startAfterSale(start, {
+    ...layout,
+    source: source && {
+      ...source,
+      async read(cursor) {
+        const page = await source.read(cursor)
+        for (const sale of page.sales) followed?.ordered(sale, () => orderIdOf(sale))
+        return page
+      },
+    },
+    onEvent: followed?.stepped.bind(followed),
+    unpaid: cluster && unpaidPolicy(cluster, options),
+    parties: await openParties(start, options, layout.names),
+    cdcLagBytesMax: config.outboxRelay === 'cdc' ? config.cdcLagMbMax * 2 ** 20 : undefined,
+    clock,
+    random: Math.random,
+    logger,
+    metrics,
+  })
+  const { delivery } = running
+  const { carrierWebhookHost: host, carrierWebhookPort: port, carrierWebhookSecret: secret } = config
+  if (delivery !== undefined && port !== undefined && secret !== undefined)
+    await open(start, 'carrier webhook', () =>
+      listenForCarrier(delivery, secret, { host, port, clock, logger }),
+    )
+  return running
+}
+
+function unpaidPolicy(
+  cluster: Cluster,
+  { config: { relistMs, secondChanceMs }, logger }: Options,
+): UnpaidPolicy {
+  return {
+    offerMs: secondChanceMs ?? 0,
+    ...(secondChanceMs !== undefined && { underbidderOf: (order) => underbidderOf(cluster, order) }),
+    ...(relistMs !== undefined && { relist: (order) => relist(cluster, order, relistMs, logger) }),
+  }
+}
+
+async function openParties(start: StartService, { config, logger }: Options, names: readonly ConsumerName[]) {
+  const { httpParty, stripeParty } = await loadAfterSale()
+  const parties: Record<string, ReturnType<typeof httpParty>> = {}
+  for (const name of ['payments', 'distribution', 'delivery'] as const) {
+    const url = config[`${name}Url`]
+    if (url === undefined || !names.includes(name)) continue
+    parties[name] =
+      name === 'payments' && config.stripeKey !== undefined
+        ? stripeParty(
+            await openClient(start, logger, { url, token: config.stripeKey, answerBytesMax: 2 ** 20 }),
+          )
+        : httpParty(await openClient(start, logger, { url, token: config.partiesToken }))
+  }
+  return parties
+}
+
+async function openClient(
+  start: StartService,
+  logger: Logger,
+  options: HttpClientOptions,
+): Promise<HttpClient> {
+  const { HttpClient } = await loadAfterSale()
+  const { host } = new URL(options.url)
+  const onBreaker = (state: string): void => logger.warn('after_sale_breaker', { host, state })
+  return await open(start, `client of ${host}`, () => new HttpClient({ ...options, onBreaker }))
+}
+
+type Services = ConfigOf<typeof servicesSection.settings>
+
+/** A client for each after-sale process, by service name. */
+export async function openPeers(
+  start: StartService,
+  config: Services,
+  logger: Logger,
+): Promise<ReadonlyMap<string, HttpClient>> {
+  const peers = new Map<string, HttpClient>()
+  const common = { token: config.afterSaleToken, timeoutMs: 10_000, answerBytesMax: 8 * 2 ** 20 }
+  for (const [name, url] of config.afterSaleServices.map(serviceEntry))
+    peers.set(name, await openClient(start, logger, { url, ...common }))
+  return peers
+}
+
+/** For `martillo server`. Resolves with undefined if the deployment has no after-sale processes. */
+export async function openRemoteDesk(
+  start: StartService,
+  config: Services,
+  logger: Logger,
+): Promise<Desk | undefined> {
+  if (config.afterSaleServices.length === 0) return undefined
+  return (await loadAfterSale()).remoteDesk(await openPeers(start, config, logger))
+}

@@ -1,0 +1,94 @@
+/** Lets the notifier look up buyers in the replicated state. */
+import { randomBytes } from 'node:crypto'
+import type { BuyerSource } from '../../services/notifier/index.ts'
+import type { GroupId } from '../../protocol/ids.ts'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
+import type { ConfigOf } from '../../lib/runtime/config.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import { type Cluster, connectCluster, reads } from '../../state-cluster/index.ts'
+import { tcpDial } from '../../lib/wire/tcp.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
+import { followClusterKeys } from './cluster-keys.ts'
+import { addressesOf, type KeySettings, type stateNodesSection } from './settings.ts'
+
+/** How long a notifier waits for the state nodes before it starts without them. */
+const startWaitMs = 5_000
+const retryMs = 60_000
+
+export function buyersIn(cluster: Cluster): BuyerSource {
+  return {
+    find: (buyerId) => cluster.read(reads.buyer, { buyerId }),
+    refresh: async () => await cluster.readBarrier?.(cluster.groups[0] as GroupId),
+  }
+}
+
+interface LinkParts {
+  readonly config: KeySettings & { readonly link: ConfigOf<typeof stateNodesSection.settings> }
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+export interface OptionalBuyers {
+  /** `undefined` until the state nodes have been reached. */
+  current(): BuyerSource | undefined
+  close(): Promise<void>
+}
+
+/**
+ * Connects a separate notifier process to the state nodes. The link is optional, because deployments may share one
+ * settings file among all processes and still firewall the notifier off from the cluster.
+ */
+export async function linkBuyers(parts: LinkParts): Promise<OptionalBuyers> {
+  const { clock, config, logger } = parts
+  const closing = new AbortController()
+  const firstTry = new AbortController()
+  let link: Awaited<ReturnType<typeof connect>> | undefined
+  async function keepTrying(): Promise<void> {
+    while (link === undefined && !closing.signal.aborted) {
+      link = await connect(parts).catch(() => undefined)
+      firstTry.abort()
+      if (link === undefined) await sleep(clock, retryMs, closing.signal)
+    }
+    if (closing.signal.aborted) await link?.close()
+    else logger.info('removed_buyers_checked')
+  }
+  if (config.link.stateNodes.length > 0) {
+    void keepTrying()
+    await sleep(clock, startWaitMs, firstTry.signal)
+  }
+  if (link === undefined)
+    logger.warn('removed_buyers_unchecked', {
+      effect: 'notifications that were queued before a buyer was removed are still delivered',
+      remedy:
+        'give the notifier --state and the cluster secret or a certificate, and let it reach the state nodes',
+    })
+  return {
+    current: () => link?.buyers,
+    async close() {
+      closing.abort()
+      await link?.close()
+    },
+  }
+}
+
+async function connect({ clock, config, logger }: LinkParts) {
+  const keys = await followClusterKeys(config, { clock, logger })
+  const cluster = await connectCluster({
+    nodes: addressesOf(config.link.stateNodes),
+    dial: tcpDial(keys.inUse),
+    timing: { ...systemTiming, clock },
+    instance: `notifier.${randomBytes(4).toString('hex')}`,
+    principal: 'server:notifier',
+    limits: { startTimeoutMs: config.link.stateWaitMs },
+  }).catch((error: unknown) => {
+    keys.end()
+    throw error
+  })
+  return {
+    buyers: buyersIn(cluster),
+    async close(): Promise<void> {
+      keys.end()
+      await cluster.close()
+    },
+  }
+}

@@ -1,0 +1,19 @@
+/** Tells the operator of a single-machine deployment, at startup, that this version has features which are still off. */
+import type { Logger } from '../../lib/runtime/logger.ts'
+import { type Cluster, featureNameOf, knownFeatures, reads } from '../../state-cluster/index.ts'
+
+/** Features are never switched on automatically, because that ends the way back to the version that made the data. */
+export async function warnOfFeaturesOff(
+  cluster: Pick<Cluster, 'groups' | 'read'>,
+  logger: Logger,
+): Promise<void> {
+  const views = await Promise.all(cluster.groups.map((groupId) => cluster.read(reads.house, { groupId })))
+  const off = knownFeatures.filter((feature) => views.some(({ features }) => !features.includes(feature)))
+  if (off.length === 0) return
+  logger.warn('features_off', {
+    features: off.map(featureNameOf).join(', '),
+    advice:
+      'This data was created by an older version, so some fixes and features are off. To switch them on, run ' +
+      '`martillo house configure --upgrade` while the server is running. The older version cannot open the data afterwards.',
+  })
+}

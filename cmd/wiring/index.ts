@@ -1,0 +1,223 @@
+/**
+ * The door of the roles: the verbs of `martillo` that run a house.
+ * Invariant: registering the verbs loads no role; its code is loaded when its verb runs.
+ * Source: docs/reference/protocol.md, "Command line".
+ */
+
+import { type Command, Option } from 'commander'
+import { withKeyOption } from '../../clients/cli/index.ts'
+import { registerBackupCommands, withBackupReadOptions } from '../backup/register.ts'
+import type { ReadOptions } from '../backup/restore-command.ts'
+import { type RoleName, roles, singleRoles } from './table.ts'
+import { addConfigOption } from '../admin/config-option.ts'
+import type { DoctorOptions } from '../admin/doctor.ts'
+import { registerNotificationVerbs } from '../admin/notification-verbs.ts'
+import { asFailures, type Shell } from '../admin/shell.ts'
+import { registerStateVerbs } from '../admin/state-verbs.ts'
+
+export { roleNames } from './table.ts'
+export type { Shell } from '../admin/shell.ts'
+
+interface JsonOption {
+  readonly json?: true
+}
+
+export function registerRoleVerbs(program: Command, shell: Shell): void {
+  program.commandsGroup('The house:')
+  registerRole(program, 'start', shell)
+  registerInit(program, shell)
+  registerCheckConfig(program, shell)
+  registerDoctor(program, shell)
+  registerBackupCommands(program, shell)
+  registerVerify(program, shell)
+  program.enablePositionalOptions()
+  program.commandsGroup('The house in several processes:')
+  for (const name of singleRoles) {
+    const verb = registerRole(program, name, shell)
+    if (name === 'state') registerStateVerbs(verb, shell)
+    if (name === 'monitor') registerMonitorStatus(verb, shell)
+  }
+  registerSecretVerbs(program, shell)
+  registerNotificationVerbs(program, shell)
+  program
+    .command('create-queues')
+    .description('make the queue SQS_QUEUE_URL and its dead-letter queue, where they are missing')
+    .option('--json', 'print machine-readable lines')
+    .action((options: JsonOption) =>
+      asFailures(async () => {
+        const { makeQueues } = await import('../admin/queues.ts')
+        await makeQueues(options, shell)
+      }),
+    )
+  const configurable = program.commands.filter((verb) => verb.name() !== 'init')
+  addConfigOption(program, configurable, shell)
+}
+
+function registerInit(program: Command, shell: Shell): void {
+  program
+    .command('init')
+    .description('write a configuration file with every setting, its meaning and its default')
+    .argument('[file]', 'where to write it', 'martillo.env')
+    .addOption(new Option('--role <role>', 'for one role; default: for martillo start').choices(singleRoles))
+    .option('--json', 'print machine-readable lines')
+    .addHelpText('after', '\nExample:\n  $ martillo init')
+    .action((file: string, { role = 'start', ...options }: JsonOption & { readonly role?: RoleName }) =>
+      asFailures(async () => {
+        const { writeConfig } = await import('../admin/init.ts')
+        await writeConfig(role, file, options, shell)
+      }),
+    )
+}
+
+function registerRole(program: Command, name: RoleName, shell: Shell): Command {
+  const { description, options } = roles[name]
+  const check = name === 'start' ? 'martillo check-config' : `martillo check-config --role ${name}`
+  const verb = program
+    .command(name)
+    .description(description)
+    .addHelpText('after', `\nAll other settings are variables: ${check} lists them.`)
+  /** The setting of each option, by commander's name for the option. */
+  const settings = new Map<string, string>()
+  for (const { flags, doc, setting } of options) {
+    const option = new Option(flags, doc)
+    verb.addOption(option)
+    if (setting !== undefined) settings.set(option.attributeName(), setting)
+  }
+  return verb.action((given: JsonOption & { readonly demo?: true } & Readonly<Record<string, unknown>>) =>
+    asFailures(async () => {
+      const overrides = Object.fromEntries(
+        Object.entries(given).flatMap(([option, value]) => {
+          const setting = settings.get(option)
+          return setting === undefined ? [] : [[setting, value]]
+        }),
+      )
+      const { runRole } = await import('../admin/run-role.ts')
+      const { demo = false, json = false } = given
+      await runRole(name, overrides, { isJson: json, hasDemo: demo }, shell)
+    }),
+  )
+}
+
+function registerCheckConfig(program: Command, shell: Shell): void {
+  program
+    .command('check-config')
+    .description('check the MARTILLO_… variables, and print every setting with its meaning and value')
+    .addOption(new Option('--role <role>', 'of one role; default: of martillo start').choices(singleRoles))
+    .option('--json', 'print machine-readable lines')
+    .action(({ role = 'start', ...options }: JsonOption & { readonly role?: RoleName }) =>
+      asFailures(async () => {
+        const { checkConfig } = await import('../admin/check-config.ts')
+        await checkConfig(role, options, shell)
+      }),
+    )
+}
+
+function registerDoctor(program: Command, shell: Shell): void {
+  program
+    .command('doctor')
+    .description('say what stands in the way of a house on this machine, and how to mend it')
+    .option('--data <folder>', 'folder of the house (default: ./data)')
+    .option(
+      '--url <url>',
+      'address of a house that should answer (MARTILLO_URL; default: any on this machine)',
+    )
+    .option('--json', 'print machine-readable lines')
+    .action((options: DoctorOptions) =>
+      asFailures(async () => {
+        const { examine } = await import('../admin/doctor.ts')
+        await examine(options, shell)
+      }),
+    )
+}
+
+function registerVerify(program: Command, { io }: Shell): void {
+  withBackupReadOptions(withKeyOption(program.command('verify <paths...>')))
+    .description('check backups, receipts, bundles, checkpoints or a copied data folder, without a server')
+    .option('--json', 'print machine-readable lines')
+    .addHelpText(
+      'after',
+      `
+Exit codes: 0 proven, 1 not proven, 2 wrong usage.
+Examples:
+  $ martillo verify monday.tar.gz                          restores it into a temporary folder
+  $ martillo verify bid.tlog-proof --key house.keys
+  $ martillo verify sale.jsonl --key house.keys            also replays each auction
+  $ martillo verify copy/ monday.checkpoint --key house.keys`,
+    )
+    .action(async (paths: readonly string[], options: ReadOptions & { readonly key?: readonly string[] }) => {
+      const { isBackup, verifyBackup } = await import('../backup/restore-command.ts')
+      const proofs: string[] = []
+      for (const path of paths) {
+        if (await isBackup(path)) await asFailures(() => verifyBackup(path, options, io))
+        else proofs.push(path)
+      }
+      if (proofs.length > 0) await (await import('../admin/verify.ts')).verify(proofs, options, io)
+    })
+}
+
+function registerMonitorStatus(monitor: Command, shell: Shell): void {
+  monitor
+    .command('status')
+    .description('servers, owners and recent reassignments, as a monitor sees them')
+    .requiredOption('--page <url>', "address of the monitor's page, as http://127.0.0.1:8090")
+    .option('--json', 'print machine-readable lines')
+    .action(({ page }: { readonly page: string }, verb: Command) =>
+      asFailures(async () => {
+        const { showMonitorStatus } = await import('../admin/monitor-status.ts')
+        // `--json` is an option of the parent verb too, which takes it first.
+        await showMonitorStatus(page, verb.optsWithGlobals<JsonOption>(), shell)
+      }),
+    )
+}
+
+function registerSecretVerbs(program: Command, shell: Shell): void {
+  program
+    .command('cluster-secret')
+    .description('make a secret by which the processes of a cluster know each other')
+    .option('--file <path>', 'write it there, for its owner alone; default: print it')
+    .option('--json', 'print machine-readable lines')
+    .action((options: JsonOption & { readonly file?: string }) =>
+      asFailures(async () => {
+        const { makeSecret } = await import('../admin/secrets.ts')
+        await makeSecret(options, shell)
+      }),
+    )
+  program
+    .command('health-token')
+    .description('print the token that /status, /backup and the page of a monitor ask for')
+    .option('--json', 'print machine-readable lines')
+    .action((options: JsonOption) =>
+      asFailures(async () => {
+        const { showHealthToken } = await import('../admin/secrets.ts')
+        await showHealthToken(options, shell)
+      }),
+    )
+  program
+    .command('change-token-secret')
+    .description(
+      'replace the key in the data folder that signs tokens; those of the one before count for a while',
+    )
+    .option('--data <folder>', 'folder of the house (default: ./data)')
+    .option(
+      '--keep-days <days>',
+      'how long those count, 0 to end them (default: as long as tokens of buyers live)',
+    )
+    .option('--json', 'print machine-readable lines')
+    .action((options: JsonOption & { readonly data?: string; readonly keepDays?: string }) =>
+      asFailures(async () => {
+        const { changeTokenSecret } = await import('../admin/token-secret.ts')
+        await changeTokenSecret(options, shell)
+      }),
+    )
+  program
+    .command('webhook-key')
+    .description('write the key of webhooks that follows from MARTILLO_JWT_SECRET, before that is changed')
+    .requiredOption('--file <path>', 'write it there, for its owner alone')
+    .option('--json', 'print machine-readable lines')
+    .action((options: JsonOption & { readonly file: string }) =>
+      asFailures(async () => {
+        const { writeWebhookKey } = await import('../admin/token-secret.ts')
+        await writeWebhookKey(options, shell)
+      }),
+    )
+}

@@ -1,0 +1,103 @@
+/**
+ * The logs of a process: standard error, rolling files and an OTLP collector.
+ *
+ * Invariant: a full disk or a dead collector loses lines and delays nothing. Files are written only once the role has started,
+ * so a refused start leaves its data folder untouched. Source: docs/operating/logs.md; docs/reference/spec.md LOG5, LOG8.
+ */
+import { join } from 'node:path'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { type ConfigOf, configSection, integer, isHttpUrl, list, text } from '../../lib/runtime/config.ts'
+import { createLogger, type Logger, type LogLevel } from '../../lib/runtime/logger.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
+import { NoteLimit } from '../../lib/runtime/note-limit.ts'
+import { RollingFile } from '../../lib/runtime/rolling-file.ts'
+
+export const logsSection = configSection('logs', {
+  logDir: {
+    is: text().optional(),
+    doc: 'Folder for log files, which processes may share; not set: logs in the data folder',
+  },
+  logMegabytesMax: {
+    is: integer(0, 1_024).default(32),
+    doc: 'Disk space for the log files of this process; 0: no files',
+  },
+  logPeers: {
+    is: list(isHttpUrl, 'must be an http or https address').default([]),
+    doc: 'Health ports (http://host:port) of processes whose logs a server searches too, separated by commas',
+  },
+  otlpLogsEndpoint: {
+    is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
+    env: 'OTEL_EXPORTER_OTLP_LOGS_ENDPOINT',
+    doc: 'Full address that takes logs by OTLP over HTTP, as http://collector:4318/v1/logs; not set: none are sent',
+  },
+})
+
+/** Where logs can be searched. */
+export interface LogPlaces {
+  readonly folder: string
+  readonly peers: readonly string[]
+}
+
+interface LogOptions {
+  readonly config: ConfigOf<typeof logsSection.settings>
+  readonly role: string
+  /** Unique among the processes of a house. */
+  readonly process: string
+  /** A role without one writes files only if `logDir` is set. */
+  readonly dataDir: string | undefined
+  /** Of standard error. */
+  readonly level: LogLevel
+  readonly clock: Clock
+  readonly metrics: Metrics
+}
+
+interface Logs {
+  readonly logger: Logger
+  readonly places: LogPlaces
+  /** Begins to write files, starting with the lines so far. */
+  started(): void
+  close(): Promise<void>
+}
+
+const startLinesMax = 1_000
+
+export async function openLogs(options: LogOptions): Promise<Logs> {
+  const { clock, config, dataDir, level, metrics, process, role } = options
+  const { logDir: folder = join(dataDir ?? '.', 'logs'), logMegabytesMax, otlpLogsEndpoint: url } = config
+  const failures = metrics.counter({
+    name: 'martillo_log_write_failures_total',
+    help: 'Times that log lines were lost, by destination.',
+    labels: { to: ['file', 'otlp'] },
+  })
+  const notes = new NoteLimit({ clock, everyMs: 600_000, kindsMax: 3 })
+  const lost = (to: 'file' | 'otlp') => (error: Error | undefined) => {
+    failures.add(1, { to })
+    if (notes.pass(to) !== undefined) logger.warn('log_lines_lost', { to, reason: error?.message })
+  }
+  const bytesMax = (config.logDir ?? dataDir) === undefined ? 0 : logMegabytesMax * 1_000_000
+  const own = join(folder, process.replace(/[^\w.@-]/g, '_'))
+  const file =
+    bytesMax === 0 ? undefined : new RollingFile({ folder: own, bytesMax, clock, onFault: lost('file') })
+  const collector =
+    url === undefined
+      ? undefined
+      : (await import('../../lib/runtime/otlp.ts')).otlpLogs({ url, service: role, process, onLost: lost('otlp') })
+  let early: string[] | undefined = []
+  const write = (line: string): void => {
+    collector?.write(line)
+    if (early === undefined) file?.write(line.trimEnd())
+    else if (early.length < startLinesMax) early.push(line.trimEnd())
+  }
+  const logger: Logger = createLogger({ level, role, copy: { write } })
+  return {
+    logger,
+    places: { folder, peers: config.logPeers },
+    started() {
+      for (const line of early ?? []) file?.write(line)
+      early = undefined
+    },
+    async close() {
+      await Promise.all([file?.close(), collector?.close()])
+    },
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * What a role is: its settings, how it starts, and what it prints then.
+ * Each role is declared with `defineRole` in a file of its own; table.ts lists them by the verb that starts them.
+ * Invariant: a role gets all that it uses passed in. Environment, signals and exits are main.ts's.
+ * Source: docs/internals/design.md, "Processes".
+ */
+import { hostname } from 'node:os'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import {
+  type ConfigOf,
+  type ConfigSections,
+  type ConfigSources,
+  type LoadedConfig,
+  loadConfig,
+} from '../../lib/runtime/config.ts'
+import type { Logger, LogLevel } from '../../lib/runtime/logger.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
+import type { StartProgress } from '../../state-cluster/index.ts'
+import { type LogPlaces, logsSection, openLogs } from './logs.ts'
+
+/** What every role gets from its process. */
+export interface RoleParts {
+  readonly clock: Clock
+  readonly metrics: Metrics
+  readonly onProgress: (progress: StartProgress) => void
+  /** Nothing is answered any more: end the process. */
+  readonly onFatal: (error: Error) => void
+}
+
+export interface RoleOptions<Config> extends RoleParts {
+  readonly config: Config
+  readonly logger: Logger
+  readonly logs: LogPlaces
+}
+
+/** The facts of the first line; `url` is where the role listens. */
+export type RoleFacts = Readonly<Record<string, unknown>> & { readonly url: string }
+
+export interface RunningRole {
+  readonly facts: RoleFacts
+  /** Resolves with the faults of what did not stop; never rejects. */
+  stop(): Promise<readonly Error[]>
+}
+
+export interface Role {
+  readonly sections: ConfigSections
+  /** Loads the settings and starts. Rejects with ConfigError, or with the error of what did not start. */
+  start(sources: ConfigSources, parts: RoleParts): Promise<RunningRole>
+  /** The first output for a person. */
+  greeting(facts: RoleFacts): string
+}
+
+export interface RoleDeclaration<All extends ConfigSections> {
+  /** In log lines. */
+  readonly name: string
+  readonly sections: All
+  /** Where the setting `logLevel` names none. */
+  readonly logLevel: LogLevel
+  readonly start: (options: RoleOptions<LoadedConfig<All>>) => Promise<RunningRole>
+  /** Absent: one line with the facts. */
+  readonly greeting?: (facts: RoleFacts) => string
+}
+
+export function defineRole<const All extends ConfigSections>(declared: RoleDeclaration<All>): Role {
+  const { name } = declared
+  const sections = { ...declared.sections, logs: logsSection }
+  return {
+    sections,
+    greeting: declared.greeting ?? ((facts) => lineOf(name, facts)),
+    async start(sources, parts) {
+      const config = loadConfig(sections, sources)
+      const settings: CommonSettings = Object.assign({}, ...Object.values(config))
+      const { dataDir, logLevel: level = declared.logLevel } = settings
+      const logs = await openLogs({
+        ...parts,
+        config: settings,
+        role: name,
+        process: processName(name, settings),
+        dataDir,
+        level,
+      })
+      const running = await declared.start({ ...parts, config, logger: logs.logger, logs: logs.places })
+      logs.started()
+      return { facts: running.facts, stop: () => running.stop().finally(logs.close) }
+    },
+  }
+}
+
+/** Settings that the logs need, from whichever sections a role has. */
+interface CommonSettings extends ConfigOf<typeof logsSection.settings> {
+  readonly logLevel?: LogLevel
+  readonly dataDir?: string
+  readonly nodeId?: number
+  readonly serverId?: string
+  readonly monitorId?: string
+}
+
+/** As `state-2`. Roles without an id are named after their machine. */
+function processName(role: string, { monitorId, nodeId, serverId }: CommonSettings): string {
+  if (role === 'house') return role
+  const id = String(nodeId ?? serverId ?? monitorId ?? hostname())
+  return id.startsWith(role) ? id : `${role}-${id}`
+}
+
+function lineOf(name: string, facts: RoleFacts): string {
+  const words = Object.entries(facts).map(([fact, value]) => `${fact} ${value}`)
+  return `martillo ${name}: ${words.join(', ')}\n`
+}

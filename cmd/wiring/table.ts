@@ -1,0 +1,209 @@
+/**
+ * The table of roles: the verb of each, its options, and where its code is.
+ * Invariant: reading this table loads no role. A client verb therefore starts fast and needs no native package.
+ * Left to others: what a role does (the file that it loads). Source: docs/reference/protocol.md, "Command line".
+ */
+import type { ConsumerName } from '../../services/after-sale/index.ts'
+import { variablesOf } from '../../lib/runtime/config.ts'
+import type { Role } from './role.ts'
+
+/** One option of a role's verb. */
+export interface RoleOption {
+  /** As commander reads it: `--port <port>`. */
+  readonly flags: string
+  readonly doc: string
+  /** The setting that it overrides. Absent: it changes nothing. */
+  readonly setting?: string
+}
+
+export interface RoleEntry {
+  readonly description: string
+  readonly options: readonly RoleOption[]
+  load(): Promise<Role>
+}
+
+const host: RoleOption = {
+  flags: '--host <address>',
+  doc: 'address to listen on (default: 127.0.0.1)',
+  setting: 'host',
+}
+const port: RoleOption = {
+  flags: '--port <port>',
+  doc: 'port to listen on, 0 for a free one (default: 8080)',
+  setting: 'port',
+}
+const data: RoleOption = {
+  flags: '--data <folder>',
+  doc: 'folder of everything that must survive (default: ./data)',
+  setting: 'dataDir',
+}
+const json: RoleOption = {
+  flags: '--json',
+  doc: 'print machine-readable lines; the first is {"event":"listening",…}',
+}
+const stateNodes: RoleOption = {
+  flags: '--state <list>',
+  doc: 'addresses of state nodes: host:port,host:port',
+  setting: 'stateNodes',
+}
+
+const acceptClock: RoleOption = {
+  flags: '--accept-clock',
+  doc: "start as the only node whatever this machine's clock shows",
+  setting: 'acceptClock',
+}
+
+const start: RoleEntry = {
+  description: 'run everything on this machine: state, server, notifier and web page in one process',
+  options: [
+    host,
+    port,
+    data,
+    { ...json, doc: 'print machine-readable lines; the first is {"event":"listening","url":…}' },
+    acceptClock,
+    {
+      flags: '--after-sale',
+      doc: 'make orders of what is sold: payment, distribution and delivery',
+      setting: 'afterSale',
+    },
+    { flags: '--demo', doc: 'hold sales with pictures and bidders of their own, to see the house at work' },
+  ],
+  load: async () => (await import('../all-in-one.ts')).allInOne,
+}
+
+const state: RoleEntry = {
+  description: 'run one node of the state cluster',
+  options: [
+    data,
+    json,
+    host,
+    port,
+    {
+      flags: '--node-id <number>',
+      doc: 'number of this node, from 1; no two nodes ever have the same',
+      setting: 'nodeId',
+    },
+    {
+      flags: '--members <list>',
+      doc: 'all members of the new cluster: 1=host:port,2=host:port,3=host:port',
+      setting: 'members',
+    },
+    {
+      flags: '--cluster <name>',
+      doc: 'name of the cluster, the same on all nodes (default: martillo)',
+      setting: 'cluster',
+    },
+    {
+      flags: '--join',
+      doc: 'enter a cluster that exists; --members then names those that are there',
+      setting: 'join',
+    },
+    acceptClock,
+  ],
+  load: async () => (await import('../state.ts')).stateRole,
+}
+
+const server: RoleEntry = {
+  description: 'run one server, with the state in other processes',
+  options: [
+    data,
+    json,
+    host,
+    port,
+    stateNodes,
+    {
+      flags: '--monitors <list>',
+      doc: 'addresses of all monitors: host:port,host:port',
+      setting: 'monitors',
+    },
+    {
+      flags: '--id <name>',
+      doc: 'name of this server; no two that run share one (default: server-1)',
+      setting: 'serverId',
+    },
+  ],
+  load: async () => (await import('../server.ts')).serverRole,
+}
+
+const monitor: RoleEntry = {
+  description: "watch servers, hand a dead one's auctions over",
+  options: [
+    // A monitor keeps nothing; it takes the option as the other roles do.
+    { flags: data.flags, doc: data.doc },
+    json,
+    host,
+    port,
+    stateNodes,
+    {
+      flags: '--page-port <port>',
+      doc: 'port of the page for operators, 0 for a free one (default: none)',
+      setting: 'healthPort',
+    },
+    { flags: '--id <name>', doc: 'name of this monitor (default: monitor)', setting: 'monitorId' },
+  ],
+  load: async () => (await import('../monitor.ts')).monitorRole,
+}
+
+const notifier: RoleEntry = {
+  description: 'post notifications from the queue SQS_QUEUE_URL to webhooks',
+  options: [data, json, stateNodes],
+  load: async () => (await import('../notifier.ts')).notifierRole,
+}
+
+const fix: RoleEntry = {
+  description: 'let traders reach the exchange by FIX 4.4',
+  options: [
+    data,
+    json,
+    { ...host, setting: 'fixHost' },
+    { ...port, doc: 'port to listen on, 0 for a free one (default: 9878)', setting: 'fixPort' },
+    {
+      flags: '--house <list>',
+      doc: 'addresses of servers of the house (default: http://127.0.0.1:8080)',
+      setting: 'houseUrls',
+    },
+  ],
+  load: async () => (await import('../fix.ts')).fixRole,
+}
+
+function orderService(name: ConsumerName, description: string, ...more: readonly RoleOption[]): RoleEntry {
+  return {
+    description,
+    options: [
+      data,
+      json,
+      host,
+      { ...port, doc: 'port to listen on, 0 for a free one (default: 7200)' },
+      ...more,
+    ],
+    load: async () => (await import('../order-service.ts')).orderServiceRole(name),
+  }
+}
+
+export const roles = {
+  start,
+  state,
+  server,
+  monitor,
+  notifier,
+  fix,
+  orders: orderService('orders', 'create and track an order for each sale', stateNodes),
+  payments: orderService('payments', 'take and refund the payments of orders'),
+  distribution: orderService('distribution', 'have paid orders packed'),
+  delivery: orderService('delivery', 'hand packed orders to a carrier'),
+  reporting: orderService('reporting', 'record the events of orders for reports'),
+}
+export type RoleName = keyof typeof roles
+export const roleNames = Object.keys(roles) as readonly RoleName[]
+
+/** Roles that run as processes of their own, in a cluster. */
+export const singleRoles = roleNames.filter((name) => name !== 'start')
+
+/** Variables that client verbs read; no role takes them for misspelt settings. */
+const clientVariables = ['MARTILLO_URL', 'MARTILLO_TOKEN']
+
+/** The variables of all roles and verbs: one environment may serve several of them. */
+export async function knownVariables(): Promise<readonly string[]> {
+  const loaded = await Promise.all(roleNames.map(async (name) => await roles[name].load()))
+  return [...clientVariables, ...loaded.flatMap(({ sections }) => variablesOf(sections))]
+}

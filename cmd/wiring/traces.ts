@@ -1,0 +1,79 @@
+/**
+ * The settings of traces, and the traces that follow from them.
+ * Invariant: without a collector, nothing of OpenTelemetry is loaded. Source: docs/reference/spec.md TRACE4.
+ */
+
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { type ConfigOf, configSection, integer, isHttpUrl, text } from '../../lib/runtime/config.ts'
+import { NoteLimit } from '../../lib/runtime/note-limit.ts'
+import type { Service } from '../../lib/runtime/services.ts'
+import { passingTraces, type Traces } from '../../lib/runtime/traces.ts'
+import type { StateNodeOptions } from '../../state-cluster/index.ts'
+import type { FollowedOrders } from './followed-orders.ts'
+import type { RoleOptions } from './role.ts'
+import { deadlines } from './settings.ts'
+
+export const tracesSection = configSection('traces', {
+  otlpEndpoint: {
+    is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
+    env: 'OTEL_EXPORTER_OTLP_ENDPOINT',
+    doc: 'Address of a collector that takes traces by OTLP over HTTP; not set: none are sent',
+  },
+  traceEvery: {
+    is: integer(0, 1_000_000_000).default(100),
+    doc: 'Where there is a collector: one request of so many has a trace, beside those whose client asks for it; 0: only those',
+  },
+})
+
+const notedEveryMs = 60_000
+
+export async function openTraces(
+  { otlpEndpoint: endpoint, traceEvery: every }: ConfigOf<(typeof tracesSection)['settings']>,
+  service: string,
+  { clock, logger, metrics }: Pick<RoleOptions<unknown>, 'clock' | 'logger' | 'metrics'>,
+): Promise<Traces> {
+  if (endpoint === undefined) return passingTraces
+  const lost = metrics.counter({
+    name: 'martillo_trace_spans_lost_total',
+    help: 'Spans that the collector of traces did not take.',
+  })
+  const notes = new NoteLimit({ clock, everyMs: notedEveryMs, kindsMax: 1 })
+  const { otlpTraces } = await import('../../lib/runtime/otlp.ts')
+  return otlpTraces({
+    ...{ endpoint, every, service, random: Math.random },
+    onLost(count, error) {
+      lost.add(count)
+      const omitted = notes.pass('lost')
+      if (omitted !== undefined)
+        logger.warn('traces_not_taken', { endpoint, reason: error?.message ?? 'it did not say', omitted })
+    },
+  })
+}
+
+/** The same, as a part of a process that ends last. */
+export function tracesService(
+  settings: ConfigOf<(typeof tracesSection)['settings']>,
+  service: string,
+  parts: Pick<RoleOptions<unknown>, 'clock' | 'logger' | 'metrics'>,
+): Service<Traces> {
+  return {
+    ...deadlines,
+    name: 'traces',
+    start: () => openTraces(settings, service, parts),
+    stop: (traces) => traces.close(),
+  }
+}
+
+/** The step of a followed request in the log: from its stamp until it is applied, on each node. */
+export function logSpans(
+  traces: Traces,
+  clock: Clock,
+  orders?: FollowedOrders,
+): NonNullable<StateNodeOptions['onTraces']> {
+  return (contexts, { atMs, index, isLeader, traced }, groupId) => {
+    orders?.applied(traced)
+    const startMs = Math.min(atMs, clock.nowMs())
+    const facts = { kind: 'internal', startMs, attributes: { groupId, index } } as const
+    for (const parent of contexts) traces.begin(isLeader ? 'commit' : 'apply', { ...facts, parent })?.end()
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * Finds the underbidder of an unpaid lot, and lists such a lot again.
+ *
+ * Both apply to English auctions only. The original reserve is secret, so the unpaid hammer price takes its place.
+ * Invariant: the new auction's id follows from the old one's, so a repeat creates nothing. Source: docs/reference/spec.md AFTER23.
+ */
+import { createHash } from 'node:crypto'
+import type { Order } from '../../services/after-sale/index.ts'
+import type { AuctionId, RequestId } from '../../protocol/ids.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import { type Cluster, reads } from '../../state-cluster/index.ts'
+
+/** Bids rise, so the underbidder is among the last events. */
+const eventsMax = 500
+
+async function soldAuction(cluster: Cluster, { auctionId }: Order) {
+  const view = await cluster.read(reads.auction, { auctionId: auctionId as AuctionId })
+  return view?.status === 'sold' && view.format === 'english' ? view : undefined
+}
+
+export async function underbidderOf(cluster: Cluster, order: Order): Promise<string | undefined> {
+  const view = await soldAuction(cluster, order)
+  if (view === undefined) return undefined
+  const last = { auctionId: view.id, afterSeq: Math.max(0, view.seq - eventsMax), limit: eventsMax }
+  const bids = new Map<string, { readonly bidderId: string; readonly amount: number }>()
+  for (const event of await cluster.read(reads.events, last)) {
+    if (event.type === 'bid_placed' && event.secret.bidderId !== order.buyerId)
+      bids.set(event.bidder, event.secret)
+    if (event.type === 'bid_retracted') bids.delete(event.bidder)
+  }
+  return [...bids.values()].sort((a, b) => b.amount - a.amount)[0]?.bidderId
+}
+
+export async function relist(
+  cluster: Cluster,
+  order: Order,
+  durationMs: number,
+  logger: Logger,
+): Promise<boolean> {
+  const view = await soldAuction(cluster, order)
+  if (view === undefined) return false
+  const { currency, format, increments, item, openingBid, softClose, tags, title } = view
+  const auctionId = createHash('sha256').update(`relist ${view.id}`).digest('hex').slice(0, 20) as AuctionId
+  const reply = await cluster.propose(cluster.groupOf(auctionId), {
+    type: 'create_auction',
+    subject: view.sellerId,
+    requestId: `relist-${auctionId}` as RequestId,
+    auctionId,
+    serverId: view.owner,
+    terms: {
+      ...{ title, tags, format, currency, openingBid, increments, durationMs },
+      ...(order.hammer > openingBid && { reserve: order.hammer }),
+      ...(item !== undefined && { item }),
+      ...(softClose !== undefined && { softClose }),
+    },
+  })
+  if (reply.ok) logger.info('after_sale_relisted', { auctionId: view.id, newAuctionId: auctionId })
+  else logger.warn('after_sale_relist_refused', { auctionId: view.id, code: reply.code })
+  return reply.ok
+}

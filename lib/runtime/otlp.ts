@@ -1,0 +1,143 @@
+/**
+ * Sends spans and log lines to a collector by OTLP over HTTP.
+ *
+ * The only file that names the packages of OpenTelemetry; it is loaded where a collector is named. Invariant: spans wait within a
+ * bound, and one that is away costs spans and nothing else. Source: opentelemetry.io, "OTLP Specification"; docs/reference/spec.md TRACE4.
+ */
+
+import {
+  type Span as ApiSpan,
+  ROOT_CONTEXT,
+  SpanKind,
+  SpanStatusCode,
+  TraceFlags,
+  trace,
+} from '@opentelemetry/api'
+import { OTLPLogExporter } from '@opentelemetry/exporter-logs-otlp-http'
+import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http'
+import { resourceFromAttributes } from '@opentelemetry/resources'
+import { BatchLogRecordProcessor, LoggerProvider, type LogRecordExporter } from '@opentelemetry/sdk-logs'
+import { BatchSpanProcessor, type SpanExporter, TracerProvider } from '@opentelemetry/sdk-trace'
+import { isFollowed, type Span, type Traces } from './traces.ts'
+
+const waitingMax = 2_048
+const exportTimeoutMs = 5_000
+const gatherMs = 1_000
+const kinds = { server: SpanKind.SERVER, client: SpanKind.CLIENT, internal: SpanKind.INTERNAL }
+
+export interface OtlpOptions {
+  /** Address of the collector, without `/v1/traces`. */
+  readonly endpoint: string
+  /** The role, for `service.name`. */
+  readonly service: string
+  /** One request of so many that no client follows has a trace; 0: none has. */
+  readonly every: number
+  /** 0 to below 1. */
+  readonly random: () => number
+  /** So many spans were lost. */
+  readonly onLost: (count: number, error: Error | undefined) => void
+}
+
+export function otlpTraces(options: OtlpOptions): Traces {
+  const { endpoint, every, onLost, random, service } = options
+  const inner = new OTLPTraceExporter({
+    url: `${endpoint.replace(/\/$/, '')}/v1/traces`,
+    timeoutMillis: exportTimeoutMs,
+  })
+  const exporter: SpanExporter = {
+    export: (spans, done) =>
+      inner.export(spans, (result) => {
+        if (result.code !== 0) onLost(spans.length, result.error)
+        done(result)
+      }),
+    shutdown: () => inner.shutdown(),
+  }
+  const provider = new TracerProvider({
+    resource: resourceFromAttributes({ 'service.name': `martillo-${service}` }),
+    spanProcessors: [
+      new BatchSpanProcessor({
+        exporter,
+        maxQueueSize: waitingMax,
+        scheduledDelayMillis: gatherMs,
+        exportTimeoutMillis: exportTimeoutMs,
+      }),
+    ],
+  })
+  const tracer = provider.getTracer('martillo')
+  return {
+    begin(name, { attributes = {}, isWanted, kind, parent, startMs }) {
+      const isChild = isFollowed(parent)
+      if (!isChild && !isWanted && (kind !== 'server' || every === 0 || random() * every >= 1))
+        return undefined
+      const context = isChild ? trace.setSpanContext(ROOT_CONTEXT, remote(parent)) : ROOT_CONTEXT
+      const facts = { kind: kinds[kind], attributes, ...(startMs !== undefined && { startTime: startMs }) }
+      return spanOf(tracer.startSpan(name, facts, context))
+    },
+    close: () => provider.shutdown().catch(() => undefined),
+  }
+}
+
+function remote(context: string) {
+  const [, traceId = '', spanId = ''] = context.split('-')
+  return { traceId, spanId, traceFlags: TraceFlags.SAMPLED, isRemote: true }
+}
+
+function spanOf(span: ApiSpan): Span {
+  const { spanId, traceId } = span.spanContext()
+  return {
+    context: `00-${traceId}-${spanId}-01`,
+    end({ attributes, fault } = {}) {
+      if (attributes !== undefined) span.setAttributes(attributes)
+      if (fault !== undefined) span.setStatus({ code: SpanStatusCode.ERROR, message: fault })
+      span.end()
+    },
+  }
+}
+
+/** Severity numbers of the OpenTelemetry log data model. */
+const severities = { debug: 5, info: 9, warn: 13, error: 17 } as const
+
+interface OtlpLogOptions {
+  /** With its path. */
+  readonly url: string
+  readonly service: string
+  readonly process: string
+  readonly onLost: (error: Error | undefined) => void
+}
+
+/** Takes lines as the logger writes them, with secrets already removed. `close` never rejects. */
+export function otlpLogs({ onLost, process, service, url }: OtlpLogOptions) {
+  const inner = new OTLPLogExporter({ url, timeoutMillis: exportTimeoutMs })
+  const exporter: LogRecordExporter = {
+    export: (records, done) =>
+      inner.export(records, (result) => {
+        if (result.code !== 0) onLost(result.error)
+        done(result)
+      }),
+    forceFlush: () => inner.forceFlush(),
+    shutdown: () => inner.shutdown(),
+  }
+  const provider = new LoggerProvider({
+    resource: resourceFromAttributes({
+      'service.name': `martillo-${service}`,
+      'service.instance.id': process,
+    }),
+    processors: [
+      new BatchLogRecordProcessor({
+        exporter,
+        maxQueueSize: waitingMax,
+        scheduledDelayMillis: gatherMs,
+        exportTimeoutMillis: exportTimeoutMs,
+      }),
+    ],
+  })
+  const logger = provider.getLogger('martillo')
+  return {
+    write(line: string): void {
+      const { event, level, time, ...attributes } = JSON.parse(line)
+      const severityNumber = severities[level as keyof typeof severities]
+      logger.emit({ timestamp: new Date(time), severityNumber, severityText: level, body: event, attributes })
+    },
+    close: (): Promise<void> => provider.shutdown().catch(() => undefined),
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * MessagePack arrays, the form of everything structured that travels.
+ *
+ * Invariant: `unpackTuple` returns an array of plain values or throws `malformed`; no records and no extension objects
+ * reach the callers, which check every field by a codec. Source: docs/reference/spec.md PEER7.
+ */
+import { Packr } from 'msgpackr'
+import { type Codec, CodecError } from './codec.ts'
+import { TransportError } from './errors.ts'
+
+const packr = new Packr({ useRecords: false, moreTypes: false, int64AsType: 'number' })
+
+/** Fresh bytes: they may be kept and are not written into again. */
+export function packTuple(values: readonly unknown[]): Uint8Array {
+  return packr.pack(values)
+}
+
+export function unpackTuple(bytes: Uint8Array): readonly unknown[] {
+  let value: unknown
+  try {
+    value = packr.unpack(bytes)
+  } catch (cause) {
+    throw new TransportError('malformed', 'not MessagePack', { cause })
+  }
+  if (!Array.isArray(value)) throw malformed('not a tuple')
+  return value
+}
+
+/** The bytes of a value by its codec. */
+export function packed<T>(codec: Codec<T>, value: T): Uint8Array {
+  return packr.pack(codec.encode(value))
+}
+
+/** The value of bytes that were received. Throws `malformed`. */
+export function unpacked<T>(codec: Codec<T>, bytes: Uint8Array): T {
+  return understood(() => codec.decode(unpackTuple(bytes)))
+}
+
+/** Runs a decoder, and turns its CodecError into `malformed`. */
+export function understood<T>(decode: () => T): T {
+  try {
+    return decode()
+  } catch (thrown) {
+    if (thrown instanceof CodecError) throw malformed(thrown.message)
+    throw thrown
+  }
+}
+
+export function malformed(what: string): TransportError {
+  return new TransportError('malformed', what)
+}

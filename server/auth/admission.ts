@@ -1,0 +1,247 @@
+/**
+ * Decides which requests, bids and sockets are within the limits.
+ *
+ * Requests, open sockets and registrations are counted by subject, or by address without a token; registrations without
+ * one also all together; bids by bidder. Answering the client is left to the caller. Invariant: an operator is never limited. The address that a
+ * proxy reports counts only when that proxy is configured as trusted. Source: docs/reference/spec.md RATE.
+ */
+import { type BlockList, isIP, isIPv6 } from 'node:net'
+import { hostIn, isIn, isLoopback, networks } from '../../lib/runtime/networks.ts'
+import type { HttpRequest } from '../transport/socket.ts'
+import type { ServerConfig } from '../config.ts'
+import { hasRole, type Identity } from './auth.ts'
+import { Budget, type Holder } from '../limits/budget.ts'
+import { Connections, openFilesMax } from '../limits/connections.ts'
+import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.ts'
+import { KeyedBuckets, TokenBucket } from '../limits/token-bucket.ts'
+
+/** Any of them says that a proxy speaks for somebody else, whichever is believed. */
+const forwardingHeaders = [
+  'x-forwarded-for',
+  'x-forwarded-host',
+  'x-forwarded-proto',
+  'x-real-ip',
+  'forwarded',
+  'via',
+] as const
+
+export class Admission {
+  readonly #config: ServerConfig
+  readonly #requests: KeyedBuckets
+  readonly #registrations: KeyedBuckets
+  readonly #registrationsOfNetwork: KeyedBuckets
+  readonly #registrationsOfAll: TokenBucket
+  readonly #bids: KeyedBuckets
+  readonly #bytes: KeyedBuckets
+  /** Requests that wait for their answer. */
+  readonly slots: Budget
+  /** Bodies and early frames that are kept in memory. */
+  readonly heldBytes: Budget
+  /** Sockets whose token waits for the keys of an outside authority. */
+  readonly waiting: Budget
+  readonly #sockets: Budget
+  readonly #connections: Connections
+  readonly #trustedProxies: BlockList
+  readonly #operatorNetworks: BlockList
+
+  constructor(config: ServerConfig, filesMax = openFilesMax()) {
+    this.#config = config
+    const rates = {
+      requests: { perSecond: config.requestsPerSecond, burst: config.requestsBurst },
+      registrations: { perSecond: config.registrationsPerSecond, burst: config.registrationsBurst },
+      bids: { perSecond: config.bidsPerSecond, burst: config.bidsBurst },
+      bytes: { perSecond: config.bytesPerSecond, burst: config.bytesBurst },
+    }
+    this.#requests = new KeyedBuckets(rates.requests, config.ratedKeysMax)
+    this.#registrations = new KeyedBuckets(rates.registrations, config.ratedKeysMax)
+    const ofAll = { perSecond: config.registrationsOfAllPerSecond, burst: config.registrationsOfAllBurst }
+    this.#registrationsOfAll = new TokenBucket(ofAll, 0)
+    const ofNetwork = {
+      perSecond: Math.max(rates.registrations.perSecond, ofAll.perSecond / 2),
+      burst: Math.max(rates.registrations.burst, ofAll.burst / 2),
+    }
+    this.#registrationsOfNetwork = new KeyedBuckets(ofNetwork, config.ratedKeysMax)
+    this.#bids = new KeyedBuckets(rates.bids, config.ratedKeysMax)
+    this.#bytes = new KeyedBuckets(rates.bytes, config.ratedKeysMax)
+    this.slots = new Budget({ perHolderMax: config.requestsPerAddressMax, totalMax: config.requestsMax })
+    this.heldBytes = new Budget({
+      perHolderMax: config.heldBytesPerAddressMax,
+      totalMax: config.heldBytesMax,
+    })
+    const ofSockets = { perHolderMax: config.socketsPerAddressMax, totalMax: config.socketsMax }
+    this.waiting = new Budget(ofSockets)
+    this.#sockets = new Budget(ofSockets)
+    this.#connections = new Connections(filesMax, config.ratedKeysMax)
+    this.#trustedProxies = networks(config.trustedProxies)
+    this.#operatorNetworks = networks(config.operatorNetworks)
+  }
+
+  /** The client's address: the last in the chain that is not a trusted proxy. */
+  addressOf(request: HttpRequest): string {
+    let address = plainAddress(request.peerAddress)
+    for (const hop of this.#hopsOf(request)) {
+      if (hop === undefined || !isIn(this.#trustedProxies, address)) break
+      address = hop
+    }
+    return address
+  }
+
+  /**
+   * The client's address, and those that the request names beside it, believed or not: behind a proxy that is not
+   * trusted all clients have one address, but what it adds differs. The same for all connections of a client.
+   */
+  originOf(request: HttpRequest): string {
+    return [this.addressOf(request), ...this.#hopsOf(request).map((hop) => hop ?? '?')].join(' ')
+  }
+
+  /** The forwarding headers of a request, and whether its client's address is read from them. */
+  proxyOf(request: HttpRequest): { proxyHeaders: readonly string[]; proxyTrusted: boolean } {
+    return {
+      proxyHeaders: forwardingHeaders.filter((name) => request.has(name)),
+      proxyTrusted:
+        request.has(this.#config.forwardedHeader) &&
+        isIn(this.#trustedProxies, plainAddress(request.peerAddress)),
+    }
+  }
+
+  #hopsOf(request: HttpRequest): readonly (string | undefined)[] {
+    const { forwardedHeader } = this.#config
+    const header = request.header(forwardedHeader)
+    if (header === '') return []
+    return forwardedHeader === 'forwarded' ? hopsOfForwarded(header) : hopsOfList(header)
+  }
+
+  /**
+   * Whether a request is an operator's, or comes from an operator network: not through an unknown proxy, nor from one
+   * that does not say for whom, nor from a page of another site in a browser there.
+   */
+  isFromOperator(request: HttpRequest, identity: Identity | undefined): boolean {
+    if (hasRole(identity, 'operator')) return true
+    const address = this.addressOf(request)
+    const isProxy = (one: string): boolean => isIn(this.#trustedProxies, one)
+    const isForwarded = forwardingHeaders.some((name) => request.has(name))
+    if (isProxy(address) || (isForwarded && !isProxy(plainAddress(request.peerAddress)))) return false
+    return isIn(this.#operatorNetworks, address) && !isOfStrangePage(request)
+  }
+
+  /** Milliseconds to wait before a request or a new socket is admitted; 0: now. `nowMs` is monotonic. */
+  request(identity: Identity | undefined, address: string, nowMs: number): number {
+    if (hasRole(identity, 'operator')) return 0
+    return this.#requests.take(keyOf(identity, address), nowMs)
+  }
+
+  /** Who pays for what a client holds and sends: its address, or its subject once a token says so. */
+  holder(identity: Identity | undefined, address: string): Holder {
+    const isExempt = hasRole(identity, 'operator')
+    const key = keyOf(identity, address)
+    return identity === undefined ? { key, isExempt, network: networkOf(address) } : { key, isExempt }
+  }
+
+  /** Milliseconds to wait before so many bytes are looked at; 0: now. */
+  received(holder: Holder, bytes: number, nowMs: number): number {
+    return holder.isExempt ? 0 : this.#bytes.take(holder.key, nowMs, bytes)
+  }
+
+  registration(identity: Identity | undefined, address: string, nowMs: number): number {
+    if (hasRole(identity, 'operator')) return 0
+    const waitMs = this.#registrations.take(keyOf(identity, address), nowMs)
+    if (waitMs > 0 || identity !== undefined) return waitMs
+    const networkMs = this.#registrationsOfNetwork.take(networkOf(address), nowMs)
+    return networkMs > 0 ? networkMs : this.#registrationsOfAll.take(nowMs)
+  }
+
+  /** Milliseconds to wait before so many bids or orders, which came together, may be proposed; 0: now. */
+  bid(identity: Identity, nowMs: number, count = 1): number {
+    if (hasRole(identity, 'operator')) return 0
+    // More than the burst would never pass at once: the rest is owed.
+    const atOnce = Math.min(count, this.#config.bidsBurst)
+    const waitMs = this.#bids.take(identity.subject, nowMs, atOnce)
+    if (waitMs === 0 && count > atOnce) this.#bids.charge(identity.subject, nowMs, count - atOnce)
+    return waitMs
+  }
+
+  /** What a bidder asked for has cost the house as much as so many more bids. */
+  worked(identity: Identity, bids: number, nowMs: number): void {
+    if (bids > 0 && !hasRole(identity, 'operator')) this.#bids.charge(identity.subject, nowMs, bids)
+  }
+
+  /** Whether a new connection may stay. One of a trusted proxy always may: it speaks for all. */
+  connectionOpened(peerAddress: string, nowMs: number): boolean {
+    const address = plainAddress(peerAddress)
+    const opener = { key: rateKey(address), network: networkOf(address) }
+    const mayStay = this.#connections.opened(opener, nowMs, this.socketCount)
+    return mayStay || isIn(this.#trustedProxies, address)
+  }
+
+  /** Whether a connection may go on after its answer, with the same exception. */
+  connectionMayStay(peerAddress: string): boolean {
+    return (
+      !this.#connections.isCrowded(this.socketCount) || isIn(this.#trustedProxies, plainAddress(peerAddress))
+    )
+  }
+
+  connectionClosed(): void {
+    this.#connections.closed()
+  }
+
+  /** Open sockets, but those of operators. */
+  get socketCount(): number {
+    return this.#sockets.total
+  }
+
+  /** Counts a new socket, or returns the bound that it exceeds. `socketClosed` uncounts each admitted one. */
+  socketOpened(identity: Identity | undefined, address: string): 'admitted' | 'server_full' | 'address_full' {
+    if (this.#sockets.hold(this.holder(identity, address))) return 'admitted'
+    return this.#sockets.total >= this.#config.socketsMax ? 'server_full' : 'address_full'
+  }
+
+  socketClosed(identity: Identity | undefined, address: string): void {
+    this.#sockets.release(this.holder(identity, address))
+  }
+}
+
+/** Whether a request comes from this machine, and no proxy says that it forwarded it. */
+export function isLocal(request: HttpRequest): boolean {
+  return isLoopback(plainAddress(request.peerAddress)) && !forwardingHeaders.some((name) => request.has(name))
+}
+
+/**
+ * A page of another site names its origin, or has given this address a name of its own (DNS rebinding). Browsers alone
+ * send `Accept-Language`, and no page can keep them from it.
+ */
+function isOfStrangePage(request: HttpRequest): boolean {
+  const host = hostIn(request.header('host'))
+  return request.has('origin') || (request.has('accept-language') && isIP(host) === 0 && host !== 'localhost')
+}
+
+/** No subject begins with a slash, so subjects and addresses never share a key. */
+function keyOf(identity: Identity | undefined, address: string): string {
+  return identity === undefined ? `/${rateKey(address)}` : identity.subject
+}
+
+/** An IPv6 client usually has a whole /64, so all its addresses share one key. */
+function rateKey(address: string): string {
+  return isIPv6(address) ? groupsOf(address).slice(0, 4).join(':') : address
+}
+
+/** What one party is given at least, who has more than an address: a /24 of IPv4, a /48 of IPv6. */
+function networkOf(address: string): string {
+  return isIPv6(address) ? groupsOf(address).slice(0, 3).join(':') : address.replace(/\.\d+$/, '')
+}
+
+/** The eight groups of an IPv6 address, in lower-case hex without leading zeros. */
+function groupsOf(address: string): string[] {
+  const dotted = /(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address)
+  let text = address
+  if (dotted !== null) {
+    const [a = 0, b = 0, c = 0, d = 0] = dotted.slice(1).map(Number)
+    text = `${address.slice(0, dotted.index)}${((a << 8) | b).toString(16)}:${((c << 8) | d).toString(16)}`
+  }
+  const [head = '', tail] = text.split('::')
+  const split = (part: string): string[] => (part === '' ? [] : part.split(':'))
+  const before = split(head)
+  const after = tail === undefined ? [] : split(tail)
+  const zeros = Array.from({ length: Math.max(0, 8 - before.length - after.length) }, () => '0')
+  const all = tail === undefined ? before : [...before, ...zeros, ...after]
+  return all.map((group) => group.toLowerCase().replace(/^0+(?=.)/, ''))
+}

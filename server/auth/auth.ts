@@ -1,0 +1,504 @@
+/**
+ * Issues and verifies tokens (JSON Web Tokens).
+ *
+ * A token comes from this house (HS256, its own secret) or from a configured authority (its published keys). This is
+ * the only file that imports jose. Where a role is needed is decided by the routes, names and roles of an authority's
+ * subjects by outside.ts, when keys are fetched by key-source.ts.
+ * Invariant: the algorithm selects the kind of key before a signature is checked, so a public key never serves as an
+ * HMAC secret. A token without expiry or a usable subject is refused. Verified identities are cached
+ * (bounded, least recently used first), and their expiry is checked at every use. Source: RFC 7519; RFC 8725 §3.1;
+ * docs/reference/protocol.md, "HTTP" and "WebSocket".
+ */
+import { webcrypto } from 'node:crypto'
+import {
+  createLocalJWKSet,
+  decodeJwt,
+  decodeProtectedHeader,
+  errors,
+  type JSONWebKeySet,
+  type JWTPayload,
+  type JWTVerifyGetKey,
+  type JWTVerifyOptions,
+  jwtVerify,
+  SignJWT,
+} from 'jose'
+import { isId, type SubjectId } from '../../protocol/ids.ts'
+import { tokenLengthMax } from '../../protocol/limits.ts'
+import { type Role, roles } from '../../protocol/server-frames.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import { KeySource, type LoadKeys, type Published } from './key-source.ts'
+import { outsideRoles, outsideSubject, type RoleMapping } from './outside.ts'
+
+/** The subject and the roles of a verified token. */
+export interface Identity {
+  readonly subject: SubjectId
+  /** In the order of the contract, each once. Empty: may only watch. */
+  readonly roles: readonly Role[]
+  readonly expiresAtMs: number
+  /** 0 where the token does not say it. */
+  readonly issuedAtMs: number
+  /** Signed by this house, not by an outside authority. */
+  readonly isOwn: boolean
+}
+
+/** Tokens issued until a moment (epoch ms) count no more: those of everybody, and those of single subjects. */
+export interface Revoked {
+  readonly allUntilMs: number
+  readonly subjects: Iterable<readonly [subject: SubjectId, untilMs: number]>
+}
+
+export type TokenCheck =
+  | { readonly ok: true; readonly identity: Identity }
+  /** `retryAfterMs`: the token may be valid then: its authority's keys could not be fetched now, or it is early. */
+  | { readonly ok: false; readonly message: string; readonly retryAfterMs?: number }
+
+export interface IssuedToken {
+  readonly token: string
+  readonly expiresAtMs: number
+}
+
+/** Who else signs tokens for this house. */
+export interface Authority {
+  /** Gets the text of its published keys. */
+  readonly load: LoadKeys
+  /** Whether the keys must be there at the start, as a file must. */
+  readonly isAtHand: boolean
+  /** Required `iss` of its tokens. */
+  readonly issuer: string
+  /** The `aud` of its tokens, and whether they must carry it; one with another is refused in any case. */
+  readonly audience: string
+  readonly isAudienceRequired: boolean
+  /** The claim that names roles, and what its values give. */
+  readonly rolesClaim: string
+  readonly roles: RoleMapping
+}
+
+/** A key that signs nothing here, but whose tokens count until a moment (epoch ms). At least 32 bytes. */
+export interface OtherSecret {
+  readonly secret: Uint8Array
+  readonly untilMs: number
+}
+
+/** The keys of the house's own tokens. */
+export interface HouseSecrets {
+  /** Signs them. At least 32 bytes. */
+  readonly secret: Uint8Array
+  readonly other?: OtherSecret
+}
+
+export interface TokenOptions extends HouseSecrets {
+  readonly audience: string
+  readonly authority?: Authority
+  /** How far clocks may differ, for `exp` and `nbf`. */
+  readonly toleranceSeconds: number
+  /** How many verified tokens are cached. */
+  readonly cacheMax: number
+  readonly clock: Clock
+  readonly logger: Logger
+}
+
+const authorityAlgorithms = ['RS256', 'PS256', 'ES256', 'ES384', 'EdDSA']
+const houseIssuer = 'martillo'
+/** A token that will be valid so soon is asked for again, not refused: the clocks of two houses differ. */
+const earlyMsMax = 300_000
+/** So many published keys are tried for one token. */
+const triedKeysMax = 16
+
+/** What a token says, or why it is refused. `key`: the one of the house that signed it. */
+type Read = { readonly payload: JWTPayload; readonly key?: HouseKey } | { readonly refused: TokenCheck }
+
+/** A key of the house, with the moment (epoch ms) until which its tokens count. */
+interface HouseKey {
+  readonly secret: Uint8Array
+  /** Imported once: importing it for each token would cost more than verifying the token. */
+  readonly imported: Promise<webcrypto.CryptoKey>
+  untilMs: number
+}
+
+export class Tokens {
+  readonly #options: TokenOptions
+  /** The first signs. */
+  #keys: readonly HouseKey[] = []
+  /** Which key of the house signed the token of an identity. */
+  readonly #keyOf = new WeakMap<Identity, HouseKey>()
+  readonly #authorityKeys: KeySource<readonly JWTVerifyGetKey[]> | undefined
+  readonly #verified = new Map<string, Identity>()
+  #authorityFailed: () => void = () => undefined
+  #revokedAllMs = 0
+  #revoked: ReadonlyMap<SubjectId, number> = new Map()
+
+  constructor(options: TokenOptions) {
+    const { authority, clock, logger } = options
+    this.#options = options
+    this.useSecrets(options)
+    if (authority === undefined) return
+    this.#authorityKeys = new KeySource({
+      load: authority.load,
+      read: keysOf,
+      changed: () => this.#forgetOutside(),
+      failed: () => this.#authorityFailed(),
+      clock,
+      logger,
+    })
+  }
+
+  /** Called from now on each time that the authority does not give its keys. */
+  onAuthorityFailure(listener: () => void): void {
+    this.#authorityFailed = listener
+  }
+
+  /** Verifies a token; a cached one without a promise. Never rejects. */
+  verify(token: string): TokenCheck | Promise<TokenCheck> {
+    const known = this.#verified.get(token)
+    if (known === undefined) return this.#verifyAnew(token)
+    const end = this.#endOf(known)
+    if (end !== undefined) {
+      this.#verified.delete(token)
+      return refused(end)
+    }
+    this.#verified.delete(token)
+    this.#verified.set(token, known)
+    return { ok: true, identity: known }
+  }
+
+  /** Whether `verify` answers from its cache. */
+  isKnown(token: string): boolean {
+    return this.#verified.has(token)
+  }
+
+  /** Whether verifying the token may take as long as its authority takes to give its keys. */
+  asksAuthority(token: string): boolean {
+    return algorithmOf(token) !== 'HS256'
+  }
+
+  /** From now on `secret` signs. Tokens of a key that is not among these any more count no longer. */
+  useSecrets({ secret, other }: HouseSecrets): void {
+    const before = this.#keys
+    const isOther = other !== undefined && Buffer.compare(other.secret, secret) !== 0
+    const wanted = [{ secret, untilMs: Number.POSITIVE_INFINITY }, ...(isOther ? [other] : [])]
+    this.#keys = wanted.map((one) => {
+      const known = before.find((key) => Buffer.compare(key.secret, one.secret) === 0)
+      return known ?? { ...one, imported: imported(one.secret) }
+    })
+    for (const key of before) key.untilMs = Number.NEGATIVE_INFINITY
+    for (const [at, key] of this.#keys.entries()) key.untilMs = wanted[at]?.untilMs ?? key.untilMs
+  }
+
+  /** Whether the key that signs now has signed the token of this identity. */
+  isOfPresentKey(identity: Identity): boolean {
+    return this.#keyOf.get(identity) === this.#keys[0]
+  }
+
+  /** Repeats an earlier successful check, for a request that has waited since. */
+  recheck(check: TokenCheck): TokenCheck {
+    const end = check.ok ? this.#endOf(check.identity) : undefined
+    return end === undefined ? check : refused(end)
+  }
+
+  /** Whether an identity that was verified counts no more: its token has expired, or was revoked. */
+  isOver(identity: Identity): boolean {
+    return this.#endOf(identity) !== undefined
+  }
+
+  /** From now on these are revoked, and no others. */
+  revoke({ allUntilMs, subjects }: Revoked): void {
+    this.#revokedAllMs = allUntilMs
+    this.#revoked = new Map(subjects)
+  }
+
+  /** Why it counts no more, if so. */
+  #endOf(identity: Identity): string | undefined {
+    const { clock, toleranceSeconds } = this.#options
+    const { subject, issuedAtMs, expiresAtMs } = identity
+    const untilMs = Math.min(expiresAtMs, this.#keyOf.get(identity)?.untilMs ?? expiresAtMs)
+    if (clock.nowMs() >= untilMs + toleranceSeconds * 1000) return 'the token has expired'
+    const revokedMs = Math.max(this.#revokedAllMs, this.#revoked.get(subject) ?? 0)
+    return revokedMs > 0 && issuedAtMs <= revokedMs ? 'the token was revoked' : undefined
+  }
+
+  /** Signs a token that is valid for `ttlSeconds` from now. A revocation at or after `issuedAtMs` ends it. */
+  async issue(
+    subject: SubjectId,
+    granted: readonly Role[],
+    ttlSeconds: number,
+    issuedAtMs = this.#options.clock.nowMs(),
+  ): Promise<IssuedToken> {
+    const nowSeconds = Math.floor(this.#options.clock.nowMs() / 1000)
+    const expiresAtSeconds = nowSeconds + ttlSeconds
+    const token = await new SignJWT({ roles: [...granted] })
+      .setProtectedHeader({ alg: 'HS256', typ: 'JWT' })
+      .setIssuer(houseIssuer)
+      .setSubject(subject)
+      .setAudience(this.#options.audience)
+      // With its milliseconds, so that a token issued just after a revocation is distinguished from one before.
+      .setIssuedAt(issuedAtMs / 1000)
+      .setExpirationTime(expiresAtSeconds)
+      .sign(await (this.#keys[0] as HouseKey).imported)
+    return { token, expiresAtMs: expiresAtSeconds * 1000 }
+  }
+
+  /** Fetches the authority's keys; rejects where they must be there and are not. */
+  async start(): Promise<void> {
+    const { authority } = this.#options
+    if (authority === undefined) return
+    if (authority.isAtHand) keysOf(await authority.load(new AbortController().signal))
+    // An address may be away now, and is asked again by the tokens that come.
+    void this.#authorityKeys?.current()
+  }
+
+  async #verifyAnew(token: string): Promise<TokenCheck> {
+    if (token.length > tokenLengthMax) return refused('the token is too long')
+    const algorithm = algorithmOf(token)
+    if (algorithm === undefined) return refused('the token is malformed')
+    const isOwn = algorithm === 'HS256'
+    const read = isOwn ? await this.#readOwn(token) : await this.#readOutside(token, algorithm)
+    if ('refused' in read) return read.refused
+    const identity = isOwn ? this.#ownIdentity(read) : this.#outsideIdentity(read.payload)
+    if (identity === undefined) return refused('the subject of the token is not usable here')
+    const end = this.#endOf(identity)
+    if (end !== undefined) return refused(end)
+    this.#remember(token, identity)
+    return { ok: true, identity }
+  }
+
+  #refusal(error: unknown): TokenCheck {
+    return refusal(error, this.#options.clock.nowMs())
+  }
+
+  #times(): JWTVerifyOptions {
+    return {
+      clockTolerance: this.#options.toleranceSeconds,
+      currentDate: new Date(this.#options.clock.nowMs()),
+    }
+  }
+
+  async #readOwn(token: string): Promise<Read> {
+    const { audience } = this.#options
+    const options = {
+      ...this.#times(),
+      audience,
+      algorithms: ['HS256'],
+      issuer: houseIssuer,
+      requiredClaims: ['exp', 'sub', 'aud'],
+    }
+    let fault: Error | undefined
+    for (const key of this.#keys) {
+      const imported = await key.imported
+      const read = await readBy(token, () => imported, options)
+      if (!(read instanceof Error)) return { payload: read, key }
+      fault = read
+      if (!(read instanceof errors.JWSSignatureVerificationFailed)) break
+    }
+    return { refused: this.#refusal(fault) }
+  }
+
+  /** A token of another key than the first ends with the time for which that one counts. */
+  #ownIdentity({ payload, key }: Exclude<Read, { refused: TokenCheck }>): Identity | undefined {
+    const read = ownIdentity(payload)
+    if (read === undefined || key === undefined) return undefined
+    const identity = { ...read, expiresAtMs: Math.min(read.expiresAtMs, key.untilMs) }
+    this.#keyOf.set(identity, key)
+    return identity
+  }
+
+  /** A token whose key is not there is refused only when the keys were asked for after the token came. */
+  async #readOutside(token: string, algorithm: string): Promise<Read> {
+    const { authority } = this.#options
+    const source = this.#authorityKeys
+    if (source === undefined || authority === undefined || !authorityAlgorithms.includes(algorithm))
+      return { refused: refused('the token is signed with an algorithm that this house does not accept') }
+    const hopeless = this.#hopeless(token, authority)
+    if (hopeless !== undefined) return { refused: refused(hopeless) }
+    const { fetches } = source
+    const known = await source.current()
+    if ('retryAfterMs' in known) return { refused: later(known.retryAfterMs) }
+    const first = await this.#readWith(token, known, authority)
+    if (first !== undefined && !('signature' in first)) return first
+    if (known.fetch > fetches) return { refused: untrusted }
+    const fresh = await source.after(fetches)
+    // A key of that name is known, so the token is hardly one of a key that is new.
+    if ('retryAfterMs' in fresh)
+      return { refused: first === undefined ? later(fresh.retryAfterMs) : untrusted }
+    const second = await this.#readWith(token, fresh, authority)
+    return second === undefined || 'signature' in second ? { refused: untrusted } : second
+  }
+
+  /** Why no key would help. It spares the authority a question. */
+  #hopeless(token: string, { issuer }: Authority): string | undefined {
+    try {
+      const { exp, iss } = decodeJwt(token)
+      const { clock, toleranceSeconds } = this.#options
+      if (iss !== issuer) return "the token's iss claim is missing or not accepted by this house"
+      return exp !== undefined && clock.nowMs() >= (exp + toleranceSeconds) * 1000
+        ? 'the token has expired'
+        : undefined
+    } catch {
+      return 'the token is malformed'
+    }
+  }
+
+  /**
+   * Reads a token with the keys that its header allows. `undefined`: there is none that it names, or it names none and
+   * none verifies it. `signature`: the one that it names does not verify it.
+   */
+  async #readWith(
+    token: string,
+    { keys }: Published<readonly JWTVerifyGetKey[]>,
+    { issuer, audience, isAudienceRequired }: Authority,
+  ): Promise<Read | { readonly signature: 'wrong' } | undefined> {
+    const options: JWTVerifyOptions = {
+      ...this.#times(),
+      algorithms: authorityAlgorithms,
+      issuer,
+      requiredClaims: ['exp', 'sub', ...(isAudienceRequired ? ['aud'] : [])],
+    }
+    let isNamed = false
+    for (const [at, key] of keys.entries())
+      for await (const read of reads(token, key, options)) {
+        // A key that cannot be used says nothing about the token; another of its name may verify it.
+        if (read instanceof errors.JWKSNoMatchingKey || !isOfToken(read)) continue
+        if (read instanceof errors.JWSSignatureVerificationFailed) {
+          isNamed ||= at === 0 && decodeProtectedHeader(token).kid !== undefined
+          continue
+        }
+        if (read instanceof Error) return { refused: this.#refusal(read) }
+        const { aud } = read
+        if (aud !== undefined && ![aud].flat().includes(audience))
+          return { refused: refused("the token's aud claim is missing or not accepted by this house") }
+        return { payload: read }
+      }
+    return isNamed ? { signature: 'wrong' } : undefined
+  }
+
+  #outsideIdentity(payload: JWTPayload): Identity | undefined {
+    const { authority } = this.#options
+    const subject = outsideSubject(payload.sub)
+    if (subject === undefined || authority === undefined) return undefined
+    const granted = outsideRoles(payload, authority.rolesClaim, authority.roles)
+    return { ...datesOf(payload), subject, roles: granted, isOwn: false }
+  }
+
+  /** A key may be gone, and what it signed with it. */
+  #forgetOutside(): void {
+    for (const [token, { isOwn }] of this.#verified) if (!isOwn) this.#verified.delete(token)
+  }
+
+  #remember(token: string, identity: Identity): void {
+    if (this.#verified.size >= this.#options.cacheMax) {
+      const oldest = this.#verified.keys().next()
+      if (oldest.done !== true) this.#verified.delete(oldest.value)
+    }
+    this.#verified.set(token, identity)
+  }
+}
+
+/** The token of an `Authorization` header, or `undefined` when it holds none. */
+export function bearerToken(header: string): string | undefined {
+  return /^bearer +(\S+) *$/i.exec(header)?.[1]
+}
+
+/** Whether an identity has a role. A client without a token has none. */
+export function hasRole(identity: Identity | undefined, role: Role): boolean {
+  return identity?.roles.includes(role) ?? false
+}
+
+function imported(secret: Uint8Array): Promise<webcrypto.CryptoKey> {
+  if (secret.length < 32) throw new RangeError('the secret for tokens has at least 32 bytes')
+  const algorithm = { name: 'HMAC', hash: 'SHA-256' }
+  return webcrypto.subtle.importKey('raw', secret, algorithm, false, ['sign', 'verify'])
+}
+
+function refused(message: string): TokenCheck {
+  return { ok: false, message }
+}
+
+function later(retryAfterMs: number): TokenCheck {
+  return { ok: false, message: 'the keys to check the token with could not be fetched', retryAfterMs }
+}
+
+const untrusted = refused('the token is not signed with a key that this house trusts')
+
+/**
+ * The published keys, to be tried in order: those that a token names, then those without a name. Symmetric keys are
+ * left out: a published one would let everybody sign tokens. Throws when there is none.
+ */
+function keysOf(text: string): readonly JWTVerifyGetKey[] {
+  const { keys } = JSON.parse(text.replace(/^\uFEFF/, '')) as Partial<JSONWebKeySet>
+  const usable = Array.isArray(keys)
+    ? keys.filter((key) => typeof key?.kty === 'string' && key.kty !== 'oct')
+    : []
+  if (usable.length === 0) throw new TypeError('there are no published keys (JWKS)')
+  const unnamed = createLocalJWKSet({ keys: usable.filter(({ kid }) => kid === undefined) })
+  return [createLocalJWKSet({ keys: usable }), ({ alg }, token) => unnamed({ alg }, token)]
+}
+
+/** What the token says by each key that may have signed it, or the fault by that key. */
+async function* reads(
+  token: string,
+  key: JWTVerifyGetKey,
+  options: JWTVerifyOptions,
+): AsyncGenerator<JWTPayload | Error> {
+  const read = await readBy(token, key, options)
+  if (!(read instanceof errors.JWKSMultipleMatchingKeys)) {
+    yield read
+    return
+  }
+  let tried = 0
+  for await (const one of read) {
+    if (++tried > triedKeysMax) return
+    yield await readBy(token, () => one, options)
+  }
+}
+
+async function readBy(
+  token: string,
+  key: JWTVerifyGetKey,
+  options: JWTVerifyOptions,
+): Promise<JWTPayload | Error> {
+  try {
+    return (await jwtVerify(token, key, options)).payload
+  } catch (error) {
+    return error as Error
+  }
+}
+
+/** Whether jose read the token, or found a fault in it; all other errors are of the key. */
+function isOfToken(read: JWTPayload | Error): boolean {
+  return !(read instanceof Error) || read instanceof errors.JOSEError
+}
+
+function algorithmOf(token: string): string | undefined {
+  try {
+    return decodeProtectedHeader(token).alg
+  } catch {
+    return undefined
+  }
+}
+
+function ownIdentity(payload: JWTPayload): Identity | undefined {
+  const { sub } = payload
+  if (!isId(sub)) return undefined
+  const claimed: unknown = payload['roles']
+  const granted = Array.isArray(claimed) ? roles.filter((role) => claimed.includes(role)) : []
+  return { ...datesOf(payload), subject: sub as SubjectId, roles: granted, isOwn: true }
+}
+
+function datesOf({ exp = 0, iat = 0 }: JWTPayload): Pick<Identity, 'expiresAtMs' | 'issuedAtMs'> {
+  return { expiresAtMs: exp * 1000, issuedAtMs: Math.floor(iat * 1000) }
+}
+
+/** The fault that jose found, without any part of the token. */
+function refusal(error: unknown, nowMs: number): TokenCheck {
+  if (error instanceof errors.JWTExpired) return refused('the token has expired')
+  if (error instanceof errors.JWTClaimValidationFailed && error.claim === 'nbf') {
+    const waitMs = Number(error.payload.nbf) * 1000 - nowMs
+    if (waitMs > 0 && waitMs <= earlyMsMax)
+      return { ok: false, message: 'the token is not valid yet', retryAfterMs: waitMs }
+  }
+  if (error instanceof errors.JWTClaimValidationFailed)
+    return refused(`the token's ${error.claim} claim is missing or not accepted by this house`)
+  const isMalformed =
+    error instanceof errors.JOSEError && !(error instanceof errors.JWSSignatureVerificationFailed)
+  return isMalformed ? refused('the token is malformed') : untrusted
+}

@@ -1,0 +1,147 @@
+/**
+ * Keeps the secret files of the data folder.
+ *
+ * They are the key that signs tokens, with another whose tokens count for a while, and the operator's token that the
+ * local command line uses. Invariant: a file is complete or absent (written under another name, then linked or renamed),
+ * and only its owner can read it (0600). Of two processes that start at once, both get the same key. Source:
+ * docs/reference/spec.md AUTH1, AUTH8, AUTH16.
+ */
+import { randomBytes } from 'node:crypto'
+import { link, mkdir, open, readFile, rename, stat, unlink } from 'node:fs/promises'
+import { dirname, join } from 'node:path'
+import type { SubjectId } from '../../protocol/ids.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import { momentOf } from '../config.ts'
+import type { HouseSecrets, Tokens } from './auth.ts'
+
+/** In the data folder. */
+export const secretFile = 'jwt.secret'
+export const operatorFile = 'operator.token'
+const secretBytes = 32
+const operatorTtlSeconds = 366 * 24 * 60 * 60
+const renewBeforeMs = 30 * 24 * 60 * 60 * 1000
+
+export class SecretFileError extends Error {
+  readonly code = 'secret_file_unusable'
+  readonly retryable = false
+}
+
+/*
+ * jwt.secret   KEY                     signs tokens; base64url
+ *              KEY 2027-03-01T…Z       of another, and until when its tokens count; only after a change
+ */
+
+/** The keys in the file, which must be there. */
+export async function readSecrets(path: string): Promise<HouseSecrets> {
+  const text = await readIfThere(path)
+  if (text === undefined) throw new SecretFileError(`there is no ${path} any more`)
+  return secretsOf(path, text)
+}
+
+/** The keys in the file; the first is made on the first start. */
+export async function keepSecret(path: string, logger: Logger): Promise<HouseSecrets> {
+  const found = await readIfThere(path)
+  if (found === undefined) {
+    const made = await writeAside(path, `${newSecret()}\n`)
+    try {
+      await link(made, path)
+    } catch (error) {
+      if (codeOf(error) !== 'EEXIST') throw error
+    } finally {
+      await unlink(made)
+    }
+    // Beside the token of an operator there was another one, whose tokens have ended.
+    const isFirst = (await readIfThere(join(dirname(path), operatorFile))) === undefined
+    if (isFirst) logger.info('token_secret_made', { path })
+    else logger.warn('token_secret_lost', { path, effect: 'a new one was made: all tokens have ended' })
+  } else if (((await stat(path)).mode & 0o077) !== 0) logger.warn('token_secret_readable_by_others', { path })
+  return secretsOf(path, await readFile(path, 'utf8'))
+}
+
+/**
+ * Replaces the key in the file by a new one, which a house that runs takes from there. Tokens of the one before count until
+ * `untilMs`; 0: no longer. Rejects while those of yet another count, which would end with it.
+ */
+export async function changeSecret(path: string, untilMs: number, nowMs: number): Promise<void> {
+  const text = await readIfThere(path)
+  if (text === undefined)
+    throw new SecretFileError(`there is no ${path}: a house that has started there keeps its key in it`)
+  const { other } = secretsOf(path, text)
+  if (untilMs > nowMs && other !== undefined && other.untilMs > nowMs)
+    throw new SecretFileError(
+      `tokens of the key before this one count until ${new Date(other.untilMs).toISOString()}: change it again after that, or end them with --keep-days 0`,
+    )
+  const [known = ''] = text.trim().split(/\s+/)
+  const kept = untilMs > nowMs ? `${known} ${new Date(untilMs).toISOString()}\n` : ''
+  await rename(await writeAside(path, `${newSecret()}\n${kept}`), path)
+}
+
+function newSecret(): string {
+  return randomBytes(secretBytes).toString('base64url')
+}
+
+function secretsOf(path: string, text: string): HouseSecrets {
+  const [first = '', second, ...more] = text.trim().split('\n')
+  const secret = Buffer.from(first.trim(), 'base64url')
+  const [key = '', until = ''] = second?.trim().split(/\s+/) ?? []
+  const other = { secret: Buffer.from(key, 'base64url'), untilMs: momentOf(until) ?? 0 }
+  const isOther = second === undefined || (other.secret.length >= secretBytes && other.untilMs > 0)
+  if (secret.length < secretBytes || !isOther || more.length > 0)
+    throw new SecretFileError(
+      `${path} is damaged: it holds no key of ${secretBytes} bytes, or more than it should. Remove it to get a new one (all tokens end).`,
+    )
+  return second === undefined ? { secret } : { secret, other }
+}
+
+/** Writes a new operator's token unless the file has one of the key that signs, valid for at least 30 days. */
+export async function keepOperatorToken(path: string, tokens: Tokens, nowMs: number): Promise<void> {
+  const found = (await readIfThere(path))?.trim()
+  if (found !== undefined) {
+    const check = await tokens.verify(found)
+    if (
+      check.ok &&
+      check.identity.roles.includes('operator') &&
+      tokens.isOfPresentKey(check.identity) &&
+      check.identity.expiresAtMs > nowMs + renewBeforeMs
+    )
+      return
+  }
+  const { token } = await tokens.issue('operator' as SubjectId, ['operator'], operatorTtlSeconds)
+  const made = await writeAside(path, `${token}\n`)
+  try {
+    await rename(made, path)
+  } catch (error) {
+    await unlink(made)
+    throw error
+  }
+}
+
+/** Writes a new file beside `path`, durable and 0600, and returns its name. */
+async function writeAside(path: string, text: string): Promise<string> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+  const aside = `${path}.${randomBytes(6).toString('hex')}`
+  const file = await open(aside, 'wx', 0o600)
+  try {
+    await file.writeFile(text)
+    await file.sync()
+  } catch (error) {
+    await unlink(aside)
+    throw error
+  } finally {
+    await file.close()
+  }
+  return aside
+}
+
+async function readIfThere(path: string): Promise<string | undefined> {
+  try {
+    return await readFile(path, 'utf8')
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT') return undefined
+    throw new SecretFileError(`cannot read ${path}`, { cause: error })
+  }
+}
+
+function codeOf(error: unknown): unknown {
+  return error instanceof Error && 'code' in error ? error.code : undefined
+}

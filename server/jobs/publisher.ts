@@ -1,0 +1,542 @@
+/**
+ * Publishes the outbox entries that this server owns in one group.
+ *
+ * It reads the entries, expands each into one message for each recipient, and hands the messages to the sink. Leaves delivery to
+ * the notifier, and the acknowledgement of entries to published-entries.ts.
+ *
+ * Invariant: the messages of one recipient are handed over one at a time, in order of position. Their ids derive from timeline,
+ * position and recipient, so the repeats of a crash can be de-duplicated. At most `windowMax` messages are in progress, beside
+ * those of recipients that are behind. Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
+ */
+
+import type { AuctionView as WireView } from '../../protocol/auction-view.ts'
+import { type AuctionId, type SubjectId, timelineOf } from '../../protocol/ids.ts'
+import {
+  lineOf,
+  matchingAuctionsMax,
+  type NotificationKind,
+  type NotificationMessage,
+  notificationMessage,
+  signerOf,
+} from '../../protocol/notifications.ts'
+import { Backoff } from '../../lib/runtime/backoff.ts'
+import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
+import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../state-cluster/index.ts'
+import { wireView } from '../frames.ts'
+import type { ServerMetrics } from '../metrics.ts'
+import { BidPace } from './bid-pace.ts'
+import { OutboxFacts } from './outbox-facts.ts'
+import {
+  idleMs,
+  type OutboxContext,
+  type Publication,
+  PublishedEntries,
+  retryLimits,
+} from './published-entries.ts'
+
+/** Receives notifications: the queue, or the notifier in the same process. */
+export interface NotificationSink {
+  /** `publish` waits for the receivers: one that is slow must not hold up the window. Absent: false. */
+  readonly waitsForReceivers?: boolean
+  /** A message to a recipient without a webhook has no effect. Absent: it has, as in a queue. */
+  readonly webhooksOnly?: boolean
+  /**
+   * Resolves when none of these messages can be lost. Rejects when that is not certain; they are then published again.
+   * Many calls may be in progress, but never two for one recipient.
+   */
+  publish(messages: readonly NotificationMessage[]): Promise<void>
+}
+
+export interface PublisherContext extends OutboxContext {
+  readonly metrics: Pick<ServerMetrics, 'notifications' | 'notificationFailures' | 'notificationsDropped'>
+  readonly sink: NotificationSink
+  readonly windowMax: number
+  /** Address of the house, for the schemas that notifications name. */
+  readonly publicUrl?: string
+}
+
+const outboxPageMax = 256
+const recipientsPageMax = 256
+/** Between the beginnings of two reads, so that at high rates entries gather: a page costs hardly more than an entry. */
+const gatherMs = 20
+/** Bound of unacknowledged entries, as a multiple of the window, so that one slow recipient does not stop the others. */
+const readAheadFactor = 10
+
+/** A recipient whose first message has been in progress for this long is behind. */
+export const behindAfterMs = 2_000
+/** Messages of a recipient that is behind; further ones are dropped, but for those about the end of an auction. */
+export const behindPerRecipientMax = 64
+/** Bound of all messages of recipients that are behind, as a multiple of the window. */
+const behindFactor = 10
+
+/** Bidders that were noted in the first group by this publisher; beyond, all may be noted again. */
+const notedMax = 10_000
+
+/** An outbox entry that is being published. */
+interface Published {
+  readonly entry: OutboxEntry
+  /** That of the epoch under which it was read. */
+  readonly timeline: number
+  readonly publication: Publication
+}
+
+/** The messages of one recipient that are in progress. */
+interface Line {
+  /** The last one: whether it was handed over in the end. */
+  last: Promise<boolean>
+  count: number
+  /** The id of the last accepted bid among them, by auction. */
+  readonly newest: Map<AuctionId, string>
+  isBehind: boolean
+  firstSinceMs: number
+  cancel: CancelTimer
+}
+
+const keptKinds: ReadonlySet<NotificationKind> = new Set([
+  'WON_AUCTION',
+  'END_OF_AUCTION',
+  'CANCELED_AUCTION',
+  'REVEAL_BID',
+  'REOPENED_AUCTION',
+])
+
+type Recipient = Pick<BuyerView, 'id' | 'endpoint' | 'endpoints'>
+
+/** The auctions that a message is about, as they are now. */
+interface Facts {
+  readonly auction?: WireView
+  readonly auctions?: readonly WireView[]
+}
+
+/** Where a message for a recipient goes. */
+interface Target {
+  readonly endpoint?: string
+  /** Absent: the webhook of its registration, or none. */
+  readonly line?: string
+  readonly signers?: readonly string[]
+}
+
+/** The webhooks that get a kind. A secret that was replaced signs for a while beside the next one. */
+function targetsOf(
+  { endpoint, endpoints = [], id }: Recipient,
+  kind: NotificationKind,
+  nowMs: number,
+): Target[] {
+  const wanted = endpoints.filter(
+    ({ isPaused, kinds }) => !isPaused && (kinds.length === 0 || kinds.includes(kind)),
+  )
+  return [
+    endpoint === undefined ? {} : { endpoint },
+    ...wanted.map(({ formerUntilMs, id: endpointId, secret, url }) => ({
+      endpoint: url,
+      line: lineOf(id, endpointId),
+      signers: (nowMs < formerUntilMs ? [secret, secret - 1] : [secret]).map((one) =>
+        signerOf(id, endpointId, one),
+      ),
+    })),
+  ]
+}
+
+export class Publisher {
+  readonly #context: PublisherContext
+  readonly #entries: PublishedEntries
+  /** Of each recipient with a message in progress, and of each further webhook of it. */
+  readonly #lines = new Map<string, Line>()
+  readonly #noted = new Set<SubjectId>()
+  readonly #pace: BidPace
+  readonly #stopping = new AbortController()
+  #readPosition = 0
+  #hasGained = false
+  /** Messages in progress: those that count in the window, and those of recipients that are behind. */
+  #underWay = 0
+  #behind = 0
+  /** The outbox may have more than the last read showed. */
+  #isWoken = false
+  #onWoken: () => void = () => undefined
+  #onRoom: () => void = () => undefined
+  #running: Promise<void> | undefined
+
+  constructor(context: PublisherContext) {
+    this.#context = context
+    this.#pace = new BidPace(context.clock)
+    this.#entries = new PublishedEntries(context, () => this.wake())
+  }
+
+  start(): void {
+    this.#entries.start()
+    this.#running = this.#run()
+  }
+
+  /** The outbox grew. */
+  wake(): void {
+    this.#isWoken = true
+    this.#onWoken()
+  }
+
+  /** Entries came from another server; their positions may be before those already read. */
+  gained(): void {
+    this.#hasGained = true
+    this.wake()
+  }
+
+  /** Stops reading and handing over. Unacknowledged entries are published again after the next start. */
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    for (const line of this.#lines.values()) line.cancel()
+    this.#pace.wakeAll()
+    this.wake()
+    this.#onRoom()
+    await this.#running
+    await this.#entries.stop()
+  }
+
+  async #run(): Promise<void> {
+    const { clock, random } = this.#context
+    const backoff = new Backoff(retryLimits, random)
+    while (!this.#isStopped) {
+      const epoch = this.#context.epoch()
+      if (epoch === undefined || this.#entries.isFenced) {
+        await this.#pause(idleMs)
+        continue
+      }
+      this.#isWoken = false
+      const beganMs = clock.monotonicMs()
+      try {
+        const hasMore = await this.#readPage(timelineOf(epoch))
+        backoff.reset()
+        if (hasMore) continue
+        await this.#untilWoken()
+        const restMs = beganMs + gatherMs - clock.monotonicMs()
+        if (restMs > 0) await this.#pause(restMs)
+      } catch (error) {
+        if (!(error instanceof ClusterError)) this.#context.fault(error, 'publisher')
+        await this.#pause(backoff.nextMs())
+      }
+    }
+  }
+
+  /** Reads one page of entries and hands its messages over. False: there is no further page, or no room. */
+  async #readPage(timeline: number): Promise<boolean> {
+    const { cluster, groupId, serverId, windowMax } = this.#context
+    const entries = this.#entries
+    if (entries.size >= readAheadFactor * windowMax) return false
+    if (entries.size === 0 || this.#hasGained) this.#readPosition = 0
+    this.#hasGained = false
+    entries.beginRead()
+    const page = await cluster.read(reads.outbox, {
+      groupId,
+      serverId,
+      after: this.#readPosition,
+      limit: outboxPageMax,
+    })
+    const facts = new OutboxFacts(
+      cluster,
+      page.filter(({ position }) => !entries.has(position)),
+    )
+    for (const entry of page) {
+      const { position } = entry
+      if (!entries.has(position)) {
+        const publication = entries.publish(position)
+        try {
+          await this.#expand({ entry, timeline, publication }, facts)
+        } catch (error) {
+          entries.drop(position)
+          throw error
+        }
+        if (this.#isStopped) return false
+        publication.end()
+      }
+      // Entries came from another server in the meantime; their positions may be before this one.
+      if (this.#hasGained) return true
+      this.#readPosition = position
+    }
+    return page.length === outboxPageMax
+  }
+
+  async #expand(published: Published, facts: OutboxFacts): Promise<void> {
+    const { auctionId, recipient, kind } = published.entry
+    const auction = auctionId === undefined ? undefined : await facts.auction(auctionId)
+    // The house does not keep the history for it any longer (ARCHIVE7).
+    if (auctionId !== undefined && auction === undefined) {
+      this.#context.metrics.notificationsDropped.add(1)
+      return
+    }
+    if (recipient !== undefined) {
+      const buyer = await facts.buyer(recipient)
+      if (buyer !== undefined && auctionId !== undefined) this.#noteBidder(recipient)
+      const auctions = kind === 'MATCHING_AUCTIONS' ? await this.#matching(buyer?.interests ?? []) : undefined
+      if (auctions?.length === 0) return
+      const data = {
+        ...(auction === undefined ? {} : { auction }),
+        ...(auctions === undefined ? {} : { auctions }),
+      }
+      return this.#hand(published, buyer ?? { id: recipient }, data)
+    }
+    if (auctionId === undefined || auction === undefined) return
+    if (kind === 'NEW_AUCTION') {
+      for await (const buyer of this.#interested(auction.tags))
+        await this.#hand(published, buyer, { auction })
+      return
+    }
+    if (kind === 'REVEAL_BID') {
+      // Who is late has nothing left to do.
+      if (auction.revealing === true)
+        for await (const buyer of this.#hiddenBidders(auctionId, facts))
+          await this.#hand(published, buyer, { auction })
+      return
+    }
+    // The lot is open again, and all its bidders hear that by an entry of its own.
+    if (kind === 'END_OF_AUCTION' && auction.winner === undefined) return
+    const won = [auction.winner, ...(auction.allocations ?? []).map(({ bidder }) => bidder)]
+    const winners = new Set(kind === 'END_OF_AUCTION' ? won : [])
+    for await (const buyer of this.#biddersBut(winners, auctionId, facts))
+      await this.#hand(published, buyer, { auction })
+  }
+
+  /** Buyers live in the first group, which does not see their bids in this one (BUYER6). */
+  #noteBidder(buyerId: SubjectId): void {
+    const { cluster, groupId, fault } = this.#context
+    const [first] = cluster.groups
+    if (first === undefined || first === groupId || this.#noted.has(buyerId)) return
+    if (this.#noted.size >= notedMax) this.#noted.clear()
+    this.#noted.add(buyerId)
+    cluster.propose(first, { type: 'note_bidder', buyerId }).catch((error: unknown) => {
+      this.#noted.delete(buyerId)
+      if (!(error instanceof ClusterError)) fault(error, 'publisher')
+    })
+  }
+
+  async #hand(published: Published, recipient: Recipient, facts: Facts): Promise<void> {
+    for (const target of targetsOf(recipient, published.entry.kind, this.#context.clock.nowMs()))
+      await this.#handTo(target, recipient.id, published, facts)
+  }
+
+  /** Waits for room, then starts to hand the message over, after the previous one of its line. */
+  async #handTo(
+    target: Target,
+    recipient: SubjectId,
+    { entry, publication, timeline }: Published,
+    facts: Facts,
+  ): Promise<void> {
+    const name = target.line ?? recipient
+    if (!(await this.#hasRoomFor(name, entry.kind)) || this.#isStopped) return
+    const { publicUrl } = this.#context
+    const message = notificationMessage({
+      timeline,
+      groupId: this.#context.groupId,
+      position: entry.position,
+      atMs: entry.atMs,
+      ...target,
+      ...(publicUrl === undefined ? {} : { publicUrl }),
+      ...(entry.trace === undefined ? {} : { traceparent: entry.trace }),
+      data: {
+        kind: entry.kind,
+        recipient,
+        ...facts,
+        ...(entry.seq === undefined ? {} : { seq: entry.seq }),
+        ...(entry.price === undefined ? {} : { price: entry.price }),
+      },
+    })
+    publication.begin()
+    const before = this.#lines.get(name)
+    const last = this.#deliver(message, before?.last)
+    const line = before ?? this.#startLine(name, last)
+    line.last = last
+    line.count += 1
+    if (entry.kind === 'NEW_BID' && entry.auctionId !== undefined)
+      line.newest.set(entry.auctionId, message.id)
+    this.#pace.wake(name)
+    if (line.isBehind) this.#behind += 1
+    else this.#underWay += 1
+    void last.then((isDone) => {
+      if (isDone) publication.end()
+      this.#hasHanded(name, line)
+      this.#onRoom()
+    })
+  }
+
+  /** Waits for room. False: the message is dropped, since its recipient is too far behind. */
+  async #hasRoomFor(name: string, kind: NotificationKind): Promise<boolean> {
+    const { windowMax, metrics } = this.#context
+    const behindMax = behindFactor * windowMax
+    while (!this.#isStopped) {
+      const line = this.#lines.get(name)
+      if (line?.isBehind === true) {
+        const isTooFar = line.count >= behindPerRecipientMax || this.#behind >= behindMax
+        if (isTooFar && !keptKinds.has(kind)) {
+          metrics.notificationsDropped.add(1)
+          return false
+        }
+        if (this.#behind < behindMax) return true
+      } else if (this.#underWay < windowMax) return true
+      await new Promise<void>((resolve) => {
+        this.#onRoom = resolve
+      })
+    }
+    return true
+  }
+
+  #startLine(name: string, last: Promise<boolean>): Line {
+    const line = {
+      ...{ last, count: 0, newest: new Map(), isBehind: false, firstSinceMs: 0 },
+      cancel: () => undefined,
+    }
+    this.#lines.set(name, line)
+    this.#watchFirst(line)
+    return line
+  }
+
+  /** The first message of a line begins: from `behindAfterMs` on, the line does not count in the window. */
+  #watchFirst(line: Line): void {
+    const { clock, sink } = this.#context
+    line.firstSinceMs = clock.monotonicMs()
+    if (line.isBehind || sink.waitsForReceivers !== true) return
+    line.cancel = clock.setTimer(behindAfterMs, () => {
+      line.isBehind = true
+      this.#underWay -= line.count
+      this.#behind += line.count
+      this.#onRoom()
+    })
+  }
+
+  /** The first message of a line has ended. */
+  #hasHanded(name: string, line: Line): void {
+    line.cancel()
+    line.count -= 1
+    if (line.isBehind) this.#behind -= 1
+    else this.#underWay -= 1
+    if (line.count === 0) {
+      this.#lines.delete(name)
+      return
+    }
+    if (line.isBehind && this.#context.clock.monotonicMs() - line.firstSinceMs < behindAfterMs) {
+      line.isBehind = false
+      this.#behind -= line.count
+      this.#underWay += line.count
+    }
+    this.#watchFirst(line)
+  }
+
+  /** Retries until the sink has the message; false if stopped before. */
+  async #deliver(message: NotificationMessage, before: Promise<boolean> | undefined): Promise<boolean> {
+    const { sink, metrics, logger } = this.#context
+    if ((await before) === false) return false
+    if (!(await this.#isDue(message))) return !this.#isStopped
+    const backoff = new Backoff(retryLimits, this.#context.random)
+    for (let isFirst = true; !this.#isStopped; isFirst = false) {
+      try {
+        await sink.publish([message])
+        metrics.notifications.add(1)
+        return true
+      } catch (error) {
+        if (this.#isStopped) break
+        metrics.notificationFailures.add(1)
+        if (isFirst) logger.warn('notification_not_taken', { id: message.id, error })
+        await this.#pause(backoff.nextMs())
+      }
+    }
+    return false
+  }
+
+  /** Whether the first message of its recipient is to be sent: a later accepted bid may take its place. */
+  async #isDue({ event, id, line: name = event.data.recipient }: NotificationMessage): Promise<boolean> {
+    const { auction, kind } = event.data
+    const line = this.#lines.get(name)
+    if (kind !== 'NEW_BID' || auction === undefined || line === undefined) return true
+    const isDue = await this.#pace.turn(name, auction.id, {
+      hasNewer: () => line.newest.get(auction.id) !== id,
+      hasAny: () => line.count > 1 || this.#isStopped,
+    })
+    if (isDue) line.newest.delete(auction.id)
+    return isDue
+  }
+
+  /** Open auctions with any of the tags, each once. */
+  async #matching(interests: readonly string[]): Promise<readonly WireView[]> {
+    const found = new Map<AuctionId, WireView>()
+    for (const tag of interests) {
+      const limit = matchingAuctionsMax - found.size
+      if (limit === 0) break
+      const page = await this.#context.cluster.read(reads.auctions, {
+        status: 'open',
+        tag,
+        limit: matchingAuctionsMax,
+      })
+      // Where bids are being revealed nobody can bid any more.
+      const biddable = page.auctions.filter(({ revealing }) => revealing !== true)
+      for (const view of biddable.slice(0, limit)) found.set(view.id, wireView(view))
+    }
+    return [...found.values()]
+  }
+
+  async *#interested(tags: readonly string[]): AsyncGenerator<Recipient> {
+    let after: SubjectId | undefined
+    for (;;) {
+      const page = await this.#context.cluster.read(reads.interestedBuyers, {
+        tags,
+        ...(after !== undefined && { after }),
+        limit: recipientsPageMax,
+      })
+      yield* page
+      after = page.at(-1)?.id
+      if (page.length < recipientsPageMax) return
+    }
+  }
+
+  /** Those whose bid is not revealed yet. */
+  async *#hiddenBidders(auctionId: AuctionId, facts: OutboxFacts): AsyncGenerator<Recipient> {
+    for (let after = 0; ; ) {
+      const page = await this.#context.cluster.read(reads.hiddenBidders, {
+        auctionId,
+        after,
+        limit: recipientsPageMax,
+      })
+      yield* this.#buyersOf(
+        page.map(({ id }) => id),
+        facts,
+      )
+      after = page.at(-1)?.number ?? after
+      if (page.length < recipientsPageMax) return
+    }
+  }
+
+  /** All bidders except the winners, who are known by alias: aliases number bidders in order of their first bid. */
+  async *#biddersBut(
+    winners: ReadonlySet<string | null | undefined>,
+    auctionId: AuctionId,
+    facts: OutboxFacts,
+  ): AsyncGenerator<Recipient> {
+    for (let after = 0; ; after += recipientsPageMax) {
+      const page = await this.#context.cluster.read(reads.bidders, {
+        auctionId,
+        after,
+        limit: recipientsPageMax,
+      })
+      const recipients = page.filter((_, index) => !winners.has(`bidder-${after + index + 1}`))
+      yield* this.#buyersOf(recipients, facts)
+      if (page.length < recipientsPageMax) return
+    }
+  }
+
+  async *#buyersOf(ids: readonly SubjectId[], facts: OutboxFacts): AsyncGenerator<Recipient> {
+    // One that made sealed bids alone is known to the first group only now.
+    for (const id of ids) this.#noteBidder(id)
+    for (const id of ids) void facts.buyer(id)
+    for (const id of ids) yield (await facts.buyer(id)) ?? { id }
+  }
+
+  async #untilWoken(): Promise<void> {
+    if (this.#isWoken || this.#isStopped) return
+    await new Promise<void>((resolve) => {
+      this.#onWoken = resolve
+    })
+  }
+
+  get #isStopped(): boolean {
+    return this.#stopping.signal.aborted
+  }
+
+  #pause(ms: number): Promise<void> {
+    return sleep(this.#context.clock, ms, this.#stopping.signal)
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Reads the addresses that proxies report of whom they speak for.
+ *
+ * Two forms are read: lists of `X-Forwarded-For`, and `for=` of `Forwarded`. Which of them counts, and from whom, is
+ * left to `admission.ts`. Invariant: an address has one spelling, without port, brackets, quotes and zone, and as IPv4
+ * where it is one within IPv6; text that is no address gives `undefined`, never a guess.
+ * Source: RFC 7239; RFC 5952; docs/reference/spec.md RATE5, RATE16.
+ */
+import { isIP, isIPv4, isIPv6, SocketAddress } from 'node:net'
+
+/** Hops that are looked at, from the right. No house has so many proxies in a row; what is beyond was sent by a client. */
+const hopsMax = 32
+
+/** The hops of an `X-Forwarded-For`, the last first. Lines that came more than once are one list already. */
+export function hopsOfList(header: string): (string | undefined)[] {
+  return lastFirst(header.split(',')).map(addressIn)
+}
+
+/** The `for=` of each element of a `Forwarded`, the last first; `undefined` where there is none. */
+export function hopsOfForwarded(header: string): (string | undefined)[] {
+  return lastFirst(splitOutsideQuotes(header, ',')).map((element) => {
+    for (const pair of splitOutsideQuotes(element, ';')) {
+      const [, value] = /^\s*for\s*=(.*)$/is.exec(pair) ?? []
+      if (value !== undefined) return addressIn(value)
+    }
+    return undefined
+  })
+}
+
+/**
+ * The address in `203.0.113.10`, `203.0.113.10:47110`, `2001:db8::1`, `[2001:db8::1]:443`, with quotes or without;
+ * `undefined` for `unknown`, `_name` and everything else.
+ */
+export function addressIn(text: string): string | undefined {
+  const bare = text.trim().replace(/^"(.*)"$/s, '$1')
+  const [, inBrackets] = /^\[(.*)\](?::\w{1,6})?$/s.exec(bare) ?? []
+  if (inBrackets !== undefined) return isIPv6(inBrackets) ? plainAddress(inBrackets) : undefined
+  if (isIP(bare) !== 0) return plainAddress(bare)
+  const [, host = ''] = /^(.*):\w{1,6}$/s.exec(bare) ?? []
+  // Without brackets, a port can be distinguished from a group of IPv6 only after all eight.
+  return isIPv4(host) || (isIPv6(host) && !host.includes('::')) ? plainAddress(host) : undefined
+}
+
+/** An address in its one spelling. IPv6 in RFC 5952, without zone; IPv4-mapped IPv6 (`::ffff:192.0.2.7`) as IPv4. */
+export function plainAddress(address: string): string {
+  if (!isIPv6(address)) return address
+  const short = new SocketAddress({ address: address.replace(/%.*$/s, ''), family: 'ipv6' }).address
+  return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(short)?.[1] ?? short
+}
+
+function lastFirst(all: readonly string[]): string[] {
+  return all.slice(-hopsMax).reverse()
+}
+
+function splitOutsideQuotes(text: string, separator: ',' | ';'): string[] {
+  const parts = ['']
+  let isQuoted = false
+  for (const character of text) {
+    if (character === '"') isQuoted = !isQuoted
+    if (character === separator && !isQuoted) parts.push('')
+    else parts[parts.length - 1] += character
+  }
+  return parts
+}

@@ -1,0 +1,203 @@
+/**
+ * Starts the after-sale services: all of them in one process, or only some.
+ *
+ * Each has its own database; between them there are only events.
+ * Invariant: any of them can be away, and its work waits. One that stops hands nothing over half.
+ * Source: docs/guides/after-sale.md.
+ */
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import { Loop } from '../../lib/runtime/loop.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
+import type { StartService } from '../../lib/runtime/services.ts'
+import type { Bus, Subscriptions } from './bus/bus.ts'
+import { directBus } from './bus/direct.ts'
+import { delivery } from './delivery/machine.ts'
+import { distribution } from './distribution/machine.ts'
+import { BuiltInParty } from './kit/built-in-party.ts'
+import type { Machine } from './kit/machine.ts'
+import type { Party, Reply, Request } from './kit/party.ts'
+import { Service } from './kit/service.ts'
+import { batchedOutbox, serviceTables, stagedTable } from './kit/tables.ts'
+import { bridgeTables, type SalesSource, sellerColumn, startBridge } from './orders/bridge.ts'
+import { orders } from './orders/machine.ts'
+import { recordUnpaid, type UnpaidPolicy, unpaidTable } from './orders/unpaid.ts'
+import { payments } from './payments/machine.ts'
+import { Reporting } from './reporting/reporting.ts'
+import { eventTypes, fullType, type ServiceName } from './schema/events.ts'
+
+const machines: readonly Machine[] = [orders, payments, distribution, delivery]
+export const serviceNames = machines.map(({ name }) => name)
+
+export const consumerNames = [...serviceNames, 'reporting'] as const
+export type ConsumerName = (typeof consumerNames)[number]
+
+export const subscriptions: Subscriptions = {
+  ...Object.fromEntries(
+    machines.map(({ hears, name }) => [name, eventTypes.filter((type) => type in hears).map(fullType)]),
+  ),
+  reporting: eventTypes.map(fullType),
+}
+
+/** Of the services, and the books of the parties of our own. */
+export const databaseNames = [...consumerNames, 'ledger'] as const
+export type DatabaseName = (typeof databaseNames)[number]
+
+export interface AfterSaleOptions {
+  /** The services that run in this process. Default: all. */
+  readonly names?: readonly ConsumerName[]
+  /** Needed where orders runs. */
+  readonly source?: SalesSource | undefined
+  /** What happens to a lot whose payment is refused. Default: nothing. */
+  readonly unpaid?: UnpaidPolicy | undefined
+  /** If set, relays use change data capture, and may lag by this many bytes. */
+  readonly cdcLagBytesMax?: number | undefined
+  readonly urlOf: (database: DatabaseName) => string
+  readonly clock: Clock
+  readonly random: () => number
+  readonly logger: Logger
+  readonly metrics: Metrics
+  /** Default: from outbox to inbox, without a broker. */
+  readonly bus?: Bus
+  /** Who works for a service; default: a party of our own, which keeps books and moves nothing. */
+  readonly parties?: { readonly [Service in Exclude<ServiceName, 'orders'>]?: Party }
+  /** What the party of our own answers; default: all is done. */
+  readonly decide?: (request: Request) => Reply
+  /** Called for each event that a service has committed. */
+  readonly onEvent?: ((service: string, orderId: string, type: string) => void) | undefined
+  /** How long a party may take, in ms. */
+  readonly askMs?: number
+}
+
+const deadlines = { startDeadlineMs: 60_000, stopDeadlineMs: 30_000 }
+
+export type Running = { [Name in ServiceName]?: Service } & { reporting?: Reporting }
+
+const ordersMigrations = [serviceTables, bridgeTables, sellerColumn, batchedOutbox, stagedTable, unpaidTable]
+
+/** Starts a part that has a `stop` method. */
+function run<Part extends { stop(): Promise<void> }>(
+  start: StartService,
+  name: string,
+  make: () => Part | Promise<Part>,
+): Promise<Part> {
+  return start({ ...deadlines, name, start: async () => await make(), stop: (part) => part.stop() })
+}
+
+/** Starts the services with `start`, which also stops them. Resolves with them by name. */
+export async function startAfterSale(start: StartService, options: AfterSaleOptions): Promise<Running> {
+  const { askMs, cdcLagBytesMax, clock, logger, metrics, random, source, urlOf } = options
+  const { names = consumerNames, bus = directBus(names), parties = {}, unpaid = { offerMs: 0 } } = options
+  const countOf = counters(metrics)
+  const running: Running = {}
+  if (names.includes('reporting'))
+    running.reporting = await run(start, 'reporting', () => Reporting.start(urlOf('reporting'), bus))
+  for (const machine of machines.filter(({ name }) => names.includes(name))) {
+    const { name } = machine
+    const own =
+      name === 'orders'
+        ? { migrations: ordersMigrations, onPublish: recordUnpaid }
+        : { party: parties[name] ?? (await startBuiltInParty(start, options)) }
+    running[name] = await run(start, name, () =>
+      Service.start({
+        machine,
+        url: urlOf(name),
+        bus,
+        clock,
+        random,
+        logger,
+        cdcLagBytesMax,
+        onEvent: options.onEvent,
+        count: countOf(name),
+        ...own,
+        ...(askMs !== undefined && { askMs }),
+      }),
+    )
+  }
+  const { orders } = running
+  const faultOf = (part: string) => (error: unknown) => logger.warn('after_sale_waits', { part, error })
+  if (orders !== undefined && source !== undefined)
+    await run(start, 'bridge', () =>
+      startBridge({ source, orders, unpaid, clock, random, onFault: faultOf('sales') }),
+    )
+  const turn = backlogGauges(metrics, running)
+  await run(
+    start,
+    'backlog',
+    () => new Loop({ clock, random, idleMs: 2_000, turn, onFault: faultOf('metrics') }),
+  )
+  return running
+}
+
+function startBuiltInParty(
+  start: StartService,
+  { clock, decide = allDone, urlOf }: AfterSaleOptions,
+): Promise<Party> {
+  return start({
+    ...deadlines,
+    name: 'ledger',
+    start: async () => new BuiltInParty({ url: urlOf('ledger'), clock, decide }),
+    stop: (party) => party.close(),
+  })
+}
+
+/** Returns the function that refreshes them. */
+function backlogGauges(metrics: Metrics, running: Running): () => Promise<boolean> {
+  const labels = { service: serviceNames }
+  const age = metrics.gauge({
+    name: 'martillo_after_sale_queue_age_seconds',
+    help: 'Age of the oldest unpublished event or overdue task.',
+    labels,
+  })
+  const streaming = metrics.gauge({
+    name: 'martillo_after_sale_cdc_streaming_ratio',
+    help: '1 while the relay reads the write-ahead log, 0 while it polls.',
+    labels,
+  })
+  const lag = metrics.gauge({
+    name: 'martillo_after_sale_slot_lag_bytes',
+    help: 'Write-ahead log that change data capture has not read yet.',
+    labels,
+  })
+  return async () => {
+    for (const service of serviceNames) {
+      if (running[service]?.isWriter !== true) continue
+      const { ageMs, isStreaming, lagBytes } = await running[service].backlog()
+      age.set(ageMs / 1_000, { service })
+      streaming.set(Number(isStreaming), { service })
+      lag.set(lagBytes, { service })
+    }
+    return false
+  }
+}
+
+type Count = (committed: number, parked: number) => void
+
+function counters(metrics: Metrics): (service: ServiceName) => Count {
+  const labels = { service: serviceNames }
+  const handled = metrics.counter({
+    name: 'martillo_after_sale_events_total',
+    help: 'Events and answers of others that were committed after a sale.',
+    labels,
+  })
+  const parkedOrders = metrics.counter({
+    name: 'martillo_after_sale_parked_total',
+    help: 'Orders that were parked: a person has to look at them (martillo after-sale parked).',
+    labels,
+  })
+  return (service) => (committed, parked) => {
+    handled.add(committed, { service })
+    parkedOrders.add(parked, { service })
+  }
+}
+
+/** Their ids follow from the order's. */
+export function allDone({ orderId, state }: Request): Reply {
+  const facts = {
+    taking: { paymentId: `pay-${orderId}` },
+    refunding: { refundId: `ref-${orderId}` },
+    preparing: { stockPlace: `${orderId.slice(0, 2)}-${orderId.slice(2, 4)}` },
+    delivering: { trackingNumber: `trk-${orderId}` },
+  }[state]
+  return { answer: 'done', facts: facts ?? {} }
+}

@@ -1,0 +1,58 @@
+/**
+ * Receives a carrier's report that a parcel was delivered or failed.
+ *
+ * Invariant: only a report with a fresh, valid signature changes an order, and only the first outcome counts.
+ * Source: Standard Webhooks; docs/guides/integrate.md; docs/reference/spec.md AFTER21.
+ */
+import { Webhook } from 'standardwebhooks'
+import { z } from 'zod'
+import { type Listener, type ListenOptions, listen, type Post, RequestError } from '../kit/http-server.ts'
+import type { Service } from '../kit/service.ts'
+import { readOrders } from '../kit/tables.ts'
+
+const text = z.string().regex(/^[^\p{Cc}\p{Cs}]{1,200}$/u, 'must be 1 to 200 printable characters')
+const report = z.discriminatedUnion('status', [
+  z.object({ status: z.literal('delivered'), orderId: text, trackingNumber: text }),
+  z.object({ status: z.literal('failed'), orderId: text, reason: text }),
+])
+
+export function listenForCarrier(
+  delivery: Service,
+  secret: string,
+  options: ListenOptions,
+): Promise<Listener> {
+  const webhook = new Webhook(secret)
+  return listen(options, {
+    bodyBytesMax: 4_096,
+    requestsPerSecond: 200,
+    async handle(post) {
+      if (post.path !== '/carrier') throw new RequestError(404, 'post reports to /carrier')
+      const parsed = report.safeParse(verified(webhook, post))
+      if (!parsed.success) throw new RequestError(400, z.prettifyError(parsed.error))
+      const { orderId, status, ...facts } = parsed.data
+      await delivery.answer({
+        orderId,
+        state: 'delivering',
+        answer: status === 'delivered' ? 'done' : 'refused',
+        facts,
+      })
+      const [row] = await readOrders(delivery.reader, [orderId])
+      if (row === undefined) throw new RequestError(404, 'no such order was handed to a carrier')
+      if (row.state !== status)
+        throw new RequestError(409, `the order is ${row.state}: contact the auction house`)
+      return { orderId, status }
+    },
+  })
+}
+
+function verified(webhook: Webhook, { body, headers }: Post): unknown {
+  try {
+    return webhook.verify(body, headers as Record<string, string>)
+  } catch (error) {
+    if (error instanceof SyntaxError) throw new RequestError(400, 'the body must be JSON')
+    throw new RequestError(
+      401,
+      'sign the report with the shared secret and the current time (Standard Webhooks)',
+    )
+  }
+}

@@ -1,0 +1,389 @@
+/**
+ * One service after the sale: its inbox, its transactions, its outbox, and whom it asks.
+ *
+ * All that comes in while a transaction runs is in the next one. `batch.ts` applies it, `relay.ts` carries what was said.
+ * Invariant: who hands something over gets its answer after the commit; what is answered with an error was not done, or is
+ * known as a repeat when it comes again. Time-outs are rows (`due_ms`), so they outlive the process.
+ */
+import { backoffMs } from '../../../lib/runtime/backoff.ts'
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { Logger } from '../../../lib/runtime/logger.ts'
+import { Loop } from '../../../lib/runtime/loop.ts'
+import { withDeadline } from '../../../lib/runtime/services.ts'
+import { type Bus, ConsumerAway } from '../bus/bus.ts'
+import { type Envelope, shortType } from '../schema/events.ts'
+import { type AnsweredTask, Batch } from './batch.ts'
+import type { Capture } from './cdc.ts'
+import { Database, DatabaseError } from './database.ts'
+import type { Machine } from './machine.ts'
+import type { Migration } from './migrations.ts'
+import { OrderStore } from './order-store.ts'
+import type { Party, Reply, Request } from './party.ts'
+import { Relay } from './relay.ts'
+import type { Session } from './session.ts'
+import { batchedOutbox, type OrderRow, readDue, readOldestMs, serviceTables, stagedTable } from './tables.ts'
+
+export interface ServiceOptions {
+  readonly machine: Machine
+  readonly url: string
+  readonly bus: Bus
+  /** Who does what the tasks of the machine need. */
+  readonly party?: Party
+  /** If set, the relay reads the write-ahead log, and may lag by this many bytes. */
+  readonly cdcLagBytesMax?: number | undefined
+  /** Writes more in the transaction that publishes these events. */
+  readonly onPublish?: (session: Session, events: readonly Envelope[]) => Promise<void>
+  /** All migrations, for a service that has tables of its own. */
+  readonly migrations?: readonly Migration[]
+  readonly clock: Clock
+  readonly random: () => number
+  readonly logger: Logger
+  /** Counts events and answers that were committed, and orders that were parked. */
+  readonly count?: (committed: number, parked: number) => void
+  /** Called for each event that a service has committed. */
+  readonly onEvent?: ((service: string, orderId: string, type: string) => void) | undefined
+  /** How long the other side may take; default 10 s. */
+  readonly askMs?: number
+}
+
+export interface Backlog {
+  /** Of the oldest unpublished event or overdue task. */
+  readonly ageMs: number
+  /** Whether change data capture is running, and how far its slot lags. */
+  readonly isStreaming: boolean
+  readonly lagBytes: number
+}
+
+/** What is committed together. */
+interface Work {
+  readonly events?: readonly Envelope[]
+  readonly answers?: readonly AnsweredTask[]
+  /** Events that cannot be handled, and why. */
+  readonly aside?: readonly { readonly event: Envelope; readonly reason: string }[]
+  /** Orders that an operator wants tried again. */
+  readonly retries?: readonly string[]
+  /** More to write in the same transaction. */
+  readonly also?: (session: Session) => Promise<void>
+}
+
+interface Job extends Omit<Work, 'aside'> {
+  resolve(): void
+  reject(error: unknown): void
+}
+
+/** Requests in one call. */
+const itemsMax = 2_000
+/** Several senders share a transaction, so an order that two of them touch is written once. */
+const itemsPerTransaction = 4 * itemsMax
+const idleMs = 500
+const askAgain = { baseMs: 1_000, maxMs: 5 * 60_000 }
+/** Three days of them. */
+const attemptsMax = 900
+
+export class Service {
+  readonly #options: ServiceOptions
+  readonly #writer: Database
+  /** For what only reads, and for the outbox. */
+  readonly #reader: Database
+  #relay: Relay | undefined
+  #capture: Capture | undefined
+  #loops: readonly Loop[] = []
+  #leave: (() => void) | undefined
+  #isStopping = false
+  /** Tries to open the database, where that was away at the start. */
+  #opening: Loop | undefined
+  readonly #store: OrderStore
+  #jobs: Job[] = []
+  /** To be done now, as far as it is known without asking the database. */
+  #due: OrderRow[] = []
+  /** When the database was asked for them last. */
+  #lookedMs = 0
+  #hasStopped = false
+
+  private constructor(options: ServiceOptions) {
+    this.#options = options
+    this.#store = new OrderStore(options.machine.settled)
+    const { migrations = [serviceTables, batchedOutbox, stagedTable], url } = options
+    this.#writer = new Database({ url, isSole: true, migrations })
+    this.#reader = new Database({ url })
+  }
+
+  /**
+   * A database that is away, or that another process writes, is waited for: the service works once it has it. Rejects where
+   * waiting does not help; nothing runs then.
+   */
+  static async start(options: ServiceOptions): Promise<Service> {
+    const { clock, random } = options
+    const service = new Service(options)
+    try {
+      await service.#open()
+    } catch (error) {
+      if (!(error instanceof DatabaseError)) {
+        await service.stop()
+        throw error
+      }
+      service.#fault('database', error)
+      const turn = async (): Promise<boolean> => {
+        if (service.#relay === undefined) await service.#open()
+        return false
+      }
+      service.#opening = new Loop({ clock, random, idleMs: 60_000, turn, onFault: () => undefined })
+    }
+    return service
+  }
+
+  /** Begins to work, with the lock of the database. */
+  async #open(): Promise<void> {
+    await this.#writer.rows('select 1')
+    this.#capture = await this.#startCapture()
+    const { bus, clock, logger, machine, party, random } = this.#options
+    this.#relay = new Relay({
+      source: machine.name,
+      bus,
+      database: this.#reader,
+      clock,
+      random,
+      onFault: (channel, error) => this.#fault(`outbox to ${channel}`, error),
+    })
+    const loop = (part: string, turn: () => Promise<boolean>) =>
+      new Loop({ clock, random, idleMs, turn, onFault: (error) => this.#fault(part, error) })
+    this.#loops = [
+      loop('inbox', () => this.#write()),
+      ...(party ? [loop('tasks', () => this.#ask(party))] : []),
+    ]
+    this.#join()
+    logger.info('after_sale_service_started', { service: machine.name })
+  }
+
+  #join(): void {
+    const { bus, machine } = this.#options
+    if (this.#isStopping) return
+    this.#leave ??= bus.consume({
+      name: machine.name,
+      hears(type) {
+        const known = shortType(type)
+        return known === undefined || machine.hears[known] !== undefined
+      },
+      receive: (events) => this.receive(events),
+    })
+  }
+
+  async #startCapture(): Promise<Capture | undefined> {
+    const { cdcLagBytesMax: lagBytesMax, clock, random, url } = this.#options
+    if (lagBytesMax === undefined) return undefined
+    const { Capture } = await import('./cdc.ts')
+    return new Capture({
+      url,
+      database: this.#reader,
+      lagBytesMax,
+      clock,
+      random,
+      onRow: (row) => this.#relay?.offer(row),
+      onFault: (error) => this.#fault('cdc', error),
+    })
+  }
+
+  #fault(part: string, error: unknown): void {
+    const { logger, machine } = this.#options
+    const facts = { service: machine.name, part, error }
+    // As long as the house starts or stops.
+    if (error instanceof ConsumerAway) logger.info('after_sale_waits', facts)
+    else logger.warn('after_sale_waits', facts)
+  }
+
+  /** Resolves once the events, and what `also` writes, are committed. */
+  async receive(events: readonly Envelope[], also?: (session: Session) => Promise<void>): Promise<void> {
+    await this.#submit({ events, ...(also && { also }) })
+  }
+
+  /** Handles what a parked order waits with, and asks again what was asked without an answer. */
+  async retry(orderId: string): Promise<void> {
+    await this.#submit({ retries: [orderId] })
+    this.#options.logger.info('after_sale_retried', { service: this.#options.machine.name, orderId })
+  }
+
+  /** Commits an answer that a party sent by itself. It also resumes an order that was parked for lack of one. */
+  async answer(answer: AnsweredTask): Promise<void> {
+    await this.#submit({ retries: [answer.orderId], answers: [answer] })
+  }
+
+  /** Whether this process holds the database's lock. */
+  get isWriter(): boolean {
+    return this.#relay !== undefined && this.#writer.isConnected
+  }
+
+  /** Recently changed orders that have not settled. */
+  get ordersInFlight(): number {
+    return this.#store.size
+  }
+
+  async backlog(): Promise<Backlog> {
+    const oldestMs = await readOldestMs(this.#reader)
+    const ageMs = oldestMs === null ? 0 : Math.max(0, this.#options.clock.nowMs() - oldestMs)
+    return { ageMs, isStreaming: this.#capture?.isStreaming ?? false, lagBytes: this.#capture?.lagBytes ?? 0 }
+  }
+
+  /** Reads beside the transactions. */
+  get reader(): Pick<Database, 'rows'> {
+    return this.#reader
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopping = true
+    await this.#opening?.stop()
+    this.#leave?.()
+    // The inbox ends last, for those who wait for their commit.
+    await Promise.all([
+      this.#capture?.stop(),
+      this.#relay?.stop(),
+      ...this.#loops.slice(1).map((loop) => loop.stop()),
+    ])
+    await this.#loops[0]?.stop()
+    this.#hasStopped = true
+    for (const job of this.#jobs.splice(0)) job.reject(new ConsumerAway(this.#options.machine.name))
+    await Promise.all([this.#writer.close(), this.#reader.close()])
+  }
+
+  #submit(job: Omit<Job, 'resolve' | 'reject'>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      if (this.#hasStopped || this.#relay === undefined)
+        return reject(new ConsumerAway(this.#options.machine.name))
+      this.#jobs.push({ ...job, resolve, reject })
+      this.#loops[0]?.wake()
+    })
+  }
+
+  /** One transaction of what is there. */
+  async #write(): Promise<boolean> {
+    const jobs = this.#take()
+    if (jobs.length === 0) {
+      if (this.#store.needsFlush || !this.#writer.isConnected) await this.#commit({})
+      return false
+    }
+    try {
+      await this.#commit({
+        events: jobs.flatMap(({ events = [] }) => events),
+        answers: jobs.flatMap(({ answers = [] }) => answers),
+        retries: jobs.flatMap(({ retries = [] }) => retries),
+        also: async (session) => {
+          for (const { also } of jobs) await also?.(session)
+        },
+      })
+      for (const job of jobs) job.resolve()
+    } catch (error) {
+      if (error instanceof DatabaseError) {
+        for (const job of jobs) job.reject(error)
+        throw error
+      }
+      // One of them cannot be handled: the others must not wait for it.
+      for (const job of jobs) await this.#oneByOne(job)
+    }
+    return this.#jobs.length > 0
+  }
+
+  async #commit({ also, answers = [], aside = [], events = [], retries = [] }: Work): Promise<void> {
+    const { clock, machine } = this.#options
+    const { due, outbox, parked, said } = await this.#writer
+      .transaction(async (session) => {
+        const ids = [...events, ...aside.map(({ event }) => event)].map(({ subject }) => subject)
+        const all = new Set([...ids, ...answers.map(({ orderId }) => orderId), ...retries])
+        const batch = await Batch.load(session, all, { machine, nowMs: clock.nowMs(), store: this.#store })
+        for (const orderId of retries) batch.retry(orderId)
+        for (const answer of answers) batch.answer(answer)
+        for (const event of events) batch.hear(event)
+        for (const { event, reason } of aside) batch.setAside(event, reason)
+        await also?.(session)
+        const saved = await batch.save(session, this.#store)
+        await this.#options.onPublish?.(session, saved.said)
+        return saved
+      })
+      .catch((error: unknown) => {
+        this.#store.forget()
+        if (error instanceof DatabaseError && error.code === 'database_in_use') {
+          // A standby took over. A broker would go on giving this process a share of the messages.
+          this.#leave?.()
+          this.#leave = undefined
+        }
+        throw error
+      })
+    this.#join()
+    this.#options.count?.(events.length + answers.length, parked)
+    for (const { subject, type } of said)
+      this.#options.onEvent?.(machine.name, subject, shortType(type) ?? type)
+    if (outbox !== undefined && this.#capture?.isStreaming !== true) this.#relay?.offer(outbox)
+    if (due.length > 0 && this.#due.length < itemsMax * 10) for (const row of due) this.#due.push(row)
+    if (due.length > 0) this.#loops[1]?.wake()
+  }
+
+  async #oneByOne({ also, answers = [], events = [], reject, resolve, retries = [] }: Job): Promise<void> {
+    try {
+      for (const answer of answers) await this.#commit({ answers: [answer] })
+      for (const event of events)
+        await this.#commit({ events: [event] }).catch(async (error: unknown) => {
+          if (error instanceof DatabaseError) throw error
+          await this.#commit({ aside: [{ event, reason: (error as Error).message }] })
+        })
+      if (retries.length > 0) await this.#commit({ retries })
+      if (also !== undefined) await this.#commit({ also })
+      resolve()
+    } catch (error) {
+      reject(error)
+    }
+  }
+
+  #take(): readonly Job[] {
+    let items = 0
+    const end = this.#jobs.findIndex(({ answers = [], events = [] }, at) => {
+      items += answers.length + events.length
+      return at > 0 && items > itemsPerTransaction
+    })
+    return this.#jobs.splice(0, end < 0 ? this.#jobs.length : end)
+  }
+
+  /** Asks for what is due. One call at a time, so that a party that hangs costs one, and is tried with one. */
+  async #ask(party: Party): Promise<boolean> {
+    const { askMs = 10_000, clock } = this.#options
+    if (!this.isWriter) return false
+    const rows = await this.#nextDue(party.requestsMax ?? itemsMax)
+    if (rows.length === 0) return false
+    const requests = rows.map(
+      ({ facts, orderId, state }): Request => ({ key: `${orderId}/${state}`, orderId, state, facts }),
+    )
+    let replies: readonly Reply[] = []
+    let fault: unknown
+    try {
+      replies = await withDeadline({ work: party.ask(requests), deadlineMs: askMs, what: 'an answer', clock })
+    } catch (error) {
+      fault = error
+    }
+    await this.#submit({ answers: rows.map((row, at) => this.#answered(row, replies[at])) })
+    if (fault !== undefined) throw fault
+    return true
+  }
+
+  /** The oldest first. Retries, and tasks from before a restart, are only in the database. */
+  async #nextDue(limit: number): Promise<readonly OrderRow[]> {
+    const { clock } = this.#options
+    if (clock.monotonicMs() >= this.#lookedMs + idleMs / 2) {
+      const rows = await readDue(this.#reader, (this.#due[0]?.dueMs ?? clock.nowMs()) - 1, limit)
+      if (rows.length < limit) this.#lookedMs = clock.monotonicMs()
+      if (rows.length > 0) {
+        const asked = new Set(rows.map(({ orderId }) => orderId))
+        this.#due = this.#due.filter(({ orderId }) => !asked.has(orderId))
+        return rows
+      }
+    }
+    return this.#due.splice(0, limit)
+  }
+
+  #answered(row: OrderRow, reply: Reply = { answer: 'unknown' }): AnsweredTask {
+    const { clock, random } = this.#options
+    const { attempts, orderId, state } = row
+    if (reply.answer === 'done') return { orderId, state, answer: 'done', facts: reply.facts }
+    if (reply.answer === 'refused')
+      return { orderId, state, answer: 'refused', facts: { reason: reply.reason } }
+    if (attempts >= attemptsMax) return { orderId, state, answer: 'unknown' }
+    const againMs = clock.nowMs() + Math.ceil(backoffMs(askAgain, attempts + 1, random))
+    return { orderId, state, answer: 'unknown', againMs }
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * The internal HTTP port of a service that runs in its own process.
+ *
+ *   POST /SERVICE/events   a batch from the direct bus
+ *   POST /SERVICE/QUERY    a question from a server (queries.ts)
+ *
+ * Invariant: nothing is read or changed without the shared token. Source: docs/reference/spec.md AFTER19.
+ */
+import type { Running } from './after-sale.ts'
+import type { Bus } from './bus/bus.ts'
+import { HttpBus } from './bus/http.ts'
+import { messageBytesMax } from './bus/message.ts'
+import { jsonOf, type Listener, type ListenOptions, listen, RequestError } from './kit/http-server.ts'
+import { queries } from './queries.ts'
+
+export function openServicePort(
+  running: Running,
+  bus: Bus,
+  token: string,
+  options: ListenOptions,
+): Promise<Listener> {
+  return listen(options, {
+    token,
+    bodyBytesMax: messageBytesMax,
+    requestsPerSecond: 10_000,
+    async handle({ body, path }) {
+      const [, service = '', name = ''] = path.split('/')
+      if (name === 'events') {
+        if (!(bus instanceof HttpBus))
+          throw new RequestError(409, 'this service uses RabbitMQ: set MARTILLO_AMQP_URL on all')
+        await bus.accept(service, body)
+        return {}
+      }
+      if (!Object.hasOwn(queries, name))
+        throw new RequestError(404, 'no such query: run the same version everywhere')
+      const asked = { running, service, nowMs: options.clock.nowMs() }
+      return { answer: await queries[name as keyof typeof queries](asked, jsonOf(body) as never) }
+    },
+  })
+}

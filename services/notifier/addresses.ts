@@ -1,0 +1,141 @@
+/**
+ * Looks up the hosts of webhooks, a few at a time, and remembers them.
+ *
+ * The system's lookup occupies one of a few threads until it ends, so a name whose servers do not answer would keep
+ * all others waiting. Leaves to address-guard.ts which addresses may be reached.
+ *
+ * Invariant: at most `lookupsMax` lookups run at once, one for each host and for each domain; a host that is known is
+ * answered at once, also while it is looked up again, and what nobody waits for any more is not looked up.
+ * Source: docs/reference/spec.md NOTE21.
+ */
+import { lookup as dnsLookup, type LookupAddress } from 'node:dns'
+import { isIP } from 'node:net'
+import type { Clock } from '../../lib/runtime/clock.ts'
+
+/** Of the four threads of the system's lookup, half. */
+const lookupsMax = 2
+const hostsMax = 10_000
+const freshMs = 30_000
+const staleMs = 600_000
+const failedMs = 10_000
+/** Longest wait for an address; the lookup itself may go on. */
+const lookupMsMax = 5_000
+/** A host that took longer is looked up again after those that did not. */
+const quickMs = 1_000
+/** Of one host: the owner of a name chooses how many addresses it has. */
+const addressesMax = 16
+
+type Looked = (error: Error | null, addresses: LookupAddress[]) => void
+export type Resolve = (host: string, then: Looked) => void
+
+const systemResolve: Resolve = (host, then) => {
+  dnsLookup(host, { all: true, order: 'verbatim' }, (error, addresses) => then(error, addresses ?? []))
+}
+
+interface Known {
+  readonly addresses: LookupAddress[]
+  readonly error: Error | null
+  readonly atMs: number
+  readonly wasQuick: boolean
+}
+
+/** A lookup that is to come, or under way. */
+interface Lookup {
+  readonly host: string
+  /** The last two labels: who has a domain has all names in it. */
+  readonly domain: string
+  /** Of a known host, which nobody waits for. */
+  readonly isRefresh: boolean
+  readonly isFirst: boolean
+  readonly waiting: Set<Looked>
+}
+
+export class HostAddresses {
+  readonly #clock: Pick<Clock, 'monotonicMs' | 'setTimer'>
+  readonly #system: Resolve
+  readonly #known = new Map<string, Known>()
+  readonly #toCome = new Map<string, Lookup>()
+  readonly #underWay = new Map<string, Lookup>()
+
+  constructor(clock: Pick<Clock, 'monotonicMs' | 'setTimer'>, system: Resolve = systemResolve) {
+    this.#clock = clock
+    this.#system = system
+  }
+
+  /** Calls back once with the host's addresses, or an error. */
+  readonly resolve: Resolve = (host, then) => {
+    const family = isIP(host)
+    if (family !== 0) return then(null, [{ address: host, family }])
+    const known = this.#known.get(host)
+    const ageMs = known === undefined ? Number.POSITIVE_INFINITY : this.#clock.monotonicMs() - known.atMs
+    const isUsable = ageMs < (known?.error === null ? staleMs : failedMs)
+    if (known === undefined || !isUsable) return this.#ask(host, then)
+    then(known.error, known.addresses)
+    if (known.error !== null || ageMs < freshMs) return
+    this.#lookupOf(host, true, known.wasQuick)
+    this.#lookUpWhatFits()
+  }
+
+  #ask(host: string, then: Looked): void {
+    const lookup = this.#lookupOf(host, false, false)
+    const answer: Looked = (error, addresses) => {
+      cancel()
+      then(error, addresses)
+    }
+    const cancel = this.#clock.setTimer(lookupMsMax, () => {
+      lookup.waiting.delete(answer)
+      if (lookup.waiting.size === 0 && !lookup.isRefresh && this.#toCome.get(host) === lookup)
+        this.#toCome.delete(host)
+      then(new Error(`the address of ${host} did not come within ${lookupMsMax} ms`), [])
+    })
+    lookup.waiting.add(answer)
+    this.#lookUpWhatFits()
+  }
+
+  #lookupOf(host: string, isRefresh: boolean, isFirst: boolean): Lookup {
+    const existing = this.#underWay.get(host) ?? this.#toCome.get(host)
+    if (existing !== undefined) return existing
+    const domain = host.split('.').filter(Boolean).slice(-2).join('.')
+    const lookup = { host, domain, isRefresh, isFirst, waiting: new Set<Looked>() }
+    this.#toCome.set(host, lookup)
+    return lookup
+  }
+
+  #lookUpWhatFits(): void {
+    while (this.#underWay.size < lookupsMax) {
+      const lookup = this.#next()
+      if (lookup === undefined) return
+      const { host, waiting } = lookup
+      const sinceMs = this.#clock.monotonicMs()
+      this.#toCome.delete(host)
+      this.#underWay.set(host, lookup)
+      this.#system(host, (error, found) => {
+        this.#underWay.delete(host)
+        const atMs = this.#clock.monotonicMs()
+        const addresses = found.slice(0, addressesMax)
+        this.#keep(host, { addresses, error, atMs, wasQuick: atMs - sinceMs < quickMs })
+        for (const answer of waiting) answer(error, addresses)
+        this.#lookUpWhatFits()
+      })
+    }
+  }
+
+  /** The longest waiting of a domain that is not being asked, hosts that were quick before all others. */
+  #next(): Lookup | undefined {
+    const busy = new Set([...this.#underWay.values()].map(({ domain }) => domain))
+    let next: Lookup | undefined
+    for (const lookup of this.#toCome.values())
+      if (!busy.has(lookup.domain)) {
+        if (lookup.isFirst) return lookup
+        next ??= lookup
+      }
+    return next
+  }
+
+  #keep(host: string, known: Known): void {
+    this.#known.delete(host)
+    const [oldest] = this.#known.keys()
+    if (this.#known.size >= hostsMax && oldest !== undefined) this.#known.delete(oldest)
+    this.#known.set(host, known)
+  }
+}

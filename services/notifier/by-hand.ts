@@ -1,0 +1,97 @@
+/**
+ * Notifications by hand: an operator goes through dead letters, and tries webhooks.
+ *
+ * It works beside a running house, or without one. Invariant: posts are signed, bounded and guarded as those of the notifier are.
+ * Source: docs/reference/spec.md NOTE25, NOTE26.
+ */
+
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { HostAddresses } from './addresses.ts'
+import { challengeAnswerBytesMax, newChallenge, repeats } from './challenge.ts'
+import type { NotifierConfig } from './config.ts'
+import { type DeadLetterBox, fileBox, queueBox } from './dead-letter-box.ts'
+import { deadLettersIn, hasQueue } from './homes.ts'
+import { withPush } from './push.ts'
+import { existingWebhookKey, type WebhookKey, webhookSecretOf } from './secret.ts'
+import { type PostResult, webhookPoster } from './webhook.ts'
+
+export interface ByHandParts {
+  readonly config: NotifierConfig
+  /** Of the house, or of a notifier. */
+  readonly dataFolder: string
+  /** Of a house in several processes; one on one machine has its own in the data folder, and that comes first. */
+  readonly key?: WebhookKey
+  readonly clock: Clock
+}
+
+export interface ByHand {
+  readonly letters: DeadLetterBox
+  /** Posts a challenge to a webhook, signed for this buyer. */
+  test(
+    endpoint: string,
+    buyerId: string,
+  ): Promise<{ readonly result: PostResult; readonly repeated: boolean }>
+  close(): void
+}
+
+function keyOf(path: string, other: WebhookKey | undefined): WebhookKey {
+  return other === undefined || existsSync(path) ? existingWebhookKey(path) : other
+}
+
+/** Rejects with `QueueError`, or with the fault of the key's file. */
+export async function openByHand({ clock, config, dataFolder, key }: ByHandParts): Promise<ByHand> {
+  const houseKey = (): WebhookKey => keyOf(config.webhookKeyFile ?? join(dataFolder, 'webhook.key'), key)
+  const secretOf = (buyerId: string): string => webhookSecretOf(houseKey(), buyerId)
+  const nowMs = (): number => clock.nowMs()
+  const plain = webhookPoster({
+    timeoutMs: config.webhookTimeoutMs,
+    privateAllowed: config.webhookPrivateAddresses === 'allow',
+    now: nowMs,
+    socketsMax: 1,
+    addresses: new HostAddresses(clock),
+  })
+  const poster = withPush(plain, config, houseKey)
+  const never = new AbortController().signal
+  const queue = hasQueue(config)
+    ? await (await import('./over-queue.ts')).openConfiguredQueue(config)
+    : undefined
+  return {
+    letters:
+      queue === undefined
+        ? fileBox(
+            deadLettersIn(dataFolder),
+            nowMs,
+            ({ body, endpoint, id, recipient, signers = [recipient] }) =>
+              poster.post({ endpoint, id, body, secrets: signers.map(secretOf) }, never),
+          )
+        : queueBox(queue),
+    async test(endpoint, buyerId) {
+      const challenge = newChallenge(buyerId, clock.nowMs())
+      const { body, id } = challenge
+      const answerBytes = challengeAnswerBytesMax
+      const result = await poster.post(
+        { endpoint, id, body, secrets: [secretOf(buyerId)], answerBytes },
+        never,
+      )
+      return { result, repeated: result.ok && repeats(result.answer ?? '', challenge) }
+    },
+    close() {
+      poster.close()
+      queue?.close()
+    },
+  }
+}
+
+/** For a running server: each visit opens the dead letters and closes them again. */
+export function visitDeadLetters(parts: ByHandParts): DeadLetterBox['visit'] {
+  return async function* visit(decide) {
+    const byHand = await openByHand(parts)
+    try {
+      yield* byHand.letters.visit(decide)
+    } finally {
+      byHand.close()
+    }
+  }
+}

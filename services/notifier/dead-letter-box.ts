@@ -1,0 +1,187 @@
+/**
+ * Notifications that were given up, as an operator goes through them.
+ *
+ * Each is kept, dropped, or delivered once more. They are on the dead-letter queue, or in the file of a house on one machine.
+ * Invariant: a letter leaves only when it was delivered, put back on the queue, or dropped; those of a buyer stay in order.
+ * Source: docs/reference/spec.md NOTE25.
+ */
+import { randomBytes } from 'node:crypto'
+import { appendFile, readFile } from 'node:fs/promises'
+import type { HeldLetter, OutgoingMessage, Queue } from './queue.ts'
+import type { PostResult } from './webhook.ts'
+
+export interface DeadLetter {
+  /** Of the event; `''` where the body is none. */
+  readonly id: string
+  readonly kind: string
+  readonly atMs: number
+  readonly reason: string
+  readonly recipient: string
+  readonly endpoint?: string
+  /** Those whose secrets sign it; absent: the recipient. */
+  readonly signers?: readonly string[]
+  /** The CloudEvent as text. */
+  readonly body: string
+}
+
+export type Fate = 'keep' | 'drop' | 'retry'
+
+/** What became of a letter. `requeued`: a notifier delivers it. `failed`: it stays, and why. */
+export interface Visited {
+  readonly letter: DeadLetter
+  readonly became: 'kept' | 'dropped' | 'delivered' | 'requeued' | 'failed'
+  readonly detail?: string
+}
+
+export interface DeadLetterBox {
+  /**
+   * Asks for the fate of each letter, those of a buyer in order. On a queue a buyer's later letters are not seen while one before
+   * them is kept.
+   */
+  visit(decide: (letter: DeadLetter) => Fate | Promise<Fate>): AsyncGenerator<Visited, void>
+}
+
+function letterOf(
+  { body, endpoint, groupId: recipient, signers }: Omit<OutgoingMessage, 'deduplicationId'>,
+  atMs: number,
+  reason: string,
+): DeadLetter {
+  const event = eventOf(body)
+  const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
+  const known = { id: textOf(event?.id), kind: textOf(event?.data?.kind) }
+  return {
+    ...{ ...known, atMs, reason, recipient, body },
+    ...(endpoint === undefined ? {} : { endpoint }),
+    ...(signers === undefined ? {} : { signers }),
+  }
+}
+
+/** Some letters are dead because they are no CloudEvent. */
+function eventOf(body: string): { id?: unknown; data?: { kind?: unknown } } | null {
+  try {
+    return JSON.parse(body)
+  } catch {
+    return null
+  }
+}
+
+/** How long a visit of the queue may take: letters that it still holds then come back by themselves. */
+const holdS = 300
+
+export function queueBox(queue: Queue): DeadLetterBox {
+  async function settle(held: HeldLetter, fate: Exclude<Fate, 'keep'>): Promise<Omit<Visited, 'letter'>> {
+    if (fate === 'retry') {
+      // The queue and its notifiers would take the former id for a repeat.
+      const retry = randomBytes(16).toString('hex')
+      const [fault] = await queue.send([{ ...held.message, deduplicationId: `retry-${retry}`, retry }])
+      if (fault !== undefined)
+        return { became: 'failed', detail: `the queue does not take it: ${fault.code}` }
+    }
+    await queue.removeLetter(held)
+    return { became: fate === 'retry' ? 'requeued' : 'dropped' }
+  }
+  return {
+    async *visit(decide) {
+      const held = new Set<HeldLetter>()
+      try {
+        for (;;) {
+          const page = await queue.holdLetters(holdS)
+          if (page.length === 0) return
+          for (const one of page) held.add(one)
+          for (const one of page) {
+            const letter = letterOf(one.message, one.atMs, one.reason ?? 'received too often')
+            const fate = await decide(letter)
+            const result = fate === 'keep' ? ({ became: 'kept' } as const) : await settle(one, fate)
+            if (result.became === 'dropped' || result.became === 'requeued') held.delete(one)
+            yield { letter, ...result }
+          }
+        }
+      } finally {
+        for (const one of held) await queue.releaseLetter(one)
+      }
+    },
+  }
+}
+
+/** Lines of dead-letter-file.ts, and for each that was settled since `{at, settled: id}`. */
+interface Line {
+  readonly at: number
+  readonly settled?: string
+  readonly reason?: string
+  readonly recipient?: string
+  readonly endpoint?: string
+  readonly signers?: readonly string[]
+  readonly body?: string
+}
+
+/** `undefined`: a full disk or a kill has cut the line short. */
+function lineOf(text: string): Line | undefined {
+  try {
+    return JSON.parse(text) as Line
+  } catch {
+    return undefined
+  }
+}
+
+async function lettersIn(path: string): Promise<readonly DeadLetter[]> {
+  const texts = await Promise.all(
+    [`${path}.1`, path].map((file) =>
+      readFile(file, 'utf8').catch((error: NodeJS.ErrnoException) => {
+        if (error.code === 'ENOENT') return ''
+        throw error
+      }),
+    ),
+  )
+  const letters = new Map<string, DeadLetter>()
+  for (const text of texts.join('').split('\n')) {
+    const line = lineOf(text)
+    if (line === undefined) continue
+    const { at, body = '', endpoint, reason = '', recipient = '', settled, signers } = line
+    if (settled !== undefined) letters.delete(settled)
+    else {
+      const message = {
+        ...{ body, groupId: recipient },
+        ...(endpoint === undefined ? {} : { endpoint }),
+        ...(signers === undefined ? {} : { signers }),
+      }
+      const letter = letterOf(message, at, reason)
+      letters.set(letter.id, letter)
+    }
+  }
+  return [...letters.values()]
+}
+
+/** Of a house on one machine, which may run. `post` delivers a letter at once. */
+export function fileBox(
+  path: string,
+  nowMs: () => number,
+  post: (letter: DeadLetter & { readonly endpoint: string }) => Promise<PostResult>,
+): DeadLetterBox {
+  const settle = async ({ id }: DeadLetter): Promise<void> => {
+    await appendFile(path, `${JSON.stringify({ at: nowMs(), settled: id })}\n`, { mode: 0o600 })
+  }
+  return {
+    async *visit(decide) {
+      /** Buyers whose letters wait for one before them. */
+      const failing = new Set<string>()
+      for (const letter of await lettersIn(path)) {
+        const { endpoint, recipient } = letter
+        const fate = await decide(letter)
+        if (fate === 'keep' || (fate === 'retry' && failing.has(recipient))) {
+          yield { letter, became: 'kept' }
+          continue
+        }
+        if (fate === 'retry') {
+          const result = endpoint === undefined ? undefined : await post({ ...letter, endpoint })
+          if (result?.ok !== true) {
+            failing.add(recipient)
+            yield { letter, became: 'failed', detail: result?.detail ?? 'its buyer has no webhook' }
+            continue
+          }
+        }
+        await settle(letter)
+        yield { letter, became: fate === 'retry' ? 'delivered' : 'dropped' }
+      }
+    },
+  }
+}

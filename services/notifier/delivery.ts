@@ -1,0 +1,210 @@
+/**
+ * One attempt to deliver a notification, and what follows from it.
+ * It is dropped as a repeat, delivered, tried again later, or given up and dead-lettered.
+ * Invariant: an id that this process delivered is not posted again, and every id ends in exactly one outcome. The
+ * queue or the sink holds back a buyer's later messages until then.
+ * Left to others: when to call it (consumer.ts, direct-sink.ts), the request itself (webhook.ts).
+ * Source: docs/reference/protocol.md, "Notifications"; Standard Webhooks, "Deliverability and reliability".
+ */
+import { type BackoffLimits, backoffMs } from '../../lib/runtime/backoff.ts'
+import { BoundedSet } from './bounded-set.ts'
+import type { Passage } from './gate.ts'
+import type { OutgoingMessage } from './queue.ts'
+import { type BuyerSource, currentEndpoint } from './recipients.ts'
+import type { Post, PostResult } from './webhook.ts'
+
+/** Ids remembered to drop repeats: more than a publisher or a queue can repeat. */
+const settledIdsMax = 100_000
+/** Buyers whose webhook is known to fail. At the bound the oldest is forgotten and gets its full retries again. */
+const failingMax = 10_000
+/** How often a message is put back without an attempt, at most; then it is given up. */
+export const deferralsMax = 100
+/** Messages whose deferrals are counted; beyond, the oldest counts from zero again, or its deferrals as attempts. */
+const deferredMax = 10_000
+
+const buyersUnreadable: PostFault = {
+  ok: false,
+  failure: 'deferred',
+  detail: 'the state nodes could not be asked whether the buyer still exists',
+  retryAfterMs: 5_000,
+}
+
+export interface RetryPolicy extends BackoffLimits {
+  /** Attempts in all, at least 1. */
+  readonly attemptsMax: number
+}
+
+/** A message for an attempt. `body` is the CloudEvent, `groupId` the buyer. */
+export interface ReceivedMessage extends OutgoingMessage {
+  /** How often it was handed out, this time included: 1, 2, 3 … */
+  readonly receives: number
+}
+
+export type Outcome = 'delivered' | 'repeated' | 'without_endpoint' | 'dead_lettered'
+
+type Verdict =
+  /** It has ended. */
+  | { readonly settled: true; readonly outcome: Outcome }
+  /** Hand it out again after this time. */
+  | { readonly settled: false; readonly retryInMs: number; readonly detail: string }
+
+export interface DeliveryOptions {
+  readonly policy: RetryPolicy
+  /** `signers`: those whose secrets sign it. `line`: the message group. */
+  readonly post: (
+    post: Omit<Post, 'secrets'> & { readonly signers: readonly string[] },
+    line: string,
+    passage: Passage,
+  ) => Promise<PostResult>
+  /** Rejects when the dead letter cannot be written: the message has not ended then. */
+  readonly deadLetter: (message: OutgoingMessage, reason: string) => Promise<void>
+  /** Without a source, a message goes to the address that it was published with. */
+  readonly buyers?: (() => BuyerSource | undefined) | undefined
+  /** 0 to below 1. */
+  readonly random: () => number
+  /** `id`: of the event. */
+  readonly onAttempt: (result: PostResult, id: string, message: ReceivedMessage) => void
+  readonly onSettled: (id: string, outcome: Outcome, reason: string | undefined) => void
+}
+
+export interface Delivery {
+  /** `onSlow` is called at most once, when the attempt is slow or waits: it should then hold up no other. */
+  deliver(message: ReceivedMessage, stop: AbortSignal, onSlow?: () => void): Promise<Verdict>
+  /** Whether this id has ended, as far as is remembered. */
+  isSettled(id: string): boolean
+}
+
+export function createDelivery(options: DeliveryOptions): Delivery {
+  const settled = new BoundedSet(settledIdsMax)
+  const underway = new Set<string>()
+  const failing = new BoundedSet(failingMax)
+  const deferrals = new Map<string, number>()
+
+  const settle = (id: string, outcome: Outcome, reason?: string): Verdict => {
+    settled.add(id)
+    deferrals.delete(id)
+    options.onSettled(id, outcome, reason)
+    return { settled: true, outcome }
+  }
+
+  async function giveUp(message: ReceivedMessage, id: string, reason: string): Promise<Verdict> {
+    await options.deadLetter(message, reason)
+    failing.add(message.groupId)
+    return settle(id, 'dead_lettered', reason)
+  }
+
+  /** Puts a message back without counting an attempt. */
+  function defer(
+    message: ReceivedMessage,
+    id: string,
+    { detail, retryAfterMs = 0 }: PostFault,
+  ): Promise<Verdict> | Verdict {
+    const times = (deferrals.get(id) ?? 0) + 1
+    if (times > deferralsMax) return giveUp(message, id, detail)
+    const [oldest] = deferrals.keys()
+    if (deferrals.size >= deferredMax && oldest !== undefined) deferrals.delete(oldest)
+    deferrals.set(id, times)
+    return { settled: false, retryInMs: retryAfterMs, detail }
+  }
+
+  /** `id`: what it is known by here; that of the event, but for one that an operator has delivered again. */
+  async function attempt(
+    message: ReceivedMessage,
+    id: string,
+    { id: eventId, traceparent }: EventFacts,
+    passage: Passage,
+  ): Promise<Verdict> {
+    const { body, endpoint, groupId, signers = [groupId] } = message
+    if (endpoint === undefined) return settle(id, 'without_endpoint')
+    const post = { endpoint, id: eventId, body, signers, ...(traceparent !== undefined && { traceparent }) }
+    const result = await options.post(post, groupId, passage)
+    // If the buyer was removed during the post, its address must not be recorded again.
+    if (passage.isWanted !== undefined && !(await passage.isWanted()))
+      return settle(id, result.ok ? 'delivered' : 'without_endpoint')
+    options.onAttempt(result, eventId, message)
+    if (result.ok) {
+      failing.delete(groupId)
+      return settle(id, 'delivered')
+    }
+    if (result.failure === 'stopped') return { settled: false, retryInMs: 0, detail: result.detail }
+    if (result.failure === 'deferred') return await defer(message, id, result)
+    const receives = message.receives - (deferrals.get(id) ?? 0)
+    // A webhook that has used up every attempt once gets one for each later message until it answers again:
+    // otherwise a dead one would hold back its buyer's messages, and with them the publisher, for hours.
+    const attempts = failing.has(groupId) ? 1 : options.policy.attemptsMax
+    if (isFinal(result) || receives >= attempts) return giveUp(message, id, result.detail)
+    // A receiver's Retry-After counts, up to the longest pause.
+    const retryInMs = Math.max(
+      backoffMs(options.policy, Math.max(1, receives), options.random),
+      Math.min(result.retryAfterMs ?? 0, options.policy.maxMs),
+    )
+    return { settled: false, retryInMs, detail: result.detail }
+  }
+
+  return {
+    isSettled: (id) => settled.has(id),
+    async deliver(message, stop, onSlow = () => undefined) {
+      const event = eventOf(message.body)
+      if (event === undefined) return giveUp(message, message.deduplicationId, 'not a CloudEvent')
+      const id = message.retry === undefined ? event.id : `${event.id} ${message.retry}`
+      if (settled.has(id)) {
+        options.onSettled(id, 'repeated', undefined)
+        return { settled: true, outcome: 'repeated' }
+      }
+      // The queue handed it out twice at once: the other attempt decides, this one comes again later.
+      if (underway.has(id))
+        return { settled: false, retryInMs: options.policy.baseMs, detail: 'already under way' }
+      underway.add(id)
+      try {
+        const current = await readdressed(message, options.buyers?.())
+        if (current === undefined) return await defer(message, id, buyersUnreadable)
+        return await attempt(current.message, id, event, { stop, onSlow, ...current.check })
+      } finally {
+        underway.delete(id)
+      }
+    },
+  }
+}
+
+interface Readdressed {
+  readonly message: ReceivedMessage
+  readonly check?: Pick<Passage, 'isWanted'>
+}
+
+/** The message with its webhook's current address, or none if that was removed. `undefined`: the lookup failed. */
+async function readdressed(
+  message: ReceivedMessage,
+  buyers: BuyerSource | undefined,
+): Promise<Readdressed | undefined> {
+  const { endpoint: published, ...rest } = message
+  if (buyers === undefined || published === undefined) return { message }
+  const lookUp = (): Promise<string | undefined | null> =>
+    currentEndpoint(buyers, { recipient: message.groupId, signers: message.signers }).catch(() => null)
+  const endpoint = await lookUp()
+  if (endpoint === null) return undefined
+  if (endpoint === undefined) return { message: rest }
+  return { message: { ...rest, endpoint }, check: { isWanted: async () => (await lookUp()) !== undefined } }
+}
+
+type PostFault = Extract<PostResult, { ok: false }>
+
+function isFinal(result: PostFault): boolean {
+  return (
+    result.failure === 'gone' || result.failure === 'endpoint_invalid' || result.failure === 'address_refused'
+  )
+}
+
+interface EventFacts {
+  readonly id: string
+  readonly traceparent?: string
+}
+
+function eventOf(body: string): EventFacts | undefined {
+  try {
+    const { id, traceparent } = (JSON.parse(body) ?? {}) as { id?: unknown; traceparent?: unknown }
+    if (typeof id !== 'string' || id === '') return undefined
+    return { id, ...(typeof traceparent === 'string' ? { traceparent } : {}) }
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,51 @@
+/**
+ * The sink of a house on one machine: notifications go to delivery in this process.
+ *
+ * Invariant: a message counts as published only when it has ended (delivered, dead-lettered, or its buyer has no
+ * webhook), because the lines are in memory alone. Left to others: the lines (lines.ts), the bound of slow attempts (gate.ts).
+ * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2, NOTE3, NOTE12.
+ */
+import type { NotificationMessage } from '../../protocol/notifications.ts'
+import { Lines, type LinesParts } from './lines.ts'
+import { outgoingMessage } from './message.ts'
+import { closedError, type NotificationSink } from './sink.ts'
+
+export interface DirectSinkParts extends LinesParts {
+  readonly onTaken: (messages: number) => void
+}
+
+export class DirectSink implements NotificationSink {
+  readonly waitsForReceivers = true
+  readonly webhooksOnly = true
+  readonly #parts: DirectSinkParts
+  readonly #lines: Lines
+  #isClosed = false
+
+  constructor(parts: DirectSinkParts) {
+    this.#parts = parts
+    this.#lines = new Lines(parts)
+  }
+
+  async publish(messages: readonly NotificationMessage[]): Promise<void> {
+    if (this.#isClosed) throw closedError()
+    const { delivery, onTaken } = this.#parts
+    const lines = this.#lines
+    const before = lines.size
+    const leaving = messages
+      .filter(({ endpoint, id }) => endpoint !== undefined && !delivery.isSettled(id))
+      .map((message) => lines.find(message.id) ?? lines.add(outgoingMessage(message)))
+    onTaken(lines.size - before)
+    lines.start()
+    const left = await Promise.all(leaving)
+    if (left.some((how) => how !== 'ended')) throw closedError()
+  }
+
+  /**
+   * Starts no further attempt, and waits at most `graceMs` for those under way; then they are broken off. Messages
+   * that have not ended are rejected: the publisher keeps them.
+   */
+  async stop(graceMs: number): Promise<void> {
+    this.#isClosed = true
+    await this.#lines.stop(graceMs)
+  }
+}

@@ -1,0 +1,17 @@
+/**
+ * Where notifications of a house wait: on a queue, or in its data folder.
+ * Invariant: a house has one or the other.
+ * Source: docs/reference/spec.md NOTE3, NOTE9.
+ */
+import { join } from 'node:path'
+import type { NotifierConfig } from './config.ts'
+
+/** `NotifierConfig` with a queue. */
+export type QueueConfig = NotifierConfig & { readonly sqsQueueUrl: string }
+
+export function hasQueue(config: NotifierConfig): config is QueueConfig {
+  return config.sqsQueueUrl !== undefined
+}
+
+/** The file of dead letters of a house without a queue. */
+export const deadLettersIn = (dataFolder: string): string => join(dataFolder, 'dead-letters.jsonl')

@@ -1,0 +1,276 @@
+/**
+ * The notifier's door: notifications, from the publisher's sink to the buyers' webhooks.
+ * With a queue configured they travel through it; otherwise they are delivered in this process.
+ * Invariant: a notification that was published reaches its webhook at least once, in its buyer's order, under one
+ * id, or is a dead letter. A webhook that fails delays its own buyer alone.
+ * Left to others: who is notified of what (server/duties). Source: docs/internals/design.md, "Notifications".
+ */
+
+import { join } from 'node:path'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
+import { NoteLimit } from '../../lib/runtime/note-limit.ts'
+import { passingTraces, type Traces } from '../../lib/runtime/traces.ts'
+import { HostAddresses } from './addresses.ts'
+import { type AttemptLog, openAttemptLog } from './attempt-log.ts'
+import type { NotifierConfig } from './config.ts'
+import { type Counters, notifierCounters } from './counters.ts'
+import { queueBox } from './dead-letter-box.ts'
+import { type DeadLetterWriter, deadLetterFile } from './dead-letter-file.ts'
+import { createDelivery, type Delivery } from './delivery.ts'
+import { DirectSink } from './direct-sink.ts'
+import { type EraseStep, Erasure, eraseLetters } from './erasure.ts'
+import { Gate } from './gate.ts'
+import { deadLettersIn, hasQueue, type QueueConfig } from './homes.ts'
+import { isPush, pushKeyOf, withPush } from './push.ts'
+import { QueueError } from './queue.ts'
+import type { BuyerSource } from './recipients.ts'
+import { loadWebhookKey, type WebhookKey, webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
+import type { NotificationSink } from './sink.ts'
+import { timed, webhookPoster } from './webhook.ts'
+
+export { type Attempt, attemptsOf } from './attempt-log.ts'
+export { type ByHand, openByHand, visitDeadLetters } from './by-hand.ts'
+export { type NotifierConfig, notifierConfig } from './config.ts'
+export type { DeadLetter, Fate, Visited } from './dead-letter-box.ts'
+export { Erasure, eraseLetters } from './erasure.ts'
+export { pushKeyOf } from './push.ts'
+export type { BuyerSource } from './recipients.ts'
+export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
+
+const webhookSocketsMax = 2_048
+/** Posts at once that are slow or wait. */
+export const slowPostsMax = 1_024
+
+export interface NotifierParts {
+  readonly config: NotifierConfig
+  readonly dataFolder: string
+  /** Signs webhooks; absent: the key of `webhookKeyFile`, by default in the data folder, made where there is none. */
+  readonly key?: WebhookKey
+  /** The house is not new: a key that is made now takes the place of one that was lost. */
+  readonly hadBuyers?: boolean
+  /** Tells which buyers and webhooks still exist. While there is no source, all are assumed to. */
+  readonly buyers?: () => BuyerSource | undefined
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly metrics: Metrics
+  /** 0 to below 1, for jitter. */
+  readonly random: () => number
+  /** Default: contexts are handed on, and no spans are made. */
+  readonly traces?: Traces
+}
+
+export interface RunningNotifier {
+  /** For the publisher of the same process. */
+  readonly sink: NotificationSink
+  /** What a buyer needs to verify its webhooks: `whsec_…`. */
+  webhookSecretOf(signer: string): string
+  /** The key that browsers subscribe with; `undefined` while push is off. */
+  readonly pushKey: string | undefined
+  /** Erases removed buyers and webhooks from dead letters and attempts. Never rejects. */
+  eraseRemoved(): Promise<void>
+  /** Waits at most `notifierStopGraceMs` for deliveries under way, then closes everything. Never rejects. */
+  stop(): Promise<void>
+}
+
+/**
+ * The webhook key that all processes of a house derive alike: from the file `webhookKeyFile`, or else from the key
+ * for tokens. `undefined` where they have neither.
+ */
+export function sharedWebhookKey(
+  { webhookKeyFile }: NotifierConfig,
+  jwtSecret: string | undefined,
+): WebhookKey | undefined {
+  if (webhookKeyFile !== undefined) return loadWebhookKey(webhookKeyFile)
+  return jwtSecret === undefined ? undefined : webhookKeyFromTokens(jwtSecret)
+}
+
+/**
+ * Starts delivering: from the queue `sqsQueueUrl`, or else what is published in this process. Rejects with
+ * `QueueError`, or with the file's error when the key cannot be read or made.
+ */
+export async function startNotifier(parts: NotifierParts): Promise<RunningNotifier> {
+  const { config } = parts
+  const path = config.webhookKeyFile ?? join(parts.dataFolder, 'webhook.key')
+  const effect =
+    'a new one was made: buyers get its secrets when they register again, and must refuse posts until then'
+  const made = (): void => {
+    if (parts.hadBuyers === true) parts.logger.warn('webhook_key_lost', { path, effect })
+  }
+  const key = parts.key ?? loadWebhookKey(path, made)
+  const privateAllowed = config.webhookPrivateAddresses === 'allow'
+  const addresses = new HostAddresses(parts.clock)
+  const poster = webhookPoster({
+    timeoutMs: config.webhookTimeoutMs,
+    privateAllowed,
+    now: () => parts.clock.nowMs(),
+    socketsMax: webhookSocketsMax,
+    addresses,
+  })
+  const gate = new Gate({
+    poster: timed(
+      withPush(poster, config, () => key),
+      parts.clock,
+    ),
+    isPush: (endpoint) => isPush(config, endpoint),
+    addresses,
+    clock: parts.clock,
+    privateAllowed,
+    mustRepeat: config.webhookChallenge === 'repeat',
+    slowMax: slowPostsMax,
+  })
+  const attempts = openAttemptLog({ ...parts, megabytesMax: config.webhookAttemptsMb })
+  const started = hasQueue(config)
+    ? await startOverQueue(config, { ...parts, key, gate, attempts })
+    : startDirect({ ...parts, key, gate, attempts })
+  const { sink, queueUrl } = started
+  parts.logger.info('notifier_started', { ...(queueUrl && { queueUrl }), privateAllowed })
+  const erasure = new Erasure({ ...parts, steps: [started.eraseLetters, attempts.erase] })
+  erasure.start()
+  return {
+    sink,
+    eraseRemoved: () => erasure.run(),
+    pushKey: pushKeyOf(config, key),
+    webhookSecretOf: (signer) => webhookSecretOf(key, signer),
+    async stop() {
+      await Promise.all([erasure.stop(), started.stop()])
+      poster.close()
+      await attempts.close()
+    },
+  }
+}
+
+interface DeliveringParts extends NotifierParts {
+  readonly key: WebhookKey
+  readonly gate: Gate
+  readonly attempts: AttemptLog
+}
+
+interface Started {
+  readonly sink: NotificationSink
+  readonly queueUrl?: string
+  readonly eraseLetters: EraseStep
+  stop(): Promise<void>
+}
+
+function startDirect(parts: DeliveringParts): Started {
+  const { config, clock, logger } = parts
+  const counters = notifierCounters(parts.metrics)
+  const deadLetter = deadLetterFile(deadLettersIn(parts.dataFolder), () => clock.nowMs())
+  const sink = new DirectSink({
+    delivery: deliveryTo(deadLetter, counters, parts),
+    clock,
+    logger,
+    deliveriesMax: config.notifierPollers,
+    onTaken: (messages) => counters.sent.add(messages),
+  })
+  return { sink, eraseLetters: deadLetter.erase, stop: () => sink.stop(config.notifierStopGraceMs) }
+}
+
+async function startOverQueue(config: QueueConfig, parts: DeliveringParts): Promise<Started> {
+  const { openConfiguredQueue, sinkOver, consume } = await import('./over-queue.ts')
+  const queue = await openConfiguredQueue(config)
+  const counters = notifierCounters(parts.metrics)
+  const delivery = deliveryTo((message, reason) => queue.deadLetter(message, reason), counters, parts)
+  const sink = sinkOver(queue, counters, parts)
+  const consumer = consume(queue, delivery, config, parts)
+  return {
+    sink,
+    queueUrl: queue.url,
+    eraseLetters: eraseLetters(queueBox(queue).visit),
+    async stop() {
+      await consumer.stop(config.notifierStopGraceMs)
+      sink.close()
+      queue.close()
+    },
+  }
+}
+
+function deliveryTo(
+  deadLetter: DeadLetterWriter,
+  counters: Counters,
+  { attempts, buyers, config, key, gate, clock, logger, random, traces = passingTraces }: DeliveringParts,
+): Delivery {
+  const notes = new NoteLimit({ clock, everyMs: 10_000, kindsMax: addressFailures.size })
+  return createDelivery({
+    policy: {
+      attemptsMax: config.webhookAttemptsMax,
+      baseMs: config.webhookBackoffBaseMs,
+      maxMs: config.webhookBackoffMaxMs,
+    },
+    async post({ signers, traceparent, ...post }, line, passage) {
+      const span = traces.begin('webhook', {
+        kind: 'client',
+        parent: traceparent,
+        attributes: { id: post.id },
+      })
+      const secrets = signers.map((signer) => webhookSecretOf(key, signer))
+      const followed = span === undefined ? {} : { traceparent: span.context }
+      const result = await gate.post({ ...post, ...followed, secrets }, line, passage)
+      span?.end({
+        fault: result.ok ? undefined : result.detail,
+        attributes: result.status === undefined ? {} : { 'http.response.status_code': result.status },
+      })
+      return result
+    },
+    deadLetter,
+    buyers,
+    random,
+    onAttempt(result, id, message) {
+      counters.attempts.add(1, { result: result.ok ? 'ok' : result.failure })
+      attempts.add(id, message, result)
+      if (result.ok || !addressFailures.has(result.failure)) return
+      const omitted = notes.pass(result.failure)
+      if (omitted !== undefined) logger.warn('webhook_address_refused', { reason: result.detail, omitted })
+    },
+    onSettled(id, outcome, reason) {
+      counters.settled.add(1, { outcome })
+      if (outcome === 'dead_lettered') logger.warn('notification_dead_lettered', { id, reason })
+    },
+  })
+}
+
+const addressFailures: ReadonlySet<string> = new Set(['endpoint_invalid', 'address_refused'])
+
+export interface OpenSink extends NotificationSink {
+  close(): Promise<void>
+}
+
+/**
+ * The sink alone, for a server whose notifiers are other processes. Rejects with `QueueError`, `queue_url_missing`
+ * where `sqsQueueUrl` is not set.
+ */
+export async function openSink(
+  parts: Pick<NotifierParts, 'config' | 'clock' | 'logger' | 'metrics' | 'random'>,
+): Promise<OpenSink> {
+  const { config, metrics } = parts
+  if (!hasQueue(config))
+    throw new QueueError('queue_url_missing', 'SQS_QUEUE_URL names no queue for the notifications', false)
+  const { openConfiguredQueue, sinkOver } = await import('./over-queue.ts')
+  const queue = await openConfiguredQueue(config)
+  const sink = sinkOver(queue, notifierCounters(metrics), parts)
+  return {
+    waitsForReceivers: sink.waitsForReceivers,
+    webhooksOnly: sink.webhooksOnly,
+    publish: (messages) => sink.publish(messages),
+    async close() {
+      sink.close()
+      queue.close()
+    },
+  }
+}
+
+/**
+ * Makes the queue that the settings name and its dead-letter queue, where they are missing. Resolves with their
+ * addresses. Rejects with `QueueError`.
+ */
+export async function createQueues(
+  config: NotifierConfig,
+): Promise<{ readonly url: string; readonly deadLetterUrl: string | undefined }> {
+  if (!hasQueue(config)) throw new QueueError('queue_url_missing', 'SQS_QUEUE_URL names no queue', false)
+  const { openConfiguredQueue } = await import('./over-queue.ts')
+  const queue = await openConfiguredQueue({ ...config, sqsCreateQueues: 'always' })
+  queue.close()
+  return { url: queue.url, deadLetterUrl: queue.deadLetterUrl }
+}

@@ -1,0 +1,69 @@
+/**
+ * Notifications by a queue: the sink of the servers, and what the notifiers take.
+ * index.ts loads this file only where a queue is configured, so that a house on one machine needs no AWS SDK.
+ * Invariant: a message leaves the queue only after it has ended. Source: docs/internals/design.md, "Notifications".
+ */
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import type { NotifierConfig } from './config.ts'
+import { Consumer } from './consumer.ts'
+import type { Counters } from './counters.ts'
+import { type Delivery, deferralsMax } from './delivery.ts'
+import type { QueueConfig } from './homes.ts'
+import { Lines } from './lines.ts'
+import type { Queue } from './queue.ts'
+import { QueueSink } from './queue-sink.ts'
+import { openQueue } from './sqs.ts'
+
+/**
+ * Crashes of notifiers, and messages that were put back without an attempt, count as receives too; beyond attempts and
+ * these SQS itself dead-letters.
+ */
+const otherReceives = 10 + deferralsMax
+/** Messages in this process. Beyond, lines that wait for their next attempt go back to the queue. */
+const heldMessagesMax = 2_000
+
+/** Rejects with `QueueError`. */
+export async function openConfiguredQueue(config: QueueConfig): Promise<Queue> {
+  const { sqsQueueUrl, sqsEndpointUrl, sqsCreateQueues } = config
+  const mayCreate = sqsCreateQueues === 'auto' ? sqsEndpointUrl !== undefined : sqsCreateQueues === 'always'
+  const create = {
+    visibilityTimeoutS: config.notifierVisibilityTimeoutS,
+    receivesMax: config.webhookAttemptsMax + otherReceives,
+  }
+  return await openQueue({
+    queueUrl: sqsQueueUrl,
+    ...(sqsEndpointUrl === undefined ? {} : { endpoint: sqsEndpointUrl }),
+    ...(mayCreate ? { create } : {}),
+  })
+}
+
+interface Parts {
+  readonly clock: Clock
+  readonly logger: Logger
+  readonly random: () => number
+}
+
+export function sinkOver(queue: Queue, counters: Counters, parts: Parts): QueueSink {
+  return new QueueSink({
+    ...parts,
+    queue,
+    onSent: (messages) => counters.sent.add(messages),
+    onRefused: (messages) => counters.refused.add(messages),
+  })
+}
+
+/** Delivers from the queue, until `stop`. */
+export function consume(queue: Queue, delivery: Delivery, config: NotifierConfig, parts: Parts): Consumer {
+  const { notifierVisibilityTimeoutS: visibilityTimeoutS, notifierPollers: deliveriesMax } = config
+  if (queue.deadLetterUrl === undefined)
+    parts.logger.warn('dead_letter_queue_missing', { queueUrl: queue.url })
+  const lines = new Lines({
+    ...parts,
+    delivery,
+    deliveriesMax,
+    messagesMax: heldMessagesMax,
+    leavesOnFault: true,
+  })
+  return new Consumer({ ...parts, queue, lines, visibilityTimeoutS })
+}

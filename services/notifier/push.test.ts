@@ -1,0 +1,45 @@
+import { createECDH, randomBytes } from 'node:crypto'
+import { expect, it } from 'vitest'
+import { pushAddressOf } from '../../protocol/web-push.ts'
+import { loadConfig } from '../../lib/runtime/config.ts'
+import { notifierConfig } from './config.ts'
+import { withPush } from './push.ts'
+import type { Post } from './webhook.ts'
+
+const keys = {
+  p256dh: createECDH('prime256v1').generateKeys('base64url'),
+  auth: randomBytes(16).toString('base64url'),
+}
+const pushOn = { MARTILLO_PUSH_CONTACT: 'mailto:ops@example.com' }
+
+async function sentTo(
+  endpoint: string,
+  env: Record<string, string> = pushOn,
+  given = keys,
+): Promise<string[]> {
+  const sent: string[] = []
+  const post = (one: Post) => {
+    sent.push(one.endpoint)
+    return Promise.resolve({ ok: true, status: 201 } as const)
+  }
+  const { notifier } = loadConfig({ notifier: notifierConfig }, { env })
+  await withPush({ post, close: () => undefined }, notifier, () => randomBytes(32)).post(
+    { endpoint: pushAddressOf({ endpoint, keys: given }), id: '1', body: '{"data":{}}', secrets: [] },
+    new AbortController().signal,
+  )
+  return sent
+}
+
+it('PUSH1 only configured services get a message, and never the keys', async () => {
+  const known = 'https://db5.notify.windows.com/w/?token=a%2Bb'
+  expect(await sentTo(known)).toEqual([known])
+  expect(await sentTo(known, {})).toEqual([])
+  expect(await sentTo(known, pushOn, { ...keys, p256dh: 'A'.repeat(87) })).toEqual([])
+  for (const host of [
+    'xpush.apple.com',
+    'push.apple.com.example.com',
+    'push.apple.com:22',
+    'example.com/.push.apple.com',
+  ])
+    expect(await sentTo(`https://${host}/1`), host).toEqual([])
+})

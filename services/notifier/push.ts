@@ -1,0 +1,71 @@
+/**
+ * Sends notifications to browsers through their push services.
+ *
+ * A push service cannot answer a challenge, so only configured hosts count as one. The VAPID key derives from the webhook key.
+ * Invariant: the keys of a subscription are never sent anywhere, and the service sees only ciphertext.
+ * Source: RFC 8030, RFC 8291, RFC 8292; docs/reference/spec.md PUSH1.
+ */
+import { createECDH, createHmac } from 'node:crypto'
+import type { NotificationEvent } from '../../protocol/notifications.ts'
+import { type Subscription, subscriptionOf } from '../../protocol/web-push.ts'
+import type { NotifierConfig } from './config.ts'
+import type { WebhookKey } from './secret.ts'
+import type { Post, WebhookPoster } from './webhook.ts'
+
+/** How long the service keeps a message for a browser that is offline. */
+const ttlSeconds = 86_400
+
+function vapidKeysOf(key: WebhookKey) {
+  // No signer of a webhook starts with a slash, so no buyer is ever given this secret.
+  const secret = createHmac('sha256', key).update('/vapid').digest()
+  const pair = createECDH('prime256v1')
+  pair.setPrivateKey(secret)
+  return { privateKey: secret.toString('base64url'), publicKey: pair.getPublicKey('base64url') }
+}
+
+/** The key that browsers subscribe with; `undefined` while push is off. */
+export function pushKeyOf({ pushContact }: NotifierConfig, key: WebhookKey | undefined): string | undefined {
+  return pushContact === undefined || key === undefined ? undefined : vapidKeysOf(key).publicKey
+}
+
+/** Whether an address is a subscription at a configured push service. */
+export function isPush({ pushContact, pushHosts }: NotifierConfig, address: string): boolean {
+  const endpoint = subscriptionOf(address)?.endpoint ?? ''
+  if (pushContact === undefined || !URL.canParse(endpoint)) return false
+  const { host } = new URL(endpoint)
+  return pushHosts.some((known) => host === known || host.endsWith(`.${known}`))
+}
+
+/** The same poster, which encrypts posts to subscriptions. */
+export function withPush(
+  poster: WebhookPoster,
+  config: NotifierConfig,
+  keyOf: () => WebhookKey,
+): WebhookPoster {
+  async function encrypted(post: Post, subscription: Subscription): Promise<Post> {
+    const { generateRequestDetails } = await import('web-push')
+    // A push message holds 4 kB, less than an auction's view.
+    const { auction, kind } = (JSON.parse(post.body) as NotificationEvent).data
+    const message = JSON.stringify({ kind, auctionId: auction?.id, title: auction?.title })
+    const { body, headers } = generateRequestDetails(subscription, message, {
+      vapidDetails: { subject: config.pushContact as string, ...vapidKeysOf(keyOf()) },
+      TTL: ttlSeconds,
+      urgency: 'high',
+    })
+    return { ...post, endpoint: subscription.endpoint, encrypted: { body, headers } }
+  }
+  const refused = (detail: string) => ({ ok: false, failure: 'endpoint_invalid', detail }) as const
+  return {
+    async post(post, stop) {
+      const subscription = subscriptionOf(post.endpoint)
+      if (subscription === undefined) return await poster.post(post, stop)
+      if (!isPush(config, post.endpoint))
+        return refused('push is off for this host: check MARTILLO_PUSH_CONTACT and MARTILLO_PUSH_HOSTS')
+      return await encrypted(post, subscription).then(
+        (ready) => poster.post(ready, stop),
+        () => refused('the keys of the push subscription are not valid'),
+      )
+    },
+    close: () => poster.close(),
+  }
+}

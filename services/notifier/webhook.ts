@@ -1,0 +1,271 @@
+/**
+ * Posts one notification to one webhook, signed as Standard Webhooks require.
+ * The headers are `webhook-id` (the event's id, the same at every attempt), `webhook-timestamp` (of this attempt) and
+ * `webhook-signature` over id, timestamp and body.
+ * Invariant: one call is one request of bounded time and memory; redirects are not followed, and at most
+ * `responseBytesMax` of the answer is read, for at most `drainMsMax`. An answer of 2xx counts when its headers are
+ * there. It never rejects: every outcome is a result.
+ * Left to others: whether to try again (delivery.ts). Source: standardwebhooks.com; docs/reference/protocol.md, "Notifications".
+ */
+import type { LookupAddress } from 'node:dns'
+import {
+  Agent as HttpAgent,
+  request as httpRequest,
+  type IncomingMessage,
+  type RequestOptions,
+} from 'node:http'
+import { Agent as HttpsAgent, request as httpsRequest } from 'node:https'
+import { Webhook } from 'standardwebhooks'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { endpointFault, guardedLookup } from './address-guard.ts'
+import type { HostAddresses, Resolve } from './addresses.ts'
+
+export const responseBytesMax = 65_536
+/** How long the body of an answer may take; the connection is dropped then. */
+const drainMsMax = 1_000
+
+export type PostFailure =
+  /** The address is malformed, or one that webhooks may not reach. No retry can help. */
+  | 'endpoint_invalid'
+  | 'address_refused'
+  /** The receiver answered 410: it wants no more notifications. */
+  | 'gone'
+  /** The receiver answered, but not with 2xx. */
+  | 'status'
+  | 'timeout'
+  | 'network'
+  /** The receiver did not repeat its challenge, and must (gate.ts). */
+  | 'unconfirmed'
+  /** Not attempted: its host has got as much as it may, or is too slow (gate.ts). */
+  | 'deferred'
+  /** This process is stopping. */
+  | 'stopped'
+
+export type PostResult =
+  | {
+      readonly ok: true
+      readonly status: number
+      /** The first bytes of the answer, where the post asked for them. */
+      readonly answer?: string
+      /** The address that sent it. */
+      readonly address?: string
+      readonly tookMs?: number
+    }
+  | {
+      readonly ok: false
+      readonly failure: PostFailure
+      /** In words, for the log; never the body. */
+      readonly detail: string
+      readonly status?: number
+      /** The receiver's Retry-After; of a deferred post, when it may be tried. */
+      readonly retryAfterMs?: number
+      readonly tookMs?: number
+    }
+
+export interface Post {
+  readonly endpoint: string
+  /** The event's id. */
+  readonly id: string
+  /** The CloudEvent, byte for byte as it is signed. */
+  readonly body: string
+  /** `whsec_…`; of several each signs, so that a receiver can change from one to the next. */
+  readonly secrets: readonly string[]
+  /** W3C Trace Context, for the receiver. */
+  readonly traceparent?: string
+  /** The addresses that it may go to; absent: those of its host. */
+  readonly addresses?: readonly LookupAddress[]
+  /** Bytes of the answer that are wanted; absent: none. */
+  readonly answerBytes?: number
+  /** Sent instead of the signed `body` (push.ts). */
+  readonly encrypted?: { readonly body: Uint8Array; readonly headers: Readonly<Record<string, string>> }
+}
+
+export interface WebhookOptions {
+  /** From the first byte sent to the last one read. */
+  readonly timeoutMs: number
+  /** Whether loopback and private networks may be reached. */
+  readonly privateAllowed: boolean
+  readonly now: () => number
+  /** Sockets in all. */
+  readonly socketsMax: number
+  readonly addresses: HostAddresses
+}
+
+export interface WebhookPoster {
+  post(post: Post, stop: AbortSignal): Promise<PostResult>
+  close(): void
+}
+
+/** The same poster, whose results say how long each took. */
+export function timed(poster: WebhookPoster, clock: Pick<Clock, 'monotonicMs'>): WebhookPoster {
+  return {
+    async post(post, stop) {
+      const beganMs = clock.monotonicMs()
+      const result = await poster.post(post, stop)
+      return { ...result, tookMs: Math.round(clock.monotonicMs() - beganMs) }
+    },
+    close: () => poster.close(),
+  }
+}
+
+/** A poster with its own connections, kept alive between posts. */
+export function webhookPoster(options: WebhookOptions): WebhookPoster {
+  const pool = { keepAlive: true, maxTotalSockets: options.socketsMax, maxFreeSockets: 16, timeout: 60_000 }
+  const agents = { http: new HttpAgent(pool), https: new HttpsAgent(pool) }
+  for (const agent of [agents.http, agents.https]) keepByAddress(agent)
+
+  function start(post: Post): { url: URL; settings: RequestOptions } {
+    const at = new Date(options.now())
+    const url = new URL(post.endpoint)
+    const { addresses } = post
+    const resolve: Resolve =
+      addresses === undefined ? options.addresses.resolve : (_, then) => then(null, [...addresses])
+    const settings: RequestOptions & Pinned = {
+      lookup: guardedLookup(resolve, options.privateAllowed),
+      pinned: (addresses ?? []).map(({ address }) => address).join(),
+      method: 'POST',
+      agent: url.protocol === 'https:' ? agents.https : agents.http,
+      headers: post.encrypted?.headers ?? {
+        'content-type': 'application/cloudevents+json; charset=utf-8',
+        'content-length': Buffer.byteLength(post.body),
+        'user-agent': 'martillo-notifier/1',
+        'webhook-id': post.id,
+        'webhook-timestamp': String(Math.floor(at.getTime() / 1_000)),
+        'webhook-signature': post.secrets
+          .map((secret) => new Webhook(secret).sign(post.id, at, post.body))
+          .join(' '),
+        ...(post.traceparent === undefined ? {} : { traceparent: post.traceparent }),
+      },
+    }
+    return { url, settings }
+  }
+
+  /** One request. `stale`: the kept connection was closed already, so the receiver never had the post. */
+  function once(post: Post, stop: AbortSignal): Promise<{ result: PostResult; stale: boolean }> {
+    return new Promise((resolve) => {
+      const { url, settings } = start(post)
+      const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, settings)
+      let status: number | undefined
+      let settled = false
+      const settle = (result: PostResult, stale = false): void => {
+        if (settled) return
+        settled = true
+        clearTimeout(timer)
+        stop.removeEventListener('abort', onStop)
+        resolve({ result, stale })
+      }
+      const breakOff = (failure: 'timeout' | 'stopped', detail: string): void => {
+        // A receiver that answered 2xx has taken it, however long its body is.
+        settle(status !== undefined && taken(status) ? { ok: true, status } : { ok: false, failure, detail })
+        request.destroy()
+      }
+      request.on('error', (error: NodeJS.ErrnoException) =>
+        settle(
+          postRefused(error),
+          request.reusedSocket && (error.code === 'ECONNRESET' || error.code === 'EPIPE'),
+        ),
+      )
+      request.on('response', (response) => {
+        status = response.statusCode ?? 0
+        drain(response, post.answerBytes, (answer) => settle(resultOf(response, options.now(), answer)))
+        // What a receiver has taken is delivered, however slowly the rest of its answer comes.
+        if (taken(status) && post.answerBytes === undefined) settle(resultOf(response, options.now()))
+      })
+      const timer = setTimeout(
+        () => breakOff('timeout', `no answer within ${options.timeoutMs} ms`),
+        options.timeoutMs,
+      )
+      const onStop = () => breakOff('stopped', 'the notifier is stopping')
+      stop.addEventListener('abort', onStop, { once: true })
+      if (stop.aborted) onStop()
+      else request.end(post.encrypted?.body ?? post.body)
+    })
+  }
+
+  return {
+    async post(post, stop) {
+      const fault = endpointFault(post.endpoint, options.privateAllowed)
+      if (fault !== undefined) return { ok: false, failure: 'endpoint_invalid', detail: fault }
+      const first = await once(post, stop)
+      return first.stale ? (await once(post, stop)).result : first.result
+    },
+    close() {
+      agents.http.destroy()
+      agents.https.destroy()
+    },
+  }
+}
+
+interface Pinned {
+  /** The addresses of a request, in words. */
+  readonly pinned?: string
+}
+
+/** A kept connection serves only requests that may go to the same addresses: its host may have moved meanwhile. */
+function keepByAddress(agent: HttpAgent): void {
+  const nameOf = agent.getName.bind(agent)
+  agent.getName = (options?: Parameters<HttpAgent['getName']>[0] & Pinned) =>
+    `${nameOf(options)}:${options?.pinned ?? ''}`
+}
+
+interface Answer {
+  readonly answer: string
+  readonly address: string
+}
+
+/** Reads an answer to its end, or drops the connection once it is longer than the bound. */
+function drain(
+  response: IncomingMessage,
+  answerBytes: number | undefined,
+  done: (answer: Answer | undefined) => void,
+): void {
+  let bytes = 0
+  // A closed socket has none.
+  const { remoteAddress: address = '' } = response.socket
+  let answer: Buffer | undefined = answerBytes === undefined ? undefined : Buffer.alloc(0)
+  response.on('data', (chunk: Buffer) => {
+    if (answer !== undefined) answer = Buffer.concat([answer, chunk]).subarray(0, answerBytes)
+    bytes += chunk.length
+    if (bytes > responseBytesMax) response.destroy()
+  })
+  const late = setTimeout(() => response.destroy(), drainMsMax)
+  const end = (): void => {
+    clearTimeout(late)
+    done(answer && { answer: answer.toString('utf8'), address })
+  }
+  response.on('error', end)
+  response.on('close', end)
+}
+
+function taken(status: number): boolean {
+  return status >= 200 && status < 300
+}
+
+function resultOf(response: IncomingMessage, nowMs: number, answer?: Answer): PostResult {
+  const status = response.statusCode ?? 0
+  if (taken(status)) return { ok: true, status, ...answer }
+  if (status === 410) return { ok: false, failure: 'gone', detail: 'the receiver is gone (410)', status }
+  const retryAfterMs = retryAfter(response.headers['retry-after'], nowMs)
+  return {
+    ok: false,
+    failure: 'status',
+    detail: `the receiver answered ${status}`,
+    status,
+    ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
+  }
+}
+
+/** RFC 9110 §10.2.3: seconds or a date. */
+function retryAfter(header: string | undefined, nowMs: number): number | undefined {
+  if (header === undefined) return undefined
+  if (/^\d{1,9}$/.test(header)) return Number(header) * 1_000
+  const date = Date.parse(header)
+  return Number.isNaN(date) ? undefined : Math.max(0, date - nowMs)
+}
+
+/** The result of a post whose address or connection failed. */
+export function postRefused(error: NodeJS.ErrnoException): PostResult {
+  if (error.code === 'address_refused')
+    return { ok: false, failure: 'address_refused', detail: error.message }
+  return { ok: false, failure: 'network', detail: error.code ?? error.message }
+}

@@ -1,0 +1,36 @@
+/**
+ * The commands of bids that are commitments: their fields and stable codes.
+ *
+ * Leaves the rules to the files of the commands, which index.ts lists.
+ *
+ * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
+ * Source: docs/reference/spec.md ENTRY1, COMMIT1, COMMIT4.
+ */
+import type { AuctionId } from '../../../../../protocol/ids.ts'
+import { id, number, text, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'
+import { requested, resent } from '../../../requested.ts'
+
+export const commitBid = variant('commit_bid', 128, {
+  ...requested,
+  auctionId: id<AuctionId>(),
+  /** SHA-256 in hexadecimal digits (protocol/commitments.ts). */
+  commitment: text(64),
+  ...resent,
+})
+export type CommitBid = VariantOf<typeof commitBid>
+
+export const revealBid = variant('reveal_bid', 129, {
+  ...requested,
+  auctionId: id<AuctionId>(),
+  amount: number,
+  nonce: text(64),
+  ...resent,
+})
+export type RevealBid = VariantOf<typeof revealBid>
+
+declare module '../../../domain.ts' {
+  interface CommandTypes {
+    readonly commit_bid: CommitBid
+    readonly reveal_bid: RevealBid
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * The events of bids that are commitments, with stable codes.
+ *
+ * Invariant: none has an amount that was bid.
+ * Source: docs/reference/spec.md COMMIT3, COMMIT6, COMMIT10.
+ */
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import { count, id, text, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'
+import { accountEvent, auctionEvent } from '../events.ts'
+
+/** Bids are closed; bidders reveal theirs until `closesAt`. */
+export const revealStarted = auctionEvent('reveal_started', 128, { closesAt: count })
+
+/** To a bidder: it has until `closesAt` to reveal its bid. */
+export const revealDue = accountEvent('reveal_due', 130, { closesAt: count })
+
+/** For what follows a sale: this bidder did not reveal its bid. `seq` is that of the auction's last event. */
+export const depositForfeited = variant('deposit_forfeited', 129, {
+  auctionId: id<AuctionId>(),
+  seq: count,
+  epoch: count,
+  atMs: count,
+  sellerId: id<SubjectId>(),
+  /** Who forfeits. */
+  payerId: id<SubjectId>(),
+  currency: text(3),
+  deposit: count,
+})
+
+declare module '../../../domain.ts' {
+  interface PublicEventTypes {
+    readonly reveal_started: VariantOf<typeof revealStarted>
+  }
+  interface PrivateEventTypes {
+    readonly reveal_due: VariantOf<typeof revealDue>
+  }
+  interface OperatorEventTypes {
+    readonly deposit_forfeited: VariantOf<typeof depositForfeited>
+  }
+}

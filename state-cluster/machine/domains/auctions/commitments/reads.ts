@@ -1,0 +1,24 @@
+/**
+ * Who still has a bid to reveal.
+ *
+ * Invariant: it names bidders to servers of the house alone, and no amount.
+ * Source: docs/reference/spec.md COMMIT10.
+ */
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+import { count, id, list, message, record } from '../../../../../lib/wire/codec.ts'
+import { readLimit, readOfGroup } from '../../../read.ts'
+
+/** Bidders whose bid is a commitment, in order of their first bid; `after` is the `number` of the last one of a page. */
+const hiddenBidders = readOfGroup({
+  code: 128,
+  args: record('hidden bidders', { auctionId: id<AuctionId>(), after: count, limit: readLimit }),
+  answer: list(message('hidden bidder', { number: count, id: id<SubjectId>() })),
+  scope: ({ auctionId }) => ({ auctionId }),
+  run({ state }, { after, auctionId, limit }) {
+    const bidders = state.auctions.get(auctionId)?.bidders.slice(after) ?? []
+    const hidden = bidders.filter(({ commitment }) => commitment !== undefined).slice(0, limit)
+    return hidden.map(({ alias: number, id }) => ({ number, id }))
+  },
+})
+
+export const commitmentReads = { hiddenBidders }

@@ -1,0 +1,22 @@
+/**
+ * The English auction: the price rises, and Martillo bids up to hidden maximum bids.
+ *
+ * Leaves the bidding itself to proxy-bidding.ts, and status, deadlines, events and de-duplication to the trunk.
+ *
+ * Invariant: a buy-now price is offered only while it is no worse for the seller than what was bid.
+ * Source: docs/reference/spec.md BID3–BID10, BUYNOW2; docs/reference/protocol.md "English auction rules".
+ */
+import { buyNowFault } from '../../../../../protocol/formats.ts'
+import type { Format } from './format.ts'
+import { proxyBidding } from './proxy-bidding.ts'
+
+const bidding = proxyBidding('rising')
+
+export const english: Format = {
+  ...bidding,
+  name: 'english',
+  termsFault: buyNowFault,
+  offersBuyNow: (auction) =>
+    auction.highBidder === undefined ||
+    (auction.terms.reserve !== undefined && bidding.reserveStatus(auction) === 'not_met'),
+}

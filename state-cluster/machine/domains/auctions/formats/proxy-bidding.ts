@@ -1,0 +1,105 @@
+/**
+ * Bidding by steps against hidden limits, for prices that rise and for prices that fall.
+ *
+ * A bidder names a limit, and Martillo bids for it, one step beyond the others: up to a maximum where buyers bid, down to
+ * a minimum where suppliers do. Leaves what else differs to english.ts and reverse.ts.
+ *
+ * Invariant: the price never passes the high bidder's limit; an accepted bid of another bidder moves the price on, unless it is
+ * an absentee bid that ties with the price; at equal limits the earlier one leads.
+ * Source: docs/reference/spec.md BID3–BID10, BID14, RESERVE1–RESERVE3, REVERSE1–REVERSE3.
+ */
+import { type Amount, rungAtOrAbove, rungAtOrBelow, stepDown, stepUp } from '../../../../../protocol/money.ts'
+import type { ReserveStatus } from '../events.ts'
+import type { AuctionFacts, BidDecision, BidFacts, Format, Hammer } from './format.ts'
+
+const alreadyLeading: BidDecision = { isAccepted: false, code: 'already_leading' }
+
+type Bidding = Pick<Format, 'askingBid' | 'decideBid' | 'direction' | 'hammer' | 'isSealed' | 'reserveStatus'>
+
+export function proxyBidding(direction: Format['direction']): Bidding {
+  const isRising = direction === 'rising'
+  const sign = isRising ? 1 : -1
+  const short: BidDecision = { isAccepted: false, code: isRising ? 'bid_too_low' : 'bid_too_high' }
+  const oneStep = isRising ? stepUp : stepDown
+  /** The rung that asks less of the bidder, and the one that asks more. */
+  const [rungBefore, rungBeyond] = isRising ? [rungAtOrBelow, rungAtOrAbove] : [rungAtOrAbove, rungAtOrBelow]
+
+  /** Whether a bid of `one` beats one of `other`. */
+  const beats = (one: Amount, other: Amount): boolean => (one - other) * sign > 0
+  const lesser = (one: Amount, other: Amount): Amount => (beats(one, other) ? other : one)
+
+  /** On the ladder an amount between two rungs counts as the lesser bid, but the asking bid always counts as it is. */
+  function countedAs(
+    { terms: { bidsOnLadder, increments } }: AuctionFacts,
+    amount: Amount,
+    asking: Amount,
+  ): Amount {
+    if (!bidsOnLadder) return amount
+    const rung = rungBefore(increments, amount)
+    return beats(asking, amount) || beats(rung, asking) ? rung : asking
+  }
+
+  function askingBid({ lot, price, terms }: AuctionFacts): Amount {
+    if (lot?.askingBid !== undefined) return lot.askingBid
+    return price === undefined ? terms.openingBid : oneStep(terms, price)
+  }
+
+  /** A high bidder whose limit reaches the reserve gets no price short of it. */
+  function withReserve({ terms }: AuctionFacts, limit: Amount, price: Amount): Amount {
+    const { bidsOnLadder, increments } = terms
+    if (terms.reserve === undefined) return price
+    // The first rung that meets it: a price between rungs would be no bid.
+    const reserve = bidsOnLadder ? rungBeyond(increments, terms.reserve) : terms.reserve
+    return !beats(reserve, limit) && beats(reserve, price) ? reserve : price
+  }
+
+  function lead(auction: AuctionFacts, maxBid: Amount, price: Amount): BidDecision {
+    return { isAccepted: true, leads: true, price: withReserve(auction, maxBid, price), maxBid, ends: false }
+  }
+
+  function decideBid(auction: AuctionFacts, bid: BidFacts): BidDecision {
+    const { amount: offered, bidder, isAbsentee = false, kind } = bid
+    const { highBidder, price } = auction
+    const asking = isAbsentee ? auction.terms.openingBid : askingBid(auction)
+    const amount = countedAs(auction, offered, asking)
+    if (highBidder === undefined || price === undefined) {
+      if (beats(asking, amount)) return short
+      return lead(auction, amount, kind === 'exact' ? amount : asking)
+    }
+    if (bidder === highBidder) {
+      if (!beats(amount, highBidder.maxBid)) return alreadyLeading
+      if (kind === 'max') return lead(auction, amount, price)
+      return beats(asking, amount) ? short : lead(auction, amount, amount)
+    }
+    // At the end of the range the asking bid is the price itself; an equal price is no better bid.
+    const isEnough = isAbsentee ? !beats(price, amount) : beats(amount, price)
+    if (beats(asking, amount) || !isEnough) return short
+    if (beats(amount, highBidder.maxBid)) {
+      const next = kind === 'exact' ? amount : lesser(amount, oneStep(auction.terms, highBidder.maxBid))
+      return lead(auction, amount, next)
+    }
+    const next = lesser(highBidder.maxBid, oneStep(auction.terms, amount))
+    return { isAccepted: true, leads: false, price: next, maxBid: amount, ends: false }
+  }
+
+  function reserveStatus({ price, terms: { reserve } }: AuctionFacts): ReserveStatus {
+    if (reserve === undefined || reserve === 0) return 'none'
+    return price !== undefined && !beats(reserve, price) ? 'met' : 'not_met'
+  }
+
+  function hammer(auction: AuctionFacts): Hammer | undefined {
+    const { highBidder, price } = auction
+    if (highBidder === undefined || price === undefined || reserveStatus(auction) === 'not_met')
+      return undefined
+    return { winner: highBidder, price }
+  }
+
+  return {
+    direction,
+    isSealed: false,
+    askingBid,
+    decideBid,
+    reserveStatus,
+    hammer,
+  }
+}

@@ -1,0 +1,25 @@
+/**
+ * The formats of this build, one line each.
+ *
+ * Leaves a format's rules to its own file, and its interface to format.ts.
+ *
+ * Invariant: a released name is never given to other rules, because rows and logs contain it.
+ * Source: docs/internals/style.md "Adding things".
+ */
+import type { OwnTerms } from '../../../../../protocol/formats.ts'
+import { dutch } from './dutch.ts'
+import { english } from './english.ts'
+import type { Format } from './format.ts'
+import { multiUnit } from './multi-unit.ts'
+import { reverse } from './reverse.ts'
+import { sealed, vickrey } from './sealed.ts'
+
+export const formats: readonly Format[] = [english, reverse, dutch, sealed, vickrey, multiUnit]
+
+const byName: ReadonlyMap<string, Format> = new Map(formats.map((format) => [format.name, format]))
+
+/** The rules of a format, as its own terms have them. */
+export function formatOf(name: string, own?: OwnTerms): Format | undefined {
+  const format = byName.get(name)
+  return (own && format?.under?.(own)) ?? format
+}

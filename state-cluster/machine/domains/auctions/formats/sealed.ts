@@ -1,0 +1,82 @@
+/**
+ * Sealed bids, opened at the close: the highest wins.
+ *
+ * A bidder has one bid, which it may raise, or withdraw and make anew. The trunk keeps bids secret until the close
+ * (sealed-bids.ts). Two formats differ in the price alone: with `sealed` the winner pays its bid, with `vickrey` the second one.
+ *
+ * Invariant: nobody pays more than it bid, nor less than the reserve.
+ * Source: docs/reference/spec.md SEALED1–SEALED7, VICKREY1; W. Vickrey, "Counterspeculation, Auctions, and Competitive Sealed Tenders",
+ * Journal of Finance 16 (1961).
+ */
+import type { OwnTermsOf } from '../../../../../protocol/formats.ts'
+import { type Amount, addCapped } from '../../../../../protocol/money.ts'
+import type { AuctionTerms } from '../commands.ts'
+import type { AuctionFacts, BidderFacts, Format } from './format.ts'
+
+function termsFault({
+  bidsOnLadder,
+  buyNow,
+  formatTerms,
+  openingBid,
+  reserve,
+  softClose,
+}: AuctionTerms): string | undefined {
+  const { deposit, revealForMs } = (formatTerms ?? {}) as OwnTermsOf<'sealed'>
+  if (deposit !== undefined && revealForMs === undefined)
+    return 'formatTerms.deposit must be left out where bids are no commitments (revealForMs)'
+  for (const [name, value] of Object.entries({ bidsOnLadder, buyNow, softClose }))
+    if (value !== undefined) return `${name} must be left out where bids are sealed`
+  return reserve !== undefined && reserve < openingBid
+    ? `reserve must be at least openingBid (${openingBid}) where bids are sealed`
+    : undefined
+}
+
+/** Whether a bid comes before another one: it is higher, or as high and earlier. */
+function beats(one: BidderFacts, other: BidderFacts): boolean {
+  return one.maxBid > other.maxBid || (one.maxBid === other.maxBid && one.order < other.order)
+}
+
+/** The two best bids that were not withdrawn. */
+function bestOf({ bidders }: AuctionFacts): readonly [BidderFacts | undefined, BidderFacts | undefined] {
+  let first: BidderFacts | undefined
+  let second: BidderFacts | undefined
+  for (const bidder of bidders) {
+    if (bidder.order === 0) continue
+    if (first === undefined || beats(bidder, first)) {
+      second = first
+      first = bidder
+    } else if (second === undefined || beats(bidder, second)) second = bidder
+  }
+  return [first, second]
+}
+
+/** `priceOf` gets the winner's bid and the second one, of which the reserve and the opening bid are the least. */
+function sealedFormat(name: string, priceOf: (first: Amount, second: Amount) => Amount): Format {
+  return {
+    name,
+    direction: 'rising',
+    isSealed: true,
+    termsFault,
+    askingBid: ({ terms }) => terms.openingBid,
+    decideBid({ terms }, { amount, bidder }) {
+      const least = bidder === undefined ? terms.openingBid : addCapped(bidder.maxBid, 1)
+      if (amount < least || amount === bidder?.maxBid)
+        return { isAccepted: false, code: 'bid_too_low', askingBid: least }
+      return { isAccepted: true, leads: false, price: terms.openingBid, maxBid: amount, ends: false }
+    },
+    reserveStatus({ price, terms: { reserve = 0 } }) {
+      if (reserve === 0) return 'none'
+      return price === undefined ? 'not_met' : 'met'
+    },
+    offersBuyNow: () => false,
+    hammer(auction) {
+      const [first, second] = bestOf(auction)
+      const { openingBid, reserve = openingBid } = auction.terms
+      if (first === undefined || first.maxBid < reserve) return undefined
+      return { winner: first, price: priceOf(first.maxBid, Math.max(reserve, second?.maxBid ?? 0)) }
+    },
+  }
+}
+
+export const sealed = sealedFormat('sealed', (first) => first)
+export const vickrey = sealedFormat('vickrey', (_first, second) => second)

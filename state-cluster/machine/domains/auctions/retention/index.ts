@@ -1,0 +1,49 @@
+/**
+ * The domain of retention: for how long the history of ended auctions is kept.
+ *
+ * Invariant: sales and acts stay for ever.
+ * Source: docs/reference/spec.md ARCHIVE5 to ARCHIVE8.
+ */
+import type { Domain } from '../../../domain.ts'
+import { auctionEnded, auctionRemoved, historyRemoved } from './events.ts'
+import { removeDue } from './remove-due.ts'
+import { Retention, retentionKind } from './retention.ts'
+
+declare module '../../../domain.ts' {
+  interface StateParts {
+    readonly retention: Retention
+  }
+  interface StreamKinds {
+    /** Auctions in order of their end, as long as something is to be removed of them. */
+    readonly ended: true
+  }
+}
+
+export const retention: Domain = {
+  name: 'retention',
+  firstCode: 80,
+  commands: [],
+  replies: [],
+  streams: { ended: { code: 80, audience: 'house' } },
+  events: { house: [historyRemoved], ended: [auctionEnded], archive: [auctionRemoved] },
+  parts: () => ({ retention: new Retention() }),
+  rowKinds: [retentionKind],
+  *rows({ retention }) {
+    if (retention.flags !== 0) yield retention
+  },
+  loader: ({ changes, retention }) => ({
+    load({ value }) {
+      retention.load(value)
+      changes.load(retention)
+      return true
+    },
+    finish: () => [],
+  }),
+  // Before the events of the archive: those for the house itself come last.
+  endEntry: removeDue,
+  shiftClock({ atMs, state: { changes, retention } }) {
+    if (retention.flags === 0) return
+    retention.shiftTo(atMs)
+    changes.touch(retention)
+  },
+}

@@ -1,0 +1,71 @@
+/**
+ * Maxima that bidders leave on a lot before it opens.
+ *
+ * Each is in the row of its bidder, with its place in time, and nobody else can see that it is there. Leaves to opening-bids.ts
+ * what becomes of them.
+ *
+ * Invariant: a bidder has one on a lot, which counts in what it may owe; none is left once the lot is open.
+ * Source: docs/reference/spec.md ABSENT1, ABSENT2.
+ */
+import type { RequestId } from '../../../../../protocol/ids.ts'
+import type { ApplyContext, Reply } from '../../../domain.ts'
+import { refuse, refuseBid } from '../../../refuse.ts'
+import { type Auction, Bidder } from '../auction.ts'
+import type { PlaceBid } from '../commands.ts'
+import { replyTo } from '../sealed-bids.ts'
+import { noteClaims, refuseBeyondLimit, refuseStranger } from './admission.ts'
+
+/** Whether bidders may leave a maximum: it is a lot that will open, and an English auction. */
+export function takesAbsenteeBids({ format, lot, status }: Auction): boolean {
+  return status === 'scheduled' && lot !== undefined && !format.isSealed && format.schedule === undefined
+}
+
+/** The request id that an absentee bid has in the history. `alias`: the number in its bidder's alias. */
+export const absenteeRequestId = (alias: number): RequestId => `absentee-${alias}` as RequestId
+
+/** Refused: own_auction · not_admitted · bid_too_low · limit_exceeded · over_limit, checked in this order. */
+export function leaveBid(
+  context: ApplyContext,
+  auction: Auction,
+  { amount, subject }: Pick<PlaceBid, 'amount' | 'subject'>,
+): Reply {
+  const { state } = context
+  const { bidders, lot, terms } = auction
+  if (terms.sellerId === subject) return refuse('own_auction')
+  const stranger = refuseStranger(state, auction, subject)
+  if (stranger !== undefined) return stranger
+  if (amount < terms.openingBid) return refuseBid('bid_too_low', auction, context.atMs)
+  const known = auction.bidderOf(subject)
+  if (known === undefined && bidders.length >= state.limits.absenteeBidsMax) return refuse('limit_exceeded')
+  const beyond = refuseBeyondLimit(state, auction, subject, amount)
+  if (beyond !== undefined) return beyond
+  const id = state.interned.text(subject)
+  const bidder = known ?? new Bidder(auction, { id, alias: bidders.length + 1, maxBid: amount, maxSeq: 0 })
+  if (known === undefined) state.auctions.addBidder(auction, bidder)
+  const left = (lot?.left ?? 0) + 1
+  // The row does not show what it had before.
+  const retractions = (lot?.retractions ?? 0) + (known === undefined ? 0 : 1)
+  auction.lot = { ...lot, retractions, left }
+  const keepsItsTime = bidder.order > 0 && bidder.maxBid === amount && state.group.has('first_run_fixes')
+  bidder.maxBid = amount
+  if (!keepsItsTime) bidder.order = left
+  state.buyers.noteBid(bidder.id)
+  return changed(context, bidder)
+}
+
+/** Refused: no_bid. */
+export function withdrawAbsenteeBid(context: ApplyContext, auction: Auction, bidder?: Bidder): Reply {
+  if (bidder === undefined || bidder.order === 0) return refuse('no_bid')
+  const { lot } = auction
+  auction.lot = { ...lot, retractions: (lot?.retractions ?? 0) + 1 }
+  bidder.maxBid = 0
+  bidder.order = 0
+  return changed(context, bidder)
+}
+
+function changed({ state }: ApplyContext, bidder: Bidder): Reply {
+  noteClaims(state, bidder.auction, bidder)
+  state.changes.touch(bidder.auction)
+  state.changes.touch(bidder)
+  return replyTo(bidder)
+}

@@ -1,0 +1,158 @@
+/**
+ * Who may bid on the lots of a sale, and up to what.
+ *
+ * A bidder owes at most what it has won, and its maximum in each lot where it leads, has a sealed bid or has left one before it opens. Leaves auctions
+ * that are no lots alone.
+ *
+ * What the staff of a sale read and do is measured at public prices instead, because they can set any limit: a refusal that
+ * depended on a hidden amount would let them find that amount by trial.
+ *
+ * Invariant: no bid of its own brings what a bidder owes above its limit, and sums stay safe integers.
+ * Source: docs/reference/spec.md PADDLE1, PADDLE3 to PADDLE8, PADDLE10, CHARGE2, CHARGE4.
+ */
+import { billOf, chargesOn } from '../../../../../protocol/charges.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { type Amount, addCapped } from '../../../../../protocol/money.ts'
+import type { DomainState, Rejected } from '../../../domain.ts'
+import type { BidderFacts } from '../formats/format.ts'
+import type { Auction, Bidder } from '../auction.ts'
+import { hasBid } from '../last-bid.ts'
+import type { Paddle } from './sales.ts'
+
+const notAdmitted: Rejected = { ok: false, code: 'not_admitted' }
+const blocked: Rejected = { ok: false, code: 'bidder_blocked' }
+const related: Rejected = { ok: false, code: 'related_account' }
+
+/** Whether the house lets this subject bid in no sale. */
+export function refuseBlocked({ sales }: DomainState, subject: SubjectId): Rejected | undefined {
+  return sales.blockOf(subject) === undefined ? undefined : blocked
+}
+
+/** Where the auction is a lot: whether its sale takes no bids of this subject. */
+export function refuseStranger(
+  state: DomainState,
+  auction: Auction,
+  subject: SubjectId,
+): Rejected | undefined {
+  if (auction.lot === undefined) return undefined
+  const sale = state.sales.ofLot(auction)
+  if (sale === undefined || sale.sellerId === subject) return notAdmitted
+  const refusal = refuseBlocked(state, subject)
+  if (refusal !== undefined) return refusal
+  if (auction.terms.lotTerms?.related.includes(subject) === true) return related
+  return sale.paddleOf(subject)?.status === 'approved' ? undefined : notAdmitted
+}
+
+/**
+ * Where the auction is a lot: whether the bidder could owe more than it may, or more than an amount. `isFloorBid`: the staff
+ * place the bid, so it is measured at public prices.
+ */
+export function refuseBeyondLimit(
+  { sales }: DomainState,
+  auction: Auction,
+  subject: SubjectId,
+  maxBid: Amount,
+  isFloorBid = false,
+): Rejected | undefined {
+  const sale = sales.ofLot(auction)
+  const paddle = sale?.paddleOf(subject)
+  if (sale === undefined || paddle === undefined) return undefined
+  if (billOf(chargesOn(sale.charges, auction.terms.lotTerms?.fee), maxBid) === undefined)
+    return { ok: false, code: 'amount_invalid' }
+  const isBeyond = isFloorBid
+    ? exceedsLimitInPublic(paddle, auction, maxBid, maxBid)
+    : addCapped(exposureOf(paddle, auction), maxBid) > limitOf(paddle)
+  return isBeyond ? { ok: false, code: 'over_limit' } : undefined
+}
+
+/** Whether the staff may not give this lot's lead back to a bidder, at this price and with this maximum (CLERK6, CLERK9). */
+export function exceedsLimitOnRestore(
+  { group }: DomainState,
+  paddle: Paddle,
+  auction: Auction,
+  { maxBid, price }: { readonly maxBid: Amount; readonly price: Amount },
+): boolean {
+  if (group.has('first_run_fixes')) return exceedsLimitInPublic(paddle, auction, price, maxBid)
+  return exposureOf(paddle, auction) - (auction.hammerPrice ?? 0) > limitOf(paddle) - maxBid
+}
+
+/** If the lot is sold, the bidder is its winner, and the hammer price is about to be taken back. */
+function exceedsLimitInPublic(paddle: Paddle, auction: Auction, price: Amount, maxBid: Amount): boolean {
+  const undone = auction.hammerPrice ?? 0
+  if (exposureOf(paddle, auction) - undone > Number.MAX_SAFE_INTEGER - maxBid) return true
+  return publicExposureOf(paddle, auction) - undone > limitOf(paddle) - price
+}
+
+/** Where the sale asks for deposits, the limit follows from what was paid, up to that of the sale. */
+export function limitOf({ deposit, limit, sale }: Paddle, paid = deposit): Amount {
+  const { deposit: terms, limit: ofSale = Number.MAX_SAFE_INTEGER } = sale.terms
+  if (limit !== undefined || terms === undefined) return limit ?? ofSale
+  return paid < terms.least ? 0 : Math.min(ofSale, paid * terms.multiple)
+}
+
+/** What a bidder may owe at most as things are, as hammer prices; without what it may in one lot. */
+export function exposureOf({ claimed, claims, won }: Paddle, without?: Auction): Amount {
+  return won + claimed - ((without && claims.get(without)) ?? 0)
+}
+
+/**
+ * Like `exposureOf`, but at public prices: what the bidder has won, plus the current price of each lot that it leads. Hidden
+ * maxima, sealed bids and absentee bids do not count. Costs O(the bidder's open lots).
+ */
+export function publicExposureOf({ bidderId, claims, won }: Paddle, without?: Auction): Amount {
+  let exposure = won
+  for (const auction of claims.keys())
+    if (auction !== without && auction.highBidder?.id === bidderId) exposure += auction.price ?? 0
+  return exposure
+}
+
+/**
+ * How much of an absentee bid counts when the lot opens. The limit may have been lowered since the bid was left; the bid is
+ * then cut to what the limit leaves at public prices. Dropping it instead would tell the staff that it was above the new limit.
+ */
+export function capToLimit(
+  { sales }: DomainState,
+  auction: Auction,
+  subject: SubjectId,
+  maxBid: Amount,
+): Amount {
+  const paddle = sales.ofLot(auction)?.paddleOf(subject)
+  if (paddle === undefined || maxBid <= limitOf(paddle) - exposureOf(paddle, auction)) return maxBid
+  return Math.min(maxBid, limitOf(paddle) - publicExposureOf(paddle, auction))
+}
+
+/** What the bidder pays at most if the lot closes now. */
+export function claimOn(auction: Auction, bidderId: SubjectId): Amount {
+  const bidder = auction.bidderOf(bidderId)
+  return bidder !== undefined && mayWin(bidder) ? bidder.maxBid : 0
+}
+
+/** Whether the bidder leads a lot that is not over, or has a sealed or absentee bid on it. */
+export function mayWin(bidder: Bidder | undefined): boolean {
+  if (bidder === undefined || bidder.auction.hasEnded) return false
+  const { format, highBidder } = bidder.auction
+  return format.isSealed ? hasBid(bidder) : highBidder === bidder || bidder.order > 0
+}
+
+/** After each change of the bids on an open auction, which may be a lot: counts anew what these bidders may owe for it. */
+export function noteClaims(
+  { sales }: DomainState,
+  auction: Auction,
+  ...bidders: readonly (BidderFacts | undefined)[]
+): void {
+  if (auction.lot === undefined) return
+  const sale = sales.ofLot(auction)
+  for (const bidder of bidders) {
+    const paddle = bidder && sale?.paddleOf(bidder.id)
+    if (paddle === undefined) continue
+    const claim = claimOn(auction, paddle.bidderId)
+    paddle.claimed += claim - (paddle.claims.get(auction) ?? 0)
+    paddle.claims.set(auction, claim)
+  }
+}
+
+/** The lot is over. */
+export function dropClaim(paddle: Paddle, auction: Auction): void {
+  paddle.claimed -= paddle.claims.get(auction) ?? 0
+  paddle.claims.delete(auction)
+}

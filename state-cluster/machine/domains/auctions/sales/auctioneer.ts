@@ -1,0 +1,189 @@
+/**
+ * What the auctioneer of a sale does with a lot: open_lot, set_asking_bid, place_floor_bid, retract_bid, announce.
+ *
+ * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction (of a floor bid: bid) ·
+ * auction_not_found · not_the_seller · not_a_lot, then what each command says, checked in this order. Each is an act. The
+ * hammer is `close_auction`, a lot is passed over by `cancel_auction`, and reopen-lot.ts takes both back.
+ *
+ * Invariant: after a retraction the lot is as before its last bid, but for the time that the bid has added.
+ * Source: docs/reference/spec.md CLERK1 to CLERK10.
+ */
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../../protocol/lots.ts'
+import { isAmount } from '../../../../../protocol/money.ts'
+import type { ApplyContext, Rejected, Reply, RequestRules } from '../../../domain.ts'
+import { refuse, refuseByTime } from '../../../refuse.ts'
+import { type Auction, aliasOf, type Bidder } from '../auction.ts'
+import { open } from '../lifecycle.ts'
+import type { LotState } from '../lot-state.ts'
+import { type Managed, manage } from '../managed.ts'
+import { placeBid } from '../place-bid.ts'
+import { stamp } from '../publish.ts'
+import { managingRequest } from '../requests.ts'
+import { askingBidAt, isBeyond, offeredBuyNow, visibleReserve } from '../visibility.ts'
+import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
+import type { Announce, OpenLot, PlaceFloorBid, RetractBid, SetAskingBid } from './commands.ts'
+import { placeAbsenteeBids } from './opening-bids.ts'
+
+/** As `manage`, for lots alone. */
+export function manageLot(
+  context: ApplyContext,
+  command: Managed,
+  run: (auction: Auction, lot: LotState) => Rejected | undefined,
+): Reply {
+  return manage(context, command, (auction) => {
+    const { lot } = auction
+    return lot === undefined || context.state.sales.ofLot(auction) === undefined
+      ? refuse('not_a_lot')
+      : run(auction, lot)
+  })
+}
+
+/** Refuses where the lot takes no bids. */
+function refuseUnlessOpen({ atMs }: ApplyContext, auction: Auction): Rejected | undefined {
+  if (auction.hasEnded || (auction.status === 'open' && atMs >= auction.closesAtMs))
+    return refuseByTime('auction_closed', auction)
+  return auction.status === 'open' ? undefined : refuseByTime('auction_not_open', auction)
+}
+
+/** Opens a lot before its time, for as long as its terms say. Refused: state_changed (it is not scheduled). */
+export function openLot(context: ApplyContext, command: OpenLot): Reply {
+  return manageLot(context, command, (auction) => {
+    if (auction.status !== 'scheduled') return refuse('state_changed')
+    auction.opensAtMs = context.atMs
+    auction.closesAtMs = context.atMs + auction.terms.durationMs
+    open(context, auction)
+    placeAbsenteeBids(context, auction)
+    return undefined
+  })
+}
+
+/**
+ * The next bid must reach this amount. Refused: auction_closed or auction_not_open · bid_binding (the format has no asking
+ * bid that could be set) · amount_invalid (none, or no higher than the price).
+ */
+export function setAskingBid(context: ApplyContext, command: SetAskingBid): Reply {
+  const { amount } = command
+  return manageLot(context, command, (auction, lot) => {
+    const refusal = refuseUnlessOpen(context, auction)
+    if (refusal !== undefined) return refusal
+    const { clock, format, price, terms } = auction
+    if (format.isSealed || clock !== undefined) return refuse('bid_binding')
+    const isHigher = price === undefined ? amount >= terms.openingBid : isBeyond(auction, amount, price)
+    if (!isAmount(amount) || !isHigher) return refuse('amount_invalid')
+    auction.lot = { ...lot, askingBid: amount }
+    context.publish({ type: 'asking_bid_set', ...stamp(context, auction), askingBid: amount })
+    return undefined
+  })
+}
+
+/** The row of a bidder answers a repeat of its last request (REQUEST8), and now has the bid of another one, or none. */
+function forgetLastRequest({ state }: ApplyContext, bidder: Bidder): void {
+  bidder.requestA = 0
+  bidder.requestB = 0
+  state.changes.touch(bidder)
+}
+
+/**
+ * A plain bid for the bidder with this paddle. Refused as place_bid is; not_admitted where no bidder has the paddle;
+ * already_leading or bid_binding where the bidder has a hidden amount on the lot (place-bid.ts).
+ */
+export function placeFloorBid(context: ApplyContext, command: PlaceFloorBid): Reply {
+  const { amount, auctionId, paddle, requestId } = command
+  let reply: Reply = refuse('not_admitted')
+  const managed = manageLot(context, command, (auction) => {
+    const subject = context.state.sales.ofLot(auction)?.paddles[paddle - 1]?.bidderId
+    const origin = context.state.group.has('first_run_fixes') ? 'floor' : 'bidder'
+    if (subject !== undefined)
+      reply = placeBid(
+        context,
+        { type: 'place_bid', subject, requestId, auctionId, amount, kind: 'exact' },
+        origin,
+      )
+    if (!reply.ok) return reply
+    forgetLastRequest(context, auction.bidderOf(subject as SubjectId) as Bidder)
+    return undefined
+  })
+  return managed.ok ? reply : managed
+}
+
+/**
+ * Refused: auction_closed or auction_not_open · no_last_bid · sale_moved_on (another lot has opened since that bid) ·
+ * over_limit (of who would lead again).
+ */
+export function retractBid(context: ApplyContext, command: RetractBid): Reply {
+  return manageLot(context, command, (auction, lot) => {
+    const refusal = refuseUnlessOpen(context, auction)
+    if (refusal !== undefined) return refusal
+    const { last } = lot
+    if (last === undefined) return refuse('no_last_bid')
+    if (last.opened !== context.state.sales.ofLot(auction)?.opened) return refuse('sale_moved_on')
+    const bidder = auction.bidders[last.alias - 1] as Bidder
+    const leader = last.highBidder === undefined ? undefined : auction.bidders[last.highBidder - 1]
+    const paddle = leader && context.state.sales.ofLot(auction)?.paddleOf(leader.id)
+    const leaderMax = leader === bidder ? last.maxBid : (leader?.maxBid ?? 0)
+    const lead = { maxBid: leaderMax, price: last.price ?? 0 }
+    if (paddle !== undefined && exceedsLimitOnRestore(context.state, paddle, auction, lead))
+      return refuse('over_limit')
+    bidder.maxBid = last.maxBid
+    bidder.maxSeq = last.maxSeq
+    forgetLastRequest(context, bidder)
+    auction.price = last.price
+    auction.highBidder = leader
+    auction.bidCount--
+    noteClaims(context.state, auction, bidder, leader)
+    auction.lot = { retractions: lot.retractions + 1, ...(last.floorLeads && { floorLeads: true }) }
+    const buyNow = offeredBuyNow(auction)
+    context.publish({
+      type: 'bid_retracted',
+      ...stamp(context, auction),
+      ...(last.price !== undefined && { price: last.price }),
+      askingBid: askingBidAt(auction, context.atMs),
+      bidCount: auction.bidCount,
+      ...(leader !== undefined && { highBidder: aliasOf(leader) }),
+      bidder: aliasOf(bidder),
+      reserve: visibleReserve(auction),
+      ...(buyNow !== undefined && { buyNow }),
+    })
+    return undefined
+  })
+}
+
+/** To all who follow the sale. Refused: auction_closed (the lot is over) · terms_invalid (no text, or too long). */
+export function announce(context: ApplyContext, command: Announce): Reply {
+  const { kind, text } = command
+  return manageLot(context, command, (auction) => {
+    const { id } = auction
+    // It may have left memory, and nothing is noted in it any more.
+    if (auction.hasEnded) return refuseByTime('auction_closed', auction)
+    if (text.length === 0 || text.length > context.state.limits.announcementLengthMax)
+      return refuse('terms_invalid')
+    const lot = lotOfId(id)
+    if (lot !== undefined)
+      context.publish({
+        type: 'announced',
+        saleId: lot.saleId,
+        atMs: context.atMs,
+        number: lot.number,
+        kind,
+        text,
+      })
+    return undefined
+  })
+}
+
+/** A repeat of long ago may have been carried out, and is not carried out again. */
+function requestOf<C extends Managed>(content: RequestRules<C>['content']): RequestRules<C> {
+  const { isOwnRow, lastReply, noteLast } = managingRequest as unknown as RequestRules<C>
+  return { isOwnRow, lastReply, noteLast, content, wasNeverAccepted: () => false }
+}
+
+export const openLotRequest = requestOf<OpenLot>(({ auctionId }) => [auctionId])
+export const setAskingBidRequest = requestOf<SetAskingBid>(({ amount, auctionId }) => [auctionId, amount])
+export const placeFloorBidRequest = requestOf<PlaceFloorBid>(({ amount, auctionId, paddle }) => [
+  auctionId,
+  paddle,
+  amount,
+])
+export const retractBidRequest = requestOf<RetractBid>(({ auctionId }) => [auctionId])
+export const announceRequest = requestOf<Announce>(({ auctionId, kind, text }) => [auctionId, kind, text])

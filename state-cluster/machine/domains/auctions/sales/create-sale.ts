@@ -1,0 +1,71 @@
+/**
+ * create_sale: makes a sale, to which lots are added as auctions.
+ *
+ * Input: seller, sale id, terms. Replies: sale · terms_invalid · sale_exists · limit_exceeded, checked in this order.
+ * Events: none.
+ *
+ * Invariant: the terms of a sale never change, so the charges that a bidder has read hold for all its lots.
+ * Source: docs/reference/spec.md SALE1, CHARGE3.
+ */
+
+import { chargesFault } from '../../../../../protocol/charges.ts'
+import { isAmount } from '../../../../../protocol/money.ts'
+import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
+import { isWithin, type Limits, limits } from '../../../limits.ts'
+import { refuse } from '../../../refuse.ts'
+import { publishCreation } from '../../house/acts.ts'
+import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
+import { Sale } from './sales.ts'
+
+/** Why no sale can be held on these terms: field and what it must be; or `undefined`. */
+export function saleFault(
+  { auctioneers, charges, closesEveryMs, currency, deposit, limit, place, title }: SaleTerms,
+  within: Limits = limits,
+): string | undefined {
+  for (const [name, text] of Object.entries({ title, place }))
+    if (text !== undefined && (text.length === 0 || text.length > within.titleLengthMax))
+      return `${name} must have 1 to ${within.titleLengthMax} characters`
+  if (!/^[A-Z]{3}$/.test(currency)) return 'currency must be three capital letters (ISO 4217)'
+  if (limit !== undefined && !isAmount(limit)) return 'limit must be an amount (minor units)'
+  if (closesEveryMs !== undefined && !isWithin(closesEveryMs, within.closesEveryMsMin, within.softCloseMsMax))
+    return `closesEveryMs must be ${within.closesEveryMsMin} to ${within.softCloseMsMax} ms`
+  if (
+    deposit !== undefined &&
+    !(isAmount(deposit.least) && deposit.least > 0 && isWithin(deposit.multiple, 1, 1_000))
+  )
+    return 'deposit must have least, an amount from 1 (minor units), and multiple, an integer from 1 to 1000'
+  if (auctioneers.length > within.auctioneersMax)
+    return `auctioneers must be at most ${within.auctioneersMax}`
+  const fault = chargesFault(charges)
+  return fault === undefined ? undefined : `charges: ${fault}`
+}
+
+export function createSale(context: ApplyContext, command: CreateSale): Reply {
+  const { atMs, state } = context
+  const { saleId, subject, terms } = command
+  const { limits, sales } = state
+  if (saleId.includes(':') || saleFault(terms, limits) !== undefined) return refuse('terms_invalid')
+  const known = sales.get(saleId)
+  const made: Reply = { ok: true, type: 'sale', saleId }
+  if (known !== undefined) return isSame(known, subject, terms) ? made : refuse('sale_exists')
+  if (sales.size >= limits.salesMax) return refuse('limit_exceeded')
+  sales.add(new Sale(saleId, { sellerId: subject, madeMs: atMs, terms }))
+  publishCreation(context, command, saleId)
+  return made
+}
+
+function isSame(sale: Sale, subject: CreateSale['subject'], terms: SaleTerms): boolean {
+  const text = (one: SaleTerms): string => JSON.stringify(saleTerms.encode(one))
+  return sale.sellerId === subject && text(sale.terms) === text(terms)
+}
+
+export const createSaleRequest: RequestRules<CreateSale> = {
+  content: ({ saleId, terms }) => [saleId, saleTerms.encode(terms)],
+  isOwnRow: false,
+  // It is found by the id of the sale.
+  lastReply: () => undefined,
+  noteLast: () => undefined,
+  // A sale can be removed, and must not come back by itself.
+  wasNeverAccepted: () => false,
+  isMade: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
+}

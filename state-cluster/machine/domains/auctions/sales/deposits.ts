@@ -1,0 +1,83 @@
+/**
+ * record_deposit: a bidder has paid a deposit, got it back, or forfeited it.
+ *
+ * Input: sale, bidder, what happened, amount, and the reference of who moved the money. Replies: paddle · sale_not_found ·
+ * not_the_seller · terms_invalid (the sale asks for no deposits, or the amount is none) · not_admitted (the bidder has no paddle) ·
+ * exists_already (the reference, for something else) · deposit_short (it has not paid so much) · over_limit (of what it may still
+ * have to pay for open lots) · limit_exceeded, checked in this order. Events: deposit_recorded, and an act. Leaves the limit that follows
+ * from a deposit to admission.ts.
+ *
+ * Invariant: a reference counts once in a sale, and a deposit is never negative. No money moves here.
+ * Source: docs/reference/spec.md PADDLE7, PADDLE8.
+ */
+import { amountMax, isAmount } from '../../../../../protocol/money.ts'
+import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../domain.ts'
+import type { Limits } from '../../../limits.ts'
+import { refuse } from '../../../refuse.ts'
+import { exposureOf, limitOf, mayWin } from './admission.ts'
+import type { RecordDeposit } from './commands.ts'
+import { publishPaddleAct, replyOf } from './paddles.ts'
+import { Deposit, isLedBy, type Paddle, type Sale } from './sales.ts'
+
+export function recordDeposit(context: ApplyContext, command: RecordDeposit): Reply {
+  const { state } = context
+  const { amount, bidderId, kind, operator, reference, saleId, subject: actor } = command
+  const sale = state.sales.get(saleId)
+  if (sale === undefined) return refuse('sale_not_found')
+  if (!operator && !isLedBy(sale, actor)) return refuse('not_the_seller')
+  const { currency, deposit } = sale.terms
+  if (deposit === undefined || !isAmount(amount) || amount === 0 || !isReference(reference))
+    return refuse('terms_invalid')
+  const paddle = sale.paddleOf(bidderId)
+  if (paddle === undefined) return refuse('not_admitted')
+  const known = sale.depositOf(reference)
+  if (known !== undefined) {
+    const isSame = known.paddle === paddle && known.kind === kind && known.amount === amount
+    return isSame ? replyOf(paddle) : refuse('exists_already')
+  }
+  const refusal = refuseAmount(state, paddle, command) ?? refuseRow(state.limits, sale, state.sales.rowCount)
+  if (refusal !== undefined) return refusal
+  const facts = { kind, amount, reference, atMs: context.atMs }
+  state.sales.addDeposit(new Deposit(paddle, sale.deposits.length + 1, facts))
+  context.publish({ type: 'deposit_recorded', saleId, bidderId, currency, ...facts })
+  publishPaddleAct(context, command, paddle)
+  return replyOf(paddle)
+}
+
+/** 1 to 64 printable characters of ASCII. */
+const isReference = (text: string): boolean => /^[\x21-\x7e]{1,64}$/.test(text)
+
+/** What leaves must be there, and what stays must cover the open lots on which the bidder may have to pay. */
+function refuseAmount(
+  { group }: DomainState,
+  paddle: Paddle,
+  { amount, kind }: RecordDeposit,
+): Rejected | undefined {
+  const { bidderId, claimed, claims, deposit } = paddle
+  if (kind === 'received') return deposit + amount > amountMax ? refuse('terms_invalid') : undefined
+  if (amount > deposit) return refuse('deposit_short')
+  const limit = limitOf(paddle, deposit - amount)
+  // A hidden amount may be anything up to the limit. Comparing with the real one would reveal it, so the whole limit is kept.
+  const isNeeded = group.has('first_run_fixes')
+    ? limit < limitOf(paddle) && [...claims.keys()].some((lot) => mayWin(lot.bidderOf(bidderId)))
+    : claimed > 0 && exposureOf(paddle) > limit
+  return isNeeded ? refuse('over_limit') : undefined
+}
+
+function refuseRow(limits: Limits, { deposits }: Sale, rowCount: number): Rejected | undefined {
+  const isFull = deposits.length >= limits.depositsPerSaleMax || rowCount >= limits.saleRowsMax
+  return isFull ? refuse('limit_exceeded') : undefined
+}
+
+/** Its reference makes it count once, as long as the sale is there. */
+export const recordDepositRequest: RequestRules<RecordDeposit> = {
+  content: ({ amount, bidderId, kind, reference, saleId }) => [saleId, bidderId, kind, amount, reference],
+  isOwnRow: false,
+  lastReply: () => undefined,
+  noteLast: () => undefined,
+  wasNeverAccepted: ({ sales }, { reference, saleId }) => {
+    const sale = sales.get(saleId)
+    return sale !== undefined && sale.depositOf(reference) === undefined
+  },
+  isMade: ({ sales }, { reference, saleId }) => sales.get(saleId)?.depositOf(reference) !== undefined,
+}

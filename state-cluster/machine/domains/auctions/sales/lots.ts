@@ -1,0 +1,56 @@
+/**
+ * Takes a new auction into its sale, where its id is that of a lot.
+ *
+ * Leaves all else of its creation to create-auction.ts.
+ *
+ * Invariant: a lot is of the seller and in the currency of its sale, and prices rise in it.
+ * Source: docs/reference/spec.md SALE2, SALE3.
+ */
+import { lotOfId } from '../../../../../protocol/lots.ts'
+import type { DomainState, Rejected } from '../../../domain.ts'
+import { formatOf } from '../formats/registry.ts'
+import { refuse } from '../../../refuse.ts'
+import type { Auction } from '../auction.ts'
+import type { AuctionTerms, CreateAuction } from '../commands.ts'
+import { newLot } from '../lot-state.ts'
+import type { SaleTerms } from './commands.ts'
+
+/** Why a sale does not take a lot on these terms: field and what it must be; or `undefined`. */
+export function lotFault(
+  { currency, format, formatTerms }: Pick<AuctionTerms, 'currency' | 'format' | 'formatTerms'>,
+  sale: Pick<SaleTerms, 'currency'>,
+): string | undefined {
+  if (currency !== sale.currency) return `currency must be ${sale.currency}, that of the sale`
+  if (formatTerms?.['revealForMs'] !== undefined)
+    return 'formatTerms.revealForMs must be left out in a sale, which compares amounts with limits'
+  const found = formatOf(format)
+  // That it is known is checked with the other terms.
+  return found === undefined || (found.direction === 'rising' && found.hasUnits !== true)
+    ? undefined
+    : 'format must be one in which prices rise and one thing is sold'
+}
+
+/** `undefined` where it may be created: it is no lot, or one that its sale takes. */
+export function refuseLot(
+  { group, limits, sales }: DomainState,
+  { auctionId, subject, terms }: CreateAuction,
+): Rejected | undefined {
+  const lot = lotOfId(auctionId)
+  if (lot === undefined) return terms.lotTerms === undefined ? undefined : refuse('terms_invalid')
+  const sale = sales.get(lot.saleId)
+  // A house of before the sales has auctions with such ids.
+  if (sale === undefined) return group.has('sales') ? refuse('sale_not_found') : undefined
+  if (sale.sellerId !== subject) return refuse('not_the_seller')
+  if (lotFault(terms, sale.terms) !== undefined) return refuse('terms_invalid')
+  const lotsMax = sale.terms.closesEveryMs === undefined ? limits.lotsPerSaleMax : limits.movedLotsMax
+  const isFull = sale.lots.size >= lotsMax || sales.rowCount >= limits.saleRowsMax
+  return isFull ? refuse('limit_exceeded') : undefined
+}
+
+export function addLot({ sales }: DomainState, auction: Auction): void {
+  const lot = sales.size === 0 ? undefined : lotOfId(auction.id)
+  const sale = lot === undefined ? undefined : sales.get(lot.saleId)
+  if (lot === undefined || sale === undefined) return
+  auction.lot = newLot
+  sales.addLot(sale, lot.number, auction.id)
+}

@@ -1,0 +1,72 @@
+/**
+ * Turns the absentee bids on a lot into bids when the lot opens.
+ *
+ * The bids are resolved together: they are placed from the lowest to the highest, and none has to reach the asking bid that
+ * the others produce. Each one therefore appears in the history, and the highest leads at the price that the second sets.
+ * Without the feature `first_run_fixes` they are ordinary bids, placed in the order in which they were left.
+ *
+ * Invariant: every absentee bidder is told whether it leads.
+ * Source: docs/reference/spec.md ABSENT3.
+ */
+import type { Amount } from '../../../../../protocol/money.ts'
+import type { ApplyContext } from '../../../domain.ts'
+import type { Auction, Bidder } from '../auction.ts'
+import { placeBid } from '../place-bid.ts'
+import { publishPrivate } from '../publish.ts'
+import { askingBidAt } from '../visibility.ts'
+import { absenteeRequestId } from './absentee-bids.ts'
+import { capToLimit, noteClaims } from './admission.ts'
+
+interface AbsenteeBid {
+  readonly bidder: Bidder
+  readonly amount: Amount
+}
+
+/** Call after `auction_opened` or `lot_reopened`. */
+export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void {
+  const { id: auctionId, lot, terms } = auction
+  if (lot?.left === undefined) return
+  const { atMs, state } = context
+  const bidders = auction.bidders.filter(({ order }) => order > 0).sort((x, y) => x.order - y.order)
+  const bids = bidders.map((bidder) => ({ bidder, amount: bidder.maxBid }))
+  // From now on the rows do not show all that was accepted.
+  auction.lot = { retractions: lot.retractions + 1 }
+  state.changes.touch(auction)
+  for (const bidder of auction.bidders) {
+    bidder.maxBid = 0
+    bidder.order = 0
+    bidder.requestA = 0
+    bidder.requestB = 0
+    state.changes.touch(bidder)
+  }
+  noteClaims(state, auction, ...bidders)
+  const isTogether = state.group.has('first_run_fixes')
+  for (const { amount, bidder } of isTogether ? arrangeBids(context, auction, bids) : bids) {
+    const requestId = absenteeRequestId(bidder.alias)
+    const bid = { type: 'place_bid', subject: bidder.id, requestId, auctionId, amount, kind: 'max' } as const
+    if (placeBid(context, bid, isTogether ? 'absentee' : 'bidder').ok) continue
+    publishPrivate(context, 'outbid', bidder, auction.price ?? terms.openingBid, askingBidAt(auction, atMs))
+  }
+  const { highBidder, price } = auction
+  if (highBidder !== undefined && price !== undefined)
+    publishPrivate(context, 'leading', highBidder, price, askingBidAt(auction, atMs))
+}
+
+/**
+ * Caps each bid at its bidder's limit and sorts the bids, lowest first. Among bids that count as the same amount, the one
+ * placed first keeps the lead. On a ladder, different amounts can count as the same rung, so the higher amount goes first.
+ * The sort is stable, which keeps equal amounts in the order in which they were left.
+ */
+function arrangeBids(
+  { atMs, state }: ApplyContext,
+  auction: Auction,
+  bids: readonly AbsenteeBid[],
+): readonly AbsenteeBid[] {
+  return bids
+    .map(({ amount: maximum, bidder }) => {
+      const amount = capToLimit(state, auction, bidder.id, maximum)
+      const alone = auction.format.decideBid(auction, { bidder, amount, kind: 'max', atMs })
+      return { bidder, amount, counted: alone.isAccepted ? alone.maxBid : 0 }
+    })
+    .sort((x, y) => x.counted - y.counted || y.amount - x.amount)
+}

@@ -1,0 +1,102 @@
+/**
+ * enter_sale: a bidder asks for a paddle. admit_bidder: the seller, an auctioneer or an operator decides about one.
+ *
+ * Replies of both: paddle · sale_not_found · bidder_blocked (by the house) · own_auction (the seller itself) · limit_exceeded; of
+ * admit_bidder also not_the_seller and terms_invalid. Checked in this order, those two after sale_not_found. Events: the decision is
+ * an act. Leaves what a paddle may do to admission.ts.
+ *
+ * Invariant: a bidder has one paddle in a sale, and its number never changes.
+ * Source: docs/reference/spec.md PADDLE1, PADDLE2, PADDLE5.
+ */
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { isAmount } from '../../../../../protocol/money.ts'
+import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../domain.ts'
+import { refuse } from '../../../refuse.ts'
+import { publishAct } from '../../house/acts.ts'
+import { refuseBlocked } from './admission.ts'
+import type { AdmitBidder, EnterSale, PaddleStatus, RecordDeposit } from './commands.ts'
+import { isLedBy, Paddle, type Sale } from './sales.ts'
+
+export function enterSale({ state }: ApplyContext, { saleId, subject }: EnterSale): Reply {
+  const sale = state.sales.get(saleId)
+  if (sale === undefined) return refuse('sale_not_found')
+  const refusal = refuseBlocked(state, subject)
+  if (refusal !== undefined) return refusal
+  const paddle = paddleFor(state, sale, subject, sale.terms.needsApproval ? 'waiting' : 'approved')
+  return paddle instanceof Paddle ? replyOf(paddle) : paddle
+}
+
+export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply {
+  const { state } = context
+  const { bidderId, limit, operator, saleId, status, subject: actor } = command
+  const sale = state.sales.get(saleId)
+  if (sale === undefined) return refuse('sale_not_found')
+  if (!operator && !isLedBy(sale, actor)) return refuse('not_the_seller')
+  if (limit !== undefined && !isAmount(limit)) return refuse('terms_invalid')
+  const refusal = status === 'approved' ? refuseBlocked(state, bidderId) : undefined
+  if (refusal !== undefined) return refusal
+  const paddle = paddleFor(state, sale, bidderId, status)
+  if (!(paddle instanceof Paddle)) return paddle
+  paddle.status = status
+  paddle.limit = limit
+  state.changes.touch(paddle)
+  publishPaddleAct(context, command, paddle)
+  return replyOf(paddle)
+}
+
+/** Somebody who holds the sale has done something with a bidder's paddle. */
+export function publishPaddleAct(
+  context: ApplyContext,
+  { operator, reason, requestId: request, subject: actor, type: act }: AdmitBidder | RecordDeposit,
+  { number, sale }: Paddle,
+): void {
+  publishAct(context, {
+    act,
+    object: `${sale.id}/${number}`,
+    actor,
+    role: operator ? 'operator' : 'seller',
+    request,
+    ...(reason !== undefined && { reason }),
+  })
+}
+
+export const replyOf = ({ number: paddle, sale, status }: Paddle): Reply => ({
+  ok: true,
+  type: 'paddle',
+  saleId: sale.id,
+  paddle,
+  status,
+})
+
+/** The bidder's paddle; a new one has this status. */
+function paddleFor(
+  { limits, sales }: DomainState,
+  sale: Sale,
+  bidderId: SubjectId,
+  status: PaddleStatus,
+): Paddle | Rejected {
+  if (sale.sellerId === bidderId) return refuse('own_auction')
+  const known = sale.paddleOf(bidderId)
+  if (known !== undefined) return known
+  if (sale.paddles.length >= limits.paddlesPerSaleMax || sales.rowCount >= limits.saleRowsMax)
+    return refuse('limit_exceeded')
+  return sales.addPaddle(new Paddle(sale, sale.paddles.length + 1, { bidderId, status, won: 0 }))
+}
+
+/** Asked again, a bidder has the same paddle, as long as the sale is there. */
+export const enterSaleRequest: RequestRules<EnterSale> = {
+  content: ({ saleId }) => [saleId],
+  isOwnRow: false,
+  lastReply: () => undefined,
+  noteLast: () => undefined,
+  wasNeverAccepted: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
+}
+
+/** A decision of long ago must not undo a later one. */
+export const admitBidderRequest: RequestRules<AdmitBidder> = {
+  content: ({ bidderId, limit, saleId, status }) => [saleId, bidderId, status, limit ?? null],
+  isOwnRow: false,
+  lastReply: () => undefined,
+  noteLast: () => undefined,
+  wasNeverAccepted: () => false,
+}

@@ -1,0 +1,223 @@
+/**
+ * The reads of sales.
+ *
+ * Source: docs/reference/spec.md SALE4, LINK1. Invariant: a sale is read in the group of its lots.
+ */
+import type { AuctionId, GroupId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../../protocol/lots.ts'
+import {
+  type Codec,
+  count,
+  id,
+  integer,
+  list,
+  message,
+  optional,
+  record,
+  text,
+} from '../../../../../lib/wire/codec.ts'
+import type { DomainState } from '../../../domain.ts'
+import { readLimit, readOfGroup } from '../../../read.ts'
+import { aliasOf } from '../auction.ts'
+import { alias } from '../events.ts'
+import { viewOf } from '../views.ts'
+import { isKnownToBid } from '../visibility.ts'
+import type { Block, Sale } from './sales.ts'
+import {
+  blockCodec,
+  blockPageCodec,
+  depositPageCodec,
+  lotPageCodec,
+  paddleView,
+  paddleViewCodec,
+  purchasePageCodec,
+  saleView,
+  saleViewCodec,
+} from './view.ts'
+
+/** Lots in one answer: each may have a long description, and may have to be read from the history. */
+export const lotsPerPageMax = 100
+
+const ofSale = ({ saleId }: { readonly saleId: SaleId }) => ({ auctionId: saleId as string as AuctionId })
+
+const sale = readOfGroup({
+  code: 112,
+  args: record('sale', { saleId: id<SaleId>() }),
+  answer: optional(saleViewCodec),
+  scope: ofSale,
+  run({ state }, { saleId }) {
+    const found = state.sales.get(saleId)
+    return found && saleView(found)
+  },
+})
+
+/** Sales of one group, those that were made first come first. */
+const sales = readOfGroup({
+  code: 113,
+  args: record('sales', { groupId: count as Codec<GroupId>, after: optional(text(160)), limit: readLimit }),
+  answer: message('page of sales', { sales: list(saleViewCodec), next: optional(text()) }),
+  scope: ({ groupId }) => ({ groupId }),
+  run({ state }, { after, limit }) {
+    const found = state.sales.after(after, Math.min(limit, 1_000))
+    const last = found.at(-1)
+    const isFull = limit > 0 && found.length === Math.min(limit, 1_000)
+    return { sales: found.map(saleView), ...(isFull && last !== undefined && { next: last.place }) }
+  },
+})
+
+/** The lots of a page, and the number of the last one where there may be more. */
+function pageOf({ auctions }: DomainState, sale: Sale, after: string | undefined, limit: number) {
+  const ids = sale.lotsAfter(after, limit)
+  const { count, found } = auctions.page(ids)
+  const last = count === limit || count < ids.length ? lotOfId(ids[count - 1] as AuctionId) : undefined
+  return { lots: found, next: last === undefined ? {} : { next: last.number } }
+}
+
+/** Lots in the order of the catalogue. One whose history was removed is left out. */
+const lots = readOfGroup({
+  code: 114,
+  args: record('lots', {
+    saleId: id<SaleId>(),
+    /** A lot's number. */
+    after: optional(id()),
+    limit: integer(1, lotsPerPageMax),
+  }),
+  answer: optional(lotPageCodec),
+  scope: ofSale,
+  run({ state }, { after, limit, saleId }) {
+    const found = state.sales.get(saleId)
+    if (found === undefined) return undefined
+    const { lots, next } = pageOf(state, found, after, limit)
+    return { lots: lots.map((lot) => viewOf(state, lot)), ...next }
+  },
+})
+
+const paddle = readOfGroup({
+  code: 115,
+  args: record('paddle', { saleId: id<SaleId>(), bidderId: id<SubjectId>() }),
+  answer: optional(paddleViewCodec),
+  scope: ofSale,
+  run({ state }, { bidderId, saleId }) {
+    const found = state.sales.get(saleId)?.paddleOf(bidderId)
+    return found && paddleView(state.sales, found)
+  },
+})
+
+/** In order of their numbers, after a number. */
+const paddles = readOfGroup({
+  code: 116,
+  args: record('paddles', { saleId: id<SaleId>(), after: count, limit: readLimit }),
+  answer: optional(list(paddleViewCodec)),
+  scope: ofSale,
+  run: ({ state }, { after, limit, saleId }) =>
+    state.sales
+      .get(saleId)
+      ?.paddles.slice(after, after + Math.min(limit, 1_000))
+      .map((one) => paddleView(state.sales, one)),
+})
+
+/** Paddles that have bid openly on a lot, with their aliases there, in order of their numbers, after a number. */
+const lotPaddles = readOfGroup({
+  code: 121,
+  args: record('paddles of a lot', { auctionId: id<AuctionId>(), after: count, limit: readLimit }),
+  answer: list(message('paddle of a lot', { paddle: paddleViewCodec, bidder: alias })),
+  scope: ({ auctionId }) => ({ auctionId }),
+  run({ state }, { after, auctionId, limit }) {
+    const auction = state.auctions.get(auctionId)
+    const sale = auction && state.sales.ofLot(auction)
+    return (auction?.bidders ?? [])
+      .filter(isKnownToBid)
+      .flatMap((bidder) => {
+        const paddle = sale?.paddleOf(bidder.id)
+        return paddle === undefined || paddle.number <= after ? [] : [{ bidder, paddle }]
+      })
+      .sort((a, b) => a.paddle.number - b.paddle.number)
+      .slice(0, Math.min(limit, 1_000))
+      .map(({ bidder, paddle }) => ({
+        paddle: paddleView(state.sales, paddle),
+        bidder: aliasOf(bidder),
+      }))
+  },
+})
+
+/** What bidders have paid and got back, in order, after a number. */
+const deposits = readOfGroup({
+  code: 120,
+  args: record('deposits', { saleId: id<SaleId>(), after: count, limit: readLimit }),
+  answer: optional(depositPageCodec),
+  scope: ofSale,
+  run({ state }, { after, limit, saleId }) {
+    const found = state.sales.get(saleId)?.deposits.slice(after, after + Math.min(limit, 1_000))
+    return (
+      found && {
+        deposits: found.map(({ amount, atMs, kind, number, paddle, reference }) => ({
+          ...{ number, bidderId: paddle.bidderId, paddle: paddle.number },
+          ...{ kind, amount, reference, atMs },
+        })),
+      }
+    )
+  },
+})
+
+/** Who bought what, in the order of the catalogue; of one paddle, or of all. At most `limit` lots are looked at. */
+const purchases = readOfGroup({
+  code: 117,
+  args: record('purchases', {
+    saleId: id<SaleId>(),
+    paddle: optional(count),
+    /** A lot's number. */
+    after: optional(id()),
+    limit: integer(1, lotsPerPageMax),
+  }),
+  answer: optional(purchasePageCodec),
+  scope: ofSale,
+  run({ state }, { after, limit, paddle: wanted, saleId }) {
+    const found = state.sales.get(saleId)
+    if (found === undefined) return undefined
+    const { lots, next } = pageOf(state, found, after, limit)
+    const purchases = lots.flatMap(({ hammerPrice, terms, winner }) => {
+      const paddle = winner && found.paddleOf(winner.id)
+      if (paddle === undefined || hammerPrice === undefined || (wanted ?? paddle.number) !== paddle.number)
+        return []
+      const lot = lotOfId(terms.id)?.number ?? ''
+      const own = terms.lotTerms?.fee === undefined ? {} : { lotFee: terms.lotTerms.fee }
+      return [{ lot, paddle: paddle.number, bidderId: paddle.bidderId, hammerPrice, ...own }]
+    })
+    return { purchases, ...next }
+  },
+})
+
+/** Bidders that the house lets bid in no sale, by id. The same in every group. */
+const blockedBidders = readOfGroup({
+  code: 118,
+  args: record('blocked bidders', { after: optional(id<SubjectId>()), limit: readLimit }),
+  answer: blockPageCodec,
+  scope: () => 'first',
+  run: ({ state: { sales } }, { after, limit }) => ({
+    blocked: sales
+      .blockedAfter(after, Math.min(limit, 1_000))
+      .map((bidderId) => ({ bidderId, ...(sales.blockOf(bidderId) as Block) })),
+  }),
+})
+
+/** How a group has it: only while an operator changes it another one may have it otherwise. */
+const block = readOfGroup({
+  code: 119,
+  args: record('block', { groupId: count as Codec<GroupId>, bidderId: id<SubjectId>() }),
+  answer: optional(blockCodec),
+  scope: ({ groupId }) => ({ groupId }),
+  run: ({ state }, { bidderId }) => state.sales.blockOf(bidderId),
+})
+
+export const saleReads = {
+  block,
+  blockedBidders,
+  deposits,
+  lotPaddles,
+  lots,
+  paddle,
+  paddles,
+  purchases,
+  sale,
+  sales,
+}

@@ -1,0 +1,98 @@
+/**
+ * reopen_lot: takes back the end of a lot.
+ * It is open again with the bids that it had.
+ *
+ * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction · auction_not_found ·
+ * not_the_seller · not_a_lot · state_changed (it has not ended) · bid_binding (its bids were sealed, or the price fell by the
+ * clock) · sale_moved_on (another lot has opened or is over since, or it has left memory) · over_limit (of who leads again) ·
+ * limit_exceeded, checked in this order. Events: lot_reopened, lot_changed; private leading and outbid; sale_undone where it was
+ * sold; an act. Outbox entries: REOPENED_AUCTION.
+ *
+ * Invariant: all who heard of the end hear that it does not count, and nobody owes the hammer price any more.
+ * Source: docs/reference/spec.md CLERK7 to CLERK9.
+ */
+import { lotOfId } from '../../../../../protocol/lots.ts'
+import type { ApplyContext, Rejected, Reply } from '../../../domain.ts'
+import { refuse } from '../../../refuse.ts'
+import type { Auction } from '../auction.ts'
+import { standingBidders } from '../lifecycle.ts'
+import { chargedOn, notify, publishPrivate, stamp } from '../publish.ts'
+import { askingBidAt, offeredBuyNow } from '../visibility.ts'
+import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
+import { manageLot } from './auctioneer.ts'
+import type { ReopenLot } from './commands.ts'
+import { tellSale } from './follow-lot.ts'
+import { placeAbsenteeBids } from './opening-bids.ts'
+import type { Sale } from './sales.ts'
+
+export function reopenLot(context: ApplyContext, command: ReopenLot): Reply {
+  return manageLot(context, command, (auction) => {
+    const { atMs, state } = context
+    const sale = state.sales.ofLot(auction) as Sale
+    const refusal = refuseToReopen(context, auction, sale)
+    if (refusal !== undefined) return refusal
+    // The server that had it may have left since.
+    const owner = state.servers.ownerFor(auction.owner.id, atMs)
+    if (owner === undefined) return refuse('limit_exceeded')
+    const isMoved = owner.id !== auction.owner.id
+    auction.epoch = Math.max(auction.epoch + (isMoved ? 1 : 0), state.house.timelineEpoch)
+    auction.owner = owner
+    if (isMoved) context.gain(owner.id)
+    takeBackEnd(context, auction, sale)
+    return undefined
+  })
+}
+
+function refuseToReopen({ state }: ApplyContext, auction: Auction, sale: Sale): Rejected | undefined {
+  const { format, highBidder, id } = auction
+  if (!auction.hasEnded) return refuse('state_changed')
+  if (format.isSealed || format.schedule !== undefined) return refuse('bid_binding')
+  const isLast = sale.lastOver !== undefined && sale.lastOver === lotOfId(id)?.number
+  if (!isLast || state.auctions.inMemory(id) === undefined) return refuse('sale_moved_on')
+  const paddle = highBidder && sale.paddleOf(highBidder.id)
+  if (paddle === undefined) return undefined
+  const lead = { maxBid: highBidder?.maxBid ?? 0, price: auction.price ?? 0 }
+  return exceedsLimitOnRestore(state, paddle, auction, lead) ? refuse('over_limit') : undefined
+}
+
+function takeBackEnd(context: ApplyContext, auction: Auction, sale: Sale): void {
+  const { atMs, state } = context
+  const { bidders, endedPosition, hammerPrice, highBidder, lot, price, terms, winner } = auction
+  state.retention.reopened(endedPosition)
+  state.changes.touch(state.retention)
+  auction.hammerPrice = undefined
+  auction.winner = undefined
+  auction.closesAtMs = atMs + terms.durationMs
+  auction.lot = { ...lot, retractions: (lot?.retractions ?? 0) + 1 }
+  state.auctions.reopen(auction)
+  sale.lastOver = undefined
+  state.changes.touch(sale)
+  const paddle = winner && sale.paddleOf(winner.id)
+  if (paddle !== undefined) {
+    paddle.won -= hammerPrice ?? 0
+    state.changes.touch(paddle)
+  }
+  noteClaims(state, auction, ...bidders)
+
+  const askingBid = askingBidAt(auction, atMs)
+  const buyNow = offeredBuyNow(auction)
+  context.publish({
+    type: 'lot_reopened',
+    ...stamp(context, auction),
+    closesAt: auction.closesAtMs,
+    askingBid,
+    ...(buyNow !== undefined && { buyNow }),
+  })
+  tellSale(context, auction, sale)
+  for (const bidder of standingBidders(auction))
+    publishPrivate(context, bidder === highBidder ? 'leading' : 'outbid', bidder, price ?? 0, askingBid)
+  if (winner !== undefined && hammerPrice !== undefined) {
+    const { epoch, id: auctionId, seq } = auction
+    const { currency, sellerId } = terms
+    const of = { auctionId, seq, epoch, atMs, sellerId, winnerId: winner.id, currency }
+    context.publish({ type: 'sale_undone', ...of, hammerPrice, ...chargedOn(context, auction, hammerPrice) })
+  }
+  notify(context, 'REOPENED_AUCTION', auction)
+  // It may have been cancelled when it was about to open.
+  placeAbsenteeBids(context, auction)
+}

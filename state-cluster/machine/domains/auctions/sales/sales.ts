@@ -1,0 +1,484 @@
+/**
+ * The sales of a group, and the bidders who are blocked in all.
+ *
+ * Each has what was agreed for all its lots, the lots in order, and the paddles of its bidders.
+ * A lot is an auction as any other (protocol/lots.ts). Leaves who may bid to admission.ts, and the commands to their files.
+ *
+ * Invariant: a paddle's number is its place in `paddles` + 1, and `claims` has the lots that are not over and on which it has
+ * bid; they follow from the auctions, and are in no row.
+ * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
+ */
+import type { Charges } from '../../../../../protocol/charges.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import { isLotNumber, lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../../protocol/lots.ts'
+import type { Amount } from '../../../../../protocol/money.ts'
+import {
+  added,
+  type Codec,
+  corrupt,
+  count,
+  id,
+  optional,
+  type Plain,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
+import { type Changes, Stored } from '../../../changes.ts'
+import { mergeAfter, OrderedSet } from '../../../ordered-set.ts'
+import type { Auction } from '../auction.ts'
+import {
+  depositKind as depositWord,
+  type PaddleStatus,
+  paddleStatus,
+  type SaleTerms,
+  saleTerms,
+} from './commands.ts'
+
+export const saleKind = 112
+export const paddleKind = 113
+export const lotKind = 114
+export const depositKind = 115
+export const blockKind = 116
+
+const lotNumber: Codec<string> = {
+  encode: (number) => number,
+  decode: (value) =>
+    typeof value === 'string' && isLotNumber(value) ? value : corrupt('not the number of a lot'),
+}
+
+/** key: sale id */
+export const saleRow = record('sale', {
+  sellerId: id<SubjectId>(),
+  madeMs: count,
+  terms: saleTerms,
+  opened: added(count),
+  lastOver: added(lotNumber),
+})
+
+/** key: sale id/number */
+export const paddleRow = record('paddle', {
+  bidderId: id<SubjectId>(),
+  status: paddleStatus,
+  limit: optional(count),
+  won: count,
+})
+
+/** key: lot id. Nothing but that it is one. */
+export const lotRow = record('lot of a sale', {})
+
+/** key: sale id/number */
+export const depositRow = record('deposit', {
+  /** Its number. */
+  paddle: count,
+  kind: depositWord,
+  amount: count,
+  reference: text(),
+  atMs: count,
+})
+
+/** key: bidder id */
+export const blockRow = record('blocked bidder', { sinceMs: count, reason: optional(text()) })
+export type Block = ValueOf<typeof blockRow>
+
+/** Whether somebody may do what the seller may. */
+export function isLedBy(
+  { sellerId, terms }: { readonly sellerId: SubjectId; readonly terms: Pick<SaleTerms, 'auctioneers'> },
+  subject: SubjectId,
+): boolean {
+  return sellerId === subject || terms.auctioneers.includes(subject)
+}
+
+export class Sale extends Stored {
+  readonly id: SaleId
+  readonly sellerId: SubjectId
+  readonly madeMs: number
+  readonly terms: SaleTerms
+  /** How many lots have opened; absent: none. */
+  opened: number | undefined
+  /** The number of the lot that was open and ended last, as long as no other has opened since. */
+  lastOver: string | undefined
+  /** By their places (protocol/lots.ts). */
+  readonly lots = new OrderedSet<string>()
+  readonly paddles: Paddle[] = []
+  /** What was paid and given back, in order. */
+  readonly deposits: Deposit[] = []
+  private readonly byReference = new Map<string, Deposit>()
+  private readonly byBidder = new Map<SubjectId, Paddle>()
+
+  constructor(id: SaleId, { lastOver, madeMs, opened, sellerId, terms }: ValueOf<typeof saleRow>) {
+    super()
+    this.id = id
+    this.sellerId = sellerId
+    this.madeMs = madeMs
+    this.terms = terms
+    this.opened = opened
+    this.lastOver = lastOver
+  }
+
+  get charges(): Charges {
+    return this.terms.charges
+  }
+
+  /** Its place among all sales: those that were made first come first. */
+  get place(): string {
+    return `${String(this.madeMs).padStart(16, '0')}${this.id}`
+  }
+
+  /** Lots in the order of the catalogue, at most `limit`, after the one of a number. */
+  lotsAfter(number: string | undefined, limit: number): AuctionId[] {
+    const after = number === undefined ? undefined : placeOfLot(number)
+    return mergeAfter([this.lots], after, limit).map((place) => lotIdOf(this.id, numberAtPlace(place)))
+  }
+
+  paddleOf(bidderId: SubjectId): Paddle | undefined {
+    return this.byBidder.get(bidderId)
+  }
+
+  addPaddle(paddle: Paddle): void {
+    this.paddles[paddle.number - 1] = paddle
+    this.byBidder.set(paddle.bidderId, paddle)
+  }
+
+  depositOf(reference: string): Deposit | undefined {
+    return this.byReference.get(reference)
+  }
+
+  addDeposit(deposit: Deposit): void {
+    const { amount, kind, number, paddle, reference } = deposit
+    this.deposits[number - 1] = deposit
+    this.byReference.set(reference, deposit)
+    paddle.deposit += kind === 'received' ? amount : -amount
+  }
+
+  rowKind(): number {
+    return saleKind
+  }
+
+  rowKey(): string {
+    return this.id
+  }
+
+  rowValue(): readonly Plain[] {
+    const { lastOver, madeMs, opened, sellerId, terms } = this
+    return saleRow.encode({
+      sellerId,
+      madeMs,
+      terms,
+      ...(opened !== undefined && { opened }),
+      ...(lastOver !== undefined && { lastOver }),
+    })
+  }
+}
+
+type PaddleFields = ValueOf<typeof paddleRow>
+
+/** A bidder of a sale. */
+export class Paddle extends Stored {
+  readonly sale: Sale
+  /** 1, 2, 3 … in order of registration. */
+  readonly number: number
+  readonly bidderId: SubjectId
+  status: PaddleStatus
+  /** The most that it may owe, as hammer prices; absent: what the sale has for all. */
+  limit: Amount | undefined
+  /** Hammer prices of the lots that it has won. */
+  won: Amount
+  /** What it has paid and not got back: the sum of its rows. */
+  deposit: Amount = 0
+  /** What it pays at most for each of these lots if it closes now. */
+  readonly claims = new Map<Auction, Amount>()
+  /** Their sum, which a limit bounds: no bid has to add up all lots. */
+  claimed = 0
+
+  constructor(sale: Sale, number: number, { bidderId, limit, status, won }: PaddleFields) {
+    super()
+    this.sale = sale
+    this.number = number
+    this.bidderId = bidderId
+    this.status = status
+    this.limit = limit
+    this.won = won
+  }
+
+  rowKind(): number {
+    return paddleKind
+  }
+
+  rowKey(): string {
+    return `${this.sale.id}/${this.number}`
+  }
+
+  rowValue(): readonly Plain[] {
+    const { bidderId, limit, status, won } = this
+    return paddleRow.encode({ bidderId, status, won, ...(limit !== undefined && { limit }) })
+  }
+}
+
+type DepositFacts = Omit<ValueOf<typeof depositRow>, 'paddle'>
+
+/** One step of a bidder's deposit. It never changes. */
+export class Deposit extends Stored {
+  readonly paddle: Paddle
+  /** 1, 2, 3 … in the sale. */
+  readonly number: number
+  readonly kind: DepositFacts['kind']
+  readonly amount: Amount
+  readonly reference: string
+  readonly atMs: number
+
+  constructor(paddle: Paddle, number: number, { amount, atMs, kind, reference }: DepositFacts) {
+    super()
+    this.paddle = paddle
+    this.number = number
+    this.kind = kind
+    this.amount = amount
+    this.reference = reference
+    this.atMs = atMs
+  }
+
+  rowKind(): number {
+    return depositKind
+  }
+
+  rowKey(): string {
+    return `${this.paddle.sale.id}/${this.number}`
+  }
+
+  rowValue(): readonly Plain[] {
+    const { amount, atMs, kind, paddle, reference } = this
+    return depositRow.encode({ paddle: paddle.number, kind, amount, reference, atMs })
+  }
+}
+
+/** That a sale has this lot. Its auction may have left memory. */
+class LotRow extends Stored {
+  readonly id: AuctionId
+
+  constructor(id: AuctionId) {
+    super()
+    this.id = id
+  }
+
+  rowKind(): number {
+    return lotKind
+  }
+
+  rowKey(): string {
+    return this.id
+  }
+
+  rowValue(): readonly Plain[] {
+    return lotRow.encode({})
+  }
+}
+
+/** That a bidder may bid in no sale of the house. */
+class BlockRow extends Stored {
+  readonly bidderId: SubjectId
+  block: Block
+
+  constructor(bidderId: SubjectId, block: Block) {
+    super()
+    this.bidderId = bidderId
+    this.block = block
+  }
+
+  rowKind(): number {
+    return blockKind
+  }
+
+  rowKey(): string {
+    return this.bidderId
+  }
+
+  rowValue(): readonly Plain[] {
+    return blockRow.encode(this.block)
+  }
+}
+
+const nameOf = (row: Stored): string => `${row.rowKind()} ${row.rowKey()}`
+
+export class Sales {
+  private readonly byId = new Map<SaleId, Sale>()
+  /** By `place`. */
+  private readonly places = new OrderedSet<string>()
+  private readonly lots = new Map<AuctionId, LotRow>()
+  private paddleCount = 0
+  private depositCount = 0
+  private readonly blocks = new Map<SubjectId, BlockRow>()
+  private readonly blockedIds = new OrderedSet<SubjectId>()
+  /** Removed rows whose removal may still wait to be saved. Cleared when they have doubled, so that each costs O(1). */
+  private readonly gone = new Map<string, Stored>()
+  private goneMax = 64
+  private readonly changes: Changes
+
+  constructor(changes: Changes) {
+    this.changes = changes
+  }
+
+  get size(): number {
+    return this.byId.size
+  }
+
+  /** Lots, paddles and deposits of all sales. */
+  get rowCount(): number {
+    return this.lots.size + this.paddleCount + this.depositCount
+  }
+
+  get(id: SaleId): Sale | undefined {
+    return this.byId.get(id)
+  }
+
+  /** The sale of an auction that is a lot; `undefined` also where the sale was removed. */
+  ofLot({ id, lot }: Auction): Sale | undefined {
+    const found = lot === undefined ? undefined : lotOfId(id)
+    return found === undefined ? undefined : this.byId.get(found.saleId)
+  }
+
+  add(fresh: Sale): void {
+    const sale = this.revived(fresh)
+    this.index(sale)
+    this.changes.touch(sale)
+  }
+
+  addPaddle(fresh: Paddle): Paddle {
+    const paddle = this.revived(fresh)
+    paddle.sale.addPaddle(paddle)
+    this.paddleCount++
+    this.changes.touch(paddle)
+    return paddle
+  }
+
+  addDeposit(fresh: Deposit): void {
+    const deposit = this.revived(fresh)
+    deposit.paddle.sale.addDeposit(deposit)
+    this.depositCount++
+    this.changes.touch(deposit)
+  }
+
+  addLot(sale: Sale, number: string, id: AuctionId): void {
+    sale.lots.add(placeOfLot(number))
+    const row = this.revived(new LotRow(id))
+    this.lots.set(id, row)
+    this.changes.touch(row)
+  }
+
+  /** Forgets a sale with its paddles. Its lots stay as auctions. */
+  remove(sale: Sale): void {
+    this.byId.delete(sale.id)
+    this.places.delete(sale.place)
+    this.drop(sale)
+    for (const paddle of sale.paddles) this.drop(paddle)
+    this.paddleCount -= sale.paddles.length
+    for (const deposit of sale.deposits) this.drop(deposit)
+    this.depositCount -= sale.deposits.length
+    for (const row of this.lotsOf(sale)) {
+      this.lots.delete(row.id)
+      this.drop(row)
+    }
+  }
+
+  /** How many bidders may bid in no sale. */
+  get blockedCount(): number {
+    return this.blocks.size
+  }
+
+  blockOf(bidderId: SubjectId): Block | undefined {
+    return this.blocks.get(bidderId)?.block
+  }
+
+  /** Ids of blocked bidders in order, at most `limit`, after one. */
+  blockedAfter(bidderId: SubjectId | undefined, limit: number): SubjectId[] {
+    return mergeAfter([this.blockedIds], bidderId, limit)
+  }
+
+  block(bidderId: SubjectId, block: Block): void {
+    const row = this.blocks.get(bidderId) ?? this.revived(new BlockRow(bidderId, block))
+    row.block = block
+    this.blocks.set(bidderId, row)
+    this.blockedIds.add(bidderId)
+    this.changes.touch(row)
+  }
+
+  unblock(bidderId: SubjectId): void {
+    const row = this.blocks.get(bidderId)
+    if (row === undefined) return
+    this.blocks.delete(bidderId)
+    this.blockedIds.delete(bidderId)
+    this.drop(row)
+  }
+
+  private drop(row: Stored): void {
+    this.changes.drop(row)
+    this.gone.set(nameOf(row), row)
+    if (this.gone.size < this.goneMax) return
+    for (const [name, one] of this.gone) if (!this.changes.isUnsaved(one)) this.gone.delete(name)
+    this.goneMax = Math.max(64, 2 * this.gone.size)
+  }
+
+  /** The row that was removed under this name, if that is not saved yet, as the new one; or the new one. */
+  private revived<Row extends Stored>(fresh: Row): Row {
+    const former = this.gone.get(nameOf(fresh))
+    if (former === undefined) return fresh
+    this.gone.delete(nameOf(fresh))
+    return former.refill(fresh) as Row
+  }
+
+  /** Sales in order, at most `limit`, after the one at a place. */
+  after(place: string | undefined, limit: number): Sale[] {
+    return mergeAfter([this.places], place, limit).map(
+      (one) => this.byId.get(one.slice(16) as SaleId) as Sale,
+    )
+  }
+
+  *rows(): Generator<Stored> {
+    for (const sale of this.after(undefined, this.size)) {
+      yield sale
+      yield* sale.paddles
+      yield* this.lotsOf(sale)
+      yield* sale.deposits
+    }
+    for (const id of this.blockedAfter(undefined, this.blockedCount)) yield this.blocks.get(id) as BlockRow
+  }
+
+  private lotsOf(sale: Sale): LotRow[] {
+    return sale.lotsAfter(undefined, sale.lots.size).map((id) => this.lots.get(id) as LotRow)
+  }
+
+  load(sale: Sale): void {
+    this.index(sale)
+    this.changes.load(sale)
+  }
+
+  loadPaddle(paddle: Paddle): void {
+    paddle.sale.addPaddle(paddle)
+    this.paddleCount++
+    this.changes.load(paddle)
+  }
+
+  loadDeposit(deposit: Deposit): void {
+    deposit.paddle.sale.addDeposit(deposit)
+    this.depositCount++
+    this.changes.load(deposit)
+  }
+
+  loadLot(sale: Sale, number: string, id: AuctionId): void {
+    sale.lots.add(placeOfLot(number))
+    const row = new LotRow(id)
+    this.lots.set(id, row)
+    this.changes.load(row)
+  }
+
+  loadBlock(bidderId: SubjectId, block: Block): void {
+    const row = new BlockRow(bidderId, block)
+    this.blocks.set(bidderId, row)
+    this.blockedIds.add(bidderId)
+    this.changes.load(row)
+  }
+
+  private index(sale: Sale): void {
+    this.byId.set(sale.id, sale)
+    this.places.add(sale.place)
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * Every view of the page in Chromium, searched by axe for what keeps people out: contrast, names, order, focus.
+ *
+ * In both colours and languages, on a desk and on a phone. Left out, and said so, where Chromium is not installed.
+ */
+
+import { chmodSync } from 'node:fs'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { type Browser, hasChromium, openChromium } from '../support/browser.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { findingsOn, furnish, screens, visit } from './views.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+let house: House
+let browser: Browser
+
+beforeAll(async () => {
+  if (!here) return
+  // Under root, PostgreSQL runs as another user.
+  chmodSync(dataDir, 0o711)
+  house = await startHouse({ dataDir, args: ['--after-sale'] })
+  browser = await openChromium()
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+test.runIf(here)(
+  'CLIENT41 and CLIENT43 nobody is kept out of any view, in both colours and languages',
+  async () => {
+    const views = await furnish(house)
+    const found: string[] = []
+    for (const look of [
+      { locale: 'en-US', colorScheme: 'light', viewport: screens.desktop },
+      { locale: 'es-PE', colorScheme: 'dark', viewport: screens.phone },
+    ] as const)
+      for await (const { name, page } of visit(browser, house.url, views, look))
+        for (const finding of await findingsOn(page)) found.push(`${name} (${look.locale}) ${finding}`)
+    expect(found).toEqual([])
+  },
+)
+
+test.runIf(!here)('left out: Chromium is not installed (apt-get install chromium)', () => {
+  console.log('LEFT OUT: the search for what keeps people out, because Chromium is not installed')
+})

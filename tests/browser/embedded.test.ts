@@ -1,0 +1,73 @@
+/**
+ * `<martillo-auction>` in the page of examples/marketplace.mjs, which is another origin with a strict policy, in Chromium.
+ *
+ * Left out, and said so, where Chromium is not installed.
+ */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium } from '../support/browser.ts'
+import { collect, type House, removeFolder, root, startHouse, temporaryFolder, until } from '../support/processes.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+let house: House
+let browser: Browser
+let marketplace: ChildProcess | undefined
+
+beforeAll(async () => {
+  if (!here) return
+  house = await startHouse({ dataDir })
+  browser = await openChromium()
+})
+afterAll(async () => {
+  marketplace?.kill()
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+test.runIf(here)('CLIENT28 a page on another origin bids through <martillo-auction>', async () => {
+  const operator = houseHttp(house.url, house.operatorToken())
+  const auction = await operator.createAuction({
+    title: "A ship's clock",
+    openingBid: 10_000,
+    durationMs: 3_600_000,
+  })
+  marketplace = spawn(
+    process.execPath,
+    [join(root, 'examples/marketplace.mjs'), house.url, auction.id, '0'],
+    { env: { ...process.env, MARTILLO_TOKEN: house.operatorToken() } },
+  )
+  const { stdout, stderr } = collect(marketplace)
+  await until('the marketplace listens', () => stdout().includes('\n'))
+  const { listening } = JSON.parse(stdout()) as { listening: string }
+
+  const page = await browser.newPage()
+  page.setDefaultTimeout(120_000)
+  const complaints: string[] = []
+  page.on('pageerror', (error) => complaints.push(String(error)))
+  page.on('console', (message) => {
+    if (message.type() === 'error') complaints.push(message.text())
+  })
+  await page.goto(listening)
+  await page.getByText("A ship's clock").waitFor()
+  await page.locator('#bid-amount').fill('120')
+  await page.getByRole('button', { name: 'Place bid' }).click()
+  await page.getByText('You lead', { exact: true }).waitFor()
+  const bids = await operator.bids(auction.id, {})
+  expect(bids.bids).toMatchObject([{ price: 10_000 }])
+
+  // Somebody else bids more; the reader's token ends, and the page gives another.
+  const { token } = await operator.issueToken({ subject: 'ben' as never, roles: ['bidder'] })
+  await houseHttp(house.url, token).placeBid({ auctionId: auction.id, amount: 20_000 })
+  await page.getByText('You are outbid', { exact: true }).waitFor()
+  await operator.revokeTokens({ subject: 'marketplace:ada' as never })
+  await page.locator('#bid-amount').fill('300')
+  await page.getByRole('button', { name: /bid/i }).last().click()
+  await page.getByText('You lead', { exact: true }).waitFor()
+  if (process.env['TEST_PICTURES'] !== undefined)
+    await page.screenshot({ path: join(process.env['TEST_PICTURES'], 'embedded.png'), fullPage: true })
+  expect({ complaints, stderr: stderr() }).toEqual({ complaints: [], stderr: '' })
+})

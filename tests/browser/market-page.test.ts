@@ -1,0 +1,112 @@
+/**
+ * The page of a book as traders meet it, in Chromium.
+ *
+ * Two of them trade, one in Spanish, while the house dies and comes back. Left out, and said so, where Chromium is not installed.
+ */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { freePort, type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+const marketId = 'nyx'
+const bookId = 'nyx:gold'
+const complaints: string[] = []
+let house: House
+let port: number
+let browser: Browser
+
+beforeAll(async () => {
+  if (!here) return
+  port = await freePort()
+  house = await startHouse({ dataDir, port })
+  browser = await openChromium()
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+/** A trader with money and goods, signed in on a page of its own. */
+async function traderOn(name: string, locale: string): Promise<{ page: Page; token: string }> {
+  const operator = houseHttp(house.url, house.operatorToken())
+  const { id: subject, token } = await operator.registerBuyer({ name, interests: [] })
+  await operator.runMarket('/accounts', { marketId, subject })
+  for (const [asset, amount] of [
+    ['USD', 1_000_000],
+    ['GOLD', 500],
+  ] as const)
+    await operator.runMarket('/transfers', {
+      ...{ id: `${name}-${asset}`, marketId, subject, asset, amount, direction: 'deposit' },
+    })
+  const page = await (await browser.newContext({ locale })).newPage()
+  page.setDefaultTimeout(120_000)
+  page.on('pageerror', (error) => complaints.push(String(error)))
+  await page.goto(house.url)
+  const identity = JSON.stringify({ token, name })
+  await page.evaluate(`localStorage.setItem('martillo.identity', ${JSON.stringify(identity)})`)
+  await page.reload()
+  return { page, token }
+}
+
+test.runIf(here)(
+  'CLIENT26 two people trade, each in its language, and the house dies in between',
+  async () => {
+    const operator = houseHttp(house.url, house.operatorToken())
+    await operator.runMarket('/markets', { id: marketId, feesTo: 'house' })
+    await operator.runMarket('/books', { id: bookId, base: 'GOLD', quote: 'USD', tick: 5, takerPpm: 1_000 })
+    await operator.runMarket(`/books/${bookId}/phase`, { phase: 'continuous' })
+    const ana = (await traderOn('Ana', 'es-ES')).page
+    const { page: bob, token } = await traderOn('Bob', 'en-US')
+
+    await ana.getByRole('link', { name: 'Mercados' }).click()
+    await ana.getByText('Sin operaciones').waitFor()
+    await ana.getByRole('link', { name: /gold/ }).click()
+    await ana.locator('.ticket').getByText('Vender', { exact: true }).first().click()
+    await ana.locator('#order-lots').fill('10')
+    await ana.locator('#order-price').fill('12,51')
+    await ana.getByRole('button', { name: 'Vender' }).click()
+    await ana.getByText('Los precios son múltiplos de 0,05.').waitFor()
+    await ana.locator('#order-price').fill('12,50')
+    await ana.getByRole('button', { name: 'Vender' }).click()
+    await ana.getByText('10 lotes esperan en el libro.').waitFor()
+    await ana.locator('.own-order').getByText('10 / 10').waitFor()
+
+    await bob.goto(`${house.url}/#/book/${encodeURIComponent(bookId)}`)
+    // A price in the ladder goes into the order.
+    await bob.getByRole('button', { name: /12\.50/ }).click()
+    await bob.locator('#order-lots').fill('4')
+    expect(await bob.locator('#order-price').inputValue()).toBe('12.50')
+    await bob.getByRole('button', { name: 'Buy' }).click()
+    await bob.getByText('Done: nothing of it waits.').waitFor()
+    await ana.locator('.own-order').getByText('6 / 10').waitFor()
+    await ana.locator('.tape-row').getByText('12,50').waitFor()
+    for (const page of [ana, bob]) await page.locator('.trade-charts canvas').nth(1).waitFor()
+
+    await house.stop('SIGKILL')
+    await ana.locator('[data-stale]').waitFor()
+    house = await startHouse({ dataDir, port })
+    await ana.locator('[data-stale]').waitFor({ state: 'detached' })
+    await houseHttp(house.url, token).order('/orders', {
+      bookId,
+      number: 9,
+      side: 'buy',
+      price: 1_250,
+      quantity: 1,
+    })
+    await ana.locator('.own-order').getByText('5 / 10').waitFor()
+    await ana.getByRole('button', { name: 'Cancelar', exact: true }).click()
+    await ana.getByText('Ninguna espera en este momento.').waitFor()
+    await bob.locator('#order-price').fill('12')
+    await bob.locator('#order-lots').fill('999999')
+    await bob.getByRole('button', { name: 'Buy' }).click()
+    await bob.getByText('You have less than this needs.').waitFor()
+    expect(complaints).toEqual([])
+  },
+)
+
+test.runIf(!here)('left out: Chromium is not installed (apt-get install chromium)', () => {
+  expect(here).toBe(false)
+})

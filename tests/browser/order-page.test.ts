@@ -1,0 +1,185 @@
+/**
+ * What follows a sale as its buyer and its seller meet it, in Chromium: on the page of the lot, of the order, and under their
+ * account. Left out, and said so, where Chromium is not installed or no PostgreSQL runs.
+ */
+import { chmodSync } from 'node:fs'
+import { createServer, type Server } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { json } from 'node:stream/consumers'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
+import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { findingsOn } from './views.ts'
+
+const here = hasChromium() && hasPostgres
+const dataDir = temporaryFolder()
+const complaints: string[] = []
+let house: House
+let browser: Browser
+/** What the carrier answers; 202: not yet. */
+let carrierStatus = 200
+const carrier = createServer((request, response) => {
+  const body = carrierStatus === 422 ? '{"reason":"no such address"}' : '{"trackingNumber":"MX-1"}'
+  request.resume().on('end', () => response.writeHead(carrierStatus).end(body))
+})
+/** Buyers whose payments are refused. */
+const broke = new Set<string>()
+const bank = createServer(async (request, response) => {
+  const { order } = (await json(request)) as { readonly order: { readonly buyerId: string } }
+  response.writeHead(broke.has(order.buyerId) ? 402 : 200).end()
+})
+
+beforeAll(async () => {
+  if (!here) return
+  // The database server may run as another user.
+  chmodSync(dataDir, 0o755)
+  const urlOf = async (server: Server): Promise<string> => {
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
+  }
+  const env = {
+    MARTILLO_DELIVERY_URL: await urlOf(carrier),
+    MARTILLO_PAYMENTS_URL: await urlOf(bank),
+    MARTILLO_SECOND_CHANCE_MS: '3600000',
+  }
+  house = await startHouse({ dataDir, args: ['--after-sale'], env })
+  browser = await openChromium()
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  carrier.close()
+  bank.close()
+  removeFolder(dataDir)
+})
+
+/** Somebody signed in on a page of its own, as wide as a phone. */
+async function pageOf(token: string): Promise<Page> {
+  const page = await (await browser.newContext({ viewport: { width: 390, height: 800 } })).newPage()
+  page.setDefaultTimeout(60_000)
+  page.on('pageerror', (error) => complaints.push(String(error)))
+  page.on('console', (message) => {
+    if (message.type() === 'error') complaints.push(message.text())
+  })
+  await page.goto(house.url)
+  const identity = JSON.stringify({ token, name: 'Reader' })
+  await page.evaluate(`localStorage.setItem('martillo.identity', ${JSON.stringify(identity)})`)
+  await page.reload()
+  return page
+}
+
+/** The page is no wider than the screen. */
+const fits = async (page: Page): Promise<boolean> =>
+  await page.evaluate<boolean>('document.documentElement.scrollWidth <= window.innerWidth')
+
+test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within seconds', async () => {
+  const operator = houseHttp(house.url, house.operatorToken())
+  const { token: sellerToken } = await operator.issueToken({
+    subject: 'sara' as SubjectId,
+    roles: ['seller'],
+  })
+  const seller = houseHttp(house.url, sellerToken)
+  const terms = { openingBid: 100, buyNow: 1_250, durationMs: 3_600_000 }
+  const { id } = await seller.createAuction({ ...terms, title: "A ship's clock" })
+  const { token } = await operator.registerBuyer({ name: 'Ada', interests: [] })
+  const [ada, sara] = [await pageOf(token), await pageOf(sellerToken)]
+  for (const page of [ada, sara]) await page.goto(`${house.url}/#/auction/${id}`)
+  await ada.getByRole('button', { name: /Buy now/ }).click()
+  await ada.getByRole('dialog').getByRole('button', { name: /Buy/ }).click()
+  await ada.getByText('It is yours').waitFor()
+  for (const page of [ada, sara]) {
+    const panel = page.getByRole('region', { name: 'After the sale' })
+    await panel.getByText('Paid, packed and delivered.').waitFor()
+    expect(await panel.locator('.step[data-tone="done"]').allTextContents()).toHaveLength(4)
+    expect(await fits(page)).toBe(true)
+  }
+
+  await ada.getByRole('link', { name: 'Open the order' }).click()
+  await ada.getByRole('heading', { name: "A ship's clock" }).waitFor()
+  await ada.getByText('MX-1').first().waitFor()
+  const bill = ada.locator('.bill-sheet')
+  expect(await bill.isVisible()).toBe(false)
+  await ada.emulateMedia({ media: 'print' })
+  await bill.getByText(/^Paid on /).waitFor()
+  await bill.getByRole('heading', { name: "A ship's clock" }).waitFor()
+  expect(await ada.getByRole('button', { name: 'Print the bill' }).isVisible()).toBe(false)
+  expect(complaints).toEqual([])
+})
+
+test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is looked at', async () => {
+  const operator = houseHttp(house.url, house.operatorToken())
+  const { id: auctionId } = await operator.createAuction({
+    title: 'A sextant',
+    openingBid: 100,
+    buyNow: 900,
+    durationMs: 3_600_000,
+  })
+  const { token } = await operator.registerBuyer({ name: 'Bob', interests: [] })
+  carrierStatus = 202
+  await houseHttp(house.url, token).direct(auctionId as AuctionId, 'buy-now', {})
+  const bob = await pageOf(token)
+  await bob.goto(`${house.url}/#/account`)
+  const bought = bob.getByRole('region', { name: 'What you bought' })
+  await bought.getByText('On its way').waitFor()
+  await bought.getByText('A sextant').click()
+  await bob.locator('.step[data-tone="now"]').getByText('Delivery').waitFor()
+  carrierStatus = 422
+  await bob.getByText('Reason: no such address. The money was returned.').waitFor()
+  expect(await bob.locator('.step').allTextContents()).toEqual(
+    ['Sold', 'Paid', 'Packed', 'It could not be delivered', 'Back in the stock', 'Money returned'].map(
+      (text) => expect.stringContaining(text),
+    ),
+  )
+  expect(await fits(bob)).toBe(true)
+
+  const stranger = await pageOf((await operator.registerBuyer({ name: 'Eve', interests: [] })).token)
+  await stranger.goto(bob.url())
+  await stranger.getByText('There is no such order, or it is not yours.').waitFor()
+  const all = await pageOf(house.operatorToken())
+  await all.goto(`${house.url}/#/account`)
+  await all.getByRole('region', { name: 'Orders of the house' }).getByText('Cancelled').waitFor()
+})
+
+test.runIf(here)(
+  'PAGE12 PAGE13 the underbidder sees who else watches, and later buys the unpaid lot',
+  async () => {
+    carrierStatus = 200
+    const operator = houseHttp(house.url, house.operatorToken())
+    const { id: auctionId } = await operator.createAuction({
+      title: 'A globe',
+      openingBid: 100,
+      durationMs: 3_600_000,
+    })
+    const register = (name: string) => operator.registerBuyer({ name, interests: [] })
+    const [second, first] = [await register('Cy'), await register('Di')]
+    broke.add(first.id)
+    const [cy, di] = [await pageOf(second.token), await pageOf(first.token)]
+    for (const page of [di, cy]) {
+      await page.goto(`${house.url}/#/auction/${auctionId}`)
+      await page.getByRole('heading', { name: 'A globe' }).waitFor()
+    }
+    await cy.getByText('2 watching').waitFor()
+    await houseHttp(house.url, second.token).placeBid({ auctionId, amount: 1_000 })
+    await houseHttp(house.url, first.token).placeBid({ auctionId, amount: 2_000 })
+    await operator.direct(auctionId, 'close', {})
+    await cy.getByText('2 watching').waitFor({ state: 'hidden' })
+
+    await cy.goto(`${house.url}/#/account`)
+    const offers = cy.getByRole('region', { name: 'A second chance' })
+    await offers.getByRole('button', { name: 'Accept A globe' }).click()
+    await cy.getByRole('dialog').getByRole('button', { name: 'Go back' }).click()
+    expect(await houseHttp(house.url, second.token).offers()).toMatchObject({ offers: [{ status: 'open' }] })
+    expect(await findingsOn(cy)).toEqual([])
+    await offers.getByRole('button', { name: 'Accept A globe' }).click()
+    await cy.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
+    await cy.getByRole('region', { name: 'What you bought' }).getByText('Delivered').waitFor()
+    expect(await offers.isVisible()).toBe(false)
+  },
+)
+
+test.runIf(!here)('left out: Chromium or PostgreSQL is missing', () => {
+  expect(here).toBe(false)
+})

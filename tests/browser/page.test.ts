@@ -1,0 +1,338 @@
+/**
+ * The web page as a person meets it, in Chromium: the list, a live auction, registering, bidding, being outbid
+ * while looking, a house that dies and comes back, and a sale with a paddle. Left out, and said so, where Chromium is
+ * not installed.
+ */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
+import { lotIdOf } from '../../protocol/lots.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import {
+  freePort,
+  type House,
+  martillo,
+  removeFolder,
+  startHouse,
+  succeeded,
+  temporaryFolder,
+  until,
+} from '../support/processes.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+let house: House
+let port: number
+let browser: Browser
+let page: Page
+const complaints: string[] = []
+
+beforeAll(async () => {
+  if (!here) return
+  port = await freePort()
+  house = await startHouse({ dataDir, port })
+  browser = await openChromium()
+  page = await openPage(await browser.newContext())
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+/** A page whose complaints are kept. */
+async function openPage(context: ReturnType<Page['context']>): Promise<Page> {
+  const opened = await context.newPage()
+  opened.setDefaultTimeout(60_000)
+  opened.on('pageerror', (error) => complaints.push(String(error)))
+  opened.on('console', (message) => {
+    // That a bidder has no paddle yet, and the house no orders, is a refusal, which Chromium notes.
+    const isRefusal = /\/paddle$|\/after-sale\//.test(message.location().url)
+    if (
+      message.type() === 'error' &&
+      !isRefusal &&
+      !/ERR_CONNECTION|WebSocket connection/.test(message.text())
+    )
+      complaints.push(message.text())
+  })
+  return opened
+}
+
+test.runIf(here)(
+  'a person finds an auction, registers, bids, is outbid live, and outlives the house',
+  async () => {
+    const operator = houseHttp(house.url, house.operatorToken())
+    const auction = await operator.createAuction({
+      title: "A ship's clock",
+      tags: ['clocks'],
+      openingBid: 1_000,
+      durationMs: 3_600_000,
+    })
+    await page.goto(house.url)
+    await page.getByText("A ship's clock").click()
+    await page.getByRole('heading', { name: "A ship's clock" }).waitFor()
+    await page.getByText('$10.00').first().waitFor()
+
+    await page.getByText('Register to bid').click()
+    await page.getByLabel('Name', { exact: false }).first().fill('Ada')
+    await page
+      .getByRole('button', { name: /register/i })
+      .first()
+      .click()
+    // The code of the chart is loaded when there is something to draw; a house may be away just then.
+    const chartCode = /price-chart/
+    await page.route(chartCode, (route) => route.abort('connectionrefused'))
+    await page.goto(`${house.url}/#/auction/${auction.id}`)
+    await page.locator('#bid-amount').fill('15.00')
+    await page.getByRole('button', { name: 'Place bid' }).click()
+    await page.getByText('You lead, with a maximum of $15.00.').waitFor()
+
+    const { token } = await operator.registerBuyer({ name: 'Bob', interests: [] })
+    await houseHttp(house.url, token).placeBid({ auctionId: auction.id, amount: 3_000 })
+    await page.getByText('$15.50').first().waitFor()
+    await page
+      .getByText(/outbid/i)
+      .first()
+      .waitFor()
+
+    await page.unroute(chartCode)
+    await house.stop('SIGKILL')
+    await page
+      .getByText(/reconnecting/i)
+      .first()
+      .waitFor()
+    house = await startHouse({ dataDir, port })
+    await page
+      .getByText(/reconnecting/i)
+      .first()
+      .waitFor({ state: 'hidden' })
+    await page.locator('#bid-amount').fill('40.00')
+    await page.getByRole('button', { name: 'Place bid' }).click()
+    await page.getByText('You lead, with a maximum of $40.00.').waitFor()
+    await page.locator('.chart canvas').waitFor()
+    expect((await operator.auction(auction.id)).price).toBe(3_100)
+
+    await page.goto(`${house.url}/#/account`)
+    const own = page.getByRole('list', { name: /Your bids/ })
+    await own.getByText('You lead').waitFor()
+    await own.getByText("A ship's clock").waitFor()
+    expect(complaints).toEqual([])
+  },
+)
+
+test.runIf(here)(
+  'CLIENT19, CLIENT20, CLIENT21 a page that hears nothing says so in time, and is current at once when it hears again',
+  async () => {
+    const operator = houseHttp(house.url, house.operatorToken())
+    const { id } = await operator.createAuction({
+      title: 'A sextant',
+      tags: [],
+      openingBid: 1_000,
+      durationMs: 3_600_000,
+    })
+    // The page's own time: what must happen within some seconds of it happens in a test however busy the machine is.
+    const tab = await openPage(page.context())
+    await tab.clock.install()
+    /** It can stop at a moment to come alone, which on a busy machine may have passed when the page hears of it. */
+    const pauseTime = (): Promise<void> =>
+      until('time stands still', async () => {
+        const soon = await tab.evaluate(() => Date.now() + 500)
+        return await tab.clock.pauseAt(soon).then(
+          () => true,
+          () => false,
+        )
+      })
+    const heartbeatMs = 15_000
+    const stale = tab.locator('.standing[data-tone=stale]')
+    await tab.goto(`${house.url}/#/auction/${id}`)
+    await tab.locator('#bid-amount').fill('15.00')
+    await tab.getByRole('button', { name: 'Place bid' }).click()
+    await tab.getByText('You lead', { exact: true }).waitFor()
+    const { token } = await operator.registerBuyer({ name: 'Cy', interests: [] })
+    const rival = houseHttp(house.url, token)
+
+    await pauseTime()
+    await tab.context().setOffline(true)
+    await tab.clock.runFor(1_000)
+    await stale.waitFor()
+    await rival.placeBid({ auctionId: id, amount: 3_000 })
+    expect(await tab.getByText(/You lead|Live/).allTextContents()).toEqual([])
+    expect(await tab.getByText('You led then.').isVisible()).toBe(true)
+    // Long enough to give the silent socket up, and for pauses between attempts.
+    await tab.clock.runFor(2 * heartbeatMs)
+    // Time stands still: no pause ends, and the network alone makes the page connect.
+    const connects = tab.waitForEvent('websocket')
+    await tab.context().setOffline(false)
+    await connects
+    await tab.clock.resume()
+    await tab.getByText('You are outbid').waitFor()
+
+    // A house that hangs: nothing tells the page, only silence.
+    house.process.kill('SIGSTOP')
+    try {
+      await pauseTime()
+      await tab.clock.runFor(1.5 * heartbeatMs)
+      expect(await stale.isVisible()).toBe(true)
+      expect(await tab.getByRole('button', { name: 'Place bid' }).isVisible()).toBe(false)
+    } finally {
+      house.process.kill('SIGCONT')
+    }
+    await tab.clock.resume()
+    await stale.waitFor({ state: 'hidden' })
+    await tab.getByText('You are outbid').waitFor()
+    expect(complaints).toEqual([])
+  },
+)
+
+/** Text of a stranger that would be markup where a page took it for such. */
+const script = (name: string): string =>
+  `${name} <img src=x onerror="window.broken='${name}'"><script>broken</script>`
+
+test.runIf(here)(
+  'PADDLE1, PADDLE3, SALE5, SALE7, SALE8, SALE10, SALE11, CLERK8 a person joins a sale, is approved, sees what a lot costs, bids within its limit and wins',
+  async () => {
+    const operator = houseHttp(house.url, house.operatorToken())
+    const { token } = await operator.issueToken({ subject: 'abe' as SubjectId, roles: ['seller'] })
+    const seller = houseHttp(house.url, token)
+    const sale = await seller.createSale({
+      title: script('Clocks'),
+      place: script('Great Room'),
+      charges: {
+        premium: [{ from: 0, basisPoints: 2_500 }],
+        taxBasisPoints: 2_000,
+        taxOn: 'premium',
+        feePerLot: 0,
+      },
+      needsApproval: true,
+    })
+    for (const lot of ['2', '1'])
+      await seller.createLot(sale.id, {
+        lot,
+        title: script(`Globe ${lot}`),
+        tags: [],
+        openingBid: 1_000,
+        durationMs: 3_600_000 * Number(lot),
+        item: {
+          estimate: script('20'),
+          description: { es: `**Viejo** ${script('mundo')}`, en: `**Old** ${script('world')}` },
+          images: [{ url: 'https://images.example/globe.svg', alt: script('A globe') }],
+          provenance: [script('Blaeu')],
+          [script('maker')]: script('Blaeu'),
+        },
+      })
+    const [first, second] = ['1', '2'].map((lot) => lotIdOf(sale.id, lot)) as [AuctionId, AuctionId]
+
+    const tab = await openPage(await browser.newContext())
+    const contentType = 'image/svg+xml'
+    const body = '<svg xmlns="http://www.w3.org/2000/svg" width="40" height="30"/>'
+    await tab.route('https://images.example/*', (route) => route.fulfill({ contentType, body }))
+    await tab.goto(house.url)
+    await tab.getByRole('link', { name: 'Sales' }).click()
+    await tab.getByRole('heading', { name: 'Clocks' }).click()
+    const front = tab.locator('.front')
+    await front.getByRole('link', { name: 'Globe 1' }).waitFor()
+    await tab.getByRole('link', { name: 'Register to bid' }).click()
+    await tab.getByLabel('Your name').fill(script('Dora'))
+    await tab.getByRole('button', { name: 'Register' }).click()
+    // Registered, the reader is back in the sale.
+    await tab.getByRole('button', { name: 'Ask for a paddle' }).click()
+    await tab.getByText('Paddle 1 waits for approval').waitFor()
+    expect(await tab.locator('#bid-amount').isVisible()).toBe(false)
+    const { origins } = await tab.context().storageState()
+    const kept = origins[0]?.localStorage.find(({ name }) => name === 'martillo.identity')?.value ?? ''
+    const own = houseHttp(house.url, (JSON.parse(kept) as { token: string }).token)
+    const { bidderId } = await own.paddle(sale.id)
+    await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 200_000 })
+    await tab.getByText('Of your limit of $2,000.00, $2,000.00 is left.').waitFor()
+
+    const amount = front.locator('#bid-amount')
+    await amount.fill('3000')
+    await front.getByText('Your limit in this sale allows a bid of $2,000.00 here.').waitFor()
+    await front.getByRole('button', { name: 'Place bid' }).click()
+    await tab.getByRole('button', { name: 'Bid $3,000.00' }).click()
+    await front.getByText('ask the seller for a higher limit').waitFor()
+    await amount.fill('1000')
+    await front.getByText('You would pay at most $1,300.00').waitFor()
+    await front.getByRole('button', { name: 'Place bid' }).click()
+    await tab.getByRole('button', { name: 'Bid $1,000.00' }).click()
+    await front.getByText('You lead', { exact: true }).waitFor()
+    await tab.getByText('Of your limit of $2,000.00, $1,000.00 is left.').waitFor()
+
+    await seller.direct(first, 'announce', { text: script('The stand is later') })
+    await front.getByText('The stand is later').waitFor()
+    await seller.direct(first, 'announce', { kind: 'fair_warning', text: 'Fair warning' })
+    await front.getByText('Fair warning').waitFor()
+    await tab.evaluate(`new MutationObserver(() => {
+      window.wasInert ||= document.querySelector('.front[inert]') !== null
+    }).observe(document.querySelector('.front-place'), { childList: true })`)
+    await seller.manage(first, 'close')
+    await front.getByText('It is yours').waitFor()
+    await front.getByRole('link', { name: 'Globe 2' }).waitFor()
+    expect(await tab.evaluate('window.wasInert')).toBe(true)
+    await tab.getByRole('button', { name: 'Results' }).click()
+    await tab.getByRole('list', { name: 'Lots' }).getByText('You won').waitFor()
+    // The hammer is taken back: the lot is in front again, and the reader leads.
+    await seller.direct(first, 'reopen', { reason: 'a bid was not seen' })
+    await front.getByRole('link', { name: 'Globe 1' }).waitFor()
+    await front.getByText('You lead', { exact: true }).waitFor()
+    await tab.getByText('Of your limit of $2,000.00, $1,000.00 is left.').waitFor()
+    await seller.manage(first, 'close')
+    await front.getByRole('link', { name: 'Globe 2' }).waitFor()
+
+    // The page of a lot has the same box, and the way back to its sale.
+    await tab.goto(`${house.url}/#/auction/${second}`)
+    await tab.getByText('You would pay at most $13.00').waitFor()
+    await tab.getByRole('link', { name: 'Clocks' }).waitFor()
+    const described = tab.locator('.lot-description')
+    await described.locator('strong', { hasText: 'Old' }).waitFor()
+    expect(await described.locator('strong', { hasText: 'Viejo' }).isVisible()).toBe(false)
+    await described.getByText('español').click()
+    await described.locator('strong', { hasText: 'Viejo' }).waitFor()
+    await until('the image is there', () =>
+      described
+        .locator('img')
+        .evaluate((image) => (image as unknown as { naturalWidth: number }).naturalWidth === 40),
+    )
+    await seller.admitBidder(sale.id, { bidderId, status: 'blocked' })
+    await tab.getByRole('button', { name: 'Place bid' }).click()
+    await tab.getByText('Paddle 1 is blocked').waitFor()
+    await tab.goto(`${house.url}/#/account`)
+    await tab
+      .getByRole('list', { name: /Your bids/ })
+      .getByText('Globe 1')
+      .waitFor()
+
+    expect(await tab.evaluate("'broken' in window")).toBe(false)
+    expect(complaints).toEqual([])
+  },
+)
+
+test.runIf(!here)('left out: Chromium is not installed (apt-get install chromium)', () => {
+  expect(here).toBe(false)
+})
+
+test.runIf(here)(
+  'CLIENT32 and CLI49 a link signs a browser in, and its token leaves the address',
+  async () => {
+    const args = [
+      'token',
+      '--role',
+      'seller',
+      '--subject',
+      'gallery',
+      '--url',
+      house.url,
+      '--data',
+      dataDir,
+      '--json',
+    ]
+    const { link } = JSON.parse(succeeded(await martillo(args)).stdout) as { link: string }
+    const own = await openPage(await browser.newContext())
+    await own.goto(link)
+    await own.getByText('You are signed in.').waitFor()
+    expect(own.url()).not.toContain('sign-in')
+    await own.goto(`${house.url}/#/account`)
+    await own.getByText('gallery', { exact: true }).first().waitFor()
+    await own.context().close()
+  },
+)

@@ -1,0 +1,23 @@
+/**
+ * The short drill of what follows a sale: every fault once, for a few orders. The long one: `npm run --silent chaos -- after-sale-house`.
+ */
+import { expect, test } from 'vitest'
+import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
+import { afterSaleHouse } from './after-sale-house.ts'
+import { describeReport, optionsOfTest } from './drill.ts'
+
+const seed = Number(process.env['TEST_SEED'] ?? Date.now() % 1_000_000)
+
+test.skipIf(!hasPostgres)(
+  `AFTER15 every sale ends once, whatever is killed, paused, silent or wrong meanwhile (seed ${seed})`,
+  async () => {
+    const report = await afterSaleHouse.run({ ...optionsOfTest(seed), orders: 800 })
+    const all = describeReport(report)
+    expect(report.missed, all).toEqual([])
+    expect(report.counts, all).toMatchObject({ orders: 800, missing: 0, twice: 0 })
+    const { askedAgain = 0, cancelled = 0, delivered = 0 } = report.counts
+    expect(delivered + cancelled, all).toBe(800)
+    // Faults met orders, and refusals turned some around.
+    expect(Math.min(askedAgain, cancelled), all).toBeGreaterThan(0)
+  },
+)

@@ -1,0 +1,189 @@
+/**
+ * Sells lots while each after-sale service, PostgreSQL and RabbitMQ fail in four ways.
+ *
+ * Each is killed, cut off, left with a full disk, and paused for 30 s. The pauses overlap to save time; they begin downstream,
+ * so that each target still has work when it freezes.
+ * Invariant: it passes only if every fault took effect, every sale ended once, and money taken = delivered + refunded, by an
+ * auditor that shares no code with the services. Source: docs/reference/spec.md AFTER15.
+ */
+import { Random } from '../../lib/runtime/random.ts'
+import type { OrderServices } from '../support/order-services.ts'
+import { until } from '../support/processes.ts'
+import { hasRabbitMq, noRabbitMq } from '../support/rabbitmq.ts'
+import { type Audit, audit, auditedOrders, read } from './audit-orders.ts'
+import type { Drill, DrillOptions, DrillReport } from './drill.ts'
+import { pause } from './load.ts'
+import { allSettled, Market, settle } from './market.ts'
+import { OrderScene, type Target } from './order-scene.ts'
+import { openParties } from './parties.ts'
+
+const ordersDefault = 20_000
+const pausedMs = 30_000
+const cutMs = 2_000
+const staggerMs = 1_000
+const patienceMs = 180_000
+
+interface Step {
+  readonly name: string
+  readonly faults: number
+  run(): Promise<unknown>
+}
+
+async function cutOff({ name, proxies }: Target): Promise<void> {
+  await until(`traffic of ${name} is dropped`, async () => {
+    for (const proxy of proxies) proxy.cut()
+    await pause(cutMs)
+    return proxies.map((proxy) => proxy.heal()).some((dropped) => dropped > 0)
+  })
+}
+
+async function fillDisk(scene: OrderScene, target: Target): Promise<void> {
+  try {
+    await until(
+      `${target.name} hits its full disk`,
+      async () => {
+        // Again each time, because a vacuum may free space.
+        await scene.fill(target)
+        await pause(250)
+        return await target.hasHitFullDisk()
+      },
+      patienceMs,
+    )
+  } finally {
+    scene.free(target)
+  }
+  await target.recover?.()
+}
+
+async function freeze(target: Target, at: number): Promise<void> {
+  await pause(at * staggerMs)
+  target.signal('SIGSTOP')
+  await pause(pausedMs)
+  target.signal('SIGCONT')
+}
+
+function planOf(scene: OrderScene): readonly Step[] {
+  const { canFill, targets } = scene
+  const each = (what: string, run: (target: Target) => Promise<void>): Step[] =>
+    targets.map((target) => ({ name: `${target.name} ${what}`, faults: 1, run: () => run(target) }))
+  return [
+    ...(canFill ? each('has a full disk', (target) => fillDisk(scene, target)) : []),
+    ...each('is killed', (target) => target.restart()),
+    ...each('is cut off', cutOff),
+    { name: 'each is paused for 30 s', faults: targets.length, run: () => allSettled(targets.map(freeze)) },
+  ]
+}
+
+async function reported(scene: OrderScene): Promise<Readonly<Record<string, number>>> {
+  const rows = await read<{ type: string; count: number }>(
+    scene.urlOf('reporting'),
+    'select type, count(*)::int from events group by type',
+  )
+  return Object.fromEntries(rows.map(({ count, type }) => [type, count]))
+}
+
+/** Runs the plan while lots are sold. Each fault waits until orders reach the carrier again. Resolves with the faults made. */
+async function breakAll(
+  scene: OrderScene,
+  market: Market,
+  carried: () => number,
+  options: DrillOptions,
+): Promise<number> {
+  const { note, orders: count = ordersDefault, signal } = options
+  const plan = planOf(scene)
+  for (const [at, step] of plan.entries()) {
+    signal.throwIfAborted()
+    const before = carried()
+    let isOver = false
+    const fault = async (): Promise<void> => {
+      try {
+        await until('orders flow', () => carried() > before || signal.aborted, patienceMs)
+        note(step.name)
+        await step.run()
+      } finally {
+        isOver = true
+      }
+    }
+    const sell = async (): Promise<void> => {
+      await market.sell(Math.round((count * (at + 1)) / plan.length) - market.sales.length, signal)
+      // A trickle keeps the fault under load; it comes out of the next share.
+      while (!isOver && market.sales.length < count) await allSettled([market.sell(1, signal), pause(50)])
+    }
+    await allSettled([fault(), sell()])
+  }
+  return plan.reduce((sum, { faults }) => sum + faults, 0)
+}
+
+async function untilReported(scene: OrderScene, { cancelled, delivered }: Audit): Promise<void> {
+  await until(
+    'reporting agrees with the auditor',
+    async () => {
+      const { OrderCancelled = 0, OrderCreated, OrderDelivered } = await reported(scene)
+      return (
+        OrderCreated === cancelled + delivered && OrderDelivered === delivered && OrderCancelled === cancelled
+      )
+    },
+    patienceMs,
+  )
+}
+
+async function drill(options: DrillOptions): Promise<DrillReport> {
+  const { seed, signal } = options
+  const parties = await openParties(new Random(seed))
+  const scene = new OrderScene()
+  const missed: string[] = []
+  let counts = {}
+  let services: OrderServices | undefined
+  try {
+    services = await scene.open(parties)
+    const market = await Market.open(services)
+    const carried = (): number => parties.acts.findLastIndex(({ state }) => state === 'delivering')
+    const faults = await breakAll(scene, market, carried, options)
+    await settle(() => scene.urlOf('orders'), market.sales.length, options)
+    const found = audit(market.sales, await auditedOrders(scene.urlOf('orders')), parties.acts)
+    const { cancelled, delivered, missing, money, twice } = found
+    counts = {
+      ...{
+        orders: market.sales.length,
+        delivered,
+        cancelled,
+        missing,
+        twice,
+        faults,
+        askedAgain: parties.repeats,
+      },
+      ...{ moneyTaken: money.taken, moneyDelivered: money.delivered, moneyRefunded: money.refunded },
+    }
+    missed.push(...found.faults.slice(0, 20))
+    if (missed.length === 0) await untilReported(scene, found)
+  } catch (error) {
+    if (signal.aborted) throw error
+    missed.push((error as Error).message)
+  } finally {
+    scene.keepsLogs = missed.length > 0
+    parties.close()
+    await scene.close()
+  }
+  const leftOut = [
+    ...(hasRabbitMq() ? [] : [noRabbitMq]),
+    ...(scene.canFill ? [] : ['full disks: mounting a tmpfs needs root']),
+  ]
+  const folder = scene.keepsLogs && services && { folder: services.cluster.folder }
+  return {
+    drill: 'after-sale',
+    passed: missed.length === 0,
+    seed,
+    counts,
+    missed,
+    findings: [],
+    leftOut,
+    ...folder,
+  }
+}
+
+export const afterSale: Drill = {
+  name: 'after-sale',
+  description:
+    'five services, PostgreSQL and RabbitMQ are killed, paused, cut off and out of disk during 20,000 orders',
+  run: drill,
+}

@@ -1,0 +1,105 @@
+/**
+ * Compares the prices of Dutch auctions that clients draw with those of the house.
+ *
+ * Invariant: a price that differs is a fault, unless the clock of the auction's owner went back over that moment: it was
+ * silent then, and nobody knew yet (DUTCH4). Auctions that nobody buys, one of each owner, show that.
+ * Source: docs/reference/spec.md DUTCH3, DUTCH4, DUTCH6.
+ */
+import { askingBidAt } from '../../clients/core/index.ts'
+import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
+import { priceAt } from '../../protocol/price-schedule.ts'
+import type { PublicEventFrame } from '../../protocol/server-frames.ts'
+
+/** The clock of an auction was moved. */
+export interface Move {
+  readonly before: AuctionView
+  readonly event: Extract<PublicEventFrame, { readonly type: 'auction_extended' }>
+}
+
+/** What the house had at a moment, and what a client had drawn. */
+interface Difference {
+  readonly auctionId: AuctionId
+  readonly owner: string
+  readonly atMs: number
+  readonly drawn: number
+  readonly price: number
+}
+
+interface Verdict {
+  readonly counts: Readonly<Record<string, number>>
+  readonly faults: readonly string[]
+}
+
+const faultsShownMax = 5
+
+/** Of all clients together. */
+export class Prices {
+  /** At the stamps of bids. */
+  drawn = 0
+  /** That came in place of events. */
+  snapshots = 0
+  readonly differences: Difference[] = []
+  readonly moves: Move[] = []
+
+  /** A client with this view gets the next event. */
+  compare(before: AuctionView, event: PublicEventFrame): void {
+    const { auctionId, serverTime: atMs, type } = event
+    if (type === 'auction_extended') this.moves.push({ before, event })
+    if (type !== 'bid_placed') return
+    const drawn = askingBidAt(before, atMs)
+    const { price } = event
+    this.drawn += 1
+    if (drawn !== price) this.differences.push({ auctionId, owner: before.owner, atMs, drawn, price })
+  }
+
+  /** `unsold`: auctions that nobody buys. `expected`: how many prices must have been drawn at bids. */
+  verdict(unsold: ReadonlySet<AuctionId>, expected: number): Verdict {
+    const { differences, drawn, moves, snapshots } = this
+    const wrong = differences.filter((difference) => !this.#wasSilent(unsold, difference))
+    const moveFaults = new Set(moves.map(moveFault).filter((fault) => fault !== undefined))
+    const faults = [
+      ...wrong.map(
+        ({ atMs, auctionId, drawn: own, price }) =>
+          `${auctionId} at ${atMs}: a client drew ${own}, the house had ${price}`,
+      ),
+    ].slice(0, faultsShownMax)
+    faults.push(...[...moveFaults].slice(0, faultsShownMax))
+    if (drawn !== expected) faults.push(`${drawn} prices were drawn at bids, not ${expected}`)
+    if (snapshots > 0) faults.push(`${snapshots} snapshots in place of events`)
+    return {
+      counts: {
+        pricesDrawn: drawn,
+        pricesDifferent: wrong.length,
+        pricesInSilence: differences.length - wrong.length,
+        clocksMoved: moves.length,
+      },
+      faults,
+    }
+  }
+
+  #wasSilent(unsold: ReadonlySet<AuctionId>, { atMs, owner }: Difference): boolean {
+    const next = this.moves.find(
+      ({ before, event }) => unsold.has(before.id) && before.owner === owner && event.serverTime >= atMs,
+    )
+    const from = next?.before.schedule
+    const to = next?.event.schedule
+    return from !== undefined && to !== undefined && to.price > priceAt(from, atMs)
+  }
+}
+
+/** Why a move of the clock moved more than the time; `undefined`: it did not. */
+function moveFault({ before, event }: Move): string | undefined {
+  const { schedule: from } = before
+  const { schedule: to } = event
+  if (from === undefined || to === undefined) return undefined
+  if (to.step !== from.step || to.stepMs !== from.stepMs || to.floor !== from.floor)
+    return `${event.auctionId} falls in another way: ${JSON.stringify([from, to])}`
+  const steps = (from.price - to.price) / from.step
+  if (!Number.isInteger(steps) || steps < 0) return `${event.auctionId}: ${to.price} is no price of before`
+  const movedMs = to.nextAt - (from.nextAt + steps * from.stepMs)
+  const closeMovedMs = event.closesAt - before.closesAt
+  return movedMs > 0 && closeMovedMs === movedMs
+    ? undefined
+    : `${event.auctionId}: the next price moved by ${movedMs} ms, the close by ${closeMovedMs} ms`
+}

@@ -1,0 +1,142 @@
+/**
+ * Judges a sale from outside.
+ * Its catalogue, one hammer for each lot, and what its bidders could owe at every moment.
+ *
+ * What a bidder may owe is added up from the events of all lots in the one order of their group, and from the maxima that
+ * the bidders themselves see in their history.
+ *
+ * Invariant: nothing of it comes from the house's own sums; those are compared with these.
+ * Source: docs/reference/spec.md SALE2, SALE4, SALE5, PADDLE3, PADDLE4.
+ */
+import type { StreamEventBody } from '../../protocol/server-frames.ts'
+import type { AuditedAuction, AuditedSale, Find } from './record.ts'
+
+/** Of each auction: bidder by alias. */
+type Aliases = ReadonlyMap<string, ReadonlyMap<string, string>>
+
+export function auditSale(
+  sale: AuditedSale,
+  auctions: readonly AuditedAuction[],
+  aliasesOf: Aliases,
+  find: Find,
+): Readonly<Record<string, number>> {
+  const { catalogue, cursors, id, listed } = sale
+  if (listed.join() !== catalogue.join()) find('catalogue out of order', id, `${listed}, not ${catalogue}`)
+  if (cursors.followed.join() !== cursors.read.join())
+    find('event missed', id, `${cursors.followed.length} events of ${cursors.read.length} were followed`)
+  const lots = new Map(auctions.map((auction) => [auction.id, auction]))
+  const hammers = stepsOf(sale, lots, find)
+  const { owed, closestPercent } = exposuresOf(sale, lots, aliasesOf, find)
+  paddlesOf(sale, owed, find)
+  return {
+    lots: catalogue.length,
+    hammers,
+    softCloses: sale.events.filter(
+      (event) => event.type === 'auction_extended' && event.reason === 'soft_close',
+    ).length,
+    closestToLimitPercent: closestPercent,
+  }
+}
+
+/** The stream of the sale has each lot as it opens and as it ends, once. Returns how many were sold. */
+function stepsOf(
+  { catalogue, events, id }: AuditedSale,
+  lots: ReadonlyMap<string, AuditedAuction>,
+  find: Find,
+): number {
+  const steps = new Map<string, string[]>()
+  for (const event of events) {
+    if (event.type !== 'lot_changed') continue
+    const { hammerPrice, lot, status } = event
+    const lotId = `${id}:${lot}`
+    steps.set(lotId, [...(steps.get(lotId) ?? []), `${status} ${hammerPrice ?? ''}`.trim()])
+  }
+  let hammers = 0
+  for (const lotId of catalogue) {
+    const view = lots.get(lotId)?.view
+    const end = `${view?.status} ${view?.hammerPrice ?? ''}`.trim()
+    const seen = steps.get(lotId)?.join()
+    if (seen !== `open,${end}`) find('sale differs from its lots', lotId, `${seen}, and the lot is ${end}`)
+    hammers += +(view?.status === 'sold')
+  }
+  return hammers
+}
+
+interface Claim {
+  readonly bidder: string
+  readonly amount: number
+}
+
+/** What the bidder who leads or has won a lot may have to pay for it after this event; `undefined`: nobody. */
+function claimAfter(
+  event: StreamEventBody,
+  aliases: ReadonlyMap<string, string>,
+  maxima: ReadonlyMap<string, number>,
+): Claim | undefined {
+  if (event.type === 'bid_placed') {
+    const bidder = aliases.get(event.highBidder) ?? event.highBidder
+    return { bidder, amount: maxima.get(bidder) ?? event.price }
+  }
+  return event.type === 'auction_sold'
+    ? { bidder: aliases.get(event.winner) ?? event.winner, amount: event.hammerPrice }
+    : undefined
+}
+
+const moves = new Set(['bid_placed', 'auction_sold', 'auction_passed', 'auction_cancelled'])
+
+/** Holds what each bidder may owe after every event to its limit. Returns the last sums. */
+function exposuresOf(
+  { events, limits }: AuditedSale,
+  lots: ReadonlyMap<string, AuditedAuction>,
+  aliasesOf: Aliases,
+  find: Find,
+): { readonly owed: ReadonlyMap<string, number>; readonly closestPercent: number } {
+  const owed = new Map<string, number>()
+  const claims = new Map<string, Claim | undefined>()
+  const maximaOf = new Map<string, Map<string, number>>()
+  const ownRows = new Map(
+    [...lots].map(([id, { history }]) => [id, new Map(history.map(({ own, seq }) => [seq, own[0]]))]),
+  )
+  let closestPercent = 0
+  const add = (claim: Claim | undefined, sign: 1 | -1): void => {
+    if (claim !== undefined) owed.set(claim.bidder, (owed.get(claim.bidder) ?? 0) + sign * claim.amount)
+  }
+  for (const event of events) {
+    if (!moves.has(event.type) || !('auctionId' in event)) continue
+    const { auctionId, seq } = event
+    const maxima = maximaOf.get(auctionId) ?? new Map<string, number>()
+    maximaOf.set(auctionId, maxima)
+    const row = ownRows.get(auctionId)?.get(seq)
+    if (row !== undefined) maxima.set(row.bidder, Math.max(row.amount, maxima.get(row.bidder) ?? 0))
+    add(claims.get(auctionId), -1)
+    const claim = claimAfter(event, aliasesOf.get(auctionId) ?? new Map(), maxima)
+    claims.set(auctionId, claim)
+    add(claim, 1)
+    if (claim === undefined) continue
+    const sum = owed.get(claim.bidder) ?? 0
+    const limit = limits.get(claim.bidder) ?? 0
+    closestPercent = Math.max(closestPercent, Math.floor((100 * sum) / limit))
+    if (sum > limit)
+      find('owes more than its limit', auctionId, `${claim.bidder} at ${seq}: ${sum} of ${limit}`)
+  }
+  return { owed, closestPercent }
+}
+
+/** Once all lots are over, a bidder owes what it has won. */
+function paddlesOf(
+  { id, limits, paddles }: AuditedSale,
+  owed: ReadonlyMap<string, number>,
+  find: Find,
+): void {
+  if (paddles.length !== limits.size) find('paddle wrong', id, `${paddles.length} of ${limits.size}`)
+  for (const { bidderId, exposure, limit, openLots, won } of paddles) {
+    const sum = owed.get(bidderId) ?? 0
+    const isRight = won === sum && exposure === sum && openLots.length === 0 && limit === limits.get(bidderId)
+    if (!isRight)
+      find(
+        'paddle wrong',
+        id,
+        `${bidderId} has won ${won} and owes ${exposure} of ${limit}, ${openLots.length} lots open; it won ${sum}`,
+      )
+  }
+}

@@ -1,0 +1,22 @@
+/**
+ * A drill's own link to the state nodes, as servers have one.
+ *
+ * Invariant: it shows what a server gets, and nothing of the disks. Source: docs/reference/spec.md LINK1 to LINK6.
+ */
+import { connectCluster, type RemoteCluster } from '../../state-cluster/index.ts'
+import { parseSecrets } from '../../lib/wire/proof.ts'
+import { tcpDial } from '../../lib/wire/tcp.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
+import { clusterEnv } from '../support/processes.ts'
+import type { Station } from '../support/station.ts'
+
+/** `name`: of a server that never enlists. */
+export function openLink(nodes: readonly Station[], name: string): Promise<RemoteCluster> {
+  return connectCluster({
+    nodes: nodes.map(({ address, port }) => ({ host: address, port })),
+    dial: tcpDial({ secrets: parseSecrets(clusterEnv.MARTILLO_CLUSTER_SECRET) }),
+    timing: systemTiming,
+    instance: name,
+    principal: `server:${name}`,
+  })
+}

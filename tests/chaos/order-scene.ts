@@ -1,0 +1,185 @@
+/**
+ * The after-sale services, PostgreSQL and RabbitMQ, set up so that each can fail.
+ *
+ * Every connection of a service goes through a proxy. Each database, PostgreSQL's log and the broker have a tmpfs of their own.
+ * Invariant: `close` stops and unmounts everything, also after a start that failed.
+ */
+import { spawnSync } from 'node:child_process'
+import { chmodSync, chownSync, mkdirSync, readFileSync, statfsSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { startEmbedded } from '../../services/after-sale/kit/embedded.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import {
+  type OrderServiceName,
+  type OrderServices,
+  openOrderServices,
+  orderServiceNames,
+} from '../support/order-services.ts'
+import { signalTree } from '../support/process-tree.ts'
+import { removeFolder, temporaryFolder, until } from '../support/processes.ts'
+import { hasRabbitMq, RabbitMq } from '../support/rabbitmq.ts'
+import { type TcpProxy, tcpProxy } from '../support/tcp-proxy.ts'
+import { read } from './audit-orders.ts'
+import { openLimits } from './drill.ts'
+import { type Parties, partyNames } from './parties.ts'
+
+const succeeds = (command: string, ...args: string[]): boolean =>
+  spawnSync(command, args, { stdio: 'ignore' }).status === 0
+const fullSize = 'size=50%'
+
+/** Something that the drill can break. */
+export interface Target {
+  readonly name: string
+  readonly proxies: readonly TcpProxy[]
+  signal(signal: NodeJS.Signals): void
+  /** Kills it, and resolves when it runs again. */
+  restart(): Promise<void>
+  /** Whether it has logged that its disk is full. */
+  hasHitFullDisk(): Promise<boolean>
+  /** What an operator does after freeing space. */
+  recover?(): Promise<void>
+}
+
+export class OrderScene {
+  /** Downstream first. */
+  readonly targets: Target[] = []
+  canFill = true
+  keepsLogs = false
+  readonly #folder = temporaryFolder()
+  readonly #closers: (() => unknown)[] = [() => removeFolder(this.#folder)]
+  readonly #links: { readonly ends: readonly string[]; readonly proxy: TcpProxy }[] = []
+  #adminUrl = ''
+
+  async open(parties: Parties): Promise<OrderServices> {
+    chmodSync(this.#folder, 0o755)
+    const postgres = await startEmbedded(this.#mount('PostgreSQL'), systemClock)
+    this.#closers.push(() => postgres.stop())
+    this.#adminUrl = await postgres.urlOf('postgres')
+    const broker = hasRabbitMq() ? await RabbitMq.open(this.#mount('RabbitMQ')) : undefined
+    this.#closers.push(() => broker?.close())
+    const services = await openOrderServices(
+      async (name) => ({
+        [`MARTILLO_${name.toUpperCase()}_DATABASE_URL`]: await this.#link(
+          [name, 'PostgreSQL'],
+          await this.#createDatabase(name),
+        ),
+        ...(broker && { MARTILLO_AMQP_URL: await this.#link([name, 'RabbitMQ'], broker.url) }),
+        ...Object.fromEntries(
+          partyNames.map((party) => [`MARTILLO_${party.toUpperCase()}_URL`, parties.doors[party].url]),
+        ),
+        // Both kinds of relay meet the faults.
+        MARTILLO_OUTBOX_RELAY: name === 'payments' ? 'cdc' : 'polling',
+      }),
+      { ...openLimits },
+    )
+    this.#closers.push(() => services.close({ keep: this.keepsLogs }))
+    for (const name of orderServiceNames) {
+      if (name === 'orders' && broker !== undefined) this.#addBroker(broker)
+      const station = services.stations[name]
+      this.#add({
+        name,
+        signal: (signal) => station.signal(signal),
+        restart: () => station.kill().then(() => station.start()),
+        hasHitFullDisk: async () => station.log.includes('No space left'),
+      })
+    }
+    this.#addPostgres()
+    return services
+  }
+
+  /** Bypasses the proxies. */
+  urlOf(database: OrderServiceName): string {
+    return new URL(database, this.#adminUrl).href
+  }
+
+  /** Shrinks the target's disk to the space in use. */
+  async fill({ name }: Target): Promise<void> {
+    const path = join(this.#folder, name)
+    await until(`the disk of ${name} is full`, () => {
+      const { bfree, blocks, bsize } = statfsSync(path)
+      return succeeds('mount', '-o', `remount,size=${(blocks - bfree) * bsize}`, path)
+    })
+  }
+
+  free({ name }: Target): void {
+    if (!succeeds('mount', '-o', `remount,${fullSize}`, join(this.#folder, name)))
+      throw new Error(`cannot grow the disk of ${name}`)
+  }
+
+  async close(): Promise<void> {
+    const close = this.#closers.pop()
+    if (close === undefined) return
+    try {
+      await close()
+    } finally {
+      await this.close()
+    }
+  }
+
+  #add(target: Omit<Target, 'proxies'>): void {
+    const proxies = this.#links.filter(({ ends }) => ends.includes(target.name)).map(({ proxy }) => proxy)
+    this.targets.push({ ...target, proxies })
+  }
+
+  #addBroker(broker: RabbitMq): void {
+    const restart = (): Promise<void> => broker.kill().then(() => broker.start())
+    this.#add({
+      name: 'RabbitMQ',
+      signal: (signal) => broker.signal(signal),
+      restart,
+      hasHitFullDisk: async () => /enospc|disk resource limit alarm set/.test(broker.log),
+      // RabbitMQ does not recover by itself from a failed write.
+      recover: restart,
+    })
+  }
+
+  #addPostgres(): void {
+    const cluster = join(this.#folder, 'PostgreSQL/postgres')
+    const signal = (signal: NodeJS.Signals): void =>
+      signalTree(Number.parseInt(readFileSync(join(cluster, 'postmaster.pid'), 'utf8'), 10), signal)
+    const answers = (text: string): Promise<boolean> =>
+      read(this.#adminUrl, text).then(
+        () => true,
+        () => false,
+      )
+    const recover = (): Promise<void> => until('PostgreSQL answers', () => answers('select 1'), 200_000)
+    this.#add({
+      name: 'PostgreSQL',
+      signal,
+      async restart() {
+        signal('SIGKILL')
+        await recover()
+      },
+      // Log files are allocated ahead, so this uses them up. The server's own text log is on the full disk too.
+      hasHitFullDisk: async () =>
+        !(await answers(`select pg_switch_wal(), pg_logical_emit_message(true, 'drill', '')`)),
+      recover,
+    })
+  }
+
+  #mount(name: string): string {
+    const path = join(this.#folder, name)
+    mkdirSync(path)
+    if (succeeds('mount', '-t', 'tmpfs', '-o', `${fullSize},mode=755`, 'martillo-drill', path))
+      this.#closers.push(() => succeeds('umount', '-l', path))
+    else this.canFill = false
+    return path
+  }
+
+  async #createDatabase(name: OrderServiceName): Promise<string> {
+    const path = join(this.#mount(name), 'tables')
+    const { gid, uid } = statSync(join(this.#folder, 'PostgreSQL/postgres'))
+    mkdirSync(path)
+    chownSync(path, uid, gid)
+    await read(this.#adminUrl, `create tablespace ${name} location '${path}'`)
+    await read(this.#adminUrl, `create database ${name} tablespace ${name}`)
+    return this.urlOf(name)
+  }
+
+  async #link(ends: readonly string[], url: string): Promise<string> {
+    const proxy = await tcpProxy(url)
+    this.#closers.push(() => proxy.close())
+    this.#links.push({ ends, proxy })
+    return proxy.url
+  }
+}

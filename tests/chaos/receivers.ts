@@ -1,0 +1,139 @@
+/**
+ * Webhooks of all sorts.
+ *
+ * Some take notifications, slowly or strangely; others fail until they are mended.
+ *
+ * Invariant: a post is written down only when its receiver answered it with 2xx; `isSigned` is what the public Standard Webhooks
+ * library says with the buyer's own secret.
+ */
+import { createServer, type RequestListener, type Server, type ServerResponse } from 'node:http'
+import { text } from 'node:stream/consumers'
+import { Webhook } from 'standardwebhooks'
+import type { NotificationEvent } from '../../protocol/notifications.ts'
+import { freePort } from '../support/processes.ts'
+import type { Post } from './record.ts'
+
+/** They take every notification in the end. */
+export const takingSorts = ['fast', 'slow', 'flaky', 'endless'] as const
+/** They take none before they are mended. */
+export const failingSorts = ['refusing', 'hanging', 'closed', 'gone', 'redirecting'] as const
+const sorts = [...takingSorts, ...failingSorts]
+export type Sort = (typeof sorts)[number]
+
+const slowMsMax = 1_500
+/** Eight attempts in a row fail once in 400,000 times. */
+const flakyShare = 0.2
+const piece = Buffer.alloc(65_536)
+
+/** How each answers; true: it has taken the post. */
+const answers: Readonly<Record<Exclude<Sort, 'closed'>, (response: ServerResponse) => boolean>> = {
+  fast: (response) => {
+    response.writeHead(204).end()
+    return true
+  },
+  slow: (response) => {
+    setTimeout(() => response.writeHead(204).end(), Math.random() * slowMsMax)
+    return true
+  },
+  flaky: (response) => {
+    const isWell = Math.random() > flakyShare
+    response.writeHead(isWell ? 204 : 503).end()
+    return isWell
+  },
+  endless: (response) => {
+    response.writeHead(200)
+    const more = (): void => {
+      while (!response.destroyed && response.write(piece)) {}
+    }
+    response.on('drain', more)
+    more()
+    return true
+  },
+  refusing: (response) => {
+    response.writeHead(500).end()
+    return false
+  },
+  hanging: () => false,
+  gone: (response) => {
+    response.writeHead(410).end()
+    return false
+  },
+  redirecting: (response) => {
+    response.writeHead(302, { location: 'http://127.0.0.1:9/' }).end()
+    return false
+  },
+}
+
+export class Receivers {
+  readonly posts: Post[] = []
+  /** Posts that came once more under the same id. */
+  repeats = 0
+  readonly #ids = new Set<string>()
+  readonly #secrets = new Map<string, Webhook>()
+  readonly #servers = new Map<Sort, Server>()
+  readonly #ports = new Map<Sort, number>()
+  #isMended = false
+
+  static async open(): Promise<Receivers> {
+    const receivers = new Receivers()
+    for (const sort of sorts) {
+      receivers.#ports.set(sort, await freePort())
+      if (sort !== 'closed') await receivers.#listen(sort)
+    }
+    return receivers
+  }
+
+  endpoint(sort: Sort, buyer: string): string {
+    return `http://127.0.0.1:${this.#ports.get(sort)}/${buyer}`
+  }
+
+  register(recipient: string, secret: string): void {
+    this.#secrets.set(recipient, new Webhook(secret))
+  }
+
+  /** From now on all of them take what comes. */
+  async mend(): Promise<void> {
+    this.#isMended = true
+    await this.#listen('closed')
+  }
+
+  close(): void {
+    for (const server of this.#servers.values()) {
+      server.closeAllConnections()
+      server.close()
+    }
+  }
+
+  async #listen(sort: Sort): Promise<void> {
+    const answer = (): ((response: ServerResponse) => boolean) =>
+      answers[this.#isMended || sort === 'closed' ? 'fast' : sort]
+    const onRequest: RequestListener = async (request, response) => {
+      const body = await text(request).catch(() => undefined)
+      if (body === undefined) return
+      const event = JSON.parse(body) as NotificationEvent
+      const { challenge } = event.data as { readonly challenge?: string }
+      if (challenge !== undefined && (this.#isMended || (takingSorts as readonly Sort[]).includes(sort)))
+        response.end(challenge)
+      else if (answer()(response) && challenge === undefined) this.#take(event, body, request.headers)
+    }
+    const server = createServer(onRequest)
+    this.#servers.set(sort, server)
+    await new Promise<void>((resolve) => server.listen(this.#ports.get(sort), '127.0.0.1', resolve))
+  }
+
+  #take({ data, id, subject }: NotificationEvent, body: string, headers: object): void {
+    if (this.#ids.has(id)) {
+      this.repeats += 1
+      return
+    }
+    this.#ids.add(id)
+    const { kind, recipient, seq } = data
+    let isSigned = true
+    try {
+      this.#secrets.get(recipient)?.verify(body, headers as Record<string, string>)
+    } catch {
+      isSigned = false
+    }
+    this.posts.push({ recipient, id, kind, auctionId: subject, seq, isSigned })
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * A sale with soft closes under kills.
+ * One lot closes soon after the other, while servers and leading state nodes are killed.
+ *
+ * Bidders have limits over all lots, and reach them. The lots are auctions of the load like others, so the audit judges each
+ * as such; audit-sale.ts judges the sale.
+ *
+ * Invariant: all that is judged was read through the public API. Source: docs/reference/spec.md SALE1 to SALE5, PADDLE1 to PADDLE4.
+ */
+import type { SaleId, SubjectId } from '../../protocol/ids.ts'
+import { lotIdOf } from '../../protocol/lots.ts'
+import type { StreamEventBody } from '../../protocol/server-frames.ts'
+import { readCursor } from '../../protocol/streams.ts'
+import { type Drill, type DrillOptions, type DrillReport, play, type Scene } from './drill.ts'
+import { killLeader, killServer } from './faults.ts'
+import { type LoadAuction, pause } from './load.ts'
+import type { AuditedSale } from './record.ts'
+import { patient } from './with-monitors.ts'
+
+interface SaleTimes {
+  readonly lots: number
+  /** Lots open together and close one after the other: the first after this, and each so long after the one before. */
+  readonly firstClosesMs: number
+  readonly everyMs: number
+  /** With a limit: load does not fall silent by itself. */
+  readonly softClose: { readonly windowMs: number; readonly extensionMs: number; readonly limit: number }
+}
+
+const full: SaleTimes = {
+  lots: 300,
+  firstClosesMs: 12_000,
+  everyMs: 500,
+  softClose: { windowMs: 3_000, extensionMs: 3_000, limit: 8 },
+}
+/** What a lot brings where nobody has a limit, about: all limits together allow so much for each lot. */
+const worth = 6_000
+const pageSize = 100
+/** Soft closes end by their limit, outages by the drill. */
+const settleMsMax = 120_000
+
+/** 1 to 8, 9, 9A, 11 …: some were put in later. */
+const numberOf = (at: number): string => (at % 10 === 9 ? `${at}A` : String(at + 1))
+
+/** Makes the sale with its bidders, and gives its lots to the load. */
+export async function holdSale({ load, random }: Scene, plan: SaleTimes): Promise<void> {
+  const { everyMs, firstClosesMs, lots, softClose } = plan
+  const { operator } = load
+  const { id } = await operator.createSale({ title: 'Clocks and instruments', needsApproval: true })
+  const limits = new Map<string, number>()
+  for (const { http, id: name } of load.bidders) {
+    const bidderId = name as SubjectId
+    const limit = Math.ceil((lots / load.bidders.length) * worth * (0.3 + 1.4 * random.unit()))
+    await http.enterSale(id)
+    await operator.admitBidder(id, { bidderId, status: 'approved', limit })
+    limits.set(bidderId, limit)
+  }
+  const followed: string[] = []
+  load.bidders[0]?.session.follow(
+    `sale/${id}`,
+    (heard) => {
+      if (heard.type === 'event') followed.push(heard.cursor)
+    },
+    '0',
+  )
+  const catalogue = Array.from({ length: lots }, (_, at) => lotIdOf(id, numberOf(at)))
+  // In any order: the house knows that of a catalogue.
+  const places = catalogue.map((_, at) => at)
+  for (let at = places.length - 1; at > 0; at--) {
+    const other = random.below(at + 1)
+    ;[places[at], places[other]] = [places[other] as number, places[at] as number]
+  }
+  const makeLot = async (at: number): Promise<LoadAuction> => {
+    const view = await operator.createLot(id, {
+      lot: numberOf(at),
+      title: `Clock ${numberOf(at)}`,
+      tags: ['drill'],
+      openingBid: 100,
+      durationMs: firstClosesMs + at * everyMs,
+      softClose,
+    })
+    return { id: view.id, firstClosesAt: view.closesAt, owner: view.owner }
+  }
+  for (let at = 0; at < places.length; at += 8)
+    load.take(await Promise.all(places.slice(at, at + 8).map(makeLot)))
+  load.readSale = () => readSale(load.operator, { id, catalogue, followed, limits })
+}
+
+interface Held {
+  readonly id: SaleId
+  readonly catalogue: readonly string[]
+  readonly followed: readonly string[]
+  readonly limits: ReadonlyMap<string, number>
+}
+
+type House = Scene['load']['operator']
+
+async function readSale(house: House, { catalogue, followed, id, limits }: Held): Promise<AuditedSale> {
+  const listed: string[] = []
+  for (let after: string | undefined, isLast = false; !isLast; ) {
+    const page = await house.lots(id, { limit: pageSize, ...(after !== undefined && { after }) })
+    listed.push(...page.lots.map((lot) => lot.id))
+    after = page.next
+    isLast = after === undefined
+  }
+  const ofSale = await eventsOf(house, `sale/${id}`)
+  const all = [...ofSale]
+  for (const lotId of catalogue) all.push(...(await eventsOf(house, `auction/${lotId}`)))
+  const { paddles } = await house.paddles(id, { limit: 1_000 })
+  return {
+    id,
+    catalogue,
+    listed,
+    events: all.sort((a, b) => a.position - b.position).map(({ event }) => event),
+    cursors: { read: ofSale.map(({ cursor }) => cursor), followed: [...followed] },
+    paddles,
+    limits,
+  }
+}
+
+interface Placed {
+  readonly event: StreamEventBody
+  readonly cursor: string
+  /** In the one order of all events of the group: sale and lots are in the same. */
+  readonly position: number
+}
+
+async function eventsOf(house: House, stream: string): Promise<Placed[]> {
+  const events: Placed[] = []
+  for (let after = '0', isEnd = false; !isEnd; ) {
+    const page = await house.stream(stream, { after, limit: 1_000 })
+    for (const { cursor, event } of page.events)
+      events.push({ event, cursor, position: readCursor(cursor)?.[0]?.position ?? 0 })
+    after = page.next
+    isEnd = page.isEnd
+  }
+  return events
+}
+
+/** Kills in turn until the last lot is about to close. */
+async function killOn(scene: Scene, { everyMs, firstClosesMs, lots }: SaleTimes): Promise<void> {
+  const endMs = performance.now() + firstClosesMs + lots * everyMs
+  while (performance.now() < endMs && !scene.signal.aborted) {
+    await killLeader(scene, 0)
+    await killServer(scene)
+    const { acknowledged, auctions } = scene.load
+    const over = auctions.filter(({ id }) => scene.load.endSeenMs(id) !== undefined).length
+    scene.note(`${acknowledged} bids acknowledged, ${over} of ${auctions.length} auctions over`)
+    await pause(1_000)
+  }
+}
+
+async function playSale(options: DrillOptions, plan: SaleTimes): Promise<DrillReport> {
+  const stage = {
+    name: 'sale',
+    nodes: 3,
+    servers: 2,
+    monitors: 2,
+    bidders: 32,
+    pauseMs: [150, 450],
+    env: patient,
+    auctions: { count: 10, fromMs: 15_000, toMs: 20_000 },
+  } as const
+  return await play(stage, options, async (scene) => {
+    await holdSale(scene, plan)
+    scene.note(`${plan.lots} lots are open`)
+    await killOn(scene, plan)
+    await scene.load.settle(settleMsMax)
+    const refused = scene.load.bids.filter(({ code }) => code === 'over_limit').length
+    scene.count('refusedOverLimit', refused)
+    if (refused === 0) scene.missed.push('no bid came to a limit, so none was shown to hold')
+  })
+}
+
+export const sale: Drill = {
+  name: 'sale',
+  description: `a sale of ${full.lots} lots with soft closes and limits, under kills of servers and leaders`,
+  run: (options) => playSale(options, { ...full, lots: options.auctions ?? full.lots }),
+}

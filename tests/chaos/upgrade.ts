@@ -1,0 +1,145 @@
+/**
+ * A rolling upgrade under load, from the last kept release to this build.
+ *
+ *     nodes ─► servers ─► monitors ─► notifier        one at a time; half way a node is killed
+ *     some go back to the release and return ─► a feature is switched on ─► the release is refused
+ *
+ * The newer build has one feature more than the sources, so that there always is one.
+ *
+ * Invariant: no bid is lost, counted twice or refused for it, and no monitor finds a server dead; while one process is of
+ * the release, the feature stays off, and the answer names that process.
+ * Source: docs/operating/compatibility.md; docs/reference/spec.md COMPAT4, COMPAT9 to COMPAT11, HOUSE6.
+ */
+import { join } from 'node:path'
+import { call, removeFolder, temporaryFolder, until } from '../support/processes.ts'
+import { currentBuild, lastRelease, unpackBuild, unpackRelease, withFeature } from '../support/releases.ts'
+import type { Station } from '../support/station.ts'
+import { type Drill, type DrillOptions, type DrillReport, play, type Scene, type Stage } from './drill.ts'
+import { killLeader, restart, startAgain } from './faults.ts'
+import { judgeRolling, opening, patient, whole } from './with-monitors.ts'
+
+const feature = { name: 'drill_feature', number: 65_000 }
+
+/** Paths of `main.js`. */
+interface Builds {
+  readonly older: string
+  readonly newer: string
+}
+
+/** `backCount`: how many processes go back to the release before the feature is on. */
+export async function playUpgrade(
+  stage: Partial<Stage>,
+  options: DrillOptions,
+  backCount: number,
+): Promise<DrillReport> {
+  const folder = temporaryFolder()
+  try {
+    const release = lastRelease()
+    const builds: Builds = {
+      older: unpackRelease(release, join(folder, 'older')),
+      newer: unpackBuild(
+        withFeature(currentBuild(), feature.name, feature.number),
+        'newer',
+        join(folder, 'newer'),
+      ),
+    }
+    options.note(`from ${release.version}`)
+    const scenery = {
+      name: 'upgrade',
+      ...whole,
+      env: patient,
+      auctions: opening,
+      ...stage,
+      mainOf: () => builds.older,
+    }
+    return await play(scenery, options, async (scene) => {
+      await upgrade(scene, builds, backCount)
+      judgeRolling(scene)
+      scene.count('refusedForIt', scene.load.unexpected.length)
+    })
+  } finally {
+    removeFolder(folder)
+  }
+}
+
+async function upgrade(scene: Scene, builds: Builds, backCount: number): Promise<void> {
+  const { older, newer } = builds
+  const { nodes, servers, monitors, notifier } = scene.cluster
+  const all = [...nodes, ...servers, ...monitors, ...(notifier === undefined ? [] : [notifier])]
+  for (const [at, station] of all.entries()) {
+    if (at === nodes.length - 1) await killLeader(scene, 10)
+    await restart(scene, station, newer)
+    const isLast = station === monitors.at(-1)
+    if ([...servers, ...monitors].includes(station) && !isLast) await staysOff(scene, all.slice(at + 1))
+  }
+  const returning = [nodes[0], servers[1], monitors[1], nodes[2]]
+    .filter((station) => station !== undefined)
+    .slice(0, backCount)
+  for (const station of returning) await restart(scene, station, older)
+  if (returning.length > 0) await staysOff(scene, returning)
+  for (const station of returning) await restart(scene, station, newer)
+  scene.count('wentBack', returning.length)
+  await switchOn(scene)
+  await Promise.all([nodes[0], servers[0], monitors[0]].map((station) => isRefused(scene, station, builds)))
+}
+
+async function configure({ cluster }: Scene) {
+  const { url } = cluster.servers[0] as Station
+  return await call(url, 'POST', '/house', { token: cluster.operatorToken(), body: { features: 'all' } })
+}
+
+/** The upgraded server refuses to switch the feature on, and names who is behind. */
+async function staysOff(scene: Scene, behind: readonly Station[]): Promise<void> {
+  const { status, body } = await configure(scene)
+  const named = behind.some(({ name }) => String(body['detail']).includes(nameInCluster(name)))
+  if (status !== 422 || !named)
+    scene.missed.push(`switched on beside older builds: ${status} ${JSON.stringify(body)}`)
+  scene.count('switchesRefused')
+}
+
+/** `state:1`, `server:server-1`. */
+const nameInCluster = (name: string): string =>
+  name.startsWith('node-') ? `state:${name.slice(5)}` : `${name.split('-')[0]}:${name}`
+
+/** As an operator does it: again, while a node that has just started is not reached yet. */
+async function switchOn(scene: Scene): Promise<void> {
+  let answer: Awaited<ReturnType<typeof configure>> | undefined
+  await until('the feature is on', async () => {
+    answer = await configure(scene)
+    return answer.status !== 422 || !String(answer.body['detail']).includes('not reached')
+  })
+  const features = answer?.body['features'] as readonly string[] | undefined
+  if (features?.includes(feature.name) !== true) throw new Error(`not switched on: ${JSON.stringify(answer)}`)
+  scene.count('featuresSwitchedOn')
+}
+
+/** A process of the release ends once the feature is on, and says what to do. */
+async function isRefused(
+  scene: Scene,
+  station: Station | undefined,
+  { older, newer }: Builds,
+): Promise<void> {
+  if (station === undefined) return
+  await station.stop()
+  station.runsNext(older)
+  // A state node listens before it comes to the entry that it cannot apply.
+  await station.start().catch(() => undefined)
+  await until(`${station.name} ends`, () => !station.isRunning).catch(() => undefined)
+  const isRunning = station.isRunning
+  if (isRunning) await station.kill()
+  const { stderr } = await station.ended()
+  if (isRunning || !/upgrade (this node|\w+:)/.test(stderr))
+    scene.missed.push(
+      `${station.name} of the release goes on with the feature, or says nothing: ${stderr.slice(-500)}`,
+    )
+  scene.count('releaseRefused')
+  station.runsNext(newer)
+  await startAgain(scene, station)
+}
+
+export const upgradeDrill: Drill = {
+  name: 'upgrade',
+  description:
+    'rolling from the last kept release to this build with one more feature; some processes go back',
+  run: (options) => playUpgrade({}, options, options.runs ?? 4),
+}

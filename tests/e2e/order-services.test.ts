@@ -1,0 +1,111 @@
+/** The after-sale services as separate processes on the direct bus, behind a server. */
+import { json } from 'node:stream/consumers'
+import { Webhook } from 'standardwebhooks'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { hasPostgres, testPostgres } from '../../services/after-sale/testing/postgres.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { Door } from '../chaos/door.ts'
+import { openLimits } from '../chaos/drill.ts'
+import { openOrderServices } from '../support/order-services.ts'
+import { call, freePort, martillo, succeeded } from '../support/processes.ts'
+
+const patience = { timeout: 120_000, interval: 200 }
+const secret = `whsec_${'A'.repeat(32)}`
+
+/** The provider refuses the buyers in `broke`, and the carrier answers only by webhook. */
+async function open(broke: ReadonlySet<string>) {
+  const postgres = await testPostgres()
+  const party = await Door.open(async (request, response) => {
+    const { order, want } = (await json(request)) as { want: string; order: { buyerId: string } }
+    if (want === 'delivering') response.statusCode = 202
+    if (broke.has(order.buyerId)) response.statusCode = 402
+    response.end()
+  })
+  onTestFinished(() => party.close())
+  const carrierPort = await freePort()
+  const house = await openOrderServices(
+    async (name) => ({
+      [`MARTILLO_${name.toUpperCase()}_DATABASE_URL`]: await postgres.urlOf(name),
+      MARTILLO_PAYMENTS_URL: party.url,
+      MARTILLO_DISTRIBUTION_URL: party.url,
+      MARTILLO_DELIVERY_URL: party.url,
+      MARTILLO_CARRIER_WEBHOOK_PORT: String(carrierPort),
+      MARTILLO_CARRIER_WEBHOOK_SECRET: secret,
+      MARTILLO_SECOND_CHANCE_MS: '3600000',
+      MARTILLO_RELIST_MS: '3600000',
+    }),
+    { ...openLimits },
+  )
+  onTestFinished(() => house.close())
+  const reportDelivered = async (orderId: string): Promise<number> => {
+    const [body, now] = [JSON.stringify({ orderId, status: 'delivered', trackingNumber: 'MX-1' }), new Date()]
+    const headers = {
+      'webhook-id': 'a',
+      'webhook-timestamp': String(Math.floor(now.getTime() / 1_000)),
+      'webhook-signature': new Webhook(secret).sign('a', now, body),
+    }
+    return (await fetch(`http://127.0.0.1:${carrierPort}/carrier`, { method: 'POST', headers, body })).status
+  }
+  return { house, reportDelivered }
+}
+
+test.runIf(hasPostgres)(
+  'AFTER19 AFTER23 across five processes, an unpaid lot goes to the underbidder or is listed again',
+  async () => {
+    const broke = new Set<string>()
+    const { house, reportDelivered } = await open(broke)
+    const token = house.operatorToken()
+    const operator = houseHttp(house.url, token)
+    const register = (name: string) => operator.registerBuyer({ name, interests: [] })
+    const [third, second, first] = [await register('Cy'), await register('Bo'), await register('Ada')]
+    broke.add(first.id)
+    const sell = async (title: string, bidders: readonly (typeof first)[]): Promise<void> => {
+      const { id } = await operator.createAuction({ title, openingBid: 100, durationMs: 3_600_000 })
+      for (const [at, { token }] of bidders.entries())
+        expect(
+          await call(house.url, 'POST', '/bids', {
+            token,
+            body: { auctionId: id, amount: 1_000 * (at + 1) },
+          }),
+        ).toMatchObject({ status: 201 })
+      await call(house.url, 'POST', `/auctions/${id}/close`, { token, body: {} })
+    }
+    await house.stations.payments.kill()
+    await sell('A clock', [third, second, first])
+    await sell('A vase', [first])
+    expect(await call(house.url, 'GET', '/after-sale/parked', { token })).toMatchObject({ status: 503 })
+    await house.stations.payments.start()
+
+    const underbidder = houseHttp(house.url, second.token)
+    const offer = await vi.waitUntil(async () => (await underbidder.offers()).offers[0], patience)
+    const stranger = { token: third.token, body: { accept: false } }
+    expect(await call(house.url, 'POST', `/after-sale/offers/${offer.id}/answer`, stranger)).toMatchObject({
+      status: 404,
+    })
+    expect(await underbidder.answerOffer(offer.id, true)).toMatchObject({ status: 'accepted' })
+    await vi.waitFor(async () => expect(await reportDelivered(offer.id)).toBe(200), patience)
+    await vi.waitFor(async () => {
+      expect(await underbidder.saleOrders({})).toMatchObject({
+        orders: [{ state: 'delivered', trackingNumber: 'MX-1' }],
+      })
+      expect(await operator.orderSaga(offer.id)).toMatchObject({ status: 'completed', steps: { length: 4 } })
+      expect((await call(house.url, 'GET', '/auctions?status=open', {})).body).toMatchObject({
+        auctions: [{ title: 'A vase' }],
+      })
+    }, patience)
+    const verb = async (...args: string[]) =>
+      succeeded(await martillo(['after-sale', ...args, '--url', house.url], { MARTILLO_TOKEN: token })).stdout
+    expect(await verb('saga', offer.id)).toMatch(/OrderDelivered +MX-1\ncompleted\n$/)
+    expect(await verb('totals')).toMatch(/OrderCreated +3 /)
+    for (const station of Object.values(house.stations))
+      expect(await station.stop()).toMatchObject({ code: 0 })
+  },
+)
+
+test('AFTER19 a service without its settings says which ones it needs', async () => {
+  const { code, stderr } = await martillo(['payments'])
+  expect(code).not.toBe(0)
+  expect(stderr).toMatch(
+    /MARTILLO_PAYMENTS_DATABASE_URL.*MARTILLO_AFTER_SALE_SERVICES.*MARTILLO_PAYMENTS_URL/s,
+  )
+})

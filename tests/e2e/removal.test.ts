@@ -1,0 +1,129 @@
+/** After a buyer or webhook is removed, nothing is sent to it and the notifier keeps no record of its address. */
+import { readdirSync, readFileSync } from 'node:fs'
+import type { ServerResponse } from 'node:http'
+import { join } from 'node:path'
+import { expect, onTestFinished, test } from 'vitest'
+import { type Answer, ok, repeat, startReceiver } from '../../services/notifier/testing/receiver.ts'
+import { TestCluster } from '../support/cluster.ts'
+import { call, localEnv, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
+
+const env = {
+  ...localEnv,
+  MARTILLO_WEBHOOK_ATTEMPTS_MAX: '3',
+  MARTILLO_WEBHOOK_BACKOFF_BASE_MS: '10',
+}
+
+async function openSingle() {
+  const dataDir = temporaryFolder()
+  const house = await startHouse({ dataDir, env })
+  onTestFinished(async () => {
+    await house.stop()
+    removeFolder(dataDir)
+  })
+  const token = house.operatorToken()
+  return { url: house.url, token, dataDir }
+}
+
+async function openCluster() {
+  const cluster = await TestCluster.open({ nodes: 1, servers: 1, hasNotifier: true, env })
+  onTestFinished(() => cluster.close())
+  return { url: cluster.servers[0]?.url ?? '', token: cluster.operatorToken() }
+}
+
+async function scene({ url, token }: { url: string; token: string }, answer: Answer, onChallenge = repeat) {
+  const receiver = await startReceiver(answer, onChallenge)
+  onTestFinished(() => receiver.stop())
+  const ask = async (method: string, path: string, body?: unknown) => {
+    const response = await call(url, method, path, { token, ...(body !== undefined && { body }) })
+    expect(response.status).toBeLessThan(300)
+    return response.body as { id: string; letters: { recipient: string }[] }
+  }
+  return {
+    receiver,
+    ask,
+    register: async (name: string) =>
+      (await ask('POST', '/buyers', { name, interests: ['clocks'], endpoint: receiver.endpoint(name) })).id,
+    notifyAll: () =>
+      ask('POST', '/auctions', { title: 'A clock', tags: ['clocks'], openingBid: 100, durationMs: 600_000 }),
+    /** The recipients of all dead letters. */
+    dead: async () => new Set((await ask('GET', '/dead-letters')).letters.map(({ recipient }) => recipient)),
+    postsTo: (name: string) => receiver.received.filter(({ path }) => path === `/${name}`).length,
+  }
+}
+
+/** Resolves when the notifier has dropped this many messages. */
+async function untilDropped(url: string, count: number): Promise<void> {
+  await until('the messages are dropped', async () => {
+    const metrics = await (await fetch(`${url}/metrics`)).text()
+    return Number(/outcome="without_endpoint"\} (\d+)/.exec(metrics)?.[1]) >= count
+  })
+}
+
+test('queued, retried and half-sent notifications of a removed buyer are dropped', async () => {
+  const house = await openSingle()
+  const held: ServerResponse[] = []
+  const { ask, notifyAll, postsTo, receiver, register, dead } = await scene(
+    house,
+    (post, response, request) => (post.path === '/ann' ? held.push(response) : ok(post, response, request)),
+    (post, response, request) =>
+      post.path === '/cid' ? held.push(response) : repeat(post, response, request),
+  )
+  const [ann, cid] = [await register('ann'), await register('cid'), await register('bob')]
+  await notifyAll()
+  await notifyAll()
+  await until('posts are in flight', () => held.length === 2 && postsTo('bob') >= 2)
+  for (const id of [ann, cid]) await ask('DELETE', `/buyers/${id}`)
+  for (const response of held) response.writeHead(response.req.url === '/ann' ? 500 : 204).end()
+  await untilDropped(house.url, 4)
+  expect([postsTo('ann'), postsTo('cid'), receiver.challenged.length]).toEqual([1, 0, 3])
+  expect(await dead()).toEqual(new Set())
+})
+
+test('dead letters and attempts of a removed buyer or webhook are erased from the files', async () => {
+  const house = await openSingle()
+  const { ask, dead, notifyAll, receiver, register } = await scene(house, (_, response) =>
+    response.writeHead(410).end(),
+  )
+  const [ann, bob] = [await register('ann'), await register('bob')]
+  await ask('POST', `/buyers/${ann}/endpoints/phone`, { url: receiver.endpoint('ann-phone') })
+  await ask('POST', `/buyers/${bob}/endpoints/phone`, { url: receiver.endpoint('bob-phone') })
+  await notifyAll()
+  await until('all have failed', async () => (await dead()).size === 4)
+  const attempts = join(house.dataDir, 'webhook-attempts')
+  const addresses = () =>
+    [join(house.dataDir, 'dead-letters.jsonl'), ...readdirSync(attempts).map((name) => join(attempts, name))]
+      .flatMap((file) => [...new Set(readFileSync(file, 'utf8').match(/(?<=:\d+\/)(ann|bob)[-a-z]*/g))])
+      .sort()
+  await ask('DELETE', `/buyers/${ann}`)
+  await until('they are erased', () => !addresses().some((one) => one.startsWith('ann')))
+  expect(addresses()).toEqual(['bob', 'bob', 'bob-phone', 'bob-phone'])
+  await ask('DELETE', `/buyers/${bob}/endpoints/phone`)
+  await until('they are erased', () => !addresses().includes('bob-phone'))
+  expect(addresses()).toEqual(['bob', 'bob'])
+  expect(await dead()).toEqual(new Set([bob]))
+})
+
+test('in a cluster, the notifier drops queued messages and the server erases the dead-letter queue', async () => {
+  const house = await openCluster()
+  const held: ServerResponse[] = []
+  const { ask, notifyAll, postsTo, register } = await scene(house, (post, response, request) => {
+    if (post.path === '/cid') return void held.push(response)
+    return post.path === '/dan' ? ok(post, response, request) : void response.writeHead(410).end()
+  })
+  const [ann, bob, cid] = [await register('ann'), await register('bob'), await register('cid')]
+  const dead = async () => {
+    const { body } = await call(house.url, 'GET', '/dead-letters', house)
+    return [...new Set((body as { letters: { recipient: string }[] }).letters.map((one) => one.recipient))]
+  }
+  await notifyAll()
+  await until('two have failed', async () => held.length === 1 && (await dead()).length === 2)
+  await ask('DELETE', `/buyers/${cid}`)
+  held[0]?.writeHead(500).end()
+  await until('only one is left', async () => {
+    await ask('DELETE', `/buyers/${ann}`)
+    return String(await dead()) === bob
+  })
+  await register('dan')
+  await until('a later message has arrived', () => postsTo('dan') > 0)
+  expect(postsTo('cid')).toBe(1)
+})

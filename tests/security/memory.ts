@@ -1,0 +1,107 @@
+/**
+ * The memory of a process under test after a garbage collection, and whether it grows.
+ *
+ * The process loads memory-probe.mjs, for which `env` is its environment.
+ *
+ * Invariant: `live` is what the process holds (heap and external); `private` is its memory that is not of files, less
+ * the room in V8's heap that is free, of which V8 keeps tens of MiB by load; a slope is a least-squares line over
+ * samples, in MiB a minute. Source: proc(5).
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { removeFolder, temporaryFolder, until } from '../support/processes.ts'
+
+const mebi = 1024 * 1024
+const probe = new URL('memory-probe.mjs', import.meta.url)
+
+export interface Memory {
+  readonly rssMiB: number
+  /** Resident and not from files, without `freeMiB`; where the system does not say, `rssMiB` without it. */
+  readonly privateMiB: number
+  /** In V8's heap, and free. */
+  readonly freeMiB: number
+  readonly heapMiB: number
+  readonly externalMiB: number
+}
+
+export class MemoryProbe {
+  readonly folder = temporaryFolder()
+
+  /** The environment of the processes that are to be asked. */
+  get env(): NodeJS.ProcessEnv {
+    return {
+      NODE_OPTIONS: `--import ${probe.href}`,
+      MEMORY_PROBE_FOLDER: this.folder,
+      // Freed memory goes back to the system (mallopt(3)), so the rest is kept and not only fragmented.
+      MALLOC_ARENA_MAX: '1',
+      MALLOC_MMAP_THRESHOLD_: '16384',
+      MALLOC_TRIM_THRESHOLD_: '65536',
+    }
+  }
+
+  /** Collects the garbage of a process and says what is left. Rejects when it does not answer. */
+  async of(pid: number): Promise<Memory> {
+    const file = join(this.folder, String(pid))
+    await until(`process ${pid} can be asked`, () => existsSync(`${file}.ready`))
+    const before = read(file)?.['count'] ?? 0
+    process.kill(pid, 'SIGUSR2')
+    await until(`process ${pid} says what it holds`, () => (read(file)?.['count'] ?? 0) > before)
+    const { rss = 0, heapTotal = 0, heapUsed = 0, external = 0 } = read(file) ?? {}
+    const freeMiB = (heapTotal - heapUsed) / mebi
+    return {
+      rssMiB: rss / mebi,
+      privateMiB: (anonymousMiB(pid) ?? rss / mebi) - freeMiB,
+      freeMiB,
+      heapMiB: heapUsed / mebi,
+      externalMiB: external / mebi,
+    }
+  }
+
+  close(): void {
+    removeFolder(this.folder)
+  }
+}
+
+function read(file: string): Readonly<Record<string, number>> | undefined {
+  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as Record<string, number>) : undefined
+}
+
+function anonymousMiB(pid: number): number | undefined {
+  try {
+    const [, kibi] = /^RssAnon:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')) ?? []
+    return kibi === undefined ? undefined : Number(kibi) / 1024
+  } catch {
+    return undefined
+  }
+}
+
+export interface Point {
+  readonly atMs: number
+  readonly value: number
+}
+
+/** The lowest point of each of so many parts of the time: what a process keeps is in all of them, what it needs for a moment is not. */
+export function lowsOf(points: readonly Point[], parts: number): readonly Point[] {
+  const from = points[0]?.atMs ?? 0
+  const length = ((points.at(-1)?.atMs ?? 0) - from + 1) / parts
+  const lows = new Map<number, Point>()
+  for (const point of points) {
+    const part = Math.floor((point.atMs - from) / length)
+    const low = lows.get(part)
+    if (low === undefined || point.value < low.value) lows.set(part, point)
+  }
+  return [...lows.values()]
+}
+
+/** How fast the value rises by the line of least squares; 0 for fewer than two points. */
+export function slopePerMinute(points: readonly Point[]): number {
+  const mean = (of: (point: Point) => number): number =>
+    points.reduce((sum, point) => sum + of(point), 0) / points.length
+  const [meanMs, meanValue] = [mean(({ atMs }) => atMs), mean(({ value }) => value)]
+  let [above, below] = [0, 0]
+  for (const { atMs, value } of points) {
+    above += (atMs - meanMs) * (value - meanValue)
+    below += (atMs - meanMs) ** 2
+  }
+  return below === 0 ? 0 : (above / below) * 60_000
+}

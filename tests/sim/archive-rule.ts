@@ -1,0 +1,119 @@
+/**
+ * Auctions are archived when they are due, in order of their end.
+ *
+ * Leaves to the auditor what is answered about them: it knows every auction for ever, archived or not.
+ *
+ * Invariant: it shares no code with the machine, and looks at all auctions again with every entry.
+ * Source: docs/reference/spec.md ARCHIVE1, ARCHIVE2, ARCHIVE9.
+ */
+import type { StreamEvent } from '../../state-cluster/machine/index.ts'
+import type { Checks } from './checks.ts'
+import { simLimits } from './remembered.ts'
+
+/** What it needs of an auction. */
+export interface EndedLot {
+  readonly id: string
+  readonly ordinal: number
+  /** Absent: it has not ended. */
+  readonly endedAt: number | undefined
+  readonly offers: { readonly length: number }
+}
+
+const dayMs = 86_400_000
+
+const archiveTypes = ['auction_archived', 'bidders_archived', 'auction_catalogued'] as const
+type ArchiveEvent = Extract<StreamEvent, { readonly type: (typeof archiveTypes)[number] }>
+
+export function isOfArchive(event: StreamEvent): event is ArchiveEvent {
+  return archiveTypes.some((type) => type === event.type)
+}
+
+interface Moment {
+  readonly index: number
+  readonly atMs: number
+  readonly archiveAfterMs: number | undefined
+}
+
+export class ArchiveRule {
+  readonly #checks: Checks
+  /** Ended, and in memory. */
+  readonly #kept = new Set<EndedLot>()
+  archivedCount = 0
+  /** Whether the feature `paced_archive` is on. */
+  isPaced = false
+  busyCount = 0
+  /** Until when commands on archived auctions have used their share. */
+  #usedUntilMs = 0
+
+  constructor(checks: Checks) {
+    this.#checks = checks
+  }
+
+  ended(lot: EndedLot): void {
+    this.#kept.add(lot)
+  }
+
+  reopened(lot: EndedLot): void {
+    this.#kept.delete(lot)
+  }
+
+  /** Whether it has ended and is in memory. */
+  isKept(id: string): boolean {
+    return [...this.#kept].some((lot) => lot.id === id)
+  }
+
+  /** Whether a command on this auction finds the archive busy. `undefined`: it never was, or is removed. */
+  isBusyFor(lot: EndedLot | undefined, atMs: number): boolean {
+    const isInMemory = lot !== undefined && (lot.endedAt === undefined || this.#kept.has(lot))
+    if (isInMemory || !this.isPaced) return false
+    if (this.#usedUntilMs - atMs > simLimits.archiveBurstMs) {
+      this.busyCount += 1
+      return true
+    }
+    const rows = lot === undefined ? 0 : 2 + lot.offers.length
+    if (rows > 0)
+      this.#usedUntilMs = Math.max(this.#usedUntilMs, atMs) + Math.ceil(rows / simLimits.archiveRowsPerMs)
+    return false
+  }
+
+  /** `events`: those of the archive in one entry. */
+  see({ archiveAfterMs = 30 * dayMs, atMs, index }: Moment, events: readonly ArchiveEvent[]): void {
+    const isDue = ({ endedAt = atMs }: EndedLot): boolean =>
+      endedAt < atMs - archiveAfterMs || this.#kept.size > simLimits.endedAuctionsMax
+    for (const event of events) {
+      if (event.type !== 'auction_archived') continue
+      const first = this.#first()
+      this.#expect(first?.id === event.auctionId && isDue(first), index, `archives ${event.auctionId}`)
+      if (first === undefined) return
+      this.#kept.delete(first)
+      this.archivedCount += 1
+      const rows = events.flatMap((one) =>
+        one.type === 'bidders_archived' && one.auctionId === first.id ? one.bidders : [],
+      )
+      const listed = events.filter((one) => one.type === 'auction_catalogued' && one.auctionId === first.id)
+      const isWhole = rows.length === first.offers.length && listed.length === 1
+      this.#expect(isWhole, index, `archives a part of ${first.id}`)
+    }
+    const next = this.#first()
+    const isIdle = next !== undefined && isDue(next) && events.length === 0
+    this.#expect(!isIdle, index, `leaves ${next?.id} in memory, which is due`)
+  }
+
+  /** The one that ended before the others. */
+  #first(): EndedLot | undefined {
+    let first: EndedLot | undefined
+    for (const lot of this.#kept) {
+      const [{ endedAt = 0, ordinal }, than] = [lot, first]
+      const isEarlier =
+        than?.endedAt === undefined ||
+        endedAt < than.endedAt ||
+        (endedAt === than.endedAt && ordinal < than.ordinal)
+      if (isEarlier) first = lot
+    }
+    return first
+  }
+
+  #expect(condition: boolean, index: number, what: string): void {
+    this.#checks.hold(condition, 'the auditor agrees', () => `entry ${index} ${what}`)
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * A price that falls by the clock, as the auditor knows it: step by step.
+ *
+ * Invariant: it shares no code with protocol/price-schedule.ts, which the machine and clients compute with.
+ * Source: docs/reference/spec.md DUTCH2 to DUTCH4.
+ */
+export interface FallingTerms {
+  readonly floor: number
+  readonly fallBy: number
+  readonly fallEveryMs: number
+}
+
+export class FallingPrice {
+  /** The price until `fallsAt`. */
+  price: number
+  fallsAt: number
+  /** When its auction falls due for it; `undefined` at the floor. It moves on with the owner's pulses alone. */
+  dueAt: number | undefined
+  readonly #terms: FallingTerms
+
+  constructor(terms: FallingTerms, price: number, atMs: number) {
+    this.#terms = terms
+    this.price = price
+    this.fallsAt = atMs + terms.fallEveryMs
+    this.noteDue(atMs)
+  }
+
+  /** The price at a moment, and when it falls next. */
+  at(atMs: number): { readonly price: number; readonly fallsAt: number | undefined } {
+    const { fallBy, fallEveryMs, floor } = this.#terms
+    let { price, fallsAt } = this
+    while (fallsAt <= atMs && price > floor) {
+      price = Math.max(floor, price - fallBy)
+      fallsAt += fallEveryMs
+    }
+    return { price, fallsAt: price > floor ? fallsAt : undefined }
+  }
+
+  noteDue(atMs: number): void {
+    this.dueAt = this.at(atMs).fallsAt
+  }
+
+  /** It stood still from `fromMs` to `toMs`, and stands for `leastMs` more at least. */
+  stoodStill(fromMs: number, toMs: number, leastMs = 0): void {
+    const { price, fallsAt = fromMs } = this.at(fromMs)
+    this.price = price
+    this.fallsAt = toMs + Math.max(fallsAt - fromMs, leastMs)
+    this.noteDue(toMs)
+  }
+
+  /** As events have it. */
+  get schedule() {
+    const { fallBy: step, fallEveryMs: stepMs, floor } = this.#terms
+    return { price: this.price, nextAt: this.fallsAt, step, stepMs, floor }
+  }
+}

@@ -1,0 +1,169 @@
+/**
+ * The committed log, as the first replica that applied each entry reported it.
+ *
+ * It feeds the auditor and keeps the index of each request.
+ *
+ * Invariant: there is one entry for each index, in order; a replica that applies another entry there, or ends with
+ * another state, is a violation.
+ */
+import {
+  type Applied,
+  isPublic,
+  keyOfEvent,
+  type MachineEntry,
+  type PlacedEvent,
+  type PublicEvent,
+  type Reply,
+  type StreamId,
+  streamRulesOf,
+} from '../../state-cluster/machine/index.ts'
+import type { Auditor } from './auditor.ts'
+import type { Checks } from './checks.ts'
+import { EventRules } from './event-rules.ts'
+
+export interface LedgerEntry {
+  readonly index: number
+  readonly atMs: number
+  readonly commandCount: number
+  readonly hash: string
+  readonly entry: MachineEntry
+  readonly replies: readonly Reply[]
+  /** Public events only. */
+  readonly events: readonly PublicEvent[]
+}
+
+/** Where a request was accepted, or else where it was first; the reply there, and all that it got. */
+export interface Answered {
+  readonly index: number
+  readonly reply: Reply
+  readonly replies: readonly Reply[]
+}
+
+export class Ledger {
+  readonly entries: LedgerEntry[] = []
+  readonly answered = new Map<string, Answered>()
+  /** Public events of each auction, by seq − 1. */
+  readonly events = new Map<string, PublicEvent[]>()
+  /** All other streams, by kind and key. */
+  readonly streams = new Map<string, { readonly stream: StreamId; readonly events: PlacedEvent[] }>()
+  /** All events, in order. */
+  readonly journal: PlacedEvent[] = []
+  readonly rules: EventRules
+  readonly #byIndex = new Map<number, LedgerEntry>()
+  readonly #checks: Checks
+  readonly #auditor: Auditor
+
+  constructor(checks: Checks, auditor: Auditor) {
+    this.#checks = checks
+    this.#auditor = auditor
+    this.rules = new EventRules(checks)
+  }
+
+  get lastIndex(): number {
+    return this.entries.at(-1)?.index ?? 0
+  }
+
+  get lastHash(): string {
+    return this.entries.at(-1)?.hash ?? ''
+  }
+
+  hashAt(index: number): string | undefined {
+    return this.#byIndex.get(index)?.hash
+  }
+
+  /** A replica has applied an entry. */
+  applied(
+    who: string,
+    index: number,
+    entry: MachineEntry,
+    { replies, events, firstPosition, outboxCount, outboxSize }: Applied & { readonly outboxSize: number },
+    hash: string,
+  ): void {
+    const known = this.#byIndex.get(index)
+    if (known !== undefined) {
+      this.#checks.hold(
+        known.atMs === entry.atMs && known.commandCount === entry.commands.length,
+        'one order',
+        () =>
+          `${who} applies another entry at ${index} (stamp ${entry.atMs}, ${entry.commands.length} commands; first seen: ${known.atMs}, ${known.commandCount})`,
+      )
+      this.#checks.hold(
+        known.hash === hash,
+        'same index, same hash',
+        () => `${who} has ${hash} at ${index}, first seen: ${known.hash}`,
+      )
+      return
+    }
+    this.#checks.hold(
+      index > this.lastIndex,
+      'one order',
+      () => `${who} applies an entry at ${index}, where there was none, after ${this.lastIndex}`,
+    )
+    const publicEvents = events.filter(isPublic)
+    const line = {
+      index,
+      atMs: entry.atMs,
+      commandCount: entry.commands.length,
+      hash,
+      entry,
+      replies,
+      events: publicEvents,
+    }
+    this.entries.push(line)
+    this.#byIndex.set(index, line)
+    for (const [at, event] of events.entries()) this.journal.push({ event, position: firstPosition + at })
+    this.#noteAnswers(index, entry, replies)
+    for (const [at, event] of events.entries()) {
+      this.rules.see(event)
+      if (!isPublic(event)) this.#keep({ position: firstPosition + at, event })
+    }
+    for (const event of publicEvents) {
+      const own = this.events.get(event.auctionId)
+      if (own === undefined) this.events.set(event.auctionId, [event])
+      else own.push(event)
+    }
+    this.#auditor.apply(
+      index,
+      entry,
+      replies,
+      { events, firstPosition },
+      { count: outboxCount, size: outboxSize },
+    )
+  }
+
+  /** The events of a stream that is not of an auction, in order. */
+  eventsOf(stream: StreamId): readonly PlacedEvent[] {
+    return this.streams.get(nameOf(stream))?.events ?? []
+  }
+
+  #keep(placed: PlacedEvent): void {
+    const stream = { kind: streamRulesOf(placed.event).code, key: keyOfEvent(placed.event) }
+    const name = nameOf(stream)
+    const own = this.streams.get(name)
+    if (own === undefined) this.streams.set(name, { stream, events: [placed] })
+    else own.events.push(placed)
+  }
+
+  #noteAnswers(index: number, { commands }: MachineEntry, replies: readonly Reply[]): void {
+    commands.forEach((command, at) => {
+      // What a leader refused is a request too.
+      const request = command.type === 'refuse_command' ? command.request : command
+      if (request === undefined || !('requestId' in request)) return
+      if (command.type === 'create_auction' && replies[at]?.ok) this.rules.noteTerms(command)
+      const key = requestKey(request)
+      const reply = replies[at] as Reply
+      const known = this.answered.get(key)
+      const all = [...(known?.replies ?? []), reply]
+      const isFirst = known === undefined || (!known.reply.ok && reply.ok)
+      this.answered.set(key, isFirst ? { index, reply, replies: all } : { ...known, replies: all })
+    })
+  }
+}
+
+function nameOf({ key, kind }: StreamId): string {
+  return `${kind} ${key}`
+}
+
+export function requestKey(of: { readonly subject: string; readonly requestId: string }): string {
+  return `${of.subject} ${of.requestId}`
+}

@@ -1,0 +1,118 @@
+/**
+ * The network between hosts: delay, loss, duplication and cuts.
+ *
+ * It carries steps of byte streams, in order and whole, as with TCP: what a cut holds back arrives when it heals. Above
+ * them, messages between replicas are lost, doubled and reordered, because connections end and begin again.
+ *
+ * Invariant: nothing passes a cut direction, and no host is informed of the cut.
+ */
+
+import type { Random } from '../../lib/runtime/random.ts'
+import type { Counts } from './counts.ts'
+import type { SimOptions } from './options.ts'
+import type { Process } from './process.ts'
+import type { World } from './world.ts'
+
+/** Chance that a connection breaks in the middle of a snapshot, as a multiple of the chance that a message is lost. */
+const brokenSnapshots = 3
+
+/** Where something happens: a host, by name. */
+export type Host = string
+
+interface HeldStep {
+  readonly from: Host
+  readonly to: Host
+  readonly arrive: () => void
+}
+
+export class Network {
+  readonly #world: World
+  readonly #options: SimOptions['network']
+  readonly #random: Random
+  readonly #counts: Counts
+  /** `from>to`. */
+  readonly #cut = new Set<string>()
+  #held: HeldStep[] = []
+  #isCalm = false
+
+  constructor(world: World, options: SimOptions['network'], random: Random, counts: Counts) {
+    this.#world = world
+    this.#options = options
+    this.#random = random
+    this.#counts = counts
+  }
+
+  /** A message between replicas: sent once, twice, later or never. */
+  disturb(sender: Process, send: () => void): void {
+    const { loss, duplication, spikes, spikeMs } = this.#options
+    const random = this.#random
+    if (this.#isCalm) {
+      send()
+      return
+    }
+    if (random.chance(loss)) {
+      this.#counts.add('fault.loss')
+      return
+    }
+    const copies = random.chance(duplication) ? 2 : 1
+    if (copies === 2) this.#counts.add('fault.duplication')
+    for (let copy = 0; copy < copies; copy++) {
+      if (!random.chance(spikes)) {
+        send()
+        continue
+      }
+      this.#counts.add('fault.delay')
+      sender.after(random.unit() * spikeMs, send)
+    }
+  }
+
+  /** A snapshot is sent; some of its connections break in the middle. */
+  disturbSnapshot(sender: Process, breakOff: () => void): void {
+    if (this.#isCalm || !this.#random.chance(this.#options.loss * brokenSnapshots)) return
+    sender.after(this.#random.unit() * 300, breakOff)
+  }
+
+  /** One step of a stream. */
+  carryStep({ from, to }: { readonly from: Host; readonly to: Host }, arrive: () => void): void {
+    if (this.isCut(from, to)) this.#held.push({ from, to, arrive })
+    else this.#world.schedule(this.delayMs(), arrive)
+  }
+
+  /** A request of a client or its answer; it may be lost. */
+  carryCall(arrive: () => void): void {
+    if (!this.#isCalm && this.#random.chance(this.#options.clientLoss)) this.#counts.add('fault.clientLoss')
+    else this.#world.schedule(this.delayMs(), arrive)
+  }
+
+  /** Nothing is cut. */
+  get isWhole(): boolean {
+    return this.#cut.size === 0
+  }
+
+  isCut(from: Host, to: Host): boolean {
+    return this.#cut.size > 0 && this.#cut.has(`${from}>${to}`)
+  }
+
+  cut(from: Host, to: Host): void {
+    this.#cut.add(`${from}>${to}`)
+  }
+
+  /** Ends all cuts; what was held back is delivered. */
+  heal(): void {
+    this.#cut.clear()
+    const held = this.#held
+    this.#held = []
+    for (const { arrive } of held) this.#world.schedule(this.delayMs(), arrive)
+  }
+
+  /** No more losses, copies and spikes. */
+  calm(): void {
+    this.#isCalm = true
+    this.heal()
+  }
+
+  delayMs(): number {
+    const [least, most] = this.#options.delayMs
+    return least + this.#random.unit() * (most - least)
+  }
+}

@@ -1,0 +1,340 @@
+/**
+ * One state node: a host with clock and disk, and the process on it.
+ *
+ * The process runs, crashes, is stopped and starts again, each time with the settings of its first day. This file only
+ * gives ports to the production node, which judges its folder and the other nodes by itself.
+ *
+ * Invariant: a process ends only because its disk failed, is damaged or lost, or because it was killed or stopped;
+ * every other end is a violation. A node whose folder is lost takes no part (docs/reference/spec.md IDENT1 to IDENT3).
+ */
+import type { GroupId } from '../../protocol/ids.ts'
+import type { Random } from '../../lib/runtime/random.ts'
+import { stateHash } from '../../state-cluster/machine/index.ts'
+import type { HostTransport } from '../../state-cluster/node/host.ts'
+import { type NodeNote, type OpenNode, openNode } from '../../state-cluster/node/node.ts'
+import { snapshotLimits } from '../../state-cluster/peers/snapshot-limits.ts'
+import type { Message } from '../../state-cluster/raft/index.ts'
+import type { Machine } from '../../state-cluster/replica/applied-state.ts'
+import type { Replica } from '../../state-cluster/replica/replica.ts'
+import type { DataFolder } from '../../state-cluster/storage/data-folder.ts'
+import type { Address } from '../../lib/wire/stream.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
+import type { HostClock } from './clock.ts'
+import type { Damage, SimDisk } from './disk.ts'
+import { lowMachine } from './low-machine.ts'
+import { OldPromises } from './old-promises.ts'
+import { Process } from './process.ts'
+import type { RunContext } from './run-context.ts'
+
+/** How long a process may live after one of its writes failed. */
+const endMsMax = 1_000
+/** As `martillo state` waits before it begins a cluster alone. */
+const birthWaitMs = 1_500
+/** Faults of a connection that no other process may cause. */
+const ownFaults: readonly unknown[] = ['corrupt_frame', 'frame_too_large', 'malformed', 'answer_failed']
+/** By which code a node ends that finds its folder damaged so. */
+const codesOfDamage: Readonly<Record<Damage, string>> = {
+  bitFlip: 'corrupt',
+  tornWrite: 'corrupt',
+  folderLost: 'data_lost',
+  dataLost: 'data_lost',
+  oldCopy: 'old_copy',
+}
+
+interface NodeParts {
+  readonly id: number
+  readonly clock: HostClock
+  readonly disk: SimDisk
+  readonly random: Random
+  /** It enters a cluster that is there. */
+  readonly isJoining: boolean
+}
+
+export class SimNode {
+  readonly id: number
+  readonly host: string
+  readonly address: Address
+  readonly clock: HostClock
+  readonly disk: SimDisk
+  /** Its folder cannot be used again: it must be rebuilt or removed. */
+  isLost = false
+  /** It was removed from the cluster and stopped permanently. */
+  isRetired = false
+  process: Process | undefined
+  #node: OpenNode | undefined
+  readonly #isJoining: boolean
+  readonly #context: RunContext
+  readonly #random: Random
+  readonly #promises = new OldPromises()
+  #starts = 0
+
+  constructor(context: RunContext, { id, clock, disk, random, isJoining }: NodeParts) {
+    this.#context = context
+    this.id = id
+    this.host = `node-${id}`
+    this.address = { host: this.host, port: 1 }
+    this.clock = clock
+    this.disk = disk
+    this.#random = random
+    this.#isJoining = isJoining
+  }
+
+  get isUp(): boolean {
+    return this.process !== undefined
+  }
+
+  /** Of all groups; none while it is down. */
+  get replicas(): readonly Replica[] {
+    return this.#node?.replicas ?? []
+  }
+
+  get isLeader(): boolean {
+    return this.replicas.some((replica) => replica.status().isLeader)
+  }
+
+  /** It is no member any more, and is never started again. */
+  retire(): void {
+    this.isRetired = true
+    this.crash()
+  }
+
+  start(): void {
+    if (this.process !== undefined || this.isLost || this.isRetired) return
+    const context = this.#context
+    this.#starts += 1
+    const process = new Process(context.world, `${this.host}.${this.#starts}`, this.clock, this.#random)
+    this.process = process
+    context.processes.set(this.host, process)
+    this.#open(process).then(
+      (node) => {
+        if (process.isAlive) this.#node = node
+      },
+      (error) => process.isAlive && this.#ended(process.name, error),
+    )
+  }
+
+  /** The power is cut. */
+  crash(tear = false): void {
+    if (this.process === undefined) return
+    this.#promises.note(this.replicas)
+    this.#die()
+    this.disk.crash(tear)
+  }
+
+  /** A planned stop: transfers its leadership, closes in order, then calls `stopped`. */
+  stop(stopped: () => void): void {
+    const { process } = this
+    const node = this.#node
+    if (process === undefined || node === undefined) return
+    process.enter(() => {
+      node.close().then(
+        () => {
+          if (process !== this.process) return
+          this.crash()
+          stopped()
+        },
+        (error) => process === this.process && this.#ended(process.name, error),
+      )
+    })
+  }
+
+  #open(process: Process): Promise<OpenNode> {
+    const { options, founders, addresses, plant, wires, counts } = this.#context
+    const timing = plant?.timing?.(process.timing) ?? process.timing
+    return openNode({
+      dataDir: this.host,
+      nodeId: this.id,
+      listen: this.address,
+      members: this.#isJoining ? addresses() : founders,
+      isJoining: this.#isJoining,
+      birthWaitMs,
+      cluster: 'simulated',
+      groupCount: options.groups,
+      settings: { ...options.replica, ...plant?.settings },
+      onFatal: (error) => process === this.process && this.#ended(process.name, error),
+      note: (event, facts) => this.#noted(process, event, facts),
+      onRare: (event) => counts.add(`rare.${event.type}${'reason' in event ? `.${event.reason}` : ''}`),
+      ports: {
+        timing,
+        folder: this.#folder(process),
+        dial: wires.dial(this.host),
+        listen: wires.listen,
+        machine: (groupId) => this.#machine(process, groupId),
+        snapshots: { ...snapshotLimits, chunkBytes: options.snapshotChunkBytes, stallMs: 3_000 },
+        around: (network) => this.#around(process, timing, network),
+        backend: (backend) => plant?.backend?.(backend) ?? backend,
+        needed: (index) => plant?.needed?.(index) ?? index,
+        features: (known) => (options.isUpgraded ? [] : known),
+      },
+    })
+  }
+
+  #folder(process: Process): DataFolder {
+    const { groups, plant } = this.#context
+    return this.disk.folder(process, {
+      failed: () => this.#mustEnd(process),
+      around: (store) => {
+        const watched = groups.reduce((inner, { trueTime }) => trueTime.watched(inner), store)
+        return plant?.store?.(watched) ?? watched
+      },
+    })
+  }
+
+  #noted(process: Process, event: NodeNote, facts: Readonly<Record<string, unknown>>): void {
+    const context = this.#context
+    if (event === 'members_changed') {
+      const replica = (): Replica | undefined => this.replicas[facts['groupId'] as GroupId]
+      process.after(0, () => {
+        const changed = replica()
+        if (changed !== undefined) context.membersChanged(changed)
+      })
+    }
+    const isFault = event === 'peer_fault' || event === 'link_fault'
+    if (isFault && ownFaults.includes(facts['code']))
+      context.fail(facts['error'] ?? new Error(`${process.name}: ${event} ${JSON.stringify(facts)}`))
+  }
+
+  // ── What it sends ────────────────────────────────────────────────────────────────────────────────────
+
+  /** The network under its replicas: watched, and worse than a connection is. */
+  #around(process: Process, { clock }: Timing, transport: HostTransport): HostTransport {
+    const { network, plant, groups, wires, nodes, world } = this.#context
+    const planted = plant?.messages?.(clock) ?? ((message: Message) => message)
+    return {
+      send: (groupId, given) => {
+        const message = planted(given)
+        if (message === undefined || !this.#maySend(groupId, message)) return
+        const receiver = nodes[message.to - 1]?.disk
+        const { asideCount } = receiver ?? {}
+        const sentMs = world.elapsedMs
+        network.disturb(process, () => {
+          // A connection ends with its process: what is late never reaches a folder that was made meanwhile.
+          if (receiver?.asideCount !== asideCount) return
+          // Nor does it wait for a connection, which a node with a lost folder gets once it was removed.
+          if (receiver?.damage !== 'folderLost' || world.elapsedMs === sentMs)
+            transport.send(groupId, message)
+        })
+      },
+      sendClocks: (nodeId, body) => {
+        const sent =
+          plant?.clocks === undefined ? body : plant.clocks(body, nodes[nodeId - 1]?.clock ?? clock)
+        if (sent !== undefined) transport.sendClocks(nodeId, sent)
+      },
+      sendSnapshot: (groupId, message, source, signal) => {
+        const { disk, host = '', replicas = [] } = nodes[message.to - 1] ?? {}
+        // Nobody keeps for an old copy what its folder once had.
+        const hasLog = disk?.damage !== 'oldCopy' && (replicas[groupId]?.status().lastIndex ?? 0) > 0
+        this.#maySend(groupId, message)
+        const sent = transport.sendSnapshot(groupId, message, source, signal)
+        groups[groupId]?.snapshots.watch(this.#context, {
+          from: process,
+          host,
+          term: message.term,
+          hasLog,
+          sent,
+        })
+        this.#context.receivesSnapshot(message.to)
+        network.disturbSnapshot(process, () =>
+          wires.reset((name, remote) => name === this.host && remote === `${host}:1`),
+        )
+        return sent
+      },
+    }
+  }
+
+  /** Looks at a message that leaves, and holds back what an old copy must not promise. */
+  #maySend(groupId: GroupId, message: Message): boolean {
+    const { type, term, reject } = message
+    const context = this.#context
+    const leads = type === 'MsgApp' || type === 'MsgHeartbeat' || type === 'MsgSnap'
+    const promises = (type === 'MsgVoteResp' || type === 'MsgAppResp') && !reject
+    context.checks.hold(
+      this.disk.damage !== 'folderLost' || !(leads || promises || type === 'MsgVote'),
+      'a lost folder takes no part',
+      () => `${this.host} has lost its folder, and sends ${JSON.stringify(message)}`,
+    )
+    const replica = this.replicas[groupId]
+    if (this.disk.damage === 'oldCopy' && replica && this.#promises.isBroken(replica, message)) {
+      // IDENT5: here nobody can know it for a copy, and an operator must not have started it.
+      context.counts.add('copies.stopped')
+      this.#giveUp()
+      return false
+    }
+    if (leads) context.leads(groupId, this.id, term)
+    if (type === 'MsgVoteResp' && !reject) context.votes(this.id)
+    return true
+  }
+
+  // ── The machine and the end ──────────────────────────────────────────────────────────────────────────
+
+  /** The machine, watched, and with its planted fault, if any. */
+  #machine(process: Process, groupId: GroupId): Machine {
+    const { counts, groups, plant } = this.#context
+    const machine = plant?.machine?.(lowMachine, process.timing.clock) ?? lowMachine
+    return {
+      ...machine,
+      apply(state, entry, index) {
+        const applied = machine.apply(state, entry, index)
+        const outboxSize = state.outbox.size
+        if (applied.replies.length < entry.commands.length)
+          counts.add(applied.replies.length === 0 ? 'entries.passed' : 'entries.cut')
+        groups[groupId]?.ledger.applied(
+          process.name,
+          index,
+          { ...entry, commands: entry.commands.slice(0, applied.replies.length) },
+          { ...applied, outboxSize },
+          stateHash(state),
+        )
+        return applied
+      },
+    }
+  }
+
+  /** A write has failed, so the content of the disk is unknown: the process must end. */
+  #mustEnd(process: Process): void {
+    process.after(endMsMax, () => {
+      if (process === this.process)
+        this.#context.checks.violate('a failed write ends the process', `${process.name} continues after it`)
+    })
+  }
+
+  /** The node could not start, or reports that it cannot continue. */
+  #ended(name: string, error: Error & { readonly code?: string }): void {
+    const context = this.#context
+    const { code = error.name } = error
+    const { damage } = this.disk
+    const isOfDamage = damage !== undefined && codesOfDamage[damage] === code
+    context.checks.hold(
+      isOfDamage || this.disk.hasFailedWith(code as never),
+      code === 'corrupt' ? 'a sound disk is readable' : 'nothing ends without a cause',
+      () => `${name} (${damage ?? 'sound'}): ${error.stack ?? error.message}`,
+    )
+    context.counts.add(`ended.${code}`)
+    if (isOfDamage) this.#giveUp()
+    else {
+      this.crash()
+      context.restartLater(this.id)
+    }
+  }
+
+  /** Its operator sees that it does not come back, since its folder is lost and it waits. */
+  giveUpLost(): void {
+    if (this.#isJoining && this.disk.damage === 'folderLost' && !this.isLost && !this.isRetired)
+      this.#giveUp()
+  }
+
+  #giveUp(): void {
+    this.isLost = true
+    this.crash()
+    this.#context.lost(this.id)
+  }
+
+  #die(): void {
+    this.process?.kill()
+    this.process = undefined
+    this.#node = undefined
+    this.#context.processes.delete(this.host)
+    this.#context.wires.kill(this.host)
+    this.#context.wires.kill(`${this.host}:1`)
+  }
+}

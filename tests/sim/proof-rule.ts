@@ -1,0 +1,84 @@
+/**
+ * Checks the Merkle ledger of each replica, and replays every auction from its records.
+ *
+ * Invariant: the expected root is computed from the committed events as a reader would decode them, by the recursion of the
+ * RFC, without tiles. Source: RFC 6962 §2.1; docs/reference/spec.md LEDGER1, LEDGER10.
+ */
+import { leafHash, nodeHash } from '../../protocol/ledger/merkle.ts'
+import { areEqual, utf8 } from '../../protocol/ledger/primitives.ts'
+import { sha256 } from '../../lib/runtime/signatures.ts'
+import { leafOf, saltsFrom } from '../../state-cluster/ledger/leaves.ts'
+import {
+  decodeEvent,
+  encodeEvent,
+  type PlacedEvent,
+  replayAuction,
+  type StreamEvent,
+  streamKindOf,
+} from '../../state-cluster/machine/index.ts'
+import type { AppliedState } from '../../state-cluster/replica/applied-state.ts'
+import type { Checks } from './checks.ts'
+
+/** The auditor leaves these to this rule. */
+export const isOfProof = (event: StreamEvent): boolean => ['dossier', 'trail'].includes(streamKindOf(event))
+
+function rootOf(hashes: readonly Uint8Array[]): Uint8Array {
+  if (hashes.length < 2) return hashes[0] ?? sha256('')
+  const split = 2 ** (31 - Math.clz32(hashes.length - 1))
+  return nodeHash(sha256, rootOf(hashes.slice(0, split)), rootOf(hashes.slice(split)))
+}
+
+export class ProofRule {
+  readonly #checks: Checks
+  readonly #journal: readonly PlacedEvent[]
+  #leaves: readonly Uint8Array[] | undefined
+  readonly #roots = new Map<number, Uint8Array>()
+
+  /** `journal`: all events that one group has committed, in order. */
+  constructor(checks: Checks, journal: readonly PlacedEvent[]) {
+    this.#checks = checks
+    this.#journal = journal
+  }
+
+  auditReplica(host: string, { ledger, state }: AppliedState): void {
+    if (ledger === undefined) return
+    const { base, seed } = state.ledger
+    const saltsAt = saltsFrom(seed, 1, this.#journal.length)
+    this.#leaves ??= this.#journal
+      .slice(base)
+      .map(({ event, position }) =>
+        leafHash(sha256, utf8(leafOf(decodeEvent(encodeEvent(event)), position, saltsAt(position)).leaf)),
+      )
+    const size = state.group.eventsMade - base
+    const leaves = this.#leaves.slice(0, size)
+    const root = this.#roots.get(size) ?? rootOf(leaves)
+    this.#roots.set(size, root)
+    const isRight =
+      ledger.size === size &&
+      areEqual(ledger.rootAt(size), root) &&
+      ledger.current().levels[0]?.read(0, size).equals(Buffer.concat(leaves))
+    this.#checks.hold(
+      isRight === true,
+      'the ledger proves the journal',
+      () => `${host} has another tree of ${size} events`,
+    )
+  }
+
+  replayAuctions(): void {
+    const byAuction = new Map<unknown, StreamEvent[]>()
+    const allTerms = this.#journal.flatMap(({ event }) => (event.type === 'terms_recorded' ? [event] : []))
+    for (const { auctionId } of allTerms) byAuction.set(auctionId, [])
+    for (const { event } of this.#journal)
+      byAuction
+        .get(event.type === 'act_done' ? event.object : 'auctionId' in event && event.auctionId)
+        ?.push(event)
+    for (const terms of allTerms) {
+      const result = replayAuction(terms, byAuction.get(terms.auctionId) ?? [])
+      this.#checks.hold(
+        result.ok,
+        'an auction replays',
+        () => `${terms.auctionId}: ${JSON.stringify(result)}`,
+      )
+    }
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * What every host of a run is given, such as world, network and ledger.
+ *
+ * Invariant: nothing in it decides anything, and it names no part that is made of it; run-parts.ts adds those.
+ */
+
+import type { GroupId } from '../../protocol/ids.ts'
+import type { Replica } from '../../state-cluster/replica/replica.ts'
+import type { Members } from '../../state-cluster/storage/member-record.ts'
+import type { MemoryWires } from '../../lib/wire/memory-stream.ts'
+import type { Address } from '../../lib/wire/stream.ts'
+import type { CheckedGroup } from './checked-group.ts'
+import type { Checks } from './checks.ts'
+import type { HostClock } from './clock.ts'
+import type { Counts } from './counts.ts'
+import type { SimDisk } from './disk.ts'
+import type { History } from './history.ts'
+import type { Network } from './network.ts'
+import type { SimOptions } from './options.ts'
+import type { Plant } from './planted.ts'
+import type { Process } from './process.ts'
+import type { World } from './world.ts'
+
+/** A state node as another one reaches it over the network. */
+interface ReachableNode {
+  readonly id: number
+  readonly host: string
+  readonly clock: HostClock
+  readonly disk: Pick<SimDisk, 'asideCount' | 'damage'>
+  /** By group; none while it is down. */
+  readonly replicas: readonly Replica[]
+}
+
+export interface RunContext {
+  readonly world: World
+  readonly options: SimOptions
+  readonly plant: Plant | undefined
+  readonly counts: Counts
+  readonly checks: Checks
+  /** By group id. */
+  readonly groups: readonly CheckedGroup[]
+  readonly history: History
+  readonly network: Network
+  readonly wires: MemoryWires
+  /** The process on each host. */
+  readonly processes: Map<string, Process>
+  /** The first members. */
+  readonly founders: Members
+  /** Includes nodes that were added later and nodes that were retired. */
+  readonly nodes: readonly ReachableNode[]
+  /** The addresses of all present nodes, as given to a process at its start. */
+  addresses(): Members
+  monitorAddresses(): readonly Address[]
+  /** Where an auction is; without one, where buyers are. */
+  groupOf(auctionId?: string): CheckedGroup
+  /** A replica has applied a change of the membership, or taken over a snapshot. */
+  membersChanged(replica: Replica): void
+  /** A node sent what only leaders send: it leads in this term. */
+  leads(groupId: GroupId, nodeId: number, term: number): void
+  receivesSnapshot(nodeId: number): void
+  votes(nodeId: number): void
+  /** A node's folder cannot be used again. */
+  lost(nodeId: number): void
+  /** A process has ended by itself; it is started again later. */
+  restartLater(nodeId: number): void
+  /** An error was thrown that no code handles. */
+  fail(error: unknown): void
+}

@@ -1,0 +1,305 @@
+/**
+ * One server process: production link, conductor, publisher and a feed reader.
+ *
+ * The feed is read as the fan-out reads it.
+ *
+ * Invariant: bidders reach the machine only through here; every event of the feed is compared with the ledger, and
+ * an event that the feed leaves out must be in a gap that it reported.
+ */
+
+import { startHeartbeats } from '../../monitor/index.ts'
+import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
+import type { NotificationMessage } from '../../protocol/notifications.ts'
+import type { Place } from '../../protocol/streams.ts'
+import type { Random } from '../../lib/runtime/random.ts'
+import { GroupDuties } from '../../server/jobs/group-duties.ts'
+import { publicEventFrame } from '../../server/frames.ts'
+import { readPage, type Stream, type StreamPage } from '../../server/http/stream-pages.ts'
+import {
+  ClusterError,
+  type ClusterErrorCode,
+  type FeedBatch,
+  type FeedGap,
+} from '../../state-cluster/cluster.ts'
+import type { RemoteCluster } from '../../state-cluster/link/client/remote.ts'
+import {
+  type AuctionView,
+  type Command,
+  isPublic,
+  type PublicEvent,
+  type Reply,
+  reads,
+} from '../../state-cluster/machine/index.ts'
+import { isSame } from './checks.ts'
+import type { HostClock } from './clock.ts'
+import { LinkedProcess } from './linked-process.ts'
+import type { Process } from './process.ts'
+import type { RunContext } from './run-context.ts'
+import { noCount, noMeasure, silent } from './silent.ts'
+
+/** A proposal ends within 5 s, as do a read and the barrier before it; running late is no fault. */
+const settlesWithinMs = 12_000
+
+/** How far the feed has come in one auction. */
+interface FeedPosition {
+  seq: number
+  epoch: number
+  /** The feed reported a gap, and the events were not read again yet. */
+  hasGap: boolean
+}
+
+interface ServerParts {
+  readonly id: string
+  readonly host: string
+  readonly clock: HostClock
+  readonly random: Random
+  readonly published: Set<string>
+}
+
+export class SimServer extends LinkedProcess {
+  protected readonly role = 'server'
+  readonly id: ServerId
+  cluster: RemoteCluster | undefined
+  /** Messages that the queue accepted: kind, auction, recipient. */
+  readonly published: Set<string>
+  positions = new Map<string, FeedPosition>()
+  /** Ends the parts in order. */
+  #ending: (() => Promise<void>) | undefined
+
+  constructor(context: RunContext, { id, host, clock, random, published }: ServerParts) {
+    super(context, host, clock, random)
+    this.id = id as ServerId
+    this.published = published
+  }
+
+  override crash(): void {
+    super.crash()
+    this.cluster = undefined
+    this.#ending = undefined
+    this.positions = new Map()
+  }
+
+  /**
+   * A planned stop: announces it, releases what it owns, ends, then calls `stopped`, unless the process dies
+   * before.
+   */
+  stop(stopped: () => void): void {
+    const { process, cluster } = this
+    const ending = this.#ending
+    if (process === undefined || cluster === undefined || ending === undefined) return
+    process.enter(() => {
+      ending()
+        .then(() => {
+          if (process !== this.process) return
+          this.crash()
+          stopped()
+        })
+        .catch((error) => this.context.fail(error))
+    })
+  }
+
+  /** A client's command has reached this server. `answer` is called in it, unless the server dies before. */
+  receive(groupId: GroupId, command: Command, answer: (outcome: Reply | ClusterErrorCode) => void): void {
+    const { process } = this
+    process?.enter(() => {
+      const { cluster } = this
+      if (cluster === undefined) return answer('unavailable')
+      this.#mustSettle(process, cluster.propose(groupId, command), command).then(
+        (reply) => process.isAlive && answer(reply),
+        (error) => {
+          if (error instanceof ClusterError) answer(error.code)
+          else this.context.fail(error)
+        },
+      )
+    })
+  }
+
+  /** Reads an auction, linearizably; `answer` gets it, or `undefined` where it is not there. */
+  read(auctionId: AuctionId, answer: (view: AuctionView | undefined) => void): void {
+    const read = async (cluster: RemoteCluster): Promise<AuctionView | undefined> => {
+      await cluster.readBarrier(cluster.groupOf(auctionId))
+      return await cluster.read(reads.auction, { auctionId })
+    }
+    this.#read(auctionId, read, answer)
+  }
+
+  /** Reads a page of a stream, of one group; `answer` gets it, or `undefined` where the group does not know the place. */
+  readStream(
+    stream: Stream,
+    after: Place,
+    limit: number,
+    answer: (page: StreamPage | undefined) => void,
+  ): void {
+    this.#read(stream, (cluster) => readPage(cluster, stream, [after], limit), answer)
+  }
+
+  #read<Answer>(
+    what: unknown,
+    read: (cluster: RemoteCluster) => Promise<Answer>,
+    answer: (found: Answer) => void,
+  ): void {
+    const { process, cluster } = this
+    if (process === undefined || cluster === undefined) return
+    process.enter(() => {
+      this.#mustSettle(process, read(cluster), what).then(
+        (found) => process.isAlive && answer(found),
+        (error) => {
+          if (!(error instanceof ClusterError)) this.context.fail(error)
+        },
+      )
+    })
+  }
+
+  /** While the process lives, a promise of the cluster link settles in time. */
+  #mustSettle<T>(process: Process, promise: Promise<T>, what: unknown): Promise<T> {
+    const cancel = process.after(settlesWithinMs, () => {
+      this.context.checks.violate(
+        'every promise settles',
+        `${process.name} still waits for ${JSON.stringify(what)}`,
+      )
+    })
+    return promise.finally(cancel)
+  }
+
+  protected begin(process: Process, cluster: RemoteCluster): void {
+    const { context } = this
+    this.cluster = cluster
+    const duties = cluster.groups.map((groupId) => this.#conduct(process, cluster, groupId))
+    const heartbeats = startHeartbeats({
+      monitors: context.monitorAddresses(),
+      serverId: this.id,
+      instance: process.name,
+      dial: context.wires.dial(this.host),
+      timing: process.timing,
+      load: () => ({
+        sockets: 0,
+        epochs: duties.flatMap(({ group: { groupId, epoch } }) =>
+          epoch === undefined ? [] : [{ groupId, epoch }],
+        ),
+      }),
+    })
+    this.#ending = async () => {
+      heartbeats.leave()
+      await Promise.all(duties.map(({ group }) => group.release()))
+      for (const { unsubscribe } of duties) unsubscribe()
+      this.cluster = undefined
+      await cluster.close()
+      heartbeats.close()
+    }
+  }
+
+  /** Its duties in one group, which begin now. */
+  #conduct(process: Process, cluster: RemoteCluster, groupId: GroupId) {
+    const { context } = this
+    const { clock, random } = process.timing
+    const group = new GroupDuties({
+      cluster,
+      clock,
+      random,
+      logger: silent,
+      metrics: {
+        conducted: noCount,
+        conductLateSeconds: noMeasure,
+        notifications: noCount,
+        notificationFailures: noCount,
+        notificationsDropped: noCount,
+      },
+      sink: { publish: (messages) => this.#publish(process, messages) },
+      serverId: this.id,
+      groupId,
+      // As if one of them had no queue: who has no webhook gets nothing of it that repeats. Buyers are in one group.
+      webhooksOnly: this.id.endsWith('1') && groupId === cluster.groups[0],
+      windowMax: 64,
+      fault: (error) => context.fail(error),
+    })
+    const unsubscribe = cluster.subscribe(
+      groupId,
+      (batch) => {
+        this.#fed(process, cluster, batch)
+        group.observe(batch)
+      },
+      (gap) => {
+        this.#missed(process, cluster, gap)
+        group.missed()
+      },
+    )
+    group.start()
+    return { group, unsubscribe }
+  }
+
+  /** The queue: slow, and not always there. */
+  #publish(process: Process, messages: readonly NotificationMessage[]): Promise<void> {
+    const { random } = this
+    return new Promise((resolve, reject) => {
+      process.after(1 + random.below(20), () => {
+        if (random.chance(0.02)) return reject(new Error('the queue does not answer'))
+        for (const { event } of messages) {
+          const { kind, auction, recipient } = event.data
+          this.published.add(`${kind} ${auction?.id ?? ''} ${recipient}`)
+        }
+        resolve()
+      })
+    })
+  }
+
+  // ── The feed ─────────────────────────────────────────────────────────────────────────────────────────
+
+  #fed(process: Process, cluster: RemoteCluster, batch: FeedBatch): void {
+    for (const event of batch.events) {
+      if (!isPublic(event)) continue
+      const position = this.positions.get(event.auctionId)
+      if (position !== undefined && event.seq > position.seq + 1) {
+        if (!position.hasGap) {
+          this.context.checks.violate(
+            'the feed reports every gap',
+            `${process.name} received ${JSON.stringify(event)} after seq ${position.seq}`,
+          )
+        }
+        this.#readAgain(process, cluster, event.auctionId, position)
+        continue
+      }
+      this.#take(process, event)
+    }
+  }
+
+  #take(process: Process, event: PublicEvent): void {
+    const { ledger } = this.context.groupOf(event.auctionId)
+    const known = ledger.events.get(event.auctionId)?.[event.seq - 1]
+    this.context.checks.hold(
+      known !== undefined && isSame(publicEventFrame(known), publicEventFrame(event)),
+      'one order',
+      () => `${process.name} received ${JSON.stringify(event)}, committed is ${JSON.stringify(known)}`,
+    )
+    const position = this.positions.get(event.auctionId)
+    if (position === undefined)
+      this.positions.set(event.auctionId, { seq: event.seq, epoch: event.epoch, hasGap: false })
+    else if (event.seq > position.seq) {
+      position.seq = event.seq
+      position.epoch = event.epoch
+    }
+  }
+
+  #missed(process: Process, cluster: RemoteCluster, { groupId }: FeedGap): void {
+    this.context.counts.add('feed.gaps')
+    for (const [auctionId, position] of this.positions) {
+      if (this.context.groupOf(auctionId).groupId !== groupId) continue
+      position.hasGap = true
+      this.#readAgain(process, cluster, auctionId as AuctionId, position)
+    }
+  }
+
+  #readAgain(process: Process, cluster: RemoteCluster, auctionId: AuctionId, position: FeedPosition): void {
+    const { seq, epoch } = position
+    cluster.read(reads.eventsSince, { auctionId, since: { seq, epoch }, limit: 10_000 }).then(
+      (events) => {
+        if (!process.isAlive) return
+        position.hasGap = false
+        for (const event of events ?? []) if (event.seq > position.seq) this.#take(process, event)
+      },
+      (error) => {
+        if (!(error instanceof ClusterError)) this.context.fail(error)
+        else process.after(100, () => this.#readAgain(process, cluster, auctionId, position))
+      },
+    )
+  }
+}

@@ -1,0 +1,24 @@
+/**
+ * The golden frames of `protocol/testdata`: what goes over the wire, as text and as bytes.
+ *
+ * Tests hold the code to them, clients are tried with them, and the published documents take their examples from them.
+ * Invariant: frames are in the order of the file. Source: docs/reference/spec.md WIRE11.
+ */
+import { readFileSync } from 'node:fs'
+
+export interface GoldenFrame {
+  readonly text: string
+  readonly hex: string
+  readonly type: string
+}
+
+export function goldenFrames(side: 'client' | 'server'): readonly GoldenFrame[] {
+  const file = readFileSync(new URL(`../../protocol/testdata/${side}-frames.txt`, import.meta.url), 'utf8')
+  const lines = file.split('\n').filter((line) => line !== '' && !line.startsWith('#'))
+  const frames: GoldenFrame[] = []
+  for (let at = 0; at < lines.length; at += 2) {
+    const text = lines[at] as string
+    frames.push({ text, hex: lines[at + 1] as string, type: (JSON.parse(text) as { type: string }).type })
+  }
+  return frames
+}

@@ -1,0 +1,60 @@
+/**
+ * What `martillo start` of an earlier version wrote, and what that version answered about it.
+ *
+ *   start-killed    the data directory after SIGKILL: a checkpoint, and log entries after it
+ *   start-stopped   the same directory after a start and SIGTERM
+ *   start-backup    a backup of it
+ *   start-answers   `KeptAnswers` as JSON
+ *
+ * scripts/keep-start.ts writes these parts beside the other parts of a release (tests/support/releases.ts).
+ */
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { call } from './processes.ts'
+
+export interface KeptRequest {
+  readonly method: 'GET' | 'POST'
+  readonly path: string
+  readonly token?: string
+  readonly key?: string
+  readonly body?: unknown
+}
+
+export interface KeptAnswer {
+  readonly status: number
+  readonly body: unknown
+}
+
+export interface KeptAnswers {
+  /** Epoch ms when the process was killed. Request ids and tokens expire, so a test sets its clock to this. */
+  readonly killedAtMs: number
+  /** Reads, then retries of earlier requests, then new bids. The earlier version answered them after its own restart. */
+  readonly exchanges: readonly (readonly [KeptRequest, KeptAnswer])[]
+  /** The notifications that were pending, as that version gave them up after its restart. */
+  readonly notifications: readonly KeptNotification[]
+}
+
+export interface KeptNotification {
+  readonly recipient: string
+  readonly endpoint: string
+  readonly event: { readonly id: string; readonly type: string; readonly subject?: string }
+}
+
+/** The kept webhooks are on the loopback address. This refuses them without a connection, so they become dead letters. */
+export const refuseWebhooks = { MARTILLO_WEBHOOK_PRIVATE_ADDRESSES: 'refuse' }
+
+/** Sends a request. Leaves out of the answer the field that holds the current time. */
+export async function exchange(url: string, { method, path, ...options }: KeptRequest): Promise<KeptAnswer> {
+  const { status, body } = await call(url, method, path, options)
+  const { serverTime: _, ...rest } = body
+  return { status, body: rest }
+}
+
+export function readDeadLetters(dataDir: string): KeptNotification[] {
+  const file = join(dataDir, 'dead-letters.jsonl')
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []
+  return lines.map((line) => {
+    const { recipient, endpoint, body } = JSON.parse(line)
+    return { recipient, endpoint, event: JSON.parse(body) }
+  })
+}
