@@ -25,7 +25,7 @@ export default defineConfig({
         codeSplitting: {
           groups: [
             { name: 'first', tags: ['$initial'], test: /(?<!main)\.ts$/ },
-            { name: 'sale', test: /web\/(sale-(page|lots|feed)|saleroom)\.ts$/ },
+            { name: 'sale', test: /web\/sale\/(sale-(page|lots|feed)|saleroom)\.ts$/ },
           ],
         },
       },

@@ -1,5 +1,5 @@
 /**
- * Builds the server and the command line: main.ts and its packages to dist/*.js.
+ * Builds the server and the command line: cmd/main.ts and its packages to dist/*.js.
  *
  * A role is a file of its own, loaded when it starts. Packages are built in, because loading their hundreds of files
  * one by one takes longer than all else that a process does before it serves.
@@ -21,7 +21,7 @@ export default defineConfig({
     minify: false,
     sourcemap: true,
     rolldownOptions: {
-      input: 'main.ts',
+      input: 'cmd/main.ts',
       output: {
         entryFileNames: '[name].js',
         chunkFileNames: '[name]-[hash].js',

@@ -32,7 +32,7 @@ export default defineConfig({
         test: {
           name: 'unit',
           include: [
-            '{protocol,runtime,wire,state-cluster,server,monitor,notifier,after-sale,fix,reports,clients,roles,sim,bench,scripts}/**/*.test.ts',
+            '{protocol,lib,state-cluster,server,monitor,services,clients,cmd,bench,scripts,tests/sim}/**/*.test.ts',
           ],
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
@@ -43,7 +43,7 @@ export default defineConfig({
           name: 'node-carrier',
           include: ['server/**/*.test.ts'],
           // Carriers have one contract, and run it each in the project `unit`.
-          exclude: ['server/carrier/**'],
+          exclude: ['server/transport/**'],
           env: { MARTILLO_TEST_CARRIER: 'node' },
           testTimeout: patienceMs,
           hookTimeout: patienceMs,
@@ -53,6 +53,7 @@ export default defineConfig({
         test: {
           name: 'e2e',
           include: ['tests/**/*.test.ts'],
+          exclude: ['tests/sim/**'],
           testTimeout: 300_000,
           hookTimeout: 120_000,
         },

@@ -8,9 +8,9 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { connectCluster, openStateNode } from '../state-cluster/index.ts'
 import { tcpDial } from '../lib/wire/tcp.ts'
 import { systemTiming } from '../lib/wire/timing.ts'
+import { connectCluster, openStateNode } from '../state-cluster/index.ts'
 import { groupId, serverId } from './bids.ts'
 import { type MeasuredNode, mustOf } from './single-node.ts'
 

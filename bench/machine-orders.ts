@@ -7,8 +7,9 @@
  *
  * Invariant: the flow depends on its length alone, and is the same beside any number of orders that rest.
  */
-import type { SubjectId } from '../protocol/ids.ts'
+
 import { Random } from '../lib/runtime/random.ts'
+import type { SubjectId } from '../protocol/ids.ts'
 import type { Command } from '../state-cluster/machine/index.ts'
 import { type Cost, type Machine, MachineRun, startMs, Watch } from './machine-bids.ts'
 

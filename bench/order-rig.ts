@@ -5,6 +5,11 @@
  */
 import { chmodSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { systemClock as clock, sleep } from '../lib/runtime/clock.ts'
+import { createLogger } from '../lib/runtime/logger.ts'
+import { createMetrics } from '../lib/runtime/metrics.ts'
+import { startServices } from '../lib/runtime/services.ts'
+import { noCharges } from '../protocol/charges.ts'
 import {
   type AfterSaleOptions,
   type DatabaseName,
@@ -15,11 +20,6 @@ import {
   startAfterSale,
   startEmbedded,
 } from '../services/after-sale/index.ts'
-import { noCharges } from '../protocol/charges.ts'
-import { systemClock as clock, sleep } from '../lib/runtime/clock.ts'
-import { createLogger } from '../lib/runtime/logger.ts'
-import { createMetrics } from '../lib/runtime/metrics.ts'
-import { startServices } from '../lib/runtime/services.ts'
 import { actsOfHouse, audit, auditedOrders } from '../tests/chaos/audit-orders.ts'
 import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 

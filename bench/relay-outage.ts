@@ -5,8 +5,9 @@
  * Invariant: it passes only if the outage wrote more log than the bound, slots held back less, and every order ends once.
  * Source: docs/reference/spec.md AFTER18.
  */
-import { type Bus, consumerNames, directBus } from '../services/after-sale/index.ts'
+
 import { sleep } from '../lib/runtime/clock.ts'
+import { type Bus, consumerNames, directBus } from '../services/after-sale/index.ts'
 import { until } from '../tests/support/processes.ts'
 import { tcpProxy } from '../tests/support/tcp-proxy.ts'
 import { parts, salesOf, untilDelivered, withRig } from './order-rig.ts'

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * `martillo`: the one command.
- * Client verbs come from clients/cli, the verbs of the roles from roles/. No other file of the process reads the
+ * Client verbs come from clients/cli, the verbs of the roles from wiring/. No other file of the process reads the
  * environment, handles signals or exits.
  * Invariant: the exit code is one of the contract (0 done, 1 refused or failed, 2 wrong usage, 3 no house answers),
  * or 128 and the signal's number when a signal comes before there is anything to stop, or twice.
@@ -11,9 +11,9 @@ import { readFileSync } from 'node:fs'
 import { constants } from 'node:os'
 import { inspect } from 'node:util'
 import { exitCodes, run } from '../clients/cli/index.ts'
-import { registerRoleVerbs, roleNames, type Shell } from './wiring/index.ts'
 import { runInBackground } from '../lib/runtime/background.ts'
 import { ProcessOutput } from '../lib/runtime/process-output.ts'
+import { registerRoleVerbs, roleNames, type Shell } from './wiring/index.ts'
 
 // Its warning about Node versions is for those who update dependencies, not for those who run a sale.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'
@@ -88,10 +88,11 @@ if (stopsItself)
     void exitAfterFlush(exitCodes.refused)
   })
 
-/** The package is above the compiled `main.js`, and beside this file when it runs from source. */
+/** package.json is one folder above both cmd/main.ts and dist/main.js. */
 function versionOfPackage(): string {
-  const path = import.meta.url.endsWith('.ts') ? '../package.json' : '../package.json'
-  const read = JSON.parse(readFileSync(new URL(path, import.meta.url), 'utf8')) as { version: string }
+  const read = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as {
+    version: string
+  }
   return read.version
 }
 

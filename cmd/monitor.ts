@@ -5,14 +5,14 @@
  * Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
 import { randomBytes } from 'node:crypto'
-import { type MonitorStatus, monitorPage, type RunningMonitor, startMonitor } from '../monitor/index.ts'
 import { configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
 import type { Metrics } from '../lib/runtime/metrics.ts'
 import { type StartService, startServices } from '../lib/runtime/services.ts'
-import { connectCluster } from '../state-cluster/index.ts'
 import type { Address } from '../lib/wire/stream.ts'
 import { refuseUnprotected, type TcpOptions, tcpDial, tcpListen } from '../lib/wire/tcp.ts'
 import { systemTiming } from '../lib/wire/timing.ts'
+import { type MonitorStatus, monitorPage, type RunningMonitor, startMonitor } from '../monitor/index.ts'
+import { connectCluster } from '../state-cluster/index.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
 import { type Health, openHealth } from './wiring/health.ts'
 import { defineRole, type RoleOptions } from './wiring/role.ts'

@@ -7,11 +7,11 @@
  */
 
 import { constants, getPriority, setPriority } from 'node:os'
-import { notifierConfig, sharedWebhookKey, startNotifier } from '../services/notifier/index.ts'
 import { ConfigError, configSection } from '../lib/runtime/config.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
 import { startServices } from '../lib/runtime/services.ts'
 import { serverSection } from '../server/index.ts'
+import { notifierConfig, sharedWebhookKey, startNotifier } from '../services/notifier/index.ts'
 import { linkBuyers } from './wiring/buyer-source.ts'
 import { followSecrets, keysService } from './wiring/cluster-keys.ts'
 import { openHealth } from './wiring/health.ts'

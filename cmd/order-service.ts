@@ -7,12 +7,12 @@
  */
 
 import { randomBytes } from 'node:crypto'
-import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts'
 import { ConfigError, configSection, integer, type LoadedConfig, text } from '../lib/runtime/config.ts'
 import { type StartService, startServices } from '../lib/runtime/services.ts'
-import { connectCluster } from '../state-cluster/index.ts'
 import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
 import { systemTiming } from '../lib/wire/timing.ts'
+import type { ConsumerName, DatabaseName } from '../services/after-sale/index.ts'
+import { connectCluster } from '../state-cluster/index.ts'
 import { loadAfterSale, open, openBroker, openPeers, startConfigured } from './wiring/after-sale.ts'
 import { afterSaleSection, servicesSection, settingOfDatabase } from './wiring/after-sale-settings.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'

@@ -8,7 +8,17 @@
  */
 
 import { randomBytes } from 'node:crypto'
+import { ConfigError, type LoadedConfig } from '../lib/runtime/config.ts'
+import { loggedTraces } from '../lib/runtime/logged-traces.ts'
+import type { Metrics } from '../lib/runtime/metrics.ts'
+import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
+import type { Traces } from '../lib/runtime/traces.ts'
+import type { Address } from '../lib/wire/stream.ts'
+import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
+import { systemTiming } from '../lib/wire/timing.ts'
 import { startHeartbeats } from '../monitor/index.ts'
+import type { ServerId } from '../protocol/ids.ts'
+import { type RunningServer, type ServerOptions, serverSection, startServer } from '../server/index.ts'
 import {
   Erasure,
   eraseLetters,
@@ -19,23 +29,13 @@ import {
   visitDeadLetters,
   webhookSecretOf,
 } from '../services/notifier/index.ts'
-import type { ServerId } from '../protocol/ids.ts'
-import { ConfigError, type LoadedConfig } from '../lib/runtime/config.ts'
-import { loggedTraces } from '../lib/runtime/logged-traces.ts'
-import type { Metrics } from '../lib/runtime/metrics.ts'
-import { type Service, type StartService, startServices } from '../lib/runtime/services.ts'
-import type { Traces } from '../lib/runtime/traces.ts'
-import { type RunningServer, type ServerOptions, serverSection, startServer } from '../server/index.ts'
 import { type CountLink, connectCluster } from '../state-cluster/index.ts'
-import type { Address } from '../lib/wire/stream.ts'
-import { type TcpOptions, tcpDial } from '../lib/wire/tcp.ts'
-import { systemTiming } from '../lib/wire/timing.ts'
-import { openRemoteDesk } from './wiring/after-sale.ts'
-import { servicesSection } from './wiring/after-sale-settings.ts'
 import { backupDownloads } from './backup/downloads.ts'
 import { backupService } from './backup/service.ts'
 import { backupSection, describeDeployment } from './backup/settings.ts'
 import { withNodeState } from './backup/state-nodes.ts'
+import { openRemoteDesk } from './wiring/after-sale.ts'
+import { servicesSection } from './wiring/after-sale-settings.ts'
 import { buyersIn } from './wiring/buyer-source.ts'
 import { followClusterKeys, keysService } from './wiring/cluster-keys.ts'
 import { type Health, openHealth } from './wiring/health.ts'

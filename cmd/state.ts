@@ -15,6 +15,8 @@ import {
 } from '../lib/runtime/config.ts'
 import { loggedTraces } from '../lib/runtime/logged-traces.ts'
 import type { Metrics } from '../lib/runtime/metrics.ts'
+import { type Address, formatAddress } from '../lib/wire/stream.ts'
+import { refuseUnprotected, type TcpOptions } from '../lib/wire/tcp.ts'
 import {
   defaultReplicaSettings,
   hasRoom,
@@ -22,8 +24,6 @@ import {
   openStateNode,
   type StateNode,
 } from '../state-cluster/index.ts'
-import { type Address, formatAddress } from '../lib/wire/stream.ts'
-import { refuseUnprotected, type TcpOptions } from '../lib/wire/tcp.ts'
 import { backupService } from './backup/service.ts'
 import { backupSection, describeDeployment } from './backup/settings.ts'
 import { type Followed, followClusterKeys } from './wiring/cluster-keys.ts'

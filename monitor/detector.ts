@@ -11,8 +11,9 @@
  *   up ──closed or silent──► down ──grace──► suspect ──opened or heartbeat──► up
  *    └──leaving──► left (nothing to do)
  */
-import type { GroupId, ServerId } from '../protocol/ids.ts'
+
 import { assert } from '../lib/runtime/assert.ts'
+import type { GroupId, ServerId } from '../protocol/ids.ts'
 import type { Heartbeat } from './heartbeat-codec.ts'
 
 export interface DetectorLimits {

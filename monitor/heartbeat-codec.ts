@@ -4,15 +4,16 @@
  *     heartbeat   [sockets, [[group, epoch] …]]                every `heartbeatMs`
  *     farewell    []                                            before a planned stop
  *
- * The handshake, the silence of a connection and its limits are those of `wire/`; a monitor sends nothing but its
+ * The handshake, the silence of a connection and its limits are those of `lib/wire/`; a monitor sends nothing but its
  * hello. Invariant: a decoder returns a whole, checked value or throws. Source: docs/reference/spec.md WATCH1 and WATCH2.
  */
-import type { GroupId, ServerId } from '../protocol/ids.ts'
+
 import { type Codec, count, list, message, type ValueOf } from '../lib/wire/codec.ts'
 import type { ConnectionLimits } from '../lib/wire/connection.ts'
 import { type Hello, helloWithoutNode } from '../lib/wire/handshake.ts'
 import { frameKinds } from '../lib/wire/kinds.ts'
 import { malformed, packed, unpacked } from '../lib/wire/tuples.ts'
+import type { GroupId, ServerId } from '../protocol/ids.ts'
 
 /** How often a server sends a heartbeat. */
 export const heartbeatMs = 60

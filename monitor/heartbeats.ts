@@ -4,7 +4,7 @@
  * Invariant: a server works without any monitor; a monitor that cannot be reached is no fault and stops nothing.
  * Source: docs/reference/spec.md WATCH1 and WATCH5.
  */
-import type { ServerId } from '../protocol/ids.ts'
+
 import type { BackoffLimits } from '../lib/runtime/backoff.ts'
 import type { CancelTimer } from '../lib/runtime/clock.ts'
 import type { Connection, ConnectionHandlers } from '../lib/wire/connection.ts'
@@ -13,6 +13,7 @@ import { judgeHello } from '../lib/wire/handshake.ts'
 import { frameKinds } from '../lib/wire/kinds.ts'
 import type { Address, Dial } from '../lib/wire/stream.ts'
 import type { Timing } from '../lib/wire/timing.ts'
+import type { ServerId } from '../protocol/ids.ts'
 import {
   encodeHeartbeat,
   type Heartbeat,

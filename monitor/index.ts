@@ -5,9 +5,9 @@
  * signals and exits belong to main.ts. Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
 import type { Logger } from '../lib/runtime/logger.ts'
-import type { Cluster } from '../state-cluster/index.ts'
 import type { Address, Listen } from '../lib/wire/stream.ts'
 import type { Timing } from '../lib/wire/timing.ts'
+import type { Cluster } from '../state-cluster/index.ts'
 import { Detector, detectorLimits, tickMs } from './detector.ts'
 import { openListener } from './listener.ts'
 import { Monitor, type MonitorContext, type MonitorStatus } from './monitor.ts'

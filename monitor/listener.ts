@@ -4,7 +4,7 @@
  * Invariant: a connection speaks for the one server that its hello names; a connection that breaks the protocol is
  * closed. Source: docs/reference/spec.md WATCH1 and WATCH2.
  */
-import type { ServerId } from '../protocol/ids.ts'
+
 import type { Logger } from '../lib/runtime/logger.ts'
 import { Acceptor } from '../lib/wire/acceptor.ts'
 import type { Connection, ConnectionHandlers } from '../lib/wire/connection.ts'
@@ -12,6 +12,7 @@ import type { TransportError, TransportErrorCode } from '../lib/wire/errors.ts'
 import type { Hello } from '../lib/wire/handshake.ts'
 import type { Address, Listen } from '../lib/wire/stream.ts'
 import type { Timing } from '../lib/wire/timing.ts'
+import type { ServerId } from '../protocol/ids.ts'
 import type { Detector } from './detector.ts'
 import { decodeServerMessage, heartbeatLimits, monitorHello } from './heartbeat-codec.ts'
 

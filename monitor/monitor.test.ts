@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest'
-import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../protocol/ids.ts'
 import { ManualClock } from '../lib/runtime/clock.ts'
 import { createLogger } from '../lib/runtime/logger.ts'
+import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../protocol/ids.ts'
 import { MemoryCluster } from '../server/testing/memory-cluster.ts'
 import { reads } from '../state-cluster/index.ts'
 import { Detector } from './detector.ts'

@@ -7,9 +7,9 @@
  * state, or comes again with the next heartbeat. Source: docs/internals/design.md, "Owners, the monitor, and fencing"; rules WATCH7–WATCH10.
  */
 
-import type { GroupId, ServerId } from '../protocol/ids.ts'
 import type { CancelTimer, Clock } from '../lib/runtime/clock.ts'
 import type { Logger } from '../lib/runtime/logger.ts'
+import type { GroupId, ServerId } from '../protocol/ids.ts'
 import { type Cluster, ClusterError, type OwnersView, reads } from '../state-cluster/index.ts'
 import { type Detector, tickMs, type Watched } from './detector.ts'
 

@@ -1,7 +1,7 @@
 /**
  * Attacks on a running house: `npm run --silent attack -- --json [POINT…]`, or `… -- fuzz --minutes 10`.
  *
- * Each file `tests/attack/point-NN.ts` is one case, found by its name: it exports `attack` (see `attack.ts` there),
+ * Each file in `tests/security/cases/` is one case: it exports `attack` (see tests/security/attack.ts),
  * plays it against real processes from dist/ (needs `npm run build`), and gives one line. A new case is a new file and
  * nothing else. Exit codes: 0 nothing broke, 1 something did, 2 wrong usage.
  *
@@ -13,7 +13,7 @@ import { parseArgs } from 'node:util'
 import { type Attack, type AttackReport, Scene } from '../tests/security/attack.ts'
 import { type FuzzReport, type FuzzSample, fuzz } from '../tests/security/fuzz.ts'
 
-const folder = new URL('../tests/security/', import.meta.url)
+const folder = new URL('../tests/security/cases/', import.meta.url)
 
 const help = `Usage: npm run --silent attack -- [POINT…] [--json]
        npm run --silent attack -- fuzz [--minutes N] [--seed N] [--json]
@@ -32,11 +32,11 @@ documentation says, a point has neither held nor broken.
 `
 
 async function attacks(): Promise<readonly Attack[]> {
-  const names = readdirSync(folder).filter((name) => /^point-\d\d\.ts$/.test(name))
+  const names = readdirSync(folder)
   const modules = await Promise.all(
-    names.sort().map((name) => import(new URL(name, folder).href) as Promise<{ readonly attack: Attack }>),
+    names.map((name) => import(new URL(name, folder).href) as Promise<{ readonly attack: Attack }>),
   )
-  return modules.map(({ attack }) => attack)
+  return modules.map(({ attack }) => attack).sort((a, b) => a.point - b.point)
 }
 
 function describe({ point, title, held, broken, known, facts, memoryMiB, ms }: AttackReport): string {

@@ -1,5 +1,5 @@
 /**
- * `npm run client:package [-- FOLDER]`: makes the npm package `martillo-client` out of clients/core.
+ * `npm run tool -- client:package [FOLDER]`: makes the npm package `martillo-client` out of clients/core.
  *
  * One file of JavaScript and its types, then `npm pack`, into FOLDER (default: the current one). Invariant: the code imports nothing;
  * `zod` is a dependency because types of frames are made with it. Source: clients/core/README.md.

@@ -62,7 +62,7 @@ function readLayout(): Layout | undefined {
     throw new Error(`--shift takes a number from -7000 to 50000, not ${values.shift}`)
   const built = join(root, 'dist/main.js')
   const isSource = values.source || !existsSync(built)
-  const command = isSource ? ['--import', 'tsx', join(root, 'main.ts')] : [built]
+  const command = isSource ? ['--import', 'tsx', join(root, 'cmd/main.ts')] : [built]
   return { data: resolve(values.data), shift, command }
 }
 

@@ -1,5 +1,5 @@
 /**
- * `npm run lock`: completes package-lock.json after `npm install NAME`. A registry mirror that carries the native
+ * `npm run tool -- lock`: completes package-lock.json after `npm install NAME`. A registry mirror that carries the native
  * packages of some platforms only makes npm leave the others out, and `npm ci` then refuses the file everywhere.
  * Writes the missing entries from what their owners declare (exact versions) and from their names (platform), and
  * records the checksum that the registry states for each entry without one.

@@ -1,5 +1,5 @@
 /**
- * `npm run docs:pictures`: takes the pictures of README, and renders the app icons.
+ * `npm run tool -- docs:pictures`: takes the pictures of README, and renders the app icons.
  * It opens a house with a demo in Chromium.
  *
  * Invariant: they show the page as it is; nothing is drawn for them. dist/ must be built.
@@ -9,7 +9,14 @@ import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { houseHttp } from '../tests/support/bidder.ts'
 import { openChromium } from '../tests/support/browser.ts'
-import { removeFolder, root, spawnMartillo, startHouse, temporaryFolder, until } from '../tests/support/processes.ts'
+import {
+  removeFolder,
+  root,
+  spawnMartillo,
+  startHouse,
+  temporaryFolder,
+  until,
+} from '../tests/support/processes.ts'
 import { inTerminal, martilloCommand } from '../tests/support/terminal.ts'
 
 const folder = join(root, 'docs/pictures')

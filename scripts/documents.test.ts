@@ -8,10 +8,10 @@ import { files, textAt } from './documents/files.ts'
 const textOf = (path: string): string => textAt(`clients/web/public${path}`)
 
 describe('the published documents', () => {
-  test('HTTP30 are those that `npm run documents` makes of the code', () => {
+  test('HTTP30 are those that `npm run tool -- documents` makes of the code', () => {
     for (const [path, text] of files('after the last change')) {
       const isSame = textAt(path) === text
-      expect(isSame, `${path} differs from protocol/: npm run documents`).toBe(true)
+      expect(isSame, `${path} differs from protocol/: npm run tool -- documents`).toBe(true)
     }
   })
 

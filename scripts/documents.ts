@@ -1,7 +1,7 @@
 /**
- * `npm run documents`: writes what is published of `protocol/`: documents, schemas, codes.
+ * `npm run tool -- documents`: writes what is published of `protocol/`: documents, schemas, codes.
  *
- * `npm run documents -- --strict FILE` writes an OpenAPI document that refuses fields which it does not know, for the contract test.
+ * `npm run tool -- documents --strict FILE` writes an OpenAPI document that refuses fields which it does not know, for the contract test.
  * Invariant: what it writes depends on the code and the day alone. Source: docs/operating/compatibility.md, "Within version 1".
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
@@ -19,6 +19,6 @@ if (option === '--strict' && target !== undefined) {
     console.log(path)
   }
 } else {
-  console.error('usage: npm run documents [-- --strict FILE]')
+  console.error('usage: npm run tool -- documents [--strict FILE]')
   process.exitCode = option === '--help' ? 0 : 2
 }

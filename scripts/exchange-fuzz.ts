@@ -1,5 +1,5 @@
 /**
- * `npm run --silent exchange:fuzz`: random commands to the exchange and to a naive one.
+ * `npm run --silent tool -- exchange:fuzz`: random commands to the exchange and to a naive one.
  *
  * Both must do the same. Each seed gives a market of its own, with restarts in between. Several processes share the seeds. Leaves
  * both exchanges, and what is compared, to exchange-pair.ts.
@@ -20,7 +20,7 @@ const perSeed = 2_000
 const lookEvery = 100
 const progressEveryMs = 10_000
 
-const help = `Usage: npm run --silent exchange:fuzz -- [--commands N] [--seed N] [--workers N]
+const help = `Usage: npm run --silent tool -- exchange:fuzz [--commands N] [--seed N] [--workers N]
 
 Options:
   --commands N   how many in all, ${perSeed} a seed (100000); ten million take two processors about ten minutes

@@ -1,5 +1,5 @@
 /**
- * `npm run interface:fuzz`: lets schemathesis, which nobody here wrote, hold a running house to openapi.json.
+ * `npm run tool -- interface:fuzz`: lets schemathesis, which nobody here wrote, hold a running house to openapi.json.
  *
  * It sends what the document allows and what it forbids, and reads the answers strictly: a field or a status that the document does
  * not have is a failure, and so is any 5xx. Needs `npm run build`, Python 3.10 and PyPI; without these it says LEFT OUT.
@@ -37,7 +37,7 @@ const { values } = parseArgs({
   },
 })
 if (values.help) {
-  console.log('usage: npm run interface:fuzz [-- --examples N] [--seed N] [--operation ID]…')
+  console.log('usage: npm run tool -- interface:fuzz [--examples N] [--seed N] [--operation ID]…')
   process.exit(0)
 }
 

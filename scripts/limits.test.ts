@@ -11,6 +11,9 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { expect, test } from 'vitest'
 import { fixSection } from '../clients/fix/config.ts'
+import { variableOf } from '../lib/runtime/config.ts'
+import * as contract from '../protocol/limits.ts'
+import { serverSection } from '../server/config.ts'
 import { notifierConfig } from '../services/notifier/config.ts'
 import { slowAfterMs } from '../services/notifier/gate.ts'
 import {
@@ -21,9 +24,6 @@ import {
   slowShares,
   waitingFactor,
 } from '../services/notifier/parties.ts'
-import * as contract from '../protocol/limits.ts'
-import { variableOf } from '../lib/runtime/config.ts'
-import { serverSection } from '../server/config.ts'
 import { limits } from '../state-cluster/machine/index.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -107,7 +107,7 @@ test('LIMIT5 every setting and constant of the notifier that is a bound is there
   const named = { slotsQuick, slotsSlow, waitingFactor, addressFactor, slowShares, slowAfterMs }
   const code = boundsOf(
     ...settingsOf(notifierConfig.settings),
-    ...constantsIn('notifier'),
+    ...constantsIn('services/notifier'),
     ...Object.entries(named),
   )
   expect(pageBounds('Webhooks')).toEqual(code)
@@ -119,7 +119,7 @@ test('LIMIT5 every setting and constant of the notifier that is a bound is there
 })
 
 test('LIMIT5 every setting and constant of the gateway for FIX that is a bound is there', () => {
-  const code = boundsOf(...settingsOf(fixSection.settings), ...constantsIn('fix'))
+  const code = boundsOf(...settingsOf(fixSection.settings), ...constantsIn('clients/fix'))
   expect(pageBounds('Traders by FIX')).toEqual(code)
 })
 

@@ -108,7 +108,7 @@ it('every npm and npx command in a page exists', () => {
   const drills =
     text('scripts/chaos.ts') +
     everything
-      .filter((path) => /^tests\/drills\/.*\.ts$/.test(path))
+      .filter((path) => /^tests\/chaos\/.*\.ts$/.test(path))
       .map(text)
       .join('')
   const wrong: string[] = []
@@ -122,7 +122,7 @@ it('every npm and npx command in a page exists', () => {
       for (const [, step] of rest.matchAll(/--only ([a-z]+)/g))
         if (!new RegExp(`\\b${step}\\b`).test(steps)) wrong.push(`${page}: ${code}`)
       const what = /-- ([a-z][a-z-]*)/.exec(rest)?.[1]
-      const known = name === 'bench' ? benches : name === 'chaos' ? drills : undefined
+      const known = { bench: benches, chaos: drills, tool: text('scripts/tool.mjs') }[name as string]
       if (what !== undefined && known !== undefined && !new RegExp(`['"]?\\b${what}\\b`).test(known))
         wrong.push(`${page}: ${code}`)
     }
@@ -145,7 +145,7 @@ function verbsOfMartillo(): Map<string, readonly string[]> {
       ...verb.commands.flatMap((one) => dump(one, (path + ' ' + one.name()).trim())),
     ]
     Command.prototype.parseAsync = async function () { console.log(JSON.stringify(dump(this, ''))) }
-    await import('./main.ts')`
+    await import('./cmd/main.ts')`
   const args = ['--import', 'tsx', '--input-type=module', '--eval', source]
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' })
   expect(stderr).toBe('')
@@ -179,7 +179,7 @@ it('every page that code cites exists, with the section that it names', () => {
     .filter((path) => /\.(ts|mjs|grit|css)$/.test(path) && !path.includes('testdata/'))
     .flatMap((file) => {
       const prose = text(file).replace(/\s*\n\s*(?:\*(?!\/)|\/\/)?\s*/g, ' ')
-      return [...prose.matchAll(/\b(docs\/[\w-]+\.md)(?:,? "([^"]{1,60})")?/g)].map(
+      return [...prose.matchAll(/\b(docs\/[\w/-]+\.md)(?:,? "([^"]{1,60})")?/g)].map(
         ([, page = '', section]) => ({
           file,
           page,

@@ -42,25 +42,25 @@ function functionOf(lines: number): string {
   return `export function long(sum: number): number {\n${body}}\n`
 }
 
-const copyOf = (path: string): string => `runtime/listed-${path.replaceAll('/', '-')}`
+const copyOf = (path: string): string => `lib/runtime/listed-${path.replaceAll('/', '-')}`
 const floating = 'async function late(): Promise<void> {}\nexport function start(): void {\n  late()\n}\n'
 
 const plants: Readonly<Record<string, string>> = {
-  'runtime/long.ts': functionOf(80),
-  'runtime/short.ts': functionOf(70),
-  'runtime/long.test.ts': functionOf(80),
+  'lib/runtime/long.ts': functionOf(80),
+  'lib/runtime/short.ts': functionOf(70),
+  'lib/runtime/long.test.ts': functionOf(80),
   ...Object.fromEntries(exceptions.map((path) => [copyOf(path), readText(path)])),
   ...Object.fromEntries(
     impure.flatMap((expression, at) => [
       [`state-cluster/machine/impure-${at}.ts`, `export const taken = ${expression}\n`],
-      [`runtime/impure-${at}.ts`, `export const taken = ${expression}\n`],
+      [`lib/runtime/impure-${at}.ts`, `export const taken = ${expression}\n`],
     ]),
   ),
   'state-cluster/storage/other.ts': "import 'lmdb'\n",
   'state-cluster/storage/lmdb-store.ts': "import 'lmdb'\n",
-  'runtime/circle.ts': "import './back.ts'\nexport const one = 1\n",
-  'runtime/back.ts': "import './circle.ts'\n",
-  'runtime/floating.ts': floating,
+  'lib/runtime/circle.ts': "import './back.ts'\nexport const one = 1\n",
+  'lib/runtime/back.ts': "import './circle.ts'\n",
+  'lib/runtime/floating.ts': floating,
 }
 
 let findings: string[] = []
@@ -88,9 +88,9 @@ beforeAll(() => {
 })
 
 it('a function of more than 70 lines is refused, one of 70 is not, and tests are free', () => {
-  expect(refused('runtime/long.ts', 'noExcessiveLinesPerFunction')).toBe(true)
-  expect(refused('runtime/short.ts', 'noExcessiveLinesPerFunction')).toBe(false)
-  expect(refused('runtime/long.test.ts', 'noExcessiveLinesPerFunction')).toBe(false)
+  expect(refused('lib/runtime/long.ts', 'noExcessiveLinesPerFunction')).toBe(true)
+  expect(refused('lib/runtime/short.ts', 'noExcessiveLinesPerFunction')).toBe(false)
+  expect(refused('lib/runtime/long.test.ts', 'noExcessiveLinesPerFunction')).toBe(false)
 })
 
 it('an exception to the 70 lines leaves the list once its file needs none', () => {
@@ -101,7 +101,7 @@ it('an exception to the 70 lines leaves the list once its file needs none', () =
 it('a pure room takes no clock, random number or locale from its surroundings', () => {
   for (const [at, expression] of impure.entries()) {
     expect(refused(`state-cluster/machine/impure-${at}.ts`, 'This folder is pure'), expression).toBe(true)
-    expect(refused(`runtime/impure-${at}.ts`, 'This folder is pure'), expression).toBe(false)
+    expect(refused(`lib/runtime/impure-${at}.ts`, 'This folder is pure'), expression).toBe(false)
   }
 })
 
@@ -111,6 +111,6 @@ it('a native package is imported in its one file only', () => {
 })
 
 it('a floating promise and a circle of imports are refused', () => {
-  expect(refused('runtime/back.ts', 'noImportCycles')).toBe(true)
-  expect(refused('runtime/floating.ts', 'noFloatingPromises')).toBe(true)
+  expect(refused('lib/runtime/back.ts', 'noImportCycles')).toBe(true)
+  expect(refused('lib/runtime/floating.ts', 'noFloatingPromises')).toBe(true)
 })

@@ -134,7 +134,9 @@ test('METRIC1: every alert and every panel reads metrics that the roles have', (
 })
 
 test('every alert has its entry in the runbook, and every entry its alert', () => {
-  const entries = [...read('docs/operating/running.md').matchAll(/^### (Martillo\w+)$/gm)].map(([, name]) => name)
+  const entries = [...read('docs/operating/running.md').matchAll(/^### (Martillo\w+)$/gm)].map(
+    ([, name]) => name,
+  )
   expect(rules.map(({ alert }) => alert)).toEqual(entries)
   for (const { alert, annotations } of rules)
     expect(annotations.runbook).toBe(`docs/operating/running.md#${alert.toLowerCase()}`)

@@ -1,5 +1,5 @@
 /**
- * `npm run release:keep -- VERSION`: keeps the current build for tests of upgrades.
+ * `npm run tool -- release:keep VERSION`: keeps the current build for tests of upgrades.
  *
  *     0.3.0-dev    kept to be tested, and replaced whenever it is kept again
  *     0.3.0        a release: package.json, its lock and CHANGELOG.md get the version; it is never replaced
@@ -29,7 +29,7 @@ import type { Station } from '../tests/support/station.ts'
 import { cutRelease } from './cut-release.ts'
 import { keptSale } from './kept-sale.ts'
 
-const usage = `Usage: npm run release:keep -- VERSION
+const usage = `Usage: npm run tool -- release:keep VERSION
 
   0.3.0-dev  keeps the current build for the tests of upgrades; may be repeated
   0.3.0      cuts the release: version, changelog, and the build, which is kept for ever

@@ -1,8 +1,8 @@
 /**
  * Checks the schemas of the events after a sale, without a network.
  *
- * `npm run --silent schemas:check` compares them with those of the last release (`baseline.binpb`) and the generated code with
- * what they say. A release writes the baseline anew: `npm run --silent schemas:check -- --release`.
+ * `npm run --silent tool -- schemas:check` compares them with those of the last release (`baseline.binpb`) and the generated code with
+ * what they say. A release writes the baseline anew: `npm run --silent tool -- schemas:check --release`.
  * Invariant: exit code 0 only where every consumer of the released schemas can read what this version sends.
  * Source: buf documentation, "Breaking change detection"; docs/reference/spec.md SCHEMA1, SCHEMA2.
  */
@@ -15,7 +15,7 @@ import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const bin = join(root, 'node_modules/.bin')
-export const schemaFolder = join(root, 'after-sale/schema')
+export const schemaFolder = join(root, 'services/after-sale/schema')
 const baseline = join(schemaFolder, 'baseline.binpb')
 
 function buf(folder: string, ...args: readonly string[]): { readonly ok: boolean; readonly said: string } {
@@ -50,7 +50,10 @@ export function staleCode(): readonly string[] {
     const read = (from: string, path: string): string => readFileSync(join(from, path), 'utf8')
     return files
       .filter((path) => read(folder, path) !== read(schemaFolder, path))
-      .map((path) => `${path} is not what the schema says: run \`npx buf generate\` in after-sale/schema`)
+      .map(
+        (path) =>
+          `${path} is not what the schema says: run \`npx buf generate\` in services/after-sale/schema`,
+      )
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

@@ -1,18 +1,18 @@
 /**
- * `npm run sqs:conformance`: holds endpoints of SQS to what Martillo relies on.
+ * `npm run tool -- sqs:conformance`: holds endpoints of SQS to what Martillo relies on.
  *
  * Without options these are the one that tests use, ElasticMQ and moto. Exit codes: 0 as docs/operating/queue.md says, 1 another difference,
  * 2 wrong usage. Invariant: queues and processes that it made are gone when it ends.
  */
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { startLocalQueue } from '../tests/support/local-queue.ts'
-import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 import { conformanceOf } from '../tests/e2e/sqs/conformance.ts'
 import { foreignEndpoints } from '../tests/e2e/sqs/foreign-endpoints.ts'
 import type { SqsEndpoint } from '../tests/e2e/sqs/tried-queue.ts'
+import { startLocalQueue } from '../tests/support/local-queue.ts'
+import { removeFolder, temporaryFolder } from '../tests/support/processes.ts'
 
-const help = `Usage: npm run --silent sqs:conformance -- [--endpoint URL | --aws] [--region NAME] [--slow] [--json]
+const help = `Usage: npm run --silent tool -- sqs:conformance [--endpoint URL | --aws] [--region NAME] [--slow] [--json]
 
 Makes FIFO queues at an endpoint that speaks the protocol of SQS, tries what Martillo relies on, and removes them.
 

@@ -5,7 +5,7 @@
 
 /** Unit tests run in `npm test` unless they are listed here: simulations, fuzzers, and tests of the tooling. */
 export const slowUnit = [
-  'sim/',
+  'tests/sim/',
   'bench/',
   'services/after-sale/after-sale.test.ts',
   'clients/conformance/',

@@ -1,14 +1,14 @@
 /**
- * `npm run web:demo`: records `martillo start --demo` as PNG frames.
+ * `npm run tool -- web:demo`: records `martillo start --demo` as PNG frames.
  *
  * Invariant: it fails unless the page shows moving prices, a hammer and a delivered order within a minute of the start.
  * Source: docs/guides/web.md, "Measurements".
  */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { screens } from '../tests/browser/views.ts'
 import { houseHttp } from '../tests/support/bidder.ts'
 import { until } from '../tests/support/processes.ts'
-import { screens } from '../tests/browser/views.ts'
 import { check, onStage, outputFolder } from './web/stage.ts'
 
 const secondsMax = 60

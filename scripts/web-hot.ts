@@ -1,12 +1,12 @@
 /**
- * `npm run web:hot`: one lot's page under 200 bids a second, for a minute.
+ * `npm run tool -- web:hot`: one lot's page under 200 bids a second, for a minute.
  *
  * Invariant: it fails unless the rate was reached and the page shows the last price. Memory is compared after garbage
  * collection, from the moment when the page's history is full. Source: docs/guides/web.md, "Measurements".
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { houseHttp, openSession } from '../tests/support/bidder.ts'
 import { sampleLot, screens, tokenFor } from '../tests/browser/views.ts'
+import { houseHttp, openSession } from '../tests/support/bidder.ts'
 import { check, onStage } from './web/stage.ts'
 import { checkTasks } from './web/trace.ts'
 

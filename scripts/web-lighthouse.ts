@@ -1,5 +1,5 @@
 /**
- * `npm run web:lighthouse`: Lighthouse on the list, a catalogue and a lot.
+ * `npm run tool -- web:lighthouse`: Lighthouse on the list, a catalogue and a lot.
  *
  * Invariant: it uses Lighthouse's defaults (a slow phone on 4G, empty cache) and judges the median of three runs.
  * Source: docs/guides/web.md, "Measurements".
@@ -8,9 +8,9 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import lighthouse from 'lighthouse'
 import { lotIdOf } from '../protocol/lots.ts'
+import { addLots, tokenFor } from '../tests/browser/views.ts'
 import { houseHttp } from '../tests/support/bidder.ts'
 import { freePort } from '../tests/support/processes.ts'
-import { addLots, tokenFor } from '../tests/browser/views.ts'
 import { check, onStage, outputFolder } from './web/stage.ts'
 
 const scoreMin = 95

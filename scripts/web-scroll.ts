@@ -1,11 +1,12 @@
 /**
- * `npm run web:scroll`: scrolls a catalogue of 10,000 lots and times every frame.
+ * `npm run tool -- web:scroll`: scrolls a catalogue of 10,000 lots and times every frame.
  *
  * It scrolls as a wheel does, then to the end as a dragged scroll bar does, which replaces every row in every frame.
  * Invariant: it fails if the wheel uncovers a gap, or the last lot is not reached. Source: docs/guides/web.md, "Measurements".
  */
-import { houseHttp } from '../tests/support/bidder.ts'
+
 import { addLots, screens } from '../tests/browser/views.ts'
+import { houseHttp } from '../tests/support/bidder.ts'
 import { check, onStage } from './web/stage.ts'
 import { checkTasks, longMs } from './web/trace.ts'
 

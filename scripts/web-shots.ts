@@ -1,5 +1,5 @@
 /**
- * `npm run web:shots`: screenshots every view in both themes, languages and sizes.
+ * `npm run tool -- web:shots`: screenshots every view in both themes, languages and sizes.
  *
  * Invariant: every screenshot is also checked by axe and for overflow. Source: docs/guides/web.md, "Measurements".
  */

@@ -1,5 +1,5 @@
 /**
- * `npm run --silent web:size`: what a browser loads to show the first page.
+ * `npm run --silent tool -- web:size`: what a browser loads to show the first page.
  *
  * Everything that dist/web/index.html names, and what that imports, compressed as the house sends it. Fonts come later and
  * hold nothing up, so they are listed apart. Exit codes: 0 within the bound, 1 above it.

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
 import { ManualClock } from '../lib/runtime/clock.ts'
+import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
 import type { Cluster } from '../state-cluster/index.ts'
 import { Arrivals } from './arrivals.ts'
 

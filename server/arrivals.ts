@@ -4,8 +4,9 @@
  * Invariant: only to a group whose ledger is known to be open; any other might refuse the bid for it.
  * Source: docs/reference/spec.md LEDGER12, COMPAT8.
  */
-import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
+
 import type { Clock } from '../lib/runtime/clock.ts'
+import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
 import { type Arrival, type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
 
 const lookEveryMs = 5_000

@@ -5,9 +5,7 @@
  * unbounded; limits that leave no room for each other are refused with the reason. Source: docs/reference/spec.md CONFIG8, RATE,
  * FLOW.
  */
-import { isId } from '../protocol/ids.ts'
-import { pictureBytesMax, tokenTtlSecondsMax } from '../protocol/limits.ts'
-import { parseMoment } from '../protocol/moments.ts'
+
 import {
   type ConfigOf,
   choice,
@@ -19,6 +17,9 @@ import {
   text,
 } from '../lib/runtime/config.ts'
 import { hostIn, isLoopback, isNetwork } from '../lib/runtime/networks.ts'
+import { isId } from '../protocol/ids.ts'
+import { pictureBytesMax, tokenTtlSecondsMax } from '../protocol/limits.ts'
+import { parseMoment } from '../protocol/moments.ts'
 
 export const serverSection = configSection(
   'server',

@@ -4,6 +4,8 @@
  * Leaves those of auctions to frames.ts. Invariant: what all may see names no trader, because each frame is built field by
  * field. Source: docs/guides/exchange.md.
  */
+
+import { InvariantError } from '../lib/runtime/assert.ts'
 import type { ClientFrameOf } from '../protocol/client-frames.ts'
 import type { BookEvent, Side } from '../protocol/exchange.ts'
 import type {
@@ -17,7 +19,6 @@ import type {
 } from '../protocol/exchange-answers.ts'
 import type { SubjectId } from '../protocol/ids.ts'
 import type { StreamEventBody } from '../protocol/server-frames.ts'
-import { InvariantError } from '../lib/runtime/assert.ts'
 import {
   type AccountView,
   type BookView,

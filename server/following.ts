@@ -4,9 +4,10 @@
  * Invariant: clients that follow their requests cost the log no more than `followedPerSecondMax` short commands; beyond that
  * they are served as others are, and not followed. Source: docs/reference/spec.md TRACE1 to TRACE3.
  */
-import type { GroupId } from '../protocol/ids.ts'
+
 import type { Clock } from '../lib/runtime/clock.ts'
 import { isFollowed, type Span, type Traces } from '../lib/runtime/traces.ts'
+import type { GroupId } from '../protocol/ids.ts'
 import { type Cluster, type Command, laneOf } from '../state-cluster/index.ts'
 
 export const followedPerSecondMax = 100

@@ -7,6 +7,8 @@
  * protocol does not name, can slip into it. Source: docs/reference/protocol.md, "WebSocket"; docs/internals/design.md, "secrets stay
  * secret".
  */
+
+import { assertNever, InvariantError } from '../lib/runtime/assert.ts'
 import type { Standing as WireStanding, AuctionView as WireView } from '../protocol/auction-view.ts'
 import type { FrameId } from '../protocol/client-frames.ts'
 import type { BidEntry } from '../protocol/http-answers.ts'
@@ -18,7 +20,6 @@ import type {
   ServerFrame,
   StreamEventBody,
 } from '../protocol/server-frames.ts'
-import { assertNever, InvariantError } from '../lib/runtime/assert.ts'
 import {
   type AuctionView,
   type BidAccepted,

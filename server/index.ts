@@ -6,12 +6,12 @@
  * nothing running. Source: docs/internals/design.md, "Processes".
  */
 export { changeSecret, SecretFileError, secretFile } from './auth/secrets.ts'
-export { ListenError } from './transport/socket.ts'
-export { EdgeUnavailableError } from './transport/uws.ts'
 export { isStorageLocation, type ServerConfig, serverSection } from './config.ts'
-export type { NotificationSink } from './jobs/publisher.ts'
 export type { OrderDesk } from './http/after-sale-routes.ts'
 export type { OpenBackup } from './http/backup-routes.ts'
 export type { SearchLogs } from './http/report-routes.ts'
+export type { NotificationSink } from './jobs/publisher.ts'
 export { fileNamed, matchesName } from './pictures/picture.ts'
 export { type RunningServer, type ServerLoad, type ServerOptions, startServer } from './server.ts'
+export { ListenError } from './transport/socket.ts'
+export { EdgeUnavailableError } from './transport/uws.ts'

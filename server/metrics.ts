@@ -4,10 +4,11 @@
  * They are counted where the work is done. Invariant: the values of a label are a closed list of the contract's codes;
  * no id, amount or address is ever a label. Source: docs/internals/style.md, "Configuration, logs, metrics".
  */
+
+import type { Metrics } from '../lib/runtime/metrics.ts'
 import { closeCodes } from '../protocol/close-codes.ts'
 import { frameErrors } from '../protocol/frame-errors.ts'
 import { rejections } from '../protocol/rejection-codes.ts'
-import type { Metrics } from '../lib/runtime/metrics.ts'
 
 export type ServerMetrics = ReturnType<typeof serverMetrics>
 

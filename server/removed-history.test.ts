@@ -2,8 +2,8 @@
  * What clients get of auctions whose history the house has removed by age.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../protocol/ids.ts'
 import { systemClock } from '../lib/runtime/clock.ts'
+import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../protocol/ids.ts'
 import { type Frame, TestHouse } from './testing/test-server.ts'
 
 const dayMs = 86_400_000

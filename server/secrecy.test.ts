@@ -3,11 +3,11 @@
  * come from the registry of operations, so a new route is covered without a change here. `SECRECY_SEED` selects another run.
  */
 import { expect, test } from 'vitest'
+import { Random } from '../lib/runtime/random.ts'
 import { httpBodies } from '../protocol/http-bodies.ts'
 import { httpQueries } from '../protocol/http-queries.ts'
 import { operations } from '../protocol/operations/index.ts'
 import type { Operation } from '../protocol/operations/operation.ts'
-import { Random } from '../lib/runtime/random.ts'
 import { observers, type Received, SecrecyRun, type Subject } from './testing/secrecy-run.ts'
 
 const seed = Number(process.env['SECRECY_SEED'] ?? 1)

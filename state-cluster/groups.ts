@@ -5,8 +5,9 @@
  * stored there: the function never changes, and the number is fixed when the cluster is made. The hash is the CRC-32
  * of lib/runtime/checksum.ts, the same on every platform. Source: docs/reference/spec.md STORE15.
  */
-import type { AuctionId, GroupId } from '../protocol/ids.ts'
+
 import { crc32 } from '../lib/runtime/checksum.ts'
+import type { AuctionId, GroupId } from '../protocol/ids.ts'
 import type { Read } from './machine/index.ts'
 
 /** Every group costs a log, ticks and a state; keys leave room for more. */

@@ -1,5 +1,5 @@
 /**
- * `npm run --silent experiments -- consumers | replicas`: measures and makes a page.
+ * `npm run --silent tool -- experiments consumers | replicas`: measures and makes a page.
  *
  * Exit codes: 0 measured, 1 it failed, 2 wrong usage. Invariant: the page has what the latest run of each measured.
  */
@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util'
 import { writePages, writeResult } from '../performance/files.ts'
 import { asJson } from '../report.ts'
 
-const help = `Usage: npm run --silent experiments -- consumers | replicas [options]
+const help = `Usage: npm run --silent tool -- experiments consumers | replicas [options]
 
   consumers   1,000 and 10,000 confirmations through the FIFO queue by one consumer and by ten (38 minutes)
   replicas    orders through 1, 2, 4 and 12 servers on three state nodes (8 minutes; needs a build)

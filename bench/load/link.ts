@@ -3,13 +3,14 @@
  *
  * Invariant: only answered bids count; what the link sent again, or never heard of, is counted.
  */
+
+import { parseSecrets } from '../../lib/wire/proof.ts'
+import { tcpDial } from '../../lib/wire/tcp.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { type Command, connectCluster, type RemoteCluster } from '../../state-cluster/index.ts'
 import { clusterEnv } from '../../tests/support/processes.ts'
 import type { Station } from '../../tests/support/station.ts'
-import { parseSecrets } from '../../lib/wire/proof.ts'
-import { tcpDial } from '../../lib/wire/tcp.ts'
-import { systemTiming } from '../../lib/wire/timing.ts'
 import { type Spread, spreadOf } from '../report.ts'
 
 const groupId = 0 as GroupId

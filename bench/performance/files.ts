@@ -11,7 +11,7 @@ import { type ResultFile, readResults } from './results.ts'
 
 const results = fileURLToPath(new URL('../results', import.meta.url))
 const docs = fileURLToPath(new URL('../../docs', import.meta.url))
-export const pageFile = (name: string): string => join(docs, `${name}.md`)
+export const pageFile = ({ section, name }: PageKind): string => join(docs, section, `${name}.md`)
 /** For people, from the root. */
 export const resultFolder = relative(join(docs, '..'), results)
 
@@ -36,15 +36,15 @@ export function writePages(): { readonly written: readonly string[]; readonly le
     .map((kind) => ({ kind, page: pageOf(all, kind) }))
   for (const { kind, page } of made) writePage(kind, page)
   return {
-    written: made.map(({ kind }) => pageFile(kind.name)),
+    written: made.map(({ kind }) => pageFile(kind)),
     leftOut: made[0]?.page.leftOut ?? all.map(({ bench }) => bench),
   }
 }
 
-function writePage({ name }: PageKind, { markdown, pictures }: ReturnType<typeof pageOf>): void {
-  const folder = join(docs, name)
+function writePage(kind: PageKind, { markdown, pictures }: ReturnType<typeof pageOf>): void {
+  const folder = join(docs, kind.section, kind.name)
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder)
   for (const [picture, svg] of pictures) writeFileSync(join(folder, picture), svg)
-  writeFileSync(pageFile(name), markdown)
+  writeFileSync(pageFile(kind), markdown)
 }

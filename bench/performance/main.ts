@@ -1,5 +1,5 @@
 /**
- * `npm run bench:report`: makes pages with pictures of result files.
+ * `npm run tool -- bench:report`: makes pages with pictures of result files.
  *
  * Exit codes: 0 written, 1 a file is no result file, 2 there is none. Invariant: nothing is written where a result is wrong.
  */

@@ -217,7 +217,7 @@ it('a line that no bench printed is an error with its file, its line and the fie
 it('each page in docs is what the result files make, and is not there without them', () => {
   const results = readResults(readFolder())
   for (const kind of pages) {
-    const file = pageFile(kind.name)
+    const file = pageFile(kind)
     const page = existsSync(file) ? readFileSync(file, 'utf8') : undefined
     const hasResults = results.some(({ bench }) => Object.hasOwn(kind.chapters, bench))
     expect(page).toEqual(hasResults ? pageOf(results, kind).markdown : undefined)

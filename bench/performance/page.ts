@@ -19,7 +19,9 @@ export interface Page {
 
 /** What a page is made of, beside results. */
 export interface PageKind {
-  /** Of the page in docs/, and of the folder with its pictures beside it. */
+  /** The folder below docs/ that holds the page. */
+  readonly section: string
+  /** Names the page and the folder of pictures beside it. */
   readonly name: string
   readonly head: string
   readonly chapters: typeof chapters
@@ -27,20 +29,20 @@ export interface PageKind {
 
 const performanceHead = `# Performance
 
-\`npm run bench:report\` makes this page of the result files in \`bench/results/\`: every figure was printed by the command that
+\`npm run tool -- bench:report\` makes this page of the result files in \`bench/results/\`: every figure was printed by the command that
 stands with it. House, load and whatever is measured beside it shared the machine, so figures hold as proportions.
 The machines differ in speed, so compare figures within a section, not between sections.
 `
 
 const experimentsHead = `# Experiments
 
-How many consumers do confirmations need, and what do more servers bring to an exchange? \`npm run --silent experiments -- NAME\`
+How many consumers do confirmations need, and what do more servers bring to an exchange? \`npm run --silent tool -- experiments NAME\`
 measures it and makes this page of its result files. House, load and queue shared the machine, so figures hold as proportions.
 `
 
 export const pages: readonly PageKind[] = [
-  { name: 'performance', head: performanceHead, chapters },
-  { name: 'experiments', head: experimentsHead, chapters: experimentChapters },
+  { section: 'reference', name: 'performance', head: performanceHead, chapters },
+  { section: 'internals', name: 'experiments', head: experimentsHead, chapters: experimentChapters },
 ]
 
 export function pageOf(results: readonly Result[], { chapters, head, name: folder }: PageKind): Page {

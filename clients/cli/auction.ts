@@ -3,6 +3,7 @@
  * units of the auction's currency, and travel as integers.
  */
 import type { Command } from 'commander'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { auctionStatuses } from '../../protocol/auction-statuses.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { auctionFormats } from '../../protocol/formats.ts'
@@ -11,7 +12,6 @@ import type { AuctionsQuery } from '../../protocol/http-queries.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { readJson } from '../../protocol/json.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
-import { systemClock } from '../../lib/runtime/clock.ts'
 import {
   type AuctionAction,
   amountText,

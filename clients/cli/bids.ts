@@ -5,12 +5,12 @@
  * Source: docs/reference/spec.md LIST2, LIST3, CLI43.
  */
 import type { Command } from 'commander'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView, Standing } from '../../protocol/auction-view.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import type { StreamEventBody } from '../../protocol/server-frames.ts'
 import { firstCursor } from '../../protocol/streams.ts'
-import { systemClock } from '../../lib/runtime/clock.ts'
 import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'

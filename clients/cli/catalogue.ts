@@ -6,10 +6,10 @@
  */
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { lotOfId } from '../../protocol/lots.ts'
-import { csvField } from '../reports/index.ts'
 import { cellsOf } from '../core/catalogue/lot-cells.ts'
 import { resultColumns, termColumns } from '../core/catalogue/read.ts'
 import { amountText } from '../core/index.ts'
+import { csvField } from '../reports/index.ts'
 
 /** The lots of a sale as CSV, with their results so far. */
 export function catalogueText(lots: readonly AuctionView[]): string {

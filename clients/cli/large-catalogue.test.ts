@@ -52,7 +52,7 @@ describe('CLI41 a catalogue of 100,000 lines, of which 17 are wrong', { timeout:
   it('names each of them by its line, and nothing else but that a sale has no room for so many', async () => {
     const token = house.operatorToken
     const { body } = await house.ask('/sales', { token, body: { title: 'Clocks', currency: 'EUR' } })
-    const argv = [`--max-old-space-size=${heapMegabytesMax}`, '--import', 'tsx', join(root, 'main.ts')]
+    const argv = [`--max-old-space-size=${heapMegabytesMax}`, '--import', 'tsx', join(root, 'cmd/main.ts')]
     argv.push('sale', 'import', String(body['id']), file, '--dry-run', '--url', house.server.url)
     const { code, stderr } = await new Promise<{ code: unknown; stderr: string }>((resolve) => {
       execFile(process.execPath, argv, { cwd: root }, (error, _stdout, stderr) =>

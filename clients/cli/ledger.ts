@@ -7,6 +7,7 @@
 import { existsSync } from 'node:fs'
 import { rename, writeFile } from 'node:fs/promises'
 import { type Command, Option } from 'commander'
+import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { ConsistencyBody, LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
 import {
@@ -18,7 +19,6 @@ import {
 import { fairnessOf } from '../../protocol/ledger/fairness.ts'
 import { isConsistent } from '../../protocol/ledger/merkle.ts'
 import { fromBase64, invalid } from '../../protocol/ledger/primitives.ts'
-import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
 import { type Audit, auditOf, bundleOf } from '../core/audit.ts'
 import type { HouseHttp } from '../core/index.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'

@@ -4,10 +4,10 @@
  * Invariant: a line is printed once, and standard error says if the answer is incomplete. Source: docs/operating/logs.md.
  */
 import { type Command, Option } from 'commander'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import type { LogLinesBody } from '../../protocol/reports.ts'
-import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { momentOf } from './report-options.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'

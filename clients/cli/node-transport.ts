@@ -4,8 +4,8 @@
  * Invariant: a faulty server cannot take more memory than a few of the largest messages have. Source: clients/core/ports.ts.
  */
 import { WebSocket } from 'ws'
-import { frameBytesMax } from '../../protocol/limits.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import { frameBytesMax } from '../../protocol/limits.ts'
 import { type WebSocketClass, webSocketTransport } from '../core/index.ts'
 
 /** A message to a client is an auction's view at most. */

@@ -5,11 +5,11 @@
  */
 import { existsSync } from 'node:fs'
 import type { Command } from 'commander'
+import { readSmallFile } from '../../lib/runtime/bounded-file.ts'
+import { sha256 } from '../../lib/runtime/signatures.ts'
 import { readPolicy } from '../../protocol/ledger/checkpoint.ts'
 import { detailsOf, type OpenedEntry } from '../../protocol/ledger/entry.ts'
 import { ProofError } from '../../protocol/ledger/primitives.ts'
-import { readSmallFile } from '../../lib/runtime/bounded-file.ts'
-import { sha256 } from '../../lib/runtime/signatures.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { plain } from './text.ts'
 

@@ -3,8 +3,11 @@
  *
  * Invariant: a wrong option, or one that would have no effect, is refused before anything is read or written.
  */
+
+import { isHttpUrl } from '../../lib/runtime/config.ts'
 import { isId } from '../../protocol/ids.ts'
 import { isVisibleText } from '../../protocol/visible-text.ts'
+import { parseMoment } from '../core/index.ts'
 import {
   type Feed,
   formats,
@@ -19,8 +22,6 @@ import {
   type Terms,
   type Unit,
 } from '../reports/index.ts'
-import { isHttpUrl } from '../../lib/runtime/config.ts'
-import { parseMoment } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 
 export interface PeriodOptions {

@@ -3,8 +3,11 @@
  *
  * Invariant: publishing progress never fails a run. Source: docs/reference/spec.md REPORT8.
  */
+
+import { systemClock } from '../../lib/runtime/clock.ts'
 import type { ReportRun } from '../../protocol/reports.ts'
 import { withHiddenReplaced } from '../../protocol/visible-text.ts'
+import { type HouseHttp, ProblemError } from '../core/index.ts'
 import {
   type Feed,
   fileNameOf,
@@ -16,8 +19,6 @@ import {
   runReport,
   SourceCache,
 } from '../reports/index.ts'
-import { systemClock } from '../../lib/runtime/clock.ts'
-import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { CliFailure, exitCodes, failureOf, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { ProgressLine } from './progress-line.ts'

@@ -5,11 +5,11 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { periodAt } from '../reports/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { openMarket } from '../../server/testing/market.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { root } from '../../tests/support/processes.ts'
+import { periodAt } from '../reports/index.ts'
 import { readPeriod } from './report-options.ts'
 import { type Ran, startVerb, temporaryFolder } from './testing/harness.ts'
 
@@ -181,11 +181,18 @@ describe('martillo reports', () => {
 
   it('REPORT4 a new format is one file and one line', async () => {
     const copy = join(folder.path, 'checkout')
-    for (const path of ['package.json', 'protocol', 'runtime', 'reports', 'clients/core', 'clients/cli'])
+    for (const path of [
+      'package.json',
+      'protocol',
+      'lib/runtime',
+      'clients/reports',
+      'clients/core',
+      'clients/cli',
+    ])
       cpSync(join(root, path), join(copy, path), { recursive: true })
     symlinkSync(join(root, 'node_modules'), join(copy, 'node_modules'))
     writeFileSync(
-      join(copy, 'reports/formats/pipes.ts'),
+      join(copy, 'clients/reports/formats/pipes.ts'),
       `export const pipes = {
         name: 'pipes',
         extension: 'txt',

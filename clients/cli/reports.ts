@@ -7,6 +7,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { type Command, Option } from 'commander'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import {
   checkpointFault,
   faultOf,
@@ -23,7 +24,6 @@ import {
   sources,
   type Unit,
 } from '../reports/index.ts'
-import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { policyText, withKeyOption } from './proofs.ts'

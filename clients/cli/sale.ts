@@ -6,6 +6,7 @@
  */
 
 import type { Command } from 'commander'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { billOf, type PremiumBand, taxBases } from '../../protocol/charges.ts'
 import { paddleStatuses } from '../../protocol/http-bodies.ts'
@@ -13,7 +14,6 @@ import type { RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { digitsOf } from '../../protocol/money.ts'
 import type { PurchaseBody, SaleBody } from '../../protocol/sale-answers.ts'
-import { systemClock } from '../../lib/runtime/clock.ts'
 import { type LotPlan, readCatalogue } from '../core/catalogue/read.ts'
 import { formatAmount, type HouseHttp } from '../core/index.ts'
 import { collect } from './buyer.ts'

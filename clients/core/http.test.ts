@@ -1,7 +1,7 @@
 /** The typed HTTP client against answers in memory. */
 import { describe, expect, it } from 'vitest'
-import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { ProblemError } from './errors.ts'
 import { HouseHttp } from './http.ts'
 import type { Fetch, HttpRequest } from './ports.ts'

@@ -1,9 +1,9 @@
 /** A session against sockets in memory and a clock that stands still: every way of losing a connection. */
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import { epochsPerTimeline, type RequestId } from '../../protocol/ids.ts'
 import type { StreamEventBody } from '../../protocol/server-frames.ts'
-import { ManualClock } from '../../lib/runtime/clock.ts'
 import type { ClientError } from './errors.ts'
 import { Session, socketUrl } from './session.ts'
 import type { BidOutcome, SessionOptions, SessionState } from './session-types.ts'

@@ -6,11 +6,12 @@
  * Invariant: each event of the session is reported under one number, in the order of the account, through lost connections and a
  * kill of this process. Source: docs/guides/fix.md, "Sequence numbers"; docs/reference/protocol.md, "Streams"; spec FIX3, FIX4.
  */
-import { type FollowEvent, ProblemError } from '../core/index.ts'
+
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { OwnOrderBody } from '../../protocol/exchange-answers.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import type { StreamEventBody } from '../../protocol/server-frames.ts'
-import { type Clock, sleep } from '../../lib/runtime/clock.ts'
+import { type FollowEvent, ProblemError } from '../core/index.ts'
 import type { House } from './house.ts'
 import type { Field } from './message.ts'
 import { Numbers } from './numbers.ts'

@@ -5,9 +5,9 @@
  * token is written anywhere. Source: docs/guides/fix.md, "Log on".
  */
 import { randomUUID } from 'node:crypto'
-import { type Fetch, HouseHttp, Session, type Transport } from '../core/index.ts'
-import type { BookBody } from '../../protocol/exchange-answers.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
+import type { BookBody } from '../../protocol/exchange-answers.ts'
+import { type Fetch, HouseHttp, Session, type Transport } from '../core/index.ts'
 
 export interface House {
   readonly http: HouseHttp

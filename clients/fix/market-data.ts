@@ -6,11 +6,12 @@
  * Each change is what differs from what the client was sent last. Invariant: a client that reads slowly gets fewer and larger changes,
  * and has the book as it is when it has read them. Source: docs/guides/fix.md, "Market data"; FIX 4.4 specification, volume 3; spec FIX9.
  */
-import type { BookDepth, BookWatchEvent } from '../core/index.ts'
+
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Levels, Side } from '../../protocol/exchange.ts'
 import type { BookBody } from '../../protocol/exchange-answers.ts'
 import { changesOf } from '../../protocol/order-book.ts'
-import { type Clock, sleep } from '../../lib/runtime/clock.ts'
+import type { BookDepth, BookWatchEvent } from '../core/index.ts'
 import type { Books, House } from './house.ts'
 import type { Field, FixMessage } from './message.ts'
 import { priceText } from './prices.ts'

@@ -7,10 +7,11 @@
  * Reports come from the account stream; this file answers only requests that leave no event there. A ClOrdID is written to the
  * session file before its order is sent. Source: docs/guides/fix.md, "Orders"; spec ORDER1, ORDER7, FIX2, FIX5.
  */
-import { ClientError, type OrderOutcome } from '../core/index.ts'
+
 import type { BatchedRequest } from '../../protocol/exchange.ts'
 import type { BatchAnswers, BookBody } from '../../protocol/exchange-answers.ts'
 import { ordersPerBatchMax } from '../../protocol/limits.ts'
+import { ClientError, type OrderOutcome } from '../core/index.ts'
 import type { Account } from './account.ts'
 import type { Books, House } from './house.ts'
 import { type Field, type FixMessage, readWholeNumber } from './message.ts'

@@ -5,10 +5,10 @@
  */
 import { createHash } from 'node:crypto'
 import { z } from 'zod'
+import { nodePrimitives } from '../../lib/runtime/signatures.ts'
 import { count, instantMs } from '../../protocol/fields.ts'
 import { readPolicy, verifyCheckpoint } from '../../protocol/ledger/checkpoint.ts'
 import { ProofError } from '../../protocol/ledger/primitives.ts'
-import { nodePrimitives } from '../../lib/runtime/signatures.ts'
 import { type Destination, partBytes } from './destinations/destination.ts'
 import { parsed } from './files.ts'
 import { snapshotSchema } from './source.ts'

@@ -6,8 +6,8 @@
  * Source: docs/reference/spec.md REPORT7.
  */
 import { join } from 'node:path'
-import { instantMs } from '../../protocol/fields.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
+import { instantMs } from '../../protocol/fields.ts'
 import { lastPeriod, type NamedPeriod, periodsSince, type Unit } from './calendar.ts'
 import { parsed, readText, writeAtomically } from './files.ts'
 import { fileNameOf, type Plan } from './run.ts'

@@ -14,12 +14,12 @@ import { type App, connect, heedBrowser, type View } from './base/app.ts'
 import { askTwice } from './base/ask-twice.ts'
 import { identityStore } from './base/identity.ts'
 import { laterView } from './base/later-view.ts'
-import { listPage } from './browse/list-page.ts'
-import { lotPage } from './lot/lot-page.ts'
-import { revealElsewhere } from './lot/reveal-elsewhere.ts'
 import { houseUrlOf, type Route, routeOf } from './base/route.ts'
 import { applyTheme, footer, type Masthead, masthead, toast } from './base/shell.ts'
 import { language, t } from './base/text.ts'
+import { listPage } from './browse/list-page.ts'
+import { lotPage } from './lot/lot-page.ts'
+import { revealElsewhere } from './lot/reveal-elsewhere.ts'
 
 const main = document.getElementById('main') as HTMLElement
 const houseUrl = houseUrlOf(location.href)
@@ -30,7 +30,8 @@ function takeLink(): boolean {
   if (token === undefined) return false
   history.replaceState(null, '', '#/')
   // A token has dots; a one-time code (`martillo start` prints one) has none.
-  if (!token.includes('.')) void import('./account/sign-in.ts').then(({ redeemCode }) => redeemCode(app(), token))
+  if (!token.includes('.'))
+    void import('./account/sign-in.ts').then(({ redeemCode }) => redeemCode(app(), token))
   return identities.write(token) !== undefined
 }
 let isLinked = takeLink()
@@ -124,7 +125,9 @@ function viewOf(route: Route): View {
     case 'reports':
       return laterView(t`Reports`, async () => (await import('./office/reports-page.ts')).reportsPage(shown))
     case 'watching':
-      return laterView(t`Watch list`, async () => (await import('./browse/watching-page.ts')).watchingPage(shown))
+      return laterView(t`Watch list`, async () =>
+        (await import('./browse/watching-page.ts')).watchingPage(shown),
+      )
     case 'office':
     case 'house':
     case 'manage':
@@ -134,9 +137,13 @@ function viewOf(route: Route): View {
     case 'sell':
       return laterView(t`Sell`, async () => (await import('./office/sell-page.ts')).sellPage(shown))
     case 'account':
-      return laterView(t`Your account`, async () => (await import('./account/account-page.ts')).accountPage(shown))
+      return laterView(t`Your account`, async () =>
+        (await import('./account/account-page.ts')).accountPage(shown),
+      )
     case 'order':
-      return laterView(t`Order`, async () => (await import('./orders/order-page.ts')).orderPage(shown, route.id))
+      return laterView(t`Order`, async () =>
+        (await import('./orders/order-page.ts')).orderPage(shown, route.id),
+      )
     case 'audit':
       return laterView(t`Audit`, async () =>
         (await import('./proofs/audit-page.ts')).auditPage(shown, route.id),
@@ -152,7 +159,9 @@ function viewOf(route: Route): View {
     case 'markets':
       return laterView(t`Markets`, async () => (await import('./trade/markets-page.ts')).marketsPage(shown))
     case 'book':
-      return laterView(t`Book`, async () => (await import('./trade/trade-page.ts')).tradePage(shown, route.id))
+      return laterView(t`Book`, async () =>
+        (await import('./trade/trade-page.ts')).tradePage(shown, route.id),
+      )
   }
 }
 

@@ -5,9 +5,10 @@
  */
 import { createReadStream, existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { GroupId } from '../../protocol/ids.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError } from '../../lib/runtime/config.ts'
+import type { Address } from '../../lib/wire/stream.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import {
   checkBackup,
   clusterIdOf,
@@ -18,7 +19,6 @@ import {
   recoverFolder,
   restoreBackup,
 } from '../../state-cluster/index.ts'
-import type { Address } from '../../lib/wire/stream.ts'
 import { gzipMagic } from '../backup/archive.ts'
 import { BackupError } from '../backup/backup-error.ts'
 import { ageMagic } from '../backup/encryption.ts'

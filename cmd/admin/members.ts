@@ -6,8 +6,10 @@
  */
 import { randomBytes } from 'node:crypto'
 import { hostname, userInfo } from 'node:os'
-import { idLengthMax, type SubjectId } from '../../protocol/ids.ts'
 import { ConfigError, type LoadedConfig } from '../../lib/runtime/config.ts'
+import { tcpDial } from '../../lib/wire/tcp.ts'
+import { systemTiming } from '../../lib/wire/timing.ts'
+import { idLengthMax, type SubjectId } from '../../protocol/ids.ts'
 import {
   connectCluster,
   type MembersByGroup,
@@ -15,8 +17,7 @@ import {
   type NewMember,
   reasonLengthMax,
 } from '../../state-cluster/index.ts'
-import { tcpDial } from '../../lib/wire/tcp.ts'
-import { systemTiming } from '../../lib/wire/timing.ts'
+import { memberOf } from '../state.ts'
 import {
   addressOf,
   roleSection,
@@ -26,7 +27,6 @@ import {
   tcpOptionsOf,
   tlsSection,
 } from '../wiring/settings.ts'
-import { memberOf } from '../state.ts'
 
 export const memberSections = {
   process: roleSection,

@@ -3,6 +3,9 @@
  * Invariant: nothing is retried or dropped that the options do not name. Source: docs/reference/spec.md NOTE25 to NOTE27.
  */
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
+import { serverSection } from '../../server/index.ts'
 import {
   type Attempt,
   attemptsOf,
@@ -12,9 +15,6 @@ import {
   sharedWebhookKey,
   type Visited,
 } from '../../services/notifier/index.ts'
-import { systemClock } from '../../lib/runtime/clock.ts'
-import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
-import { serverSection } from '../../server/index.ts'
 import { knownVariables } from '../wiring/table.ts'
 import { print, type Shell } from './shell.ts'
 

@@ -3,8 +3,9 @@
  * Where the processes themselves may not make queues, this runs once, with rights of its own.
  * Invariant: a queue that exists keeps its settings, so the command may be repeated. Source: docs/reference/spec.md NOTE23.
  */
-import { createQueues, notifierConfig } from '../../services/notifier/index.ts'
+
 import { loadConfig } from '../../lib/runtime/config.ts'
+import { createQueues, notifierConfig } from '../../services/notifier/index.ts'
 import { knownVariables } from '../wiring/table.ts'
 import { print, type Shell } from './shell.ts'
 

@@ -7,7 +7,13 @@
 import { open } from 'node:fs/promises'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
 import { newSecretText } from '../../lib/wire/proof.ts'
-import { healthTokensOf, roleSection, SettingFileError, secretSection, secretsOf } from '../wiring/settings.ts'
+import {
+  healthTokensOf,
+  roleSection,
+  SettingFileError,
+  secretSection,
+  secretsOf,
+} from '../wiring/settings.ts'
 import { knownVariables } from '../wiring/table.ts'
 import { print, type Shell } from './shell.ts'
 

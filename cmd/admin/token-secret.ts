@@ -8,10 +8,10 @@
  */
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
-import { webhookKeyFromTokens } from '../../services/notifier/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError, type ConfigOf, loadConfig } from '../../lib/runtime/config.ts'
 import { changeSecret, secretFile, serverSection } from '../../server/index.ts'
+import { webhookKeyFromTokens } from '../../services/notifier/index.ts'
 import { SettingFileError } from '../wiring/settings.ts'
 import { knownVariables } from '../wiring/table.ts'
 import { print, type Shell } from './shell.ts'

@@ -17,6 +17,8 @@ import {
   printLine,
   timelineText,
 } from '../../clients/cli/index.ts'
+import { FileTooLargeError, readBoundedFile, readBoundedLines } from '../../lib/runtime/bounded-file.ts'
+import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
 import { type Verified, verifyBundle } from '../../protocol/ledger/bundle.ts'
 import {
   forkBetween,
@@ -27,8 +29,6 @@ import {
 import type { LedgerEvent, OpenedEntry } from '../../protocol/ledger/entry.ts'
 import { base64, invalid } from '../../protocol/ledger/primitives.ts'
 import { verifyText } from '../../protocol/ledger/verify.ts'
-import { FileTooLargeError, readBoundedFile, readBoundedLines } from '../../lib/runtime/bounded-file.ts'
-import { nodePrimitives, sha256 } from '../../lib/runtime/signatures.ts'
 import { checkFolder, replayAuction, StoreError, type StreamEvent } from '../../state-cluster/index.ts'
 
 /** A larger file can only be a bundle, and is read line by line. */

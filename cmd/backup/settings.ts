@@ -1,5 +1,13 @@
 /** Backup settings, and what the other settings say about data that a backup does not hold. */
-import { type ConfigOf, configSection, flag, integer, isHttpUrl, list, text } from '../../lib/runtime/config.ts'
+import {
+  type ConfigOf,
+  configSection,
+  flag,
+  integer,
+  isHttpUrl,
+  list,
+  text,
+} from '../../lib/runtime/config.ts'
 import { isStorageLocation } from '../../server/index.ts'
 import type { Deployment } from './snapshot.ts'
 

@@ -8,8 +8,8 @@
  */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { WalPiece, WalReader } from '../../services/after-sale/index.ts'
 import { DeadlineError, withDeadline } from '../../lib/runtime/services.ts'
+import type { WalPiece, WalReader } from '../../services/after-sale/index.ts'
 import { type BackupSource, encodeLogBatches } from '../../state-cluster/index.ts'
 import { type ArchiveEntry, fileEntry, jsonEntry, writeArchive } from './archive.ts'
 import { BackupError } from './backup-error.ts'

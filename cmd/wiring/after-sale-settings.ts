@@ -3,8 +3,9 @@
  *
  * Invariant: reading them loads no after-sale code. Source: docs/guides/after-sale.md.
  */
-import type { DatabaseName } from '../../services/after-sale/index.ts'
+
 import { choice, configSection, flag, integer, isHttpUrl, list, text } from '../../lib/runtime/config.ts'
+import type { DatabaseName } from '../../services/after-sale/index.ts'
 
 const dayMs = 24 * 3_600_000
 const isUrl = (scheme: RegExp) => (value: string) => scheme.test(value) && URL.canParse(value)

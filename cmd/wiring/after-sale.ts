@@ -6,6 +6,9 @@
  */
 
 import { join } from 'node:path'
+import type { ConfigOf } from '../../lib/runtime/config.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import type { StartService } from '../../lib/runtime/services.ts'
 import type {
   AfterSaleOptions,
   Bus,
@@ -17,9 +20,6 @@ import type {
   Running,
   UnpaidPolicy,
 } from '../../services/after-sale/index.ts'
-import type { ConfigOf } from '../../lib/runtime/config.ts'
-import type { Logger } from '../../lib/runtime/logger.ts'
-import type { StartService } from '../../lib/runtime/services.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import {
   type afterSaleSection,

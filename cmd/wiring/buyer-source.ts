@@ -1,13 +1,13 @@
 /** Lets the notifier look up buyers in the replicated state. */
 import { randomBytes } from 'node:crypto'
-import type { BuyerSource } from '../../services/notifier/index.ts'
-import type { GroupId } from '../../protocol/ids.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { ConfigOf } from '../../lib/runtime/config.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
-import { type Cluster, connectCluster, reads } from '../../state-cluster/index.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
+import type { BuyerSource } from '../../services/notifier/index.ts'
+import { type Cluster, connectCluster, reads } from '../../state-cluster/index.ts'
 import { followClusterKeys } from './cluster-keys.ts'
 import { addressesOf, type KeySettings, type stateNodesSection } from './settings.ts'
 

@@ -6,8 +6,8 @@ import { ManualClock } from '../../lib/runtime/clock.ts'
 import { silentLogger } from '../../lib/runtime/logger.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import { testIdentity } from '../../lib/wire/testing/tls.ts'
-import { followClusterKeys } from './cluster-keys.ts'
 import { stateRole } from '../state.ts'
+import { followClusterKeys } from './cluster-keys.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'martillo-keys-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))

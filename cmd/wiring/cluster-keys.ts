@@ -1,7 +1,7 @@
 /**
  * The secret and the certificates of the cluster, followed while a process runs.
  *
- * What they prove is `wire/`'s matter: it reads them for each new connection, and open ones stay. Invariant: keys that
+ * What they prove is `lib/wire/`'s matter: it reads them for each new connection, and open ones stay. Invariant: keys that
  * cannot be used never replace those in use, and protection never ends because a file does. Source: docs/reference/spec.md PEER24.
  */
 import { followChanges } from '../../lib/runtime/changes.ts'

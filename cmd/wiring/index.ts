@@ -6,17 +6,17 @@
 
 import { type Command, Option } from 'commander'
 import { withKeyOption } from '../../clients/cli/index.ts'
-import { registerBackupCommands, withBackupReadOptions } from '../backup/register.ts'
-import type { ReadOptions } from '../backup/restore-command.ts'
-import { type RoleName, roles, singleRoles } from './table.ts'
 import { addConfigOption } from '../admin/config-option.ts'
 import type { DoctorOptions } from '../admin/doctor.ts'
 import { registerNotificationVerbs } from '../admin/notification-verbs.ts'
 import { asFailures, type Shell } from '../admin/shell.ts'
 import { registerStateVerbs } from '../admin/state-verbs.ts'
+import { registerBackupCommands, withBackupReadOptions } from '../backup/register.ts'
+import type { ReadOptions } from '../backup/restore-command.ts'
+import { type RoleName, roles, singleRoles } from './table.ts'
 
-export { roleNames } from './table.ts'
 export type { Shell } from '../admin/shell.ts'
+export { roleNames } from './table.ts'
 
 interface JsonOption {
   readonly json?: true

@@ -81,7 +81,12 @@ export async function openLogs(options: LogOptions): Promise<Logs> {
   const collector =
     url === undefined
       ? undefined
-      : (await import('../../lib/runtime/otlp.ts')).otlpLogs({ url, service: role, process, onLost: lost('otlp') })
+      : (await import('../../lib/runtime/otlp.ts')).otlpLogs({
+          url,
+          service: role,
+          process,
+          onLost: lost('otlp'),
+        })
   let early: string[] | undefined = []
   const write = (line: string): void => {
     collector?.write(line)

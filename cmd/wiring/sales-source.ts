@@ -6,12 +6,13 @@
  * the same orders.
  * Source: docs/reference/protocol.md, "Streams" and "Sales".
  */
-import type { Sale, SalesSource } from '../../services/after-sale/index.ts'
+
+import type { Logger } from '../../lib/runtime/logger.ts'
 import { chargesOn, noCharges } from '../../protocol/charges.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { type Place, readCursor, writeCursor } from '../../protocol/streams.ts'
-import type { Logger } from '../../lib/runtime/logger.ts'
+import type { Sale, SalesSource } from '../../services/after-sale/index.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 
 const eventsPerPage = 1_000

@@ -137,7 +137,7 @@ export const monitorsSection = configSection('watch', {
 
 /** The page that `npm run build` makes: beside the compiled folder, or in dist/ when run from source. */
 export const webDir = fileURLToPath(
-  new URL(import.meta.url.endsWith('.ts') ? '../dist/web' : './web', import.meta.url),
+  new URL(import.meta.url.endsWith('.ts') ? '../../dist/web' : './web', import.meta.url),
 )
 
 /** How long a part of a role may take to start, and to stop. */

@@ -3,8 +3,9 @@
  * Invariant: reading this table loads no role. A client verb therefore starts fast and needs no native package.
  * Left to others: what a role does (the file that it loads). Source: docs/reference/protocol.md, "Command line".
  */
-import type { ConsumerName } from '../../services/after-sale/index.ts'
+
 import { variablesOf } from '../../lib/runtime/config.ts'
+import type { ConsumerName } from '../../services/after-sale/index.ts'
 import type { Role } from './role.ts'
 
 /** One option of a role's verb. */

@@ -5,9 +5,9 @@
  * Invariant: the new auction's id follows from the old one's, so a repeat creates nothing. Source: docs/reference/spec.md AFTER23.
  */
 import { createHash } from 'node:crypto'
-import type { Order } from '../../services/after-sale/index.ts'
-import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import type { AuctionId, RequestId } from '../../protocol/ids.ts'
+import type { Order } from '../../services/after-sale/index.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 
 /** Bids rise, so the underbidder is among the last events. */

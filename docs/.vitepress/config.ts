@@ -1,5 +1,5 @@
 /**
- * `npm run docs`: builds docs/ as a site, to docs/.vitepress/dist.
+ * `npm run tool -- docs`: builds docs/ as a site, to docs/.vitepress/dist.
  *
  * Invariant: every page is in the sidebar, and a dead link fails the build.
  */
@@ -7,15 +7,11 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { defineConfig } from 'vitepress'
 
 const folder = new URL('..', import.meta.url)
-const listed = {
-  Start: ['index', 'tutorial'],
-  Guides: ['web', 'command-line', 'embedding', 'after-sale', 'exchange', 'running', 'running-behind-a-proxy'],
-  Operating: ['operating/backup'],
-  Internals: ['design', 'raft', 'sim', 'performance', 'experiments', 'style'],
-}
-const others = readdirSync(folder)
-  .flatMap((file) => /^(.+)\.md$/.exec(file)?.[1] ?? [])
-  .filter((page) => !Object.values(listed).flat().includes(page))
+const sections = { guides: 'Guides', operating: 'Operating', reference: 'Reference', internals: 'Internals' }
+const pagesIn = (section: string): string[] =>
+  readdirSync(new URL(section, folder))
+    .flatMap((file) => /^(.+)\.md$/.exec(file)?.[1] ?? [])
+    .map((page) => `${section}/${page}`)
 const titleOf = (page: string): string =>
   /^# (.+)/m.exec(readFileSync(new URL(`${page}.md`, folder), 'utf8'))?.[1] ?? page
 
@@ -24,9 +20,9 @@ export default defineConfig({
   description: 'A real-time auction server',
   themeConfig: {
     search: { provider: 'local' },
-    sidebar: Object.entries({ ...listed, Reference: others }).map(([text, pages]) => ({
+    sidebar: Object.entries(sections).map(([section, text]) => ({
       text,
-      items: pages.map((page) => ({ text: titleOf(page), link: `/${page}` })),
+      items: pagesIn(section).map((page) => ({ text: titleOf(page), link: `/${page}` })),
     })),
   },
   markdown: {
@@ -41,11 +37,15 @@ export default defineConfig({
           .replaceAll(' ', '-'),
     },
     config(markdown) {
+      // Comments hold hints for the test that runs the commands in these pages.
+      markdown.core.ruler.before('normalize', 'comments', (state) => {
+        state.src = state.src.replace(/^<!--[\s\S]*?-->$/gm, '')
+      })
       // Files outside docs/ are not on the site: links to them become plain text.
       markdown.core.ruler.push('source-links', ({ tokens }) => {
         let isOutside = false
         for (const token of tokens.flatMap(({ children }) => children ?? [])) {
-          if (token.type === 'link_open') isOutside = token.attrGet('href')?.startsWith('../') === true
+          if (token.type === 'link_open') isOutside = token.attrGet('href')?.startsWith('../../') === true
           if (isOutside && token.type.startsWith('link_')) token.type = 'text'
         }
       })

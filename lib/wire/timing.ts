@@ -2,7 +2,7 @@
  * Time and chance for the code that talks to other processes.
  *
  * They are passed in, so that the same code runs on real sockets and in the simulator's virtual time. Invariant: in
- * `wire/`, `state-cluster/peers` and `state-cluster/link` only `systemTiming` reads a clock, sets a timer or draws a
+ * `lib/wire/`, `state-cluster/peers` and `state-cluster/link` only `systemTiming` reads a clock, sets a timer or draws a
  * random number.
  */
 import { randomBytes } from 'node:crypto'

@@ -2,7 +2,7 @@
  * The published documents as files, and the pictures of `martillo demo`.
  * The house serves them beside its web page.
  *
- * `npm run documents` writes them, and a test compares them with the code. Invariant: a document whose content is the same keeps its
+ * `npm run tool -- documents` writes them, and a test compares them with the code. Invariant: a document whose content is the same keeps its
  * version, which is the day of its last change. Source: docs/operating/compatibility.md, "Within version 1".
  */
 import { readFileSync } from 'node:fs'

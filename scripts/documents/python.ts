@@ -23,7 +23,7 @@ export function pythonCodes(): string {
   )
   const digits = Object.entries(minorDigits).map(([currency, count]) => `    "${currency}": ${count},\n`)
   const retried = Object.entries(frameErrors).flatMap(([code, { retry }]) => (retry ? [code] : []))
-  return `"""Codes of the protocol. Made by \`npm run documents\`: do not edit."""
+  return `"""Codes of the protocol. Made by \`npm run tool -- documents\`: do not edit."""
 
 from __future__ import annotations
 

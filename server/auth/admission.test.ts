@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest'
-import type { SubjectId } from '../../protocol/ids.ts'
 import { type ConfigError, loadConfig } from '../../lib/runtime/config.ts'
-import type { HttpRequest, KeptHeader } from '../transport/socket.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { serverSection } from '../config.ts'
+import type { HttpRequest, KeptHeader } from '../transport/socket.ts'
 import { Admission } from './admission.ts'
 import type { Identity } from './auth.ts'
 

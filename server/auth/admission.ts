@@ -7,13 +7,13 @@
  */
 import { type BlockList, isIP, isIPv6 } from 'node:net'
 import { hostIn, isIn, isLoopback, networks } from '../../lib/runtime/networks.ts'
-import type { HttpRequest } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
-import { hasRole, type Identity } from './auth.ts'
 import { Budget, type Holder } from '../limits/budget.ts'
 import { Connections, openFilesMax } from '../limits/connections.ts'
 import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.ts'
 import { KeyedBuckets, TokenBucket } from '../limits/token-bucket.ts'
+import type { HttpRequest } from '../transport/socket.ts'
+import { hasRole, type Identity } from './auth.ts'
 
 /** Any of them says that a proxy speaks for somebody else, whichever is believed. */
 const forwardingHeaders = [

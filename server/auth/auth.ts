@@ -22,11 +22,11 @@ import {
   jwtVerify,
   SignJWT,
 } from 'jose'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { tokenLengthMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/server-frames.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
-import type { Logger } from '../../lib/runtime/logger.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
 import { outsideRoles, outsideSubject, type RoleMapping } from './outside.ts'
 

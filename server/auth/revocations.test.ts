@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import type { SubjectId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { silentLogger } from '../../lib/runtime/logger.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { ClusterError, type HouseView } from '../../state-cluster/index.ts'
 import { Tokens } from './auth.ts'
 import { Revocations } from './revocations.ts'

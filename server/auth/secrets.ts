@@ -9,8 +9,8 @@
 import { randomBytes } from 'node:crypto'
 import { link, mkdir, open, readFile, rename, stat, unlink } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
-import type { SubjectId } from '../../protocol/ids.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { momentOf } from '../config.ts'
 import type { HouseSecrets, Tokens } from './auth.ts'
 

@@ -5,8 +5,8 @@ import { expect, test, vi } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { loadConfig } from '../../lib/runtime/config.ts'
 import { silentLogger } from '../../lib/runtime/logger.ts'
-import { operatorFile, secretFile } from './secrets.ts'
 import { serverSection } from '../config.ts'
+import { operatorFile, secretFile } from './secrets.ts'
 import { openTokens } from './tokens.ts'
 
 test('AUTH17 a changed key is taken once, also where the token of the operator cannot be written', async () => {

@@ -9,11 +9,11 @@ import { join } from 'node:path'
 import { followChanges } from '../../lib/runtime/changes.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import { momentOf, type ServerConfig } from '../config.ts'
 import { type Authority, type HouseSecrets, Tokens } from './auth.ts'
 import { fromFile, fromUrl } from './key-source.ts'
 import { roleMapping } from './outside.ts'
 import { keepOperatorToken, keepSecret, operatorFile, readSecrets, secretFile } from './secrets.ts'
-import { momentOf, type ServerConfig } from '../config.ts'
 
 export interface TokenOptions {
   readonly config: ServerConfig

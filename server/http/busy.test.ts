@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import type { Reply } from '../../state-cluster/index.ts'
 import { Backlog } from '../limits/backlog.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'

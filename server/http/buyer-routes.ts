@@ -3,18 +3,19 @@
  *
  * A repeated registration returns a token, so its Idempotency-Key is a credential. Revoking or removing the buyer ends it.
  */
+
+import type { Clock } from '../../lib/runtime/clock.ts'
 import type { BuyerRegisteredBody } from '../../protocol/http-answers.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
 import { type Cluster, type RevokedTokens, reads } from '../../state-cluster/index.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity, type Tokens } from '../auth/auth.ts'
 import { isOutside } from '../auth/outside.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { buyerIdOf, strangerOf } from '../derived-ids.ts'
 import type { ServerMetrics } from '../metrics.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
 import type { Notifications } from './notification-routes.ts'

@@ -1,7 +1,7 @@
 /** Candles of a book, read from a history that grows. */
 import { expect, test } from 'vitest'
-import type { GroupId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { FeedBatch } from '../../state-cluster/index.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'
 import { Candles } from './candles.ts'

@@ -4,6 +4,8 @@
  * The rules are left to the machine, tokens and rates to http.ts. Invariant: the trader is always the token's subject, never a
  * field; a repeat of any of these requests does no more than the first. Source: docs/guides/exchange.md.
  */
+
+import type { Clock } from '../../lib/runtime/clock.ts'
 import type {
   AccountBody,
   BatchBody,
@@ -15,7 +17,6 @@ import type {
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
 import { writeCursor } from '../../protocol/streams.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
 import {
   type Cluster,
   type Command,
@@ -26,8 +27,6 @@ import {
 } from '../../state-cluster/index.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole } from '../auth/auth.ts'
-import type { Backlog } from '../limits/backlog.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
 import {
   accountBody,
   batchAnswers,
@@ -43,7 +42,9 @@ import {
   restingOrder,
   searchCost,
 } from '../exchange-frames.ts'
+import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, invalid, propose, proposeCounted, refusalNow, senderOf } from './call-parts.ts'
 import { Candles } from './candles.ts'

@@ -1,11 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import type { GroupId, SubjectId } from '../../protocol/ids.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
-import { ManualClock } from '../../lib/runtime/clock.ts'
 import { type Cluster, ClusterError, featureNameOf, knownFeatures, reads } from '../../state-cluster/index.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'
 import { TestHouse } from '../testing/test-server.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 
 // The test brings a feature of its own.

@@ -7,11 +7,11 @@
  * HOUSE9.
  */
 
+import { assert } from '../../lib/runtime/assert.ts'
 import type { HouseBody, HouseGroup } from '../../protocol/http-answers.ts'
 import { forEver, type HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { IncrementTable } from '../../protocol/money.ts'
-import { assert } from '../../lib/runtime/assert.ts'
 import {
   archiveAfterMsDefault,
   type Cluster,

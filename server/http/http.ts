@@ -5,19 +5,20 @@
  * stable code; a body is read to its bound and no further. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/reference/spec.md
  * HTTP.
  */
+
+import type { Clock } from '../../lib/runtime/clock.ts'
 import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../protocol/limits.ts'
 import type { ProblemCode } from '../../protocol/problems.ts'
 import type { Role } from '../../protocol/server-frames.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type Identity, type TokenCheck, type Tokens } from '../auth/auth.ts'
-import type { Holder } from '../limits/budget.ts'
-import type { BodyRead, HttpAnswer, HttpExchange, HttpRequest } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { newRequestId, requestIdOf } from '../derived-ids.ts'
 import type { Following, RequestKind } from '../following.ts'
-import type { ServerMetrics } from '../metrics.ts'
+import type { Holder } from '../limits/budget.ts'
 import { Tally } from '../limits/tally.ts'
+import type { ServerMetrics } from '../metrics.ts'
+import type { BodyRead, HttpAnswer, HttpExchange, HttpRequest } from '../transport/socket.ts'
 import { clusterFault, faultFacts, problemAnswer, rateAnswer } from './answers.ts'
 import { compressed } from './compression.ts'
 import type { Call, Content, Outcome, Route } from './route.ts'

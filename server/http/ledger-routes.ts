@@ -4,6 +4,8 @@
  * Invariant: the secrets of a bid go to its bidder and to auditors alone; an auditor gets maxima and the reserve only when
  * the auction is over. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER7, LEDGER8, AUDIT2.
  */
+
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, type GroupId, isId, type SubjectId } from '../../protocol/ids.ts'
 import type { AuditBody, BuyerDataBody, LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
@@ -11,7 +13,6 @@ import { writePolicy } from '../../protocol/ledger/checkpoint.ts'
 import { type Entry, writeReceipt } from '../../protocol/ledger/entry.ts'
 import { tileWidth } from '../../protocol/ledger/merkle.ts'
 import type { ledgerOperations } from '../../protocol/operations/ledger.ts'
-import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import {
   type Cluster,
   ClusterError,

@@ -4,16 +4,17 @@
  * Invariant: a download counts against the byte budgets of its reader before the file is read, and a browser never treats it as
  * anything but an image. Source: docs/reference/spec.md PICTURE1 to PICTURE4.
  */
-import type { PictureStoredBody } from '../../protocol/page-answers.ts'
+
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import type { PictureStoredBody } from '../../protocol/page-answers.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole } from '../auth/auth.ts'
-import { KeyedBuckets, TokenBucket } from '../limits/token-bucket.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
+import { KeyedBuckets, TokenBucket } from '../limits/token-bucket.ts'
 import { bytesOnDisk, folderStore } from '../pictures/folder-store.ts'
 import { fileNamed, inspect, type PictureStore } from '../pictures/picture.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer } from './answers.ts'
 import { identityOf, invalid } from './call-parts.ts'
 import type { Call, Handlers } from './route.ts'

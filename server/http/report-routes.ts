@@ -6,11 +6,11 @@
  * Source: docs/reference/spec.md REPORT5, REPORT8, LOG7.
  */
 
+import type { Clock } from '../../lib/runtime/clock.ts'
 import { exportTables, type TableName, tableNames } from '../../protocol/export-tables.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { reportOperations } from '../../protocol/operations/reports.ts'
 import type { ExportBody, LogLinesBody, ReportRunsBody } from '../../protocol/reports.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
 import { type Cluster, type ExportCursor, reads } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { HttpAnswer } from '../transport/socket.ts'

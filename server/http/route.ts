@@ -4,12 +4,13 @@
  * Paths, methods, roles, parameters and bodies are those of `protocol/operations`. Invariant: a handler gets parameters and a
  * body that passed their schemas. Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
+
+import type { Span } from '../../lib/runtime/traces.ts'
 import { type HttpBodyName, type HttpBodyOf, readHttpBody } from '../../protocol/http-bodies.ts'
 import { type HttpQueryName, type HttpQueryOf, readHttpQuery } from '../../protocol/http-queries.ts'
 import type { RequestId } from '../../protocol/ids.ts'
 import { type OperationId, type OperationOf, operations } from '../../protocol/operations/index.ts'
 import type { Operation } from '../../protocol/operations/operation.ts'
-import type { Span } from '../../lib/runtime/traces.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { Identity } from '../auth/auth.ts'
 import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'

@@ -6,6 +6,10 @@
  * gets the same thing. Source: docs/reference/protocol.md, "HTTP".
  */
 
+import { assert } from '../../lib/runtime/assert.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import type { Metrics } from '../../lib/runtime/metrics.ts'
 import { showsRanks } from '../../protocol/formats.ts'
 import type { BidsBody, StreamBody } from '../../protocol/http-answers.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
@@ -15,10 +19,6 @@ import { pageLimitMax } from '../../protocol/limits.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
 import { isShortOfAskingBid } from '../../protocol/rejection-codes.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../protocol/streams.ts'
-import { assert } from '../../lib/runtime/assert.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
-import type { Logger } from '../../lib/runtime/logger.ts'
-import type { Metrics } from '../../lib/runtime/metrics.ts'
 import type {
   AuctionTerms,
   AuctionView,
@@ -28,15 +28,15 @@ import type {
   Expected,
 } from '../../state-cluster/index.ts'
 import { reads, termsFault } from '../../state-cluster/index.ts'
+import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Tokens } from '../auth/auth.ts'
-import type { Arrivals } from '../arrivals.ts'
-import type { Backlog } from '../limits/backlog.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { auctionIdOf } from '../derived-ids.ts'
 import { bidEntry, isSealedBid, streamEventBody, unitsOf, wireStanding, wireView } from '../frames.ts'
+import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale-routes.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { listAuctions, listOwnBids } from './auction-lists.ts'

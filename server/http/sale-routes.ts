@@ -30,9 +30,9 @@ import {
   saleFault,
 } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
 import { saleIdOf } from '../derived-ids.ts'
 import { wireView } from '../frames.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
 import type { Call, Handlers } from './route.ts'

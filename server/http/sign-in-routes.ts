@@ -6,16 +6,16 @@
  * Source: docs/reference/spec.md SIGNIN1, SIGNIN2.
  */
 import { randomBytes } from 'node:crypto'
-import { nameLengthMax } from '../../protocol/limits.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import { nameLengthMax } from '../../protocol/limits.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import { type Admission, isLocal } from '../auth/admission.ts'
 import { bearerToken, type Tokens } from '../auth/auth.ts'
 import type { Provider } from '../auth/oidc.ts'
 import { outsideRoles, outsideSubject, roleMapping } from '../auth/outside.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer } from './answers.ts'
 import { awaitRevoked, isRevoked } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'

@@ -1,12 +1,13 @@
 /** HTTP handlers that issue, renew and revoke tokens. See revoked.ts for how they avoid racing with a revocation. */
+
+import type { Clock } from '../../lib/runtime/clock.ts'
 import type { TokenIssuedBody, TokensRevokedBody } from '../../protocol/http-answers.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { Tokens } from '../auth/auth.ts'
 import { isOutside, outsideSubject } from '../auth/outside.ts'
-import type { HttpAnswer } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import { identityOf, invalid, propose, senderOf } from './call-parts.ts'
 import { awaitRevoked, firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from 'vitest'
-import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { createLogger } from '../../lib/runtime/logger.ts'
+import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import type { FeedBatch, Reply } from '../../state-cluster/index.ts'
 import { reads } from '../../state-cluster/index.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'

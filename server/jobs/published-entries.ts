@@ -7,10 +7,11 @@
  * Invariant: an entry is acknowledged only after all its messages are handed over. One that was acknowledged is not taken for a new one
  * by a read that began before. Left to others: what the messages are (publisher.ts). Source: docs/reference/spec.md PUBLISH2, PUBLISH6.
  */
-import type { GroupId, ServerId } from '../../protocol/ids.ts'
+
 import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import type { GroupId, ServerId } from '../../protocol/ids.ts'
 import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 
 /** Positions that one command acknowledges at most. */

@@ -9,6 +9,8 @@
  * those of recipients that are behind. Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
  */
 
+import { Backoff } from '../../lib/runtime/backoff.ts'
+import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import type { AuctionView as WireView } from '../../protocol/auction-view.ts'
 import { type AuctionId, type SubjectId, timelineOf } from '../../protocol/ids.ts'
 import {
@@ -19,8 +21,6 @@ import {
   notificationMessage,
   signerOf,
 } from '../../protocol/notifications.ts'
-import { Backoff } from '../../lib/runtime/backoff.ts'
-import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../state-cluster/index.ts'
 import { wireView } from '../frames.ts'
 import type { ServerMetrics } from '../metrics.ts'

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { AuctionId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
 import {
   ClusterError,
   type Presence,

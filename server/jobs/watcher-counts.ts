@@ -5,8 +5,9 @@
  * Invariant: counts are advisory. If the cluster does not answer, the count is that of this server.
  * Source: docs/reference/spec.md PAGE12.
  */
-import type { AuctionId } from '../../protocol/ids.ts'
+
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
 import {
   ClusterError,
   type Presence,

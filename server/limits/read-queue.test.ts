@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
 import { queuedReadMsMax, queuedReadsMax, ReadQueue, readSlotsMax } from './read-queue.ts'
 

@@ -5,8 +5,9 @@
  * one event-loop turn are applied as one entry; then replies and feed leave in the order of the machine. Nothing
  * outlives the process. Source: docs/reference/spec.md ENTRY3; state-cluster/cluster.ts.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import type { Clock } from '../../lib/runtime/clock.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import {
   type Added,
   type Batch,

@@ -19,9 +19,9 @@ import type {
   WebSocket,
   WebSocketBehavior,
 } from 'uws-node20'
-import { discardedBytesMax, headerBytesMax } from '../../protocol/limits.ts'
 import { assert } from '../../lib/runtime/assert.ts'
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
+import { discardedBytesMax, headerBytesMax } from '../../protocol/limits.ts'
 import { carrierProblem, internalProblem } from './carrier-problems.ts'
 import { isMisframed } from './framing.ts'
 import { Later } from './later.ts'

@@ -6,9 +6,10 @@
  * Invariant: a rejection is `bid_rejected`; an `error` says that nothing is known to be decided. Source: docs/reference/protocol.md,
  * "WebSocket".
  */
+
+import { assert } from '../../lib/runtime/assert.ts'
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
-import { assert } from '../../lib/runtime/assert.ts'
 import { acceptedFrame, isSealedBid, rejectedFrame } from '../frames.ts'
 import { faultMessage, faultOf, forgotten } from '../http/answers.ts'
 import type { Answer, CommandContext } from './commands.ts'

@@ -1,10 +1,10 @@
 /** Books on sockets that a test blocks and closes: whether what a client has is what the house has. */
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import type { GroupId, SubjectId } from '../../protocol/ids.ts'
-import { LevelBook } from '../../protocol/order-book.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
 import { Random } from '../../lib/runtime/random.ts'
+import type { GroupId, SubjectId } from '../../protocol/ids.ts'
+import { LevelBook } from '../../protocol/order-book.ts'
 import { type Command, reads } from '../../state-cluster/index.ts'
 import { FakeCarrier, type FakeSocket } from '../testing/fake-carrier.ts'
 import { MemoryCluster } from '../testing/memory-cluster.ts'

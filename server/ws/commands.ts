@@ -7,8 +7,9 @@
  * Invariant: every command is answered once, whatever happens to another one. Source: docs/reference/protocol.md, "WebSocket";
  * docs/reference/spec.md LINK15.
  */
-import type { ClientFrame } from '../../protocol/client-frames.ts'
+
 import type { Clock } from '../../lib/runtime/clock.ts'
+import type { ClientFrame } from '../../protocol/client-frames.ts'
 import {
   type Added,
   type Batch,

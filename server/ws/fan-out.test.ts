@@ -1,5 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
+import { ManualClock } from '../../lib/runtime/clock.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
 import {
   type AuctionId,
@@ -8,7 +9,6 @@ import {
   type RequestId,
   type SubjectId,
 } from '../../protocol/ids.ts'
-import { ManualClock } from '../../lib/runtime/clock.ts'
 import { ClusterError, reads } from '../../state-cluster/index.ts'
 import type { Identity } from '../auth/auth.ts'
 import { FakeCarrier, type FakeSocket } from '../testing/fake-carrier.ts'

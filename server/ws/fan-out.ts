@@ -9,12 +9,12 @@
  * docs/reference/spec.md FLOW.
  */
 
+import type { Clock } from '../../lib/runtime/clock.ts'
 import type { FrameId } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { resumedEventsMax } from '../../protocol/limits.ts'
 import { jsonSubprotocol } from '../../protocol/subprotocols.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
 import {
   type AuctionView,
   type Cluster,
@@ -29,9 +29,9 @@ import {
   type Standing,
 } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
-import type { Holder } from '../limits/budget.ts'
 import { privateEventFrame, publicEventFrame, wireStanding, wireView } from '../frames.ts'
 import { missingAuction } from '../http/missing-auction.ts'
+import type { Holder } from '../limits/budget.ts'
 import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'
 import { type Published, type Section, Sections, type SectionsContext } from './sections.ts'
 import { SharedRead } from './shared-read.ts'

@@ -6,18 +6,18 @@
  * subject, never by a field. Source: docs/reference/protocol.md, "WebSocket".
  */
 
+import { assert } from '../../lib/runtime/assert.ts'
+import type { Span } from '../../lib/runtime/traces.ts'
 import type { ClientFrameHandlers, ClientFrameOf, FrameId } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
 import { type FrameErrorCode, frameErrors } from '../../protocol/frame-errors.ts'
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import { booksPerSocketMax, streamsPerSocketMax } from '../../protocol/limits.ts'
 import { readStreamName } from '../../protocol/streams.ts'
-import { assert } from '../../lib/runtime/assert.ts'
-import type { Span } from '../../lib/runtime/traces.ts'
 import type { Cluster, Command, Rejected } from '../../state-cluster/index.ts'
+import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
-import type { Arrivals } from '../arrivals.ts'
 import type { OrderRequest } from '../exchange-frames.ts'
 import { type Following, followNext } from '../following.ts'
 import { rejectedFrame, unitsOf } from '../frames.ts'

@@ -6,6 +6,7 @@
  * code of the contract. Source: docs/reference/protocol.md, "WebSocket"; RFC 6455; docs/reference/spec.md RATE, FLOW, AUTH.
  */
 import { randomBytes } from 'node:crypto'
+import type { Clock } from '../../lib/runtime/clock.ts'
 import type {
   ClientFrame,
   ClientFrameHandlers,
@@ -21,17 +22,16 @@ import { frameBytesMax } from '../../protocol/limits.ts'
 import { readMsgpack } from '../../protocol/msgpack.ts'
 import { protocolVersion } from '../../protocol/server-frames.ts'
 import { jsonSubprotocol, msgpackSubprotocol, readOffer } from '../../protocol/subprotocols.ts'
-import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, hasRole, type TokenCheck, type Tokens } from '../auth/auth.ts'
-import { type Rate, TokenBucket } from '../limits/token-bucket.ts'
-import { TokenQueue } from '../limits/token-queue.ts'
-import type { Backlog } from '../limits/backlog.ts'
-import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
 import type { ServerConfig } from '../config.ts'
 import { rejectedFrame } from '../frames.ts'
 import { problemAnswer, rateAnswer } from '../http/answers.ts'
+import type { Backlog } from '../limits/backlog.ts'
 import { Tally } from '../limits/tally.ts'
+import { type Rate, TokenBucket } from '../limits/token-bucket.ts'
+import { TokenQueue } from '../limits/token-queue.ts'
+import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
 import type { Books } from './books.ts'
 import type { FanOut } from './fan-out.ts'
 import { LoadShedder } from './load-shedder.ts'

@@ -7,11 +7,12 @@
  * once the socket is gone: by this server, and where that dies by the machine. Source: docs/guides/exchange.md; docs/reference/spec.md ORDER5,
  * ORDER6.
  */
+
+import { InvariantError } from '../../lib/runtime/assert.ts'
+import { sleep } from '../../lib/runtime/clock.ts'
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
 import type { AuctionId, GroupId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { InvariantError } from '../../lib/runtime/assert.ts'
-import { sleep } from '../../lib/runtime/clock.ts'
 import {
   type Cluster,
   ClusterError,

@@ -1,8 +1,8 @@
 /** Followers on sockets that a test blocks: what a slow client gets, and what it may hold. */
 import fc from 'fast-check'
 import { expect, test, vi } from 'vitest'
-import type { AuctionId, GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId, GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import { ClusterError, type StreamEvent } from '../../state-cluster/index.ts'
 import { placesOf, streamOf } from '../http/stream-pages.ts'
 import { FakeCarrier, type FakeSocket } from '../testing/fake-carrier.ts'

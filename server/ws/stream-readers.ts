@@ -21,7 +21,6 @@ import {
   type StreamEvent,
   streamKindOf,
 } from '../../state-cluster/index.ts'
-import type { Holder } from '../limits/budget.ts'
 import { streamEventBody } from '../frames.ts'
 import {
   cursorUnknown,
@@ -31,6 +30,7 @@ import {
   readPage,
   type Stream,
 } from '../http/stream-pages.ts'
+import type { Holder } from '../limits/budget.ts'
 import { RecentFeed } from './recent-feed.ts'
 import type { SocketSession } from './socket-session.ts'
 import { type Sweep, type Sweeps, socketCost } from './sweeps.ts'

@@ -4,7 +4,15 @@
  * Invariant: without SQS_QUEUE_URL there is no queue; only a house on one machine can deliver without one.
  * Source: docs/reference/protocol.md, "Notifications".
  */
-import { type ConfigOf, choice, configSection, integer, isHttpUrl, list, text } from '../../lib/runtime/config.ts'
+import {
+  type ConfigOf,
+  choice,
+  configSection,
+  integer,
+  isHttpUrl,
+  list,
+  text,
+} from '../../lib/runtime/config.ts'
 import { QueueError, queueNameOf } from './queue.ts'
 
 export const notifierConfig = configSection(

@@ -4,9 +4,10 @@
  * A pass runs after each removal. One also runs shortly after startup and then hourly, which covers a crash during a
  * pass, buyers that expired, and removals handled by another process.
  */
-import { isId } from '../../protocol/ids.ts'
+
 import { type CancelTimer, type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import { isId } from '../../protocol/ids.ts'
 import type { DeadLetterBox } from './dead-letter-box.ts'
 import { type Addressed, type BuyerSource, currentEndpoint } from './recipients.ts'
 

@@ -3,7 +3,7 @@
  * With a queue configured they travel through it; otherwise they are delivered in this process.
  * Invariant: a notification that was published reaches its webhook at least once, in its buyer's order, under one
  * id, or is a dead letter. A webhook that fails delays its own buyer alone.
- * Left to others: who is notified of what (server/duties). Source: docs/internals/design.md, "Notifications".
+ * Left to others: who is notified of what (server/jobs). Source: docs/internals/design.md, "Notifications".
  */
 
 import { join } from 'node:path'

@@ -5,10 +5,11 @@
  * bounds how much waits here. Left to others: delivery. Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2,
  * NOTE4.
  */
-import type { NotificationMessage } from '../../protocol/notifications.ts'
+
 import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import type { NotificationMessage } from '../../protocol/notifications.ts'
 import { Gathering } from './gathering.ts'
 import { bytesOf, outgoingMessage } from './message.ts'
 import { batchBytesMax, batchEntriesMax, type OutgoingMessage, type Queue, type SendFault } from './queue.ts'

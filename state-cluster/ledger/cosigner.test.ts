@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { nodePrimitives, sha256, signerOf } from '../../lib/runtime/signatures.ts'
 import {
   checkpointText,
   cosignedMessage,
@@ -6,7 +7,6 @@ import {
   readPolicy,
   verifyCheckpoint,
 } from '../../protocol/ledger/checkpoint.ts'
-import { nodePrimitives, sha256, signerOf } from '../../lib/runtime/signatures.ts'
 import type { LedgerHead } from '../machine/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
 import { Cosigner, type LedgerAlarm } from './cosigner.ts'

@@ -6,6 +6,8 @@
  * Invariant: a node signs only roots that it has computed itself, and publishes only what a majority of the voters signed.
  * Source: c2sp.org/tlog-cosignature; docs/reference/spec.md LEDGER5, LEDGER6.
  */
+
+import { isSignedBy, type Signer, sha256 } from '../../lib/runtime/signatures.ts'
 import {
   checkpointText,
   cosignedMessage,
@@ -15,7 +17,6 @@ import {
   writeKey,
 } from '../../protocol/ledger/checkpoint.ts'
 import { areEqual, utf8 } from '../../protocol/ledger/primitives.ts'
-import { isSignedBy, type Signer, sha256 } from '../../lib/runtime/signatures.ts'
 import type { LedgerHead } from '../machine/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
 import type { Ledger } from './ledger.ts'

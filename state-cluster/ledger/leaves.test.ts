@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
+import { sha256 } from '../../lib/runtime/signatures.ts'
 import type { ServerId } from '../../protocol/ids.ts'
 import { openEntry } from '../../protocol/ledger/entry.ts'
-import { sha256 } from '../../lib/runtime/signatures.ts'
 import { domains } from '../machine/domains/registry.ts'
 import {
   type Command,

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { sha256 } from '../../lib/runtime/signatures.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import {
   consistencySpans,
@@ -7,7 +8,6 @@ import {
   isIncluded,
   nodeHash,
 } from '../../protocol/ledger/merkle.ts'
-import { sha256 } from '../../lib/runtime/signatures.ts'
 import { removalsAfter } from '../storage/history-end.ts'
 import { encodeBytes, eventsRange } from '../storage/layout.ts'
 import { MemoryDisk } from '../storage/memory-store.ts'

@@ -6,8 +6,8 @@
  * Source: RFC 6962 §2.1; c2sp.org/tlog-tiles; docs/reference/spec.md LEDGER2.
  */
 import { hash } from 'node:crypto'
-import { hashBytes, nodeHash, type Span, splitOf, tileWidth } from '../../protocol/ledger/merkle.ts'
 import { sha256 } from '../../lib/runtime/signatures.ts'
+import { hashBytes, nodeHash, type Span, splitOf, tileWidth } from '../../protocol/ledger/merkle.ts'
 import type { EventsWrite } from '../storage/checkpoint.ts'
 import { HashList, type HashListPlace } from '../storage/hash-list.ts'
 

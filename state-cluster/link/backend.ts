@@ -5,8 +5,9 @@
  * moment; a watcher gets an entry before any read shows it. Source: docs/internals/design.md, "Life of a bid"; docs/reference/spec.md
  * LINK9.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import type { Address } from '../../lib/wire/stream.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { BatchOutcome, Cluster, ClusterStatus } from '../cluster.ts'
 import type { Command } from '../machine/index.ts'
 import type { CommandBatch } from '../replica/command-batch.ts'

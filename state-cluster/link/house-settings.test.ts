@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest'
-import type { SubjectId } from '../../protocol/ids.ts'
 import { helloOf } from '../../lib/wire/testing/fixtures.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { knownFeatures, reads } from '../machine/index.ts'
 import { group } from '../peers/testing/fixtures.ts'
 import { FakeCluster, withMethods } from './testing/fake-cluster.ts'

@@ -1,12 +1,12 @@
 /**
  * The frames of the cluster link.
  *
- * Connections and handshakes are in `wire/`, the arguments and answers of reads in the machine, members in
+ * Connections and handshakes are in `lib/wire/`, the arguments and answers of reads in the machine, members in
  * member-wire.ts. Replies and feed frames of a group are sent in the order of the node's state: a node sends the
  * events that an answer shows before it sends the answer. Invariant: a decoder returns a whole, checked value or
  * throws `malformed`; codes never change their meaning. Source: docs/reference/spec.md LINK1 to LINK4, COMPAT6, COMPAT7.
  */
-import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
+
 import {
   added,
   any,
@@ -31,6 +31,7 @@ import {
   word,
 } from '../../lib/wire/codec.ts'
 import { packed, understood, unpacked, unpackTuple } from '../../lib/wire/tuples.ts'
+import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import {
   type BatchOutcome,
   type ClusterErrorCode,

@@ -7,8 +7,9 @@
  * Invariant: a domain's codes are within its own range, and a released code keeps its meaning for ever.
  * Source: docs/internals/design.md "Domains"; docs/reference/spec.md ENTRY1.
  */
-import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
+
 import { type Plain, type RecordOf, record, type Shape, type Variant } from '../../lib/wire/codec.ts'
+import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import type { Changes, Row, Stored } from './changes.ts'
 import type { FeatureName } from './features.ts'
 import type { Group, Lane } from './group.ts'

@@ -7,8 +7,9 @@
  * Invariant: a decoded event equals the one that was encoded.
  * Source: docs/reference/spec.md AUCTION3, ENTRY3.
  */
-import { idLengthMax, type ServerId } from '../../protocol/ids.ts'
+
 import { type Codec, corrupt, count, type Plain, record, text } from '../../lib/wire/codec.ts'
+import { idLengthMax, type ServerId } from '../../protocol/ids.ts'
 import type { Reply, StreamEvent, StreamRules } from './domain.ts'
 import { eventCodec, streamRulesOf, streamRulesOfTuple } from './tables.ts'
 

@@ -10,8 +10,9 @@
  * nowhere.
  * Source: docs/reference/spec.md OUTBOX1–OUTBOX7; docs/internals/design.md "Notifications".
  */
-import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
+
 import { added, count, id, optional, type Plain, record, text, type ValueOf } from '../../lib/wire/codec.ts'
+import type { AuctionId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { fail } from './assert.ts'
 import { BlockLog, type Numbered } from './blocks.ts'
 import type { Changes } from './changes.ts'

@@ -8,8 +8,8 @@
  * Source: docs/reference/spec.md LINK1, LINK2.
  */
 
-import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { type Codec, integer } from '../../lib/wire/codec.ts'
+import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import type { PublicEvent } from './domain.ts'
 import type { LedgerReader } from './domains/ledger/view.ts'
 import type { PlacedEvent, StreamId } from './events.ts'

@@ -7,7 +7,6 @@
  * Source: docs/reference/spec.md LINK1; CONTRIBUTING.md.
  */
 
-import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
 import {
   added,
   type Codec,
@@ -20,16 +19,17 @@ import {
   text,
   word,
 } from '../../lib/wire/codec.ts'
-import { auctionReads } from './domains/auctions/reads.ts'
-import { buyerReads } from './domains/buyers/reads.ts'
+import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
 import { commitmentReads } from './domains/auctions/commitments/reads.ts'
+import { rankReads } from './domains/auctions/ranks/reads.ts'
+import { auctionReads } from './domains/auctions/reads.ts'
+import { keptAfter, retentionReads } from './domains/auctions/retention/reads.ts'
+import { saleReads } from './domains/auctions/sales/reads.ts'
+import { buyerReads } from './domains/buyers/reads.ts'
 import { exchangeReads } from './domains/exchange/reads.ts'
 import { houseReads } from './domains/house/reads.ts'
 import { ledgerReads } from './domains/ledger/reads.ts'
 import { ownerReads } from './domains/owners/reads.ts'
-import { rankReads } from './domains/auctions/ranks/reads.ts'
-import { keptAfter, retentionReads } from './domains/auctions/retention/reads.ts'
-import { saleReads } from './domains/auctions/sales/reads.ts'
 import { placedEvent } from './events.ts'
 import { exportPage } from './exports/scan.ts'
 import { outboxEntry, outboxPage } from './outbox.ts'

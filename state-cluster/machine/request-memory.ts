@@ -9,8 +9,9 @@
  * and of the group up to the bounds.
  * Source: docs/reference/spec.md REQUEST1–REQUEST5, REQUEST7, REQUEST8; docs/reference/protocol.md "Retries".
  */
-import type { RequestId, SubjectId } from '../../protocol/ids.ts'
+
 import { count, id, record, type ValueOf } from '../../lib/wire/codec.ts'
+import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import type { Changes } from './changes.ts'
 import type { Command, CommandDefinition, Reply, RequestRules } from './domain.ts'
 import type { Group } from './group.ts'

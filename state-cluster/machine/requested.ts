@@ -7,8 +7,9 @@
  * a newer version knows.
  * Source: docs/reference/spec.md REQUEST1, REQUEST8, COMPAT8.
  */
-import type { RequestId, SubjectId } from '../../protocol/ids.ts'
+
 import { added, count, id, record, type ValueOf } from '../../lib/wire/codec.ts'
+import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import { lane } from './plain.ts'
 
 /** The subject, and the id that makes a retry count once. */

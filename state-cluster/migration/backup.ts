@@ -1,8 +1,8 @@
 /** Converts the records of a version 0.1.0 backup (format 2) into those of a format 1 backup. Both frame records alike. */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { GroupId } from '../../protocol/ids.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { newConfState } from '../raft/index.ts'
 import { writeOfCheckpoint } from '../storage/checkpoint.ts'
 import { corrupt } from '../storage/layout.ts'

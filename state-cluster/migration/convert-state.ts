@@ -4,8 +4,9 @@
  * Rows are written as release 0.2.0 laid them out, which every later release reads. Like data of that release, the
  * result has no feature switched on.
  */
-import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
+
 import type { Plain } from '../../lib/wire/codec.ts'
+import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { type OutboxKind, type Row, restoring, type State } from '../machine/index.ts'
 import { idHash } from '../machine/request-memory.ts'
 import { decodeReply, type OldRow } from './build-0.1.0.js'

@@ -1,6 +1,7 @@
 /** Writes the groups of a version 0.1.0 store into an empty store as checkpoints of today, and verifies them. */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { systemTiming } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { groupsOf } from '../groups.ts'
 import { rows, type State, stateHash } from '../machine/index.ts'
 import { newConfState } from '../raft/index.ts'

@@ -1,8 +1,8 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, it } from 'vitest'
-import type { GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
+import type { GroupId, RequestId, SubjectId } from '../../protocol/ids.ts'
 import {
   type Cluster,
   type Command,

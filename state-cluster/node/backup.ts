@@ -11,10 +11,11 @@
  * the one that was copied, and a timeline of its own, so that nobody who knew the old one takes the new one for it.
  * Source: docs/reference/spec.md BACKUP1, BACKUP2, TIMELINE4.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { crc32 } from '../../lib/runtime/checksum.ts'
 import { inTimeline, nameIdOf, undecided } from '../../lib/wire/cluster-id.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { groupsOf } from '../groups.ts'
 import { stats } from '../machine/index.ts'
 import { migrateBackupRecords } from '../migration/index.ts'

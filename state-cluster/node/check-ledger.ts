@@ -5,11 +5,12 @@
  * elsewhere, one for which the whole tree was.
  * Invariant: every stored event and every hash up to the last checkpoint of the state is read. Source: docs/reference/spec.md LEDGER11.
  */
+
+import { systemTiming } from '../../lib/wire/timing.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { Checkpoint } from '../../protocol/ledger/checkpoint.ts'
 import { tileWidth } from '../../protocol/ledger/merkle.ts'
 import { areEqual, invalid } from '../../protocol/ledger/primitives.ts'
-import { systemTiming } from '../../lib/wire/timing.ts'
 import { groupsOf } from '../groups.ts'
 import { hashOfLeaf, leafOf, saltsFrom } from '../ledger/leaves.ts'
 import { fold, type Tree } from '../ledger/tree.ts'

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { openSingleNode, type RemoteCluster, type SingleNode, type StateNode } from '../index.ts'
 import { type Command, reads } from '../machine/index.ts'
 import { createAuction, enlistServer, placeBid, serverId } from '../replica/testing/workload.ts'

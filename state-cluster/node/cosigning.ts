@@ -4,9 +4,10 @@
  * Invariant: a replica that has ended or is installing a snapshot signs nothing, and neither does a leader whose
  * timeline has not begun. Source: docs/reference/spec.md LEDGER5.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 import type { Signer } from '../../lib/runtime/signatures.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { ClusterError } from '../cluster.ts'
 import { Cosigner, type LedgerAlarm, type SignedGroup } from '../ledger/cosigner.ts'
 import type { Cosignature } from '../peers/cosignature.ts'

@@ -1,8 +1,8 @@
 /** Export pages of a real store, with events on disk and in memory, against the list of bids that were placed. */
 import fc from 'fast-check'
 import { expect, onTestFinished, test } from 'vitest'
-import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { removeFolder, temporaryFolder } from '../../tests/support/processes.ts'
 import { type Command, type ExportCursor, openSingleNode, reads } from '../index.ts'
 import { seedFolders } from './seed-folder.ts'

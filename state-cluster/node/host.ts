@@ -10,12 +10,12 @@
  * nothing is answered any more, and `onFatal` was called once.
  */
 
-import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { assert } from '../../lib/runtime/assert.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { signerOf } from '../../lib/runtime/signatures.ts'
 import { timelineIn } from '../../lib/wire/cluster-id.ts'
 import { systemTiming, type Timing } from '../../lib/wire/timing.ts'
+import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import {
   type Added,
   type Cluster,

@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import type { GroupId } from '../../protocol/ids.ts'
-import { freePort } from '../../tests/support/ports.ts'
 import type { Address } from '../../lib/wire/stream.ts'
 import { TcpProxy } from '../../lib/wire/testing/tcp-proxy.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
+import { freePort } from '../../tests/support/ports.ts'
 import { MembershipClient, type StateNode } from '../index.ts'
 import { NodeBench, until } from './testing/nodes.ts'
 

@@ -1,10 +1,10 @@
 /** The ledger on real disks and sockets. `TEST_FLIPS` sets the number of changed bytes. */
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
-import { readCheckpoint } from '../../protocol/ledger/checkpoint.ts'
 import { Random } from '../../lib/runtime/random.ts'
 import { sha256 } from '../../lib/runtime/signatures.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
+import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
+import { readCheckpoint } from '../../protocol/ledger/checkpoint.ts'
 import {
   type Cluster,
   checkFolder,

@@ -5,8 +5,9 @@
  * change that was acknowledged, also where another node led meanwhile.
  * Source: docs/reference/spec.md MEMBER1, MEMBER4.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import type { Address } from '../../lib/wire/stream.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { MembershipAdmin } from '../link/service/service.ts'
 import { refused } from '../replica/membership.ts'
 import type { Replica } from '../replica/replica.ts'

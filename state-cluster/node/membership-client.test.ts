@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { GroupId } from '../../protocol/ids.ts'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { ClusterError } from '../cluster.ts'
 import type { MemberRow } from '../link/member-wire.ts'
 import type { ChangeOutcome, MemberChange } from '../replica/membership.ts'

@@ -10,10 +10,11 @@
  * reason, and the changes before it stay. Every call may be repeated, and continues where the last one ended.
  * Source: docs/reference/spec.md MEMBER1 to MEMBER6, REBUILD1.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { sleep } from '../../lib/runtime/clock.ts'
 import type { Address } from '../../lib/wire/stream.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { ClusterError } from '../cluster.ts'
 import type { RemoteCluster } from '../link/client/remote.ts'
 import type { MemberRow } from '../link/member-wire.ts'

@@ -11,7 +11,6 @@
  */
 
 import { createHash } from 'node:crypto'
-import type { GroupId } from '../../protocol/ids.ts'
 import { sleep } from '../../lib/runtime/clock.ts'
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
 import { Acceptor } from '../../lib/wire/acceptor.ts'
@@ -30,6 +29,7 @@ import { type Hello, type Refusal, settingsHash } from '../../lib/wire/handshake
 import type { Address, Dial, Listen } from '../../lib/wire/stream.ts'
 import { type TcpOptions, tcpDial, tcpListen } from '../../lib/wire/tcp.ts'
 import { systemTiming, type Timing } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { ClusterStatus } from '../cluster.ts'
 import type { LinkBackend, Member } from '../link/backend.ts'
 import { LinkService } from '../link/service/service.ts'

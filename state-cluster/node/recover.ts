@@ -5,8 +5,9 @@
  * takes it for the one it knew, and two folders that are recovered under one name are strangers.
  * Source: docs/reference/spec.md MEMBER5, TIMELINE4.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { inTimeline, nameIdOf } from '../../lib/wire/cluster-id.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { groupsOf } from '../groups.ts'
 import { openMigrated } from '../migration/index.ts'
 import { EMPTY_BYTES, type Entry, newConfState } from '../raft/index.ts'

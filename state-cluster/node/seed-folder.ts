@@ -9,8 +9,8 @@
  */
 import { cpSync } from 'node:fs'
 import { join } from 'node:path'
-import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
+import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { type Command, encodeEntry, entryVersion, isPublic } from '../machine/index.ts'
 import { newConfState } from '../raft/index.ts'
 import { AppliedState } from '../replica/applied-state.ts'

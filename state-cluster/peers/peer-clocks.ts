@@ -7,11 +7,21 @@
  * node's; a reading that is old or came slowly does not count. What follows from it is the replica's and the node's.
  * Source: docs/reference/spec.md TIME3; K. Marzullo, "Maintaining the time in a distributed system" (1984); RFC 5905, §8.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
-import { type Codec, count, flag, integer, list, message, optional, type ValueOf } from '../../lib/wire/codec.ts'
+import {
+  type Codec,
+  count,
+  flag,
+  integer,
+  list,
+  message,
+  optional,
+  type ValueOf,
+} from '../../lib/wire/codec.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import { packed, unpacked } from '../../lib/wire/tuples.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { groupIdMax } from './raft-codec.ts'
 
 /** What a node says of house time in a group. */

@@ -12,7 +12,6 @@
  * queue and no waiting; a second process with a node id is refused while the first lives. Source: PEER1 to PEER17.
  */
 
-import type { GroupId } from '../../protocol/ids.ts'
 import { assert } from '../../lib/runtime/assert.ts'
 import type { BackoffLimits } from '../../lib/runtime/backoff.ts'
 import type { RoleOwner } from '../../lib/wire/acceptor.ts'
@@ -30,6 +29,7 @@ import { frameKinds } from '../../lib/wire/kinds.ts'
 import { type Address, type Dial, formatAddress } from '../../lib/wire/stream.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import { malformed, packed, unpacked } from '../../lib/wire/tuples.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { Message } from '../raft/types.ts'
 import { type Cosignature, cosignature } from './cosignature.ts'
 import type { PeerHandlers, PeerStats, PeerTransport, SnapshotSource } from './peer-transport.ts'

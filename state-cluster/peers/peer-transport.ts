@@ -8,9 +8,9 @@
  * Source: docs/reference/spec.md PEER1 to PEER14; docs/internals/design.md.
  */
 
-import type { GroupId } from '../../protocol/ids.ts'
 import type { TransportError } from '../../lib/wire/errors.ts'
 import type { Address } from '../../lib/wire/stream.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { Message } from '../raft/types.ts'
 import type { Cosignature } from './cosignature.ts'
 import type { SnapshotRow } from './snapshot-codec.ts'

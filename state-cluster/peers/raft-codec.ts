@@ -9,7 +9,7 @@
  * Invariant: a decoded message equals the encoded one, field by field; anything else throws `malformed`. Messages
  * of a node to itself and to its storage threads never leave. Source: raftpb of etcd-io/raft 3.6.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { assert } from '../../lib/runtime/assert.ts'
 import {
   bytes,
@@ -24,6 +24,7 @@ import {
   word,
 } from '../../lib/wire/codec.ts'
 import { malformed, packed, unpacked } from '../../lib/wire/tuples.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { Entry, EntryType, Message, MessageType, Snapshot } from '../raft/types.ts'
 import { EMPTY_BYTES, EMPTY_ENTRIES, EMPTY_MESSAGES } from '../raft/types.ts'
 

@@ -5,12 +5,13 @@
  * aborted. Invariant: never more than `windowChunks` beyond what the receiver has stored, so neither side's memory
  * depends on the size of the state. Source: docs/reference/spec.md PEER12 to PEER14.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { crc32 } from '../../lib/runtime/checksum.ts'
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
 import { TransportError, toTransportError } from '../../lib/wire/errors.ts'
 import { frameKinds } from '../../lib/wire/kinds.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { Message } from '../raft/types.ts'
 import type { SnapshotSource } from './peer-transport.ts'
 import { encodeRaftMessage } from './raft-codec.ts'

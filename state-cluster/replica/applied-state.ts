@@ -6,8 +6,8 @@
  * entries, the replica when a checkpoint begins.
  */
 
-import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
+import type { AuctionId, GroupId } from '../../protocol/ids.ts'
 import { Ledger } from '../ledger/ledger.ts'
 import {
   type Applied,

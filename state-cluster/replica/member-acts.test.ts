@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import { Random } from '../../lib/runtime/random.ts'
+import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import { stateHash, streamCodes } from '../machine/index.ts'
 import type { ChangeOutcome, MemberChange } from './membership.ts'
 import { type Node, ReplicaBench } from './testing/replica-bench.ts'

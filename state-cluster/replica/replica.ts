@@ -11,8 +11,9 @@
  * why, once, to `onFatal`. Clock, randomness, disk and peers are ports, so the simulator runs this very code.
  * Source: docs/internals/raft.md, the caller's duties and the replica's turn.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { type Added, type BatchOutcome, ClusterError, replyOf } from '../cluster.ts'
 import {
   type Applied,

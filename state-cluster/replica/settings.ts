@@ -5,8 +5,8 @@
  * Invariant: every bound of a replica is here or beside the loop that it bounds, with its unit.
  */
 
-import type { GroupId } from '../../protocol/ids.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { TracedEvent } from '../machine/index.ts'
 import type { WallClocks } from '../peers/peer-clocks.ts'
 import type { PeerTransport } from '../peers/peer-transport.ts'

@@ -8,8 +8,9 @@
  * among those of another. Rows stay after a transfer that broke, and the next one of the same state goes on after them,
  * also in the middle of the history; blocks of history stay in any case. A restart forgets the rows. Source: docs/reference/spec.md SNAP2, SNAP6, SNAP7.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { TransportError } from '../../lib/wire/errors.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { SnapshotSink } from '../peers/peer-transport.ts'
 import type { Snapshot } from '../raft/index.ts'
 import { lastOfferedIn, straysIn, wantsOf } from '../storage/history-offer.ts'

@@ -7,8 +7,9 @@
  * How rows arrive is up to snapshot-arrival.ts, the log to log-writer.ts.
  * Source: docs/internals/raft.md, the caller's duty 4; docs/reference/spec.md SNAP2 to SNAP4.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import type { Timing } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { finishInstall, writeOfInstalling } from '../storage/incoming-snapshot.ts'
 import { type Members, writeOfMembers } from '../storage/member-record.ts'
 import type { Store } from '../storage/store.ts'

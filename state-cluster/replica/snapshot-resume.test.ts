@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { GroupId } from '../../protocol/ids.ts'
 import { TransportError } from '../../lib/wire/errors.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { SnapshotSource } from '../peers/peer-transport.ts'
 import { type Message, newConfState, newMessage } from '../raft/index.ts'
 import { encodeBytes, eventBlockKey, incomingEventRange } from '../storage/layout.ts'

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest'
-import type { GroupId } from '../../protocol/ids.ts'
 import { TransportError } from '../../lib/wire/errors.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { SnapshotSource } from '../peers/peer-transport.ts'
 import { newConfState, newMessage } from '../raft/index.ts'
 import { MemoryDisk } from '../storage/memory-store.ts'

@@ -7,8 +7,9 @@
  * is kept, and the log after it is kept with it.
  * Source: docs/internals/raft.md, the caller's duties 5, 9 and 12; docs/reference/spec.md SNAP1 to SNAP7.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { TransportError } from '../../lib/wire/errors.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { PeerTransport, SnapshotQuestion, SnapshotSource } from '../peers/peer-transport.ts'
 import type { Message } from '../raft/index.ts'
 import { type CheckpointPosition, readCheckpoint } from '../storage/checkpoint.ts'

@@ -9,8 +9,9 @@
  * crash comes between any two commits. Events may be on the disk ahead of the record; the log gives the same
  * again.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { assert } from '../../lib/runtime/assert.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { type ConfState, newConfState } from '../raft/index.ts'
 import {
   checkpointKey,

@@ -8,8 +8,9 @@
  * and the checkpoint's. The replica decides when to compact. Source: raft/storage.ts; docs/internals/raft.md, the caller's
  * duties; docs/reference/spec.md STORE5.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { assert } from '../../lib/runtime/assert.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import {
   type ConfState,
   EMPTY_BYTES,

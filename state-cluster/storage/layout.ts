@@ -5,8 +5,9 @@
  * Invariant: every key begins with the group that it belongs to, every value with a checksum over its own key and the
  * rest. So a value that was changed, or that is under another key, is found when it is read: StoreError `corrupt`.
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import { crc32 } from '../../lib/runtime/checksum.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import type { Entry, EntryType, HardState } from '../raft/index.ts'
 import { allocate } from './slab.ts'
 import { StoreError, type StoreRange } from './store.ts'

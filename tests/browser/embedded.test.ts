@@ -8,7 +8,15 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium } from '../support/browser.ts'
-import { collect, type House, removeFolder, root, startHouse, temporaryFolder, until } from '../support/processes.ts'
+import {
+  collect,
+  type House,
+  removeFolder,
+  root,
+  startHouse,
+  temporaryFolder,
+  until,
+} from '../support/processes.ts'
 
 const here = hasChromium()
 const dataDir = temporaryFolder()

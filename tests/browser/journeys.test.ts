@@ -19,7 +19,15 @@ import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
 import { prefixProxy } from '../support/prefix-proxy.ts'
-import { freePort, type House, removeFolder, root, startHouse, temporaryFolder, until } from '../support/processes.ts'
+import {
+  freePort,
+  type House,
+  removeFolder,
+  root,
+  startHouse,
+  temporaryFolder,
+  until,
+} from '../support/processes.ts'
 import { addLots, sampleLot, screens, tokenFor } from './views.ts'
 
 const here = hasChromium()

@@ -3,10 +3,11 @@
  *
  * Invariant: it shows what a server gets, and nothing of the disks. Source: docs/reference/spec.md LINK1 to LINK6.
  */
-import { connectCluster, type RemoteCluster } from '../../state-cluster/index.ts'
+
 import { parseSecrets } from '../../lib/wire/proof.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
+import { connectCluster, type RemoteCluster } from '../../state-cluster/index.ts'
 import { clusterEnv } from '../support/processes.ts'
 import type { Station } from '../support/station.ts'
 

@@ -21,12 +21,12 @@ import {
   type WebSocketClass,
   webSocketTransport,
 } from '../../clients/core/index.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { Random } from '../../lib/runtime/random.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import type { PublicEventFrame } from '../../protocol/server-frames.ts'
-import { systemClock } from '../../lib/runtime/clock.ts'
-import { Random } from '../../lib/runtime/random.ts'
 import { until } from '../support/processes.ts'
 import type { AuditInput } from './audit.ts'
 import { auditNotifications } from './audit-notifications.ts'

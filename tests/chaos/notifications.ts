@@ -7,8 +7,8 @@
  * Invariant: what a buyer is owed comes from the public history alone. Source: docs/reference/spec.md NOTE2 to NOTE12, NOTE25.
  */
 import { ProblemError } from '../../clients/core/index.ts'
-import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { Random } from '../../lib/runtime/random.ts'
+import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { TestCluster } from '../support/cluster.ts'
 import { martillo } from '../support/processes.ts'
 import { auditNotifications } from './audit-notifications.ts'

@@ -7,8 +7,8 @@
 import { spawnSync } from 'node:child_process'
 import { chmodSync, chownSync, mkdirSync, readFileSync, statfsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { startEmbedded } from '../../services/after-sale/kit/embedded.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import { startEmbedded } from '../../services/after-sale/kit/embedded.ts'
 import {
   type OrderServiceName,
   type OrderServices,

@@ -16,11 +16,11 @@ import {
   type WebSocketClass,
   webSocketTransport,
 } from '../../clients/core/index.ts'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { accountEvents, type BookEvent, type Side } from '../../protocol/exchange.ts'
 import type { OrdersBody } from '../../protocol/exchange-answers.ts'
 import { checksumOf, LevelBook, OrderBook } from '../../protocol/order-book.ts'
 import type { ServerFrame, StreamEventBody } from '../../protocol/server-frames.ts'
-import { systemClock } from '../../lib/runtime/clock.ts'
 
 /** A session that a drill can cut, without a goodbye. */
 export class Watcher {

@@ -6,8 +6,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { Webhook } from 'standardwebhooks'
-import { loadWebhookKey, webhookSecretOf } from '../../services/notifier/secret.ts'
 import type { NotificationEvent } from '../../protocol/notifications.ts'
+import { loadWebhookKey, webhookSecretOf } from '../../services/notifier/secret.ts'
 import type { Post } from './record.ts'
 
 export class WebhookReceiver {

@@ -3,9 +3,9 @@
  * back, and every acknowledged bid is there once, in one order; afterwards all nodes hold the same.
  */
 import { afterAll, expect, test } from 'vitest'
+import { Random } from '../../lib/runtime/random.ts'
 import type { BidEntry } from '../../protocol/http-answers.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
-import { Random } from '../../lib/runtime/random.ts'
 import { houseHttp, openSession, SeqRecorder } from '../support/bidder.ts'
 import { TestCluster } from '../support/cluster.ts'
 import { beside, until } from '../support/processes.ts'

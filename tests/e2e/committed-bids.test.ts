@@ -9,7 +9,14 @@ import { SealedBids, type Session } from '../../clients/core/index.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { houseHttp, openSession } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
-import { type Exit, type House, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
+import {
+  type Exit,
+  type House,
+  removeFolder,
+  startHouse,
+  temporaryFolder,
+  until,
+} from '../support/processes.ts'
 
 const dataDir = temporaryFolder()
 afterAll(() => removeFolder(dataDir))

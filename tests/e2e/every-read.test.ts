@@ -4,10 +4,10 @@
  * The operations come from the protocol's registries, so a new route is covered. MARTILLO_TEST_SEED picks other arguments.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { operationGroups, operations } from '../../protocol/operations/index.ts'
-import type { Operation } from '../../protocol/operations/operation.ts'
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import { Random } from '../../lib/runtime/random.ts'
+import { operationGroups, operations } from '../../protocol/operations/index.ts'
+import type { Operation } from '../../protocol/operations/operation.ts'
 import { openMarket } from '../../server/testing/market.ts'
 import { eventually, TestHouse } from '../../server/testing/test-server.ts'
 import { type Cluster, openSingleNode, type SingleNode } from '../../state-cluster/index.ts'

@@ -8,8 +8,8 @@ import { spawn } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { writeScript } from './guides/script.ts'
 import { builtMain, collect, hasTool, removeFolder, root, temporaryFolder } from '../support/processes.ts'
+import { writeScript } from './guides/script.ts'
 
 const namespaces = [
   ...(process.getuid?.() === 0 ? [] : ['--map-current-user', '--keep-caps']),
@@ -59,7 +59,7 @@ async function runScript(script: string) {
   for (const folder of [bin, cwd]) mkdirSync(folder)
   for (const [name, text] of Object.entries(commands))
     writeFileSync(join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 })
-  const whole = `source "$CHECKOUT/tests/guides/prelude.sh"\n${script}\nstop_server`
+  const whole = `source "$CHECKOUT/tests/e2e/guides/prelude.sh"\n${script}\nstop_server`
   const env = { PATH: `${bin}:${searchPath}`, HOME: scratch, SCRATCH: scratch, CHECKOUT: root }
   const child = spawn('unshare', [...namespaces, 'bash', '-c', whole], {
     cwd,

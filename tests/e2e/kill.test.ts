@@ -5,9 +5,9 @@
  */
 import { afterAll, expect, test } from 'vitest'
 import { amountText } from '../../clients/core/index.ts'
+import { Random } from '../../lib/runtime/random.ts'
 import type { BidEntry } from '../../protocol/http-answers.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
-import { Random } from '../../lib/runtime/random.ts'
 import { houseHttp, openSession, SeqRecorder } from '../support/bidder.ts'
 import { beside, freePort, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
 

@@ -1,7 +1,14 @@
 import { constants, getPriority } from 'node:os'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startLocalQueue, variablesOf } from '../support/local-queue.ts'
-import { collect, freePort, removeFolder, spawnMartillo, temporaryFolder, until } from '../support/processes.ts'
+import {
+  collect,
+  freePort,
+  removeFolder,
+  spawnMartillo,
+  temporaryFolder,
+  until,
+} from '../support/processes.ts'
 
 let folder: string
 let queue: Awaited<ReturnType<typeof startLocalQueue>>

@@ -12,9 +12,9 @@ import { chromium } from 'playwright-core'
 import { afterEach, describe, expect, test } from 'vitest'
 import { type ClientOptions, WebSocket } from 'ws'
 import { HouseHttp, type WebSocketClass, webSocketTransport } from '../../clients/core/index.ts'
-import { tokenLengthMax } from '../../protocol/limits.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { TestAuthority } from '../../lib/wire/testing/tls.ts'
+import { tokenLengthMax } from '../../protocol/limits.ts'
 import { openSession } from '../support/bidder.ts'
 import {
   collect,

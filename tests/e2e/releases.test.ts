@@ -6,11 +6,11 @@ import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
+import { transportVersion } from '../../lib/wire/handshake.ts'
 import { featureNumbers } from '../../state-cluster/machine/feature-numbers.ts'
 import { decodeBytes, metaKey } from '../../state-cluster/storage/layout.ts'
 import { writeOfMeta } from '../../state-cluster/storage/meta.ts'
 import { unpack } from '../../state-cluster/storage/pack.ts'
-import { transportVersion } from '../../lib/wire/handshake.ts'
 import { TestCluster } from '../support/cluster.ts'
 import {
   call,

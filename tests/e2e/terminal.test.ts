@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { startVerb } from '../../clients/cli/testing/harness.ts'
 import type { HouseHttp } from '../../clients/core/index.ts'
+import { tokenFor } from '../browser/views.ts'
 import { houseHttp } from '../support/bidder.ts'
 import {
   collect,
@@ -18,7 +19,6 @@ import {
   until,
 } from '../support/processes.ts'
 import { hasTerminal, inTerminal, martilloCommand } from '../support/terminal.ts'
-import { tokenFor } from '../browser/views.ts'
 
 const here = hasTerminal()
 const folder = temporaryFolder()

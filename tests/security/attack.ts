@@ -8,7 +8,7 @@
 import { execFileSync } from 'node:child_process'
 import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
 
-/** One case: a file `point-NN.ts` in this folder that exports it as `attack`. */
+/** One case: a file in `cases/` that exports it as `attack`. */
 export interface Attack {
   /** Its number in the list of attacks, as in the file's name. */
   readonly point: number

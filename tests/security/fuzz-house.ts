@@ -9,9 +9,10 @@
  * Invariant: a visit ends by itself within seconds, leaves no connection open, and depends on its numbers and on what
  * the house answers alone. Source: RFC 9112; RFC 6455.
  */
+
+import type { Random } from '../../lib/runtime/random.ts'
 import { writeMsgpack } from '../../protocol/msgpack.ts'
 import { jsonSubprotocol, msgpackSubprotocol } from '../../protocol/subprotocols.ts'
-import type { Random } from '../../lib/runtime/random.ts'
 import { frameOf, opcodes, RawClient, upgradeRequest } from '../support/raw-client.ts'
 
 export interface HouseTarget {

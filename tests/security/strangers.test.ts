@@ -10,7 +10,15 @@ import { encodeGreeting, helloWithoutNode } from '../../lib/wire/handshake.ts'
 import { frameKinds } from '../../lib/wire/kinds.ts'
 import { helloOf, plainHandshake } from '../../lib/wire/testing/fixtures.ts'
 import { TestCluster } from '../support/cluster.ts'
-import { clusterEnv, collect, freePort, martillo, spawnMartillo, succeeded, until } from '../support/processes.ts'
+import {
+  clusterEnv,
+  collect,
+  freePort,
+  martillo,
+  spawnMartillo,
+  succeeded,
+  until,
+} from '../support/processes.ts'
 import type { Station } from '../support/station.ts'
 
 let cluster: TestCluster

@@ -3,10 +3,11 @@
  *
  * Invariant: it knows of servers only their heartbeats and the replicated state, as in production.
  */
-import { startMonitor } from '../../monitor/index.ts'
+
 import type { Random } from '../../lib/runtime/random.ts'
-import type { RemoteCluster } from '../../state-cluster/link/client/remote.ts'
 import type { Address } from '../../lib/wire/stream.ts'
+import { startMonitor } from '../../monitor/index.ts'
+import type { RemoteCluster } from '../../state-cluster/link/client/remote.ts'
 import type { HostClock } from './clock.ts'
 import { LinkedProcess } from './linked-process.ts'
 import type { Process } from './process.ts'

@@ -7,8 +7,11 @@
  * Invariant: a process ends only because its disk failed, is damaged or lost, or because it was killed or stopped;
  * every other end is a violation. A node whose folder is lost takes no part (docs/reference/spec.md IDENT1 to IDENT3).
  */
-import type { GroupId } from '../../protocol/ids.ts'
+
 import type { Random } from '../../lib/runtime/random.ts'
+import type { Address } from '../../lib/wire/stream.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
+import type { GroupId } from '../../protocol/ids.ts'
 import { stateHash } from '../../state-cluster/machine/index.ts'
 import type { HostTransport } from '../../state-cluster/node/host.ts'
 import { type NodeNote, type OpenNode, openNode } from '../../state-cluster/node/node.ts'
@@ -17,8 +20,6 @@ import type { Message } from '../../state-cluster/raft/index.ts'
 import type { Machine } from '../../state-cluster/replica/applied-state.ts'
 import type { Replica } from '../../state-cluster/replica/replica.ts'
 import type { DataFolder } from '../../state-cluster/storage/data-folder.ts'
-import type { Address } from '../../lib/wire/stream.ts'
-import type { Timing } from '../../lib/wire/timing.ts'
 import type { HostClock } from './clock.ts'
 import type { Damage, SimDisk } from './disk.ts'
 import { lowMachine } from './low-machine.ts'

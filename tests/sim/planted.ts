@@ -6,9 +6,11 @@
  * Invariant: no planted fault changes production code, and without one nothing here has any effect.
  */
 
-import { commitmentOf } from '../../protocol/commitments.ts'
 import { crc32 } from '../../lib/runtime/checksum.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
+import type { Timing } from '../../lib/wire/timing.ts'
+import { packTuple, unpackTuple } from '../../lib/wire/tuples.ts'
+import { commitmentOf } from '../../protocol/commitments.ts'
 import type { BatchOutcome } from '../../state-cluster/cluster.ts'
 import type { LinkBackend } from '../../state-cluster/link/backend.ts'
 import {
@@ -24,7 +26,11 @@ import type { Message } from '../../state-cluster/raft/index.ts'
 import type { Machine } from '../../state-cluster/replica/applied-state.ts'
 import { batchHeaderBytes, type CommandBatch } from '../../state-cluster/replica/command-batch.ts'
 import type { ReplicaSettings } from '../../state-cluster/replica/settings.ts'
-import { readCheckpoint, writeOfCheckpoint, writeOfConfState } from '../../state-cluster/storage/checkpoint.ts'
+import {
+  readCheckpoint,
+  writeOfCheckpoint,
+  writeOfConfState,
+} from '../../state-cluster/storage/checkpoint.ts'
 import {
   checkpointKey,
   entryKey,
@@ -40,8 +46,6 @@ import {
   type StoreWrite,
   withCommit,
 } from '../../state-cluster/storage/store.ts'
-import type { Timing } from '../../lib/wire/timing.ts'
-import { packTuple, unpackTuple } from '../../lib/wire/tuples.ts'
 import { type AroundMachine, joined, withApply, withCommands } from './around-machine.ts'
 import type { FaultName, SimOptions } from './options.ts'
 import { exchangeFaults } from './planted-exchange.ts'

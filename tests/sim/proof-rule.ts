@@ -4,9 +4,10 @@
  * Invariant: the expected root is computed from the committed events as a reader would decode them, by the recursion of the
  * RFC, without tiles. Source: RFC 6962 §2.1; docs/reference/spec.md LEDGER1, LEDGER10.
  */
+
+import { sha256 } from '../../lib/runtime/signatures.ts'
 import { leafHash, nodeHash } from '../../protocol/ledger/merkle.ts'
 import { areEqual, utf8 } from '../../protocol/ledger/primitives.ts'
-import { sha256 } from '../../lib/runtime/signatures.ts'
 import { leafOf, saltsFrom } from '../../state-cluster/ledger/leaves.ts'
 import {
   decodeEvent,

@@ -4,11 +4,11 @@
  * Invariant: nothing in it decides anything, and it names no part that is made of it; run-parts.ts adds those.
  */
 
+import type { MemoryWires } from '../../lib/wire/memory-stream.ts'
+import type { Address } from '../../lib/wire/stream.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { Replica } from '../../state-cluster/replica/replica.ts'
 import type { Members } from '../../state-cluster/storage/member-record.ts'
-import type { MemoryWires } from '../../lib/wire/memory-stream.ts'
-import type { Address } from '../../lib/wire/stream.ts'
 import type { CheckedGroup } from './checked-group.ts'
 import type { Checks } from './checks.ts'
 import type { HostClock } from './clock.ts'

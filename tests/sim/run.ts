@@ -8,8 +8,10 @@
  * Source: docs/internals/sim.md, "A run".
  */
 
-import type { AuctionId } from '../../protocol/ids.ts'
 import { Random } from '../../lib/runtime/random.ts'
+import { MemoryWires } from '../../lib/wire/memory-stream.ts'
+import { parseSecrets } from '../../lib/wire/proof.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
 import { publicEventFrame } from '../../server/frames.ts'
 import { groupOf, groupsOf } from '../../state-cluster/groups.ts'
 import { violationsOfExchange } from '../../state-cluster/machine/domains/exchange/violations.ts'
@@ -24,8 +26,6 @@ import {
 } from '../../state-cluster/machine/index.ts'
 import type { AppliedState } from '../../state-cluster/replica/applied-state.ts'
 import type { Replica } from '../../state-cluster/replica/replica.ts'
-import { MemoryWires } from '../../lib/wire/memory-stream.ts'
-import { parseSecrets } from '../../lib/wire/proof.ts'
 import { Auditor } from './auditor.ts'
 import type { CheckedGroup } from './checked-group.ts'
 import { Checks, isSame, type Violation } from './checks.ts'

@@ -7,14 +7,14 @@
  * an event that the feed leaves out must be in a gap that it reported.
  */
 
+import type { Random } from '../../lib/runtime/random.ts'
 import { startHeartbeats } from '../../monitor/index.ts'
 import type { AuctionId, GroupId, ServerId } from '../../protocol/ids.ts'
 import type { NotificationMessage } from '../../protocol/notifications.ts'
 import type { Place } from '../../protocol/streams.ts'
-import type { Random } from '../../lib/runtime/random.ts'
-import { GroupDuties } from '../../server/jobs/group-duties.ts'
 import { publicEventFrame } from '../../server/frames.ts'
 import { readPage, type Stream, type StreamPage } from '../../server/http/stream-pages.ts'
+import { GroupDuties } from '../../server/jobs/group-duties.ts'
 import {
   ClusterError,
   type ClusterErrorCode,

@@ -6,9 +6,10 @@
  * Invariant: every page goes on where the one before it ended, and is compared with the ledger; at rest, each reader has
  * every event that was not removed before. Source: docs/reference/spec.md STREAM2, STREAM5.
  */
+
+import type { Random } from '../../lib/runtime/random.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { Place } from '../../protocol/streams.ts'
-import type { Random } from '../../lib/runtime/random.ts'
 import type { Stream, StreamPage } from '../../server/http/stream-pages.ts'
 import { type PlacedEvent, streamCodes } from '../../state-cluster/machine/index.ts'
 import type { CheckedGroup } from './checked-group.ts'

@@ -7,8 +7,9 @@
  * Invariant: an answer that says what rests is that of the log, whichever attempt brought it.
  * Source: docs/reference/spec.md ORDER1 to ORDER5.
  */
-import type { GroupId, SubjectId } from '../../protocol/ids.ts'
+
 import type { Random } from '../../lib/runtime/random.ts'
+import type { GroupId, SubjectId } from '../../protocol/ids.ts'
 import type { Command, PlaceOrder, Reply } from '../../state-cluster/machine/index.ts'
 import { fees } from './exchange-rule.ts'
 import type { RunParts } from './run-parts.ts'

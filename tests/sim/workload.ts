@@ -8,11 +8,11 @@
  * Source: docs/internals/sim.md, "What is drawn".
  */
 
+import type { Random } from '../../lib/runtime/random.ts'
 import { commitmentOf } from '../../protocol/commitments.ts'
 import { factsOfFormat } from '../../protocol/formats.ts'
 import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
-import type { Random } from '../../lib/runtime/random.ts'
 import type { ClusterErrorCode } from '../../state-cluster/cluster.ts'
 import { featureNumbers } from '../../state-cluster/machine/feature-numbers.ts'
 import {

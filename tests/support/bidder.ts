@@ -17,8 +17,8 @@ import {
   type WebSocketClass,
   webSocketTransport,
 } from '../../clients/core/index.ts'
-import type { AuctionId } from '../../protocol/ids.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import type { AuctionId } from '../../protocol/ids.ts'
 
 const clock: Clock = systemClock
 

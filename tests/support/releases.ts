@@ -3,7 +3,7 @@
  *
  *     tests/testdata/releases/0.2.0/   release.json   build.br   folder.br   backup.br
  *
- * `npm run release:keep` writes them. A build is the programs in `dist/`; packages that it loads from node_modules
+ * `npm run tool -- release:keep` writes them. A build is the programs in `dist/`; packages that it loads from node_modules
  * stay outside, and release.json names their versions.
  * Invariant: the same sources give the same build and the same hash, on every machine.
  * Source: docs/operating/compatibility.md; docs/reference/spec.md COMPAT1, COMPAT12.
@@ -65,7 +65,7 @@ export function keptReleases(): readonly Release[] {
 export function lastRelease(): Release {
   const kept = keptReleases()
   const last = kept.findLast(({ version }) => !version.includes('-')) ?? kept.at(-1)
-  if (last === undefined) throw new Error('no release is kept: npm run release:keep')
+  if (last === undefined) throw new Error('no release is kept: npm run tool -- release:keep')
   return last
 }
 

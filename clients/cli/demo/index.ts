@@ -8,8 +8,8 @@
  * Source: docs/reference/spec.md CLI52.
  */
 import type { Command } from 'commander'
-import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { Random } from '../../../lib/runtime/random.ts'
+import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { HouseHttp } from '../../core/index.ts'
 import { usageFailure } from '../failure.ts'
 import { type Io, printJson, printLine } from '../io.ts'

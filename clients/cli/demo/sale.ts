@@ -3,10 +3,11 @@
  *
  * Invariant: a bidder never pays more for a thing than it is worth to it, so that every lot ends by itself.
  */
-import type { AuctionView } from '../../../protocol/auction-view.ts'
-import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+
 import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import type { Random } from '../../../lib/runtime/random.ts'
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { type HouseHttp, isEnded, ProblemError } from '../../core/index.ts'
 import { things } from './things.ts'
 

@@ -6,13 +6,13 @@
  */
 
 import { randomUUID } from 'node:crypto'
+import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { BidKind } from '../../../protocol/fields.ts'
 import { areBidsSealed } from '../../../protocol/formats.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import { durationMsMax, pageLimitMax, titleLengthMax } from '../../../protocol/limits.ts'
 import type { Amount, IncrementTable } from '../../../protocol/money.ts'
-import { sleep, systemClock } from '../../../lib/runtime/clock.ts'
 import { type BidOutcome, type HouseHttp, isEnded, type Session } from '../../core/index.ts'
 import type { Target } from '../target.ts'
 import { clip, plain } from '../text.ts'

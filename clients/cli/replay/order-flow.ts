@@ -10,8 +10,8 @@
  * Invariant: a message's number is its place in the flow, from 0. Source: Flash One's matching-engine benchmark (MIT).
  */
 import { spawnSync } from 'node:child_process'
-import { readJson } from '../../../protocol/json.ts'
 import { readBoundedFile } from '../../../lib/runtime/bounded-file.ts'
+import { readJson } from '../../../protocol/json.ts'
 
 export interface FlowMessage {
   readonly type: 'new' | 'cancel' | 'modify'

@@ -9,16 +9,16 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type App, sentenceFor } from '../base/app.ts'
-import { statusInWords } from '../browse/auction-card.ts'
 import { auctionLookup } from '../base/auction-lookup.ts'
 import { button, h, setText, show } from '../base/dom.ts'
 import { money } from '../base/money-text.ts'
-import { markInWords, markOf, type OwnMark, type OwnResult } from '../browse/own-mark.ts'
-import { ownResults } from './own-results.ts'
-import { type OwnRow, ownRow } from './own-row.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
+import { statusInWords } from '../browse/auction-card.ts'
+import { markInWords, markOf, type OwnMark, type OwnResult } from '../browse/own-mark.ts'
+import { ownResults } from './own-results.ts'
+import { type OwnRow, ownRow } from './own-row.ts'
 
 const linesStep = 20
 const runningMax = 1_000

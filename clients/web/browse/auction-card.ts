@@ -7,13 +7,13 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { isEnded, viewAt } from '../../core/index.ts'
 import { countdown } from '../base/countdown.ts'
 import { h, setAttribute, setText, show } from '../base/dom.ts'
-import { smallPicture } from '../lot/lot-picture.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { throttled } from '../base/throttle.ts'
 import type { Ticker } from '../base/ticker.ts'
 import { aliasInWords, bidsInWords } from '../base/words.ts'
+import { smallPicture } from '../lot/lot-picture.ts'
 
 export interface AuctionCard {
   readonly element: HTMLElement

@@ -3,10 +3,10 @@
  * Invariant: a filter is an address; choosing one goes there and changes nothing else.
  */
 import { type AuctionStatus, auctionStatuses } from '../../../protocol/auction-statuses.ts'
-import { statusInWords } from './auction-card.ts'
 import { h } from '../base/dom.ts'
 import { hashOf, type ListFilter } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { statusInWords } from './auction-card.ts'
 
 const shownStatuses: readonly (AuctionStatus | undefined)[] = [
   'open',

@@ -6,10 +6,10 @@
 import type { AuctionsQuery } from '../../../protocol/http-queries.ts'
 import { type App, sentenceFor, type View } from '../base/app.ts'
 import { button, h, icon, show } from '../base/dom.ts'
-import { emptyWords, headingOf, listFilters } from './list-filters.ts'
-import { cardsMax, LiveCards } from './live-cards.ts'
 import { hashOf, type ListFilter } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { emptyWords, headingOf, listFilters } from './list-filters.ts'
+import { cardsMax, LiveCards } from './live-cards.ts'
 
 const pageSize = 24
 /** New auctions are looked for this often while the page is visible. */

@@ -6,10 +6,10 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { isEnded, type WatchEvent } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
-import { type AuctionCard, auctionCard } from './auction-card.ts'
 import { h } from '../base/dom.ts'
 import type { ListFilter } from '../base/route.ts'
 import { staleMark } from '../base/stale-mark.ts'
+import { type AuctionCard, auctionCard } from './auction-card.ts'
 
 /** A house bounds how many auctions one socket may watch. */
 export const cardsMax = 480

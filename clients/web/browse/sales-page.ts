@@ -5,11 +5,11 @@
  */
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { type App, sentenceFor, type View } from '../base/app.ts'
-import { chargesInWords } from '../lot/bill-words.ts'
 import { button, h, setText, show } from '../base/dom.ts'
 import { hashOf } from '../base/route.ts'
 import { plural, t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
+import { chargesInWords } from '../lot/bill-words.ts'
 
 const pageSize = 1_000
 const cardsStep = 24

@@ -6,8 +6,8 @@
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor, type View } from '../base/app.ts'
 import { h, setText, show } from '../base/dom.ts'
-import { LiveCards } from './live-cards.ts'
 import { t } from '../base/text.ts'
+import { LiveCards } from './live-cards.ts'
 import { setWatched, watchedIds } from './watch-list.ts'
 
 export function watchingPage(app: App): View {

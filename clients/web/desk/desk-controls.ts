@@ -7,9 +7,9 @@
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { type App, sentenceFor } from '../base/app.ts'
-import { actsFor, type DeskAct, deskActs, keyOfAct } from './desk-model.ts'
 import { button, h, setText, show } from '../base/dom.ts'
 import { t } from '../base/text.ts'
+import { actsFor, type DeskAct, deskActs, keyOfAct } from './desk-model.ts'
 
 const minuteMs = 60_000
 

@@ -7,10 +7,10 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { announcementLengthMax } from '../../../protocol/limits.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import { amountEntry } from '../lot/amount-entry.ts'
 import { h, setText, show } from '../base/dom.ts'
 import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
+import { amountEntry } from '../lot/amount-entry.ts'
 
 export interface DeskForm {
   readonly element: HTMLElement

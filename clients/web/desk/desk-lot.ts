@@ -8,18 +8,18 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { App } from '../base/app.ts'
-import { statusInWords } from '../browse/auction-card.ts'
 import { h, setAttribute, setText, show } from '../base/dom.ts'
+import { money } from '../base/money-text.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { statusInWords } from '../browse/auction-card.ts'
 import { historyList } from '../lot/history-list.ts'
 import { lotClock } from '../lot/lot-clock.ts'
 import { estimateOf } from '../lot/lot-description.ts'
 import type { LotState } from '../lot/lot-model.ts'
 import { lotPrice } from '../lot/lot-price.ts'
-import { money } from '../base/money-text.ts'
-import { hashOf } from '../base/route.ts'
-import { numberOf } from '../sale/sale-lots.ts'
 import { type ShownLot, shownLot } from '../lot/shown-lot.ts'
-import { t } from '../base/text.ts'
+import { numberOf } from '../sale/sale-lots.ts'
 
 export interface DeskLot extends ShownLot {
   /** The bids on it, newest first. */

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotIdOf } from '../../../protocol/lots.ts'
-import { actsFor, type deskActs, keyOfAct, lotAtRostrum, lotToOpen } from './desk-model.ts'
 import { SaleLots } from '../sale/sale-lots.ts'
+import { actsFor, type deskActs, keyOfAct, lotAtRostrum, lotToOpen } from './desk-model.ts'
 
 const id = (number: number): AuctionId => lotIdOf('spring' as SaleId, String(number))
 

@@ -8,9 +8,9 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
 import { money } from '../base/money-text.ts'
-import { numberOf, type SaleLots } from '../sale/sale-lots.ts'
 import { t } from '../base/text.ts'
 import { isSecret } from '../base/words.ts'
+import { numberOf, type SaleLots } from '../sale/sale-lots.ts'
 
 export const deskActs = [
   'open',

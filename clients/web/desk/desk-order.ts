@@ -6,11 +6,11 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
-import { statusInWords } from '../browse/auction-card.ts'
 import { h, setAttribute } from '../base/dom.ts'
 import { money } from '../base/money-text.ts'
-import { numberOf, type SaleLots } from '../sale/sale-lots.ts'
 import { t } from '../base/text.ts'
+import { statusInWords } from '../browse/auction-card.ts'
+import { numberOf, type SaleLots } from '../sale/sale-lots.ts'
 
 const beforeCount = 3
 const afterCount = 12

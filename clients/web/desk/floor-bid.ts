@@ -10,12 +10,12 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { SaleId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { PaddleBody } from '../../../protocol/sale-answers.ts'
-import { amountEntry } from '../lot/amount-entry.ts'
 import { type App, sentenceFor } from '../base/app.ts'
-import { leaveForm } from './desk-forms.ts'
 import { h, setText, show } from '../base/dom.ts'
 import { money, typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
+import { amountEntry } from '../lot/amount-entry.ts'
+import { leaveForm } from './desk-forms.ts'
 
 const lookAfterMs = 200
 const paddleDigitsMax = 7

@@ -6,16 +6,16 @@
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { LotApp } from '../base/app.ts'
-import { biddingPanel } from '../lot/bidding-panel.ts'
 import { h, setText, show } from '../base/dom.ts'
+import { hashOf } from '../base/route.ts'
+import { sentenceOf } from '../base/words.ts'
+import { biddingPanel } from '../lot/bidding-panel.ts'
 import { idleMs, type LiveLot, type LotParts, liveLot } from '../lot/live-lot.ts'
 import { isStale } from '../lot/lot-model.ts'
 import type { LotRequests } from '../lot/lot-requests.ts'
-import { paddlePanel } from '../sale/paddle-panel.ts'
 import { priceAnnouncer } from '../lot/price-announcer.ts'
-import { hashOf } from '../base/route.ts'
+import { paddlePanel } from '../sale/paddle-panel.ts'
 import { SaleVisit } from '../sale/sale-visit.ts'
-import { sentenceOf } from '../base/words.ts'
 
 export interface LotViewOptions {
   readonly app: LotApp

@@ -6,12 +6,12 @@
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import { chargesOn } from '../../../protocol/charges.ts'
 import type { BidKind } from '../../../protocol/fields.ts'
-import { billWords } from './bill-words.ts'
 import { h, setAttribute, setText, show } from '../base/dom.ts'
 import { money, typedAmount } from '../base/money-text.ts'
+import { t } from '../base/text.ts'
 import { roomFor } from '../sale/paddle-words.ts'
 import type { SaleVisit } from '../sale/sale-visit.ts'
-import { t } from '../base/text.ts'
+import { billWords } from './bill-words.ts'
 
 export interface BidBill {
   readonly element: HTMLElement

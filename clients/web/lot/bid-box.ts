@@ -8,6 +8,13 @@ import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import type { BidKind } from '../../../protocol/fields.ts'
 import { showsRanks } from '../../../protocol/formats.ts'
 import type { Amount } from '../../../protocol/money.ts'
+import { button, h, setAttribute, setText, show } from '../base/dom.ts'
+import type { Identity } from '../base/identity.ts'
+import { money } from '../base/money-text.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { isAwaited, isSecret, unitsOf } from '../base/words.ts'
+import type { SaleVisit } from '../sale/sale-visit.ts'
 import { amountEntry } from './amount-entry.ts'
 import { bidBill } from './bid-bill.ts'
 import { bidKindSwitch } from './bid-kind-switch.ts'
@@ -19,16 +26,9 @@ import {
   rejectedWords,
   submitWords,
 } from './bid-words.ts'
-import { button, h, setAttribute, setText, show } from '../base/dom.ts'
-import type { Identity } from '../base/identity.ts'
 import { isStale, type LotState } from './lot-model.ts'
-import { money } from '../base/money-text.ts'
 import { quickRaises } from './quick-raises.ts'
 import { leastBid } from './raises.ts'
-import { hashOf } from '../base/route.ts'
-import type { SaleVisit } from '../sale/sale-visit.ts'
-import { t } from '../base/text.ts'
-import { isAwaited, isSecret, unitsOf } from '../base/words.ts'
 
 export interface BidActions {
   readonly bid: (amount: Amount, kind: BidKind, quantity?: number) => void

@@ -4,17 +4,17 @@
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { LotApp } from '../base/app.ts'
-import { type BidActions, barrierFor, bidBox } from './bid-box.ts'
 import { h, setAttribute, show } from '../base/dom.ts'
+import { t } from '../base/text.ts'
+import type { SaleVisit } from '../sale/sale-visit.ts'
+import { type BidActions, barrierFor, bidBox } from './bid-box.ts'
 import { lotClock } from './lot-clock.ts'
 import { isStale, type LotState } from './lot-model.ts'
 import { lotPrice } from './lot-price.ts'
 import type { LotRequests } from './lot-requests.ts'
 import { revealBox } from './reveal-box.ts'
-import type { SaleVisit } from '../sale/sale-visit.ts'
 import { standingOf } from './standing.ts'
 import { lineBanner } from './standing-banner.ts'
-import { t } from '../base/text.ts'
 
 export interface BiddingPanel {
   readonly element: HTMLElement

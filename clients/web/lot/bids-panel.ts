@@ -4,10 +4,10 @@
  */
 import { isEnded } from '../../core/index.ts'
 import { button, h, show } from '../base/dom.ts'
+import { t } from '../base/text.ts'
 import { historyList } from './history-list.ts'
 import { type LotState, retractedBids } from './lot-model.ts'
 import type { PriceChart } from './price-chart.ts'
-import { t } from '../base/text.ts'
 
 export interface BidsPanel {
   readonly element: HTMLElement

@@ -5,10 +5,10 @@
 import { areBidsSealed } from '../../../protocol/formats.ts'
 import { ago } from '../base/countdown.ts'
 import { h, setAttribute, setText } from '../base/dom.ts'
-import { type HistoryBid, type LotState, retractedBids } from './lot-model.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { aliasInWords, sentenceOf } from '../base/words.ts'
+import { type HistoryBid, type LotState, retractedBids } from './lot-model.ts'
 
 export const rowsMax = 200
 const outbidAtOnce = t`outbid at once`

@@ -8,10 +8,10 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { viewAt, type WatchEvent } from '../../core/index.ts'
 import type { LotApp } from '../base/app.ts'
-import { emptyLot, type LotAction, type LotState, lotReducer } from './lot-model.ts'
-import { LotRequests } from './lot-requests.ts'
 import { staleMark } from '../base/stale-mark.ts'
 import { throttled } from '../base/throttle.ts'
+import { emptyLot, type LotAction, type LotState, lotReducer } from './lot-model.ts'
+import { LotRequests } from './lot-requests.ts'
 
 export const idleMs = 1_000
 

@@ -7,11 +7,11 @@
 import { detailsOf, type LotDetails, type LotImage, thumbnailOf } from '../../../protocol/lot-details.ts'
 import { withHiddenReplaced } from '../../../protocol/visible-text.ts'
 import { h } from '../base/dom.ts'
-import { pictureAddress } from './lot-picture.ts'
 import { type Block, markdownOf, type Span } from '../base/markdown.ts'
 import { money } from '../base/money-text.ts'
 import { termsList } from '../base/terms-list.ts'
 import { locale, t } from '../base/text.ts'
+import { pictureAddress } from './lot-picture.ts'
 
 interface Described {
   readonly item: unknown

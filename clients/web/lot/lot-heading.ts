@@ -5,10 +5,10 @@
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
-import { statusInWords } from '../browse/auction-card.ts'
 import { h, icon, setAttribute, setText, show } from '../base/dom.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { statusInWords } from '../browse/auction-card.ts'
 
 export interface LotHeading {
   readonly element: HTMLElement

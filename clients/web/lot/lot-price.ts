@@ -3,11 +3,11 @@
  * Invariant: a price that differs from the one drawn before flashes; the first one does not.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { flash, headline } from '../browse/auction-card.ts'
 import { h, setText } from '../base/dom.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { aliasInWords, bidsInWords } from '../base/words.ts'
+import { flash, headline } from '../browse/auction-card.ts'
 
 export interface LotPrice {
   readonly element: HTMLElement

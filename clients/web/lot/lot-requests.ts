@@ -10,11 +10,11 @@ import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { type BidOutcome, ProblemError } from '../../core/index.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
-import { billWords } from './bill-words.ts'
-import type { LotAction, LotState } from './lot-model.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { isFalling, isHidden } from '../base/words.ts'
+import { billWords } from './bill-words.ts'
+import type { LotAction, LotState } from './lot-model.ts'
 
 /** Events whose bids one request covers. */
 const historyPage = 500

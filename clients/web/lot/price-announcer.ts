@@ -5,9 +5,9 @@
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
-import { headline, statusInWords } from '../browse/auction-card.ts'
 import { h, setText } from '../base/dom.ts'
 import { money } from '../base/money-text.ts'
+import { headline, statusInWords } from '../browse/auction-card.ts'
 
 const announceEveryMs = 3_000
 

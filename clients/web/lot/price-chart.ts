@@ -4,8 +4,8 @@
  */
 import uPlot from 'uplot'
 import { chartFrame, roomAround } from '../base/chart-frame.ts'
-import type { LotState } from './lot-model.ts'
 import { shortMoney } from '../base/money-text.ts'
+import type { LotState } from './lot-model.ts'
 
 export interface PriceChart {
   readonly element: HTMLElement

@@ -6,8 +6,8 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { button, h, show } from '../base/dom.ts'
 import { shortMoney } from '../base/money-text.ts'
-import { raises } from './raises.ts'
 import { t } from '../base/text.ts'
+import { raises } from './raises.ts'
 
 export interface QuickRaises {
   readonly element: HTMLElement

@@ -5,9 +5,9 @@
  */
 import { button, h, show } from '../base/dom.ts'
 import type { Identity } from '../base/identity.ts'
+import { t } from '../base/text.ts'
 import type { LotState } from './lot-model.ts'
 import type { LotRequests } from './lot-requests.ts'
-import { t } from '../base/text.ts'
 
 export interface RevealBox {
   readonly element: HTMLElement

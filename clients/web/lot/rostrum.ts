@@ -6,9 +6,9 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { isEnded } from '../../core/index.ts'
 import { h, icon, show } from '../base/dom.ts'
-import type { SaleEvent } from '../sale/sale-visit.ts'
 import { t } from '../base/text.ts'
 import { timeInWords } from '../base/words.ts'
+import type { SaleEvent } from '../sale/sale-visit.ts'
 
 const notesMax = 3
 

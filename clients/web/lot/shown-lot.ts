@@ -7,11 +7,11 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { App } from '../base/app.ts'
 import { h } from '../base/dom.ts'
+import type { FrontLot } from '../sale/saleroom.ts'
 import { idleMs, liveLot } from './live-lot.ts'
 import { isStale, type LotState } from './lot-model.ts'
 import { LotPaddles } from './lot-paddles.ts'
 import { rostrum } from './rostrum.ts'
-import type { FrontLot } from '../sale/saleroom.ts'
 
 export interface ShownParts {
   readonly element: HTMLElement

@@ -4,10 +4,10 @@
  * later event has taken away.
  */
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
-import { isStale, type LotState } from './lot-model.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { aliasInWords, isAwaited, isHidden, isSecret, timeInWords, wayInWords } from '../base/words.ts'
+import { isStale, type LotState } from './lot-model.ts'
 
 export interface StandingLine {
   readonly tone: 'good' | 'bad' | 'plain' | 'stale'

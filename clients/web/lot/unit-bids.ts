@@ -7,11 +7,11 @@
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { button, h, show } from '../base/dom.ts'
-import type { LotState } from './lot-model.ts'
-import type { LotRequests } from './lot-requests.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import { unitsOf } from '../base/words.ts'
+import type { LotState } from './lot-model.ts'
+import type { LotRequests } from './lot-requests.ts'
 
 export function unitBids(app: App, requests: LotRequests) {
   const list = h('ul')

@@ -3,9 +3,9 @@ import type { Problem } from '../../../protocol/problems.ts'
 import { ClientError, ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { form, hint, panel } from '../base/panels.ts'
-import { download } from '../proofs/parts.ts'
 import { houseUrlOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { download } from '../proofs/parts.ts'
 
 export function backupPanel(app: App): HTMLElement {
   const explanation = hint(

@@ -7,6 +7,7 @@
 import type { HouseSettings } from '../../../protocol/http-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { BlocksBody } from '../../../protocol/sale-answers.ts'
+import { webhooksOf } from '../account/webhooks.ts'
 import type { App } from '../base/app.ts'
 import { h } from '../base/dom.ts'
 import { field, select, textInput } from '../base/field.ts'
@@ -25,7 +26,6 @@ import {
 } from '../base/panels.ts'
 import { houseUrlOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { webhooksOf } from '../account/webhooks.ts'
 import { momentInWords } from '../base/words.ts'
 import { backupPanel } from './backup.ts'
 

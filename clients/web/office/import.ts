@@ -15,10 +15,10 @@ import { h, show } from '../base/dom.ts'
 import { field } from '../base/field.ts'
 import { localMoment, zoneName } from '../base/local-moment.ts'
 import { allPages, form, InputError, messageOf, numberField, panel, side, table } from '../base/panels.ts'
-import { pictureInput, uploadPicture } from './picture-upload.ts'
-import { numberOf } from '../sale/sale-lots.ts'
 import { t } from '../base/text.ts'
+import { numberOf } from '../sale/sale-lots.ts'
 import { ColumnsPreview, summarizeColumns } from './import-columns.ts'
+import { pictureInput, uploadPicture } from './picture-upload.ts'
 
 const fileBytesMax = 32 * 1024 * 1024
 

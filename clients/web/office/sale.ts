@@ -9,15 +9,15 @@ import { addCapped } from '../../../protocol/money.ts'
 import type { LotsBody, PurchasesBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
-import { headline, statusInWords } from '../browse/auction-card.ts'
 import { h } from '../base/dom.ts'
-import { smallPicture } from '../lot/lot-picture.ts'
 import { money } from '../base/money-text.ts'
 import { action, allPages, loaded, panel, table } from '../base/panels.ts'
 import { hashOf } from '../base/route.ts'
-import { numberOf } from '../sale/sale-lots.ts'
 import { termsList } from '../base/terms-list.ts'
 import { t } from '../base/text.ts'
+import { headline, statusInWords } from '../browse/auction-card.ts'
+import { smallPicture } from '../lot/lot-picture.ts'
+import { numberOf } from '../sale/sale-lots.ts'
 
 const titleOf = ({ id, item, title }: AuctionView): HTMLElement =>
   h('a', { class: 'table-lot', href: hashOf({ page: 'auction', id }) }, smallPicture(item, ''), title)

@@ -10,7 +10,17 @@ import { newId } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { h } from '../base/dom.ts'
 import { field, select, textInput } from '../base/field.ts'
-import { allPages, amountField, amountIn, form, loaded, numberField, panel, side, table } from '../base/panels.ts'
+import {
+  allPages,
+  amountField,
+  amountIn,
+  form,
+  loaded,
+  numberField,
+  panel,
+  side,
+  table,
+} from '../base/panels.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 

@@ -8,6 +8,7 @@ import { h, show } from '../base/dom.ts'
 import { field, select, textInput } from '../base/field.ts'
 import { zoneName } from '../base/local-moment.ts'
 import { amountForm } from '../base/money-text.ts'
+import { t, translated } from '../base/text.ts'
 import {
   type DurationUnit,
   freshFields,
@@ -16,7 +17,6 @@ import {
   type SellFormat,
   sellFormats,
 } from './sell-form.ts'
-import { t, translated } from '../base/text.ts'
 
 const currencies = [
   'EUR',

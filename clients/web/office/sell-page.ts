@@ -12,12 +12,12 @@ import { button, h, setText } from '../base/dom.ts'
 import { field } from '../base/field.ts'
 import { maySell } from '../base/identity.ts'
 import { InputError, messageOf } from '../base/panels.ts'
-import { pictureInput, uploadPicture } from './picture-upload.ts'
 import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { pictureInput, uploadPicture } from './picture-upload.ts'
 import { sellFields } from './sell-fields.ts'
 import { readSellForm, type Terms } from './sell-form.ts'
 import { sellPreview } from './sell-preview.ts'
-import { t } from '../base/text.ts'
 
 export function sellPage(app: App): View {
   const { identity } = app

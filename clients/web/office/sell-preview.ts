@@ -5,11 +5,11 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId, SubjectId } from '../../../protocol/ids.ts'
 import type { App } from '../base/app.ts'
-import { auctionCard } from '../browse/auction-card.ts'
 import { h } from '../base/dom.ts'
 import { typedAmount } from '../base/money-text.ts'
-import { durationUnits, readSellForm, type SellFields, tagsOf } from './sell-form.ts'
 import { t } from '../base/text.ts'
+import { auctionCard } from '../browse/auction-card.ts'
+import { durationUnits, readSellForm, type SellFields, tagsOf } from './sell-form.ts'
 
 export interface SellPreview {
   readonly element: HTMLElement

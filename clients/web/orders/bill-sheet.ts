@@ -7,10 +7,10 @@
  */
 import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import { h, setText } from '../base/dom.ts'
-import { orderTerms, paymentInWords } from './order-steps.ts'
 import { termRows } from '../base/terms-list.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
+import { orderTerms, paymentInWords } from './order-steps.ts'
 
 export interface BillSheet {
   readonly element: HTMLElement

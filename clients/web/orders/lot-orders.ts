@@ -9,11 +9,11 @@ import type { App } from '../base/app.ts'
 import { auctionLookup } from '../base/auction-lookup.ts'
 import { h, show } from '../base/dom.ts'
 import type { Identity } from '../base/identity.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
 import { followOrders } from './order-feed.ts'
 import { orderRow } from './order-rows.ts'
 import { orderView } from './order-view.ts'
-import { hashOf } from '../base/route.ts'
-import { t } from '../base/text.ts'
 
 /** Of an auction of many units, which has an order for each buyer. */
 const rowsMax = 20

@@ -6,13 +6,13 @@ import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { App, View } from '../base/app.ts'
 import { auctionLookup } from '../base/auction-lookup.ts'
-import { billSheet } from './bill-sheet.ts'
 import { button, h, icon, setText, show } from '../base/dom.ts'
-import { followOrder } from './order-feed.ts'
-import { orderView } from './order-view.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { sentenceOf } from '../base/words.ts'
+import { billSheet } from './bill-sheet.ts'
+import { followOrder } from './order-feed.ts'
+import { orderView } from './order-view.ts'
 
 export function orderPage(app: App, id: string): View {
   const title = h('h1', {}, t`An order`)

@@ -4,14 +4,14 @@
  */
 import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { ownRow } from '../account/own-row.ts'
 import type { AuctionLookup } from '../base/auction-lookup.ts'
 import { h, setText } from '../base/dom.ts'
 import { money } from '../base/money-text.ts'
-import { isEnded, orderInWords } from './order-steps.ts'
-import { ownRow } from '../account/own-row.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
+import { isEnded, orderInWords } from './order-steps.ts'
 
 const colours: Readonly<Record<string, string>> = {
   delivered: 'won',

@@ -7,10 +7,10 @@
  */
 import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import { money } from '../base/money-text.ts'
-import type { StandingLine } from '../lot/standing.ts'
 import type { TermRow } from '../base/terms-list.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
+import type { StandingLine } from '../lot/standing.ts'
 
 export interface OrderStep {
   readonly text: string

@@ -6,11 +6,11 @@
  */
 import type { SaleOrderBody } from '../../../protocol/after-sale.ts'
 import { h, setText } from '../base/dom.ts'
-import { isEnded, type OrderStep, orderLine, orderTerms, stepsOf } from './order-steps.ts'
-import { lineBanner } from '../lot/standing-banner.ts'
 import { termRows } from '../base/terms-list.ts'
 import { t } from '../base/text.ts'
 import { momentInWords, timeInWords } from '../base/words.ts'
+import { lineBanner } from '../lot/standing-banner.ts'
+import { isEnded, type OrderStep, orderLine, orderTerms, stepsOf } from './order-steps.ts'
 
 export interface OrderView {
   readonly element: HTMLElement

@@ -8,9 +8,9 @@ import type { App } from '../base/app.ts'
 import { auctionLookup } from '../base/auction-lookup.ts'
 import { button, h, setText, show } from '../base/dom.ts'
 import type { Identity } from '../base/identity.ts'
+import { t } from '../base/text.ts'
 import { followOrders } from './order-feed.ts'
 import { orderRow } from './order-rows.ts'
-import { t } from '../base/text.ts'
 
 const linesStep = 20
 /** As many as the house gives at once. */

@@ -8,10 +8,10 @@ import { detailsOf } from '../../../protocol/lot-details.ts'
 import { isEnded } from '../../core/index.ts'
 import { button, h, setAttribute } from '../base/dom.ts'
 import { field, select, textInput } from '../base/field.ts'
-import { isFound } from './lot-search.ts'
 import { typedAmount } from '../base/money-text.ts'
-import type { OwnMarks } from '../browse/own-mark.ts'
 import { t } from '../base/text.ts'
+import type { OwnMarks } from '../browse/own-mark.ts'
+import { isFound } from './lot-search.ts'
 
 const parts = {
   all: { label: t`All lots`, empty: t`There are no lots yet.` },

@@ -6,17 +6,17 @@
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { App } from '../base/app.ts'
-import { biddingPanel } from '../lot/bidding-panel.ts'
 import { h, setText, show } from '../base/dom.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { biddingPanel } from '../lot/bidding-panel.ts'
 import { idleMs, liveLot } from '../lot/live-lot.ts'
 import { estimateOf } from '../lot/lot-description.ts'
 import { isStale, type LotState } from '../lot/lot-model.ts'
 import { priceAnnouncer } from '../lot/price-announcer.ts'
 import { rostrum } from '../lot/rostrum.ts'
-import { hashOf } from '../base/route.ts'
 import type { SaleVisit } from './sale-visit.ts'
 import type { FrontLot } from './saleroom.ts'
-import { t } from '../base/text.ts'
 
 const coolMs = 1_000
 

@@ -3,13 +3,13 @@
  * Invariant: it shows what the house answered last, and offers a paddle only to a bidder who has none.
  */
 import type { LotApp } from '../base/app.ts'
-import { barrierFor } from '../lot/bid-box.ts'
 import { button, h, setText, show } from '../base/dom.ts'
-import { paddleLine } from './paddle-words.ts'
 import { hashOf } from '../base/route.ts'
-import type { SaleVisit } from './sale-visit.ts'
-import { lineBanner } from '../lot/standing-banner.ts'
 import { t } from '../base/text.ts'
+import { barrierFor } from '../lot/bid-box.ts'
+import { lineBanner } from '../lot/standing-banner.ts'
+import { paddleLine } from './paddle-words.ts'
+import type { SaleVisit } from './sale-visit.ts'
 
 export interface PaddlePanel {
   readonly element: HTMLElement

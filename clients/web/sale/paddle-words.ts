@@ -7,9 +7,9 @@ import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { PaddleBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import { money } from '../base/money-text.ts'
-import type { StandingLine } from '../lot/standing.ts'
 import { t } from '../base/text.ts'
 import { isAwaited, isSecret } from '../base/words.ts'
+import type { StandingLine } from '../lot/standing.ts'
 
 export function paddleLine(sale: SaleBody, paddle: PaddleBody | null): StandingLine {
   if (paddle === null)

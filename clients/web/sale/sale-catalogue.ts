@@ -7,13 +7,13 @@ import '../style/catalogue.css'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { App } from '../base/app.ts'
-import { catalogueFilters } from './catalogue-filters.ts'
 import { h, setAttribute, setText, show } from '../base/dom.ts'
-import type { OwnMarks } from '../browse/own-mark.ts'
-import type { SaleLots } from './sale-lots.ts'
-import { saleRow } from './sale-row.ts'
 import { t } from '../base/text.ts'
 import { VirtualList } from '../base/virtual-list.ts'
+import type { OwnMarks } from '../browse/own-mark.ts'
+import { catalogueFilters } from './catalogue-filters.ts'
+import type { SaleLots } from './sale-lots.ts'
+import { saleRow } from './sale-row.ts'
 
 export interface SaleCatalogue {
   readonly element: HTMLElement

@@ -3,15 +3,15 @@
  * Invariant: times and counts are those of the lots, and are shown once all lots are known.
  */
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
-import { chargesInWords } from '../lot/bill-words.ts'
 import { h, icon, setAttribute, setText, show } from '../base/dom.ts'
-import { spanInWords } from '../lot/lot-terms.ts'
 import { money } from '../base/money-text.ts'
 import { hashOf } from '../base/route.ts'
-import type { SaleLots } from './sale-lots.ts'
 import { type TermRow, termRows, termsList } from '../base/terms-list.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
+import { chargesInWords } from '../lot/bill-words.ts'
+import { spanInWords } from '../lot/lot-terms.ts'
+import type { SaleLots } from './sale-lots.ts'
 
 export interface SaleHeading {
   readonly element: HTMLElement

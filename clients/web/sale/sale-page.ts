@@ -4,18 +4,18 @@
  * Source: docs/reference/protocol.md, "Sales".
  */
 import type { SaleId } from '../../../protocol/ids.ts'
+import { ownResults } from '../account/own-results.ts'
 import { type App, sentenceFor, type View } from '../base/app.ts'
 import { h, show } from '../base/dom.ts'
-import { frontLot } from './front-lot.ts'
-import { ownResults } from '../account/own-results.ts'
-import { paddlePanel } from './paddle-panel.ts'
 import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { sentenceOf } from '../base/words.ts'
+import { frontLot } from './front-lot.ts'
+import { paddlePanel } from './paddle-panel.ts'
 import { saleCatalogue } from './sale-catalogue.ts'
 import { saleHeading, saleTerms } from './sale-heading.ts'
 import { SaleVisit } from './sale-visit.ts'
 import { Saleroom } from './saleroom.ts'
-import { t } from '../base/text.ts'
-import { sentenceOf } from '../base/words.ts'
 
 /** The lot in front comes over the socket. After this long the catalogue is shown without it. */
 const frontWaitMs = 3_000

@@ -7,18 +7,18 @@
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { isEnded, type WatchEvent } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
-import { flash, headline, statusInWords, timeOf } from '../browse/auction-card.ts'
 import { h, setAttribute, setText, show } from '../base/dom.ts'
-import { estimateOf } from '../lot/lot-description.ts'
-import { smallPicture } from '../lot/lot-picture.ts'
 import { money } from '../base/money-text.ts'
-import { markAfter, markInWords, noMark, type OwnMark, type OwnMarks } from '../browse/own-mark.ts'
 import { hashOf } from '../base/route.ts'
-import { numberOf } from './sale-lots.ts'
 import { staleMark } from '../base/stale-mark.ts'
 import { t } from '../base/text.ts'
 import { throttled } from '../base/throttle.ts'
 import { bidsInWords, isSecret } from '../base/words.ts'
+import { flash, headline, statusInWords, timeOf } from '../browse/auction-card.ts'
+import { markAfter, markInWords, noMark, type OwnMark, type OwnMarks } from '../browse/own-mark.ts'
+import { estimateOf } from '../lot/lot-description.ts'
+import { smallPicture } from '../lot/lot-picture.ts'
+import { numberOf } from './sale-lots.ts'
 
 /** A row is watched once it has stayed this long, so that scrolling past it costs the house nothing. */
 const stayMs = 300

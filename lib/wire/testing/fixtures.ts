@@ -1,5 +1,5 @@
 /**
- * Fixtures of the tests of `wire/` and of the rooms that build on it.
+ * Fixtures of the tests of `lib/wire/` and of the rooms that build on it.
  *
  * Invariant: they wait for conditions, never for a fixed time, and know nothing of what is sent.
  */

@@ -7,9 +7,9 @@
  * Source: docs/reference/protocol.md, "Streams" and "Sales".
  */
 import { createHash } from 'node:crypto'
-import { billOf, type Charges } from '../../../protocol/charges.ts'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import { Loop } from '../../../lib/runtime/loop.ts'
+import { billOf, type Charges } from '../../../protocol/charges.ts'
 import { texts } from '../kit/columns.ts'
 import type { Migration } from '../kit/migrations.ts'
 import type { Service } from '../kit/service.ts'

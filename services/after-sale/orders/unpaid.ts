@@ -9,8 +9,8 @@
  * after a crash, and an offer's deadline is a column. Source: docs/reference/spec.md AFTER23.
  */
 import { createHash } from 'node:crypto'
-import type { OfferBody } from '../../../protocol/after-sale.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { OfferBody } from '../../../protocol/after-sale.ts'
 import type { Migration } from '../kit/migrations.ts'
 import type { Service } from '../kit/service.ts'
 import type { Session } from '../kit/session.ts'

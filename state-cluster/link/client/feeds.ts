@@ -6,10 +6,10 @@
  * batches, every listener gets the gap before the feed continues. Source: docs/reference/spec.md LINK8.
  */
 
-import type { GroupId } from '../../../protocol/ids.ts'
 import { count } from '../../../lib/wire/codec.ts'
 import { TransportError } from '../../../lib/wire/errors.ts'
 import { understood } from '../../../lib/wire/tuples.ts'
+import type { GroupId } from '../../../protocol/ids.ts'
 import type { FeedBatch, FeedGap } from '../../cluster.ts'
 import { encodeRequest, type GroupIndex } from '../wire.ts'
 import type { NodeLink } from './node-link.ts'

@@ -5,7 +5,7 @@
  * users. Invariant: each request that was taken ends once, with the node's reply or with the cause of its loss. The
  * owner is informed of the end of a connection before the requests that it ends. Source: docs/reference/spec.md LINK1 to LINK4.
  */
-import type { GroupId } from '../../../protocol/ids.ts'
+
 import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'
 import type { Connection, ConnectionHandlers, ConnectionLimits } from '../../../lib/wire/connection.ts'
 import { Dialer } from '../../../lib/wire/dialer.ts'
@@ -15,6 +15,7 @@ import { frameKinds } from '../../../lib/wire/kinds.ts'
 import type { Address, Dial } from '../../../lib/wire/stream.ts'
 import type { Timing } from '../../../lib/wire/timing.ts'
 import { malformed } from '../../../lib/wire/tuples.ts'
+import type { GroupId } from '../../../protocol/ids.ts'
 import type { FeedBatch } from '../../cluster.ts'
 import { knownFeatures } from '../../machine/index.ts'
 import type { LeaderView } from '../../replica/feed.ts'

@@ -7,7 +7,7 @@
  * call has one outcome. Listeners are called before the promises of later replies. Source: docs/reference/spec.md LINK1 to
  * LINK14; `Cluster` in cluster.ts.
  */
-import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
+
 import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'
 import { isDecided } from '../../../lib/wire/cluster-id.ts'
@@ -18,6 +18,7 @@ import type { Hello } from '../../../lib/wire/handshake.ts'
 import { type Address, type Dial, formatAddress } from '../../../lib/wire/stream.ts'
 import type { Timing } from '../../../lib/wire/timing.ts'
 import { malformed } from '../../../lib/wire/tuples.ts'
+import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
 import {
   type Added,
   type Cluster,

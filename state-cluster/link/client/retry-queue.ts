@@ -12,12 +12,13 @@
  * `overloaded` or `unsupported` only if it was certainly not proposed; the waiting commands are bounded. Source:
  * docs/reference/spec.md LINK5 to LINK7, LINK12, LINK13, LINK15, LINK17.
  */
-import type { GroupId } from '../../../protocol/ids.ts'
+
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'
 import { corrupt } from '../../../lib/wire/codec.ts'
 import { TransportError } from '../../../lib/wire/errors.ts'
 import type { Timing } from '../../../lib/wire/timing.ts'
 import { understood } from '../../../lib/wire/tuples.ts'
+import type { GroupId } from '../../../protocol/ids.ts'
 import type { Added, BatchOutcome } from '../../cluster.ts'
 import type { Command, Lane } from '../../machine/index.ts'
 import { BatchWriter } from '../../replica/batch-writer.ts'

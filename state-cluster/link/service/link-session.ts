@@ -5,13 +5,14 @@
  * everything that it shows. The waiting bytes are bounded: a client that does not read is not read from, and its
  * position in a feed costs nothing. A client that is too far behind gets a gap. Source: docs/reference/spec.md LINK4 to LINK10.
  */
-import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
+
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
 import type { Connection, ConnectionHandlers } from '../../../lib/wire/connection.ts'
 import { TransportError } from '../../../lib/wire/errors.ts'
 import { type Hello, principalOf } from '../../../lib/wire/handshake.ts'
 import { frameKinds } from '../../../lib/wire/kinds.ts'
 import { malformed } from '../../../lib/wire/tuples.ts'
+import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
 import { decodeRequest, encodeGap, type Request, type StrangeRequest } from '../wire.ts'
 import type { FeedRing } from './feed-ring.ts'
 

@@ -7,7 +7,7 @@
  * ends; a read is never older than the index that it asks for. Source: docs/reference/spec.md LINK1 to LINK12, LINK15, COMPAT6 to
  * COMPAT9.
  */
-import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
+
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { RoleOwner } from '../../../lib/wire/acceptor.ts'
 import { any, count, knownHere } from '../../../lib/wire/codec.ts'
@@ -18,6 +18,7 @@ import { type Hello, principalOf, type Refusal } from '../../../lib/wire/handsha
 import { frameKinds } from '../../../lib/wire/kinds.ts'
 import type { Timing } from '../../../lib/wire/timing.ts'
 import { malformed, understood } from '../../../lib/wire/tuples.ts'
+import { type AuctionId, type GroupId, isId, type SubjectId } from '../../../protocol/ids.ts'
 import { ClusterError, presenceReportMs } from '../../cluster.ts'
 import { groupsOfRead } from '../../groups.ts'
 import { type Command, featureNameOf, ReadRefusedError, readOfCode } from '../../machine/index.ts'

@@ -4,13 +4,14 @@
  * The nodes share one log (fake-cluster.ts); connections, handshakes and frames are the real ones.
  * Invariant: `closeAll` closes everything that was given to `keep`, the last first. Source: docs/internals/style.md, "Tests".
  */
-import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
-import { freePort } from '../../../tests/support/ports.ts'
+
 import { Acceptor } from '../../../lib/wire/acceptor.ts'
 import type { Address } from '../../../lib/wire/stream.ts'
 import { type TcpOptions, tcpDial, tcpListen } from '../../../lib/wire/tcp.ts'
 import { helloOf, quickLimits } from '../../../lib/wire/testing/fixtures.ts'
 import { systemTiming } from '../../../lib/wire/timing.ts'
+import type { AuctionId, GroupId } from '../../../protocol/ids.ts'
+import { freePort } from '../../../tests/support/ports.ts'
 import type { FeedBatch, FeedGap } from '../../cluster.ts'
 import { isPublic, type Reply } from '../../machine/index.ts'
 import { group } from '../../peers/testing/fixtures.ts'

@@ -8,16 +8,16 @@
  */
 
 import type { Domain } from '../domain.ts'
-import { auctions } from './auctions/index.ts'
-import { buyers } from './buyers/index.ts'
 import { commitments } from './auctions/commitments/index.ts'
+import { auctions } from './auctions/index.ts'
+import { ranks } from './auctions/ranks/index.ts'
+import { retention } from './auctions/retention/index.ts'
+import { sales } from './auctions/sales/index.ts'
+import { buyers } from './buyers/index.ts'
 import { exchange } from './exchange/index.ts'
 import { house } from './house/index.ts'
 import { ledger } from './ledger/index.ts'
 import { owners } from './owners/index.ts'
-import { ranks } from './auctions/ranks/index.ts'
-import { retention } from './auctions/retention/index.ts'
-import { sales } from './auctions/sales/index.ts'
 import { traces } from './traces/index.ts'
 
 export const domains: readonly Domain[] = [

@@ -6,8 +6,7 @@
  * Invariant: the rows after a cursor are the same on every replica and for every page size, and one page does a bounded amount
  * of work. Source: docs/reference/spec.md REPORT5.
  */
-import { exportTables, type TableName } from '../../../protocol/export-tables.ts'
-import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../protocol/ids.ts'
+
 import {
   type Codec,
   count,
@@ -19,6 +18,8 @@ import {
   type ValueOf,
   word,
 } from '../../../lib/wire/codec.ts'
+import { exportTables, type TableName } from '../../../protocol/export-tables.ts'
+import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../protocol/ids.ts'
 import type { PlacedEvent } from '../events.ts'
 import { type Read, type ReadSource, readOfGroup } from '../read.ts'
 import { streamCodes } from '../tables.ts'

@@ -2,7 +2,7 @@
  * The exchange and a naive one, side by side: the same random commands to both.
  *
  * A clerk keeps what each trader has by the trades alone. Leaves how long it goes on to its callers: a test, and
- * `npm run exchange:fuzz`.
+ * `npm run tool -- exchange:fuzz`.
  *
  * Invariant: a seed gives the same commands on every machine. Source: docs/reference/spec.md "The exchange", "The order book".
  */

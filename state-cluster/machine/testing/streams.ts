@@ -7,17 +7,18 @@
  * Invariant: a stream depends on its seed alone, so a failing stream is kept as a number.
  * Source: docs/internals/style.md "Tests".
  */
+
+import { Random } from '../../../lib/runtime/random.ts'
 import { commitmentOf } from '../../../protocol/commitments.ts'
 import type { AuctionId, RequestId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { defaultIncrements } from '../../../protocol/money.ts'
-import { Random } from '../../../lib/runtime/random.ts'
 import { entryVersion } from '../apply.ts'
 import type { MachineEntry } from '../commands.ts'
 import type { Command } from '../domain.ts'
 import type { AuctionTerms } from '../domains/auctions/commands.ts'
+import { formats } from '../domains/auctions/formats/registry.ts'
 import type { SaleTerms } from '../domains/auctions/sales/commands.ts'
 import { knownFeatures } from '../features.ts'
-import { formats } from '../domains/auctions/formats/registry.ts'
 import { startMs, terms } from './sale.ts'
 
 const oddAmounts = [0, -1, 1.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53, 2 ** 53 - 1, -0]

@@ -7,10 +7,10 @@
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { freePort } from '../../../tests/support/ports.ts'
 import type { Address } from '../../../lib/wire/stream.ts'
 import { type TcpOptions, tcpDial } from '../../../lib/wire/tcp.ts'
 import { systemTiming } from '../../../lib/wire/timing.ts'
+import { freePort } from '../../../tests/support/ports.ts'
 import { connectCluster, openStateNode, type RemoteCluster, type StateNode } from '../../index.ts'
 import type { StateNodeOptions } from '../node.ts'
 

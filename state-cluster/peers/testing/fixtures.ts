@@ -4,8 +4,8 @@
  * Invariant: nothing here waits for a fixed time; random messages come from fast-check, so its seed repeats them.
  */
 import fc from 'fast-check'
-import type { GroupId } from '../../../protocol/ids.ts'
 import type { TransportError } from '../../../lib/wire/errors.ts'
+import type { GroupId } from '../../../protocol/ids.ts'
 import {
   EMPTY_BYTES,
   EMPTY_MESSAGES,

@@ -12,9 +12,9 @@
  * it starts again. Errors of the code under test are thrown by `settle`. Source: docs/internals/raft.md, the caller's duties.
  */
 
-import type { GroupId } from '../../../protocol/ids.ts'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { systemTiming } from '../../../lib/wire/timing.ts'
+import type { GroupId } from '../../../protocol/ids.ts'
 import {
   type DriverNode,
   foldEntry,

@@ -5,11 +5,11 @@
  * Invariant: nothing happens but by `step`, `settle` and `advance`, so a test with the same seed is the same test.
  */
 
-import type { GroupId } from '../../../protocol/ids.ts'
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { Random } from '../../../lib/runtime/random.ts'
 import { TransportError } from '../../../lib/wire/errors.ts'
 import { systemTiming } from '../../../lib/wire/timing.ts'
+import type { GroupId } from '../../../protocol/ids.ts'
 import { decodeEntry as decodeMachineEntry, type MachineEntry } from '../../machine/index.ts'
 import { gatherTurns } from '../../node/turns.ts'
 import type { SnapshotSource } from '../../peers/peer-transport.ts'

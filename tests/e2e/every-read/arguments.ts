@@ -2,10 +2,10 @@
  * Picks arguments for an operation from its schemas: ordinary values, and values that are out of range.
  */
 import { z } from 'zod'
+import type { Random } from '../../../lib/runtime/random.ts'
 import { httpBodies } from '../../../protocol/http-bodies.ts'
 import { httpQueries } from '../../../protocol/http-queries.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
-import type { Random } from '../../../lib/runtime/random.ts'
 
 export const pick = <T>(random: Random, values: readonly T[]): T => values[random.below(values.length)] as T
 

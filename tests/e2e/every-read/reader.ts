@@ -4,11 +4,11 @@
 import { Agent, request } from 'node:http'
 import { text as readText } from 'node:stream/consumers'
 import { expect } from 'vitest'
+import type { Random } from '../../../lib/runtime/random.ts'
 import type { ClientFrameType } from '../../../protocol/client-frames.ts'
 import { operations } from '../../../protocol/operations/index.ts'
 import type { Operation } from '../../../protocol/operations/operation.ts'
 import { privateEvents } from '../../../protocol/server-frames.ts'
-import type { Random } from '../../../lib/runtime/random.ts'
 import { answerFault } from '../../../server/testing/answer-check.ts'
 import type { Frame, TestClient } from '../../../server/testing/test-server.ts'
 import {

@@ -36,7 +36,9 @@ export const attack: Attack = {
         const owed = statuses.node[name as 'http10']
         scene.holds(`${carrier}: ${name} is ${expected}`, got === expected)
         if (got === expected && expected !== owed)
-          scene.known(`${carrier}: ${name} is answered by '${got}' instead of '${owed}' (docs/operating/carriers.md)`)
+          scene.known(
+            `${carrier}: ${name} is answered by '${got}' instead of '${owed}' (docs/operating/carriers.md)`,
+          )
         client.destroy()
       }
       const token = house.operatorToken()

@@ -1,4 +1,4 @@
-"""Codes of the protocol. Made by `npm run documents`: do not edit."""
+"""Codes of the protocol. Made by `npm run tool -- documents`: do not edit."""
 
 from __future__ import annotations
 

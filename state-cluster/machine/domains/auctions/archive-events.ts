@@ -9,7 +9,7 @@
  * Invariant: a full block of the largest events still fits the history's blocks, and a released code keeps its meaning.
  * Source: docs/reference/spec.md ARCHIVE2, ARCHIVE4.
  */
-import type { AuctionId } from '../../../../protocol/ids.ts'
+
 import {
   type Codec,
   corrupt,
@@ -24,6 +24,7 @@ import {
   type VariantOf,
   variant,
 } from '../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../protocol/ids.ts'
 import { auctionStatus } from './events.ts'
 
 export const biddersPerEvent = 128

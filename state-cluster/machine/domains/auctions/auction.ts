@@ -8,13 +8,13 @@
  * Invariant: `highBidder` and `winner` are in `bidders`, and a bidder's place there is its alias − 1.
  * Source: docs/reference/spec.md AUCTION4, HASH1.
  */
+
+import type { Plain } from '../../../../lib/wire/codec.ts'
 import type { OwnTerms } from '../../../../protocol/formats.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount, IncrementTable } from '../../../../protocol/money.ts'
 import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
-import type { Plain } from '../../../../lib/wire/codec.ts'
 import { Stored } from '../../changes.ts'
-import type { Format, Offer } from './formats/format.ts'
 import type { DueItem } from '../owners/due.ts'
 import {
   type LotTerms,
@@ -34,6 +34,7 @@ import {
   schedule,
   statusCodes,
 } from './events.ts'
+import type { Format, Offer } from './formats/format.ts'
 import { flatOf } from './interned.ts'
 import { type LotState, lotState } from './lot-state.ts'
 

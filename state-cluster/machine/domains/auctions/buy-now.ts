@@ -10,10 +10,10 @@
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse, refuseBid, refuseMissing } from '../../refuse.ts'
-import { refuseBeyondLimit } from './sales/admission.ts'
 import type { BuyNow } from './commands.ts'
 import { sell } from './lifecycle.ts'
 import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'
+import { refuseBeyondLimit } from './sales/admission.ts'
 
 export function buyNow(context: ApplyContext, command: BuyNow): Reply {
   const auction = context.state.auctions.get(command.auctionId)

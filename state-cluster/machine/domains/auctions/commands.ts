@@ -7,9 +7,7 @@
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1; docs/internals/design.md "Life of a bid".
  */
-import type { OwnTerms } from '../../../../protocol/formats.ts'
-import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
-import { flattenTable, type IncrementTable, tableOfFlat } from '../../../../protocol/money.ts'
+
 import {
   added,
   type Codec,
@@ -32,6 +30,9 @@ import {
   variant,
   word,
 } from '../../../../lib/wire/codec.ts'
+import type { OwnTerms } from '../../../../protocol/formats.ts'
+import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import { flattenTable, type IncrementTable, tableOfFlat } from '../../../../protocol/money.ts'
 import type { FeatureName } from '../../features.ts'
 import { requested, resent } from '../../requested.ts'
 import { reason } from '../house/acts.ts'

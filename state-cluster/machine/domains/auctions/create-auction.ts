@@ -13,15 +13,15 @@
 import { completeTerms } from '../../../../protocol/formats.ts'
 import type { IncrementTable } from '../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
-import type { Format } from './formats/format.ts'
-import { formatOf } from './formats/registry.ts'
 import { refuse } from '../../refuse.ts'
 import { publishCreation } from '../house/acts.ts'
-import { addLot, refuseLot } from './sales/lots.ts'
 import { Auction, Terms } from './auction.ts'
 import type { CreateAuction } from './commands.ts'
+import type { Format } from './formats/format.ts'
+import { formatOf } from './formats/registry.ts'
 import { open } from './lifecycle.ts'
 import { notify } from './publish.ts'
+import { addLot, refuseLot } from './sales/lots.ts'
 import { termsFault } from './terms.ts'
 
 export function createAuction(context: ApplyContext, command: CreateAuction): Reply {

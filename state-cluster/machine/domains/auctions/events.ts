@@ -8,9 +8,7 @@
  * outside `secret`.
  * Source: docs/reference/spec.md AUCTION3, AUCTION4, ENTRY3; docs/internals/design.md "What must never happen".
  */
-import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
-import type { Amount } from '../../../../protocol/money.ts'
-import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
+
 import {
   added,
   type Codec,
@@ -31,6 +29,9 @@ import {
   variant,
   word,
 } from '../../../../lib/wire/codec.ts'
+import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
+import type { Amount } from '../../../../protocol/money.ts'
+import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
 import { type BidKind, bidKind } from './commands.ts'
 
 export type AuctionStatus = 'scheduled' | 'open' | 'paused' | 'sold' | 'passed' | 'cancelled'

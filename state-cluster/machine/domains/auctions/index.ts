@@ -5,7 +5,6 @@
  * Source: docs/reference/spec.md AUCTION1 to AUCTION7, BID1 to BID13, CLOSE1 to CLOSE8.
  */
 import type { ApplyContext, CommandDefinition, Domain } from '../../domain.ts'
-import { formatOf } from './formats/registry.ts'
 import { archiveDue } from './archive-due.ts'
 import { archiveEvents, catalogueEvents } from './archive-events.ts'
 import { auctionKind, bidderKind, termsKind } from './auction.ts'
@@ -17,6 +16,7 @@ import * as commands from './commands.ts'
 import { createAuction } from './create-auction.ts'
 import { privateEvents, publicEvents, saleEvents } from './events.ts'
 import { extendAuction } from './extend-auction.ts'
+import { formatOf } from './formats/registry.ts'
 import { Interned } from './interned.ts'
 import { shiftClose } from './lifecycle.ts'
 import { AuctionLoader } from './loader.ts'

@@ -6,8 +6,9 @@
  * Invariant: an auction is added when its terms, its owner and all its bidders are there.
  * Source: docs/reference/spec.md HASH1, HASH4, SNAP4.
  */
-import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
+
 import { corrupt } from '../../../../lib/wire/codec.ts'
+import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
 import type { Row } from '../../changes.ts'
 import type { DomainState, RowLoader } from '../../domain.ts'
 import { Server } from '../owners/servers.ts'

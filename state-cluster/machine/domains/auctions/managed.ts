@@ -11,10 +11,10 @@ import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.t
 import type { ApplyContext, DomainState, Rejected } from '../../domain.ts'
 import { refuse, refuseMissing } from '../../refuse.ts'
 import { publishAct } from '../house/acts.ts'
-import { isLedBy } from './sales/sales.ts'
 import type { Auction } from './auction.ts'
 import type { Expected } from './commands.ts'
 import type { AuctionChanged } from './replies.ts'
+import { isLedBy } from './sales/sales.ts'
 
 /** What such a command has. */
 export interface Managed {

@@ -4,7 +4,7 @@
  * Invariant: nothing secret is in an answer, but for a bidder's own standing and events.
  * Source: docs/reference/spec.md AUCTION5, AUCTION7, LIST1, LIST2, LINK1.
  */
-import { type AuctionId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
+
 import {
   added,
   type Codec,
@@ -16,6 +16,7 @@ import {
   optional,
   record,
 } from '../../../../lib/wire/codec.ts'
+import { type AuctionId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
 import type { PrivateEvent, PublicEvent } from '../../domain.ts'
 import { decodeEvent, decodeHistory, encodeEvent, encodeHistory } from '../../events.ts'
 import { type Read, type ReadSource, readLimit, readOfGroup } from '../../read.ts'

@@ -4,8 +4,7 @@
  * Invariant: a reply tells its bidder nothing of others' maxima.
  * Source: docs/reference/spec.md REQUEST1, AUCTION4.
  */
-import type { AuctionId } from '../../../../protocol/ids.ts'
-import type { Amount } from '../../../../protocol/money.ts'
+
 import {
   added,
   count,
@@ -17,6 +16,8 @@ import {
   type Variant,
   type VariantOf,
 } from '../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../protocol/ids.ts'
+import type { Amount } from '../../../../protocol/money.ts'
 import { accepted } from '../../domain.ts'
 import { bidderStatus, bidderStatusCodes, type Standing } from './events.ts'
 

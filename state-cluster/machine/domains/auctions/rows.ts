@@ -7,8 +7,7 @@
  * Invariant: what is read has the row that it was read from. Other rows throw `CodecError`.
  * Source: docs/reference/spec.md HASH1, HASH4.
  */
-import { completeTerms } from '../../../../protocol/formats.ts'
-import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+
 import {
   added,
   corrupt,
@@ -22,11 +21,13 @@ import {
   text,
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
-import { formatOf } from './formats/registry.ts'
+import { completeTerms } from '../../../../protocol/formats.ts'
+import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { lane } from '../../plain.ts'
 import { Auction, Bidder, type Owner, Terms } from './auction.ts'
 import { increments, lotTerms, ownTerms, softClose } from './commands.ts'
 import { allocation, auctionStatus, bidderStatus, offer, schedule } from './events.ts'
+import { formatOf } from './formats/registry.ts'
 import type { Interned } from './interned.ts'
 import { lotState } from './lot-state.ts'
 

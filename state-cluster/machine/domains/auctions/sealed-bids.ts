@@ -9,12 +9,12 @@
  */
 import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'
-import type { Offer } from './formats/format.ts'
-import { noteClaims } from './sales/admission.ts'
 import { type Auction, Bidder } from './auction.ts'
 import type { PlaceBid } from './commands.ts'
+import type { Offer } from './formats/format.ts'
 import { stamp } from './publish.ts'
 import type { BidAccepted } from './replies.ts'
+import { noteClaims } from './sales/admission.ts'
 import { standingIn } from './visibility.ts'
 
 /** The reply to a bidder, which says nothing of others. */

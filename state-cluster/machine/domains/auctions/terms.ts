@@ -8,9 +8,9 @@
  */
 import { ownTermsFault } from '../../../../protocol/formats.ts'
 import { incrementTableFault, isAmount } from '../../../../protocol/money.ts'
-import { formatOf, formats } from './formats/registry.ts'
 import { isWithin, type Limits, limits } from '../../limits.ts'
 import type { AuctionTerms, SoftClose } from './commands.ts'
+import { formatOf, formats } from './formats/registry.ts'
 
 /** Whether a list of tags is sorted, without repeats, not too long, and each of 1 to `tagLengthMax` units. */
 export function areTags(tags: readonly string[], countMax: number, limits: Limits): boolean {

@@ -7,7 +7,7 @@
  * for `OwnSince`, which is a bidder's own.
  * Source: docs/reference/protocol.md "Auction view"; docs/reference/spec.md AUCTION4, RESERVE3.
  */
-import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+
 import {
   added,
   count,
@@ -21,6 +21,7 @@ import {
   text,
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
+import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { PrivateEvent } from '../../domain.ts'
 import { increments, ownTerms, softClose } from './commands.ts'
 import { allocation, auctionStatus, reserveStatus, type Standing, schedule, standing } from './events.ts'

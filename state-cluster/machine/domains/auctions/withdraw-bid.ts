@@ -10,9 +10,9 @@
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse, refuseMissing } from '../../refuse.ts'
-import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import type { WithdrawBid } from './commands.ts'
 import { refuseUnlessBiddable } from './place-bid.ts'
+import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import { takeBack } from './sealed-bids.ts'
 
 export function withdrawBid(context: ApplyContext, { amount, auctionId, subject }: WithdrawBid): Reply {

@@ -6,8 +6,9 @@
  * Invariant: a buyer is in the set of each of its interests and in no other; one that never bid is among the idle ones.
  * Source: docs/reference/spec.md BUYER1, BUYER2, BUYER5 to BUYER7.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
+
 import { added, count, flag, list, optional, type Plain, record, text } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { fail } from '../../assert.ts'
 import { type Changes, Stored } from '../../changes.ts'
 import { OrderedSet } from '../../ordered-set.ts'

@@ -6,7 +6,7 @@
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, BUYER1 to BUYER7.
  */
-import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
+
 import {
   added,
   count,
@@ -19,6 +19,7 @@ import {
   type VariantOf,
   variant,
 } from '../../../../lib/wire/codec.ts'
+import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { accepted } from '../../domain.ts'
 import { requested, resent } from '../../requested.ts'
 

@@ -3,8 +3,9 @@
  *
  * Source: docs/reference/spec.md BUYER1, LINK1. Invariant: a removed buyer is not found.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
+
 import { id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { limits } from '../../limits.ts'
 import { readLimit, readOfGroup } from '../../read.ts'
 import { buyerView, buyerViewCodec, interestedBuyers as interestedIn } from './view.ts'

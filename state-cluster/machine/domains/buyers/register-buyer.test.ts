@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { CodecError } from '../../../../lib/wire/codec.ts'
+import type { RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { limits } from '../../limits.ts'
 import { reads } from '../../reads.ts'
 import { Sale } from '../../testing/sale.ts'

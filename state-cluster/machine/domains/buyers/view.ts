@@ -4,8 +4,9 @@
  * Invariant: nothing here changes the state. A call costs O(limit × tags), however many buyers there are.
  * Source: docs/reference/spec.md BUYER1.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
+
 import { added, id, list, message, optional, text, type ValueOf } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../domain.ts'
 import { mergeAfter, type OrderedSet } from '../../ordered-set.ts'
 import { endpointCodec } from './endpoint.ts'

@@ -7,7 +7,7 @@
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, ORDER1.
  */
-import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
+
 import {
   added,
   type Codec,
@@ -27,6 +27,7 @@ import {
   variant,
   word,
 } from '../../../../lib/wire/codec.ts'
+import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { accepted } from '../../domain.ts'
 import { sender } from '../house/acts.ts'
 import type { Phase } from './phase.ts'

@@ -8,8 +8,18 @@
  * Leaves to settlement.ts when they happen. Invariant: `seq` is 1, 2, 3 … without a gap, in a book and in an account of a
  * market; the public events name no trader. Source: docs/reference/spec.md TRADER1, TRADER2.
  */
+
+import {
+  count,
+  flag,
+  id,
+  text,
+  type Variant,
+  type VariantOf,
+  variant,
+  word,
+} from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
-import { count, flag, id, text, type Variant, type VariantOf, variant, word } from '../../../../lib/wire/codec.ts'
 import { phaseWord } from './commands.ts'
 import type { EndReason } from './matching.ts'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Random } from '../../../../lib/runtime/random.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Book } from './book.ts'
 import { Ladder } from './ladder.ts'
 import { Market } from './market.ts'

@@ -4,8 +4,9 @@
  * Invariant: of each asset, the accounts have together what was deposited and not withdrawn.
  * Source: docs/reference/spec.md FUNDS1.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
+
 import { count, id, list, type Plain, record, text } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../changes.ts'
 import { type Account, keyOf } from './order.ts'
 

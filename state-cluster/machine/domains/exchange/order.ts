@@ -8,8 +8,9 @@
  * hold.
  * Source: docs/reference/spec.md BOOK1, BOOK3, BOOK5, FUNDS1.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
+
 import { added, count, flag, id, list, mark, type Plain, record, word } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../changes.ts'
 import { ByNumber } from './by-number.ts'
 import { type BookTerms, type Force, forceCodes, type SelfTrade, selfTradeCodes } from './commands.ts'

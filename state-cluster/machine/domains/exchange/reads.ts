@@ -6,7 +6,7 @@
  *
  * Invariant: what all may read names no trader. Source: docs/reference/spec.md TRADER2, TRADER3, LINK1.
  */
-import { type AuctionId, type GroupId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
+
 import {
   type Codec,
   count,
@@ -21,6 +21,7 @@ import {
   type ValueOf,
   word,
 } from '../../../../lib/wire/codec.ts'
+import { type AuctionId, type GroupId, type SubjectId, timelineOf } from '../../../../protocol/ids.ts'
 import { readLimit, readOfGroup } from '../../read.ts'
 import type { Book } from './book.ts'
 import { bookTerms, type Force, forceCodes, phasePlan, phaseWord } from './commands.ts'

@@ -6,8 +6,9 @@
  * Invariant: an epoch of a session is given out once, and a session that is over has no orders and gets none.
  * Source: docs/reference/spec.md ORDER5, ORDER6.
  */
-import type { ServerId } from '../../../../protocol/ids.ts'
+
 import { count, flag, type Plain, record, text } from '../../../../lib/wire/codec.ts'
+import type { ServerId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../changes.ts'
 import type { Account } from './order.ts'
 

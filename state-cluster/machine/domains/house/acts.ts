@@ -8,7 +8,7 @@
  * Invariant: a refused command, and the repeat of a request, leave no act.
  * Source: docs/reference/spec.md STREAM3.
  */
-import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
+
 import {
   added,
   count,
@@ -21,6 +21,7 @@ import {
   variant,
   word,
 } from '../../../../lib/wire/codec.ts'
+import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../domain.ts'
 
 /** Characters of a reason, at the most. */

@@ -6,8 +6,7 @@
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, HOUSE1 to HOUSE9, COMPAT8.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
-import type { IncrementsByCurrency, IncrementTable } from '../../../../protocol/money.ts'
+
 import {
   added,
   type Codec,
@@ -25,6 +24,8 @@ import {
   type VariantOf,
   variant,
 } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { IncrementsByCurrency, IncrementTable } from '../../../../protocol/money.ts'
 import { refusedRequest } from '../../requested.ts'
 import { increments } from '../auctions/commands.ts'
 import { actFields, sender } from './acts.ts'

@@ -6,8 +6,9 @@
  * Invariant: there is one row, from the first change on.
  * Source: docs/reference/spec.md HOUSE1, HOUSE7, TIMELINE1.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
+
 import { count, id, list, type Plain, pair, record, text, type ValueOf } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
 import { Stored } from '../../changes.ts'
 import { type HouseSettings, houseSettings } from './commands.ts'
 

@@ -3,8 +3,9 @@
  *
  * Source: docs/reference/spec.md HOUSE1, LINK1. Invariant: it has no secret.
  */
-import type { GroupId } from '../../../../protocol/ids.ts'
+
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
+import type { GroupId } from '../../../../protocol/ids.ts'
 import { readOfGroup } from '../../read.ts'
 import { houseView, houseViewCodec } from './view.ts'
 

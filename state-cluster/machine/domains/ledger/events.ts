@@ -7,8 +7,9 @@
  * Invariant: no reserve or amount that others may not see is in the open part of an event of an auction or its dossier.
  * Source: docs/reference/spec.md LEDGER3, LEDGER4.
  */
-import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+
 import { count, flag, id, list, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { StreamEvent } from '../../domain.ts'
 import { eventOf } from '../auctions/archive-events.ts'
 import { increments, ownTerms, softClose } from '../auctions/commands.ts'

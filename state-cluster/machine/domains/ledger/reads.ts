@@ -4,7 +4,7 @@
  * Invariant: whatever is outside the ledger is answered with `undefined`, and one read hashes a bounded number of tiles.
  * Source: docs/reference/spec.md LEDGER7, LINK1.
  */
-import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
+
 import {
   bytes,
   type Codec,
@@ -17,6 +17,7 @@ import {
   record,
   text,
 } from '../../../../lib/wire/codec.ts'
+import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { placedEvent } from '../../events.ts'
 import { readOfGroup } from '../../read.ts'
 import { outcomeOf, placedAt } from './outcome.ts'

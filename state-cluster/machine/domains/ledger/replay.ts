@@ -8,10 +8,10 @@
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
 import type { PublicEvent, StreamEvent } from '../../domain.ts'
-import type { AuctionFacts, BidDecision, BidderFacts, Format, Hammer } from '../auctions/formats/format.ts'
-import { formatOf } from '../auctions/formats/registry.ts'
 import { isPublic } from '../../tables.ts'
 import type { AuctionStatus, BidPlaced } from '../auctions/events.ts'
+import type { AuctionFacts, BidDecision, BidderFacts, Format, Hammer } from '../auctions/formats/format.ts'
+import { formatOf } from '../auctions/formats/registry.ts'
 import { absenteeRequestId } from '../auctions/sales/absentee-bids.ts'
 import type { BidUnsealed, TermsRecorded } from './events.ts'
 

@@ -6,7 +6,7 @@
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
  */
-import type { ServerId } from '../../../../protocol/ids.ts'
+
 import {
   added,
   count,
@@ -18,6 +18,7 @@ import {
   type VariantOf,
   variant,
 } from '../../../../lib/wire/codec.ts'
+import type { ServerId } from '../../../../protocol/ids.ts'
 import { accepted } from '../../domain.ts'
 
 const enlisted = { serverId: id<ServerId>(), epoch: count }

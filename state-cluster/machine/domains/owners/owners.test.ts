@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { Random } from '../../../../lib/runtime/random.ts'
+import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { apply } from '../../apply.ts'
 import type { MachineEntry } from '../../commands.ts'
 import type { Command } from '../../domain.ts'

@@ -3,8 +3,9 @@
  *
  * Source: docs/reference/spec.md OWNER1, LINK1. Invariant: servers come in order of id.
  */
-import type { GroupId } from '../../../../protocol/ids.ts'
+
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
+import type { GroupId } from '../../../../protocol/ids.ts'
 import { readOfGroup } from '../../read.ts'
 import { ownersView, ownersViewCodec } from './view.ts'
 

@@ -8,8 +8,9 @@
  * ended one in none.
  * Source: docs/reference/spec.md OWNER1–OWNER6, OWNER10, DUE1.
  */
-import type { ServerId } from '../../../../protocol/ids.ts'
+
 import { type Codec, count, flag, type Plain, record, word } from '../../../../lib/wire/codec.ts'
+import type { ServerId } from '../../../../protocol/ids.ts'
 import { type Changes, Stored } from '../../changes.ts'
 import type { Limits } from '../../limits.ts'
 import type { Auction, Owner } from '../auctions/auction.ts'

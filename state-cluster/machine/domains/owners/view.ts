@@ -4,8 +4,9 @@
  * Invariant: nothing here changes the state.
  * Source: docs/reference/spec.md OWNER1, MONITOR1.
  */
-import type { ServerId } from '../../../../protocol/ids.ts'
+
 import { count, id, list, message, optional, type ValueOf } from '../../../../lib/wire/codec.ts'
+import type { ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState } from '../../domain.ts'
 import { serverStanding } from './servers.ts'
 

@@ -6,8 +6,9 @@
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, COMMIT1, COMMIT4.
  */
-import type { AuctionId } from '../../../../../protocol/ids.ts'
+
 import { id, number, text, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { requested, resent } from '../../../requested.ts'
 
 export const commitBid = variant('commit_bid', 128, {

@@ -4,8 +4,9 @@
  * Invariant: none has an amount that was bid.
  * Source: docs/reference/spec.md COMMIT3, COMMIT6, COMMIT10.
  */
-import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+
 import { count, id, text, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { accountEvent, auctionEvent } from '../events.ts'
 
 /** Bids are closed; bidders reveal theirs until `closesAt`. */

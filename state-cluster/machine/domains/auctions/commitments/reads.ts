@@ -4,8 +4,9 @@
  * Invariant: it names bidders to servers of the house alone, and no amount.
  * Source: docs/reference/spec.md COMMIT10.
  */
-import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
+
 import { count, id, list, message, record } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { readLimit, readOfGroup } from '../../../read.ts'
 
 /** Bidders whose bid is a commitment, in order of their first bid; `after` is the `number` of the last one of a page. */

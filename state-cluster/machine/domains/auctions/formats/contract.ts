@@ -9,11 +9,11 @@
  * Source: the rules of docs/reference/spec.md that the titles name.
  */
 import type { OwnTerms } from '../../../../../protocol/formats.ts'
-import type { AuctionTerms, BidKind } from '../commands.ts'
-import type { BidPlaced } from '../events.ts'
 import { isPublic } from '../../../tables.ts'
 import { Sale } from '../../../testing/sale.ts'
 import { violationsOf } from '../../../violations.ts'
+import type { AuctionTerms, BidKind } from '../commands.ts'
+import type { BidPlaced } from '../events.ts'
 import type { Format } from './format.ts'
 
 export interface FormatCase {

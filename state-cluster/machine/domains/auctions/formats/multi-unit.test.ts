@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { Random } from '../../../../../lib/runtime/random.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Reply } from '../../../domain.ts'
 import { Sale } from '../../../testing/sale.ts'
 import { violationsOf } from '../../../violations.ts'

@@ -9,8 +9,8 @@
  */
 import type { OwnTermsOf } from '../../../../../protocol/formats.ts'
 import { type Amount, amountMax } from '../../../../../protocol/money.ts'
-import type { AuctionTerms } from '../commands.ts'
 import { hashPlain } from '../../../plain.ts'
+import type { AuctionTerms } from '../commands.ts'
 import type { Allocation, AuctionFacts, BidDecision, BidderFacts, BidFacts, Format, Offer } from './format.ts'
 
 type Own = OwnTermsOf<'multi_unit'>

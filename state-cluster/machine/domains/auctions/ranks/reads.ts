@@ -4,8 +4,18 @@
  * Invariant: nobody but the seller and operators gets an amount before the close, nor after it unless the terms say so.
  * Source: docs/reference/spec.md RANK4, RANK6.
  */
+
+import {
+  count,
+  flag,
+  id,
+  list,
+  message,
+  optional,
+  record,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
-import { count, flag, id, list, message, optional, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { DomainState } from '../../../domain.ts'
 import { readOfGroup } from '../../../read.ts'
 import { type Auction, aliasOf } from '../auction.ts'

@@ -8,8 +8,9 @@
  * Invariant: a released code keeps its meaning.
  * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
  */
-import type { AuctionId } from '../../../../../protocol/ids.ts'
+
 import { count, id, type Variant, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../../protocol/ids.ts'
 
 export const auctionEnded = variant('auction_ended', 80, { atMs: count, auctionId: id<AuctionId>() })
 

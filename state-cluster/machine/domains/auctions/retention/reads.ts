@@ -4,8 +4,9 @@
  * Invariant: an answer follows from the state, whether the replica has taken anything off its disk yet or not.
  * Source: docs/reference/spec.md ARCHIVE6, LINK1.
  */
-import type { AuctionId } from '../../../../../protocol/ids.ts'
+
 import { count, id, optional, record } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { PlacedEvent, StreamId } from '../../../events.ts'
 import { type ReadSource, readOfGroup } from '../../../read.ts'
 import { streamCodes } from '../../../tables.ts'

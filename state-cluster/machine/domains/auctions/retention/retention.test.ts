@@ -8,8 +8,8 @@ import { stateHash } from '../../../state.ts'
 import { streamCodes } from '../../../tables.ts'
 import { Sale, startMs } from '../../../testing/sale.ts'
 import { violationsOf } from '../../../violations.ts'
-import { auctionPage } from '../page.ts'
 import type { HouseSettings } from '../../house/commands.ts'
+import { auctionPage } from '../page.ts'
 import { removalOf } from './removal.ts'
 
 const dayMs = 86_400_000

@@ -6,8 +6,7 @@
  * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10.
  */
-import type { Charges } from '../../../../../protocol/charges.ts'
-import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+
 import {
   added,
   type Codec,
@@ -24,10 +23,12 @@ import {
   variant,
   word,
 } from '../../../../../lib/wire/codec.ts'
+import type { Charges } from '../../../../../protocol/charges.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { accepted } from '../../../domain.ts'
 import { requested, resent } from '../../../requested.ts'
-import { expected } from '../commands.ts'
 import { reason } from '../../house/acts.ts'
+import { expected } from '../commands.ts'
 
 export const charges: Codec<Charges> = record('charges', {
   premium: list(record('premium', { from: number, basisPoints: number })),

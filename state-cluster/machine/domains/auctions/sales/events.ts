@@ -5,7 +5,7 @@
  * Invariant: what all may read names a bidder by its alias in the lot alone.
  * Source: docs/reference/spec.md SALE5, PADDLE7, CLERK2 to CLERK5.
  */
-import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+
 import {
   count,
   id,
@@ -18,15 +18,8 @@ import {
   variant,
   word,
 } from '../../../../../lib/wire/codec.ts'
-import {
-  accountEvent,
-  alias,
-  atPrice,
-  auctionStatus,
-  charged,
-  reserveStatus,
-  saleFacts,
-} from '../events.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import { accountEvent, alias, atPrice, auctionStatus, charged, reserveStatus, saleFacts } from '../events.ts'
 import { depositKind } from './commands.ts'
 
 const base = { seq: count, epoch: count, atMs: count }

@@ -4,9 +4,10 @@
  * Invariant: a paddle or lot is added once its sale is there, and open lots once all auctions are.
  * Source: docs/reference/spec.md HASH1, HASH4.
  */
+
+import { corrupt } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
-import { corrupt } from '../../../../../lib/wire/codec.ts'
 import type { Row } from '../../../changes.ts'
 import type { DomainState, RowLoader } from '../../../domain.ts'
 import { noteClaims } from './admission.ts'

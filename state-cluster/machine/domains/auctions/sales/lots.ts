@@ -8,10 +8,10 @@
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState, Rejected } from '../../../domain.ts'
-import { formatOf } from '../formats/registry.ts'
 import { refuse } from '../../../refuse.ts'
 import type { Auction } from '../auction.ts'
 import type { AuctionTerms, CreateAuction } from '../commands.ts'
+import { formatOf } from '../formats/registry.ts'
 import { newLot } from '../lot-state.ts'
 import type { SaleTerms } from './commands.ts'
 

@@ -2,9 +2,9 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defaultIncrements, stepUp } from '../../../../../protocol/money.ts'
 import { lot, Room } from '../../../testing/room.ts'
-import type { AuctionTerms } from '../commands.ts'
 import type { TermsRecorded } from '../../ledger/events.ts'
 import { replayAuction } from '../../ledger/replay.ts'
+import type { AuctionTerms } from '../commands.ts'
 
 const id = lot('1')
 type Bids = readonly (readonly [string, number])[]

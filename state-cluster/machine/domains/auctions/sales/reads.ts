@@ -3,8 +3,7 @@
  *
  * Source: docs/reference/spec.md SALE4, LINK1. Invariant: a sale is read in the group of its lots.
  */
-import type { AuctionId, GroupId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import { lotOfId } from '../../../../../protocol/lots.ts'
+
 import {
   type Codec,
   count,
@@ -16,6 +15,8 @@ import {
   record,
   text,
 } from '../../../../../lib/wire/codec.ts'
+import type { AuctionId, GroupId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState } from '../../../domain.ts'
 import { readLimit, readOfGroup } from '../../../read.ts'
 import { aliasOf } from '../auction.ts'

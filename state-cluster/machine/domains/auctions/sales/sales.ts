@@ -8,10 +8,7 @@
  * bid; they follow from the auctions, and are in no row.
  * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
  */
-import type { Charges } from '../../../../../protocol/charges.ts'
-import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import { isLotNumber, lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../../protocol/lots.ts'
-import type { Amount } from '../../../../../protocol/money.ts'
+
 import {
   added,
   type Codec,
@@ -24,6 +21,10 @@ import {
   text,
   type ValueOf,
 } from '../../../../../lib/wire/codec.ts'
+import type { Charges } from '../../../../../protocol/charges.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import { isLotNumber, lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../../protocol/lots.ts'
+import type { Amount } from '../../../../../protocol/money.ts'
 import { type Changes, Stored } from '../../../changes.ts'
 import { mergeAfter, OrderedSet } from '../../../ordered-set.ts'
 import type { Auction } from '../auction.ts'

@@ -4,8 +4,18 @@
  * Invariant: a paddle's `exposure` and `openLots` are for its bidder alone, and the rest also for the staff; servers see to that.
  * Source: docs/reference/protocol.md "Sales"; docs/reference/spec.md SALE4, PADDLE4.
  */
+
+import {
+  added,
+  count,
+  id,
+  list,
+  message,
+  optional,
+  text,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import { added, count, id, list, message, optional, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { Bidder } from '../auction.ts'
 import { auctionViewCodec } from '../view.ts'
 import { isKnownToBid } from '../visibility.ts'

@@ -1,0 +1,54 @@
+/** `npm run tool -- NAME [ARGUMENTS]` runs a development tool that is needed too rarely to have an npm script. */
+import { spawnSync } from 'node:child_process'
+
+/** The command and the description of each tool. npm puts node_modules/.bin on the PATH. */
+const tools = {
+  'bench:report': ['tsx bench/performance/main.ts', 'regenerate the performance page from bench/results'],
+  'client:package': ['tsx scripts/client-package.ts', 'pack the JavaScript client as martillo-client'],
+  docs: ['vitepress build docs', 'build the documentation site'],
+  'docs:pictures': ['tsx scripts/docs-pictures.ts', 'retake the screenshots in docs/pictures'],
+  documents: ['tsx scripts/documents.ts', 'regenerate the OpenAPI, AsyncAPI and notification schemas'],
+  'exchange:fuzz': [
+    'node scripts/bundled.mjs scripts/exchange-fuzz.ts',
+    'compare the order book with its reference model',
+  ],
+  experiments: ['tsx bench/experiments/main.ts', 'measure how consumers and servers scale'],
+  format: ['biome check --write .', 'format the code and apply safe lint fixes'],
+  'interface:fuzz': ['tsx scripts/interface-fuzz.ts', 'check the HTTP API against its OpenAPI document'],
+  lock: ['node scripts/complete-lock.mjs', 'complete package-lock.json after npm install'],
+  'release:keep': [
+    'tsx scripts/release-keep.ts',
+    'keep this build as a fixture for upgrade tests, or cut a release',
+  ],
+  'schemas:check': ['tsx scripts/schemas-check.ts', 'check the Protobuf schemas for breaking changes'],
+  'sqs:conformance': [
+    'tsx scripts/sqs-conformance.ts',
+    'check an SQS endpoint for the behaviour that Martillo needs',
+  ],
+  unused: ['knip', 'find unused files, exports and packages'],
+  'web:demo': ['tsx scripts/web-demo.ts', 'run a server with sample data for work on the pages'],
+  'web:hot': ['tsx scripts/web-hot.ts', 'measure a lot page under a stream of bids'],
+  'web:lighthouse': ['tsx scripts/web-lighthouse.ts', 'run Lighthouse on the pages'],
+  'web:scroll': ['tsx scripts/web-scroll.ts', 'measure scrolling in a large catalogue'],
+  'web:shots': ['tsx scripts/web-shots.ts', 'take a screenshot of every page'],
+  'web:size': ['tsx scripts/web-size.ts', 'measure the first load'],
+}
+
+const [name = '--help', ...args] = process.argv.slice(2)
+if (Object.hasOwn(tools, name)) {
+  const [program, ...fixedArgs] = tools[name][0].split(' ')
+  const { status, error } = spawnSync(program, [...fixedArgs, ...args], {
+    stdio: 'inherit',
+    shell: process.platform === 'win32',
+  })
+  if (error !== undefined) console.error(error.message)
+  process.exitCode = status ?? 1
+} else {
+  const list = Object.entries(tools).map(([tool, [, description]]) => `  ${tool.padEnd(17)}${description}`)
+  const usage = `Usage: npm run tool -- NAME [ARGUMENTS]\n\n${list.join('\n')}`
+  if (name === '--help') console.log(usage)
+  else {
+    console.error(`There is no tool "${name}".\n\n${usage}`)
+    process.exitCode = 2
+  }
+}
