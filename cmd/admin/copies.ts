@@ -3,7 +3,7 @@
  * Invariant: a backup file appears under its name only when it is whole and durable; nothing that exists is
  * overwritten. Source: docs/reference/spec.md BACKUP1, BACKUP2, MEMBER5, STORE18.
  */
-import { createReadStream, existsSync } from 'node:fs'
+import { createReadStream, existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { ConfigError } from '../../lib/runtime/config.ts'
@@ -79,9 +79,14 @@ export async function restore(
     throw new BackupError(
       `${file} is an archive: restore it with martillo restore, which takes the same options`,
     )
-  // A first pass, so that a damaged file leaves no half-filled folder behind.
-  await checkBackup(all)
-  return await restoreBackup(streamOfFile(file), { ...node, dataDir, nowMs: systemClock.nowMs() })
+  // A first pass, so that a damaged file leaves no half-filled folder behind. A pipe can be read only once.
+  const isFile = statSync(file).isFile()
+  if (isFile) await checkBackup(all)
+  return await restoreBackup(isFile ? streamOfFile(file) : all, {
+    ...node,
+    dataDir,
+    nowMs: systemClock.nowMs(),
+  })
 }
 
 /** Rejects with ConfigError, or StoreError where there is no such entry. */
