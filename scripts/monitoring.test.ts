@@ -64,6 +64,7 @@ beforeAll(async () => {
     MARTILLO_AFTER_SALE_SERVICES: ['orders', 'payments', 'distribution', 'delivery']
       .map((name) => `${name}=http://127.0.0.1:1`)
       .join(','),
+    MARTILLO_BACKUP_TO: join(folder, 'backup'),
     MARTILLO_LOG_LEVEL: 'error',
     MARTILLO_DRAIN_GRACE_MS: '0',
   }

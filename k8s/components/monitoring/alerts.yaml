@@ -1,5 +1,6 @@
-# Each alert is about something that a person must do; docs/operating/running.md says what. Metrics are those that the roles have: a
-# test compares them.
+# Every alert needs a person to act, and docs/operating/running.md says how. alerts.test.yaml has a case in which each one fires.
+# A Pod that is gone exports nothing, so the rules for a whole role also fire when its metrics are absent: in a namespace that
+# had them within a day or has the workload (kube-state-metrics), or everywhere.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -11,12 +12,27 @@ spec:
         - alert: MartilloNoServerReady
           expr: |-
             max by (namespace) (martillo_server_ready_ratio) == 0
+            or (
+              group by (namespace) (last_over_time(martillo_server_ready_ratio[1d]) or kube_deployment_created{deployment="martillo-server"})
+              unless on (namespace) martillo_server_ready_ratio
+            )
+            or absent_over_time(martillo_server_ready_ratio[1d])
           for: 30s
           labels:
             severity: critical
           annotations:
             summary: "No server is ready: nobody can bid."
             runbook: docs/operating/running.md#martillonoserverready
+        - alert: MartilloPodsMissing
+          expr: |-
+            kube_statefulset_replicas{statefulset=~"martillo-.*"} > kube_statefulset_status_replicas_ready
+            or kube_deployment_status_replicas_available{deployment=~"martillo-.*"} == 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "A state node or monitor is missing, or a Deployment has no available Pod."
+            runbook: docs/operating/running.md#martillopodsmissing
         - alert: MartilloBidsRefused
           expr: |-
             sum by (namespace) (rate(martillo_server_bids_total{outcome=~"unavailable|overloaded"}[1m])) > 0
@@ -24,7 +40,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "Bids are refused because no leader answers or a bound is reached."
+            summary: "Bids are refused because no leader responds or a limit is reached."
             runbook: docs/operating/running.md#martillobidsrefused
         - alert: MartilloBidsSlow
           expr: |-
@@ -33,7 +49,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "One bid in a hundred waits longer than 200 ms for its answer."
+            summary: "One bid in a hundred waits longer than 200 ms for its response."
             runbook: docs/operating/running.md#martillobidsslow
         - alert: MartilloDeadlinesLate
           expr: |-
@@ -59,7 +75,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "A handler of a server has failed."
+            summary: "A request handler on a server threw an error."
             runbook: docs/operating/running.md#martilloserverfaults
         - alert: MartilloNodeNotReady
           expr: |-
@@ -68,7 +84,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "A state node does not follow a leader: one more failure may stop the house."
+            summary: "A state node has no leader. One more failure may stop the cluster."
             runbook: docs/operating/running.md#martillonodenotready
         - alert: MartilloElectionsOften
           expr: |-
@@ -76,7 +92,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The leader changes again and again; each change costs bidders some hundred milliseconds."
+            summary: "The leader changes often. Each change delays bids by a few hundred milliseconds."
             runbook: docs/operating/running.md#martilloelectionsoften
         - alert: MartilloDiskStalls
           expr: |-
@@ -84,7 +100,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The disk of a state node stands still for 500 ms and more."
+            summary: "The disk of a state node stalls for 500 ms or longer."
             runbook: docs/operating/running.md#martillodiskstalls
         - alert: MartilloNodeLags
           expr: |-
@@ -120,16 +136,21 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "House time, by which auctions close, is off by more than a second."
+            summary: "Cluster time, by which auctions close, is off by more than a second."
             runbook: docs/operating/running.md#martillohousetimeoff
         - alert: MartilloNoMonitorActs
           expr: |-
             max by (namespace) (martillo_monitor_acting_ratio) == 0
+            or (
+              group by (namespace) (last_over_time(martillo_monitor_acting_ratio[1d]) or kube_statefulset_created{statefulset="martillo-monitor"})
+              unless on (namespace) martillo_monitor_acting_ratio
+            )
+            or absent_over_time(martillo_monitor_acting_ratio[1d])
           for: 1m
           labels:
             severity: warning
           annotations:
-            summary: "No monitor acts: the auctions of a server that dies are not handed over."
+            summary: "No monitor is active, so the auctions of a failed server are not reassigned."
             runbook: docs/operating/running.md#martillonomonitoracts
         - alert: MartilloNotificationsWait
           expr: |-
@@ -147,7 +168,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The authority that signs tokens does not give its keys. Bidders whose token is not known yet cannot sign in."
+            summary: "The identity provider's keys cannot be fetched. Bidders whose token is not known yet cannot sign in."
             runbook: docs/operating/running.md#martilloauthorityaway
         - alert: MartilloDeadLetters
           expr: |-
@@ -168,9 +189,30 @@ spec:
             runbook: docs/operating/running.md#martilloorderswaiting
         - alert: MartilloBackupMissing
           expr: |-
-            time() - kube_cronjob_status_last_successful_time{cronjob="martillo-backup"} > 93600
+            time() - max by (namespace) (
+              kube_cronjob_status_last_successful_time{cronjob="martillo-backup"}
+              or on (namespace) kube_cronjob_created{cronjob="martillo-backup"}
+            ) > 93600
           labels:
             severity: warning
           annotations:
-            summary: "The last backup is older than 26 hours."
+            summary: "No nightly backup has succeeded for 26 hours."
             runbook: docs/operating/running.md#martillobackupmissing
+        - alert: MartilloBackupLagging
+          expr: |-
+            max by (namespace) (martillo_backup_lag_seconds) > 60
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The continuous backup is more than a minute behind."
+            runbook: docs/operating/running.md#martillobackuplagging
+        - alert: MartilloBackupNotShipping
+          expr: |-
+            max by (namespace) (martillo_backup_shipping_ratio) == 0
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: "Continuous backup is on, but no node has shipped a backup that can be restored."
+            runbook: docs/operating/running.md#martillobackupnotshipping
