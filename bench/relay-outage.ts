@@ -9,7 +9,7 @@
 import { sleep } from '../lib/runtime/clock.ts'
 import { type Bus, consumerNames, directBus } from '../services/after-sale/index.ts'
 import { until } from '../tests/support/processes.ts'
-import { tcpProxy } from '../tests/support/tcp-proxy.ts'
+import { TcpProxy } from '../tests/support/tcp-proxy.ts'
 import { parts, salesOf, untilDelivered, withRig } from './order-rig.ts'
 import type { BenchOptions } from './report.ts'
 
@@ -35,7 +35,9 @@ function failingBus(isDead: () => boolean): Bus {
 
 export async function relayOutage({ seconds = 60 }: BenchOptions) {
   return await withRig(async (rig) => {
-    const proxy = await rig.own(await tcpProxy(rig.urls.orders, (first) => first.includes('replication')))
+    const proxy = await rig.own(
+      await TcpProxy.open(rig.urls.orders, (first) => first.includes('replication')),
+    )
     let isDead = true
     let beganMs = Number.POSITIVE_INFINITY
     const source = salesOf(ordersPerHour, seconds * 1_000, () => beganMs)
@@ -43,14 +45,14 @@ export async function relayOutage({ seconds = 60 }: BenchOptions) {
       source,
       cdcLagBytesMax,
       bus: failingBus(() => isDead),
-      urlOf: (name) => (name === 'orders' ? proxy.url : rig.urls[name]),
+      urlOf: (name) => (name === 'orders' ? proxy.reroute(rig.urls.orders) : rig.urls[name]),
     })
     const { orders } = running
     const log = async () => (await orders.reader.rows(logQuery))[0] as { written: number; held: number }
     const untilStreaming = () =>
       until('the relay reads the log', async () => (await orders.backlog()).isStreaming)
     await untilStreaming()
-    proxy.cut()
+    proxy.stuck = true
     const before = await log()
     beganMs = clock.nowMs()
     let heldBytes = 0

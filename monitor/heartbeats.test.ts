@@ -12,6 +12,7 @@ import { plainHandshake } from '../lib/wire/testing/fixtures.ts'
 import { systemTiming } from '../lib/wire/timing.ts'
 import { packTuple } from '../lib/wire/tuples.ts'
 import type { GroupId, ServerId } from '../protocol/ids.ts'
+import { until } from '../tests/support/until.ts'
 import { Detector, detectorLimits } from './detector.ts'
 import { decodeServerMessage, encodeHeartbeat, serverHello } from './heartbeat-codec.ts'
 import { type Heartbeats, startHeartbeats } from './heartbeats.ts'
@@ -55,13 +56,6 @@ function heartbeatsTo(monitors: readonly Acceptor['address'][], serverId = 's1')
   })
   closes.push(() => made.close())
   return made
-}
-
-async function until(what: string, condition: () => boolean): Promise<void> {
-  for (let tries = 0; !condition(); tries++) {
-    if (tries > 2_000) throw new Error(`waited in vain: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
 }
 
 const stateOf = (detector: Detector) => detector.watched(clock.monotonicMs())[0]?.state

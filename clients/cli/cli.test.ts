@@ -3,8 +3,9 @@ import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { AuctionId } from '../../protocol/ids.ts'
+import { until } from '../../tests/support/until.ts'
 import { FakeHouse, operatorToken } from './testing/fake-house.ts'
-import { type Ran, startVerb, temporaryFolder, until } from './testing/harness.ts'
+import { type Ran, startVerb, temporaryFolder } from './testing/harness.ts'
 
 const folder = temporaryFolder()
 let house: FakeHouse

@@ -4,7 +4,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { type Ran, startVerb, until } from './testing/harness.ts'
+import { until } from '../../tests/support/until.ts'
+import { type Ran, startVerb } from './testing/harness.ts'
 
 let house: TestHouse
 

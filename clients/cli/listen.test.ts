@@ -5,7 +5,8 @@ import type { AddressInfo } from 'node:net'
 import { Webhook } from 'standardwebhooks'
 import { expect, it, onTestFinished } from 'vitest'
 import { bidNotification } from '../../services/notifier/testing/messages.ts'
-import { startVerb, until } from './testing/harness.ts'
+import { until } from '../../tests/support/until.ts'
+import { startVerb } from './testing/harness.ts'
 
 const secret = `whsec_${randomBytes(32).toString('base64')}`
 

@@ -2,7 +2,8 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { startVerb, temporaryFolder, until } from './testing/harness.ts'
+import { until } from '../../tests/support/until.ts'
+import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 describe('bids that are commitments', () => {
   const folder = temporaryFolder()

@@ -10,10 +10,10 @@ import { silentLogger } from '../../lib/runtime/logger.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { type LocalQueueEndpoint, localQueueUrl, startLocalQueue } from '../../tests/support/local-queue.ts'
+import { ok, startReceiver } from '../../tests/support/webhook-receiver.ts'
 import type { DeadLetter, Fate, Visited } from './dead-letter-box.ts'
 import { attemptsOf, type ByHand, notifierConfig, openByHand, startNotifier } from './index.ts'
 import { bidNotification } from './testing/messages.ts'
-import { ok, startReceiver } from './testing/receiver.ts'
 
 const ends: (() => unknown)[] = []
 

@@ -16,9 +16,14 @@ import { type Logger, silentLogger } from '../../lib/runtime/logger.ts'
 import { createMetrics, type Metrics } from '../../lib/runtime/metrics.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { localQueueUrl, startLocalQueue } from '../../tests/support/local-queue.ts'
+import {
+  type Answer,
+  type Received,
+  type Receiver,
+  startReceiver,
+} from '../../tests/support/webhook-receiver.ts'
 import { notifierConfig, openSink, type RunningNotifier, startNotifier } from './index.ts'
 import { bidNotification } from './testing/messages.ts'
-import { type Answer, type Received, type Receiver, startReceiver } from './testing/receiver.ts'
 
 const ends: (() => unknown)[] = []
 

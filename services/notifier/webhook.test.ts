@@ -1,9 +1,9 @@
 import { Webhook } from 'standardwebhooks'
 import { afterEach, describe, expect, it } from 'vitest'
 import { systemClock } from '../../lib/runtime/clock.ts'
+import { type Answer, ok, type Receiver, startReceiver } from '../../tests/support/webhook-receiver.ts'
 import { HostAddresses } from './addresses.ts'
 import { webhookSecretOf } from './secret.ts'
-import { type Answer, ok, type Receiver, startReceiver } from './testing/receiver.ts'
 import { type Post, responseBytesMax, type WebhookPoster, webhookPoster } from './webhook.ts'
 
 const secret = webhookSecretOf(Buffer.alloc(32, 7), 'ana')

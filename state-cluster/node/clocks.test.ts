@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
+import { until } from '../../tests/support/until.ts'
 import { openSingleNode, type RemoteCluster, type SingleNode, type StateNode } from '../index.ts'
 import { type Command, reads } from '../machine/index.ts'
 import { createAuction, enlistServer, placeBid, serverId } from '../replica/testing/workload.ts'
-import { NodeBench, type TestMembers, until } from './testing/nodes.ts'
+import { NodeBench, type TestMembers } from './testing/nodes.ts'
 
 const group = 0 as GroupId
 const hourMs = 3_600_000

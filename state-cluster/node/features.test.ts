@@ -3,13 +3,14 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { GroupId, SubjectId } from '../../protocol/ids.ts'
+import { until } from '../../tests/support/until.ts'
 import { type Command, encodeEntry as encodeMachineEntry, entryVersion, reads } from '../machine/index.ts'
 import { readCheckpoint } from '../storage/checkpoint.ts'
 import { openData } from '../storage/data-folder.ts'
 import { encodeEntry, entryKey } from '../storage/layout.ts'
 import { pack } from '../storage/pack.ts'
 import { openSingleNode } from './single-node.ts'
-import { hashesOf, NodeBench, until } from './testing/nodes.ts'
+import { hashesOf, NodeBench } from './testing/nodes.ts'
 
 // The test brings a feature of its own.
 vi.mock('../machine/feature-numbers.ts', () => ({ featureNumbers: { test_feature: 4 } }))

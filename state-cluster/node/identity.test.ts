@@ -5,11 +5,12 @@ import { nameIdOf, timelineIn } from '../../lib/wire/cluster-id.ts'
 import { helloOf } from '../../lib/wire/testing/fixtures.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { freePort } from '../../tests/support/ports.ts'
+import { until } from '../../tests/support/until.ts'
 import { clusterIdOf, type RemoteCluster, restoreBackup, type StateNode } from '../index.ts'
 import { auctionIdOf, createAuction, enlistServer, placeBid } from '../replica/testing/workload.ts'
 import type { MemberAddress } from '../storage/member-record.ts'
 import { Identities } from './identity.ts'
-import { hashesOf, NodeBench, type TestMembers, until } from './testing/nodes.ts'
+import { hashesOf, NodeBench, type TestMembers } from './testing/nodes.ts'
 
 let bench: NodeBench
 

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import type { Address } from '../../lib/wire/stream.ts'
-import { TcpProxy } from '../../lib/wire/testing/tcp-proxy.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { freePort } from '../../tests/support/ports.ts'
+import { TcpProxy } from '../../tests/support/tcp-proxy.ts'
+import { until } from '../../tests/support/until.ts'
 import { MembershipClient, type StateNode } from '../index.ts'
-import { NodeBench, until } from './testing/nodes.ts'
+import { NodeBench } from './testing/nodes.ts'
 
 let bench: NodeBench
 

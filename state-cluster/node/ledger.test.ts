@@ -5,6 +5,7 @@ import { sha256 } from '../../lib/runtime/signatures.ts'
 import { systemTiming } from '../../lib/wire/timing.ts'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { readCheckpoint } from '../../protocol/ledger/checkpoint.ts'
+import { until } from '../../tests/support/until.ts'
 import {
   type Cluster,
   checkFolder,
@@ -22,7 +23,7 @@ import { signingKeyIn } from '../storage/signing-key.ts'
 import type { StoreRow } from '../storage/store.ts'
 import { checkLedger } from './check-ledger.ts'
 import { clusterIdOf, type OpenNode } from './node.ts'
-import { NodeBench, until } from './testing/nodes.ts'
+import { NodeBench } from './testing/nodes.ts'
 
 const groupId = 0 as GroupId
 const cases = Number(process.env['TEST_FLIPS'] ?? 300)

@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { freePort } from '../../tests/support/ports.ts'
+import { until } from '../../tests/support/until.ts'
 import type { FeedBatch } from '../cluster.ts'
 import type { StateNode } from '../index.ts'
 import { reads } from '../machine/index.ts'
 import { auctionIdOf, createAuction, enlistServer, placeBid } from '../replica/testing/workload.ts'
-import { hashesOf, NodeBench, type TestMembers, until } from './testing/nodes.ts'
+import { hashesOf, NodeBench, type TestMembers } from './testing/nodes.ts'
 
 let bench: NodeBench
 

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'
 import { keptReleases, type Release, readPart, unpackFolder } from '../../tests/support/releases.ts'
+import { until } from '../../tests/support/until.ts'
 import { decodeEntry as decodeMachineEntry, rows, stateHash } from '../machine/index.ts'
 import { TestGroup } from '../machine/testing/test-group.ts'
 import { readCheckpoint } from '../storage/checkpoint.ts'
@@ -15,7 +16,6 @@ import { MemoryDisk } from '../storage/memory-store.ts'
 import { pack, unpack } from '../storage/pack.ts'
 import { restoreBackup } from './backup.ts'
 import { openSingleNode, type SingleNode } from './single-node.ts'
-import { until } from './testing/nodes.ts'
 
 const groupId = 0 as GroupId
 const everything = { from: new Uint8Array(), to: new Uint8Array(512).fill(0xff) }

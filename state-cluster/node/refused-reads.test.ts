@@ -1,8 +1,9 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import type { AuctionId } from '../../protocol/ids.ts'
+import { until } from '../../tests/support/until.ts'
 import { type Cluster, ReadRefusedError, reads, StoreError } from '../index.ts'
 import { auctionIdOf, createAuction, enlistServer } from '../replica/testing/workload.ts'
-import { NodeBench, until } from './testing/nodes.ts'
+import { NodeBench } from './testing/nodes.ts'
 
 const auctionId = auctionIdOf(0)
 const all = { auctionId, afterSeq: 0, limit: 10 }

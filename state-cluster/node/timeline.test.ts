@@ -4,10 +4,11 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { nameIdOf, timelineIn } from '../../lib/wire/cluster-id.ts'
 import { type AuctionId, type GroupId, timelineOf } from '../../protocol/ids.ts'
 import { freePort } from '../../tests/support/ports.ts'
+import { until } from '../../tests/support/until.ts'
 import { clusterIdOf, openSingleNode, recoverFolder, restoreBackup, type StateNode } from '../index.ts'
 import { reads } from '../machine/index.ts'
 import { auctionIdOf, createAuction, enlistServer, placeBid } from '../replica/testing/workload.ts'
-import { NodeBench, type TestMembers, until } from './testing/nodes.ts'
+import { NodeBench, type TestMembers } from './testing/nodes.ts'
 
 const first = 0 as GroupId
 const lot = auctionIdOf(0)

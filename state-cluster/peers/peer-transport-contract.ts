@@ -7,7 +7,7 @@
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { InvariantError } from '../../lib/runtime/assert.ts'
-import { until } from '../../lib/wire/testing/fixtures.ts'
+import { until } from '../../tests/support/until.ts'
 import type { PeerTransport, SnapshotRow } from './peer-transport.ts'
 import { group, rowsOf, snapshotMessage, textMessage, type Witness } from './testing/fixtures.ts'
 

@@ -6,7 +6,6 @@ import { expect, onTestFinished, test } from 'vitest'
 import { WebSocket } from 'ws'
 import type { RequestId } from '../../protocol/ids.ts'
 import { hasPostgres } from '../../services/after-sale/testing/postgres.ts'
-import { startReceiver } from '../../services/notifier/testing/receiver.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { hasChromium, openChromium } from '../support/browser.ts'
 import { TestCluster } from '../support/cluster.ts'
@@ -20,6 +19,7 @@ import {
   succeeded,
   temporaryFolder,
 } from '../support/processes.ts'
+import { startReceiver } from '../support/webhook-receiver.ts'
 
 const terms = { title: 'A clock', tags: ['clocks'], openingBid: 100, buyNow: 1_250, durationMs: 3_600_000 }
 const hasTools = hasChromium() && hasPostgres

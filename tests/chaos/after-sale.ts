@@ -31,7 +31,7 @@ interface Step {
 
 async function cutOff({ name, proxies }: Target): Promise<void> {
   await until(`traffic of ${name} is dropped`, async () => {
-    for (const proxy of proxies) proxy.cut()
+    for (const proxy of proxies) proxy.stuck = true
     await pause(cutMs)
     return proxies.map((proxy) => proxy.heal()).some((dropped) => dropped > 0)
   })

@@ -18,7 +18,7 @@ import {
 import { signalTree } from '../support/process-tree.ts'
 import { removeFolder, temporaryFolder, until } from '../support/processes.ts'
 import { hasRabbitMq, RabbitMq } from '../support/rabbitmq.ts'
-import { type TcpProxy, tcpProxy } from '../support/tcp-proxy.ts'
+import { TcpProxy } from '../support/tcp-proxy.ts'
 import { read } from './audit-orders.ts'
 import { openLimits } from './drill.ts'
 import { type Parties, partyNames } from './parties.ts'
@@ -177,9 +177,9 @@ export class OrderScene {
   }
 
   async #link(ends: readonly string[], url: string): Promise<string> {
-    const proxy = await tcpProxy(url)
+    const proxy = await TcpProxy.open(url)
     this.#closers.push(() => proxy.close())
     this.#links.push({ ends, proxy })
-    return proxy.url
+    return proxy.reroute(url)
   }
 }

@@ -6,11 +6,11 @@
  * Invariant: a post is written down only when its receiver answered it with 2xx; `isSigned` is what the public Standard Webhooks
  * library says with the buyer's own secret.
  */
-import { createServer, type RequestListener, type Server, type ServerResponse } from 'node:http'
-import { text } from 'node:stream/consumers'
+import type { ServerResponse } from 'node:http'
 import { Webhook } from 'standardwebhooks'
 import type { NotificationEvent } from '../../protocol/notifications.ts'
 import { freePort } from '../support/processes.ts'
+import { type Answer, type Receiver, repeat, startReceiver } from '../support/webhook-receiver.ts'
 import type { Post } from './record.ts'
 
 /** They take every notification in the end. */
@@ -70,7 +70,7 @@ export class Receivers {
   repeats = 0
   readonly #ids = new Set<string>()
   readonly #secrets = new Map<string, Webhook>()
-  readonly #servers = new Map<Sort, Server>()
+  readonly #servers = new Map<Sort, Receiver>()
   readonly #ports = new Map<Sort, number>()
   #isMended = false
 
@@ -98,27 +98,20 @@ export class Receivers {
   }
 
   close(): void {
-    for (const server of this.#servers.values()) {
-      server.closeAllConnections()
-      server.close()
-    }
+    for (const server of this.#servers.values()) void server.stop()
   }
 
   async #listen(sort: Sort): Promise<void> {
     const answer = (): ((response: ServerResponse) => boolean) =>
       answers[this.#isMended || sort === 'closed' ? 'fast' : sort]
-    const onRequest: RequestListener = async (request, response) => {
-      const body = await text(request).catch(() => undefined)
-      if (body === undefined) return
-      const event = JSON.parse(body) as NotificationEvent
-      const { challenge } = event.data as { readonly challenge?: string }
-      if (challenge !== undefined && (this.#isMended || (takingSorts as readonly Sort[]).includes(sort)))
-        response.end(challenge)
-      else if (answer()(response) && challenge === undefined) this.#take(event, body, request.headers)
+    const onPost: Answer = ({ body, headers }, response) => {
+      if (answer()(response)) this.#take(JSON.parse(body) as NotificationEvent, body, headers)
     }
-    const server = createServer(onRequest)
-    this.#servers.set(sort, server)
-    await new Promise<void>((resolve) => server.listen(this.#ports.get(sort), '127.0.0.1', resolve))
+    const onChallenge: Answer = (post, response, request) => {
+      if (this.#isMended || (takingSorts as readonly Sort[]).includes(sort)) repeat(post, response, request)
+      else answer()(response)
+    }
+    this.#servers.set(sort, await startReceiver(onPost, onChallenge, { port: this.#ports.get(sort) ?? 0 }))
   }
 
   #take({ data, id, subject }: NotificationEvent, body: string, headers: object): void {

@@ -5,9 +5,9 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Receiver, startReceiver } from '../../services/notifier/testing/receiver.ts'
 import { holdPort } from '../support/ports.ts'
 import { call, collect, removeFolder, root, temporaryFolder, until } from '../support/processes.ts'
+import { type Receiver, startReceiver } from '../support/webhook-receiver.ts'
 
 const folder = temporaryFolder()
 let shift: number

@@ -7,11 +7,11 @@ import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import type { Session } from '../../clients/core/index.ts'
 import type { AuctionId, RequestId } from '../../protocol/ids.ts'
-import { startReceiver } from '../../services/notifier/testing/receiver.ts'
 import { houseHttp, openSession } from '../support/bidder.ts'
 import { TestCluster } from '../support/cluster.ts'
 import { martillo, startHouse, succeeded, until } from '../support/processes.ts'
 import type { Station } from '../support/station.ts'
+import { startReceiver } from '../support/webhook-receiver.ts'
 
 const cleanUps: (() => unknown)[] = []
 afterAll(async () => {

@@ -2,9 +2,9 @@
  * Notifications of a house in one process: directly, across a kill, and over a queue where one is configured.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Answer, type Receiver, startReceiver } from '../../services/notifier/testing/receiver.ts'
 import { type LocalQueueEndpoint, startLocalQueue, variablesOf } from '../support/local-queue.ts'
 import { call, type House, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
+import { type Answer, type Receiver, startReceiver } from '../support/webhook-receiver.ts'
 
 const folders: string[] = []
 let receiver: Receiver

@@ -3,9 +3,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import type { ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { type Answer, ok, repeat, startReceiver } from '../../services/notifier/testing/receiver.ts'
 import { TestCluster } from '../support/cluster.ts'
 import { call, localEnv, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
+import { type Answer, ok, repeat, startReceiver } from '../support/webhook-receiver.ts'
 
 const env = {
   ...localEnv,

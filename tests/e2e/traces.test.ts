@@ -3,9 +3,9 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Receiver, startReceiver } from '../../services/notifier/testing/receiver.ts'
 import { TestCluster } from '../support/cluster.ts'
 import { call, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
+import { type Receiver, startReceiver } from '../support/webhook-receiver.ts'
 
 interface Span {
   readonly service: string

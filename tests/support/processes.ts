@@ -13,6 +13,7 @@ import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export { freePort } from './ports.ts'
+export { until } from './until.ts'
 
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 const main = join(root, 'dist/main.js')
@@ -205,19 +206,6 @@ export function sharedFile(path: string): string | undefined {
   if (existsSync(file)) return file
   if (process.env['TEST_REQUIRE_SHARED'] === '1') throw new Error(`../shared/${path} is required and missing`)
   return undefined
-}
-
-/** Polls until a condition holds. The timeout is a bound, not a measure: it is generous on a loaded machine. */
-export async function until(
-  what: string,
-  condition: () => boolean | Promise<boolean>,
-  timeoutMs = 60_000,
-): Promise<void> {
-  const deadline = performance.now() + timeoutMs
-  while (!(await condition())) {
-    if (performance.now() > deadline) throw new Error(`waited ${timeoutMs} ms in vain for: ${what}`)
-    await new Promise((resolve) => setTimeout(resolve, 10))
-  }
 }
 
 /** Work that goes on beside a test. */

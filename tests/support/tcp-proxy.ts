@@ -1,65 +1,103 @@
-/**
- * A TCP proxy on loopback that can cut its connections off.
- *
- * Invariant: a cut connection drops all bytes silently, as a broken network does, and is reset when the cut heals.
- */
+/** A TCP proxy on loopback that injects network faults. Without a fault it forwards bytes in order and unchanged. */
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
+import type { Address } from '../../lib/wire/stream.ts'
 
-export interface TcpProxy {
-  /** The target's URL with the proxy's port. */
-  readonly url: string
-  cut(): void
-  /** Returns how many bytes were dropped. */
-  heal(): number
-  close(): void
+/** Picks, by their first bytes, the connections that a partition applies to. */
+type Selector = (first: Buffer) => boolean
+
+interface Link {
+  readonly client: Socket
+  readonly target: Socket
+  isSelected?: boolean
 }
 
-/** `isAffected` picks, by their first bytes, the connections that a cut applies to. */
-export async function tcpProxy(
-  target: string,
-  isAffected: (first: Buffer) => boolean = () => true,
-): Promise<TcpProxy> {
-  const url = new URL(target)
-  const port = Number(url.port)
-  const sockets = new Map<Socket, { isAffected?: boolean }>()
-  let isCut = false
-  let dropped = 0
-  const server = createServer({ noDelay: true }, (client) => {
-    const link: { isAffected?: boolean } = {}
-    const forward = (from: Socket, to: Socket): void => {
-      sockets.set(from, link)
-      from.on('error', () => from.destroy())
-      from.on('close', () => {
-        sockets.delete(from)
-        if (!(isCut && link.isAffected)) to.end()
-      })
-      from.on('data', (bytes: Buffer) => {
-        link.isAffected ??= isAffected(bytes)
-        if (isCut && link.isAffected) dropped += bytes.length
-        else to.write(bytes)
-      })
-    }
-    const upstream = connect({ port, host: '127.0.0.1', noDelay: true })
-    forward(client, upstream)
-    forward(upstream, client)
-  })
-  await once(server.listen(0, '127.0.0.1'), 'listening')
-  url.port = String((server.address() as AddressInfo).port)
-  return {
-    url: url.href,
-    cut() {
-      isCut = true
-      dropped = 0
-    },
-    heal() {
-      isCut = false
-      for (const [socket, link] of sockets) if (link.isAffected) socket.destroy()
-      return dropped
-    },
-    close() {
-      server.close()
-      for (const socket of sockets.keys()) socket.destroy()
-    },
+export class TcpProxy {
+  readonly #target: Address
+  readonly #selects: Selector
+  readonly #server = createServer({ noDelay: true }, (client) => this.#join(client))
+  readonly #links = new Set<Link>()
+  #isHeld = false
+  #droppedBytes = 0
+  /** A partition: bytes are dropped silently in both directions, and the sockets stay open. */
+  stuck = false
+  /** Changes the bytes that go to the target. */
+  tamper: ((chunk: Buffer) => Buffer) | undefined
+  connections = 0
+
+  private constructor(target: Address, selects: Selector) {
+    this.#target = target
+    this.#selects = selects
   }
+
+  /** `target` is an address, or a URL with a port on loopback. */
+  static async open(target: Address | string, selects: Selector = () => true): Promise<TcpProxy> {
+    const address =
+      typeof target === 'string' ? { host: '127.0.0.1', port: Number(new URL(target).port) } : target
+    const proxy = new TcpProxy(address, selects)
+    await once(proxy.#server.listen(0, '127.0.0.1'), 'listening')
+    return proxy
+  }
+
+  get address(): Address {
+    return { host: '127.0.0.1', port: (this.#server.address() as AddressInfo).port }
+  }
+
+  /** The same URL with the proxy's port. */
+  reroute(url: string): string {
+    return Object.assign(new URL(url), { port: String(this.address.port) }).href
+  }
+
+  /** Stops reading from the target, on new connections too, so that the target sees a client that does not read. */
+  set hold(isHeld: boolean) {
+    this.#isHeld = isHeld
+    for (const { target } of this.#links) target[isHeld ? 'pause' : 'resume']()
+  }
+
+  /** Ends a partition by resetting its connections. Returns the number of bytes that it dropped. */
+  heal(): number {
+    const droppedBytes = this.#droppedBytes
+    this.#droppedBytes = 0
+    this.stuck = false
+    for (const link of this.#links) if (link.isSelected) destroy(link)
+    return droppedBytes
+  }
+
+  /** Resets every open connection. */
+  cut(): void {
+    for (const link of this.#links) destroy(link)
+  }
+
+  async close(): Promise<void> {
+    this.cut()
+    await new Promise((resolve) => this.#server.close(resolve))
+  }
+
+  #join(client: Socket): void {
+    this.connections++
+    const target = connect({ host: this.#target.host, port: this.#target.port, noDelay: true })
+    const link: Link = { client, target }
+    this.#links.add(link)
+    this.#forward(link, client, target)
+    this.#forward(link, target, client)
+    if (this.#isHeld) target.pause()
+  }
+
+  #forward(link: Link, from: Socket, to: Socket): void {
+    from.on('error', () => from.destroy())
+    from.on('close', () => {
+      if (to.destroyed) this.#links.delete(link)
+      else if (!this.stuck || link.isSelected === false) to.destroySoon()
+    })
+    from.on('data', (chunk: Buffer) => {
+      link.isSelected ??= this.#selects(chunk)
+      if (this.stuck && link.isSelected) this.#droppedBytes += chunk.length
+      else to.write(from === link.client ? (this.tamper?.(chunk) ?? chunk) : chunk)
+    })
+  }
+}
+
+function destroy({ client, target }: Link): void {
+  client.destroy()
+  target.destroy()
 }

@@ -44,12 +44,3 @@ export function temporaryFolder(): { readonly path: string; remove(): void } {
   const path = mkdtempSync(join(tmpdir(), 'martillo-cli-'))
   return { path, remove: () => rmSync(path, { recursive: true, force: true }) }
 }
-
-/** Waits for something to become true, however long a loaded machine needs. */
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  for (let tries = 0; tries < 6000; tries += 1) {
-    if (holds()) return
-    await new Promise((resolve) => setTimeout(resolve, 5))
-  }
-  throw new Error(`waited in vain: ${what}`)
-}

@@ -10,11 +10,6 @@ import { frameKinds } from '../kinds.ts'
 import { nonceBytes } from '../proof.ts'
 import { packTuple } from '../tuples.ts'
 
-/** Resolves when the condition holds; the test's own time limit ends a wait that is in vain. */
-export async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setTimeout(resolve, 2))
-}
-
 export const quickLimits: ConnectionLimits = {
   heartbeatMs: 25,
   silentHeartbeatsMax: 40,

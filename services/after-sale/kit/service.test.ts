@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { systemClock } from '../../../lib/runtime/clock.ts'
 import { silentLogger } from '../../../lib/runtime/logger.ts'
-import { tcpProxy } from '../../../tests/support/tcp-proxy.ts'
+import { TcpProxy } from '../../../tests/support/tcp-proxy.ts'
 import { allDone } from '../after-sale.ts'
 import type { Bus } from '../bus/bus.ts'
 import { payments } from '../payments/machine.ts'
@@ -222,12 +222,13 @@ describe.skipIf(!hasPostgres)('a service', () => {
   })
 
   test('AFTER18 a cdc relay that is cut off loses its slot, polls, and streams again', async () => {
-    const proxy = await tcpProxy(await server.urlOf('cdc'), (first) => first.includes('replication'))
+    const url = await server.urlOf('cdc')
+    const proxy = await TcpProxy.open(url, (first) => first.includes('replication'))
     onTestFinished(() => proxy.close())
-    const { said, service } = await open({ url: proxy.url, cdcLagBytesMax: 2 ** 20 })
+    const { said, service } = await open({ url: proxy.reroute(url), cdcLagBytesMax: 2 ** 20 })
     const untilStreaming = () => vi.waitUntil(async () => (await service.backlog()).isStreaming, patience)
     await untilStreaming()
-    proxy.cut()
+    proxy.stuck = true
     await service.receive([created('unread')])
     await service.reader.rows(`select pg_logical_emit_message(true, 'test', repeat('x', 2000000))`)
     // Sooner than the server's own timeout of 60 s would end the slot.

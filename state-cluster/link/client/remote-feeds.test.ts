@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { until } from '../../../lib/wire/testing/fixtures.ts'
-import { TcpProxy } from '../../../lib/wire/testing/tcp-proxy.ts'
+import { TcpProxy } from '../../../tests/support/tcp-proxy.ts'
+import { until } from '../../../tests/support/until.ts'
 import type { FeedGap } from '../../cluster.ts'
 import { reads } from '../../machine/index.ts'
 import { createAuction, FakeCluster } from '../testing/fake-cluster.ts'

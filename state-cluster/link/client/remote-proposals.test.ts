@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { until } from '../../../lib/wire/testing/fixtures.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { until } from '../../../tests/support/until.ts'
 import { reads } from '../../machine/index.ts'
 import { createAuction, enlistServer, placeBid } from '../testing/fake-cluster.ts'
 import { addressesOf, bids, closeAll, lot, openLink, openNodes, range, zero } from '../testing/tcp-nodes.ts'

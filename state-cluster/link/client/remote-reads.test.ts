@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { until } from '../../../lib/wire/testing/fixtures.ts'
-import { TcpProxy } from '../../../lib/wire/testing/tcp-proxy.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { TcpProxy } from '../../../tests/support/tcp-proxy.ts'
+import { until } from '../../../tests/support/until.ts'
 import { reads } from '../../machine/index.ts'
 import { createAuction } from '../testing/fake-cluster.ts'
 import {

@@ -67,11 +67,6 @@ export class NodeBench {
   }
 }
 
-/** Resolves when the condition holds; the test's own time limit ends a wait that is in vain. */
-export async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 10))
-}
-
 /** What the states of all groups hash to, and as of which entry. */
 export const hashesOf = (node: StateNode): string =>
   node

@@ -5,8 +5,23 @@
  * bounded number of bytes; slow receivers delay nobody else. Source: spec NOTE12, NOTE13, NOTE16, NOTE19 to NOTE21.
  */
 import { call, type House, until } from '../../support/processes.ts'
+import { type Answer, ok as accept, type Receiver, startReceiver } from '../../support/webhook-receiver.ts'
 import type { Attack, Scene } from '../attack.ts'
-import { accept, bytesAt, dribble, receiveWebhooks, refuse, stall } from '../webhook-receiver.ts'
+
+const refuse: Answer = (_, response) => void response.writeHead(404).end()
+/** Sends headers, and a body that never ends. */
+const dribble: Answer = (_, response) => void response.write('.')
+const stall: Answer = () => undefined
+
+async function receiveWebhooks(scene: Scene, answer: Answer): Promise<Receiver> {
+  const receiver = await startReceiver(answer, answer)
+  scene.onEnd(() => receiver.stop())
+  return receiver
+}
+
+/** Bytes received, counting 500 for the headers of each request. */
+const bytesAt = ({ challenged, received }: Receiver): number =>
+  [...challenged, ...received].reduce((sum, { body }) => sum + body.length + 500, 0)
 
 const registrations = 40
 const auctions = 100
@@ -36,7 +51,7 @@ async function aimAtPrivateNetwork(scene: Scene): Promise<void> {
   const house = await scene.house({ env: { MARTILLO_WEBHOOK_PRIVATE_ADDRESSES: 'refuse' } })
   await sell(house, 'A clock')
   for (const host of ['127.0.0.1', 'localhost', '[::ffff:127.0.0.1]'])
-    await register(house, host, inside.url.replace('127.0.0.1', host))
+    await register(house, host, inside.endpoint('').replace('127.0.0.1', host))
   await settled(house, 'dead_lettered', 3)
   scene.holds('nothing is posted to a private address', bytesAt(inside) === 0)
   const { stderr } = await house.stop()
@@ -49,17 +64,17 @@ async function aimAtThirdParties(scene: Scene, house: House): Promise<void> {
     const name = answer === refuse ? 'refusing' : 'accepting'
     const victim = await receiveWebhooks(scene, answer)
     for (let at = 0; at < registrations; at += 1)
-      await register(house, `x${at}`, `${victim.url}${name}?${at}`)
-    await until('challenges came', () => victim.challenges.length > 5)
+      await register(house, `x${at}`, victim.endpoint(`${name}?${at}`))
+    await until('challenges came', () => victim.challenged.length > 5)
     await new Promise((resolve) => setTimeout(resolve, 3000))
     const bytes = bytesAt(victim)
     scene.fact(`${name}KiB`, Math.round(bytes / 1024))
     scene.holds(`a victim that is ${name} gets little`, bytes < (answer === refuse ? 40_000 : 600_000))
     if (answer === refuse)
-      scene.holds('who refuses the challenge gets nothing else', victim.notifications.length === 0)
+      scene.holds('who refuses the challenge gets nothing else', victim.received.length === 0)
     scene.holds(
       'no body has an item',
-      victim.notifications.every((body) => !body.includes('xxxx')),
+      victim.received.every(({ body }) => !body.includes('xxxx')),
     )
   }
 }
@@ -69,13 +84,13 @@ async function holdOthersUp(scene: Scene, house: House): Promise<void> {
   const slow = await Promise.all(
     Array.from({ length: dribbling }, (_, at) => receiveWebhooks(scene, at % 2 === 0 ? dribble : stall)),
   )
-  await register(house, 'normal', `${normal.url}normal`)
-  await Promise.all(slow.map(({ url }, at) => register(house, `slow-${at}`, `${url}slow`)))
-  await until('the slow ones are under way', () => slow.every(({ challenges }) => challenges.length > 0))
-  const before = normal.notifications.length
+  await register(house, 'normal', normal.endpoint('normal'))
+  await Promise.all(slow.map((one, at) => register(house, `slow-${at}`, one.endpoint('slow'))))
+  await until('the slow ones are under way', () => slow.every(({ challenged }) => challenged.length > 0))
+  const before = normal.received.length
   const sinceMs = performance.now()
   for (let at = 0; at < 10; at += 1) await sell(house, `late ${at}`)
-  await until('the quick one has all', () => normal.notifications.length >= before + 10)
+  await until('the quick one has all', () => normal.received.length >= before + 10)
   const ms = Math.round(performance.now() - sinceMs)
   scene.fact('besideSlowMs', ms)
   scene.holds('a quick receiver is not delayed by forty slow ones', ms < 5000)

@@ -1,9 +1,4 @@
-/**
- * A webhook receiver for tests.
- * It is a real HTTP server on a free port of the loopback address. It keeps what it received, and answers as the
- * test decides. It repeats challenges, and keeps those apart.
- * Invariant: it sends no answer to a notification that the test did not choose.
- */
+/** A webhook receiver for tests: an HTTP server on loopback that records requests and responds as the test decides. */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
@@ -35,7 +30,11 @@ export const repeat: Answer = ({ body }, response) => {
   response.writeHead(200).end(JSON.stringify({ challenge: JSON.parse(body).data.challenge }))
 }
 
-export async function startReceiver(answer: Answer = ok, onChallenge: Answer = repeat): Promise<Receiver> {
+export async function startReceiver(
+  answer: Answer = ok,
+  onChallenge: Answer = repeat,
+  { host = '127.0.0.1', port: wantedPort = 0 }: { readonly host?: string; readonly port?: number } = {},
+): Promise<Receiver> {
   const received: Received[] = []
   const challenged: Received[] = []
   const watchers = new Set<() => void>()
@@ -58,12 +57,12 @@ export async function startReceiver(answer: Answer = ok, onChallenge: Answer = r
       for (const watch of watchers) watch()
     })
   })
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve))
+  await new Promise<void>((resolve) => server.listen(wantedPort, host, resolve))
   const { port } = server.address() as AddressInfo
   return {
     received,
     challenged,
-    endpoint: (path) => `http://127.0.0.1:${port}/${path}`,
+    endpoint: (path) => `http://${host}:${port}/${path}`,
     until(condition) {
       if (condition()) return Promise.resolve()
       return new Promise((resolve) => {
