@@ -31,9 +31,10 @@ import { reads, termsFault } from '../../state-cluster/index.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Tokens } from '../auth/auth.ts'
+import { type BidRequest, buildBidCommand } from '../bid-commands.ts'
 import type { ServerConfig } from '../config.ts'
 import { auctionIdOf } from '../derived-ids.ts'
-import { bidEntry, isSealedBid, streamEventBody, unitsOf, wireStanding, wireView } from '../frames.ts'
+import { bidEntry, isSealedBid, streamEventBody, wireStanding, wireView } from '../frames.ts'
 import type { Backlog } from '../limits/backlog.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
@@ -181,59 +182,19 @@ function lotHandlers(context: RouteContext) {
 }
 
 function bidHandlers(context: RouteContext) {
+  /** For the routes that name their auction in the path. */
+  const bidOnPath = (
+    call: Call,
+    complete: (base: Pick<BidRequest, 'auctionId' | 'requestId' | 'ageMs'>) => BidRequest,
+  ): Outcome =>
+    withAuction(call, (auctionId) => bid(context, call, complete({ ...requestOf(call), auctionId })))
   return {
     listOwnBids,
-    placeBid: (call, { auctionId, amount, kind = 'max', ...units }) =>
-      bid(context, call, auctionId, (subject) => ({
-        type: 'place_bid',
-        subject,
-        ...requestOf(call),
-        auctionId,
-        amount,
-        kind,
-        arrival: context.arrivals.of(auctionId),
-        ...unitsOf(units),
-      })),
-    buyNow: (call) =>
-      withAuction(call, (auctionId) =>
-        bid(context, call, auctionId, (subject) => ({
-          type: 'buy_now',
-          subject,
-          ...requestOf(call),
-          auctionId,
-        })),
-      ),
-    withdrawBid: (call, { amount }) =>
-      withAuction(call, (auctionId) =>
-        bid(context, call, auctionId, (subject) => ({
-          type: 'withdraw_bid',
-          subject,
-          ...requestOf(call),
-          auctionId,
-          ...(amount !== undefined && { amount }),
-        })),
-      ),
-    commitBid: (call, { commitment }) =>
-      withAuction(call, (auctionId) =>
-        bid(context, call, auctionId, (subject) => ({
-          type: 'commit_bid',
-          subject,
-          ...requestOf(call),
-          auctionId,
-          commitment,
-        })),
-      ),
-    revealBid: (call, { amount, nonce }) =>
-      withAuction(call, (auctionId) =>
-        bid(context, call, auctionId, (subject) => ({
-          type: 'reveal_bid',
-          subject,
-          ...requestOf(call),
-          auctionId,
-          amount,
-          nonce,
-        })),
-      ),
+    placeBid: (call, body) => bid(context, call, { ...body, ...requestOf(call), type: 'place_bid' }),
+    buyNow: (call) => bidOnPath(call, (base) => ({ ...base, type: 'buy_now' })),
+    withdrawBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'withdraw_bid' })),
+    commitBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'commit_bid' })),
+    revealBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'reveal_bid' })),
   } satisfies Partial<Handlers>
 }
 
@@ -396,23 +357,15 @@ async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer
   return jsonAnswer(200, answer)
 }
 
-async function bid(
-  context: RouteContext,
-  call: Call,
-  auctionId: AuctionId,
-  commandOf: (subject: SubjectId) => Command,
-): Promise<HttpAnswer> {
-  const { clock, cluster, metrics } = context
+async function bid(context: RouteContext, call: Call, request: BidRequest): Promise<HttpAnswer> {
+  const { arrivals, clock, cluster, metrics } = context
+  const { auctionId } = request
   const identity = identityOf(call)
   const refusal = refusalNow(context, identity)
   if (refusal !== undefined) return refusal
   const sinceMs = clock.monotonicMs()
-  const reply = await proposeCounted(
-    context,
-    cluster.groupOf(auctionId),
-    commandOf(identity.subject),
-    call.span,
-  )
+  const command = buildBidCommand(request, identity.subject, arrivals)
+  const reply = await proposeCounted(context, cluster.groupOf(auctionId), command, call.span)
   // Counted, they would tell how many sealed bids there are.
   if (!isSealedBid(reply)) {
     metrics.bids.add(1, { outcome: reply.ok ? 'accepted' : reply.code })

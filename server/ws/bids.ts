@@ -10,12 +10,13 @@
 import { assert } from '../../lib/runtime/assert.ts'
 import type { ClientFrameOf } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
+import type { BidType } from '../bid-commands.ts'
 import { acceptedFrame, isSealedBid, rejectedFrame } from '../frames.ts'
 import { faultMessage, faultOf, forgotten } from '../http/answers.ts'
 import type { Answer, CommandContext } from './commands.ts'
 import { refuse } from './refuse.ts'
 
-export type BidFrame = ClientFrameOf<'place_bid' | 'buy_now' | 'withdraw_bid' | 'commit_bid' | 'reveal_bid'>
+export type BidFrame = ClientFrameOf<BidType>
 
 export function bidAnswer({ clock, metrics }: CommandContext): Answer<BidFrame> {
   return ({ frame, session, sinceMs }, outcome) => {

@@ -11,16 +11,17 @@ import type { Span } from '../../lib/runtime/traces.ts'
 import type { ClientFrameHandlers, ClientFrameOf, FrameId } from '../../protocol/client-frames.ts'
 import { encodeServerFrame } from '../../protocol/encode.ts'
 import { type FrameErrorCode, frameErrors } from '../../protocol/frame-errors.ts'
-import type { RequestId, SubjectId } from '../../protocol/ids.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { booksPerSocketMax, streamsPerSocketMax } from '../../protocol/limits.ts'
 import { readStreamName } from '../../protocol/streams.ts'
-import type { Cluster, Command, Rejected } from '../../state-cluster/index.ts'
+import type { Cluster, Rejected } from '../../state-cluster/index.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
+import { buildBidCommand } from '../bid-commands.ts'
 import type { OrderRequest } from '../exchange-frames.ts'
 import { type Following, followNext } from '../following.ts'
-import { rejectedFrame, unitsOf } from '../frames.ts'
+import { rejectedFrame } from '../frames.ts'
 import { cursorUnknown, placesOf, streamOf } from '../http/stream-pages.ts'
 import { type BidFrame, bidAnswer } from './bids.ts'
 import type { Books } from './books.ts'
@@ -124,66 +125,8 @@ function bidHandlers(
   context: FrameContext,
 ): Pick<ClientFrameHandlers<SocketSession, void>, BidFrame['type']> {
   const answer = bidAnswer(context)
-  return {
-    place_bid(session, frame) {
-      const { auctionId, amount } = frame
-      const kind = frame.kind ?? 'max'
-      return bid(context, answer, session, frame, (subject) => ({
-        type: 'place_bid',
-        subject,
-        ...requestOf(frame),
-        auctionId,
-        amount,
-        kind,
-        arrival: context.arrivals.of(auctionId),
-        ...unitsOf(frame),
-      }))
-    },
-
-    buy_now(session, frame) {
-      const { auctionId } = frame
-      return bid(context, answer, session, frame, (subject) => ({
-        type: 'buy_now',
-        subject,
-        ...requestOf(frame),
-        auctionId,
-      }))
-    },
-
-    withdraw_bid(session, frame) {
-      const { amount, auctionId } = frame
-      return bid(context, answer, session, frame, (subject) => ({
-        type: 'withdraw_bid',
-        subject,
-        ...requestOf(frame),
-        auctionId,
-        ...(amount !== undefined && { amount }),
-      }))
-    },
-
-    commit_bid(session, frame) {
-      const { auctionId, commitment } = frame
-      return bid(context, answer, session, frame, (subject) => ({
-        type: 'commit_bid',
-        subject,
-        ...requestOf(frame),
-        auctionId,
-        commitment,
-      }))
-    },
-
-    reveal_bid(session, frame) {
-      const { amount, auctionId, nonce } = frame
-      return bid(context, answer, session, frame, (subject) => ({
-        type: 'reveal_bid',
-        subject,
-        ...requestOf(frame),
-        auctionId,
-        amount,
-        nonce,
-      }))
-    },
-  }
+  const handle = (session: SocketSession, frame: BidFrame): void => bid(context, answer, session, frame)
+  return { place_bid: handle, buy_now: handle, withdraw_bid: handle, commit_bid: handle, reveal_bid: handle }
 }
 
 type ExchangeFrameType =
@@ -275,19 +218,8 @@ function inTurn(session: SocketSession, key: string, work: () => void | Promise<
   return outcome
 }
 
-/** What makes a retry count once; an age of 0 is a first sending. */
-function requestOf({ requestId, ageMs = 0 }: BidFrame): { requestId: RequestId; ageMs?: number } {
-  return ageMs === 0 ? { requestId } : { requestId, ageMs }
-}
-
 /** Proposes a bid of the token's subject. */
-function bid(
-  context: FrameContext,
-  answer: Answer<BidFrame>,
-  session: SocketSession,
-  frame: BidFrame,
-  commandOf: (subject: SubjectId) => Command,
-): void {
+function bid(context: FrameContext, answer: Answer<BidFrame>, session: SocketSession, frame: BidFrame): void {
   const { cluster, commands, following, metrics } = context
   const { id, requestId, auctionId } = frame
   const { identity } = session
@@ -302,7 +234,7 @@ function bid(
   else {
     const span = following.begin(frame.type, frame.traceparent)
     const groupId = cluster.groupOf(auctionId)
-    const command = commandOf(identity.subject)
+    const command = buildBidCommand(frame, identity.subject, context.arrivals)
     followNext(cluster, groupId, command, span)
     const added = cluster.add(groupId, command)
     commands.wait(session, frame, added, span === undefined ? answer : followed(answer, span))

@@ -1,0 +1,39 @@
+/** Builds the state machine commands for the five kinds of bid. HTTP routes and WebSocket frames both use it. */
+import type { ClientFrameOf } from '../protocol/client-frames.ts'
+import type { SubjectId } from '../protocol/ids.ts'
+import type { Command } from '../state-cluster/index.ts'
+import type { Arrivals } from './arrivals.ts'
+import { unitsOf } from './frames.ts'
+
+export type BidType = 'place_bid' | 'buy_now' | 'withdraw_bid' | 'commit_bid' | 'reveal_bid'
+
+/** A bid frame without its frame id. HTTP routes assemble the same shape from the path, headers and body. */
+export type BidRequest = { [Type in BidType]: Omit<ClientFrameOf<Type>, 'id'> }[BidType]
+
+/** `subject` comes from the token. Fields are copied by name, so nothing else that a client sends reaches the log. */
+export function buildBidCommand(
+  bid: BidRequest,
+  subject: SubjectId,
+  arrivals: Pick<Arrivals, 'of'>,
+): Command {
+  const { ageMs, auctionId, requestId } = bid
+  // An age of 0 means a first attempt.
+  const age = ageMs === undefined || ageMs === 0 ? undefined : { ageMs }
+  switch (bid.type) {
+    case 'place_bid': {
+      const { amount, kind = 'max', type } = bid
+      const arrival = arrivals.of(auctionId)
+      return { type, subject, requestId, ...age, auctionId, amount, kind, arrival, ...unitsOf(bid) }
+    }
+    case 'buy_now':
+      return { type: bid.type, subject, requestId, ...age, auctionId }
+    case 'withdraw_bid': {
+      const { amount, type } = bid
+      return { type, subject, requestId, ...age, auctionId, ...(amount !== undefined && { amount }) }
+    }
+    case 'commit_bid':
+      return { type: bid.type, subject, requestId, ...age, auctionId, commitment: bid.commitment }
+    case 'reveal_bid':
+      return { type: bid.type, subject, requestId, ...age, auctionId, amount: bid.amount, nonce: bid.nonce }
+  }
+}
