@@ -73,7 +73,7 @@ function secretFile(data: string, name: 'jwt.secret' | 'cluster.secret'): string
   return path
 }
 
-/** The places of all processes; the ports are those of README.md. */
+/** The places of all processes; the ports are those of docs/operating/cluster.md. */
 function stationsOf(layout: Layout, env: Readonly<Record<string, string>>) {
   const { data, shift, command } = layout
   const addresses = (first: number, count: number): string[] =>

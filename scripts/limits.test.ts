@@ -123,19 +123,6 @@ test('LIMIT5 every setting and constant of the gateway for FIX that is a bound i
   expect(pageBounds('Traders by FIX')).toEqual(code)
 })
 
-test('LIMIT5 the bounds that README names are those of the code', () => {
-  const text = readFileSync(join(root, 'README.md'), 'utf8')
-  const { auctionsMax, biddersMax, requestsPerSubjectMax, requestsMax, requestWindowMs } = limits
-  const said = (value: number): string => value.toLocaleString('en-US')
-  for (const part of [
-    `| ${said(auctionsMax)}; then \`limit_exceeded\` |`,
-    `| ${said(biddersMax)}; then \`limit_exceeded\` |`,
-    `${requestWindowMs / 60_000} minutes, the latest ${said(requestsPerSubjectMax)} of a subject, ${said(requestsMax)} in all`,
-    `${contract.frameBytesMax / 1024} KiB, then 1009; ${contract.bodyBytesMax / 1024} KiB, then 413`,
-  ])
-    expect(text).toContain(part)
-})
-
 test('LIMIT5 every row says who can fill the bound, and what happens then', () => {
   const rows = page.split('\n').filter((line) => line.startsWith('| `'))
   expect(rows.length).toBeGreaterThan(100)

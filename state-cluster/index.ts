@@ -2,7 +2,7 @@
  * The door of the state cluster for servers, the monitor, roles and tools.
  *
  * Invariant: production code outside this folder imports nothing else of it. The simulator, benches and tests, which
- * run the parts one by one, may import the rooms themselves; ARCHITECTURE.md lists which. Source: docs/internals/style.md.
+ * run the parts one by one, may import the modules directly. Source: docs/internals/style.md.
  */
 
 export * from './cluster.ts'
