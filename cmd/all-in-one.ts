@@ -19,6 +19,7 @@ import { backupService } from './backup/service.ts'
 import { backupSection, describeDeployment } from './backup/settings.ts'
 import { startOrders } from './wiring/after-sale.ts'
 import { afterSaleSection } from './wiring/after-sale-settings.ts'
+import { formatBanner } from './wiring/banner.ts'
 import { buyersIn } from './wiring/buyer-source.ts'
 import { warnOfFeaturesOff } from './wiring/features-off.ts'
 import { FollowedOrders } from './wiring/followed-orders.ts'
@@ -31,7 +32,7 @@ import { logSpans, tracesSection, tracesService } from './wiring/traces.ts'
 const processSection = configSection('process', {
   logLevel: {
     is: choice(logLevels).optional(),
-    doc: 'Least important log line written; not set: warn for `martillo start`',
+    doc: 'Minimum log level. Default: warn for `martillo start`',
   },
   healthToken: roleSection.settings.healthToken,
 })
@@ -39,7 +40,7 @@ const processSection = configSection('process', {
 const stateSection = configSection('state', {
   groupCount: {
     is: integer(1, 1024).default(1),
-    doc: 'Raft groups of a new data folder; an existing one keeps its number',
+    doc: 'Number of Raft groups in a new data folder. An existing folder keeps its number',
   },
   acceptClock: acceptClockSetting,
   ledger: ledgerSetting,
@@ -64,23 +65,7 @@ export const allInOne = defineRole({
     const { started, stop } = await startServices({ clock, logger }, (start) => startHouse(start, options))
     return { facts: { url: started.url, dataDir: config.server.dataDir }, stop }
   },
-  greeting: ({ dataDir, signIn, url }) => `
-Martillo is open at ${url}
-
-  look    open that address in a browser${
-    signIn === undefined
-      ? ''
-      : `
-  run it  ${signIn}
-          opens the back office; works once, on this machine, within 10 minutes`
-  }
-  sell    npx martillo auction create --title "A ship's clock" --opening 10
-  bid     npx martillo bid ID 12.50
-  watch   npx martillo watch ID
-
-Everything is kept in ${dataDir}. Ctrl-C stops the house.
-
-`,
+  greeting: formatBanner,
 })
 
 /** Loading a state of millions of auctions takes minutes; the other starts are bounded by their own retries. */

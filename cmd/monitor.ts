@@ -30,16 +30,19 @@ import {
 } from './wiring/settings.ts'
 
 const monitorSection = configSection('monitor', {
-  host: { is: text().default('127.0.0.1'), doc: 'Address to listen on for servers' },
-  port: { is: integer(0, 65_535).default(8080), doc: 'Port to listen on for servers; 0 picks a free one' },
+  host: { is: text().default('127.0.0.1'), doc: 'Address to listen on for server heartbeats' },
+  port: {
+    is: integer(0, 65_535).default(8080),
+    doc: 'Port to listen on for server heartbeats; 0 picks a free one',
+  },
   monitorId: { is: text().default('monitor'), doc: 'Name of this monitor in logs and pages' },
   monitorSilenceMs: {
     is: integer(150, 60_000).default(350),
-    doc: 'A server that is connected and sends nothing for so long counts as dead',
+    doc: 'A connected server that sends nothing for this long is considered dead',
   },
   monitorLeaseMs: {
     is: integer(300, 60_000).default(1_200),
-    doc: 'A standby takes over once the acting monitor was silent for so long',
+    doc: 'A standby monitor takes over after the active monitor has been silent for this long',
   },
 })
 
@@ -141,16 +144,16 @@ async function startParts(
 function countReassignments(metrics: Metrics): Parameters<typeof startMonitor>[0]['reassigned'] {
   const reassignments = metrics.counter({
     name: 'martillo_monitor_reassignments_total',
-    help: 'Servers whose auctions were handed over.',
+    help: 'Servers whose auctions were reassigned.',
     labels: { reason: ['closed', 'silent', 'no_pulse', 'left_behind'] },
   })
   const moved = metrics.counter({
     name: 'martillo_monitor_moved_auctions_total',
-    help: 'Auctions that were handed over.',
+    help: 'Auctions that were reassigned.',
   })
   const seconds = metrics.histogram({
     name: 'martillo_monitor_hand_over_seconds',
-    help: 'From the decision until everything of a server was handed over.',
+    help: 'Time from declaring a server dead until all its auctions were reassigned.',
   })
   return ({ reason, auctions, tookMs }) => {
     reassignments.add(1, { reason })
@@ -167,7 +170,7 @@ function measureMonitor(metrics: Metrics, status: () => MonitorStatus): void {
   })
   metrics.gauge({
     name: 'martillo_monitor_up_items',
-    help: 'Servers whose heartbeats arrive here.',
+    help: 'Servers that send heartbeats to this monitor.',
     read: () => status().watched.filter(({ state }) => state === 'up').length,
   })
 }

@@ -30,7 +30,7 @@ import { tracesSection, tracesService } from './wiring/traces.ts'
 const tokensSection = configSection('tokens', {
   jwtSecret: {
     ...serverSection.settings.jwtSecret,
-    doc: 'Key that signs tokens, as the servers have it; without a webhook key file, webhooks are signed by what follows from it',
+    doc: 'Token signing key, the same as on the servers. Without a webhook key file, the webhook signing key is derived from it',
   },
 })
 

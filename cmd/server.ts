@@ -81,8 +81,9 @@ export const serverRole = defineRole({
     const { config, clock, logger } = options
     if (config.server.jwtSecretOther !== undefined && config.notifier.webhookKeyFile === undefined)
       throw new ConfigError([
-        'MARTILLO_JWT_SECRET_OTHER changes the key of webhooks too, which follows from MARTILLO_JWT_SECRET: ' +
-          'write that one first (martillo webhook-key --file PATH) and set MARTILLO_WEBHOOK_KEY_FILE',
+        'MARTILLO_JWT_SECRET_OTHER would also change the webhook signing key, which is derived from ' +
+          'MARTILLO_JWT_SECRET: save that key first (martillo webhook-key --file PATH) and set ' +
+          'MARTILLO_WEBHOOK_KEY_FILE',
       ])
     const nodes = stateNodesOf(config.link)
     const { started, stop } = await startServices({ clock, logger }, async (start) => {
@@ -150,7 +151,9 @@ async function startParts(
     async start() {
       if (config.notifier.sqsQueueUrl !== undefined)
         return await openSink({ ...options, config: config.notifier, random: Math.random })
-      logger.warn('notifications_kept', { reason: 'SQS_QUEUE_URL is not set: they stay in the outbox' })
+      logger.warn('notifications_kept', {
+        reason: 'SQS_QUEUE_URL is not set: notifications stay in the outbox',
+      })
       return undefined
     },
     stop: async (sink) => await sink?.close(),
@@ -201,7 +204,7 @@ function linkCounter(metrics: Metrics): CountLink {
   })
   const unknown = metrics.counter({
     name: 'martillo_server_link_unknown_outcomes_total',
-    help: 'Commands of which it is not known whether they count.',
+    help: 'Commands whose outcome is unknown.',
   })
   return (what, count) => (what === 'repeat' ? repeats : unknown).add(count)
 }

@@ -53,34 +53,36 @@ export const stateNodeSection = configSection(
   {
     host: { is: text().default('127.0.0.1'), doc: 'Address to listen on' },
     port: { is: integer(0, 65_535).default(8080), doc: 'Port to listen on; 0 picks a free one' },
-    dataDir: { is: text().default('./data'), doc: 'Folder of everything that must survive a restart' },
+    dataDir: { is: text().default('./data'), doc: 'Folder for all persistent data' },
     groupCount: {
       is: integer(1, 1024).default(1),
-      doc: 'Raft groups of a new data folder; an existing one keeps its number',
+      doc: 'Number of Raft groups in a new data folder. An existing folder keeps its number',
     },
     nodeId: {
       is: integer(0, nodeIdMax).default(0),
-      doc: 'Number of this state node, from 1; no two nodes of a cluster ever have the same',
+      doc: 'Id of this state node, starting at 1. Never reuse an id within a cluster',
     },
     members: {
       is: list(isMember, 'must be number=host:port').default([]),
-      doc: 'All members of a new cluster, this node included, as 1=host:port,2=host:port; the same on each. To join: those that are there',
+      doc:
+        'All members of a new cluster, including this node, as 1=host:port,2=host:port; the same on every ' +
+        'node. When joining, list the existing members',
     },
     logTailBytesMax: {
       is: integer(2 ** 16, 2 ** 32).default(defaultReplicaSettings.logTailBytesMax),
-      doc: 'Bytes of the end of the log that stay in memory and on the disk',
+      doc: 'Bytes of recent log entries kept in memory and on disk',
     },
     logKeptBytesMax: {
       is: integer(0, 2 ** 40).default(defaultReplicaSettings.logKeptBytesMax),
-      doc: 'Bytes of log that a leader keeps on its disk for nodes that lag; beyond, they get a snapshot',
+      doc: 'Bytes of log that a leader keeps on disk for lagging nodes. A node that is further behind gets a snapshot',
     },
     memberSilenceMs: {
       is: integer(0, 86_400_000).default(defaultReplicaSettings.memberSilenceMs),
-      doc: 'How long a leader keeps log for a node that is silent',
+      doc: 'How long a leader keeps log entries for an unresponsive node',
     },
     join: {
       is: flag().default(false),
-      doc: 'This node enters a cluster that exists: it begins empty and waits for `martillo state join`',
+      doc: 'Join an existing cluster: the node starts empty and waits for `martillo state join`',
     },
     acceptClock: acceptClockSetting,
     ledger: ledgerSetting,
@@ -93,7 +95,7 @@ export const stateNodeSection = configSection(
       holds: ({ members, nodeId, join }) => join || members.some((entry) => memberOf(entry)?.[0] === nodeId),
     },
     {
-      reason: 'members name a number twice',
+      reason: 'members lists the same node id twice',
       holds: ({ members }) => new Set(members.map((entry) => memberOf(entry)?.[0])).size === members.length,
     },
   ],
@@ -159,7 +161,7 @@ function withAdvice(
   }
   const nodes = others.map(([, address]) => formatAddress(address)).join(',')
   const cure = `martillo state rebuild ${nodeId} --data ${dataDir} --state ${nodes}`
-  const text = `${message}; nothing is served from ${dataDir}. Bring the node back from the others: ${cure}`
+  const text = `${message}; nothing is served from ${dataDir}. Rebuild the node from the others: ${cure}`
   return new NodeEndError(code, text, { cause: error })
 }
 
@@ -308,30 +310,22 @@ function measureNode(metrics: Metrics, node: () => StateNode | undefined): void 
   const gauges: readonly [name: string, help: string, read: () => number][] = [
     [
       'ready_ratio',
-      '1 while every group has a leader that this node follows or is.',
+      '1 while this node leads, or knows the leader of, every group.',
       () => +(node()?.isReady() ?? false),
     ],
     ['leading_items', 'Groups that this node leads.', sum((group) => +group.isLeader)],
-    [
-      'unapplied_entries',
-      'Committed entries that wait to be applied.',
-      sum((group) => group.unappliedEntries),
-    ],
-    [
-      'log_entries',
-      'Entries of the log on the disk.',
-      sum((group) => group.lastIndex - group.firstIndex + 1),
-    ],
+    ['unapplied_entries', 'Committed entries waiting to be applied.', sum((group) => group.unappliedEntries)],
+    ['log_entries', 'Log entries on disk.', sum((group) => group.lastIndex - group.firstIndex + 1)],
     [
       'leader_house_offset_seconds',
-      'House time less agreed time, in the group that this node leads where that is most; 0: not known.',
+      "Largest difference between auction time and the nodes' agreed time among the groups that this node leads; 0 if unknown.",
       () => (node()?.load().houseOffsetMs ?? 0) / 1_000,
     ],
     ['disk_bytes', 'Size of the data file.', () => node()?.load().disk.fileBytes ?? 0],
   ]
   metrics.gauge({
     name: 'martillo_clock_offset_seconds',
-    help: "This machine's wall clock less what a majority of the nodes' clocks agrees on; 0: not known.",
+    help: "Offset of this machine's clock from the time agreed by a majority of nodes; 0 if unknown.",
     read: () => (node()?.load().clockOffsetMs ?? 0) / 1_000,
   })
   for (const [name, help, read] of gauges) metrics.gauge({ name: `martillo_state_${name}`, help, read })

@@ -30,87 +30,89 @@ export const serverSection = configSection(
       is: text()
         .refine(
           (url) => isHttpUrl(url) && !url.endsWith('/'),
-          'must be an http or https address without a slash at its end',
+          'must be an http or https address without a trailing slash',
         )
         .optional(),
-      doc: 'Address under which clients reach this house; notifications name their schemas below it',
+      doc: 'Public URL of this deployment. Schema links in notifications are based on it',
     },
     carrier: {
       env: 'MARTILLO_SERVER_CARRIER',
       is: choice(['auto', 'uws', 'node']).default('auto'),
-      doc: 'What carries HTTP and WebSockets: uws (uWebSockets.js), node (node:http and ws), auto (uws where it loads)',
+      doc: 'HTTP and WebSocket transport: uws (uWebSockets.js), node (node:http and ws) or auto (uws if it is available)',
     },
     serverTlsCert: {
       is: text().optional(),
-      doc: 'File of the certificate (PEM, with its chain) with which this server speaks TLS; absent: it speaks none',
+      doc: 'TLS certificate file (PEM, including the chain) for client connections. Default: no TLS',
     },
     serverTlsKey: {
       is: text().optional(),
-      doc: 'File of the key of that certificate (PEM); both are read again when they change',
+      doc: 'Private key file (PEM) for serverTlsCert. Both files are reloaded when they change',
     },
-    dataDir: { is: text().default('./data'), doc: 'Folder of everything that must survive a restart' },
+    dataDir: { is: text().default('./data'), doc: 'Folder for all persistent data' },
     logRequests: {
       is: choice(['traced', 'acts', 'all']).default('acts'),
-      doc: 'Requests that are followed in the logs: traced (those with a traceparent), acts (also what operators and sellers do), all (also bids)',
+      doc: 'Which requests are logged: traced (requests with a traceparent), acts (also operator and seller actions) or all (also bids)',
     },
     serverId: {
       is: text().refine(isId, 'must be 1 to 128 characters of A-Z a-z 0-9 . _ : @ -').default('server-1'),
-      doc: 'Name of this server in the cluster; no two running servers share one',
+      doc: 'Name of this server, unique among the running servers of the cluster',
     },
 
     jwtSecret: {
       is: text().refine(isKey, 'must be base64url of at least 32 bytes').optional(),
       secret: true,
-      doc: 'Key that signs tokens, base64url of at least 32 bytes; absent: made at first start and kept in the data folder',
+      doc: 'Token signing key: at least 32 bytes, in base64url. Default: generated at first start and stored in the data folder',
     },
     jwtSecretOther: {
       is: text().refine(isKey, 'must be base64url of at least 32 bytes').optional(),
       secret: true,
-      doc: 'Another key whose tokens count too, to change jwtSecret: the next one before the change, the last one after it',
+      doc: 'Second key whose tokens are also accepted, for rotating jwtSecret: the new key before the switch, the old key after it',
     },
     jwtSecretOtherUntil: {
       is: text()
-        .refine((value) => momentOf(value) !== undefined, 'must be a moment such as 2027-03-01T00:00:00Z')
+        .refine((value) => momentOf(value) !== undefined, 'must be a timestamp such as 2027-03-01T00:00:00Z')
         .optional(),
-      doc: 'Until when tokens of jwtSecretOther count, with its zone',
+      doc: 'Timestamp, with time zone, until which tokens signed with jwtSecretOther are accepted',
     },
     tokenAudience: { is: text().default('martillo'), doc: 'The `aud` that tokens must carry' },
     tokenIssuer: {
       is: text().optional(),
-      doc: 'The `iss` that tokens of the outside authority must carry; needed with its keys',
+      doc: "The `iss` required in the identity provider's tokens. Needed with jwksUrl or jwksFile",
     },
     authorityAudience: {
       is: text().optional(),
-      doc: 'The `aud` that its tokens must carry; absent: tokenAudience',
+      doc: "The `aud` required in the identity provider's tokens. Default: tokenAudience",
     },
     tokenAudienceRequired: {
       is: flag().default(true),
-      doc: 'Whether its tokens must carry an `aud`; another than authorityAudience is refused in any case',
+      doc: "Whether the identity provider's tokens must have an `aud`. An `aud` other than authorityAudience is always rejected",
     },
     tokenRolesClaim: {
       is: text().default('roles'),
-      doc: 'The claim of its tokens that names roles, as roles, scope or realm_access.roles',
+      doc: "Claim that holds the roles in the identity provider's tokens, such as roles, scope or realm_access.roles",
     },
     tokenRoles: {
       is: list(isRolePair, 'must be pairs such as buyer=bidder').default(['bidder=bidder', 'seller=seller']),
-      doc: 'Which of its roles is which role here (bidder, seller, operator, reader); *=bidder makes a bidder of each of its tokens',
+      doc:
+        "Maps the identity provider's roles to Martillo's (bidder, seller, operator, reader). *=bidder gives " +
+        'all its tokens the bidder role',
     },
     jwksUrl: {
       is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
-      doc: "Address of the outside authority's published keys (JWKS)",
+      doc: "URL of the identity provider's public keys (JWKS)",
     },
-    jwksFile: { is: text().optional(), doc: "File of the outside authority's published keys (JWKS)" },
+    jwksFile: { is: text().optional(), doc: "File containing the identity provider's public keys (JWKS)" },
     tokenToleranceSeconds: {
       is: integer(0, 300).default(5),
-      doc: 'How far clocks may differ when the expiry of a token is checked',
+      doc: "Clock skew allowed when checking a token's expiry",
     },
     tokenTtlSeconds: {
       is: integer(60, tokenTtlSecondsMax).default(90 * 24 * 60 * 60),
-      doc: 'How long a token lives that registration gives to a buyer; it can be renewed until then',
+      doc: 'Lifetime of the token that a buyer gets on registration. It can be renewed until it expires',
     },
     tokensCachedMax: {
       is: integer(1, 1_000_000).default(20_000),
-      doc: 'How many verified tokens are remembered',
+      doc: 'Maximum number of verified tokens to cache',
     },
     oidcClientId: {
       is: text().optional(),
@@ -125,20 +127,22 @@ export const serverSection = configSection(
     registrationOpen: { is: flag().default(true), doc: 'Whether anyone may register as a buyer' },
     defaultCurrency: {
       is: text().refine(isCurrency, 'must be three capital letters').default('USD'),
-      doc: 'Currency of auctions that name none (ISO 4217)',
+      doc: 'Default currency of auctions (ISO 4217)',
     },
 
     pictures: {
       is: text().refine(isStorageLocation, 'must be a folder, or s3://bucket/prefix').optional(),
-      doc: 'Folder or s3://bucket/prefix for uploaded pictures, shared by all servers; absent: `martillo start` uses pictures/ in the data folder, `martillo server` takes no uploads',
+      doc:
+        'Folder or s3://bucket/prefix for uploaded pictures, shared by all servers. Default: `martillo ' +
+        'start` uses pictures/ in the data folder, and `martillo server` accepts no uploads',
     },
     picturesS3Endpoint: {
       is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
-      doc: 'Address of an S3-compatible store; absent: AWS',
+      doc: 'URL of an S3-compatible store. Default: AWS',
     },
     picturesFolderBytesMax: {
       is: integer(0, Number.MAX_SAFE_INTEGER).default(10 * 1024 ** 3),
-      doc: 'Bytes of all pictures in the folder',
+      doc: 'Maximum total size of the pictures in the folder, in bytes',
     },
     pictureBytesPerDay: {
       is: integer(pictureBytesMax, Number.MAX_SAFE_INTEGER).default(4 * 1024 ** 3),
@@ -147,11 +151,11 @@ export const serverSection = configSection(
 
     trustedProxies: {
       is: list(isNetwork, 'must be addresses or networks such as 10.0.0.0/8 or ::1').default([]),
-      doc: 'Addresses or networks of proxies whose X-Forwarded-For is believed',
+      doc: 'Addresses or networks of proxies whose X-Forwarded-For header is trusted',
     },
     forwardedHeader: {
       is: choice(['x-forwarded-for', 'forwarded']).default('x-forwarded-for'),
-      doc: 'The header in which these proxies name the client: the other one is whatever a client sent',
+      doc: "Header in which trusted proxies pass the client's address. The other header is ignored, because a client can forge it",
     },
     operatorNetworks: {
       is: list(isNetwork, 'must be addresses or networks such as 10.0.0.0/8 or ::1').default([
@@ -162,114 +166,117 @@ export const serverSection = configSection(
     },
     corsOrigins: {
       is: list(isOrigin, 'must be * or origins such as https://shop.example').default(['*']),
-      doc: 'Origins whose pages may use the API from a browser; * for all (there are no cookies)',
+      doc: 'Origins allowed to call the API from a browser; * allows all (the API uses no cookies)',
     },
 
-    socketsMax: { is: integer(1, 1_000_000).default(50_000), doc: 'WebSockets of this server' },
+    socketsMax: {
+      is: integer(1, 1_000_000).default(50_000),
+      doc: 'Maximum number of WebSockets on this server',
+    },
     socketsPerAddressMax: {
       is: integer(1, 1_000_000).default(20_000),
-      doc: 'WebSockets of one address without a token or of one bidder',
+      doc: 'Maximum number of WebSockets per bidder, or per IP address for anonymous clients',
     },
     subscriptionsPerSocketMax: {
       is: integer(1, 100_000).default(10_000),
-      doc: 'Auctions that one socket may watch',
+      doc: 'Maximum number of auctions that one socket may watch',
     },
     subscriptionsMax: {
       is: integer(1, 100_000_000).default(1_000_000),
-      doc: 'Auctions watched by all sockets of this server together',
+      doc: 'Maximum number of auction subscriptions across all sockets of this server',
     },
     commandsPerSocketMax: {
       is: integer(1, 100_000).default(2000),
-      doc: 'Bids and orders of one socket that wait for their answer',
+      doc: 'Maximum number of in-flight bids and orders per socket',
     },
     requestsMax: {
       is: integer(1, 1_000_000).default(20_000),
-      doc: 'HTTP requests of this server that wait for their answer',
+      doc: 'Maximum number of in-flight HTTP requests on this server',
     },
     requestsPerAddressMax: {
       is: integer(1, 1_000_000).default(2000),
-      doc: 'The same of one address (of one subject, with a token)',
+      doc: 'Maximum number of in-flight HTTP requests per client (token subject, or IP address without a token)',
     },
     heldBytesPerAddressMax: {
       is: integer(64 * 1024, 1024 * 1024 * 1024).default(16 * 1024 * 1024),
-      doc: 'Bytes of bodies and of frames before the token is verified that are kept for one address (one subject)',
+      doc: 'Maximum bytes buffered per client (token subject or IP address) for request bodies and for frames awaiting token verification',
     },
     heldBytesMax: {
       is: integer(64 * 1024, 1024 * 1024 * 1024).default(256 * 1024 * 1024),
-      doc: 'The same for all addresses together',
+      doc: 'Maximum bytes buffered across all clients for request bodies and for frames awaiting token verification',
     },
     bytesPerSecond: {
       is: integer(1024, 1024 * 1024 * 1024).default(32 * 1024 * 1024),
-      doc: 'Bytes of frames and bodies from one address (of one subject, with a token), steadily',
+      doc: 'Bytes of frames and request bodies per second per client (token subject or IP address)',
     },
     bytesBurst: {
       is: integer(64 * 1024, 1024 * 1024 * 1024).default(128 * 1024 * 1024),
-      doc: 'Bytes of frames and bodies from one address (of one subject, with a token), at once',
+      doc: 'Burst size for bytesPerSecond',
     },
-    framesPerSecond: { is: integer(1, 1_000_000).default(2000), doc: 'Frames of one socket, steadily' },
-    framesBurst: { is: integer(1, 1_000_000).default(20_000), doc: 'Frames of one socket, at once' },
+    framesPerSecond: { is: integer(1, 1_000_000).default(2000), doc: 'Frames per second per socket' },
+    framesBurst: { is: integer(1, 1_000_000).default(20_000), doc: 'Burst size for framesPerSecond' },
     bidsPerSecond: {
       is: integer(1, 1_000_000).default(1000),
-      doc: 'Bids and orders of one bidder, steadily',
+      doc: 'Bids and orders per second per bidder',
     },
-    bidsBurst: { is: integer(1, 1_000_000).default(2000), doc: 'Bids and orders of one bidder, at once' },
+    bidsBurst: { is: integer(1, 1_000_000).default(2000), doc: 'Burst size for bidsPerSecond' },
     requestsPerSecond: {
       is: integer(1, 1_000_000).default(10_000),
-      doc: 'HTTP requests and new sockets of one address (of one subject, with a token), steadily',
+      doc: 'HTTP requests and new sockets per second per client (token subject or IP address)',
     },
     requestsBurst: {
       is: integer(1, 1_000_000).default(20_000),
-      doc: 'HTTP requests and new sockets of one address (of one subject, with a token), at once',
+      doc: 'Burst size for requestsPerSecond',
     },
     registrationsPerSecond: {
       is: integer(1, 1_000_000).default(1),
-      doc: 'Buyers registered from one address (renewals of one subject, with a token), steadily',
+      doc: 'Buyer registrations per second per IP address, and token renewals per second per subject',
     },
     registrationsBurst: {
       is: integer(1, 1_000_000).default(500),
-      doc: 'Buyers registered from one address (renewals of one subject, with a token), at once',
+      doc: 'Burst size for registrationsPerSecond',
     },
     registrationsOfAllPerSecond: {
       is: integer(1, 1_000_000).default(50),
-      doc: 'Buyers that register without a token, from all addresses together, steadily',
+      doc: 'Anonymous buyer registrations per second across all IP addresses',
     },
     registrationsOfAllBurst: {
       is: integer(1, 1_000_000).default(5000),
-      doc: 'Buyers that register without a token, from all addresses together, at once',
+      doc: 'Burst size for registrationsOfAllPerSecond',
     },
     ratedKeysMax: {
       is: integer(100, 10_000_000).default(100_000),
-      doc: 'Addresses and bidders whose rates are remembered, of each kind',
+      doc: 'Maximum number of addresses or bidders that each rate limiter tracks',
     },
 
     bodyTimeoutMs: {
       is: integer(100, 600_000).default(10_000),
-      doc: 'Time for the body of a request to arrive, and on node:http for a message',
+      doc: 'Timeout for receiving a request body and, with the node transport, a WebSocket message',
     },
     bufferedBytesMax: {
       is: integer(4096, 64 * 1024 * 1024).default(64 * 1024),
-      doc: 'Unread bytes of a socket beyond which it gets the latest price instead of every price',
+      doc: 'Unread bytes above which a socket gets only the latest price instead of every price',
     },
     queuedBytesMax: {
       is: integer(4096, 64 * 1024 * 1024).default(512 * 1024),
-      doc: 'Bytes of answers and private frames kept for a socket that does not read; beyond, it is closed (4413)',
+      doc: 'Maximum bytes of responses and private frames queued for a slow socket before it is closed (4413)',
     },
     unreadMsMax: {
       is: integer(100, 600_000).default(30_000),
-      doc: 'How long a socket with unread bytes may read nothing before it is closed (4413)',
+      doc: 'How long a socket with unread bytes may go without reading before it is closed (4413)',
     },
     heartbeatMs: {
       is: integer(100, 300_000).default(15_000),
-      doc: 'Silence after which a socket is pinged; twice as long, and it is closed (4408)',
+      doc: 'Idle time after which a socket is pinged. After twice this time it is closed (4408)',
     },
     drainGraceMs: {
       is: integer(0, 600_000).default(5000),
-      doc: 'Time between the drain frame and the close of all sockets when the server stops',
+      doc: 'Time between sending the drain frame and closing all sockets when the server stops',
     },
 
     publishWindow: {
       is: integer(1, 100_000).default(1000),
-      doc: 'Notifications handed to the queue whose outcome is awaited',
+      doc: 'Maximum number of notifications in flight to the queue',
     },
   },
   [
@@ -290,7 +297,7 @@ export const serverSection = configSection(
     },
     {
       reason:
-        'jwksUrl or jwksFile without tokenIssuer takes tokens that were not meant for this house; set it',
+        'jwksUrl or jwksFile without tokenIssuer would accept tokens meant for other services; set tokenIssuer',
       holds: ({ jwksUrl, jwksFile, tokenIssuer }) =>
         tokenIssuer !== undefined || (jwksUrl === undefined && jwksFile === undefined),
     },
@@ -310,7 +317,7 @@ export const serverSection = configSection(
     },
     {
       reason:
-        'a burst below one second of its rate cuts the rate; raise framesBurst, bidsBurst, requestsBurst or registrationsBurst',
+        'a burst smaller than its per-second rate lowers that rate; raise framesBurst, bidsBurst, requestsBurst or registrationsBurst',
       holds: (config) =>
         config.framesBurst >= config.framesPerSecond &&
         config.bidsBurst >= config.bidsPerSecond &&

@@ -10,8 +10,11 @@ import { isLoopback } from '../../lib/runtime/networks.ts'
 export const fixSection = configSection(
   'fix',
   {
-    fixHost: { is: text().default('127.0.0.1'), doc: 'Address on which the FIX gateway listens' },
-    fixPort: { is: integer(0, 65_535).default(9_878), doc: 'Port for FIX; 0 picks one' },
+    fixHost: { is: text().default('127.0.0.1'), doc: 'Address that the FIX gateway listens on' },
+    fixPort: {
+      is: integer(0, 65_535).default(9_878),
+      doc: 'Port that the FIX gateway listens on; 0 picks a free one',
+    },
     houseUrls: {
       is: list(isHttpUrl, 'must be an http or https address').default(['http://127.0.0.1:8080']),
       doc: 'Server URLs, separated by commas. If a server does not respond, the next is tried',
@@ -20,8 +23,8 @@ export const fixSection = configSection(
       is: integer(1, 100_000).default(1_000),
       doc: 'Maximum number of connections, including those that have not logged on yet',
     },
-    fixTlsCertFile: { is: text().optional(), doc: 'Certificate (PEM) of the port for FIX' },
-    fixTlsKeyFile: { is: text().optional(), doc: 'The key of that certificate (PEM)' },
+    fixTlsCertFile: { is: text().optional(), doc: 'TLS certificate file (PEM) for the FIX port' },
+    fixTlsKeyFile: { is: text().optional(), doc: 'Private key file (PEM) for fixTlsCertFile' },
   },
   [
     {
@@ -31,7 +34,7 @@ export const fixSection = configSection(
     },
     {
       reason:
-        'tokens would travel in clear text: set fixTlsCertFile and fixTlsKeyFile, or a fixHost of this machine alone',
+        'tokens would travel in clear text: set fixTlsCertFile and fixTlsKeyFile, or set fixHost to a loopback address',
       holds: ({ fixHost, fixTlsCertFile }) => fixTlsCertFile !== undefined || isLoopback(fixHost),
     },
     { reason: 'houseUrls must name a server', holds: ({ houseUrls }) => houseUrls.length > 0 },

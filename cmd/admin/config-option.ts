@@ -43,6 +43,9 @@ function readBytes(file: string): Uint8Array {
     return readBoundedFile(file, smallFileBytesMax)
   } catch (error) {
     const { message } = error as Error
-    throw new CliFailure(exitCodes.usage, `cannot read ${file}: ${message} (write one: martillo init)`)
+    throw new CliFailure(
+      exitCodes.usage,
+      `cannot read ${file}: ${message} (to create a file, run martillo init)`,
+    )
   }
 }

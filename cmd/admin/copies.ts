@@ -57,12 +57,13 @@ export function readNodeIdentity(options: NodeOptions): NodeIdentity {
   const members = new Map<number, Address>(
     entries.map((entry) => {
       const member = memberOf(entry)
-      if (member === undefined) throw new ConfigError([`a member is number=host:port, not ${entry}`])
+      if (member === undefined) throw new ConfigError([`a member must be number=host:port, not ${entry}`])
       return member
     }),
   )
   const nodeId = Number(options.nodeId)
-  if (!Number.isSafeInteger(nodeId) || nodeId < 1) throw new ConfigError(['--node-id is a number from 1'])
+  if (!Number.isSafeInteger(nodeId) || nodeId < 1)
+    throw new ConfigError(['--node-id must be a positive integer'])
   if (members.size > 0 && !members.has(nodeId))
     throw new ConfigError([`node ${nodeId} is not among the members`])
   return { nodeId, members, clusterId: clusterIdOf(options.cluster) }
@@ -99,12 +100,12 @@ export async function drop(options: {
 }): Promise<DroppedEntry> {
   if (options.acceptLoss !== true) {
     throw new ConfigError([
-      'the command of the entry will have no effect: give --accept-loss if no node can apply it',
+      'the command in this entry will be discarded: give --accept-loss if no node can apply it',
     ])
   }
   const number = (name: 'index' | 'term' | 'group'): number => {
     const text = options[name]
-    if (!/^\d{1,15}$/.test(text)) throw new ConfigError([`--${name} is a whole number, not ${text}`])
+    if (!/^\d{1,15}$/.test(text)) throw new ConfigError([`--${name} must be a whole number, not ${text}`])
     return Number(text)
   }
   const place = { groupId: number('group') as GroupId, index: number('index'), term: number('term') }
@@ -118,7 +119,8 @@ export async function recover(options: {
 }): Promise<Recovered> {
   if (!options.isLossAccepted) {
     throw new ConfigError([
-      'what only the other nodes had is lost, acknowledged or not; give --accept-loss if the majority is lost permanently',
+      'data that only the other nodes had will be lost, even if it was acknowledged; give --accept-loss if ' +
+        'the majority is lost permanently',
     ])
   }
   const { dataDir, cluster } = options

@@ -62,7 +62,7 @@ export async function runMemberVerb(
   { reason, say }: { readonly reason?: string | undefined; readonly say: (text: string) => void },
 ): Promise<MembersByGroup> {
   if (reason !== undefined && reason.length > reasonLengthMax)
-    throw new ConfigError([`--reason has at most ${reasonLengthMax} characters`])
+    throw new ConfigError([`--reason must be at most ${reasonLengthMax} characters`])
   const cluster = await connectCluster({
     nodes: stateNodesOf(config.link),
     dial: tcpDial(await tcpOptionsOf(config)),
@@ -108,20 +108,22 @@ async function rebuild(
   say: (text: string) => void,
 ): Promise<void> {
   const address = at === undefined ? undefined : addressOf(at)
-  if (at !== undefined && address === undefined) throw new ConfigError([`--at is host:port, not ${at}`])
+  if (at !== undefined && address === undefined) throw new ConfigError([`--at must be host:port, not ${at}`])
   const aside = await client.rebuild({ nodeId: nodeIdOf(nodeId), dataDir, ...(address && { address }) })
-  if (aside !== undefined) say(`the node's former folder is ${aside}: remove it when all is well`)
-  say(`start node ${nodeId} again as before: it votes when it has caught up`)
+  if (aside !== undefined)
+    say(`the node's previous data was moved to ${aside}: delete it once the node is healthy`)
+  say(`restart node ${nodeId} with its usual options: it votes once it has caught up`)
 }
 
 function newMember(text: string): NewMember {
   const member = memberOf(text)
-  if (member === undefined) throw new ConfigError([`a member is number=host:port, not ${text}`])
+  if (member === undefined) throw new ConfigError([`a member must be number=host:port, not ${text}`])
   const [nodeId, address] = member
   return { nodeId, address }
 }
 
 function nodeIdOf(text: string): number {
-  if (!/^[1-9]\d{0,9}$/.test(text)) throw new ConfigError([`a node is a number from 1, not ${text}`])
+  if (!/^[1-9]\d{0,9}$/.test(text))
+    throw new ConfigError([`a node id must be a positive integer, not ${text}`])
   return Number(text)
 }

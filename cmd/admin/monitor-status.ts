@@ -35,6 +35,6 @@ async function readStatus(page: string, token: string | undefined): Promise<Moni
 
 function notAllowed(page: string): CliFailure {
   const what =
-    'set MARTILLO_CLUSTER_SECRET_FILE, MARTILLO_CLUSTER_SECRET or MARTILLO_HEALTH_TOKEN as the monitor has it'
-  return new CliFailure(exitCodes.refused, `the monitor at ${page} asks for its health token: ${what}`)
+    'set MARTILLO_CLUSTER_SECRET_FILE, MARTILLO_CLUSTER_SECRET or MARTILLO_HEALTH_TOKEN to the value that the monitor uses'
+  return new CliFailure(exitCodes.refused, `the monitor at ${page} requires its health token: ${what}`)
 }

@@ -9,13 +9,13 @@ import { asFailures, type Shell } from './shell.ts'
 export function registerNotificationVerbs(program: Command, shell: Shell): void {
   const verbs = program
     .command('notifications')
-    .description('attempts, dead letters, and whether a webhook answers')
-  const dead = verbs.command('dead').description('notifications that were given up')
+    .description('inspect delivery attempts and dead letters, and test webhooks')
+  const dead = verbs.command('dead').description('notifications that could not be delivered')
   const act = (verb: Command, fate: 'keep' | 'retry' | 'drop'): void => {
     verb
       .option(
         '--data <folder>',
-        'folder of the house (default: ./data); with SQS_QUEUE_URL the queue has them',
+        'data folder (default: ./data); with SQS_QUEUE_URL, dead letters are read from the queue',
       )
       .option('--json', 'print machine-readable lines')
       .action((options: LetterOptions) =>
@@ -28,20 +28,20 @@ export function registerNotificationVerbs(program: Command, shell: Shell): void 
   act(
     dead
       .command('list')
-      .description('when, to whom, and why not')
-      .option('--buyer <id>', 'those of this buyer')
-      .option('--limit <count>', 'at most so many (default: 100)'),
+      .description('list dead letters with their time, recipient and cause')
+      .option('--buyer <id>', "only this buyer's notifications")
+      .option('--limit <count>', 'maximum number to list (default: 100)'),
     'keep',
   )
   act(
     dead
       .command('show')
-      .description('all of one letter')
+      .description('show one dead letter in full')
       .requiredOption('--id <id>', 'id of the notification, as list prints it'),
     'keep',
   )
   for (const [name, fate, description] of [
-    ['retry', 'retry', 'deliver them once more, those of a buyer in order'],
+    ['retry', 'retry', "retry delivery, keeping each buyer's notifications in order"],
     ['drop', 'drop', 'remove them'],
   ] as const)
     act(
@@ -49,18 +49,18 @@ export function registerNotificationVerbs(program: Command, shell: Shell): void 
         .command(name)
         .description(description)
         .option('--id <id>', 'this one')
-        .option('--buyer <id>', 'those of this buyer')
-        .option('--all', 'all of them'),
+        .option('--buyer <id>', "only this buyer's notifications")
+        .option('--all', 'all dead letters'),
       fate,
     )
   verbs
     .command('attempts')
-    .description('the last attempts to deliver: when, to whom, status and duration')
-    .option('--buyer <id>', 'those to this buyer')
-    .option('--id <id>', 'those of this notification')
-    .option('--failed', 'those that failed')
-    .option('--limit <count>', 'at most so many (default: 100)')
-    .option('--data <folder>', 'folder of the house, or of a notifier (default: ./data)')
+    .description('list recent delivery attempts with their time, recipient, status and duration')
+    .option('--buyer <id>', 'only attempts for this buyer')
+    .option('--id <id>', 'only attempts for this notification')
+    .option('--failed', 'only failed attempts')
+    .option('--limit <count>', 'maximum number to list (default: 100)')
+    .option('--data <folder>', 'data folder of the server or a notifier (default: ./data)')
     .option('--json', 'print machine-readable lines')
     .action((options: AttemptOptions) =>
       asFailures(async () => {
@@ -70,10 +70,10 @@ export function registerNotificationVerbs(program: Command, shell: Shell): void 
     )
   verbs
     .command('send-test')
-    .description('post a signed challenge to a webhook, and say what it answers')
-    .requiredOption('--endpoint <url>', 'address of the webhook')
-    .requiredOption('--buyer <id>', 'whose secret signs it')
-    .option('--data <folder>', 'folder of the house (default: ./data)')
+    .description('post a signed challenge to a webhook and print the response')
+    .requiredOption('--endpoint <url>', 'URL of the webhook')
+    .requiredOption('--buyer <id>', 'buyer whose secret signs the challenge')
+    .option('--data <folder>', 'data folder (default: ./data)')
     .option('--json', 'print machine-readable lines')
     .action((options: TestOptions) =>
       asFailures(async () => {

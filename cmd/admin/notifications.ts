@@ -51,7 +51,7 @@ async function settings({ data }: CommonOptions, { io }: Shell) {
 }
 
 function limitOf({ limit = String(limitDefault) }: { readonly limit?: string }): number {
-  if (!/^[1-9]\d{0,6}$/.test(limit)) throw new ConfigError(['--limit is a number from 1'])
+  if (!/^[1-9]\d{0,6}$/.test(limit)) throw new ConfigError(['--limit must be a positive integer'])
   return Number(limit)
 }
 
@@ -109,7 +109,10 @@ export async function goThroughLetters(
     throw new CliFailure(exitCodes.refused, `there is no dead letter ${id}`, { code: 'not_found' })
   if (found === 0 && options.json !== true) print(shell, options, { text: 'no dead letters', facts: {} })
   if (failed > 0)
-    throw new CliFailure(exitCodes.refused, `${failed} of ${found} were not delivered, and stay`)
+    throw new CliFailure(
+      exitCodes.refused,
+      `${failed} of ${found} were not delivered and remain dead letters`,
+    )
 }
 
 function attemptLine({ at, attempt, fault, id, ms, recipient }: Attempt): string {

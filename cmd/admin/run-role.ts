@@ -46,7 +46,7 @@ export async function runRole(
   const demo = hasDemo ? demoIn(running.facts, isJson, io) : undefined
   await aborted(io.signal)
   if (name === 'start' && io.stdout.isTTY === true)
-    io.stderr.write('martillo: informing bidders and stopping; Ctrl-C again to stop at once\n')
+    io.stderr.write('martillo: informing bidders and stopping; Ctrl-C again to stop immediately\n')
   await demo
   const faults = await running.stop()
   if (faults.length > 0)

@@ -35,8 +35,8 @@ export async function makeSecret(options: SecretOptions, shell: Shell): Promise<
     await handle.sync()
     await handle.close()
   } catch (cause) {
-    const why = (cause as NodeJS.ErrnoException).code === 'EEXIST' ? 'it exists already' : String(cause)
-    throw new SettingFileError(`cannot make ${file}: ${why}`, { cause })
+    const why = (cause as NodeJS.ErrnoException).code === 'EEXIST' ? 'it already exists' : String(cause)
+    throw new SettingFileError(`cannot create ${file}: ${why}`, { cause })
   }
   print(shell, options, { text: `The cluster secret is in ${file}`, facts: { event: 'secret_made', file } })
 }

@@ -86,26 +86,23 @@ function registerMemberVerbs(state: Command, shell: Shell): void {
       .option('--state <list>', 'addresses of state nodes: host:port,host:port')
       .option('--json', 'print machine-readable lines')
   const verb = (usage: string, description: string): Command =>
-    look(usage, description).option('--reason <text>', 'why, for the stream of the house')
-  look('members', 'who the members are').action((options: MemberOptions) =>
+    look(usage, description).option('--reason <text>', 'reason to record in the audit log')
+  look('members', 'list the members of the cluster').action((options: MemberOptions) =>
     change({ verb: 'members' }, options),
   )
   verb('join <member>', 'add a node that runs with --join: 4=host:port').action(
     (member: string, options: MemberOptions) => change({ verb: 'join', member }, options),
   )
-  verb('leave <node>', 'take a node out; stop it afterwards').action(
+  verb('leave <node>', 'remove a node from the cluster; stop it afterwards').action(
     (nodeId: string, options: MemberOptions) => change({ verb: 'leave', nodeId }, options),
   )
-  verb('replace <node> <member>', 'add 4=host:port and take the node out').action(
+  verb('replace <node> <member>', 'add 4=host:port, then remove the given node').action(
     (nodeId: string, member: string, options: MemberOptions) =>
       change({ verb: 'replace', nodeId, member }, options),
   )
-  verb(
-    'rebuild <node>',
-    'give a stopped node that lost its data an empty folder; it comes back from the others',
-  )
-    .requiredOption('--data <folder>', "the node's data folder; its contents are set aside")
-    .option('--at <address>', 'host:port of the node, where it is not a member any more')
+  verb('rebuild <node>', 'reset a stopped node that lost its data, so that it recovers from the other nodes')
+    .requiredOption('--data <folder>', "the node's data folder; its contents are moved aside")
+    .option('--at <address>', 'host:port of the node, if it is no longer a member')
     .action((nodeId: string, options: MemberOptions & { readonly data: string; readonly at?: string }) =>
       change({ verb: 'rebuild', nodeId, dataDir: options.data, at: options.at }, options),
     )
@@ -117,7 +114,7 @@ function registerCopyVerbs(state: Command, shell: Shell): void {
     .description('copy all state and history of a running node into a file in the folder')
     .requiredOption(
       '--health <urls>',
-      'health addresses of nodes, separated by commas; the first that has caught up is copied',
+      'health addresses of nodes, separated by commas; the first node that has caught up is copied',
     )
     .option('--json', 'print machine-readable lines')
     .action((folder: string, options: BackupOptions) =>
@@ -134,11 +131,11 @@ function registerCopyVerbs(state: Command, shell: Shell): void {
     )
   state
     .command('restore <file>')
-    .description('make a new folder from a backup, checked by its hash')
-    .requiredOption('--data <folder>', 'the new folder')
-    .requiredOption('--cluster <name>', 'name of the restored cluster, not the one that was copied')
-    .option('--node-id <number>', 'number of the node that will use it', '1')
-    .option('--members <list>', 'all members, each restored from the same file; none: for martillo start')
+    .description('create a data folder from a backup, and verify its hash')
+    .requiredOption('--data <folder>', 'the data folder to create')
+    .requiredOption('--cluster <name>', 'name of the restored cluster; must differ from the original name')
+    .option('--node-id <number>', 'id of the node that will use the folder', '1')
+    .option('--members <list>', 'all members, each restored from the same file; omit for martillo start')
     .option('--json', 'print machine-readable lines')
     .action((file: string, options: RestoreOptions) =>
       asFailures(async () => {
@@ -156,10 +153,13 @@ function registerCopyVerbs(state: Command, shell: Shell): void {
 function registerLastResorts(state: Command, shell: Shell): void {
   state
     .command('recover')
-    .description('when the majority is lost permanently: continue with one folder that is left')
-    .requiredOption('--data <folder>', 'the folder; its process must not run')
-    .requiredOption('--cluster <name>', 'another name for the cluster from now on; restart all servers')
-    .option('--accept-loss', 'yes: what only the other nodes had is lost, acknowledged or not')
+    .description('continue from one surviving data folder when the majority is lost permanently')
+    .requiredOption('--data <folder>', 'the surviving data folder; its node must be stopped')
+    .requiredOption('--cluster <name>', 'new name for the cluster; restart all servers afterwards')
+    .option(
+      '--accept-loss',
+      'confirm that data held only by the other nodes is lost, even if it was acknowledged',
+    )
     .option('--json', 'print machine-readable lines')
     .action((options: RecoverOptions) =>
       asFailures(async () => {
@@ -174,12 +174,12 @@ function registerLastResorts(state: Command, shell: Shell): void {
     )
   state
     .command('drop-entry')
-    .description('when every node stops at the same entry: replace it by an empty one, on each stopped node')
-    .requiredOption('--data <folder>', 'the folder; its process must not run')
-    .requiredOption('--index <number>', 'of the entry, from the error of the node')
-    .requiredOption('--term <number>', 'of the entry, from the error of the node')
-    .option('--group <number>', 'the group that it belongs to', '0')
-    .option('--accept-loss', 'yes: the command of the entry has no effect')
+    .description('replace a log entry that stops every node with an empty entry; run on each stopped node')
+    .requiredOption('--data <folder>', 'the surviving data folder; its node must be stopped')
+    .requiredOption('--index <number>', "index of the entry, from the node's error message")
+    .requiredOption('--term <number>', "index of the entry, from the node's error message")
+    .option('--group <number>', 'Raft group of the entry', '0')
+    .option('--accept-loss', 'confirm that the command in the entry is discarded')
     .option('--json', 'print machine-readable lines')
     .action((options: DropOptions) =>
       asFailures(async () => {

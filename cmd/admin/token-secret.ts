@@ -37,7 +37,7 @@ export async function changeTokenSecret(options: ChangeOptions, shell: Shell): P
   const config = await settingsOf(shell, options.data === undefined ? {} : { dataDir: options.data })
   if (config.jwtSecret !== undefined)
     throw new ConfigError([
-      'the key is MARTILLO_JWT_SECRET: set the next one as MARTILLO_JWT_SECRET_OTHER on every server, then exchange the two',
+      'the key is set by MARTILLO_JWT_SECRET: set the new key as MARTILLO_JWT_SECRET_OTHER on every server, then swap the two',
     ])
   const nowMs = systemClock.nowMs()
   const keepMs =
@@ -47,8 +47,8 @@ export async function changeTokenSecret(options: ChangeOptions, shell: Shell): P
   const until = untilMs === 0 ? undefined : new Date(untilMs).toISOString()
   const text =
     until === undefined
-      ? 'A new key signs tokens; all tokens of the one before end'
-      : `A new key signs tokens; those of the one before count until ${until}`
+      ? 'Tokens are now signed with a new key; all tokens signed with the previous key become invalid'
+      : `Tokens are now signed with a new key; tokens signed with the previous key are valid until ${until}`
   print(shell, options, {
     text,
     facts: { event: 'token_secret_changed', ...(until === undefined ? {} : { until }) },
@@ -68,16 +68,16 @@ export async function writeWebhookKey(
   const { file } = options
   const { jwtSecret } = await settingsOf(shell, {})
   if (jwtSecret === undefined)
-    throw new ConfigError(['MARTILLO_JWT_SECRET is missing: without it the key is in webhook.key already'])
+    throw new ConfigError(['MARTILLO_JWT_SECRET is missing: without it, the key is already in webhook.key'])
   try {
     const handle = await open(file, 'wx', 0o600)
     await handle.writeFile(`${webhookKeyFromTokens(jwtSecret).toString('base64')}\n`)
     await handle.sync()
     await handle.close()
   } catch (cause) {
-    const why = (cause as NodeJS.ErrnoException).code === 'EEXIST' ? 'it exists already' : String(cause)
-    throw new SettingFileError(`cannot make ${file}: ${why}`, { cause })
+    const why = (cause as NodeJS.ErrnoException).code === 'EEXIST' ? 'it already exists' : String(cause)
+    throw new SettingFileError(`cannot create ${file}: ${why}`, { cause })
   }
-  const text = `The key that signs webhooks now is in ${file}: set MARTILLO_WEBHOOK_KEY_FILE on servers and notifiers`
+  const text = `The current webhook signing key was written to ${file}: set MARTILLO_WEBHOOK_KEY_FILE on servers and notifiers`
   print(shell, options, { text, facts: { event: 'webhook_key_written', file } })
 }

@@ -133,8 +133,8 @@ function replay(auctionId: unknown, entries: readonly OpenedEntry[], say: Say): 
   if (terms === undefined || entries.some(({ withheld }) => withheld > 0)) {
     const why =
       terms === undefined
-        ? 'the bundle does not have its terms'
-        : 'secrets are withheld; an auditor gets them once it is over'
+        ? 'the bundle does not include its terms'
+        : 'secrets are withheld; an auditor gets them once the auction is over'
     say(`${auctionId} is not replayed: ${why}`, { event: 'not_replayed', auctionId, why })
     return
   }
@@ -174,7 +174,8 @@ async function verifyFolder(
     .finally(() => progress.end())
   for (const ledger of ledgers) {
     const { origin, removed, signedSize, size } = ledger
-    const gone = removed === 0 ? '' : `, and ${removed} are gone (the house removes history by age)`
+    const gone =
+      removed === 0 ? '' : `, and ${removed} are gone (old history is removed by the retention policy)`
     const signed =
       signedSize === 0
         ? 'add a checkpoint that you kept to rule out a rewrite of both'

@@ -12,15 +12,15 @@ const isUrl = (scheme: RegExp) => (value: string) => scheme.test(value) && URL.c
 
 const databaseOf = (whose: string) => ({
   is: text()
-    .refine(isUrl(/^postgres(ql)?:\/\//), 'must be an address as postgres://user:password@host/database')
+    .refine(isUrl(/^postgres(ql)?:\/\//), 'must be a URL such as postgres://user:password@host/database')
     .optional(),
   secret: true,
-  doc: `PostgreSQL database of ${whose}; not set: \`martillo start\` uses a server in its data folder`,
+  doc: `PostgreSQL database of ${whose}. Default: \`martillo start\` runs PostgreSQL in its data folder`,
 })
 
 const partyOf = (whose: string) => ({
   is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
-  doc: `Address of the ${whose} (docs/guides/integrate.md); not set: a built-in provider that moves nothing`,
+  doc: `URL of the ${whose} (docs/guides/integrate.md). Default: a built-in simulated provider`,
 })
 
 export const afterSaleSection = configSection(
@@ -28,7 +28,7 @@ export const afterSaleSection = configSection(
   {
     afterSale: {
       is: flag().default(false),
-      doc: 'Make an order of everything that is sold, and see it paid, prepared and delivered',
+      doc: 'Create an order for everything sold, and track its payment, packing and delivery',
     },
     ordersDatabaseUrl: databaseOf('orders'),
     paymentsDatabaseUrl: databaseOf('payments'),
@@ -42,31 +42,34 @@ export const afterSaleSection = configSection(
     partiesToken: {
       is: text().optional(),
       secret: true,
-      doc: 'Token that these three get (Authorization: Bearer)',
+      doc: 'Bearer token sent to the payment, stock and parcel providers',
     },
     stripeKey: {
       is: text().optional(),
       secret: true,
-      doc: "Secret key; if set, paymentsUrl is called as Stripe's API",
+      doc: "Stripe secret key. If set, paymentsUrl is called using Stripe's API",
     },
     carrierWebhookPort: {
       is: integer(1, 65_535).optional(),
-      doc: "Port for the carrier's reports; not set: none",
+      doc: "Port for the shipping carrier's webhooks. Default: off",
     },
-    carrierWebhookHost: { is: text().default('127.0.0.1'), doc: 'Address for that port to listen on' },
+    carrierWebhookHost: {
+      is: text().default('127.0.0.1'),
+      doc: "Address to listen on for the shipping carrier's webhooks",
+    },
     carrierWebhookSecret: {
       is: text()
         .regex(/^whsec_[A-Za-z0-9+/]{32,}={0,2}$/, 'must be whsec_ and at least 24 bytes in base64')
         .optional(),
       secret: true,
-      doc: 'Secret with which the carrier signs its reports',
+      doc: 'Secret that the shipping carrier signs its webhooks with',
     },
     amqpUrl: {
       is: text()
-        .refine(isUrl(/^amqps?:\/\//), 'must be an address as amqp://user:password@host')
+        .refine(isUrl(/^amqps?:\/\//), 'must be a URL such as amqp://user:password@host')
         .optional(),
       secret: true,
-      doc: 'RabbitMQ server that carries events; not set: services send them to each other directly',
+      doc: 'URL of the RabbitMQ server for events. Default: services send events directly to each other',
     },
     outboxRelay: {
       is: choice(['polling', 'cdc']).default('polling'),
@@ -74,15 +77,15 @@ export const afterSaleSection = configSection(
     },
     cdcLagMbMax: {
       is: integer(1, 100_000).default(256),
-      doc: 'Lag at which the cdc relay drops its slot and polls',
+      doc: 'Replication lag in megabytes at which the cdc relay drops its slot and falls back to polling',
     },
     secondChanceMs: {
       is: integer(1_000, 30 * dayMs).optional(),
-      doc: 'How long the underbidder has to accept a lot whose payment was refused; not set: no offer',
+      doc: 'How long the underbidder has to accept a lot whose payment was declined. Default: no second-chance offers',
     },
     relistMs: {
       is: integer(60_000, 30 * dayMs).optional(),
-      doc: 'Duration of the new auction for a lot that stays unpaid; not set: it is not listed again',
+      doc: 'Duration of the new auction when an unpaid lot is relisted. Default: lots are not relisted',
     },
   },
   [
@@ -118,7 +121,9 @@ export const servicesSection = configSection(
   'after-sale services',
   {
     afterSaleServices: {
-      is: list(isServiceEntry, 'must be a service and its address, as orders=http://host:7200').default([]),
+      is: list(isServiceEntry, 'must be a service name and its URL, such as orders=http://host:7200').default(
+        [],
+      ),
       doc: 'Addresses of the after-sale processes: orders=URL,payments=URL,distribution=URL,delivery=URL,reporting=URL',
     },
     afterSaleToken: {
@@ -126,7 +131,7 @@ export const servicesSection = configSection(
         .regex(/^[!-~]{32,}$/, 'must be at least 32 characters, without spaces')
         .optional(),
       secret: true,
-      doc: 'Token that servers and after-sale processes share',
+      doc: 'Token shared by servers and after-sale processes',
     },
   },
   [

@@ -179,7 +179,8 @@ async function answerTo(options: Serving, request: IncomingMessage): Promise<Ans
   if (path === '/readyz')
     return isReady() ? json(200, { status: 'ready' }) : json(503, { code: 'unavailable' })
   if (!isNamed(options.names, request.headers.host)) {
-    const detail = 'this is not the name of this port: reach it by its address, or set MARTILLO_HEALTH_NAMES'
+    const detail =
+      'this host name is not allowed: use the IP address, or add the name to MARTILLO_HEALTH_NAMES'
     return json(421, { code: 'host_unknown', detail })
   }
   if (path === '/metrics') return { status: 200, type: metrics.contentType, body: await metrics.text() }
@@ -222,7 +223,8 @@ function isNamed(names: ReadonlySet<string>, header = ''): boolean {
 function refusalOf(tokens: readonly string[], authorization = ''): Answer | undefined {
   if (tokens.length === 0) {
     const detail =
-      'there is no token that opens this: set MARTILLO_CLUSTER_SECRET_FILE (`martillo cluster-secret --file PATH` makes it) or MARTILLO_HEALTH_TOKEN'
+      'no health token is configured: set MARTILLO_CLUSTER_SECRET_FILE (`martillo cluster-secret --file ' +
+      'PATH` creates the file) or MARTILLO_HEALTH_TOKEN'
     return json(403, { code: 'role_missing', detail })
   }
   const shown = tokenOf(authorization)
@@ -230,7 +232,7 @@ function refusalOf(tokens: readonly string[], authorization = ''): Answer | unde
   const matches = tokens.filter((token) => timingSafeEqual(digest(token), digest(shown)))
   if (matches.length > 0) return undefined
   const code = authorization === '' ? 'token_missing' : 'token_invalid'
-  const detail = 'this takes the health token: `martillo health-token` prints it'
+  const detail = 'the health token is required: `martillo health-token` prints it'
   const headers = { 'www-authenticate': 'Basic realm="martillo health token as password", charset="UTF-8"' }
   return { ...json(401, { code, detail }), headers }
 }

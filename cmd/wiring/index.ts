@@ -31,7 +31,7 @@ export function registerRoleVerbs(program: Command, shell: Shell): void {
   registerBackupCommands(program, shell)
   registerVerify(program, shell)
   program.enablePositionalOptions()
-  program.commandsGroup('The house in several processes:')
+  program.commandsGroup('Running as separate processes:')
   for (const name of singleRoles) {
     const verb = registerRole(program, name, shell)
     if (name === 'state') registerStateVerbs(verb, shell)
@@ -41,7 +41,7 @@ export function registerRoleVerbs(program: Command, shell: Shell): void {
   registerNotificationVerbs(program, shell)
   program
     .command('create-queues')
-    .description('make the queue SQS_QUEUE_URL and its dead-letter queue, where they are missing')
+    .description('create the queue SQS_QUEUE_URL and its dead-letter queue if they do not exist')
     .option('--json', 'print machine-readable lines')
     .action((options: JsonOption) =>
       asFailures(async () => {
@@ -57,8 +57,13 @@ function registerInit(program: Command, shell: Shell): void {
   program
     .command('init')
     .description('write a configuration file with every setting, its meaning and its default')
-    .argument('[file]', 'where to write it', 'martillo.env')
-    .addOption(new Option('--role <role>', 'for one role; default: for martillo start').choices(singleRoles))
+    .argument('[file]', 'file to write', 'martillo.env')
+    .addOption(
+      new Option(
+        '--role <role>',
+        'write the settings of one role (default: those of martillo start)',
+      ).choices(singleRoles),
+    )
     .option('--json', 'print machine-readable lines')
     .addHelpText('after', '\nExample:\n  $ martillo init')
     .action((file: string, { role = 'start', ...options }: JsonOption & { readonly role?: RoleName }) =>
@@ -102,7 +107,12 @@ function registerCheckConfig(program: Command, shell: Shell): void {
   program
     .command('check-config')
     .description('check the MARTILLO_… variables, and print every setting with its meaning and value')
-    .addOption(new Option('--role <role>', 'of one role; default: of martillo start').choices(singleRoles))
+    .addOption(
+      new Option(
+        '--role <role>',
+        'check the settings of one role (default: those of martillo start)',
+      ).choices(singleRoles),
+    )
     .option('--json', 'print machine-readable lines')
     .action(({ role = 'start', ...options }: JsonOption & { readonly role?: RoleName }) =>
       asFailures(async () => {
@@ -115,12 +125,9 @@ function registerCheckConfig(program: Command, shell: Shell): void {
 function registerDoctor(program: Command, shell: Shell): void {
   program
     .command('doctor')
-    .description('say what stands in the way of a house on this machine, and how to mend it')
-    .option('--data <folder>', 'folder of the house (default: ./data)')
-    .option(
-      '--url <url>',
-      'address of a house that should answer (MARTILLO_URL; default: any on this machine)',
-    )
+    .description('check this machine for problems that affect Martillo, and suggest fixes')
+    .option('--data <folder>', 'data folder (default: ./data)')
+    .option('--url <url>', 'URL of the server to check (MARTILLO_URL; default: any server on this machine)')
     .option('--json', 'print machine-readable lines')
     .action((options: DoctorOptions) =>
       asFailures(async () => {
@@ -158,8 +165,8 @@ Examples:
 function registerMonitorStatus(monitor: Command, shell: Shell): void {
   monitor
     .command('status')
-    .description('servers, owners and recent reassignments, as a monitor sees them')
-    .requiredOption('--page <url>', "address of the monitor's page, as http://127.0.0.1:8090")
+    .description('show servers, auction owners and recent reassignments, as seen by a monitor')
+    .requiredOption('--page <url>', "URL of the monitor's page, such as http://127.0.0.1:8090")
     .option('--json', 'print machine-readable lines')
     .action(({ page }: { readonly page: string }, verb: Command) =>
       asFailures(async () => {
@@ -173,8 +180,8 @@ function registerMonitorStatus(monitor: Command, shell: Shell): void {
 function registerSecretVerbs(program: Command, shell: Shell): void {
   program
     .command('cluster-secret')
-    .description('make a secret by which the processes of a cluster know each other')
-    .option('--file <path>', 'write it there, for its owner alone; default: print it')
+    .description("generate the secret that a cluster's processes use to authenticate each other")
+    .option('--file <path>', 'write to this file, readable only by its owner (default: print the secret)')
     .option('--json', 'print machine-readable lines')
     .action((options: JsonOption & { readonly file?: string }) =>
       asFailures(async () => {
@@ -184,7 +191,7 @@ function registerSecretVerbs(program: Command, shell: Shell): void {
     )
   program
     .command('health-token')
-    .description('print the token that /status, /backup and the page of a monitor ask for')
+    .description("print the token required by /status, /backup and the monitor's page")
     .option('--json', 'print machine-readable lines')
     .action((options: JsonOption) =>
       asFailures(async () => {
@@ -194,13 +201,11 @@ function registerSecretVerbs(program: Command, shell: Shell): void {
     )
   program
     .command('change-token-secret')
-    .description(
-      'replace the key in the data folder that signs tokens; those of the one before count for a while',
-    )
-    .option('--data <folder>', 'folder of the house (default: ./data)')
+    .description('rotate the token signing key in the data folder; existing tokens stay valid for a while')
+    .option('--data <folder>', 'data folder (default: ./data)')
     .option(
       '--keep-days <days>',
-      'how long those count, 0 to end them (default: as long as tokens of buyers live)',
+      'days that existing tokens stay valid; 0 invalidates them (default: the lifetime of buyer tokens)',
     )
     .option('--json', 'print machine-readable lines')
     .action((options: JsonOption & { readonly data?: string; readonly keepDays?: string }) =>
@@ -211,8 +216,10 @@ function registerSecretVerbs(program: Command, shell: Shell): void {
     )
   program
     .command('webhook-key')
-    .description('write the key of webhooks that follows from MARTILLO_JWT_SECRET, before that is changed')
-    .requiredOption('--file <path>', 'write it there, for its owner alone')
+    .description(
+      'save the webhook signing key derived from MARTILLO_JWT_SECRET; run this before changing that secret',
+    )
+    .requiredOption('--file <path>', 'write to this file, readable only by its owner')
     .option('--json', 'print machine-readable lines')
     .action((options: JsonOption & { readonly file: string }) =>
       asFailures(async () => {

@@ -15,20 +15,20 @@ import { RollingFile } from '../../lib/runtime/rolling-file.ts'
 export const logsSection = configSection('logs', {
   logDir: {
     is: text().optional(),
-    doc: 'Folder for log files, which processes may share; not set: logs in the data folder',
+    doc: 'Folder for log files; several processes may share it. Default: logs/ in the data folder',
   },
   logMegabytesMax: {
     is: integer(0, 1_024).default(32),
-    doc: 'Disk space for the log files of this process; 0: no files',
+    doc: "Disk space in megabytes for this process's log files; 0 turns log files off",
   },
   logPeers: {
     is: list(isHttpUrl, 'must be an http or https address').default([]),
-    doc: 'Health ports (http://host:port) of processes whose logs a server searches too, separated by commas',
+    doc: 'Health ports (http://host:port) of other processes to include in log searches, separated by commas',
   },
   otlpLogsEndpoint: {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
     env: 'OTEL_EXPORTER_OTLP_LOGS_ENDPOINT',
-    doc: 'Full address that takes logs by OTLP over HTTP, as http://collector:4318/v1/logs; not set: none are sent',
+    doc: 'Full URL of an OTLP/HTTP logs endpoint, such as http://collector:4318/v1/logs. Default: logs are not exported',
   },
 })
 

@@ -48,26 +48,29 @@ function rareCounters(metrics: Metrics): (event: NodeRareEvent) => void {
     help: string,
     labels: Readonly<Record<Name, readonly string[]>>,
   ) => metrics.counter({ name: `martillo_state_${name}_total`, help, labels })
-  const sent = labelled('snapshots_sent', 'Snapshots that this node began to send, by why.', {
+  const sent = labelled('snapshots_sent', 'Snapshots that this node started to send, by reason.', {
     reason: snapshotReasons,
   })
-  const broken = counter('snapshots_broken', 'Snapshots sent that did not arrive; each is sent again.')
+  const broken = counter('snapshots_broken', 'Snapshot transfers that failed; each is retried.')
   const installed = labelled('snapshots_installed', 'Snapshots that replaced the state of this node.', {
     reason: snapshotReasons,
   })
-  const campaigns = counter('campaigns', 'Times that this node asked for votes.')
+  const campaigns = counter('campaigns', 'Elections that this node started.')
   const elected = counter('elections_won', 'Times that this node became leader of a group.')
-  const handovers = counter('handovers', 'Times that this node asked another one to lead.')
+  const handovers = counter('handovers', 'Leadership transfers that this node requested.')
   const slowdowns = counter(
     'slowdowns',
-    'Times that entries waited for a state behind on its way to the disk.',
+    'Times that applying entries waited for a checkpoint to be written to disk.',
   )
-  const cuts = counter('entries_cut', 'Entries with so much work that some commands waited for the next.')
-  const unknown = counter('unknown_outcomes', 'Commands of which it is not known whether they count.')
-  const stalls = labelled('stalls', 'Times that disk or event loop stood still for 500 ms or more.', {
+  const cuts = counter(
+    'entries_cut',
+    'Entries whose work exceeded the limit, so that some commands were deferred to the next entry.',
+  )
+  const unknown = counter('unknown_outcomes', 'Commands whose outcome is unknown.')
+  const stalls = labelled('stalls', 'Times that the disk or the event loop stalled for 500 ms or more.', {
     kind: stallKinds,
   })
-  const linkFaults = labelled('link_faults', 'Sessions of link clients that ended by a fault.', {
+  const linkFaults = labelled('link_faults', 'Link client sessions that ended with an error.', {
     code: linkFaultCodes,
   })
   const alarms = labelled(

@@ -28,38 +28,42 @@ import { isProtected, type TcpOptions } from '../../lib/wire/tcp.ts'
 export const roleSection = configSection('process', {
   logLevel: {
     is: choice(logLevels).optional(),
-    doc: 'Least important log line written; not set: warn for `martillo start`, info for single roles',
+    doc: 'Minimum log level. Default: warn for `martillo start`, info for single roles',
   },
   healthPort: {
     is: integer(0, 65_535).optional(),
-    doc: 'Port for /livez, /readyz, /status and /metrics, beside that for clients; 0 picks one; not set: none',
+    doc: 'Separate port for /livez, /readyz, /status and /metrics; 0 picks a free one. Default: off',
   },
   healthHost: { is: text().default('127.0.0.1'), doc: 'Address for the health port to listen on' },
   healthNames: {
     is: list().default([]),
-    doc: 'Names by which the health port is reached, besides addresses, localhost and healthHost, separated by commas',
+    doc: 'Host names that the health port accepts in addition to IP addresses, localhost and healthHost, separated by commas',
   },
   healthToken: {
     is: text().refine(isLongToken, 'must be at least 32 characters').optional(),
     secret: true,
-    doc: 'Token that /status, /backup and the page ask for; not set: it follows from the cluster secret (`martillo health-token`)',
+    doc:
+      "Token required by /status, /backup and the monitor's page. Default: derived from the cluster secret " +
+      '(`martillo health-token` prints it)',
   },
 })
 
 /** Of every role that keeps nothing but a few files of its own. */
 export const folderSection = configSection('folder', {
-  dataDir: { is: text().default('./data'), doc: 'Folder of everything that must survive a restart' },
+  dataDir: { is: text().default('./data'), doc: 'Folder for all persistent data' },
 })
 
 /** Of every role that holds the state. */
 export const acceptClockSetting = {
   is: flag().default(false),
-  doc: "Start as the only node whatever this machine's clock shows; otherwise a clock before the last entry, or 30 days after it, is refused",
+  doc:
+    'Skip the clock check when starting as the only node. The check refuses a clock that is before the ' +
+    'last log entry, or more than 30 days after it',
 }
 
 export const ledgerSetting = {
   is: flag().default(true),
-  doc: 'Open the ledger, which receipts and audits need (docs/guides/ledger.md). A ledger that is open stays open',
+  doc: 'Enable the ledger, which receipts and audits need (docs/guides/ledger.md). Once enabled, it cannot be disabled',
 }
 
 /** Mutual TLS between state nodes, and between them and their clients. */
@@ -68,13 +72,16 @@ export const tlsSection = configSection(
   {
     tlsCertFile: {
       is: text().optional(),
-      doc: "This process's certificate (PEM) for the cluster's own connections",
+      doc: 'Certificate file (PEM) of this process for connections within the cluster',
     },
-    tlsKeyFile: { is: text().optional(), doc: 'The key of that certificate (PEM)' },
-    tlsCaFile: { is: text().optional(), doc: "The authority (PEM) that signed everybody's certificates" },
+    tlsKeyFile: { is: text().optional(), doc: 'Private key file (PEM) for tlsCertFile' },
+    tlsCaFile: {
+      is: text().optional(),
+      doc: "Certificate file (PEM) of the CA that signed the cluster's certificates",
+    },
     tlsServerName: {
       is: text().optional(),
-      doc: "Name that the other side's certificate must carry, where it is not the host that is dialled",
+      doc: "Name required in the peer's certificate. Default: the host being connected to",
     },
   },
   [
@@ -90,7 +97,7 @@ export const tlsSection = configSection(
 export const clusterSection = configSection('cluster', {
   cluster: {
     is: text().default('martillo'),
-    doc: 'Name of the cluster, the same on all its nodes; nodes of different names do not talk to each other',
+    doc: 'Name of the cluster, the same on all its nodes. Nodes with different cluster names refuse to connect',
   },
 })
 
@@ -101,11 +108,11 @@ export const secretSection = configSection(
     clusterSecret: {
       is: text().refine(areSecrets, 'must be one or two secrets of at least 32 bytes').optional(),
       secret: true,
-      doc: 'Secret of the cluster, of at least 32 bytes; a second one after a comma is accepted too',
+      doc: 'Shared cluster secret of at least 32 bytes. To rotate it, add a second accepted secret after a comma',
     },
     clusterSecretFile: {
       is: text().optional(),
-      doc: 'File with the secret, and, to change it, a second line with another (`martillo cluster-secret` makes it)',
+      doc: 'File containing the cluster secret (`martillo cluster-secret` creates it). To rotate the secret, add another on a second line',
     },
   },
   [
@@ -120,18 +127,18 @@ export const secretSection = configSection(
 export const stateNodesSection = configSection('link', {
   stateNodes: {
     is: list(isAddress, 'must be host:port').default([]),
-    doc: 'Addresses (host:port) of state nodes, separated by commas; one that answers names the others',
+    doc: 'Addresses (host:port) of state nodes, separated by commas. The other nodes are discovered from any node that responds',
   },
   stateWaitMs: {
     is: integer(1_000, 3_600_000).default(30_000),
-    doc: 'How long a process waits at its start until a state node answers, before it ends',
+    doc: 'How long a starting process waits for a state node to respond before it exits',
   },
 })
 
 export const monitorsSection = configSection('watch', {
   monitors: {
     is: list(isAddress, 'must be host:port').default([]),
-    doc: 'Addresses (host:port) of all monitors, separated by commas; not set: no other server takes over when this one dies',
+    doc: 'Addresses (host:port) of all monitors, separated by commas. Without monitors, no other server takes over if this one fails',
   },
 })
 
@@ -269,6 +276,6 @@ export function healthTokensOf(
 /** Says in the log that any process of this machine may come. */
 export function warnIfOpen(logger: Logger, tcp: TcpOptions): void {
   if (isProtected(tcp)) return
-  const reason = 'no cluster secret and no certificates: any process of this machine may connect'
+  const reason = 'no cluster secret and no certificates: any process on this machine may connect'
   logger.warn('cluster_open', { reason })
 }

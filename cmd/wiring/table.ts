@@ -35,7 +35,7 @@ const port: RoleOption = {
 }
 const data: RoleOption = {
   flags: '--data <folder>',
-  doc: 'folder of everything that must survive (default: ./data)',
+  doc: 'folder for all persistent data (default: ./data)',
   setting: 'dataDir',
 }
 const json: RoleOption = {
@@ -50,7 +50,7 @@ const stateNodes: RoleOption = {
 
 const acceptClock: RoleOption = {
   flags: '--accept-clock',
-  doc: "start as the only node whatever this machine's clock shows",
+  doc: 'skip the clock check when starting as the only node',
   setting: 'acceptClock',
 }
 
@@ -64,10 +64,10 @@ const start: RoleEntry = {
     acceptClock,
     {
       flags: '--after-sale',
-      doc: 'make orders of what is sold: payment, distribution and delivery',
+      doc: 'create orders for sold lots, with payment, distribution and delivery',
       setting: 'afterSale',
     },
-    { flags: '--demo', doc: 'hold sales with pictures and bidders of their own, to see the house at work' },
+    { flags: '--demo', doc: 'run demo sales with sample pictures and simulated bidders' },
   ],
   load: async () => (await import('../all-in-one.ts')).allInOne,
 }
@@ -81,7 +81,7 @@ const state: RoleEntry = {
     port,
     {
       flags: '--node-id <number>',
-      doc: 'number of this node, from 1; no two nodes ever have the same',
+      doc: 'id of this node, starting at 1; never reuse an id',
       setting: 'nodeId',
     },
     {
@@ -96,7 +96,7 @@ const state: RoleEntry = {
     },
     {
       flags: '--join',
-      doc: 'enter a cluster that exists; --members then names those that are there',
+      doc: 'join an existing cluster; --members then lists its current members',
       setting: 'join',
     },
     acceptClock,
@@ -105,7 +105,7 @@ const state: RoleEntry = {
 }
 
 const server: RoleEntry = {
-  description: 'run one server, with the state in other processes',
+  description: 'run one server that connects to separate state nodes',
   options: [
     data,
     json,
@@ -119,7 +119,7 @@ const server: RoleEntry = {
     },
     {
       flags: '--id <name>',
-      doc: 'name of this server; no two that run share one (default: server-1)',
+      doc: 'name of this server, unique among running servers (default: server-1)',
       setting: 'serverId',
     },
   ],
@@ -127,7 +127,7 @@ const server: RoleEntry = {
 }
 
 const monitor: RoleEntry = {
-  description: "watch servers, hand a dead one's auctions over",
+  description: 'monitor servers, and reassign the auctions of a failed server',
   options: [
     // A monitor keeps nothing; it takes the option as the other roles do.
     { flags: data.flags, doc: data.doc },
@@ -146,13 +146,13 @@ const monitor: RoleEntry = {
 }
 
 const notifier: RoleEntry = {
-  description: 'post notifications from the queue SQS_QUEUE_URL to webhooks',
+  description: 'deliver notifications from the queue SQS_QUEUE_URL to webhooks',
   options: [data, json, stateNodes],
   load: async () => (await import('../notifier.ts')).notifierRole,
 }
 
 const fix: RoleEntry = {
-  description: 'let traders reach the exchange by FIX 4.4',
+  description: 'run a FIX 4.4 gateway to the exchange',
   options: [
     data,
     json,
@@ -160,7 +160,7 @@ const fix: RoleEntry = {
     { ...port, doc: 'port to listen on, 0 for a free one (default: 9878)', setting: 'fixPort' },
     {
       flags: '--house <list>',
-      doc: 'addresses of servers of the house (default: http://127.0.0.1:8080)',
+      doc: 'server URLs (default: http://127.0.0.1:8080)',
       setting: 'houseUrls',
     },
   ],
@@ -190,9 +190,9 @@ export const roles = {
   fix,
   orders: orderService('orders', 'create and track an order for each sale', stateNodes),
   payments: orderService('payments', 'take and refund the payments of orders'),
-  distribution: orderService('distribution', 'have paid orders packed'),
+  distribution: orderService('distribution', 'arrange packing for paid orders'),
   delivery: orderService('delivery', 'hand packed orders to a carrier'),
-  reporting: orderService('reporting', 'record the events of orders for reports'),
+  reporting: orderService('reporting', 'record order events for reports'),
 }
 export type RoleName = keyof typeof roles
 export const roleNames = Object.keys(roles) as readonly RoleName[]

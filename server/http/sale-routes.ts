@@ -61,7 +61,7 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     createLot: (call, { lot, lotFee, related, ...body }) =>
       withSale(call.cluster, call, ({ id, terms }) => {
         const { currency = terms.currency, format = 'english' } = body
-        const detail = lotFault({ currency, format }, terms)
+        const detail = lotFault({ ...body, currency, format }, terms)
         return detail === undefined
           ? createAuction(
               call,

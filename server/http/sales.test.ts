@@ -23,6 +23,14 @@ async function newSale(terms: object = {}): Promise<string> {
 const lotTerms = { title: 'A clock', openingBid: 10_000, durationMs: 600_000 }
 
 describe('sales over HTTP', () => {
+  test('a lot with revealForMs is refused with a message that names the field', async () => {
+    const lot = { ...lotTerms, lot: '1', format: 'vickrey', formatTerms: { revealForMs: 60_000 } }
+    expect(await post(`/sales/${await newSale()}/lots`, seller, lot)).toMatchObject({
+      status: 422,
+      body: { detail: expect.stringContaining('formatTerms.revealForMs must be left out') },
+    })
+  })
+
   test('SALE1, SALE2 and SALE4 a sale has terms and lots, which anybody reads in order', async () => {
     const id = await newSale({ charges })
     const lots = `/sales/${id}/lots`

@@ -183,7 +183,7 @@ test('WATCH11: a monitor says what it sees, on its page and on the command line'
   )
   expect((await fetch(page)).status).toBe(401)
   const unknown = await martillo(['monitor', 'status', '--page', page], { MARTILLO_HEALTH_TOKEN: '' })
-  expect(unknown).toMatchObject({ code: 1, stderr: expect.stringContaining('asks for its health token') })
+  expect(unknown).toMatchObject({ code: 1, stderr: expect.stringContaining('requires its health token') })
   const status = await martillo(['monitor', 'status', '--page', page])
   expect(status.stdout).toMatch(/server-1 {2}live {2}epoch 1 {2}up {2}1 auctions/)
   const json = await martillo(['monitor', 'status', '--page', page, '--json'])

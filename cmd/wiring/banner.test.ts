@@ -1,0 +1,14 @@
+import { expect, test } from 'vitest'
+import { formatBanner } from './banner.ts'
+
+test.each([
+  ['http://127.0.0.1:8080', './data', ''],
+  ['http://127.0.0.1:8080', 'data/', ''],
+  ['http://127.0.0.1:9000', './data', ' --url http://127.0.0.1:9000'],
+  ['http://127.0.0.1:8080', '/srv/martillo', ' --data /srv/martillo'],
+  ['http://[::1]:8080', "Ann's sales", ` --url 'http://[::1]:8080' --data 'Ann'\\''s sales'`],
+])('the example commands reach a server at %s with its data in %s', (url, dataDir, options) => {
+  const banner = formatBanner({ url, dataDir })
+  for (const command of ['--opening 10', 'bid ID 12.50', 'watch ID'])
+    expect(banner).toContain(`${command}${options}\n`)
+})

@@ -1,0 +1,33 @@
+/** The text that `martillo start` prints once the server is ready. */
+import { resolve } from 'node:path'
+import type { RoleFacts } from './role.ts'
+
+/** Quotes a word for a POSIX shell, if it needs quoting. */
+function quoteForShell(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`
+}
+
+/** The example commands name the URL and the data folder unless the command line finds them by default. */
+export function formatBanner({ dataDir, signIn, url }: RoleFacts): string {
+  const folder = String(dataDir)
+  const target =
+    (url === 'http://127.0.0.1:8080' ? '' : ` --url ${quoteForShell(url)}`) +
+    (resolve(folder) === resolve('data') ? '' : ` --data ${quoteForShell(folder)}`)
+  const backOffice =
+    signIn === undefined
+      ? ''
+      : `
+  run it  ${signIn}
+          opens the back office; works once, on this machine, within 10 minutes`
+  return `
+Martillo is open at ${url}
+
+  look    open that address in a browser${backOffice}
+  sell    npx martillo auction create --title "A ship's clock" --opening 10${target}
+  bid     npx martillo bid ID 12.50${target}
+  watch   npx martillo watch ID${target}
+
+Data is stored in ${folder}. Press Ctrl-C to stop.
+
+`
+}
