@@ -6,7 +6,8 @@
  * Invariant: a server reads one page at a time, exports always make progress, and an idle server never delays them.
  * Source: docs/reference/spec.md REPORT6.
  */
-import { type Clock, sleep } from '../../lib/runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { DutyCycle } from '../../lib/runtime/duty-cycle.ts'
 
 const shares = { least: 0.02, first: 0.1, most: 0.5, step: 0.01 }
 /** A p99 up to this multiple of the baseline is not a rise. */
@@ -34,16 +35,15 @@ export class ExportPace {
   #share = shares.first
   #bidMs = Number.NEGATIVE_INFINITY
   #pageMs = Number.NEGATIVE_INFINITY
-  #nextPageMs = 0
-  #waiting = 0
-  #queue: Promise<unknown> = Promise.resolve()
+  readonly #cycle: DutyCycle
 
   constructor(clock: Clock) {
     this.#clock = clock
+    this.#cycle = new DutyCycle(clock)
   }
 
   get isFull(): boolean {
-    return this.#waiting >= exportsWaitingMax
+    return this.#cycle.pending >= exportsWaitingMax
   }
 
   /** Records the latency of one bid or order. */
@@ -60,27 +60,15 @@ export class ExportPace {
 
   /** Calls `read` when it is its turn, with the page size and the time that it was delayed. */
   inTurn<T>(read: (limit: number, waitedMs: number) => Promise<T>): Promise<T> {
-    this.#waiting += 1
-    const result = this.#queue.then(() => this.#read(read))
-    const leave = (): void => {
-      this.#waiting -= 1
-    }
-    this.#queue = result.then(leave, leave)
-    return result
-  }
-
-  async #read<T>(read: (limit: number, waitedMs: number) => Promise<T>): Promise<T> {
-    const clock = this.#clock
-    const waitMs = Math.max(0, Math.ceil(this.#nextPageMs - clock.monotonicMs()))
-    if (waitMs > 0) await sleep(clock, waitMs)
-    const startMs = clock.monotonicMs()
-    const isBusy = startMs - this.#bidMs < activeMs
-    this.#pageMs = startMs
-    const result = await read(isBusy ? pageEvents.busy : pageEvents.idle, waitMs)
-    const endMs = clock.monotonicMs()
-    const pauseMs = isBusy ? (endMs - startMs) * (1 / this.#share - 1) : 0
-    this.#nextPageMs = endMs + Math.min(pauseMs, exportPauseMsMax)
-    return result
+    return this.#cycle.run(async (waitedMs) => {
+      const startMs = this.#clock.monotonicMs()
+      const isBusy = startMs - this.#bidMs < activeMs
+      this.#pageMs = startMs
+      const result = await read(isBusy ? pageEvents.busy : pageEvents.idle, waitedMs)
+      const pauseMs = isBusy ? (this.#clock.monotonicMs() - startMs) * (1 / this.#share - 1) : 0
+      this.#cycle.pause(Math.min(pauseMs, exportPauseMsMax))
+      return result
+    })
   }
 
   #adjust(p99: number): void {

@@ -18,7 +18,7 @@ function bench() {
   const read = async () => {
     state.reads += 1
     state.nowMs += 5
-    if (state.isDown) throw new Error('down')
+    if (state.isDown) throw new ClusterError('unavailable', 'down')
     if (state.reads === state.refusedRead) throw new ClusterError('overloaded', 'made on purpose')
   }
   const paced = new PacedReads({ read } as Pick<Cluster, 'read'>, clock)

@@ -4,7 +4,9 @@
  * Invariant: one such read runs at a time, and pauses make up for the time that they take. One asker holds a bounded
  * part of a bounded queue. Source: docs/reference/spec.md LEDGER13.
  */
-import { type Clock, sleep } from '../../lib/runtime/clock.ts'
+import type { Clock } from '../../lib/runtime/clock.ts'
+import { DutyCycle } from '../../lib/runtime/duty-cycle.ts'
+import { KeyedCounts } from '../../lib/runtime/keyed-counts.ts'
 import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 
 export const pacedCallsMax = 256
@@ -16,55 +18,44 @@ const pauseMsMax = 50
 export class PacedReads {
   readonly #cluster: Pick<Cluster, 'read'>
   readonly #clock: Clock
-  readonly #calls = new Map<string, number>()
-  #callCount = 0
-  #last: Promise<unknown> = Promise.resolve()
-  #owedMs = 0
+  readonly #calls = new KeyedCounts()
+  readonly #cycle: DutyCycle
+  /** The latest error that showed the cluster to be unreachable. A new object for each failure. */
+  #outage: { readonly error: ClusterError } | undefined
 
   constructor(cluster: Pick<Cluster, 'read'>, clock: Clock) {
     this.#cluster = cluster
     this.#clock = clock
+    this.#cycle = new DutyCycle(clock)
   }
 
   /** Runs a call of this asker; `undefined` where there is no room. Exempt askers have room when strangers fill the queue. */
   async admit<T>(asker: string, isExempt: boolean, work: () => Promise<T>): Promise<T | undefined> {
-    const own = this.#calls.get(asker) ?? 0
-    if (own >= pacedCallsPerAskerMax || (this.#callCount >= pacedCallsMax && !isExempt)) return undefined
-    this.#count(asker, 1)
+    const own = this.#calls.get(asker)
+    if (own >= pacedCallsPerAskerMax || (this.#calls.total >= pacedCallsMax && !isExempt)) return undefined
+    this.#calls.add(asker, 1)
     try {
       return await work()
     } finally {
-      this.#count(asker, -1)
+      this.#calls.add(asker, -1)
     }
   }
 
   /** As `Cluster.read`, when its turn has come. */
   readonly read: Cluster['read'] = (read, args) => {
-    const answer = this.#last.then(async () => {
-      if (this.#owedMs >= 1) {
-        await sleep(this.#clock, Math.min(this.#owedMs, pauseMsMax))
-        this.#owedMs = 0
-      }
+    const earlierOutage = this.#outage
+    return this.#cycle.run(async () => {
+      // Queued reads fail together in an outage. Otherwise each would wait for its own timeout.
+      if (this.#outage !== undefined && this.#outage !== earlierOutage) throw this.#outage.error
       const sinceMs = this.#clock.monotonicMs()
-      const found = await this.#cluster.read(read, args)
-      this.#owedMs += pausePerBusyMs * (this.#clock.monotonicMs() - sinceMs)
-      return found
+      try {
+        const found = await this.#cluster.read(read, args)
+        this.#cycle.pause(Math.min(pausePerBusyMs * (this.#clock.monotonicMs() - sinceMs), pauseMsMax))
+        return found
+      } catch (error) {
+        if (error instanceof ClusterError && error.code !== 'overloaded') this.#outage = { error }
+        throw error
+      }
     })
-    // Those in the queue fail with it: each would otherwise wait for a time-out of its own. Any other error concerns one read.
-    const last = answer.catch((error: unknown) => {
-      if (error instanceof ClusterError && error.code !== 'overloaded') throw error
-    })
-    this.#last = last
-    last.catch(() => {
-      if (this.#last === last) this.#last = Promise.resolve()
-    })
-    return answer
-  }
-
-  #count(asker: string, by: number): void {
-    const count = (this.#calls.get(asker) ?? 0) + by
-    if (count === 0) this.#calls.delete(asker)
-    else this.#calls.set(asker, count)
-    this.#callCount += by
   }
 }

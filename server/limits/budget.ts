@@ -6,6 +6,7 @@
  * the amounts held are within all bounds, except for holders that are exempt; a holder that holds nothing costs nothing.
  * Source: docs/reference/spec.md RATE13, RATE17.
  */
+import { KeyedCounts } from '../../lib/runtime/keyed-counts.ts'
 
 /** Who pays: a key of its own, and whether the bounds do not apply (an operator). */
 export interface Holder {
@@ -22,10 +23,9 @@ export interface BudgetBounds {
 
 export class Budget {
   readonly #bounds: BudgetBounds
-  readonly #held = new Map<string, number>()
-  readonly #heldByNetwork = new Map<string, number>()
+  readonly #held = new KeyedCounts()
+  readonly #heldByNetwork = new KeyedCounts()
   readonly #networkMax: number
-  #total = 0
 
   constructor(bounds: BudgetBounds) {
     this.#bounds = bounds
@@ -34,7 +34,7 @@ export class Budget {
 
   /** What all holders hold that are not exempt. */
   get total(): number {
-    return this.#total
+    return this.#held.total
   }
 
   /** Takes the amount, to be given back by `release`; false: it is not there, and nothing was taken. */
@@ -42,31 +42,19 @@ export class Budget {
     if (holder.isExempt) return true
     const { key, network } = holder
     const { perHolderMax, totalMax } = this.#bounds
-    if (heldOf(this.#held, key) + amount > perHolderMax || this.#total + amount > totalMax) return false
+    if (this.#held.get(key) + amount > perHolderMax || this.#held.total + amount > totalMax) return false
     if (network !== undefined) {
-      if (heldOf(this.#heldByNetwork, network) + amount > this.#networkMax) return false
-      add(this.#heldByNetwork, network, amount)
+      if (this.#heldByNetwork.get(network) + amount > this.#networkMax) return false
+      this.#heldByNetwork.add(network, amount)
     }
-    add(this.#held, key, amount)
-    this.#total += amount
+    this.#held.add(key, amount)
     return true
   }
 
   /** Gives back what the same holder took. */
   release(holder: Holder, amount = 1): void {
     if (holder.isExempt) return
-    add(this.#held, holder.key, -amount)
-    if (holder.network !== undefined) add(this.#heldByNetwork, holder.network, -amount)
-    this.#total -= amount
+    this.#held.add(holder.key, -amount)
+    if (holder.network !== undefined) this.#heldByNetwork.add(holder.network, -amount)
   }
-}
-
-function heldOf(held: ReadonlyMap<string, number>, key: string): number {
-  return held.get(key) ?? 0
-}
-
-function add(held: Map<string, number>, key: string, amount: number): void {
-  const sum = heldOf(held, key) + amount
-  if (sum > 0) held.set(key, sum)
-  else held.delete(key)
 }

@@ -9,7 +9,7 @@
  * RATE18.
  */
 import { readFileSync } from 'node:fs'
-import { KeyedBuckets } from './token-bucket.ts'
+import { KeyedBuckets } from '../../lib/runtime/token-bucket.ts'
 
 /** For the state, webhooks, and connections within the house. */
 const otherFiles = 256

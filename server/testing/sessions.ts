@@ -4,9 +4,10 @@
  * Leaves to the tests what stands between cluster and sessions. Invariant: no rate ends such a session.
  * Source: docs/internals/style.md, "Tests".
  */
+
+import { TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
 import { jsonSubprotocol } from '../../protocol/subprotocols.ts'
-import { TokenBucket } from '../limits/token-bucket.ts'
 import { SocketSession } from '../ws/socket-session.ts'
 import type { FakeSocket } from './fake-carrier.ts'
 import type { MemoryCluster } from './memory-cluster.ts'

@@ -9,12 +9,13 @@
  * alone: the rate of its socket bounds it.
  * Source: docs/reference/spec.md LOAD1, LOAD4.
  */
+
+import { TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import { type FrameId, idOfBid, leadingIdOfBid } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import { readJson } from '../../protocol/json.ts'
 import { readMsgpack } from '../../protocol/msgpack.ts'
 import { msgpackSubprotocol } from '../../protocol/subprotocols.ts'
-import { TokenBucket } from '../limits/token-bucket.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { tooBusy } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'

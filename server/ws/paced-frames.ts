@@ -5,6 +5,7 @@
  * auctions would make that turn last for seconds. Bids and orders pass by: backlog.ts bounds them.
  * Invariant: the paced frames of a session are handled in their order, and sessions take turns. Source: docs/reference/spec.md LOAD7.
  */
+import { FairQueue } from '../../lib/runtime/fair-queue.ts'
 import type { ClientFrame } from '../../protocol/client-frames.ts'
 import type { SocketSession } from './socket-session.ts'
 import type { Sweep, Sweeps } from './sweeps.ts'
@@ -28,8 +29,12 @@ interface Waiting {
 export class PacedFrames {
   readonly #sweeps: Sweeps
   readonly #handle: (session: SocketSession, frame: ClientFrame) => void
-  readonly #waiting = new Map<SocketSession, Set<Waiting>>()
-  #count = 0
+  readonly #waiting = new FairQueue<SocketSession, Waiting>({
+    total: pacedFramesMax,
+    perKey: ownPacedFramesMax,
+  })
+  /** Sessions that have a sweep. One each, so that they get equal shares. */
+  readonly #sweeping = new Set<SocketSession>()
 
   /** `handle` does not throw. */
   constructor(sweeps: Sweeps, handle: (session: SocketSession, frame: ClientFrame) => void) {
@@ -43,34 +48,24 @@ export class PacedFrames {
       this.#handle(session, frame)
       return
     }
-    const known = this.#waiting.get(session)
-    const own = known ?? new Set()
-    if (this.#count >= pacedFramesMax && own.size >= ownPacedFramesMax) {
-      session.close(1013)
-      return
+    if (!this.#waiting.add(session, { frame, receivedAtMs: session.receivedAtMs })) session.close(1013)
+    else if (!this.#sweeping.has(session)) {
+      this.#sweeping.add(session)
+      this.#sweeps.add(this.#sweep(session))
     }
-    own.add({ frame, receivedAtMs: session.receivedAtMs })
-    this.#count += 1
-    if (known !== undefined) return
-    this.#waiting.set(session, own)
-    this.#sweeps.add(this.#sweep(session, own))
   }
 
   /** The session has ended: its frames leave room for others. */
   leave(session: SocketSession): void {
-    const own = this.#waiting.get(session)
-    this.#count -= own?.size ?? 0
-    own?.clear()
+    this.#waiting.delete(session)
   }
 
-  *#sweep(session: SocketSession, own: Set<Waiting>): Sweep {
-    for (const one of own) {
-      own.delete(one)
-      this.#count -= 1
+  *#sweep(session: SocketSession): Sweep {
+    for (let one = this.#waiting.take(session); one !== undefined; one = this.#waiting.take(session)) {
       session.receivedAtMs = one.receivedAtMs
       if (session.isOpen) this.#handle(session, one.frame)
       yield frameCost
     }
-    this.#waiting.delete(session)
+    this.#sweeping.delete(session)
   }
 }

@@ -7,6 +7,7 @@
  * docs/reference/spec.md FLOW.
  */
 
+import type { TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import type { FrameId } from '../../protocol/client-frames.ts'
 import { type CloseCode, closeCodes } from '../../protocol/close-codes.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
@@ -15,7 +16,6 @@ import { type ServerFrame, serverFrames } from '../../protocol/server-frames.ts'
 import { jsonSubprotocol, type Subprotocol } from '../../protocol/subprotocols.ts'
 import type { Identity, TokenCheck } from '../auth/auth.ts'
 import type { Holder } from '../limits/budget.ts'
-import type { TokenBucket } from '../limits/token-bucket.ts'
 import type { Socket } from '../transport/socket.ts'
 import type { Section } from './sections.ts'
 import type { SubscriptionOf } from './subscription.ts'

@@ -198,7 +198,7 @@ export class Gate {
       await sleep(clock, waitMs, lane.stop)
       if (lane.stop.aborted) return stopped
     }
-    for (const party of parties) party.spend(overheadBytes + post.body.length)
+    for (const party of parties) party.spend(overheadBytes + post.body.length, this.#nowMs)
     if (lane.isSlow && lane.isWanted !== undefined && !(await lane.isWanted())) return stopped
     const sinceMs = this.#nowMs
     const cancel = clock.setTimer(slowAfterMs, () => this.#goSlow(lane))

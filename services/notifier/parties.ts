@@ -9,7 +9,8 @@
  * longest is forgotten.
  * Source: docs/reference/spec.md NOTE20, NOTE21; docs/reference/limits.md.
  */
-import { Slots } from './slots.ts'
+import { Semaphore } from '../../lib/runtime/semaphore.ts'
+import { TokenBucket } from '../../lib/runtime/token-bucket.ts'
 
 export type Standing = 'unknown' | 'answered' | 'confirmed'
 
@@ -39,21 +40,19 @@ export const partiesMax = 20_000
 const rank: Readonly<Record<Standing, number>> = { unknown: 0, answered: 1, confirmed: 2 }
 
 export class Party {
-  readonly quick: Slots
-  readonly slow: Slots
+  readonly quick: Semaphore
+  readonly slow: Semaphore
   /** Posts in the slow lane of all, waiting ones included (gate.ts). */
   slowHeld = 0
   readonly #factor: number
   #standing: Standing = 'unknown'
-  #bytes: number
-  #atMs: number
+  #bytes: TokenBucket
 
   constructor(factor: number, nowMs: number) {
-    this.quick = new Slots(slotsQuick * factor)
-    this.slow = new Slots(slotsSlow * factor)
+    this.quick = new Semaphore(slotsQuick * factor)
+    this.slow = new Semaphore(slotsSlow * factor)
     this.#factor = factor
-    this.#bytes = allowances.unknown.burstBytes * factor
-    this.#atMs = nowMs
+    this.#bytes = this.#fullBucket(nowMs)
   }
 
   /** Whether a post may wait here; not where so many wait already that it should come again. */
@@ -70,20 +69,24 @@ export class Party {
   raise(standing: Standing): void {
     if (rank[standing] <= rank[this.#standing]) return
     this.#standing = standing
-    this.#bytes = allowances[standing].burstBytes * this.#factor
+    this.#bytes = this.#fullBucket(0)
   }
 
   /** Milliseconds until the next post may go; 0: now. `nowMs` is monotonic. */
   waitMs(nowMs: number): number {
-    const { burstBytes, bytesPerSecond } = allowances[this.#standing]
-    const refill = ((nowMs - this.#atMs) * bytesPerSecond * this.#factor) / 1_000
-    this.#bytes = Math.min(burstBytes * this.#factor, this.#bytes + refill)
-    this.#atMs = nowMs
-    return this.#bytes > 0 ? 0 : Math.ceil((-this.#bytes * 1_000) / (bytesPerSecond * this.#factor)) + 1
+    return this.#bytes.debtMs(nowMs)
   }
 
-  spend(bytes: number): void {
-    this.#bytes -= bytes
+  spend(bytes: number, nowMs: number): void {
+    this.#bytes.charge(nowMs, bytes)
+  }
+
+  #fullBucket(nowMs: number): TokenBucket {
+    const { burstBytes, bytesPerSecond } = allowances[this.#standing]
+    return new TokenBucket(
+      { burst: burstBytes * this.#factor, perSecond: bytesPerSecond * this.#factor },
+      nowMs,
+    )
   }
 }
 

@@ -6,7 +6,7 @@
  * Invariant: reads of one queue run in the order in which they came, and at least one runs in each turn. Callers bound how
  * many wait in the first. Source: docs/reference/spec.md LOAD5, LOAD8.
  */
-import { sleep } from '../../lib/runtime/clock.ts'
+import { DutyCycle } from '../../lib/runtime/duty-cycle.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import { ClusterError } from '../cluster.ts'
 import { archiveNeeded } from '../replica/applied-state.ts'
@@ -29,14 +29,12 @@ export class ReadTurns {
   /** Monotonic ms; `undefined` until this turn has a read. */
   #untilMs: number | undefined
   #archiveReads = 0
-  /** Resolves when the last of them has run, and the pause after it is over. */
-  #archiveFree: Promise<unknown> = Promise.resolve()
-  /** The part of those pauses that was too short for a timer. */
-  #owedMs = 0
+  readonly #archive: DutyCycle
   #averageMs = 0
 
   constructor(timing: Pick<Timing, 'afterTurn' | 'clock'>) {
     this.#timing = timing
+    this.#archive = new DutyCycle(timing.clock)
   }
 
   /**
@@ -69,18 +67,11 @@ export class ReadTurns {
         return read()
       } finally {
         const ms = clock.monotonicMs() - beganMs
-        this.#owedMs += ms
+        this.#archive.pause(ms)
         this.#averageMs += latestWeight * (ms - this.#averageMs)
       }
     }
-    const pause = (): Promise<void> | undefined => {
-      const ms = Math.floor(this.#owedMs)
-      this.#owedMs -= ms
-      return ms === 0 ? undefined : sleep(clock, ms)
-    }
-    const answer = this.#archiveFree.then(() => this.#inTurn(timed))
-    this.#archiveFree = answer.then(pause, pause)
-    return answer
+    return this.#archive.run(() => this.#inTurn(timed))
   }
 
   #inTurn<Answer>(read: () => Answer | Promise<Answer>): Promise<Answer> {

@@ -60,3 +60,10 @@ describe('rates', () => {
     expect(buckets.size).toBe(3)
   })
 })
+
+test('a bucket in debt reports when its balance will be positive again', () => {
+  const bucket = new TokenBucket({ perSecond: 10, burst: 5 }, 0)
+  expect(bucket.debtMs(0)).toBe(0)
+  bucket.charge(0, 7)
+  expect([0, 200, 201].map((nowMs) => bucket.debtMs(nowMs))).toEqual([201, 1, 0])
+})

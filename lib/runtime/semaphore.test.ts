@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
-import { Slots } from './slots.ts'
+import { Semaphore } from './semaphore.ts'
 
 const stopped = new AbortController()
 stopped.abort()
 
 it('NOTE21 places go in the order of asking: nobody who comes later gets one first', async () => {
   const going = new AbortController().signal
-  const slots = new Slots(1)
+  const slots = new Semaphore(1)
   const order: string[] = []
   const ask = (name: string) =>
     slots.take(going).then((isTaken) => {
@@ -29,7 +29,7 @@ it('NOTE21 places go in the order of asking: nobody who comes later gets one fir
 it('NOTE21 who stopped waiting takes no place away', async () => {
   const going = new AbortController().signal
   const leaving = new AbortController()
-  const slots = new Slots(1)
+  const slots = new Semaphore(1)
   expect(await slots.take(stopped.signal)).toBe(false)
   expect(await slots.take(going)).toBe(true)
   const left = slots.take(leaving.signal)

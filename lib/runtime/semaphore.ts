@@ -1,12 +1,8 @@
 /**
- * A bounded number of places, given in the order of asking.
- *
- * Pollers of a queue wait for one (consumer.ts), and so do posts to a host (parties.ts).
- *
- * Invariant: never more places are taken than there are, and one that is given back goes to the one that has waited longest;
- * one that stopped waiting gets none.
+ * A first-come, first-served semaphore whose callers can stop waiting. A caller that has stopped gets no slot.
+ * Use `p-limit` instead where nobody needs to cancel.
  */
-export class Slots {
+export class Semaphore {
   readonly #max: number
   readonly #waiting = new Set<() => void>()
   #taken = 0
@@ -27,7 +23,7 @@ export class Slots {
     return this.#waiting.size
   }
 
-  /** Waits for a place. False: stopped before. */
+  /** Waits for a slot. Returns false if `stop` aborts first. */
   async take(stop: AbortSignal): Promise<boolean> {
     if (stop.aborted) return false
     if (this.isFree) {
@@ -48,7 +44,7 @@ export class Slots {
     })
   }
 
-  /** Gives a place back, to the next who waits. */
+  /** Releases a slot to the caller that has waited longest. */
   give(): void {
     const [next] = this.#waiting
     if (next === undefined) {
