@@ -7,11 +7,11 @@
 
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import { KeyedBuckets, TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import type { PictureStoredBody } from '../../protocol/page-answers.ts'
 import type { Admission } from '../auth/admission.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
-import { KeyedBuckets, TokenBucket } from '../limits/token-bucket.ts'
 import { bytesOnDisk, folderStore } from '../pictures/folder-store.ts'
 import { fileNamed, inspect, type PictureStore } from '../pictures/picture.ts'
 import type { HttpAnswer } from '../transport/socket.ts'

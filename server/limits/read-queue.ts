@@ -7,6 +7,8 @@
  * Invariant: an asker waits for one read of each other asker, however many those have queued. Source: docs/reference/spec.md LOAD6.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
+import { FairQueue } from '../../lib/runtime/fair-queue.ts'
+import { KeyedCounts } from '../../lib/runtime/keyed-counts.ts'
 import { type Cluster, ClusterError, type Read, reads } from '../../state-cluster/index.ts'
 
 /**
@@ -38,12 +40,8 @@ const tooMany = (): ClusterError => new ClusterError('overloaded', 'too much is 
 export class ReadQueue {
   readonly #cluster: Cluster
   readonly #clock: Clock
-  /** By asker; whose turn it is comes first. */
-  readonly #queued = new Map<string, Queued[]>()
-  #queuedCount = 0
-  #slotsFree = readSlotsMax
-  /** Of askers that hold some. */
-  readonly #slotsHeld = new Map<string, number>()
+  readonly #queued = new FairQueue<string, Queued>({ total: queuedReadsMax, perKey: ownQueuedReadsMax })
+  readonly #slotsHeld = new KeyedCounts()
 
   constructor(cluster: Cluster, clock: Clock) {
     this.#cluster = cluster
@@ -87,49 +85,35 @@ export class ReadQueue {
   }
 
   #add(asker: string, one: Queued): void {
-    const own = this.#queued.get(asker) ?? []
-    if (this.#queuedCount >= queuedReadsMax && own.length >= ownQueuedReadsMax) {
-      one.reject(tooMany())
-      return
-    }
-    own.push(one)
-    this.#queued.set(asker, own)
-    this.#queuedCount += 1
-    this.#runQueued()
+    if (this.#queued.add(asker, one)) this.#runQueued()
+    else one.reject(tooMany())
   }
 
   #runQueued(): void {
-    for (const [asker, own] of this.#queued) {
-      if (this.#slotsFree <= 0) return
-      if ((this.#slotsHeld.get(asker) ?? 0) >= this.#slotsFree) continue
-      const nowMs = this.#clock.monotonicMs()
-      const inTime = own.findIndex(({ untilMs }) => untilMs > nowMs)
-      const late = own.splice(0, inTime === -1 ? own.length : inTime)
-      const next = own[0]?.first === 'oldest' ? own.shift() : own.pop()
-      this.#queuedCount -= late.length + (next === undefined ? 0 : 1)
-      // To the end of the map, where this loop meets it again.
-      this.#queued.delete(asker)
-      if (own.length > 0) this.#queued.set(asker, own)
-      if (late.length > 0) {
-        const error = tooMany()
-        for (const { reject } of late) reject(error)
-      }
+    for (const asker of this.#queued.keys()) {
+      const slotsFree = readSlotsMax - this.#slotsHeld.total
+      if (slotsFree <= 0) return
+      if (this.#slotsHeld.get(asker) >= slotsFree) continue
+      this.#rejectExpired(asker)
+      const next = this.#queued.take(asker, this.#queued.peek(asker)?.first)
       if (next !== undefined) void this.#run(asker, next)
     }
   }
 
-  async #run(asker: string, { reject, run, slots }: Queued): Promise<void> {
-    this.#hold(asker, slots)
-    await run().catch(reject)
-    this.#hold(asker, -slots)
-    this.#runQueued()
+  #rejectExpired(asker: string): void {
+    const nowMs = this.#clock.monotonicMs()
+    let error: ClusterError | undefined
+    while ((this.#queued.peek(asker)?.untilMs ?? Number.POSITIVE_INFINITY) <= nowMs) {
+      error ??= tooMany()
+      this.#queued.take(asker)?.reject(error)
+    }
   }
 
-  #hold(asker: string, slots: number): void {
-    const held = (this.#slotsHeld.get(asker) ?? 0) + slots
-    if (held === 0) this.#slotsHeld.delete(asker)
-    else this.#slotsHeld.set(asker, held)
-    this.#slotsFree -= slots
+  async #run(asker: string, { reject, run, slots }: Queued): Promise<void> {
+    this.#slotsHeld.add(asker, slots)
+    await run().catch(reject)
+    this.#slotsHeld.add(asker, -slots)
+    this.#runQueued()
   }
 }
 

@@ -1,1 +1,1 @@
-export { KeyedBuckets, type Rate, TokenBucket } from '../../lib/runtime/token-bucket.ts'
+export { KeyedBuckets, TokenBucket } from '../../lib/runtime/token-bucket.ts'

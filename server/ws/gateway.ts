@@ -7,6 +7,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
+import { type Rate, TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import type {
   ClientFrame,
   ClientFrameHandlers,
@@ -29,7 +30,6 @@ import { rejectedFrame } from '../frames.ts'
 import { problemAnswer, rateAnswer } from '../http/answers.ts'
 import type { Backlog } from '../limits/backlog.ts'
 import { Tally } from '../limits/tally.ts'
-import { type Rate, TokenBucket } from '../limits/token-bucket.ts'
 import { TokenQueue } from '../limits/token-queue.ts'
 import type { HttpRequest, Socket, UpgradeDecision } from '../transport/socket.ts'
 import type { Books } from './books.ts'
