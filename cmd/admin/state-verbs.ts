@@ -5,6 +5,7 @@
  * Source: docs/reference/protocol.md, "Command line".
  */
 import type { Command } from 'commander'
+import { systemClock } from '../../lib/runtime/clock.ts'
 import { knownVariables } from '../wiring/table.ts'
 import type { MemberVerb } from './members.ts'
 import { asFailures, print, type Shell } from './shell.ts'
@@ -47,6 +48,7 @@ export function registerStateVerbs(state: Command, shell: Shell): void {
   // Options belong to the verb that they follow: `state members --json` is not `state --json`.
   state.enablePositionalOptions()
   registerMemberVerbs(state, shell)
+  registerIdCommand(state, shell)
   registerCopyVerbs(state, shell)
   registerLastResorts(state, shell)
 }
@@ -105,6 +107,22 @@ function registerMemberVerbs(state: Command, shell: Shell): void {
     .option('--at <address>', 'host:port of the node, if it is no longer a member')
     .action((nodeId: string, options: MemberOptions & { readonly data: string; readonly at?: string }) =>
       change({ verb: 'rebuild', nodeId, dataDir: options.data, at: options.at }, options),
+    )
+}
+
+function registerIdCommand(state: Command, shell: Shell): void {
+  state
+    .command('id')
+    .description('print the value for --cluster that fits a data folder, such as that of martillo start')
+    .requiredOption('--data <folder>', 'the folder; its process must not be running')
+    .option('--json', 'print machine-readable lines')
+    .addHelpText('after', '\nExample:\n  $ martillo state id --data data')
+    .action((options: Json & { readonly data: string }) =>
+      asFailures(async () => {
+        const { readFolderIdentity } = await import('../../state-cluster/index.ts')
+        const identity = await readFolderIdentity(options.data, systemClock.nowMs())
+        print(shell, options, { text: identity.cluster, facts: { event: 'folder_identity', ...identity } })
+      }),
     )
 }
 
