@@ -138,7 +138,5 @@ export async function createKey(
   await publishFile(file, streamOf(Buffer.from(`# public key: ${recipient}\n${identity}\n`)))
   print(shell, options, { text: recipient, facts: { event: 'backup_key_made', file, recipient } })
   if (options.json !== true)
-    shell.io.stderr.write(
-      `martillo: keep ${file} on another machine; without it the backups cannot be restored\n`,
-    )
+    shell.io.stderr.write(`Keep ${file} on another machine; without it the backups cannot be restored\n`)
 }

@@ -3,7 +3,6 @@
  *
  * S3 is an emulator in this process. To use another server, set TEST_S3_ENDPOINT, TEST_S3_BUCKET and the AWS_* variables.
  */
-import { randomUUID } from 'node:crypto'
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
@@ -14,43 +13,19 @@ import {
   folderForTest,
   houseForTest,
   type Lot,
+  noMetadataService,
+  openBucket,
   placeBid,
   readLot,
   readMetric,
   registerBidder,
   runJson,
+  untilShipped,
 } from '../support/backups.ts'
 import { TestCluster } from '../support/cluster.ts'
-import { startLocalS3 } from '../support/local-queue.ts'
 import { beside, call, freePort, martillo, removeFolder, succeeded, until } from '../support/processes.ts'
 
-const noMetadataService = { AWS_EC2_METADATA_DISABLED: 'true' }
 const quickly = { MARTILLO_BACKUP_INTERVAL_MS: '100' }
-
-/** Waits until the backup holds everything that was acknowledged before this call. */
-async function untilShipped(url: string): Promise<void> {
-  const sinceMs = performance.now()
-  await until('the backup has caught up', async () => {
-    const waitedSeconds = (performance.now() - sinceMs) / 1_000
-    const isShipping = (await readMetric(url, 'martillo_backup_shipping_ratio')) === 1
-    return isShipping && (await readMetric(url, 'martillo_backup_lag_seconds')) < waitedSeconds
-  })
-}
-
-async function openBucket(): Promise<{ location: string; env: NodeJS.ProcessEnv }> {
-  const { TEST_S3_BUCKET: bucket, TEST_S3_ENDPOINT: endpoint } = process.env
-  if (endpoint !== undefined)
-    return {
-      location: `s3://${bucket}/${randomUUID()}`,
-      env: { ...noMetadataService, MARTILLO_BACKUP_S3_ENDPOINT: endpoint },
-    }
-  const { env, stop } = await startLocalS3()
-  onTestFinished(stop)
-  return {
-    location: 's3://reports/backups',
-    env: { ...env, ...noMetadataService, MARTILLO_BACKUP_S3_ENDPOINT: env['AWS_ENDPOINT_URL_S3'] },
-  }
-}
 
 test('BACKUP5: after the data folder is destroyed under load, S3 has every bid older than 5 s, with its pictures', async () => {
   const folder = folderForTest()

@@ -1,7 +1,9 @@
 /** What the backup tests put into a deployment, and read back from a restored one. */
+import { randomUUID } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
+import { startLocalS3 } from './local-queue.ts'
 import {
   call,
   type House,
@@ -11,6 +13,7 @@ import {
   startHouse,
   succeeded,
   temporaryFolder,
+  until,
 } from './processes.ts'
 
 export function folderForTest(): string {
@@ -42,7 +45,7 @@ export interface Lot {
 export async function createLot(url: string, token: string): Promise<Lot> {
   const bytes = Buffer.concat([
     readFileSync(join(root, 'clients/web/public/icon-192.png')),
-    Buffer.from(crypto.randomUUID()),
+    Buffer.from(randomUUID()),
   ])
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'image/png' }
   const stored = (await (
@@ -83,7 +86,37 @@ export async function readLot(
   return { bidCount: body['bidCount'], hasPicture: bytes.equals(picture.bytes) }
 }
 
-export async function readMetric(url: string, name: string): Promise<number> {
-  const text = await (await fetch(`${url}/metrics`)).text()
+export async function readMetric(url: string, name: string, headers = {}): Promise<number> {
+  const text = await (await fetch(`${url}/metrics`, { headers })).text()
   return Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(text)?.[1])
+}
+
+export const noMetadataService = { AWS_EC2_METADATA_DISABLED: 'true' }
+
+/** Waits until the backup holds everything that was acknowledged before this call. */
+export async function untilShipped(url: string, headers = {}): Promise<void> {
+  const sinceMs = performance.now()
+  await until('the backup has caught up', async () => {
+    const waitedSeconds = (performance.now() - sinceMs) / 1_000
+    const isShipping = (await readMetric(url, 'martillo_backup_shipping_ratio', headers)) === 1
+    return isShipping && (await readMetric(url, 'martillo_backup_lag_seconds', headers)) < waitedSeconds
+  })
+}
+
+/** `atEnd` is given the function that stops the emulator. */
+export async function openBucket(
+  atEnd: (stop: () => Promise<void>) => void = onTestFinished,
+): Promise<{ location: string; env: NodeJS.ProcessEnv }> {
+  const { TEST_S3_BUCKET: bucket, TEST_S3_ENDPOINT: endpoint } = process.env
+  if (endpoint !== undefined)
+    return {
+      location: `s3://${bucket}/${randomUUID()}`,
+      env: { ...noMetadataService, MARTILLO_BACKUP_S3_ENDPOINT: endpoint },
+    }
+  const { env, stop } = await startLocalS3()
+  atEnd(stop)
+  return {
+    location: 's3://reports/backups',
+    env: { ...env, ...noMetadataService, MARTILLO_BACKUP_S3_ENDPOINT: env['AWS_ENDPOINT_URL_S3'] },
+  }
 }
