@@ -77,5 +77,5 @@ export function openListener(options: ListenerOptions): Promise<Acceptor> {
 function admit(detector: Detector, { serverId = '' }: Hello) {
   if (serverId === '') return { code: 'wrong_role', reason: 'a server without an id' } as const
   if (detector.hasRoomFor(serverId as ServerId)) return undefined
-  return { code: 'too_many_connections', reason: 'this monitor follows as many servers as it can' } as const
+  return { code: 'too_many_connections', reason: 'this monitor has reached its limit of servers' } as const
 }

@@ -264,7 +264,7 @@ describe('the monitor', () => {
     const page = monitorPage({ ...status, monitorId: '<script>' }, bench.clock.nowMs())
     expect(page).toContain('&lt;script&gt;')
     expect(page).not.toContain('<script>')
-    for (const word of ['s1', 's2', 'live', 'closed', 'This monitor acts']) expect(page).toContain(word)
+    for (const word of ['s1', 's2', 'live', 'closed', 'This monitor is active']) expect(page).toContain(word)
     const lines = monitorLines(status).join('\n')
     expect(lines).not.toContain('s1  dead')
     expect(lines).toContain('s1  closed  1 auctions in')

@@ -17,7 +17,7 @@ export function monitorPage(status: MonitorStatus, nowMs: number): string {
   const links = new Map(watched.map((one) => [one.serverId as string, one]))
   const state = cluster.groups.map((group) => [
     `${group.groupId}`,
-    group.ready ? 'led' : bad('no leader'),
+    group.ready ? 'has a leader' : bad('no leader'),
     `${group.term}`,
     `${group.commitIndex}`,
     `${group.commitIndex - group.appliedIndex}`,
@@ -54,7 +54,7 @@ export function monitorPage(status: MonitorStatus, nowMs: number): string {
     `${one.outboxEntries}`,
     `${one.tookMs} ms`,
   ])
-  const acting = status.isActing ? 'This monitor acts.' : 'This monitor stands by.'
+  const acting = status.isActing ? 'This monitor is active.' : 'This monitor is on standby.'
   const held = groups.map(({ groupId, owners: view }) => {
     const lease = view?.lease
     return lease === undefined
@@ -64,9 +64,9 @@ export function monitorPage(status: MonitorStatus, nowMs: number): string {
   return `<!doctype html><html lang="en"><meta charset="utf-8"><meta http-equiv="refresh" content="1">
 <meta name="viewport" content="width=device-width"><title>Martillo monitor</title><style>${style}</style>
 <h1>Martillo monitor ${text(status.monitorId)}</h1><p>${acting} <span class="quiet">${held.join(' · ')}</span></p>
-<h2>Servers</h2>${table(['server', 'group', 'standing', 'epoch', 'link', 'sockets', 'auctions', 'outbox', 'last pulse'], owners)}
+<h2>Servers</h2>${table(['server', 'group', 'status', 'epoch', 'link', 'sockets', 'auctions', 'outbox', 'last heartbeat'], owners)}
 <h2>Groups</h2>${table(['group', 'state', 'term', 'committed', 'lag', 'open', 'auctions', 'outbox'], state)}
-<h2>Recent reassignments</h2>${table(['ago', 'server', 'group', 'why', 'auctions', 'outbox', 'took'], moved)}</html>`
+<h2>Recent reassignments</h2>${table(['ago', 'server', 'group', 'reason', 'auctions', 'outbox', 'took'], moved)}</html>`
 }
 
 /** The same in a few lines of text. */

@@ -22,9 +22,9 @@ export const saleOrderBody = z.strictObject({
   total: count,
   quantity: count,
   trackingNumber: z.string().exactOptional(),
-  reason: z.string().exactOptional().describe('Why it was cancelled, or is on its way back'),
+  reason: z.string().exactOptional().describe('Why the order was cancelled or is being returned'),
   path: list(z.strictObject({ event: z.string(), from: z.string(), at: instantMs })).describe(
-    'What happened, in the order in which the orders heard of it',
+    "The order's events, in the sequence that the order service received them",
   ),
 })
 export type SaleOrderBody = z.infer<typeof saleOrderBody>
@@ -38,9 +38,12 @@ export const parkedOrdersBody = z.strictObject({
   parked: list(
     z.strictObject({
       id: z.string(),
-      service: z.string().describe('Where it does not go on'),
+      service: z.string().describe('Present if the order is stuck'),
       state: z.string(),
-      reason: z.string().exactOptional().describe('Absent: it waits for an event that is on its way'),
+      reason: z
+        .string()
+        .exactOptional()
+        .describe('Absent if the order is waiting for an event that is in flight'),
       since: instantMs,
     }),
   ),
@@ -50,7 +53,7 @@ export type ParkedOrdersBody = z.infer<typeof parkedOrdersBody>
 /** 200 of POST /after-sale/orders/:id/retry. */
 export const orderRetriedBody = z.strictObject({
   id: z.string(),
-  services: list(z.string()).describe('The services that try again'),
+  services: list(z.string()).describe('The services that will retry'),
 })
 export type OrderRetriedBody = z.infer<typeof orderRetriedBody>
 

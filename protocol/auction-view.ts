@@ -34,14 +34,14 @@ export const standing = z.strictObject({
   bids: z
     .array(z.strictObject({ amount, quantity }))
     .exactOptional()
-    .describe('Where many units are sold: its bids, in the view alone'),
-  commitment: commitment.exactOptional().describe('In the place of `maxBid`, of a bid that is not revealed'),
+    .describe("Multi-unit auctions only: the bidder's bids. Included only in the auction view"),
+  commitment: commitment.exactOptional().describe('Replaces `maxBid` while the bid has not been revealed'),
   rank: count
     .exactOptional()
-    .describe(
-      'Where bidders see nothing else of each other: the place of its bid among all, 1 for the best …',
-    ),
-  rankAt: instantMs.exactOptional().describe('… and the moment of which it is: a later one replaces it'),
+    .describe("Rank-only auctions: the rank of the bidder's bid, where 1 is the best"),
+  rankAt: instantMs
+    .exactOptional()
+    .describe('When the rank was computed. A later rank replaces an earlier one'),
 })
 export type Standing = z.infer<typeof standing>
 
@@ -56,7 +56,7 @@ export const auctionView = z.strictObject({
   id: auctionId,
   title: z.string(),
   tags: z.array(z.string()),
-  item: z.json().describe("The seller's description of the thing: any JSON value"),
+  item: z.json().describe("The seller's description of the item: any JSON value"),
   format: z.string(),
   currency,
   status: auctionStatus,
@@ -66,44 +66,51 @@ export const auctionView = z.strictObject({
   bidCount: count,
   highBidder: z.string().nullable().describe('Alias of the high bidder; null before the first bid'),
   reserve: reserveStatus,
-  buyNow: amount.nullable().describe('Null where, or once, it is not offered'),
+  buyNow: amount.nullable().describe('Null if buy-now is not offered, or no longer offered'),
   increments: increments.exactOptional(),
-  bidsOnLadder: z.literal(true).exactOptional().describe('Where bids are rungs of the ladder alone'),
-  softClose: softClose.exactOptional(),
-  formatTerms: formatTerms
+  bidsOnLadder: z
+    .literal(true)
     .exactOptional()
-    .describe('What the format has of its own; absent where it has nothing'),
+    .describe('Present if bids must fall on the steps of the increment table'),
+  softClose: softClose.exactOptional(),
+  formatTerms: formatTerms.exactOptional().describe('Format-specific terms; absent if the format has none'),
   schedule: priceSchedule
     .exactOptional()
-    .describe('Where the price falls by the clock, from the opening on: `priceAt` gives it at any moment'),
+    .describe(
+      'Schedule of a price that falls over time from the opening. `priceAt` computes the price at any time',
+    ),
   opensAt: instantMs,
   closesAt: instantMs,
   revealing: z
     .literal(true)
     .exactOptional()
-    .describe('It takes no new bids; bidders reveal their commitments until `closesAt`'),
-  extensions: count.describe('How often the close was put off so far'),
+    .describe('The auction accepts no new bids; bidders reveal their commitments until `closesAt`'),
+  extensions: count.describe('How many times the close has been extended'),
   lotFee: amount
     .exactOptional()
-    .describe('Of a lot with a fee of its own, which its buyer pays in the place of that of the sale'),
-  seq: count.describe("Of the auction's last event; 0 before the first"),
+    .describe("The lot's own fee, which its buyer pays instead of the sale's fee per lot"),
+  seq: count.describe("Sequence number of the auction's last event; 0 before the first"),
   epoch: count.describe('Ownership epoch'),
   owner: z.string().describe('Server that conducts the auction'),
   sellerId: subjectId,
-  hammerPrice: amount.nullable().exactOptional().describe('Absent until the end; null where it was not sold'),
+  hammerPrice: amount
+    .nullable()
+    .exactOptional()
+    .describe('Absent until the auction ends; null if it did not sell'),
   winner: z
     .string()
     .nullable()
     .exactOptional()
-    .describe('Alias; absent until the end; null where nobody won'),
+    .describe('Alias of the winner. Absent until the auction ends; null if nobody won'),
   allocations: allocations
     .exactOptional()
-    .describe('Where many units were sold: what each winner gets and pays. Listings leave it out'),
+    .describe('Multi-unit auctions only: what each winner gets and pays. Omitted from lists'),
   ranking: z
     .array(z.strictObject({ bidder: z.string(), amount }))
     .exactOptional()
     .describe(
-      'Where bidders see their rank alone: all bids, the best first. For the seller and operators, and after the close for all where the terms say so. Over HTTP, in the view of one auction',
+      'Rank-only auctions: all bids, best first. Visible to the seller and operators, and to everyone ' +
+        'after the close if the terms allow. Included only in the HTTP view of a single auction',
     ),
   you: standing.exactOptional(),
 })

@@ -50,7 +50,9 @@ export const clientFrames = {
         )
         .exactOptional(),
     })
-    .describe('Watch an auction; with `since`, continue after that event where the house still can'),
+    .describe(
+      'Watch an auction. With `since`, resume after that event if the server still has the later events',
+    ),
   unsubscribe: z.object({ type: z.literal('unsubscribe'), id: frameId, auctionId }),
   subscribe_stream: z
     .object({
@@ -68,13 +70,16 @@ export const clientFrames = {
       auctionId,
       amount,
       kind: bidKind.exactOptional(),
-      quantity: quantity.exactOptional().describe('Where many units are sold: how many; 1 unless given'),
+      quantity: quantity
+        .exactOptional()
+        .describe('Multi-unit auctions only: the number of units. Default: 1'),
       requestId,
       ageMs: ageMs.exactOptional(),
       traceparent: traceparent.exactOptional(),
     })
     .describe(
-      '`kind` is `max` unless said otherwise. A retry carries the same `requestId` and counts once; its `ageMs` says how long ago the first one was sent',
+      '`kind` defaults to `max`. A retry carries the same `requestId` and counts once; its `ageMs` is the ' +
+        'time since the first attempt was sent',
     ),
   buy_now: z.object({
     type: z.literal('buy_now'),
@@ -95,7 +100,8 @@ export const clientFrames = {
       traceparent: traceparent.exactOptional(),
     })
     .describe(
-      'Takes back a sealed bid before the close; where many units are sold, all of them or that at `amount`',
+      "Withdraws a sealed bid before the close. In a multi-unit auction, withdraws all the bidder's bids, " +
+        'or only the bid at `amount`',
     ),
   place_order: z.object({ type: z.literal('place_order'), id: frameId, ...orderRequests.place_order }),
   replace_order: z.object({ type: z.literal('replace_order'), id: frameId, ...orderRequests.replace_order }),
@@ -103,7 +109,7 @@ export const clientFrames = {
   cancel_orders: z.object({ type: z.literal('cancel_orders'), id: frameId, ...orderRequests.cancel_orders }),
   batch_orders: z
     .object({ type: z.literal('batch_orders'), id: frameId, ...orderRequests.batch_orders })
-    .describe('Up to 100 orders, replacements and cancellations, taken together or not at all'),
+    .describe('Up to 100 orders, replacements and cancellations, submitted as one atomic batch'),
   open_session: z
     .object({
       type: z.literal('open_session'),
@@ -111,7 +117,7 @@ export const clientFrames = {
       marketId,
       session: orderRequests.cancel_orders.session,
     })
-    .describe('From now on, orders of this socket in the session end with the socket'),
+    .describe("From now on, this socket's orders in the session are cancelled when the socket closes"),
   subscribe_book: z
     .object({ type: z.literal('subscribe_book'), id: frameId, bookId, depth: bookDepth })
     .describe('Watch the best levels of a book'),
@@ -126,7 +132,7 @@ export const clientFrames = {
       ageMs: ageMs.exactOptional(),
       traceparent: traceparent.exactOptional(),
     })
-    .describe('A sealed bid of which the house learns the amount after the close (`commitments.ts`)'),
+    .describe('A sealed bid whose amount the server learns only after the close (`commitments.ts`)'),
   reveal_bid: z
     .object({
       type: z.literal('reveal_bid'),
@@ -139,7 +145,8 @@ export const clientFrames = {
       traceparent: traceparent.exactOptional(),
     })
     .describe(
-      'What the commitment was made of. Only once the auction is `revealing`: before that it would tell the house',
+      'The values behind a commitment. Send them only once the auction is `revealing`; sending them ' +
+        'earlier discloses the bid to the server',
     ),
   sync_time: z
     .object({
@@ -147,7 +154,7 @@ export const clientFrames = {
       id: frameId,
       t0: z.number({ error: 'must be a number' }),
     })
-    .describe("`t0` is the client's own clock, any finite number, repeated in the answer"),
+    .describe("`t0` is the client's own clock (any finite number) and is echoed in the response"),
 } as const
 
 export type ClientFrameType = keyof typeof clientFrames
@@ -214,7 +221,7 @@ function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
 
 /** Makes a checked frame of a decoded value, or reports precisely what is wrong with it. Never throws. */
 export function readClientFrame(value: unknown): FrameRead {
-  if (!isRecord(value)) return { ok: false, code: 'not_an_object', message: 'a frame is an object' }
+  if (!isRecord(value)) return { ok: false, code: 'not_an_object', message: 'a frame must be an object' }
   const type = value['type']
   if (typeof type !== 'string' || !Object.hasOwn(clientFrames, type)) {
     const known = Object.keys(clientFrames).join(', ')

@@ -12,16 +12,16 @@ export interface CloseMeaning {
 }
 
 export const closeCodes = {
-  1001: { reason: 'going_away', retry: 'soon', title: 'The server or its network goes away' },
-  1008: { reason: 'policy', retry: 'never', title: 'The session broke a rule of the protocol' },
+  1001: { reason: 'going_away', retry: 'soon', title: 'The server or its network is going away' },
+  1008: { reason: 'policy', retry: 'never', title: 'The session violated the protocol' },
   1009: { reason: 'frame_too_large', retry: 'later', title: 'A frame was larger than allowed' },
-  1011: { reason: 'internal', retry: 'soon', title: 'The server failed to go on with this session' },
-  1012: { reason: 'restart', retry: 'soon', title: 'The server restarts; reconnect' },
+  1011: { reason: 'internal', retry: 'soon', title: 'An internal server error ended the session' },
+  1012: { reason: 'restart', retry: 'soon', title: 'The server is restarting; reconnect' },
   1013: { reason: 'overloaded', retry: 'later', title: 'The server is overloaded; retry later' },
-  4401: { reason: 'token', retry: 'never', title: 'The token is not valid, or no longer' },
-  4408: { reason: 'heartbeat', retry: 'soon', title: 'Nothing was heard from the client for too long' },
+  4401: { reason: 'token', retry: 'never', title: 'The token is not valid or has expired' },
+  4408: { reason: 'heartbeat', retry: 'soon', title: 'The client was idle for too long' },
   4413: { reason: 'slow_reader', retry: 'soon', title: 'The client reads too slowly for its private frames' },
-  4429: { reason: 'rate', retry: 'later', title: 'The client sent too much for too long' },
+  4429: { reason: 'rate', retry: 'later', title: 'The client kept exceeding its rate limit' },
 } as const satisfies Readonly<Record<number, CloseMeaning>>
 
 export type CloseCode = keyof typeof closeCodes

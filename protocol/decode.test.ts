@@ -71,7 +71,7 @@ describe('frames that are refused', () => {
     for (const requestId of ['', 'x'.repeat(129), 'a\n', 'ä', 5, null, {}])
       expect(decode({ ...bid, requestId })).toMatchObject({
         code: 'field_invalid',
-        message: 'requestId must be text of 1 to 128 printable characters of ASCII',
+        message: 'requestId must be text of 1 to 128 printable ASCII characters',
       })
   })
 
@@ -134,7 +134,11 @@ describe('frames that are refused', () => {
     for (const text of ['', '{', '{"type":', "{'type':1}", '{"a":1}{"b":2}', 'NaN', '﻿{}', '\u0000'])
       expect(decodeClientText(text)).toMatchObject({ ok: false, code: 'malformed_json' })
     for (const value of [[], 'hi', 5, null, true])
-      expect(decode(value)).toEqual({ ok: false, code: 'not_an_object', message: 'a frame is an object' })
+      expect(decode(value)).toEqual({
+        ok: false,
+        code: 'not_an_object',
+        message: 'a frame must be an object',
+      })
   })
 })
 

@@ -11,7 +11,7 @@ import { readMsgpack } from './msgpack.ts'
 const tooLarge: FrameRead = {
   ok: false,
   code: 'frame_too_large',
-  message: `a frame has at most ${frameBytesMax} bytes`,
+  message: `a frame must be at most ${frameBytesMax} bytes`,
 }
 
 /** Reads a text frame of `martillo.v1.json`. UTF-16 units never outnumber the bytes, which the socket bounds. */

@@ -39,7 +39,7 @@ export type BookWithLevels = z.infer<typeof bookWithLevels>
 /** 200 of GET /books/:id/candles. */
 export const candlesBody = z.strictObject({
   candles: list(z.tuple([instantMs, count, count, count, count, count]).readonly()).describe(
-    'Begin of the minute, first, highest, lowest and last price, lots',
+    'Start of the minute, open, high, low and close prices, and volume in lots',
   ),
 })
 export type CandlesBody = z.infer<typeof candlesBody>
@@ -57,12 +57,12 @@ export type RestingOrder = z.infer<typeof restingOrder>
 
 /** 200 of GET /books/:id/orders. Pages are of different moments: order-book.ts puts them together. */
 export const ordersBody = z.strictObject({
-  seq: count.describe('Of the last event that counts in this page'),
+  seq: count.describe('Sequence number of the last event reflected in this page'),
   phase,
-  lastPrice: count.describe('0: there was no trade'),
-  cursor: z.string().describe('Of the first page: the stream `book/ID` goes on after it'),
+  lastPrice: count.describe('0 if there has been no trade'),
+  cursor: z.string().describe('On the first page: the cursor at which to continue with the stream `book/ID`'),
   orders: list(restingOrder),
-  next: z.string().exactOptional().describe('Give it as `after`; absent at the end'),
+  next: z.string().exactOptional().describe('Pass as `after` to get the next page; absent on the last page'),
 })
 export type OrdersBody = z.infer<typeof ordersBody>
 
@@ -74,7 +74,7 @@ const ownOrder = z.strictObject({
   bookId: z.string(),
   session: count,
   number: count,
-  left: count.describe('Lots that are not filled; `quantity` has all'),
+  left: count.describe('Unfilled lots; `quantity` is the total'),
   timeInForce,
   expiresAt: instantMs.exactOptional(),
   stopPrice: count.exactOptional(),
@@ -85,7 +85,7 @@ export type OwnOrderBody = z.infer<typeof ownOrder>
 export const orderPlaced = z.strictObject({
   orderId: count,
   left: count,
-  repeated: z.literal(true).exactOptional().describe('Its number was used before, and nothing was done'),
+  repeated: z.literal(true).exactOptional().describe('The number was already used, so nothing was done'),
 })
 /** 200 of POST /orders/cancel and /orders/cancel-all. */
 export const ordersCancelled = z.strictObject({ count })

@@ -66,11 +66,11 @@ const placed = {
   side,
   quantity: positive,
   price: positive.exactOptional(),
-  timeInForce: timeInForce
+  timeInForce: timeInForce.exactOptional().describe('Default: `gtc`, or `ioc` for an order without a price'),
+  expiresAt: instantMs.exactOptional().describe('Expiry time for `gtd` orders (epoch ms)'),
+  stopPrice: positive
     .exactOptional()
-    .describe('`gtc` unless said otherwise; `ioc` where there is no price'),
-  expiresAt: instantMs.exactOptional().describe('With `gtd` (epoch ms)'),
-  stopPrice: positive.exactOptional().describe('It waits until there is a trade at this price, or beyond it'),
+    .describe('The order waits until there is a trade at or beyond this price'),
   postOnly: z.boolean({ error: 'must be true or false' }).exactOptional(),
   selfTrade: selfTrade.exactOptional(),
 }
@@ -100,7 +100,7 @@ const requests = z
   .array(batched, { error: requestsError })
   .min(1, { error: requestsError })
   .max(ordersPerBatchMax, { error: requestsError })
-  .refine(isNumberedUpward, { error: 'must have the numbers of its orders and replacements upward' })
+  .refine(isNumberedUpward, { error: 'must number its orders and replacements in ascending order' })
 
 /** A number that is not higher than one before it would be taken for a repeat. */
 function isNumberedUpward(all: readonly BatchedRequest[]): boolean {
@@ -144,7 +144,7 @@ export const marketBodies = {
       id: bookId,
       base: asset,
       quote: asset,
-      tick: positive.default(1).describe('Prices are multiples of it'),
+      tick: positive.default(1).describe('Prices must be multiples of this value'),
       lotUnits: positive.default(1).describe('Minor units of the base asset in a lot'),
       makerPpm: ppm,
       takerPpm: ppm,
@@ -166,12 +166,14 @@ export const marketBodies = {
         .max(plannedPhasesMax, { error: `must have at most ${plannedPhasesMax} phases` }),
       reason,
     })
-    .describe('In place of what was planned'),
+    .describe('Replaces the current plan'),
   /** POST /accounts */
   configureAccount: z.object({
     marketId,
     subject: subjectId,
-    group: count.exactOptional().describe('Accounts of one group do not trade with each other; 0: none'),
+    group: count
+      .exactOptional()
+      .describe('Accounts in the same group do not trade with each other; 0 means no group'),
     suspended: z.boolean({ error: 'must be true or false' }).exactOptional(),
     reason,
   }),
@@ -185,7 +187,7 @@ export const marketBodies = {
       direction: z.enum(['deposit', 'withdrawal'], { error: 'must be deposit or withdrawal' }),
       reason,
     })
-    .describe('`id` names it outside, and counts once'),
+    .describe('`id` is the external reference of the transfer; each id counts once'),
 } as const
 
 // ── What the house says ──────────────────────────────────────────────────────────────────────────────────
@@ -211,14 +213,14 @@ export const bookEvents = {
       price: count,
       quantity: count,
     })
-    .describe('`orderId`: the order that rested; `side`: that of the one that came in'),
+    .describe('`orderId` is the resting order; `side` is the side of the incoming order'),
   order_removed: z.strictObject({ type: z.literal('order_removed'), ...ofBook, orderId: count }),
   order_reduced: z
     .strictObject({ type: z.literal('order_reduced'), ...ofBook, orderId: count, left: count })
-    .describe('`left`: lots; the place stays'),
+    .describe('`left` is the remaining lots; the order keeps its priority'),
   phase_changed: z
     .strictObject({ type: z.literal('phase_changed'), ...ofBook, phase, price: count })
-    .describe('`price`: that of the last trade; 0: there was none'),
+    .describe('`price` is the last trade price, or 0 if there has been no trade'),
 } as const
 export type BookEvent = {
   [Type in keyof typeof bookEvents]: z.infer<(typeof bookEvents)[Type]>
@@ -243,7 +245,7 @@ export const accountEvents = {
     quantity: count,
     left: count,
     fee: count.describe('Minor units of the quote asset'),
-    isMaker: z.boolean().describe('Whether it rested before'),
+    isMaker: z.boolean().describe('Whether the order was resting in the book'),
   }),
   order_ended: z.strictObject({
     type: z.literal('order_ended'),
@@ -269,7 +271,7 @@ export const accountEvents = {
       replacement: count,
     })
     .describe(
-      '`replacement`: the number that changed it; 0: a self-trade was prevented, or its stop price was reached',
+      '`replacement` is the number of the request that changed the order, or 0 if self-trade prevention or its stop price did',
     ),
   order_refused: z.strictObject({ type: z.literal('order_refused'), ...ofOrder, code: z.string() }),
   funds_moved: z.strictObject({
@@ -295,12 +297,12 @@ export const bookFrames = {
       type: z.literal('book_snapshot'),
       ...ofDepth,
       phase,
-      lastPrice: count.describe('0: there was no trade'),
+      lastPrice: count.describe('0 if there has been no trade'),
       bids: levels,
       asks: levels,
       checksum: count,
     })
-    .describe('The best levels as they are; it replaces what was before'),
+    .describe('A snapshot of the best levels, which replaces all earlier data'),
   book_changed: z
     .strictObject({
       type: z.literal('book_changed'),
@@ -310,12 +312,14 @@ export const bookFrames = {
       trades: z
         .array(z.tuple([count, count, side]))
         .describe(
-          'Price, lots, and the side of the order that came in; trades next to each other at one price are one',
+          'Price, lots and side of the incoming order. Consecutive trades at the same price are merged',
         ),
       phase: phase.exactOptional(),
       checksum: count
         .exactOptional()
-        .describe('With every hundredth change: that of the ten best levels of each side (order-book.ts)'),
+        .describe(
+          'Sent with every hundredth change: the checksum of the ten best levels of each side (order-book.ts)',
+        ),
     })
-    .describe('What has changed among the best levels in one turn of the server, and what was traded'),
+    .describe('One batch of changes to the best levels, with the trades that happened'),
 } as const

@@ -85,7 +85,7 @@ export const subjectId = id<SubjectId>()
 export const saleId = id<SaleId>()
 export const requestId = shaped<RequestId>(
   requestIdShape,
-  `must be text of 1 to ${idLengthMax} printable characters of ASCII`,
+  `must be text of 1 to ${idLengthMax} printable ASCII characters`,
 )
 
 /** Minor units, 0 to 2^53−1. */
@@ -104,7 +104,7 @@ export const ageMs = integer(0, Number.MAX_SAFE_INTEGER, 'milliseconds')
 export const traceparent = z
   .string()
   .max(256)
-  .describe('W3C Trace Context of the request, which goes with the notifications that it causes')
+  .describe('W3C Trace Context of the request; passed on to the notifications that it causes')
 export const durationMs = integer(1, limits.durationMsMax, 'milliseconds')
 
 export const bidKind = z.enum(['max', 'exact'], { error: 'must be "max" or "exact"' })

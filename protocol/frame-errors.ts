@@ -11,37 +11,37 @@ export interface FrameErrorMeaning {
 }
 
 export const frameErrors = {
-  malformed_json: { retry: false, title: 'The text is not JSON' },
-  malformed_msgpack: { retry: false, title: 'The bytes are not msgpack of the kinds that are allowed' },
-  wrong_encoding: { retry: false, title: 'The subprotocol takes the other kind of frame (text or binary)' },
-  too_deep: { retry: false, title: 'Arrays and objects are nested too deep' },
+  malformed_json: { retry: false, title: 'The text is not valid JSON' },
+  malformed_msgpack: { retry: false, title: 'The frame is not valid msgpack, or uses an unsupported type' },
+  wrong_encoding: { retry: false, title: 'The frame type (text or binary) does not match the subprotocol' },
+  too_deep: { retry: false, title: 'Arrays or objects are nested too deeply' },
   frame_too_large: { retry: false, title: 'The frame is larger than allowed' },
-  not_an_object: { retry: false, title: 'A frame is an object' },
-  unknown_type: { retry: false, title: 'There is no client frame of this type' },
-  field_invalid: { retry: false, title: 'A field is missing or not of its kind' },
+  not_an_object: { retry: false, title: 'A frame must be an object' },
+  unknown_type: { retry: false, title: 'Unknown client frame type' },
+  field_invalid: { retry: false, title: 'A field is missing or invalid' },
   auction_not_found: { retry: false, title: 'There is no such auction' },
   sale_not_found: { retry: false, title: 'There is no such sale' },
   book_not_found: { retry: false, title: 'There is no such book' },
-  not_subscribed: { retry: false, title: 'This session does not watch that auction or follow that stream' },
-  role_missing: { retry: false, title: 'The token of this session may not read that' },
+  not_subscribed: { retry: false, title: 'This session is not subscribed to that auction or stream' },
+  role_missing: { retry: false, title: "This session's token is not allowed to read that" },
   cursor_unknown: {
     retry: false,
-    title: 'The house has no such place: it was restored since, or the cursor is of another house',
+    title: 'Unknown cursor: the data was restored from a backup, or the cursor is from another deployment',
   },
   history_removed: {
     retry: false,
-    title: 'The auction ended long ago, and the house has removed its history',
+    title: "The auction's history was removed by the retention policy",
   },
-  limit_exceeded: { retry: false, title: 'A limit of the session is reached' },
+  limit_exceeded: { retry: false, title: 'A session limit has been reached' },
   rate_limited: { retry: true, title: 'Too many frames; slow down' },
-  unavailable: { retry: true, title: 'The service is unavailable; nothing was decided' },
+  unavailable: { retry: true, title: 'The service is unavailable; the request was not applied' },
   outcome_unknown: {
     retry: true,
-    title: 'It is not known whether this was decided; ask again with the same id',
+    title: 'The outcome is unknown; retry with the same id',
   },
-  overloaded: { retry: true, title: 'The house is overloaded; nothing was decided' },
+  overloaded: { retry: true, title: 'The server is overloaded; the request was not applied' },
   draining: { retry: true, title: 'This server is stopping; reconnect' },
-  internal: { retry: true, title: 'The server failed at this frame' },
+  internal: { retry: true, title: 'An internal error occurred while handling this frame' },
 } as const satisfies Readonly<Record<string, FrameErrorMeaning>>
 
 export type FrameErrorCode = keyof typeof frameErrors

@@ -16,7 +16,7 @@ import { roles, serverFrames, streamEvent } from './server-frames.ts'
 export const nextPage = z
   .string()
   .exactOptional()
-  .describe('Give it as `after` to get the next page; absent at the end')
+  .describe('Pass as `after` to get the next page; absent on the last page')
 
 /** GET /up, /livez, /readyz */
 export const health = z.strictObject({ status: z.enum(['up', 'ready']) })
@@ -27,11 +27,11 @@ export const buyerRegistered = z.strictObject({
   name: z.string(),
   interests: list(z.string()),
   endpoint: z.string().exactOptional(),
-  token: z.string().describe('Carries the role of a bidder'),
+  token: z.string().describe('Has the bidder role'),
   webhookSecret: z
     .string()
     .exactOptional()
-    .describe('Where an endpoint was given: what its notifications are signed with (Standard Webhooks)'),
+    .describe('If an endpoint was given: the secret that signs its notifications (Standard Webhooks)'),
 })
 export type BuyerRegisteredBody = z.infer<typeof buyerRegistered>
 
@@ -39,13 +39,15 @@ export type BuyerRegisteredBody = z.infer<typeof buyerRegistered>
 export const endpointBody = z.strictObject({
   id: z.string(),
   url: z.string(),
-  kinds: list(notificationKind).describe('Those that it gets; none: all'),
+  kinds: list(notificationKind).describe('Notification kinds that the webhook receives; empty means all'),
   paused: z.boolean(),
-  formerSecretUntil: instantMs.exactOptional().describe('Until then the secret before signs too'),
+  formerSecretUntil: instantMs
+    .exactOptional()
+    .describe('Until this time, notifications are also signed with the previous secret'),
   secret: z
     .string()
     .exactOptional()
-    .describe('What signs its notifications; only in the answer that made it'),
+    .describe('The signing secret. Returned only in the response that creates it'),
 })
 export type EndpointBody = z.infer<typeof endpointBody>
 
@@ -54,7 +56,7 @@ export type EndpointsBody = z.infer<typeof endpointsBody>
 
 /** 200 of POST /tokens/revoke. */
 export const tokensRevoked = z.strictObject({
-  subject: subjectId.exactOptional().describe('Absent: of everybody'),
+  subject: subjectId.exactOptional().describe('Absent if the revocation applies to all subjects'),
   revoked: z.literal(true),
 })
 export type TokensRevokedBody = z.infer<typeof tokensRevoked>
@@ -69,16 +71,16 @@ export const tokenIssued = z.strictObject({
 export type TokenIssuedBody = z.infer<typeof tokenIssued>
 
 const houseSettings = z.strictObject({
-  outageExtensionMinMs: count.describe('What an auction that an outage hit is extended by, at least'),
-  outageThresholdMs: count.describe('A silence of a server longer than this is an outage'),
-  archiveAfterMs: count.describe('An auction that ended longer ago is archived'),
+  outageExtensionMinMs: count.describe('Minimum extension for an auction affected by an outage'),
+  outageThresholdMs: count.describe('A server that is silent for longer than this counts as an outage'),
+  archiveAfterMs: count.describe('How long after its end an auction is archived'),
   historyForMs: z
     .union([count, z.literal(forEver)])
-    .describe('The history of an auction that ended longer ago is removed'),
+    .describe("How long after its end an auction's history is removed"),
   increments: z
     .record(z.string(), increments)
     .exactOptional()
-    .describe('Tables by currency, for auctions that bring none; absent where there is none'),
+    .describe('Default increment tables by currency; absent if none are set'),
 })
 export type HouseSettings = z.infer<typeof houseSettings>
 
@@ -88,12 +90,16 @@ export type HouseGroup = z.infer<typeof houseGroup>
 
 /** 200 of GET and POST /house. */
 export const houseBody = z.strictObject({
-  settings: houseSettings.describe('Those of the first group'),
-  features: list(z.string()).describe('On in every group'),
-  featuresOff: list(z.string()).describe('Known to this version, and off in some group'),
+  settings: houseSettings.describe('The settings of the first Raft group'),
+  features: list(z.string()).describe('Features enabled in every group'),
+  featuresOff: list(z.string()).describe(
+    'Features that this version supports but that are off in at least one group',
+  ),
   groups: list(houseGroup)
     .exactOptional()
-    .describe('Only where groups differ: all of them. The same POST /house again brings them together'),
+    .describe(
+      'Settings of each group, present only if they differ. Repeat the POST /house to make them consistent',
+    ),
 })
 export type HouseBody = z.infer<typeof houseBody>
 
@@ -106,23 +112,23 @@ const bidEntry = z.strictObject({
   seq: count,
   epoch: count,
   serverTime: instantMs,
-  bidder: z.string().describe('Alias of who bid'),
+  bidder: z.string().describe('Alias of the bidder'),
   price: amount,
   askingBid: amount,
   bidCount: count,
-  highBidder: z.string().describe('Alias of who led after it'),
+  highBidder: z.string().describe('Alias of the high bidder after this bid'),
   reserve: reserveStatus,
   you: z
     .strictObject({ amount, kind: bidKind, requestId })
     .exactOptional()
-    .describe('Only in answers to the bidder who made it'),
+    .describe('Returned only to the bidder who placed the bid'),
 })
 export type BidEntry = z.infer<typeof bidEntry>
 
 /** 200 of GET /auctions/:id/bids, in order of `seq`. */
 export const bidsBody = z.strictObject({
   bids: list(bidEntry),
-  next: count.exactOptional().describe('Give it as `after` to get the next page; absent at the end'),
+  next: count.exactOptional().describe('Pass as `after` to get the next page; absent on the last page'),
 })
 export type BidsBody = z.infer<typeof bidsBody>
 
@@ -133,10 +139,12 @@ export type BidPlacedBody = z.infer<typeof bidPlaced>
 /** 200 of GET /streams/… */
 export const streamBody = z.strictObject({
   events: list(z.strictObject({ cursor: z.string(), event: streamEvent })),
-  next: z.string().describe('Give it as `after` for what comes next; always there, as a stream has no end'),
-  isEnd: z.boolean().describe('Whether there was nothing more at this moment'),
+  next: z
+    .string()
+    .describe('Pass as `after` to get later events. Always present, because a stream has no end'),
+  isEnd: z.boolean().describe('Whether the page reached the current end of the stream'),
   removedUntil: instantMs
     .exactOptional()
-    .describe('What was after the given cursor, up to this moment, is removed by age'),
+    .describe('Events between the given cursor and this time were removed by the retention policy'),
 })
 export type StreamBody = z.infer<typeof streamBody>

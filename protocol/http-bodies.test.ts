@@ -41,7 +41,7 @@ describe('WIRE20 aliases', () => {
     expect(read('placeBid', { auctionId: 'a1', price: 700, amount: 701 })).toEqual({
       ok: false,
       code: 'field_invalid',
-      message: 'price and amount say different things; send one',
+      message: 'price and amount conflict; send only one',
     })
     expect(read('createAuction', { ...terms, duration: 2 })).toMatchObject({ code: 'field_invalid' })
   })

@@ -90,19 +90,19 @@ const auctionTerms = {
     .enum(['status', 'hidden'], { error: 'must be status or hidden' })
     .exactOptional()
     .describe(
-      'Whether all see that there is a reserve and whether it is met (`status`), or nothing of it (`hidden`)',
+      '`status` shows everyone that there is a reserve and whether it is met; `hidden` shows nothing',
     ),
   buyNow: amount.exactOptional(),
   increments: increments.exactOptional(),
   bidsOnLadder: z
     .boolean({ error: 'must be true or false' })
     .exactOptional()
-    .describe("Prices are rungs of the increments' ladder; a maximum between two counts as the lower"),
+    .describe(
+      'Prices must fall on the steps of the increment table; a maximum between two steps is rounded down',
+    ),
   softClose: softClose.exactOptional(),
-  format: line(40)
-    .exactOptional()
-    .describe('Name of a format that the house knows; `english` unless said otherwise'),
-  formatTerms: formatTerms.exactOptional().describe('What this format has of its own (`formats.ts`)'),
+  format: line(40).exactOptional().describe('The auction format. Default: `english`'),
+  formatTerms: formatTerms.exactOptional().describe('Format-specific terms (`formats.ts`)'),
   item: item.exactOptional(),
 }
 
@@ -114,7 +114,7 @@ const itemOfLot = item.superRefine((given, context) => {
 
 const randomCode = z
   .string({ error: 'must be text' })
-  .regex(/^[A-Za-z0-9_-]{43}$/, { error: 'must be the 43 characters that the house gave' })
+  .regex(/^[A-Za-z0-9_-]{43}$/, { error: 'must be the 43-character code that the server issued' })
 
 export const httpBodies = {
   /** POST /buyers */
@@ -127,16 +127,19 @@ export const httpBodies = {
   setEndpoint: z.object({
     url: endpoint,
     kinds: z
-      .array(notificationKind, { error: 'must be an array of kinds of notifications' })
+      .array(notificationKind, { error: 'must be an array of notification kinds' })
       .max(Object.keys(notificationKinds).length)
       .default([])
-      .describe('Those that it gets; none: all'),
-    paused: z.boolean({ error: 'must be true or false' }).default(false).describe('Gets nothing for now'),
+      .describe('Notification kinds that the webhook receives; empty means all'),
+    paused: z
+      .boolean({ error: 'must be true or false' })
+      .default(false)
+      .describe('Pauses deliveries to the webhook'),
   }),
   rotateEndpoint: z.object({
     formerForMs: integer(0, formerSecretMsMax, 'milliseconds')
       .default(formerSecretMsDefault)
-      .describe('For how long the secret before signs too'),
+      .describe('How long notifications are also signed with the previous secret'),
   }),
   /** POST /auctions */
   createAuction: z.object(auctionTerms),
@@ -145,14 +148,16 @@ export const httpBodies = {
       ...auctionTerms,
       item: itemOfLot.exactOptional(),
       lot: lotNumber,
-      lotFee: amount.exactOptional().describe('What its buyer pays in the place of the fee of the sale'),
+      lotFee: amount
+        .exactOptional()
+        .describe("Fee that the lot's buyer pays instead of the sale's fee per lot"),
       related: z
         .array(subjectId, { error: 'must be an array of subjects' })
         .max(limits.relatedMax, { error: `must have at most ${limits.relatedMax} subjects` })
         .exactOptional()
-        .describe('Accounts related to who consigned it: their bids on it are refused'),
+        .describe('Accounts related to the consignor. Their bids on this lot are rejected'),
     })
-    .describe('The same, with the number of the lot'),
+    .describe('The terms of an auction, plus the lot number'),
   /** POST /sales */
   createSale: z.object({
     title: line(limits.titleLengthMax),
@@ -162,22 +167,26 @@ export const httpBodies = {
     needsApproval: z
       .boolean({ error: 'must be true or false' })
       .default(false)
-      .describe("Bidders wait for the seller's decision"),
+      .describe("Bidders need the seller's approval"),
     limit: amount
       .exactOptional()
-      .describe('The most that a bidder may owe, unless it gets a limit of its own'),
+      .describe('Default limit on what a bidder may owe; it can be overridden per bidder'),
     deposit: z
       .object({ least: amount, multiple: integer(1, 1_000, '') }, { error: 'must be {least, multiple}' })
       .exactOptional()
-      .describe('Bidders who have paid `least` may owe `multiple` times what they have paid, up to `limit`'),
+      .describe(
+        'Bidders who have deposited at least `least` may owe `multiple` times their deposit, up to `limit`',
+      ),
     auctioneers: z
       .array(subjectId, { error: 'must be an array of subjects' })
       .max(limits.auctioneersMax, { error: `must have at most ${limits.auctioneersMax} subjects` })
       .default([])
-      .describe('Who may do with the lots what the seller may'),
+      .describe('Subjects who may manage the lots as the seller can'),
     closesEveryMs: integer(limits.closesEveryMsMin, limits.softCloseMsMax, 'milliseconds')
       .exactOptional()
-      .describe('Soft close of a lot moves all later ones, so that the next one closes so much after it'),
+      .describe(
+        'When a soft close extends a lot, later lots move too, so that the next lot closes this long after it',
+      ),
   }),
   /** POST /sales/:id/paddle */
   enterSale: z.object({}),
@@ -189,7 +198,7 @@ export const httpBodies = {
   admitBidder: z.object({
     bidderId: subjectId,
     status: z.enum(paddleStatuses, { error: `must be one of ${paddleStatuses.join(', ')}` }),
-    limit: amount.exactOptional().describe('Absent: that of the sale'),
+    limit: amount.exactOptional().describe("Default: the sale's limit"),
     reason,
   }),
   /** POST /sales/:id/deposits */
@@ -208,7 +217,7 @@ export const httpBodies = {
     blocked: z
       .boolean({ error: 'must be true or false' })
       .exactOptional()
-      .describe('`false`: it may bid again'),
+      .describe('`false` unblocks the bidder'),
     reason,
   }),
   /** POST /auctions/:id/open, /reopen, /retract-bid */
@@ -253,22 +262,22 @@ export const httpBodies = {
         .exactOptional(),
       increments: z
         .record(currency, increments.nullable(), {
-          error: 'must be {currency: table or null}, by three capital letters each',
+          error: 'must be {currency: table or null}, with currencies as three capital letters',
         })
         .exactOptional()
         .describe(
-          'Tables by currency, for auctions that bring none; null goes back to the default. Others stay',
+          'Default increment tables by currency. Null restores the built-in table; other currencies are unchanged',
         ),
       features: z
         .literal([true, 'all'], { error: 'must be true or "all"' })
         .exactOptional()
-        .describe('Switches on all that the house knows'),
+        .describe('Enables all features that this version supports'),
       reason,
     })
-    .describe('The house refuses values out of range; fields not named stay'),
+    .describe('Out-of-range values are rejected; omitted fields are unchanged'),
   shiftClock: z
     .object({ to: integer(1, 4_000_000_000_000_000, 'ms'), reason })
-    .describe('The time that the house is to have (epoch ms)'),
+    .describe("The time to set the cluster's clock to (epoch ms)"),
   /** POST /tokens */
   issueToken: z.object({
     subject: subjectId,
@@ -315,7 +324,8 @@ export const httpBodies = {
       reason,
     })
     .describe(
-      'Of one subject, of one as an outside authority names it, or of everybody; those issued until `issuedUntil` (epoch ms), or until now',
+      'Revokes the tokens of one subject, of one identity-provider subject, or of everyone, that were ' +
+        'issued up to `issuedUntil` (epoch ms; default: now)',
     ),
 } as const
 
@@ -366,7 +376,7 @@ function withoutAliases(name: HttpBodyName, body: Fields): { fields: Fields; cla
     if (given === undefined) continue
     const value = typeof given === 'number' ? scaled(given, scale) : given
     if (fields[field] !== undefined && fields[field] !== value)
-      return { fields, clash: `${alias} and ${field} say different things; send one` }
+      return { fields, clash: `${alias} and ${field} conflict; send only one` }
     const { [alias]: _alias, ...others } = fields
     fields = { ...others, [field]: value }
   }
@@ -382,7 +392,7 @@ export function readHttpBody<Name extends HttpBodyName>(name: Name, text: string
   if (!parsed.ok) return { ok: false, code: parsed.code, message: parsed.message }
   const { value } = parsed
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return { ok: false, code: 'not_an_object', message: 'the body is an object' }
+    return { ok: false, code: 'not_an_object', message: 'the body must be an object' }
   const { fields, clash } = withoutAliases(name, withoutNulls(value as Fields))
   if (clash !== undefined) return { ok: false, code: 'field_invalid', message: clash }
   const schema = httpBodies[name] as unknown as z.ZodType<HttpBodyOf<Name>>

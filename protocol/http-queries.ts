@@ -23,10 +23,12 @@ function word(shape: RegExp, error: string) {
 const nextOfPage = 'must be the `next` of a page'
 const limit = numeral(1, pageLimitMax)
   .default(pageLimitDefault)
-  .describe('Entries of a page, at most; a page may end earlier')
+  .describe('Maximum number of entries; a page may have fewer')
 const after = (shape: RegExp, error = nextOfPage) =>
-  word(shape, error).exactOptional().describe('The `next` of the page before')
-const afterNumber = numeral(0, Number.MAX_SAFE_INTEGER).default(0).describe('The `next` of the page before')
+  word(shape, error).exactOptional().describe('The `next` value of the previous page')
+const afterNumber = numeral(0, Number.MAX_SAFE_INTEGER)
+  .default(0)
+  .describe('The `next` value of the previous page')
 const moment = numeral(0, Number.MAX_SAFE_INTEGER)
 const cursor = /^[\x21-\x7e]{1,256}$/
 
@@ -37,24 +39,29 @@ const tag = z
   .min(1, { error: tagError })
   .max(tagLengthMax, { error: tagError })
   .exactOptional()
-  .describe('Auctions with this tag alone')
+  .describe('Only auctions with this tag')
 
 const positive = numeral(1, Number.MAX_SAFE_INTEGER)
 const disclose = z
   .enum(['all', 'amount', 'party', 'none'], { error: 'must be all, amount, party or none' })
   .default('all')
-  .describe("Which secrets of the reader's own bid the receipt shows: how much it was, whose it was")
+  .describe(
+    "Which private details of the caller's own bid the receipt shows: the amount, the bidder, both or neither",
+  )
 
 export const httpQueries = {
-  receipt: z.object({ seq: positive.describe('Of the event; the answer to a bid has it'), disclose }),
+  receipt: z.object({
+    seq: positive.describe('Sequence number of the event, as returned in the response to a bid'),
+    disclose,
+  }),
   outcome: z.object({ disclose }),
   consistency: z.object({
-    from: positive.describe('The older size'),
-    to: positive.describe('The newer size'),
+    from: positive.describe('The older ledger size'),
+    to: positive.describe('The newer ledger size'),
   }),
   audit: z.object({
-    size: numeral(0, Number.MAX_SAFE_INTEGER).describe('Of the checkpoint that the proofs lead to'),
-    bidder: word(idShape, 'must be the id of a bidder').exactOptional().describe('Its bids alone'),
+    size: numeral(0, Number.MAX_SAFE_INTEGER).describe('Size of the checkpoint that the proofs lead to'),
+    bidder: word(idShape, 'must be the id of a bidder').exactOptional().describe("Only this bidder's bids"),
     after: afterNumber,
     limit,
   }),
@@ -63,7 +70,7 @@ export const httpQueries = {
     tag,
     q: z
       .string()
-      .max(searchLengthMax, { error: `has at most ${searchLengthMax} characters` })
+      .max(searchLengthMax, { error: `must be at most ${searchLengthMax} characters` })
       .exactOptional()
       .describe(
         'Words that title, tags or description must contain. A page may be empty and still have a `next`',
@@ -76,24 +83,24 @@ export const httpQueries = {
     order: z
       .literal('closing', { error: 'must be closing, or left out' })
       .exactOptional()
-      .describe('Open ones alone, the next to close first; without it the order is that of creation'),
+      .describe('Only open auctions, closing soonest first. Default: order of creation'),
     after: after(cursor),
     limit,
   }),
   ownBids: z.object({ after: after(cursor), limit }),
-  bids: z.object({ after: afterNumber.describe('The `seq` of an entry: later ones follow'), limit }),
+  bids: z.object({ after: afterNumber.describe('Only entries after this `seq`'), limit }),
   numbered: z.object({ after: afterNumber, limit }),
   paddles: z.object({
     lot: word(lotNumberShape, 'must be the number of a lot')
       .exactOptional()
-      .describe('Those that have bid on this lot alone, each with its alias there'),
+      .describe('Only paddles that have bid on this lot, each with its alias on the lot'),
     after: afterNumber,
     limit,
   }),
   sales: z.object({ after: after(/^\d{1,5}\.[\w.@-]{0,160}$/), limit }),
   lots: z.object({ after: after(lotNumberShape, 'must be the number of a lot'), limit }),
   purchases: z.object({
-    paddle: numeral(0, Number.MAX_SAFE_INTEGER).exactOptional().describe('What this paddle has bought'),
+    paddle: numeral(0, Number.MAX_SAFE_INTEGER).exactOptional().describe('Only lots bought by this paddle'),
     after: after(lotNumberShape, 'must be the number of a lot'),
     limit,
   }),
@@ -101,20 +108,18 @@ export const httpQueries = {
   stream: z.object({
     type: z
       .enum(streamEventTypes as [StreamEventBody['type'], ...StreamEventBody['type'][]], {
-        error: 'must be that of an event of a stream',
+        error: 'must be a stream event type',
       })
       .exactOptional()
-      .describe('Such events alone'),
-    after: z.string().exactOptional().describe('The `next` or a `cursor` of a page; absent: the beginning'),
-    from: moment.exactOptional().describe('What happened at this moment (epoch ms) or later, alone'),
+      .describe('Only events of this type'),
+    after: z.string().exactOptional().describe('The `next` or a `cursor` of a page. Default: the beginning'),
+    from: moment.exactOptional().describe('Only events at or after this time (epoch ms)'),
     to: moment
       .exactOptional()
-      .describe(
-        'What happened before this moment, alone. All pages are asked for with the same `from` and `to`',
-      ),
+      .describe('Only events before this time. Use the same `from` and `to` for every page'),
     limit,
   }),
-  book: z.object({ depth: numeral(0, bookDepthMax).default(10).describe('Levels of each side') }),
+  book: z.object({ depth: numeral(0, bookDepthMax).default(10).describe('Number of levels per side') }),
   orders: z.object({ after: after(/^(buy|sell)-\d{1,16}-\d{1,16}$/), limit }),
   export: z.object({
     from: moment.default(0).describe('Start of the period (epoch ms), inclusive'),
@@ -132,7 +137,7 @@ export const httpQueries = {
     level: z
       .enum(['debug', 'info', 'warn', 'error'], { error: 'must be debug, info, warn or error' })
       .exactOptional()
-      .describe('The lowest level'),
+      .describe('Minimum log level'),
     role: word(/^[a-z-]{1,32}$/, 'must be a role, such as server or state').exactOptional(),
     text: word(/^.{1,200}$/, 'must be one line of up to 200 characters')
       .exactOptional()
@@ -141,13 +146,13 @@ export const httpQueries = {
   }),
   candles: z.object({ limit }),
   saleOrders: z.object({
-    buyer: word(idShape, 'must be the id of a bidder').exactOptional().describe('Those of this buyer alone'),
+    buyer: word(idShape, 'must be the id of a bidder').exactOptional().describe("Only this buyer's orders"),
     seller: word(idShape, 'must be the id of a seller')
       .exactOptional()
-      .describe('Those of this seller alone; sellers give their own id to get what they sold'),
+      .describe("Only this seller's orders; sellers pass their own id to list what they sold"),
     auction: word(idShape, 'must be the id of an auction')
       .exactOptional()
-      .describe('Those of this auction alone'),
+      .describe('Only orders from this auction'),
     limit,
   }),
   offers: z.object({ limit }),

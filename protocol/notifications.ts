@@ -30,14 +30,18 @@ const facts = {
   recipient: subjectId,
   auction: auctionView
     .exactOptional()
-    .describe('The public view as it was when this was published; absent for MATCHING_AUCTIONS'),
-  seq: count.exactOptional().describe('The event that caused it, where there is one'),
+    .describe(
+      'The public view of the auction when the notification was published; absent for MATCHING_AUCTIONS',
+    ),
+  seq: count.exactOptional().describe('The event that caused the notification, if any'),
   price: amount
     .exactOptional()
-    .describe('The price at that event: of the bid, of the sale, or what one was outbid at'),
+    .describe('The price at that event: the bid, the sale price, or the price that outbid the buyer'),
   auctions: list(auctionView)
     .exactOptional()
-    .describe(`For MATCHING_AUCTIONS: open auctions of its interests, at most ${matchingAuctionsMax}`),
+    .describe(
+      `For MATCHING_AUCTIONS: up to ${matchingAuctionsMax} open auctions that match the buyer's interests`,
+    ),
 }
 const kinds = Object.keys(notificationKinds) as [NotificationKind, ...NotificationKind[]]
 export const notificationKind = z.enum(kinds, { error: `must be one of ${kinds.join(', ')}` })
@@ -47,20 +51,20 @@ export type NotificationData = z.infer<typeof notificationData>
 
 const envelope = {
   specversion: z.literal('1.0'),
-  id: z.string().describe('The same at every attempt; no other notification has it'),
-  source: z.string().describe('`/groups/<group>` of this house'),
+  id: z.string().describe('Unique id of the notification; the same for every delivery attempt'),
+  source: z.string().describe('`/groups/<group>` of this deployment'),
   type: z.string(),
-  subject: z.string().exactOptional().describe('Id of the auction; absent where there is none'),
+  subject: z.string().exactOptional().describe('Id of the auction, if any'),
   time: z.string().describe('RFC 3339, UTC: when it happened'),
   datacontenttype: z.literal('application/json'),
   dataschema: z
     .string()
     .exactOptional()
-    .describe('Address of the JSON Schema of `data`; where the house knows its own address'),
+    .describe("URL of the JSON Schema of `data`; present if the server's public URL is configured"),
   traceparent: z
     .string()
     .exactOptional()
-    .describe('W3C Trace Context of the request that caused it, where its client follows it'),
+    .describe('W3C Trace Context of the request that caused the notification, if the client sent one'),
 }
 const notificationEvent = z.strictObject({ ...envelope, data: notificationData })
 /** CloudEvent 1.0 in JSON format. */

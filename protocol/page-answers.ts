@@ -8,7 +8,7 @@ import { z } from 'zod'
 import { count, instantMs, list, subjectId } from './fields.ts'
 
 export const pictureStored = z.strictObject({
-  url: z.string().describe('A path on the house, for `item.images`'),
+  url: z.string().describe('A path on this server, for `item.images`'),
   width: count,
   height: count,
 })
@@ -79,14 +79,14 @@ export const deadLetterSettled = z.strictObject({
 export type DeadLetterSettledBody = z.infer<typeof deadLetterSettled>
 
 export const connectionSeen = z.strictObject({
-  address: z.string().describe('The client address that rate limits count'),
+  address: z.string().describe('The client address used for rate limits'),
   proxyHeaders: list(z.string()).describe('Names of the forwarding headers that arrived'),
-  proxyTrusted: z.boolean().describe('Whether the house reads the address from them'),
+  proxyTrusted: z.boolean().describe('Whether the server takes the client address from these headers'),
 })
 
 export const watchersBody = z.strictObject({
   watchers: count
     .exactOptional()
-    .describe('Sockets on all servers, a few seconds behind. Absent unless the auction is an English one'),
+    .describe('Sockets on all servers, a few seconds behind. Present only for English auctions'),
 })
 export type WatchersBody = z.infer<typeof watchersBody>

@@ -15,36 +15,36 @@ export interface ProblemMeaning {
 }
 
 const edgeProblems = {
-  malformed_json: { status: 400, title: 'The body is not JSON' },
+  malformed_json: { status: 400, title: 'The body is not valid JSON' },
   not_an_object: { status: 400, title: 'The body is not an object' },
-  too_deep: { status: 400, title: 'Arrays and objects are nested too deep' },
-  field_invalid: { status: 400, title: 'A field or parameter is missing or not of its kind' },
-  request_malformed: { status: 400, title: 'The bytes are not an HTTP request' },
-  token_missing: { status: 401, title: 'This takes a token' },
-  token_invalid: { status: 401, title: 'The token is not valid, or no longer' },
-  role_missing: { status: 403, title: 'The token does not have the role that this takes' },
-  registration_closed: { status: 403, title: 'The house does not take new buyers' },
+  too_deep: { status: 400, title: 'Arrays or objects are nested too deeply' },
+  field_invalid: { status: 400, title: 'A field or parameter is missing or invalid' },
+  request_malformed: { status: 400, title: 'The HTTP request is malformed' },
+  token_missing: { status: 401, title: 'A token is required' },
+  token_invalid: { status: 401, title: 'The token is not valid or has expired' },
+  role_missing: { status: 403, title: 'The token does not have the required role' },
+  registration_closed: { status: 403, title: 'Registration is closed' },
   not_found: { status: 404, title: 'There is nothing at this path' },
-  method_not_allowed: { status: 405, title: 'This path does not take this method' },
+  method_not_allowed: { status: 405, title: 'This method is not allowed for this path' },
   cursor_unknown: {
     status: 410,
-    title: 'The house has no such place: it was restored since, or the cursor is of another house',
+    title: 'Unknown cursor: the data was restored from a backup, or the cursor is from another deployment',
   },
   history_removed: {
     status: 410,
-    title: 'The auction ended long ago, and the house has removed its history',
+    title: "The auction's history was removed by the retention policy",
   },
   request_timeout: { status: 408, title: 'The request took too long to arrive' },
   body_too_large: { status: 413, title: 'The body is larger than allowed' },
   unsupported_media_type: { status: 415, title: 'The body must be application/json' },
-  upgrade_required: { status: 426, title: 'This path takes WebSockets' },
+  upgrade_required: { status: 426, title: 'This path requires a WebSocket upgrade' },
   rate_limited: { status: 429, title: 'Too many requests; slow down' },
   headers_too_large: { status: 431, title: 'The headers are larger than allowed' },
-  internal: { status: 500, title: 'The server failed at this request' },
-  unavailable: { status: 503, title: 'The service is unavailable; nothing was decided' },
-  overloaded: { status: 503, title: 'The house is overloaded; nothing was decided' },
+  internal: { status: 500, title: 'An internal server error occurred' },
+  unavailable: { status: 503, title: 'The service is unavailable; the request was not applied' },
+  overloaded: { status: 503, title: 'The server is overloaded; the request was not applied' },
   draining: { status: 503, title: 'This server is stopping' },
-  version_unsupported: { status: 505, title: 'The request is of an HTTP version that is not spoken here' },
+  version_unsupported: { status: 505, title: 'This HTTP version is not supported' },
 } as const satisfies Readonly<Record<string, ProblemMeaning>>
 
 export const problems = { ...rejections, ...edgeProblems } as const
@@ -76,8 +76,13 @@ export const problemBody = (codes: readonly ProblemCode[]) =>
     title: z.string(),
     status: z.int(),
     code: z.enum(codes as [ProblemCode, ...ProblemCode[]]),
-    detail: z.string().exactOptional().describe('What was wrong this time: which field, what was due'),
-    askingBid: amount.exactOptional().describe('For a bid that was refused: what would have been enough'),
+    detail: z
+      .string()
+      .exactOptional()
+      .describe('Details of this occurrence, such as the field and the expected value'),
+    askingBid: amount
+      .exactOptional()
+      .describe('For a rejected bid: the amount that would have been accepted'),
     closesAt: instantMs.exactOptional(),
   })
 export type Problem = z.infer<ReturnType<typeof problemBody>>

@@ -26,17 +26,21 @@ export const saleBody = z.strictObject({
       taxOn: z.enum(taxBases),
       feePerLot: amount,
     })
-    .describe('What a buyer pays beside the hammer price'),
+    .describe('What a buyer pays in addition to the hammer price'),
   needsApproval: z.boolean(),
   limit: amount.exactOptional(),
   closesEveryMs: count
     .exactOptional()
-    .describe('Soft close of a lot moves all later ones, so that the next one closes so much after it'),
+    .describe(
+      'When a soft close extends a lot, later lots move too, so that the next lot closes this long after it',
+    ),
   deposit: z
     .strictObject({ least: amount, multiple: count })
     .exactOptional()
-    .describe('Bidders who have paid `least` may owe `multiple` times what they have paid, up to `limit`'),
-  lots: count.describe('How many there are'),
+    .describe(
+      'Bidders who have deposited at least `least` may owe `multiple` times their deposit, up to `limit`',
+    ),
+  lots: count.describe('Number of lots'),
   paddles: count,
 })
 export type SaleBody = z.infer<typeof saleBody>
@@ -48,7 +52,9 @@ export type SalesBody = z.infer<typeof salesBody>
 /** 200 of GET /sales/:id/lots. */
 export const lotsBody = z.strictObject({
   lots: list(auctionView),
-  next: nextPage.describe('The number of the last lot: give it as `after`; absent at the end'),
+  next: nextPage.describe(
+    'Number of the last lot; pass as `after` to get the next page. Absent on the last page',
+  ),
 })
 export type LotsBody = z.infer<typeof lotsBody>
 
@@ -63,9 +69,7 @@ export const paddleBody = z.strictObject({
     'The sum of `won` and the open bids, as hammer prices. For the bidder, open bids count at their hidden amounts. For the staff, lots that the bidder leads count at their current prices',
   ),
   won: amount,
-  deposit: amount
-    .exactOptional()
-    .describe('What it has paid and not got back; where the sale asks for deposits'),
+  deposit: amount.exactOptional().describe("The bidder's deposit balance, if the sale takes deposits"),
   openLots: list(auctionId).describe(
     'Open lots on which the bidder has bid. The staff do not see sealed bids or waiting absentee bids here',
   ),
@@ -74,13 +78,13 @@ export type PaddleBody = z.infer<typeof paddleBody>
 
 const nextNumber = count
   .exactOptional()
-  .describe('Give it as `after` to get the next page; absent at the end')
+  .describe('Pass as `after` to get the next page; absent on the last page')
 
 /** 200 of GET /sales/:id/paddles. */
 export const paddlesBody = z.strictObject({
   paddles: list(
     paddleBody.extend({
-      bidder: z.string().exactOptional().describe('Its alias on the lot that was asked for'),
+      bidder: z.string().exactOptional().describe("The bidder's alias on the requested lot"),
     }),
   ),
   next: nextNumber,
@@ -91,7 +95,7 @@ export type PaddlesBody = z.infer<typeof paddlesBody>
 export const depositsBody = z.strictObject({
   deposits: list(
     z.strictObject({
-      number: count.describe('1, 2, 3 … in the sale'),
+      number: count.describe('Sequence number within the sale, starting at 1'),
       bidderId: subjectId,
       paddle: count,
       kind: z.enum(depositKinds),
@@ -114,7 +118,7 @@ export const blocksBody = z.strictObject({
   ),
   next: subjectId
     .exactOptional()
-    .describe('The id of the last one: give it as `after` to get the next page; absent at the end'),
+    .describe('Id of the last entry; pass as `after` to get the next page. Absent on the last page'),
 })
 export type BlocksBody = z.infer<typeof blocksBody>
 
@@ -127,7 +131,7 @@ const purchaseBody = z.strictObject({
   premium: amount,
   tax: amount,
   fee: amount,
-  total: amount.describe('Of all four'),
+  total: amount.describe('Sum of the other four amounts'),
 })
 export type PurchaseBody = z.infer<typeof purchaseBody>
 
@@ -135,7 +139,7 @@ export type PurchaseBody = z.infer<typeof purchaseBody>
 export const purchasesBody = z.strictObject({
   purchases: list(purchaseBody),
   next: nextPage.describe(
-    'The number of the last lot that was looked at: give it as `after`; absent at the end',
+    'Number of the last lot examined; pass as `after` to get the next page. Absent on the last page',
   ),
 })
 export type PurchasesBody = z.infer<typeof purchasesBody>

@@ -61,7 +61,7 @@ export const publicEvents = {
       reserve: reserveStatus,
     })
     .describe(
-      '`highBidder` leads after this bid; `bidder` is who made it (another one, when outbid at once)',
+      '`highBidder` leads after this bid; `bidder` placed it. They differ if the bid was outbid immediately',
     ),
   auction_opened: z.strictObject({
     type: z.literal('auction_opened'),
@@ -91,13 +91,13 @@ export const publicEvents = {
       reserve: reserveStatus,
       unrevealed: count
         .exactOptional()
-        .describe('Where bids were commitments: how many were not revealed, and the sum of their deposits'),
+        .describe('For auctions with commitments: how many were not revealed, and the sum of their deposits'),
       forfeited: amount.exactOptional(),
     })
-    .describe('At the close of sealed bids: there were so many'),
+    .describe('Number of sealed bids at the close'),
   reveal_started: z
     .strictObject({ type: z.literal('reveal_started'), ...event, closesAt: instantMs })
-    .describe('It takes no new bids; bidders reveal their commitments until `closesAt`'),
+    .describe('The auction accepts no new bids; bidders reveal their commitments until `closesAt`'),
   auction_sold: z.strictObject({
     type: z.literal('auction_sold'),
     ...event,
@@ -117,10 +117,10 @@ export const publicEvents = {
       reserve: reserveStatus,
       buyNow: amount.exactOptional(),
     })
-    .describe('Of a lot: the last bid does not count any more. Without a `price` there is no bid now'),
+    .describe('The last bid on a lot was retracted. If `price` is absent, no bid remains'),
   asking_bid_set: z
     .strictObject({ type: z.literal('asking_bid_set'), ...event, askingBid: amount })
-    .describe('Of a lot: the auctioneer asks for this amount, until the next bid'),
+    .describe('The auctioneer set the asking bid of a lot, until the next bid'),
   lot_reopened: z
     .strictObject({
       type: z.literal('lot_reopened'),
@@ -129,7 +129,7 @@ export const publicEvents = {
       askingBid: amount,
       buyNow: amount.exactOptional(),
     })
-    .describe('Of a lot: its end does not count any more. It is open with the bids that it had'),
+    .describe('A lot that had ended is open again with its previous bids, and its result is void'),
   auction_passed: z.strictObject({ type: z.literal('auction_passed'), ...event }),
   auction_cancelled: z.strictObject({ type: z.literal('auction_cancelled'), ...event }),
 }
@@ -143,16 +143,14 @@ export const privateEvents = {
       quantity: quantity.exactOptional(),
       total: amount.exactOptional(),
     })
-    .describe('Of many units: `quantity` of them, for `total`'),
+    .describe('Multi-unit auctions: `quantity` units, costing `total`'),
   lost: z.strictObject({ type: z.literal('lost'), ...privateEvent }),
   reveal_due: z
     .strictObject({ type: z.literal('reveal_due'), ...event, closesAt: instantMs })
-    .describe(
-      'Bids are closed, and that of this bidder is a commitment: it has until `closesAt` to reveal it',
-    ),
+    .describe('Bidding has closed, and this bidder has until `closesAt` to reveal their commitment'),
   ranked: z
     .strictObject({ type: z.literal('ranked'), ...event, you: standing })
-    .describe('Where bidders see their rank alone: that of this bidder has changed'),
+    .describe("Rank-only auctions: this bidder's rank has changed"),
   offer_made: z
     .strictObject({
       type: z.literal('offer_made'),
@@ -161,10 +159,10 @@ export const privateEvents = {
       price: amount,
       rank: count,
     })
-    .describe('To the seller of such an auction: `bidder` offers `price`, which is the bid in place `rank`'),
+    .describe('Sent to the seller of a rank-only auction: `bidder` offers `price`, which ranks `rank`'),
   leading: z
     .strictObject({ type: z.literal('leading'), ...privateEvent })
-    .describe('To the bidder who leads a lot that is open again; the others are `outbid`'),
+    .describe('Sent to the high bidder of a reopened lot; the other bidders get `outbid`'),
 }
 
 /** Only in the stream of a sale, which anybody may read. `lot` is its number. */
@@ -174,7 +172,7 @@ const saleEvents = {
     saleId,
     serverTime: instantMs,
     lot: z.string(),
-    seq: count.describe('That of the event of the lot which says so'),
+    seq: count.describe("Sequence number of the lot's event that reports this"),
     status: auctionStatus,
     hammerPrice: amount.exactOptional(),
   }),
@@ -187,7 +185,7 @@ const saleEvents = {
       kind: z.enum(['fair_warning', 'note']),
       text: z.string(),
     })
-    .describe('What the auctioneer says to all'),
+    .describe('An announcement by the auctioneer to everyone'),
 }
 
 /** Only in streams that operators read. */
@@ -202,7 +200,7 @@ const operatorEvents = {
       hammerPrice: amount,
       quantity: quantity.exactOptional(),
     })
-    .describe('For what follows a sale; `seq` is that of `auction_sold`'),
+    .describe('For after-sale processing; `seq` is that of `auction_sold`'),
   sale_undone: z
     .strictObject({
       type: z.literal('sale_undone'),
@@ -212,9 +210,7 @@ const operatorEvents = {
       currency: z.string(),
       hammerPrice: amount,
     })
-    .describe(
-      'The last `sale_made` of this lot does not count: it is open again. `seq` is that of `lot_reopened`',
-    ),
+    .describe('The lot was reopened, so its last `sale_made` is void. `seq` is that of `lot_reopened`'),
   deposit_forfeited: z
     .strictObject({
       type: z.literal('deposit_forfeited'),
@@ -225,7 +221,7 @@ const operatorEvents = {
       deposit: amount,
     })
     .describe(
-      "For what follows a sale: `payerId` did not reveal its bid. `seq` is that of the auction's last event",
+      "For after-sale processing: `payerId` did not reveal their bid. `seq` is that of the auction's last event",
     ),
   deposit_recorded: z
     .strictObject({
@@ -239,7 +235,7 @@ const operatorEvents = {
       reference: z.string(),
     })
     .describe(
-      'For what follows a sale: what a bidder paid, got back, or forfeited. `reference` is that of who moved the money',
+      'For after-sale processing: a deposit payment, refund or forfeit. `reference` is the external payment reference',
     ),
   act_done: z
     .strictObject({
@@ -253,7 +249,7 @@ const operatorEvents = {
       reason: z.string().exactOptional(),
     })
     .describe(
-      'Who did what. `object` is an auction, a subject or a node; without an `actor` it was the house itself',
+      'An audit event. `object` is an auction, a subject or a node. If `actor` is absent, the system acted on its own',
     ),
   history_removed: z
     .strictObject({
@@ -264,10 +260,10 @@ const operatorEvents = {
       endedUntil: instantMs,
       positions: z
         .tuple([count, count])
-        .describe('Of the first and the last event in the history of the group'),
+        .describe("Positions of the first and last event in the group's history"),
     })
     .describe(
-      'The history of auctions that ended in this time (epoch ms) is gone, with what was private to bidders by then',
+      "The history of auctions that ended in this period (epoch ms) was removed, along with bidders' private events up to then",
     ),
 }
 
@@ -304,7 +300,7 @@ export const serverFrames = {
       heartbeatMs: count,
       you: z.strictObject({ id: subjectId, roles: z.array(z.enum(roles)) }).exactOptional(),
     })
-    .describe('The first frame of every session. `you` is there when a token was taken'),
+    .describe('The first frame of every session. `you` is present if a token was accepted'),
   subscribed: z
     .strictObject({
       type: z.literal('subscribed'),
@@ -325,7 +321,8 @@ export const serverFrames = {
       youSeq: count.exactOptional(),
     })
     .describe(
-      '`since` is honoured: `epoch` and `seq` repeat it, and as after a snapshot the events from `seq + 1` on follow. A bidder gets its standing, which counts every event up to `youSeq`, and again its private frames from `seq` on',
+      'Confirms `since`: `epoch` and `seq` repeat it, and events from `seq + 1` follow. A bidder also gets ' +
+        'their standing as of `youSeq`, and their private frames from `seq` on are sent again',
     ),
   unsubscribed: z.strictObject({ type: z.literal('unsubscribed'), replyTo, auctionId }),
   bid_accepted: z.strictObject({
@@ -357,26 +354,26 @@ export const serverFrames = {
       spreadMs: count
         .exactOptional()
         .describe(
-          'Of a server with many sessions: if this one is lost, come back at a random moment within so long',
+          'Sent by a server with many sessions: if the connection is lost, reconnect at a random time within this period',
         ),
     })
     .describe(
-      "`t0` of the question; `t1` when it came in, `t2` when this left, by the server's clock (epoch ms)",
+      "`t0` is echoed from the request; `t1` and `t2` are the server's receive and send times (epoch ms)",
     ),
   error: z.strictObject({
     type: z.literal('error'),
     replyTo: replyTo.exactOptional(),
     code: frameErrorCode,
     message: z.string(),
-    retryAfterMs: count.exactOptional().describe('Pause before the same can succeed, where that is known'),
-    final: z.literal(true).exactOptional().describe('The same frame, sent again, gets the same answer'),
+    retryAfterMs: count.exactOptional().describe('How long to wait before retrying, if known'),
+    final: z.literal(true).exactOptional().describe('Sending the same frame again gets the same response'),
   }),
 
   ...publicEvents,
 
   resync: z
     .strictObject({ type: z.literal('resync'), ...event, expected: count, current: count })
-    .describe('Events `expected` to `current` will not come: subscribe again. `seq` equals `current`'),
+    .describe('Events `expected` to `current` will not be sent: subscribe again. `seq` equals `current`'),
 
   ...privateEvents,
 
@@ -402,7 +399,7 @@ export const serverFrames = {
       event: streamEvent,
       removedUntil,
     })
-    .describe('`since: cursor` continues after this event, at any server'),
+    .describe('`since: cursor` resumes after this event on any server'),
 
   order_placed: z
     .strictObject({
@@ -416,11 +413,12 @@ export const serverFrames = {
       repeated: z.literal(true).exactOptional(),
     })
     .describe(
-      'The order or replacement is accepted: what rests of it now, under this id. `repeated`: its number was used before, and nothing was done; the stream `account` has what became of it',
+      'The order or replacement was accepted; shows what rests in the book under this id. `repeated` means ' +
+        'that its number was already used and nothing was done; the `account` stream has the outcome',
     ),
   order_rejected: z
     .strictObject({ type: z.literal('order_rejected'), ...writeReply, code: rejectionCode })
-    .describe('A rule refused the request, whichever it was'),
+    .describe('The request was rejected by a rule; used for all request types'),
   orders_cancelled: z.strictObject({ type: z.literal('orders_cancelled'), ...writeReply, count }),
   orders_batched: z
     .strictObject({
@@ -430,7 +428,7 @@ export const serverFrames = {
       session: count,
       answers: batchAnswers,
     })
-    .describe('An answer for each request of a batch, in their order'),
+    .describe('One response for each request of a batch, in order'),
   session_opened: z
     .strictObject({
       type: z.literal('session_opened'),
@@ -439,7 +437,7 @@ export const serverFrames = {
       session: count,
       last: count,
     })
-    .describe('`last`: the highest number that was used in it'),
+    .describe('`last` is the highest number used in the session'),
   book_subscribed: z
     .strictObject({
       type: z.literal('book_subscribed'),

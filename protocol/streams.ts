@@ -50,7 +50,7 @@ export const cursorLengthMax = 4096
 /** The cursor before the first event of every stream. */
 export const firstCursor = '0'
 
-const cursorError = `must be a cursor that the house gave, or "${firstCursor}" for the beginning`
+const cursorError = `must be a cursor returned by the server, or "${firstCursor}" for the beginning`
 
 export const cursor = z
   .string({ error: cursorError })

@@ -24,7 +24,7 @@ export function serverMetrics(
 ) {
   metrics.gauge({
     name: 'martillo_server_open_sockets',
-    help: 'WebSockets that are open',
+    help: 'Open WebSockets',
     read: read.sockets,
   })
   metrics.gauge({
@@ -40,17 +40,17 @@ export function serverMetrics(
   return {
     requests: metrics.counter({
       name: 'martillo_server_http_requests_total',
-      help: 'HTTP requests answered, by class of status',
+      help: 'HTTP responses, by status class',
       labels: { status: ['2xx', '3xx', '4xx', '5xx'] },
     }),
     requestSeconds: metrics.histogram({
       name: 'martillo_server_http_request_seconds',
-      help: 'Time from an HTTP request to its answer',
+      help: 'Time from an HTTP request to its response',
     }),
     frames: metrics.counter({ name: 'martillo_server_frames_total', help: 'Frames received' }),
     frameErrors: metrics.counter({
       name: 'martillo_server_frame_errors_total',
-      help: 'Frames answered with an error, by its code',
+      help: 'Frames answered with an error, by code',
       labels: { code: Object.keys(frameErrors) },
     }),
     ...commandMetrics(metrics, read.onLatency),
@@ -64,7 +64,7 @@ export function serverMetrics(
     }),
     rateLimited: metrics.counter({
       name: 'martillo_server_rate_limited_total',
-      help: 'What was held back by a rate, by kind',
+      help: 'Requests refused by a rate limit, by kind',
       labels: { what: ['request', 'registration', 'frame', 'bid'] },
     }),
     closes: metrics.counter({
@@ -74,7 +74,7 @@ export function serverMetrics(
     }),
     authorityFailures: metrics.counter({
       name: 'martillo_server_authority_failures_total',
-      help: 'Times that the outside authority did not give its published keys',
+      help: "Failed attempts to fetch the identity provider's public keys",
     }),
     faults: metrics.counter({
       name: 'martillo_server_faults_total',
@@ -82,7 +82,7 @@ export function serverMetrics(
     }),
     conducted: metrics.counter({
       name: 'martillo_server_conducts_total',
-      help: 'Pulses of the conductor that were committed',
+      help: 'Committed owner heartbeats',
     }),
     conductLateSeconds: metrics.histogram({
       name: 'martillo_server_conduct_late_seconds',
@@ -90,11 +90,11 @@ export function serverMetrics(
     }),
     notifications: metrics.counter({
       name: 'martillo_server_notifications_total',
-      help: 'Notifications handed to the queue and taken by it',
+      help: 'Notifications accepted by the queue',
     }),
     notificationFailures: metrics.counter({
       name: 'martillo_server_notification_failures_total',
-      help: 'Times that the queue did not take notifications; they are tried again',
+      help: 'Times that the queue refused notifications; they are retried',
     }),
     notificationsDropped: metrics.counter({
       name: 'martillo_server_notifications_dropped_total',
@@ -118,21 +118,21 @@ function commandMetrics(metrics: Metrics, onLatency?: (seconds: number) => void)
   return {
     bids: metrics.counter({
       name: 'martillo_server_bids_total',
-      help: 'Bids answered, by what became of them',
+      help: 'Bids answered, by outcome',
       labels: { outcome },
     }),
     bidSeconds: latency({
       name: 'martillo_server_bid_seconds',
-      help: 'Time from a bid to the answer, by which it is durable',
+      help: 'Time from receiving a bid to its durable response',
     }),
     orders: metrics.counter({
       name: 'martillo_server_orders_total',
-      help: 'Orders, replacements and cancellations answered, by what became of them',
+      help: 'Orders, replacements and cancellations answered, by outcome',
       labels: { outcome },
     }),
     orderSeconds: latency({
       name: 'martillo_server_order_seconds',
-      help: 'Time from an order to the answer, by which it is durable',
+      help: 'Time from receiving an order to its durable response',
     }),
   }
 }

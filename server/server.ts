@@ -486,9 +486,9 @@ class Server {
     const isEncrypted = config.serverTlsCert !== undefined || config.trustedProxies.length > 0
     if (isEncrypted || isLoopback(config.host)) return
     const remedy =
-      'tokens and bids cross the network as plain text: give it a certificate (MARTILLO_SERVER_TLS_CERT, …_KEY), ' +
-      'put a proxy with TLS in front (docs/operating/running-behind-a-proxy.md) and name it (MARTILLO_TRUSTED_PROXIES), ' +
-      'or listen on 127.0.0.1'
+      'tokens and bids cross the network as plain text: configure a certificate (MARTILLO_SERVER_TLS_CERT, ' +
+      '…_KEY), run behind a TLS proxy (docs/operating/running-behind-a-proxy.md) listed in ' +
+      'MARTILLO_TRUSTED_PROXIES, or listen on 127.0.0.1'
     logger.warn('no_tls', { host: config.host, remedy })
   }
 

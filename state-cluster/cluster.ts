@@ -23,9 +23,10 @@ export type ClusterErrorCode =
 
 const errorTexts: Readonly<Record<ClusterErrorCode, string>> = {
   unavailable: 'no leader could be reached: nothing was proposed',
-  unknown: 'it is not known whether it was proposed: send it again with the same request id',
+  unknown: 'it is not known whether the command was proposed: retry with the same request id',
   overloaded: 'too many commands are waiting: nothing was proposed',
-  unsupported: 'the state nodes are of a version that does not know this: nothing was done; upgrade them',
+  unsupported:
+    'the state nodes run an older version that does not support this: nothing was done; upgrade them',
   stopped: 'this process is stopping',
 }
 

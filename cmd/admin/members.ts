@@ -112,7 +112,7 @@ async function rebuild(
   const aside = await client.rebuild({ nodeId: nodeIdOf(nodeId), dataDir, ...(address && { address }) })
   if (aside !== undefined)
     say(`the node's previous data was moved to ${aside}: delete it once the node is healthy`)
-  say(`restart node ${nodeId} with its usual options: it votes once it has caught up`)
+  say(`start node ${nodeId} again with its usual options: it votes once it has caught up`)
 }
 
 function newMember(text: string): NewMember {

@@ -105,7 +105,9 @@ export class Acceptor {
     })
     this.#connections.add(connection)
     leave = this.#newcomers.add(stream.remote, () =>
-      connection.fail(new TransportError('displaced', `${stream.remote} made way for newer connections`)),
+      connection.fail(
+        new TransportError('displaced', `${stream.remote} was closed to make room for newer connections`),
+      ),
     )
   }
 

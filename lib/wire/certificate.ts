@@ -42,6 +42,6 @@ export function judgeCertificate(
   const granted = principals.length === 0 ? 'nobody' : principals.join(', ')
   return {
     code: 'wrong_certificate',
-    reason: `its certificate is for ${granted}, and it says that it is ${principal}: it needs the subject alternative name URI:${prefix}${principal}`,
+    reason: `its certificate is for ${granted}, but it identifies as ${principal}: it needs the subject alternative name URI:${prefix}${principal}`,
   }
 }

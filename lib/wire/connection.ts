@@ -113,7 +113,7 @@ export class Connection {
         const how = fault === undefined ? `${remote} closed the connection` : `${remote}: ${fault.message}`
         if (this.#greeted) this.fail(new TransportError('closed', how, { cause: fault }))
         else {
-          const text = `${how} before it said who it is: do both sides use TLS, or neither, with certificates of one authority?`
+          const text = `${how} before identifying itself: do both sides use TLS, or neither, with certificates from the same CA?`
           this.fail(new TransportError('not_greeted', text, { cause: fault }))
         }
       },
@@ -286,7 +286,7 @@ export class Connection {
     const { timing, limits } = this.#options
     const { greetingMs } = limits
     this.#cancelGreeting = timing.clock.setTimer(greetingMs, () => {
-      const text = `${this.remote} did not end its handshake within ${greetingMs} ms`
+      const text = `${this.remote} did not complete its handshake within ${greetingMs} ms`
       this.fail(new TransportError('silent', text))
     })
   }

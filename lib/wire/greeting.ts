@@ -47,8 +47,7 @@ const noProof = new Uint8Array()
 
 const unproved: Refusal = {
   code: 'wrong_secret',
-  reason:
-    'its proof of the cluster secret does not hold: do both sides have the same MARTILLO_CLUSTER_SECRET?',
+  reason: 'its proof of the cluster secret is invalid: do both sides have the same MARTILLO_CLUSTER_SECRET?',
 }
 
 export class Greeting {
@@ -148,6 +147,7 @@ function oneSided(hasSecret: boolean): Refusal {
     code: 'wrong_secret',
     reason: hasSecret
       ? 'it has no cluster secret: give it MARTILLO_CLUSTER_SECRET or MARTILLO_CLUSTER_SECRET_FILE'
-      : 'it has a cluster secret, and the other side has none: give that one MARTILLO_CLUSTER_SECRET or MARTILLO_CLUSTER_SECRET_FILE',
+      : 'it has a cluster secret, and the other side has none: set MARTILLO_CLUSTER_SECRET or ' +
+        'MARTILLO_CLUSTER_SECRET_FILE on the other side',
   }
 }

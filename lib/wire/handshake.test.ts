@@ -30,7 +30,7 @@ describe('hello', () => {
     expect(decodeGreeting(packTuple(['another']))).toMatchObject({ code: 'wrong_protocol' })
     expect(decodeGreeting(packTuple(['martillo', 7, 9, 'who', 'knows', 'what']))).toMatchObject({
       code: 'wrong_version',
-      reason: 'speaks versions 7 to 9, here 5 to 5: upgrade the side with the lower ones',
+      reason: 'speaks versions 7 to 9, here 5 to 5: upgrade the older side',
     })
     expect(decodeGreeting(encodeGreeting(new Uint8Array(32), true))).toEqual({ hasSecret: true })
     expect(() => decodeGreeting(encodeGreeting(new Uint8Array(31), true))).toThrow('short nonce')

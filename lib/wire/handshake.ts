@@ -149,7 +149,7 @@ export function decodeGreeting(body: Uint8Array): GreetingBody | Refusal {
     if (versionMin > transportVersion || version < transportVersionMin) {
       return {
         code: 'wrong_version',
-        reason: `speaks versions ${versionMin} to ${version}, here ${transportVersionMin} to ${transportVersion}: upgrade the side with the lower ones`,
+        reason: `speaks versions ${versionMin} to ${version}, here ${transportVersionMin} to ${transportVersion}: upgrade the older side`,
       }
     }
     const { hasSecret, nonce } = greeting.decode(values)
@@ -218,7 +218,7 @@ export function judgeHello(own: Hello, theirs: Hello, expected: Expected): Refus
   if (own.settingsHash !== theirs.settingsHash) {
     return {
       code: 'wrong_settings',
-      reason: `cluster settings ${theirs.settingsHash}, here ${own.settingsHash}: all nodes need the same`,
+      reason: `cluster settings ${theirs.settingsHash}, here ${own.settingsHash}: all nodes need the same settings`,
     }
   }
   return undefined

@@ -44,14 +44,14 @@ export function parseSecrets(text: string): readonly ClusterSecret[] {
   if (words.length === 0) throw new RangeError('is empty')
   if (words.length > secretsMax) {
     throw new RangeError(
-      `has ${words.length} secrets; there may be ${secretsMax}: the one in use, and another`,
+      `has ${words.length} secrets; at most ${secretsMax} are allowed: the current secret, and a second one for rotation`,
     )
   }
   const secrets = words.map((word) => Buffer.from(word, 'utf8'))
   const short = secrets.find((secret) => secret.length < secretBytesMin)
   if (short !== undefined) {
     throw new RangeError(
-      `has a secret of ${short.length} bytes: ${secretBytesMin} at least; \`martillo cluster-secret\` makes one`,
+      `has a secret of ${short.length} bytes, but at least ${secretBytesMin} are required; \`martillo cluster-secret\` generates one`,
     )
   }
   return secrets

@@ -145,7 +145,8 @@ export function tcpDial(options: TcpOptions = {}): Dial {
     })
     socket.once('close', () => {
       if (tls !== undefined && isReached) settle(untrusted(remote))
-      else settle(new TransportError('connect_failed', `${remote} closed before the connection stood`))
+      else
+        settle(new TransportError('connect_failed', `${remote} closed before the connection was established`))
     })
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
       settle(new SocketStream(socket, { remote, isDialled: true, trust: trustOf(options, socket) }))
@@ -227,7 +228,10 @@ export function refuseUnprotected(address: Address, options: TcpOptions): void {
   if (isProtected(options) || isLoopback(address.host)) return
   throw new TransportError(
     'unprotected',
-    `${formatAddress(address)} can be reached from other machines, and nothing keeps strangers out: give every process of the cluster one secret of at least 32 bytes (MARTILLO_CLUSTER_SECRET_FILE; \`martillo cluster-secret --file PATH\` makes it) or certificates (MARTILLO_TLS_CERT_FILE, …_KEY_FILE, …_CA_FILE), or listen on 127.0.0.1`,
+    `${formatAddress(address)} can be reached from other machines without authentication: give every process of the cluster the ` +
+      'same secret of at least 32 bytes (MARTILLO_CLUSTER_SECRET_FILE; `martillo cluster-secret --file ' +
+      'PATH` creates it) or certificates (MARTILLO_TLS_CERT_FILE, …_KEY_FILE, …_CA_FILE), or listen on ' +
+      '127.0.0.1',
   )
 }
 
@@ -266,12 +270,12 @@ function remoteOf({ remoteAddress, remotePort = 0 }: Socket): string {
     : formatAddress({ host: remoteAddress, port: remotePort })
 }
 
-const strangeCertificate = "its certificate is not of the house's authority"
+const strangeCertificate = "its certificate is not signed by the cluster's CA"
 const notTls = 'it does not speak TLS'
 
 /** What TLS finds wrong with the other side, by OpenSSL's and Node's codes. */
 const tlsFaults: Readonly<Record<string, string>> = {
-  ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: 'it shows no certificate',
+  ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: 'it presented no certificate',
   ERR_SSL_WRONG_VERSION_NUMBER: notTls,
   ERR_SSL_UNKNOWN_PROTOCOL: notTls,
   ERR_SSL_HTTP_REQUEST: notTls,
@@ -290,7 +294,8 @@ const tlsFaults: Readonly<Record<string, string>> = {
 function untrusted(remote: string, cause?: Error): TransportError {
   const { code = '', message = 'the connection was closed' } = (cause ?? {}) as NodeJS.ErrnoException
   const what =
-    tlsFaults[code] ?? 'TLS came to no end; does the other side use it, and accept this certificate?'
+    tlsFaults[code] ??
+    'the TLS handshake did not complete; does the other side use TLS, and accept this certificate?'
   return new TransportError('untrusted', `${remote}: ${what} (${code || message})`, { cause })
 }
 

@@ -13,7 +13,7 @@ export const ledgerBody = z.strictObject({
   policy: z.string().describe('Origins, verifier keys and quorum, as `martillo verify --key` reads them'),
   groups: list(z.strictObject({ group: count, size: count, checkpoint: z.string() })),
   forks: list(z.strictObject({ nodeId: count, checkpoints: texts })).describe(
-    'Nodes that signed two roots for one size, with both checkpoints',
+    'Nodes that signed two different roots for the same size, with both checkpoints',
   ),
 })
 export type LedgerBody = z.infer<typeof ledgerBody>
@@ -24,11 +24,11 @@ export type ConsistencyBody = z.infer<typeof consistencyBody>
 
 /** 200 of GET /auctions/:id/outcome. */
 export const outcomeBody = z.strictObject({
-  receipt: z.string().describe("Of the reader's last bid"),
+  receipt: z.string().describe("Receipt for the caller's last bid"),
   lost: z
     .strictObject({
-      rule: z.string().describe('Its number in the rules, as `BID7`'),
-      receipt: z.string().describe('Of the bid or the close that decided against it'),
+      rule: z.string().describe("The rule's number in the specification, such as `BID7`"),
+      receipt: z.string().describe('Receipt for the bid or the close that beat it'),
     })
     .exactOptional(),
 })
@@ -38,7 +38,7 @@ export type OutcomeBody = z.infer<typeof outcomeBody>
 export const auditBody = z.strictObject({
   entries: list(z.strictObject({ index: count, leaf: z.string(), secrets: texts, proof: texts })),
   related: list(z.strictObject({ id: z.string(), bidder: z.string().exactOptional() })).describe(
-    'Auctions that belong to this timeline: lots of a sale, those of a bidder, that of an order',
+    'Auctions in this timeline: the lots of a sale, the auctions of a bidder, or the auction of an order',
   ),
   next: count.exactOptional(),
 })
@@ -47,7 +47,7 @@ export type AuditBody = z.infer<typeof auditBody>
 /** 200 of GET /buyers/:id/data. */
 export const buyerDataBody = z.strictObject({
   id: z.string(),
-  name: z.string().exactOptional().describe('Absent: it was erased, or never given'),
+  name: z.string().exactOptional().describe('Absent if it was erased or never given'),
   interests: texts,
   webhooks: texts,
 })

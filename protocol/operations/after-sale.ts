@@ -22,7 +22,7 @@ export const afterSaleOperations = {
     method: 'GET',
     path: '/after-sale/orders',
     summary:
-      'Orders of what was sold, the latest first: all of them for operators; for others what they bought, or with `seller` sold',
+      'Lists orders, newest first. Operators see all; others see their purchases, or their sales with `seller`',
     allow: everybody,
     query: 'saleOrders',
     status: 200,
@@ -32,7 +32,7 @@ export const afterSaleOperations = {
   showSaleOrder: {
     method: 'GET',
     path: '/after-sale/orders/:id',
-    summary: 'An order and what happened to it, for its buyer, its seller and operators',
+    summary: 'Returns an order and its history to its buyer, its seller or an operator',
     allow: everybody,
     status: 200,
     answer: saleOrderBody,
@@ -40,7 +40,7 @@ export const afterSaleOperations = {
   listParkedOrders: {
     method: 'GET',
     path: '/after-sale/parked',
-    summary: 'Orders that do not go on by themselves, the longest first',
+    summary: 'Lists stuck orders, longest stuck first',
     allow: ['operator'],
     query: 'parkedOrders',
     status: 200,
@@ -50,7 +50,7 @@ export const afterSaleOperations = {
   retryOrder: {
     method: 'POST',
     path: '/after-sale/orders/:id/retry',
-    summary: 'Tries a parked order again',
+    summary: 'Retries a parked order',
     allow: ['operator'],
     body: 'retryOrder',
     status: 200,

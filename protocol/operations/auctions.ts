@@ -61,7 +61,7 @@ export const auctionOperations = {
   listAuctions: {
     method: 'GET',
     path: '/auctions',
-    summary: 'Auctions, page by page; a page ends early at 1 MiB',
+    summary: 'Lists auctions; a page ends early at 1 MiB',
     query: 'auctions',
     status: 200,
     answer: auctionsBody,
@@ -80,7 +80,7 @@ export const auctionOperations = {
   showAuction: {
     method: 'GET',
     path: '/auctions/:id',
-    summary: 'An auction; a bidder also gets its own standing',
+    summary: 'Returns an auction; a bidder also gets their own standing',
     status: 200,
     answer: auctionView,
     refusals: missing,
@@ -102,28 +102,28 @@ export const auctionOperations = {
     isDeprecated: true,
   },
   pauseAuction: manage('/auctions/:id/pause', 'manageAuction', 'Pauses an auction'),
-  resumeAuction: manage('/auctions/:id/resume', 'manageAuction', 'Lets a paused auction go on'),
-  extendAuction: manage('/auctions/:id/extend', 'extendAuction', 'Gives an auction more time'),
+  resumeAuction: manage('/auctions/:id/resume', 'manageAuction', 'Resumes a paused auction'),
+  extendAuction: manage('/auctions/:id/extend', 'extendAuction', 'Extends an auction'),
 
   openLot: direct('/auctions/:id/open', 'directLot', 'Opens a lot'),
-  reopenLot: direct('/auctions/:id/reopen', 'directLot', 'Opens a lot again whose end does not count'),
-  retractBid: direct('/auctions/:id/retract-bid', 'directLot', 'Takes back the last bid on a lot'),
-  setAskingBid: direct(
-    '/auctions/:id/asking-bid',
-    'setAskingBid',
-    'Asks for this amount, until the next bid',
+  reopenLot: direct(
+    '/auctions/:id/reopen',
+    'directLot',
+    'Reopens a lot that has ended, and voids its result',
   ),
-  placeFloorBid: direct(
-    '/auctions/:id/floor-bid',
-    'placeFloorBid',
-    'Places a bid from the room, by its paddle',
+  retractBid: direct('/auctions/:id/retract-bid', 'directLot', 'Retracts the last bid on a lot'),
+  setAskingBid: direct('/auctions/:id/asking-bid', 'setAskingBid', 'Sets the asking bid until the next bid'),
+  placeFloorBid: direct('/auctions/:id/floor-bid', 'placeFloorBid', 'Places a floor bid for a paddle'),
+  announce: direct(
+    '/auctions/:id/announce',
+    'announce',
+    'Sends an announcement to everyone following the sale',
   ),
-  announce: direct('/auctions/:id/announce', 'announce', 'Says something to all who follow the sale'),
 
   listOwnBids: {
     method: 'GET',
     path: '/bids',
-    summary: 'Auctions that are not over and in which the bidder has a bid, each with its standing',
+    summary: 'Lists the unfinished auctions in which the caller has bid, with their standing in each',
     allow: ['bidder'],
     query: 'ownBids',
     status: 200,
@@ -131,7 +131,7 @@ export const auctionOperations = {
   },
   placeBid: bid('/bids', 'placeBid', 'Places a bid, by the rules of `place_bid`'),
   buyNow: bid('/auctions/:id/buy-now', 'buyNow', 'Buys at the buy-now price'),
-  withdrawBid: bid('/auctions/:id/withdraw-bid', 'withdrawBid', 'Takes back a sealed bid'),
+  withdrawBid: bid('/auctions/:id/withdraw-bid', 'withdrawBid', 'Withdraws a sealed bid'),
   commitBid: bid('/auctions/:id/commit-bid', 'commitBid', 'Commits to a sealed bid'),
-  revealBid: bid('/auctions/:id/reveal-bid', 'revealBid', 'Reveals what a commitment was made of'),
+  revealBid: bid('/auctions/:id/reveal-bid', 'revealBid', 'Reveals the bid behind a commitment'),
 } as const satisfies Readonly<Record<string, Operation>>

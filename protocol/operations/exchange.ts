@@ -103,7 +103,7 @@ export const exchangeOperations = {
   listOrders: {
     method: 'GET',
     path: '/books/:id/orders',
-    summary: 'What rests in a book, page by page',
+    summary: 'Lists the resting orders of a book',
     query: 'orders',
     status: 200,
     answer: ordersBody,
@@ -112,24 +112,19 @@ export const exchangeOperations = {
   listCandles: {
     method: 'GET',
     path: '/books/:id/candles',
-    summary: 'What was traded in each of the latest minutes',
+    summary: 'Returns one-minute candles of recent trades',
     query: 'candles',
     status: 200,
     answer: candlesBody,
     refusals: ['book_not_found'],
   },
-  changePhase: operate('/books/:id/phase', 'changePhase', 200, 'Puts a book into another phase'),
-  planPhases: operate(
-    '/books/:id/plan',
-    'planPhases',
-    200,
-    'Plans phases to come, in place of what was planned',
-  ),
+  changePhase: operate('/books/:id/phase', 'changePhase', 200, 'Changes the trading phase of a book'),
+  planPhases: operate('/books/:id/plan', 'planPhases', 200, 'Replaces the schedule of upcoming phases'),
   configureAccount: operate(
     '/accounts',
     'configureAccount',
     200,
-    'Opens an account, or changes what is given',
+    'Opens an account, or updates the given fields',
   ),
   moveFunds: operate('/transfers', 'moveFunds', 200, 'Records a deposit or a withdrawal'),
 
@@ -145,7 +140,7 @@ export const exchangeOperations = {
   showAccount: {
     method: 'GET',
     path: '/accounts/:market/:subject',
-    summary: 'The account of a subject in a market, for itself and for operators',
+    summary: "Returns a subject's account in a market to that subject or an operator",
     query: 'numbered',
     status: 200,
     answer: accountBody,
@@ -169,6 +164,6 @@ export const exchangeOperations = {
     '/orders/batch',
     'batchOrders',
     batchBody,
-    'Orders, replacements and cancellations that are taken together or not at all',
+    'Submits orders, replacements and cancellations as one atomic batch',
   ),
 } as const satisfies Readonly<Record<string, Operation>>

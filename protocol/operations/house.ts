@@ -32,7 +32,7 @@ export const houseOperations = {
   isUp: {
     method: 'GET',
     path: '/up',
-    summary: 'Whether the process runs',
+    summary: 'Checks that the process is running',
     status: 200,
     answer: health,
     isProbe: true,
@@ -40,7 +40,7 @@ export const houseOperations = {
   isAlive: {
     method: 'GET',
     path: '/livez',
-    summary: 'The same, by the name that orchestrators use',
+    summary: 'Liveness probe: checks that the process is running',
     status: 200,
     answer: health,
     isProbe: true,
@@ -48,7 +48,7 @@ export const houseOperations = {
   isReady: {
     method: 'GET',
     path: '/readyz',
-    summary: 'Whether the server reaches a leader and does not drain',
+    summary: 'Readiness probe: checks that the server can reach a leader and is not draining',
     status: 200,
     answer: health,
     isProbe: true,
@@ -56,7 +56,7 @@ export const houseOperations = {
   readMetrics: {
     method: 'GET',
     path: '/metrics',
-    summary: 'Metrics as Prometheus reads them, for the network of the operator and for operators',
+    summary: 'Prometheus metrics, for operators and operator networks',
     status: 200,
     refusals: ['role_missing'],
     isProbe: true,
@@ -72,7 +72,7 @@ export const houseOperations = {
   registerBuyer: {
     method: 'POST',
     path: '/buyers',
-    summary: 'Registers a buyer, or renews its own entry',
+    summary: "Registers a buyer, or renews the caller's registration",
     body: 'registerBuyer',
     status: 201,
     answer: buyerRegistered,
@@ -81,7 +81,7 @@ export const houseOperations = {
   removeBuyer: {
     method: 'DELETE',
     path: '/buyers/:id',
-    summary: 'Forgets name, interests and webhook of a buyer; its bids stay',
+    summary: "Erases a buyer's name, interests and webhook; their bids remain",
     allow: ['bidder', 'operator'],
     status: 204,
     refusals: decided,
@@ -90,7 +90,7 @@ export const houseOperations = {
   listEndpoints: {
     method: 'GET',
     path: '/buyers/:id/endpoints',
-    summary: "A buyer's further webhooks",
+    summary: "Lists a buyer's additional webhooks",
     allow: ['bidder', 'operator'],
     status: 200,
     answer: endpointsBody,
@@ -99,7 +99,7 @@ export const houseOperations = {
   setEndpoint: {
     method: 'POST',
     path: '/buyers/:id/endpoints/:endpoint',
-    summary: 'Makes or changes a further webhook of a buyer, by an id of its choice',
+    summary: 'Creates or updates an additional webhook, under an id that the buyer chooses',
     allow: ['bidder', 'operator'],
     body: 'setEndpoint',
     status: 200,
@@ -109,7 +109,7 @@ export const houseOperations = {
   rotateEndpoint: {
     method: 'POST',
     path: '/buyers/:id/endpoints/:endpoint/rotate',
-    summary: 'Gives a further webhook a new secret; the one before signs too for a while',
+    summary: 'Rotates the secret of an additional webhook; the previous secret also signs for a while',
     allow: ['bidder', 'operator'],
     body: 'rotateEndpoint',
     status: 200,
@@ -119,7 +119,7 @@ export const houseOperations = {
   removeEndpoint: {
     method: 'DELETE',
     path: '/buyers/:id/endpoints/:endpoint',
-    summary: 'Removes a further webhook of a buyer',
+    summary: 'Removes an additional webhook',
     allow: ['bidder', 'operator'],
     status: 204,
     refusals: [...decided, 'not_found'],
@@ -138,7 +138,7 @@ export const houseOperations = {
   renewToken: {
     method: 'POST',
     path: '/tokens/renew',
-    summary: 'Issues a token like the one that the request carries, for as long',
+    summary: "Issues a new token with the same subject, roles and lifetime as the caller's",
     allow: roles,
     body: 'renewToken',
     status: 201,
@@ -147,7 +147,7 @@ export const houseOperations = {
   revokeTokens: {
     method: 'POST',
     path: '/tokens/revoke',
-    summary: 'Ends tokens: of one subject or of everybody, those issued until a moment or all until now',
+    summary: 'Revokes the tokens of one subject or of everyone, issued up to a given time or up to now',
     allow: operator,
     body: 'revokeTokens',
     status: 200,
@@ -158,7 +158,7 @@ export const houseOperations = {
   showHouse: {
     method: 'GET',
     path: '/house',
-    summary: 'Settings and features of the whole house',
+    summary: 'Returns deployment-wide settings and features',
     allow: operator,
     status: 200,
     answer: houseBody,
@@ -167,7 +167,7 @@ export const houseOperations = {
   configureHouse: {
     method: 'POST',
     path: '/house',
-    summary: 'Changes settings of the whole house; with `If-Match` in that version alone',
+    summary: 'Changes deployment-wide settings; with `If-Match`, only if the version matches',
     allow: operator,
     body: 'configureHouse',
     status: 200,
@@ -179,7 +179,7 @@ export const houseOperations = {
   shiftClock: {
     method: 'POST',
     path: '/house/clock',
-    summary: 'Shifts the time of the house, where it is far from true time',
+    summary: "Corrects the cluster's clock when it is far from real time",
     allow: operator,
     body: 'shiftClock',
     status: 200,
@@ -200,7 +200,7 @@ export const houseOperations = {
   readStream: {
     method: 'GET',
     path: '/streams/:kind',
-    summary: 'A page of the stream of the reader itself, of all sales, or of who did what in the house',
+    summary: "Returns a page of the caller's own stream, the stream of all sales, or the audit log",
     parts: { kind: ['account', 'sales', 'house'] },
     query: 'stream',
     status: 200,

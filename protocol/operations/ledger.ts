@@ -19,7 +19,7 @@ export const ledgerOperations = {
     method: 'GET',
     path: '/ledger/:group/checkpoint',
     summary:
-      'A signed checkpoint that covers all that this server has answered so far (c2sp.org/tlog-checkpoint)',
+      'A signed checkpoint that covers everything this server has acknowledged so far (c2sp.org/tlog-checkpoint)',
     status: 200,
   },
   showTile: {
@@ -41,7 +41,8 @@ export const ledgerOperations = {
     method: 'GET',
     path: '/ledger/:group/audit/:id',
     summary:
-      'Proven events of an auction, sale, book, subject, order or request, or with `house` all acts; secrets for auditors alone',
+      'Events with proofs for an auction, sale, book, subject, order or request, or all audit events with ' +
+      '`house`. Only auditors see private fields',
     allow: ['auditor', 'operator'],
     query: 'audit',
     status: 200,
@@ -51,14 +52,15 @@ export const ledgerOperations = {
     method: 'GET',
     path: '/auctions/:id/receipt',
     summary:
-      'Proves a public event of an auction (c2sp.org/tlog-proof); a bidder gets the secrets of its own bid',
+      'Proves a public event of an auction (c2sp.org/tlog-proof); bidders also get the private fields of their own bids',
     query: 'receipt',
     status: 200,
   },
   showOutcome: {
     method: 'GET',
     path: '/auctions/:id/outcome',
-    summary: "The receipt of the reader's last bid and, if it lost, of what beat it, with the rule",
+    summary:
+      "The receipt for the caller's last bid and, if it lost, for what beat it, with the rule that applied",
     allow: ['bidder'],
     query: 'outcome',
     status: 200,
@@ -67,7 +69,7 @@ export const ledgerOperations = {
   showBuyerData: {
     method: 'GET',
     path: '/buyers/:id/data',
-    summary: 'The personal data that the house keeps of a buyer, none of which is in the ledger',
+    summary: 'The personal data stored about a buyer, none of which is in the ledger',
     allow: ['bidder', 'operator'],
     status: 200,
     answer: buyerDataBody,

@@ -58,7 +58,7 @@ export const pageOperations = {
   countWatchers: {
     method: 'GET',
     path: '/auctions/:id/watchers',
-    summary: 'How many are watching an auction now',
+    summary: 'The number of people watching an auction now',
     status: 200,
     answer: watchersBody,
     refusals: ['auction_not_found'],
@@ -67,7 +67,7 @@ export const pageOperations = {
   showSignInMethods: {
     method: 'GET',
     path: '/sign-in',
-    summary: 'How people sign in to this house',
+    summary: 'The sign-in methods that are available',
     status: 200,
     answer: signInMethods,
   },
@@ -125,7 +125,7 @@ export const pageOperations = {
   showConnection: {
     method: 'GET',
     path: '/connection',
-    summary: 'How the house sees the client, to check a proxy',
+    summary: 'The client address as the server sees it, for checking a proxy setup',
     status: 200,
     answer: connectionSeen,
   },

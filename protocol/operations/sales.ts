@@ -36,7 +36,7 @@ export const saleOperations = {
   listSales: {
     method: 'GET',
     path: '/sales',
-    summary: 'Sales, page by page',
+    summary: 'Lists sales',
     query: 'sales',
     status: 200,
     answer: salesBody,
@@ -52,7 +52,7 @@ export const saleOperations = {
   removeSale: {
     method: 'DELETE',
     path: '/sales/:id',
-    summary: 'Removes a sale whose lots are all over',
+    summary: 'Removes a sale whose lots have all ended',
     allow: sellers,
     status: 204,
     refusals: [...decided, ...held, 'sale_not_over'],
@@ -71,7 +71,7 @@ export const saleOperations = {
   listLots: {
     method: 'GET',
     path: '/sales/:id/lots',
-    summary: 'The lots of a sale in the order of the catalogue, at most 100 at a time',
+    summary: 'Lists the lots of a sale in catalogue order, up to 100 per page',
     query: 'lots',
     status: 200,
     answer: lotsBody,
@@ -80,7 +80,7 @@ export const saleOperations = {
   enterSale: {
     method: 'POST',
     path: '/sales/:id/paddle',
-    summary: 'Asks for a paddle',
+    summary: 'Requests a paddle',
     allow: ['bidder'],
     body: 'enterSale',
     status: 201,
@@ -90,7 +90,7 @@ export const saleOperations = {
   showPaddle: {
     method: 'GET',
     path: '/sales/:id/paddle',
-    summary: 'The paddle of the bidder itself',
+    summary: "Returns the caller's paddle",
     allow: ['bidder'],
     status: 200,
     answer: paddleBody,
@@ -99,7 +99,7 @@ export const saleOperations = {
   admitBidder: {
     method: 'POST',
     path: '/sales/:id/paddles',
-    summary: 'Decides whether a bidder may bid in a sale, and up to what',
+    summary: 'Approves or declines a bidder for a sale, and sets their limit',
     allow: sellers,
     body: 'admitBidder',
     status: 200,
@@ -109,7 +109,7 @@ export const saleOperations = {
   listPaddles: {
     method: 'GET',
     path: '/sales/:id/paddles',
-    summary: 'The paddles of a sale, or of those who have bid on a lot',
+    summary: 'Lists the paddles of a sale, or only those that have bid on a lot',
     allow: sellers,
     query: 'paddles',
     status: 200,
@@ -119,7 +119,7 @@ export const saleOperations = {
   recordDeposit: {
     method: 'POST',
     path: '/sales/:id/deposits',
-    summary: 'Records what a bidder has paid, got back or forfeited; a reference counts once',
+    summary: 'Records a deposit payment, refund or forfeit; each reference counts once',
     allow: sellers,
     body: 'recordDeposit',
     status: 200,
@@ -129,7 +129,7 @@ export const saleOperations = {
   listDeposits: {
     method: 'GET',
     path: '/sales/:id/deposits',
-    summary: 'What bidders have paid and got back, in order',
+    summary: 'Lists deposit payments and refunds in order',
     allow: sellers,
     query: 'numbered',
     status: 200,
@@ -139,7 +139,7 @@ export const saleOperations = {
   listPurchases: {
     method: 'GET',
     path: '/sales/:id/purchases',
-    summary: 'Lots that were sold, with what each costs its buyer; a bidder gets its own',
+    summary: 'Lists sold lots with their total cost; bidders see only their own',
     allow: ['bidder', ...sellers],
     query: 'purchases',
     status: 200,
@@ -149,7 +149,7 @@ export const saleOperations = {
   blockBidder: {
     method: 'POST',
     path: '/blocks',
-    summary: 'Lets a bidder bid in no sale, or again',
+    summary: 'Blocks a bidder from all sales, or unblocks them',
     allow: ['operator'],
     body: 'blockBidder',
     status: 200,
@@ -159,7 +159,7 @@ export const saleOperations = {
   listBlocked: {
     method: 'GET',
     path: '/blocks',
-    summary: 'Bidders that the house lets bid in no sale',
+    summary: 'Lists the bidders who are blocked from sales',
     allow: ['operator'],
     query: 'blocks',
     status: 200,

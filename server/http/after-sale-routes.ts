@@ -50,7 +50,7 @@ export function afterSaleHandlers(
   desk: (() => OrderDesk | undefined) | undefined,
 ): Pick<Handlers, keyof typeof afterSaleOperations> {
   const asked = async (ask: (desk: OrderDesk) => Promise<HttpAnswer>): Promise<HttpAnswer> => {
-    if (desk === undefined) return noOrder('this house runs without orders (`--after-sale` begins them)')
+    if (desk === undefined) return noOrder('orders are not enabled: start the server with `--after-sale`')
     const found = desk()
     try {
       if (found !== undefined) return await ask(found)
@@ -58,7 +58,7 @@ export function afterSaleHandlers(
       if ((error as { readonly retryable?: boolean }).retryable !== true) throw error
     }
     return problemAnswer('unavailable', {
-      detail: 'the orders cannot be read now; the auctions are not concerned',
+      detail: 'orders cannot be read right now; auctions are not affected',
     })
   }
   const byId = (
@@ -96,7 +96,7 @@ export function afterSaleHandlers(
       byId(params['id'], 'reporting has no events of this order', (found, id) => found.saga(id)),
     showOrderTotals: ({ query }) =>
       asked(async (found) =>
-        okOr('this house runs without reporting: see docs/guides/after-sale.md', await found.totals(query)),
+        okOr('reporting is not enabled: see docs/guides/after-sale.md', await found.totals(query)),
       ),
     listOffers: (call) =>
       asked(async (found) =>

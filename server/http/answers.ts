@@ -74,7 +74,7 @@ export function rateAnswer(waitMs: number): HttpAnswer {
 
 /** Of an `outcome_unknown` that stays so. */
 export const forgotten =
-  'so old a request is no longer remembered, and asking again does not help: the auction shows what counted'
+  'the request is too old to look up, and retrying will not help: read the auction to see whether it was applied'
 
 /** A rejection with the text of rejection-causes.ts. */
 export type Explained = Rejected & { readonly detail?: string | undefined }

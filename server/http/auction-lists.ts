@@ -50,7 +50,7 @@ function pictured(view: AuctionView): AuctionView {
 export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auctions'>>): Promise<HttpAnswer> {
   const { currency, item, order, q, status, tag, ...part } = query
   if (order !== undefined && (status ?? 'open') !== 'open')
-    return invalid('order=closing has open auctions alone: leave status out')
+    return invalid('order=closing lists only open auctions: leave status out')
   const tagged = tag === undefined ? {} : { tag }
   const fits = (view: AuctionView): boolean =>
     (currency === undefined || view.currency === currency) &&

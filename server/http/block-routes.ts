@@ -77,7 +77,7 @@ async function followFirst(
     const refused = replies.find((reply): reply is Rejected => !reply.ok)
     if (refused !== undefined) return rejectionAnswer(refused)
   }
-  return problemAnswer('overloaded', { detail: 'others change this bidder at the same time; try again' })
+  return problemAnswer('overloaded', { detail: 'another request is changing this bidder; try again' })
 }
 
 async function listBlocked(

@@ -192,7 +192,7 @@ async function showAccount({
   if (identity === undefined) return problemAnswer('token_missing')
   if (subject !== identity.subject && !hasRole(identity, 'operator'))
     return problemAnswer('role_missing', {
-      detail: 'an account is read by its own subject or by an operator',
+      detail: 'only its owner or an operator may read an account',
     })
   if (!isId(marketId) || !isId(subject)) return problemAnswer('account_not_found')
   const of = { marketId, subject: subject as SubjectId }

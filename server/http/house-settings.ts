@@ -83,7 +83,7 @@ export async function configureHouse(
     if (outcome.answer !== undefined) return outcome.answer
     isMade = outcome.isMade
   }
-  return problemAnswer('overloaded', { detail: 'others change the house at the same time; try again' })
+  return problemAnswer('overloaded', { detail: 'another request is changing the settings; try again' })
 }
 
 /** Who cannot follow when the features of this build are switched on: a node that applies an unknown one ends. */
@@ -98,7 +98,7 @@ async function upgradeFault(cluster: Groups): Promise<string | undefined> {
 }
 
 function changedSince(version: string): HttpAnswer {
-  const detail = `the settings of the house have changed: they are now of version "${version}"`
+  const detail = `the settings have changed: they are now at version "${version}"`
   return problemAnswer('state_changed', { status: 412, detail }, { ETag: `"${version}"` })
 }
 
@@ -140,7 +140,7 @@ export async function shiftClock(cluster: Groups, toMs: number, by: Sender): Pro
   }))
   const first = await outcomesOf(cluster, changes.slice(0, 1))
   const others = first.every(isDone) ? await outcomesOf(cluster, changes.slice(1)) : []
-  const fault = (): string => 'to must be a moment in milliseconds since 1970'
+  const fault = (): string => 'to must be a time in milliseconds since 1970'
   return await answerOf(cluster, changes, [...first, ...others], fault)
 }
 

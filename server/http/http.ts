@@ -251,10 +251,14 @@ export class Http {
     const key = request.header('idempotency-key')
     const requestId = key === '' ? newRequestId() : requestIdOf(key)
     if (requestId === undefined)
-      return problemAnswer('field_invalid', { detail: 'Idempotency-Key has up to 255 visible characters' })
+      return problemAnswer('field_invalid', {
+        detail: 'Idempotency-Key must be at most 255 visible characters',
+      })
     const ageMs = ageOf(request.header('idempotency-age'))
     if (ageMs === undefined)
-      return problemAnswer('field_invalid', { detail: 'Idempotency-Age is an integer of milliseconds' })
+      return problemAnswer('field_invalid', {
+        detail: 'Idempotency-Age must be a whole number of milliseconds',
+      })
     const query = new URLSearchParams(request.query)
     const cluster = this.#context.clusterFor(admission.holder(identity, address))
     const first = { request, params, query, identity, address, requestId, cluster }
@@ -345,7 +349,7 @@ function bytesMaxOf({ route: { operation } }: Match): number {
 }
 
 const tooLarge = (bytesMax: number): HttpAnswer => ({
-  ...problemAnswer('body_too_large', { detail: `a body has at most ${bytesMax} bytes` }),
+  ...problemAnswer('body_too_large', { detail: `the body must be at most ${bytesMax} bytes` }),
   isLast: true,
 })
 

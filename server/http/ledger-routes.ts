@@ -122,7 +122,7 @@ class LedgerRoutes {
       ...call.query,
     })
     return jsonAnswer(200, {
-      proof: proof ?? notFound('the ledger has not grown from the one size to the other'),
+      proof: proof ?? notFound('the ledger cannot prove growth between these two sizes'),
     })
   }
 
@@ -213,7 +213,7 @@ class LedgerRoutes {
     const ledger = await this.#paced.read(reads.ledger, { groupId })
     return (
       ledger ??
-      notFound('this house keeps no ledger: see MARTILLO_LEDGER, and `martillo house configure --upgrade`')
+      notFound('the ledger is not enabled: see MARTILLO_LEDGER, and `martillo house configure --upgrade`')
     )
   }
 
@@ -264,7 +264,7 @@ class LedgerRoutes {
 async function buyerData(cluster: Cluster, call: Call): Promise<HttpAnswer> {
   const [id, reader] = [idOf(call), identityOf(call)]
   if (reader.subject !== id && !hasRole(reader, 'operator'))
-    return problemAnswer('role_missing', { detail: 'the data of a buyer are for itself and for operators' })
+    return problemAnswer('role_missing', { detail: "only the buyer or an operator may read a buyer's data" })
   const buyer = await cluster.read(reads.buyer, { buyerId: id as SubjectId })
   const webhooks = [buyer?.endpoint ?? [], ...(buyer?.endpoints ?? []).map(({ url }) => url)].flat()
   return jsonAnswer(200, {

@@ -53,7 +53,7 @@ export function pageHandlers({ admission, config, watchersOf }: PageContext) {
     showBuyer: async ({ cluster, identity, params }) => {
       const buyerId = params['id'] as SubjectId
       if (!hasRole(identity, 'operator') && identity?.subject !== buyerId)
-        return problemAnswer('role_missing', { detail: 'a profile is for its buyer and for operators' })
+        return problemAnswer('role_missing', { detail: 'only the buyer or an operator may read a profile' })
       const buyer = isId(buyerId) ? await cluster.read(reads.buyer, { buyerId }) : undefined
       if (buyer === undefined)
         return problemAnswer('not_found', { detail: 'there is no such buyer: register it first' })

@@ -35,7 +35,7 @@ export function pictureHandlers(context: PictureContext) {
 
   async function withStore(use: (store: PictureStore) => Promise<HttpAnswer>): Promise<HttpAnswer> {
     if (config.pictures === undefined)
-      return problemAnswer('not_found', { detail: 'this house stores no pictures: set MARTILLO_PICTURES' })
+      return problemAnswer('not_found', { detail: 'picture uploads are not enabled: set MARTILLO_PICTURES' })
     opened ??= openStore(config.pictures, config)
     try {
       return await use(await opened)

@@ -333,7 +333,7 @@ async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer
   const stream = streamOf(cluster, name, call.identity)
   if (stream === 'role_missing')
     return problemAnswer(call.identity === undefined ? 'token_missing' : stream, {
-      detail: 'a stream is read by its own subject or by an operator',
+      detail: 'only its owner or an operator may read this stream',
     })
   if (cursor !== firstCursor && readCursor(cursor) === undefined)
     return invalid('after must be the `next` or `cursor` of a page')

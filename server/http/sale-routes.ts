@@ -279,7 +279,7 @@ async function showPaddle(
 ): Promise<HttpAnswer> {
   const paddle = await cluster.read(reads.paddle, { saleId, bidderId })
   return paddle === undefined
-    ? problemAnswer('not_admitted', { detail: 'there is no paddle: ask for one by POST /sales/:id/paddle' })
+    ? problemAnswer('not_admitted', { detail: 'you have no paddle: request one with POST /sales/:id/paddle' })
     : jsonAnswer(status, format(saleId, paddle))
 }
 

@@ -64,7 +64,7 @@ export async function missingStream(
 }
 
 export const cursorUnknown =
-  'the house was restored since, or this is a cursor of another one: begin at "0", or follow from now on'
+  'the data was restored from a backup, or this cursor is from another deployment: start at "0", or follow from now on'
 
 export interface StreamPage {
   /** Each with the places after it. */

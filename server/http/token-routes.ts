@@ -36,7 +36,8 @@ async function issueToken(
   body: HttpBodyOf<'issueToken'>,
 ): Promise<HttpAnswer> {
   const { subject, roles } = body
-  if (isOutside(subject)) return invalid('subject is one of an outside authority, which issues its tokens')
+  if (isOutside(subject))
+    return invalid('this subject belongs to the identity provider, which issues its tokens')
   const { subject: actor, ...by } = senderOf(call, body.reason)
   const startedMs = clock.nowMs()
   // Before the token is given out: none is in use that the house does not know of.
@@ -59,7 +60,9 @@ async function issueToken(
 async function renewToken({ clock, cluster, tokens, config }: TokenContext, call: Call): Promise<HttpAnswer> {
   const { subject, roles, issuedAtMs, expiresAtMs, isOwn } = identityOf(call)
   if (!isOwn || isOutside(subject))
-    return problemAnswer('role_missing', { detail: 'the authority that issued this token renews it' })
+    return problemAnswer('role_missing', {
+      detail: 'this token must be renewed at the identity provider that issued it',
+    })
   const startedMs = clock.nowMs()
   if (isRevoked(await awaitRevoked(cluster), { subject, issuedAtMs })) return revokedAnswer()
   const lifeSeconds = Math.max(1, Math.floor((expiresAtMs - issuedAtMs) / 1000))
@@ -78,7 +81,9 @@ async function revokeTokens(
   const { issuedUntil } = body
   const outside = body.outsideSubject === undefined ? undefined : outsideSubject(body.outsideSubject)
   if (body.outsideSubject !== undefined && (outside === undefined || body.subject !== undefined))
-    return invalid('outsideSubject must be 1 to 255 printable characters, without a subject beside it')
+    return invalid(
+      'outsideSubject must be 1 to 255 printable characters, and cannot be combined with subject',
+    )
   const subject = outside ?? body.subject
   const reply = await cluster.propose(firstGroup(cluster), {
     type: 'revoke_tokens',
@@ -87,7 +92,8 @@ async function revokeTokens(
     by: senderOf(call, body.reason),
   })
   if (!reply.ok) {
-    const detail = 'so many subjects have revoked tokens: revoke those of everybody up to a moment'
+    const detail =
+      "too many subjects have revoked tokens: revoke everyone's tokens up to a given time instead"
     return problemAnswer(reply.code, { detail })
   }
   await revoked()

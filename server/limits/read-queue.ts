@@ -35,7 +35,7 @@ interface Queued {
   readonly reject: (error: ClusterError) => void
 }
 
-const tooMany = (): ClusterError => new ClusterError('overloaded', 'too much is being read')
+const tooMany = (): ClusterError => new ClusterError('overloaded', 'too many reads are in progress')
 
 export class ReadQueue {
   readonly #cluster: Cluster

@@ -14,7 +14,11 @@ const checksMax = 16
 /** Of a waiting socket, beside its token. */
 const waitingBytes = 512
 
-const noRoom: TokenCheck = { ok: false, message: 'too many tokens wait to be verified', retryAfterMs: 1_000 }
+const noRoom: TokenCheck = {
+  ok: false,
+  message: 'too many tokens are waiting to be verified',
+  retryAfterMs: 1_000,
+}
 
 export class TokenQueue {
   readonly #tokens: Pick<Tokens, 'verify'>

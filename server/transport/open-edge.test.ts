@@ -42,7 +42,7 @@ test('EDGE1 where uWebSockets.js does not load the other carrier is taken, with 
   expect(warnings).toEqual([
     {
       reason: 'uWebSockets.js does not load: GLIBC_2.38 not found',
-      cost: expect.stringContaining('processor time'),
+      cost: expect.stringContaining('CPU time'),
     },
   ])
 })

@@ -74,7 +74,7 @@ export function frameHandlers(
       if (isNew && fanOut.isFull)
         return refuse(session, frame.id, {
           code: 'overloaded',
-          message: 'this server has all the subscriptions it can take',
+          message: 'this server has reached its subscription limit',
         })
       return inTurn(session, frame.auctionId, () =>
         fanOut.subscribe(session, frame.id, frame.auctionId, frame.since),
@@ -281,9 +281,13 @@ function refusalOf(
   const waitMs = admission.bid(identity, clock.monotonicMs(), count)
   if (waitMs > 0) {
     metrics.rateLimited.add(1, { what: 'bid' })
-    return { code: 'rate_limited', message: 'too many bids and orders of this bidder', retryAfterMs: waitMs }
+    return {
+      code: 'rate_limited',
+      message: 'too many bids and orders from this bidder',
+      retryAfterMs: waitMs,
+    }
   }
   const most = limits.commandsPerSocketMax
   if (session.commandCount < most) return undefined
-  return { code: 'overloaded', message: `at most ${most} bids and orders wait for answers` }
+  return { code: 'overloaded', message: `at most ${most} bids and orders may be in flight` }
 }

@@ -176,7 +176,7 @@ export class Gateway {
     if (!session.isOpen) return
     if (bytes.length > frameBytesMax) {
       this.#context.metrics.frameErrors.add(1, { code: 'frame_too_large' })
-      const message = `a frame has at most ${frameBytesMax} bytes`
+      const message = `a frame must be at most ${frameBytesMax} bytes`
       refuse(session, undefined, { code: 'frame_too_large', message })
       session.close(1009)
       return

@@ -36,7 +36,7 @@ export function refuseByFault(
   { id, type }: Pick<ClientFrame, 'id' | 'type'>,
   error: unknown,
 ): void {
-  refuse(session, id, { code: 'internal', message: 'the server failed at this frame' })
+  refuse(session, id, { code: 'internal', message: 'an internal error occurred while handling this frame' })
   metrics.frameErrors.add(1, { code: 'internal' })
   fault(error, type)
 }

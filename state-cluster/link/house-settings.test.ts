@@ -75,7 +75,7 @@ describe('the house over the link', () => {
     expect(refusalOf([4, 9])).toBeUndefined()
     expect(refusalOf([9])).toEqual({
       code: 'feature_unknown',
-      reason: 'this house uses test_feature, a feature of a newer version: upgrade tool:test',
+      reason: 'this cluster uses test_feature, a feature of a newer version: upgrade tool:test',
     })
     const newer = new FakeCluster(1).node(1)
     const elsewhere = new VirtualWorld(6)

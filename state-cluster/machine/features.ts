@@ -35,7 +35,7 @@ export class FeatureUnknownError extends InvariantError {
   readonly code = 'feature_unknown'
 
   constructor(feature: number) {
-    super('this house uses a feature of a newer version: upgrade this node', { feature })
+    super('this cluster uses a feature of a newer version: upgrade this node', { feature })
   }
 }
 

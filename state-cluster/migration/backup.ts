@@ -70,6 +70,6 @@ async function storeRecords(records: AsyncIterable<BackupRecord>, store: Store):
       await store.commit(rows)
     } else if (kind === 'end') isWhole = fields[0] === rowCount
   }
-  if (head === undefined || !isWhole) throw corrupt('backup', 'it is not whole')
+  if (head === undefined || !isWhole) throw corrupt('backup', 'it is incomplete')
   return head
 }

@@ -226,7 +226,7 @@ async function storeRows(
       await store.commit(rows)
     } else if (kind === 'end') isWhole = fields[0] === rowCount
   }
-  if (head === undefined || !isWhole) throw corrupt('backup', 'it is not whole')
+  if (head === undefined || !isWhole) throw corrupt('backup', 'it is incomplete')
   if (rowCount === 0) throw emptyBackup()
   return { head, positions, rowCount }
 }
@@ -242,14 +242,14 @@ export async function checkBackup(source: AsyncIterable<Uint8Array>): Promise<vo
     if (kind === 'rows') rowCount += (first as readonly unknown[]).length / 2
     isWhole = kind === 'end' && first === rowCount
   }
-  if (!isWhole) throw corrupt('backup', 'it is not whole')
+  if (!isWhole) throw corrupt('backup', 'it is incomplete')
   if (rowCount === 0) throw emptyBackup()
 }
 
 function headOf(fields: readonly unknown[], clusterId: string): StoredRows['head'] {
   const [ofCluster, groupCount, takenAtMs] = fields as [string, number, number]
   if (nameIdOf(ofCluster) === clusterId) {
-    const text = 'a restored cluster needs another name than the one that was copied'
+    const text = 'a restored cluster needs another name than the original cluster'
     throw new StoreError('foreign_data', text)
   }
   return { groupCount, takenAtMs }
@@ -314,7 +314,7 @@ async function* recordsOf(source: AsyncIterable<Uint8Array>): AsyncGenerator<rea
       const body = buffered.subarray(recordHeadBytes, end)
       if (crc32(body) !== buffered.readUInt32BE(4)) throw corrupt('backup', 'a checksum does not match')
       const fields = unpack(Uint8Array.from(body))
-      if (!Array.isArray(fields)) throw corrupt('backup', 'a record is no list')
+      if (!Array.isArray(fields)) throw corrupt('backup', 'a record is not a list')
       yield fields
       buffered = buffered.subarray(end)
     }

@@ -39,8 +39,7 @@ export interface CheckOptions {
 /** The folder must not be in use. Rejects with `ProofError` or StoreError. */
 export async function checkFolder(dataDir: string, options: CheckOptions): Promise<readonly CheckedLedger[]> {
   const folder = dataFolder(dataDir)
-  if (!folder.hasData)
-    throw new StoreError('foreign_data', `${dataDir} is not the data folder of a house or state node`)
+  if (!folder.hasData) throw new StoreError('foreign_data', `${dataDir} is not a Martillo data folder`)
   const { afterTurn, clock } = systemTiming
   const lock = await folder.lock(clock.nowMs())
   const store = await folder.open().catch(async (error: unknown) => {

@@ -98,7 +98,7 @@ describe('features of a group', () => {
     await expect(open()).rejects.toMatchObject({
       code: 'feature_unknown',
       message: expect.stringContaining(
-        'this house uses a feature of a newer version: upgrade this node (feature=65535)',
+        'this cluster uses a feature of a newer version: upgrade this node (feature=65535)',
       ),
     })
   })

@@ -91,7 +91,7 @@ describe('incarnations', () => {
     expect(incarnations.judge(helloOf('peer', 4, { incarnation: 'x' }))).toBeUndefined()
     expect(incarnations.judge(helloOf('peer', 2, { incarnation: 'x' }))).toEqual({
       code: 'wrong_incarnation',
-      reason: 'node 2 comes with another data folder (x) than it had (b)',
+      reason: 'node 2 has a different data folder (x) than before (b)',
     })
     expect(incarnations.judge(helloOf('peer', 2))?.code).toBe('wrong_incarnation')
   })
@@ -274,7 +274,7 @@ describe('folders of real nodes', () => {
       code: 'data_lost',
       message: expect.stringContaining('know node 3 with another'),
     })
-    expect(faults.join('\n')).toContain('wrong_incarnation: node 3 comes with another data folder')
+    expect(faults.join('\n')).toContain('wrong_incarnation: node 3 has a different data folder')
     expect(blank.groups().map(({ term, lastIndex }) => [term, lastIndex])).toEqual([
       [1, 1],
       [1, 1],

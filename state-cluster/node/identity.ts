@@ -92,7 +92,7 @@ export class Identities {
       const expected = addresses.get(nodeId)?.incarnation
       if (expected === undefined || expected === incarnation) continue
       if ((memberAsOf[at] ?? 0) > applied.appliedIndex) continue
-      const reason = `node ${nodeId} comes with another data folder (${incarnation}) than it had (${expected})`
+      const reason = `node ${nodeId} has a different data folder (${incarnation}) than before (${expected})`
       if (!isReplayed) return { code: 'not_replayed', reason: `${reason}, as far as the log is replayed` }
       return { code: 'wrong_incarnation', reason }
     }
@@ -138,8 +138,9 @@ export class Identities {
       : others.filter((other) => this.#refusing.has(other)).length
     if (refusing < needed) return undefined
     const { nodeId: self } = this.#options
-    const what = `the other nodes know node ${self} with another data folder: what it has promised is not in this one`
-    const remedy = '; if the cluster has never begun, empty the folders of all its nodes and start them again'
+    const what = `the other nodes know node ${self} with another data folder: this folder lacks the votes and entries that the node acknowledged`
+    const remedy =
+      '; if the cluster has never started successfully, empty the folders of all its nodes and start them again'
     return new LostDataError(this.#isFounding ? what + remedy : what)
   }
 
@@ -151,7 +152,9 @@ export class Identities {
     if (this.#others().length > 0) return undefined
     const { nodeId: self } = this.#options
     return new LostDataError(
-      `node ${nodeId} counts node ${self} as a member of an earlier cluster of this name, and this folder began another one: rebuild node ${self} from the others, or, if that cluster is to go, stop its nodes first`,
+      `node ${nodeId} counts node ${self} as a member of an earlier cluster of this name, but this folder belongs to a ` +
+        `new cluster: rebuild node ${self} from the others, or, to discard the earlier cluster, stop its nodes ` +
+        'first',
     )
   }
 

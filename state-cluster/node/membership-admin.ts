@@ -43,7 +43,7 @@ export function membershipAdmin({
       if (replica === undefined || change.type === 'remove') return await replica?.change(change)
       const { nodeId, incarnation = incarnationOf(nodeId) } = change
       if (incarnation !== undefined) return await replica.change({ ...change, incarnation })
-      const reason = `node ${nodeId} is not connected to node ${self}, which leads: start it with --join and all members, and ask again`
+      const reason = `node ${nodeId} is not connected to the leader, node ${self}: start it with --join and all members, then retry`
       return refused('not_connected', reason)
     },
   }

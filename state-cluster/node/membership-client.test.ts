@@ -115,7 +115,9 @@ describe('changes of members from the command line', () => {
     expect(refused).toMatchObject({ result: { message: 'refused: node 1 is the only voter' }, ms: 0 })
     leader.looks.push(...Array.from({ length: 1_000 }, () => unavailable))
     const { result, ms } = await leader.run(leader.client.members())
-    expect(String(result)).toMatch(/the leader of group 0 says who .*: no state node answered in time/)
+    expect(String(result)).toMatch(
+      /the leader of group 0 reports its members: no state node answered in time/,
+    )
     expect(ms).toBeLessThan(21_000)
   })
 })

@@ -98,7 +98,7 @@ export class MembershipClient {
           members = await this.#cluster.members(groupId)
           return true
         }
-        await this.#until(`the leader of group ${groupId} says who its members are`, look, lookMsMax)
+        await this.#until(`the leader of group ${groupId} reports its members`, look, lookMsMax)
         return { groupId, members }
       }),
     )
@@ -112,7 +112,7 @@ export class MembershipClient {
       await this.#until(`node ${nodeId} votes in group ${groupId}`, async () => {
         const role = await this.#roleOrAdd(groupId, member)
         if (role === 'learner' && !said) {
-          this.#say(`node ${nodeId} learns group ${groupId}`)
+          this.#say(`node ${nodeId} is a learner in group ${groupId}`)
           said = true
         }
         return role === 'voter' && (replaces === undefined || !(await this.#isMember(groupId, replaces)))
@@ -207,8 +207,9 @@ export class MembershipClient {
     const endMs = this.#timing.clock.monotonicMs() + msMax
     while (!(await this.#asked(isSo))) {
       if (this.#timing.clock.monotonicMs() > endMs) {
-        const why = this.#lastReason === '' ? 'does it run, and reach the others?' : this.#lastReason
-        throw new MembershipError(`waited in vain until ${what}: ${why}`)
+        const why =
+          this.#lastReason === '' ? 'is it running, and can it reach the other nodes?' : this.#lastReason
+        throw new MembershipError(`timed out waiting until ${what}: ${why}`)
       }
       await sleep(this.#timing.clock, pollMs)
     }

@@ -79,7 +79,7 @@ describe('state nodes', () => {
     expect(await remote.changeMembers(remote.groups[0] as never, change)).toMatchObject({
       ok: false,
       code: 'not_connected',
-      reason: expect.stringContaining('node 2 is not connected to node 1'),
+      reason: expect.stringContaining('node 2 is not connected to the leader, node 1'),
     })
     const newcomer = await bench.open(2, new Map([...members, [2, second]]), { isJoining: true })
     for (const groupId of remote.groups) {

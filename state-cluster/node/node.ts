@@ -271,12 +271,12 @@ function checkMeta(meta: StoreMeta, { nodeId, cluster, dataDir, groupCount }: St
   }
   if (meta.nodeId !== nodeId) refuse(`node ${meta.nodeId}, not to node ${nodeId}`)
   if (nameIdOf(meta.clusterId) !== clusterIdOf(cluster)) {
-    refuse(
-      `cluster ${nameIdOf(meta.clusterId)}: start it with this as the name of the cluster, or use another folder`,
-    )
+    refuse(`cluster ${nameIdOf(meta.clusterId)}: start it with that cluster name, or use another folder`)
   }
   if (meta.groupCount !== groupCount) {
-    refuse(`a cluster of ${meta.groupCount} groups, which never changes, not of ${groupCount}`)
+    refuse(
+      `a cluster of ${meta.groupCount} groups, not ${groupCount}; the number of groups cannot be changed`,
+    )
   }
 }
 

@@ -48,7 +48,7 @@ export async function recoverFolder({ dataDir, clusterId, nowMs }: RecoverOption
     const meta = readMeta(store)
     if (meta === undefined) throw new StoreError('foreign_data', `${dataDir} holds nothing to recover`)
     if (nameIdOf(meta.clusterId) === clusterId) {
-      throw new StoreError('foreign_data', 'a recovered cluster needs another name than it had')
+      throw new StoreError('foreign_data', 'a recovered cluster needs another name than it had before')
     }
     const { nodeId, groupCount } = meta
     const incarnation = newIncarnation()

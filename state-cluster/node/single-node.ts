@@ -65,7 +65,10 @@ function aloneIn({ dataDir, groupCount = 1 }: SingleNodeOptions): HostKind {
     check(meta) {
       if (meta.nodeId === nodeId) return
       const text = `${dataDir} belongs to node ${meta.nodeId} of cluster ${meta.clusterId}`
-      throw new StoreError('foreign_data', `${text}, which has others: start it as a node of its cluster`)
+      throw new StoreError(
+        'foreign_data',
+        `${text}, which has other members: start it as a node of its cluster`,
+      )
     },
     transport: () => nobody,
   }

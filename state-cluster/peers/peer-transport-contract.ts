@@ -188,7 +188,7 @@ export function peerTransportContract(name: string, makeHarness: () => Promise<P
       const refused = one.transport.sendSnapshot(group(0), snapshotMessage(1, 2), rowsOf(10, 10))
       await expect(refused).rejects.toMatchObject({
         code: 'snapshot_refused',
-        message: /takes no snapshot now/,
+        message: /is not accepting snapshots now/,
       })
       two.witness.takesSnapshots = true
       two.witness.prepareSink = (sink) => {

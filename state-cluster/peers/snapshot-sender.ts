@@ -230,7 +230,8 @@ export class SnapshotSenders {
 }
 
 function refusal(reason: string): TransportError {
-  if (reason === notNow) return new TransportError('snapshot_refused', 'the receiver takes no snapshot now')
+  if (reason === notNow)
+    return new TransportError('snapshot_refused', 'the receiver is not accepting snapshots now')
   return aborted(`the receiver gave up: ${reason}`)
 }
 

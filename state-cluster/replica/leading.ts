@@ -129,7 +129,10 @@ export class Leading {
     if (!this.isLeader || this.#isApplicable(command)) return true
     // The features of a new group are on once its first command is applied.
     if (this.isReady) return false
-    throw new ClusterError('unavailable', 'this replica leads, and has not applied all that was before')
+    throw new ClusterError(
+      'unavailable',
+      'this replica is the leader, but has not yet applied all earlier entries',
+    )
   }
 
   /** One that some replica cannot compute would end it, now and at every start. */

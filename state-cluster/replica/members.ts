@@ -68,7 +68,7 @@ interface PendingChange {
 
 const leadershipLost = refused(
   'leadership_lost',
-  'leadership was lost meanwhile: look at the members, and ask again',
+  'leadership was lost during the change: check the members, then retry',
 )
 
 function encodeContext(named: Members, entry: EntryTuple | undefined): Uint8Array {
@@ -159,8 +159,11 @@ export class GroupMembers {
     const successor = this.handOver(tick)
     return Promise.resolve(
       successor === undefined
-        ? refused('no_successor', `node ${self} leads, and no other voter can lead`)
-        : refused('leader_leaves', `node ${self} leads; leadership goes to node ${successor}: ask again`),
+        ? refused('no_successor', `node ${self} is the leader, and no other voter can take over`)
+        : refused(
+            'leader_leaves',
+            `node ${self} is the leader and is transferring leadership to node ${successor}: retry`,
+          ),
     )
   }
 
@@ -223,7 +226,7 @@ export class GroupMembers {
 
   /** An entry without a change is applied; the core puts one in the place of a change that may not be made now. */
   passed(entry: Entry): void {
-    this.#settle(entry, refused('in_progress', 'another change is under way: ask again'))
+    this.#settle(entry, refused('in_progress', 'another change is in progress: retry'))
   }
 
   /** A snapshot was installed. */
@@ -262,7 +265,7 @@ export class GroupMembers {
     const transition = 'ConfChangeTransitionAuto'
     const fault = raft.proposeConfChange({ transition, changes, context })
     if (fault !== null) {
-      return Promise.resolve(refused('in_progress', 'the change was not taken: ask again'))
+      return Promise.resolve(refused('in_progress', 'the change was not accepted: retry'))
     }
     const { term, lastIndex } = raft
     return new Promise((resolve) => {

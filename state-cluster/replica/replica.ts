@@ -485,10 +485,10 @@ export class Replica {
   /** Changes the membership by one node. Resolves when that is applied here, or with the reason why it is not. */
   change(change: MemberChange): Promise<ChangeOutcome> {
     if (this.#end || !this.#leading.isReady) {
-      return Promise.resolve(refused('not_leader', 'this replica does not lead the group: ask again'))
+      return Promise.resolve(refused('not_leader', 'this replica is not the leader of the group: retry'))
     }
     if (!this.#leading.canStamp) {
-      return Promise.resolve(refused('in_progress', 'the time of the house is being set: ask again'))
+      return Promise.resolve(refused('in_progress', "the cluster's clock is being set: retry"))
     }
     const outcome = this.#members.change(change, this.#tick)
     this.#deferTurn()

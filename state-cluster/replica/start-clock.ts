@@ -26,7 +26,7 @@ export function checkStartClock(lastStampMs: number, wallMs: number): void {
   throw new ClockError(
     offMs < 0
       ? `${dates}, which is later: set the clock and start again. If the clock is right and the entry is not, ` +
-          'start with --accept-clock and shift the time of the house with martillo house shift-clock'
+          "start with --accept-clock and correct the cluster's time with martillo house shift-clock"
       : `${dates}, more than 30 days ago: set the clock and start again, or, if it is right, start with --accept-clock`,
   )
 }

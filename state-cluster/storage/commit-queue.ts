@@ -160,7 +160,7 @@ export class CommitQueue {
     if (this.#inFlight.length === 0) return
     this.#secondsInFlight += 1
     if (this.#secondsInFlight <= stallSecondsMax) return
-    const text = `a write to ${this.#options.folder} has not ended in ${stallSecondsMax} s`
+    const text = `a write to ${this.#options.folder} has not completed in ${stallSecondsMax} s`
     this.#fail(new StoreError('disk_stalled', text))
   }
 }

@@ -125,7 +125,7 @@ export function withWayOut(error: unknown, folder: string): unknown {
 
 function wayOut(folder: string): string {
   const remove = `${markerOf(folder)} and ${folder}`
-  return `restore a backup into another folder (\`martillo state restore\`); to begin anew without what it held, remove ${remove}`
+  return `restore a backup into another folder (\`martillo state restore\`); to start again without the old data, remove ${remove}`
 }
 
 class Pages {
@@ -156,7 +156,7 @@ class Pages {
     if (pageBytes !== first.pageBytes) throw new Damage('has two page sizes')
     for (const { root, depth } of trees) {
       if (root !== undefined && (root < 2 || root > lastPage || depth < 1 || depth > depthMax)) {
-        throw new Damage('has a first page that names no tree')
+        throw new Damage('has a first page that points to no tree')
       }
     }
     return meta
@@ -219,7 +219,7 @@ class Pages {
   #hold({ lastPage, pageBytes }: Meta, page: number, count: number): void {
     this.#visited += count
     if (page < 2 || count < 1 || page + count - 1 > lastPage || this.#visited > lastPage) {
-      throw new Damage('has pages that name others which cannot be')
+      throw new Damage('has pages with invalid references to other pages')
     }
     if ((page + count) * pageBytes > this.#size) {
       throw new Damage(`is cut short: it has ${this.#size} bytes, and needs page ${page + count - 1}`)

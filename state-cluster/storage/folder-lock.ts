@@ -116,7 +116,7 @@ async function takeNumber(
     for (const number of numbers) if (number < mine) await removeOld(folder, number)
     return mine
   }
-  throw new StoreError('folder_in_use', `${folder} is being taken by other processes: try again`)
+  throw new StoreError('folder_in_use', `${folder} is being locked by other processes: try again`)
 }
 
 async function numbersIn(folder: string): Promise<number[]> {

@@ -37,7 +37,7 @@ export function encodeMembers(members: Members): Uint8Array {
 /** Throws where the bytes are no list of members. */
 export function decodeMembers(bytes: Uint8Array): Map<number, MemberAddress> {
   const list = unpack(bytes)
-  if (!Array.isArray(list)) throw corrupt('list of members', 'it is no list')
+  if (!Array.isArray(list)) throw corrupt('list of members', 'it is not a list')
   return new Map(
     (list as [number, string, number, string | null, number | null][]).map(
       ([nodeId, host, port, incarnation, replaces]) => [

@@ -42,7 +42,7 @@ export function readMeta(reader: StoreReader): StoreMeta | undefined {
   const value = reader.get(metaKey)
   if (value === undefined) return undefined
   const fields = unpack(decodeBytes(metaKey, value, 'description of the data folder'))
-  if (!Array.isArray(fields)) throw corrupt('description of the data folder', 'it is no list')
+  if (!Array.isArray(fields)) throw corrupt('description of the data folder', 'it is not a list')
   const [version, clusterId, nodeId, groupCount, incarnation, isFounding] = fields as [
     number,
     string,

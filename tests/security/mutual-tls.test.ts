@@ -74,7 +74,7 @@ const tlsEnv = (name: string): NodeJS.ProcessEnv => ({
   MARTILLO_TLS_CA_FILE: file('house.pem'),
 })
 
-const whyNot = 'do both sides use TLS, or neither, with certificates of one authority?'
+const whyNot = 'do both sides use TLS, or neither, with certificates from the same CA?'
 
 describe.skipIf(!hasOpenssl)('mutual TLS between processes (left out where openssl is missing)', () => {
   let cluster: TestCluster
@@ -125,7 +125,7 @@ describe.skipIf(!hasOpenssl)('mutual TLS between processes (left out where opens
 
   for (const [who, env, nodeLine] of [
     ['without a certificate', () => ({}), 'it does not speak TLS'],
-    ['of another authority', () => tlsEnv('stranger'), "its certificate is not of the house's authority"],
+    ['of another authority', () => tlsEnv('stranger'), "its certificate is not signed by the cluster's CA"],
   ] as const) {
     test(`PEER11 and LINK3: a tool, a server and a node ${who} are refused, and learn why`, async () => {
       const asked = await martillo(['state', 'members', '--state', cluster.stateNodes], env())

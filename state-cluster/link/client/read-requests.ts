@@ -135,7 +135,7 @@ export class ReadRequests {
     open.connectionsLost++
     const { connectionsLostMax = defaultConnectionsLostMax } = this.#limits
     if (open.connectionsLost < connectionsLostMax) return
-    const text = `${open.connectionsLost} connections ended instead of an answer: ${cause.message}`
+    const text = `${open.connectionsLost} connections closed before a response arrived: ${cause.message}`
     this.#reject(open, new ClusterError('unavailable', text, { cause }))
   }
 
@@ -145,7 +145,7 @@ export class ReadRequests {
     } else if (failure === 'refused') {
       this.#reject(open, new ReadRefusedError('the state node refused the read: an argument is out of range'))
     } else if (failure === 'unsupported' && open.strangeTo.has(node)) {
-      const text = 'the state nodes are of a version that does not know this: upgrade them'
+      const text = 'the state nodes run an older version that does not support this: upgrade them'
       this.#reject(open, new ClusterError('unsupported', text))
     } else {
       if (failure === 'unsupported') open.strangeTo.add(node)

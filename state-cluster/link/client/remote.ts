@@ -183,7 +183,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     })
     this.#startRequests = requests
     const refused = new Promise<never>((_, reject) => {
-      this.#refusedByAll = () => reject(new ClusterError('unavailable', 'every state node refuses'))
+      this.#refusedByAll = () =>
+        reject(new ClusterError('unavailable', 'every state node refused the connection'))
     })
     try {
       await Promise.race([requests.request(this.#statusRequest()), refused])

@@ -190,7 +190,7 @@ export class LinkSession implements ConnectionHandlers {
   #send(kind: Parameters<Connection['send']>[0], body: Uint8Array): boolean {
     if (this.#connection.send(kind, [body])) return true
     this.#cancelStall ??= this.#owner.clock.setTimer(stalledMsMax, () => {
-      const message = `${this.remote} took nothing for ${stalledMsMax} ms`
+      const message = `${this.remote} read nothing for ${stalledMsMax} ms`
       this.#connection.fail(new TransportError('silent', message))
     })
     return false

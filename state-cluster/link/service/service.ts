@@ -133,7 +133,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     const { features = [] } = theirs
     const strange = this.#backend.features().find((feature) => !features.includes(feature))
     if (strange !== undefined) {
-      const reason = `this house uses ${featureNameOf(strange)}, a feature of a newer version: upgrade ${principalOf(theirs)}`
+      const reason = `this cluster uses ${featureNameOf(strange)}, a feature of a newer version: upgrade ${principalOf(theirs)}`
       return { code: 'feature_unknown', reason }
     }
     const { sessionsMax } = this.#options
@@ -304,7 +304,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
       })
       if (body.length < frameBytesMax - answerMarginBytes) return body
       if (read.shrink === undefined) {
-        throw new ClusterError('overloaded', 'the answer is too long: ask for less')
+        throw new ClusterError('overloaded', 'the response is too large: request less data')
       }
       args = read.shrink(args)
     }
@@ -340,7 +340,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     this.#group(groupId)
     const { members } = this.#options
     if (members === undefined || !principal.startsWith('tool:')) {
-      const reason = `members are changed by an operator's command, and this is ${principal}`
+      const reason = `only an operator's command may change the members, and this is ${principal}`
       return encodeDone(id, changeOutcome, refused('not_allowed', reason))
     }
     const by = isId(change.by?.subject) ? change.by : { subject: principal as SubjectId }

@@ -54,7 +54,7 @@ export function termsFault(terms: AuctionTerms, within: Limits = limits): string
   if (softClose !== undefined && !isSoftClose(softClose, within))
     return `softClose must have windowMs and extensionMs from 1 to ${within.softCloseMsMax}, and a limit from 0`
   if (terms.hidesReserve && (terms.reserve === undefined || terms.buyNow !== undefined))
-    return 'reserveVisibility must be left out where there is no reserve, or a buyNow, which would tell of it'
+    return 'reserveVisibility must be left out if there is no reserve, or if there is a buyNow, which would reveal the reserve'
   const { fee, related = [] } = terms.lotTerms ?? {}
   if (related.length > within.relatedMax) return `related must be at most ${within.relatedMax} accounts`
   if (fee !== undefined && !isAmount(fee)) return 'lotFee must be an integer from 0 to 2^53-1 (minor units)'

@@ -35,7 +35,7 @@ function termsFault({ bidsOnLadder, buyNow, softClose, ...terms }: AuctionTerms)
     return `reserve must be at least openingBid (${openingBid}) where bids are sealed`
   const most = Math.floor(amountMax / (formatTerms as Own).quantity)
   return Math.max(openingBid, reserve ?? 0) > most
-    ? `openingBid and reserve must be at most ${most}, so that the whole has a price`
+    ? `openingBid and reserve must be at most ${most}, so that the total for all units stays in range`
     : undefined
 }
 

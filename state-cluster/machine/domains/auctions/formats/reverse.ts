@@ -20,7 +20,7 @@ function termsFault({ buyNow, formatTerms, openingBid, reserve }: AuctionTerms):
   const { afterClose, visibility } = (formatTerms ?? {}) as Partial<OwnTermsOf<'reverse'>>
   if (buyNow !== undefined) return 'buyNow must be left out where the price falls'
   if (afterClose === 'ranking' && visibility !== 'rank')
-    return 'formatTerms.afterClose must be result where all see the price'
+    return 'formatTerms.afterClose must be result unless visibility is rank'
   if (openingBid < 1) return 'openingBid must be at least 1 where the price falls: bids begin there'
   return reserve !== undefined && (reserve < 1 || reserve > openingBid)
     ? `reserve must be from 1 to openingBid (${openingBid}) where the price falls`

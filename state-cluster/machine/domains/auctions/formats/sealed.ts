@@ -23,7 +23,7 @@ function termsFault({
 }: AuctionTerms): string | undefined {
   const { deposit, revealForMs } = (formatTerms ?? {}) as OwnTermsOf<'sealed'>
   if (deposit !== undefined && revealForMs === undefined)
-    return 'formatTerms.deposit must be left out where bids are no commitments (revealForMs)'
+    return 'formatTerms.deposit must be left out unless revealForMs is set'
   for (const [name, value] of Object.entries({ bidsOnLadder, buyNow, softClose }))
     if (value !== undefined) return `${name} must be left out where bids are sealed`
   return reserve !== undefined && reserve < openingBid

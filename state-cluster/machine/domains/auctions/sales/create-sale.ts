@@ -33,7 +33,7 @@ export function saleFault(
     deposit !== undefined &&
     !(isAmount(deposit.least) && deposit.least > 0 && isWithin(deposit.multiple, 1, 1_000))
   )
-    return 'deposit must have least, an amount from 1 (minor units), and multiple, an integer from 1 to 1000'
+    return 'deposit must have least (an amount of at least 1, in minor units) and multiple (an integer from 1 to 1000)'
   if (auctioneers.length > within.auctioneersMax)
     return `auctioneers must be at most ${within.auctioneersMax}`
   const fault = chargesFault(charges)

@@ -27,7 +27,7 @@ export function lotFault(
   // That it is known is checked with the other terms.
   return found === undefined || (found.direction === 'rising' && found.hasUnits !== true)
     ? undefined
-    : 'format must be one in which prices rise and one thing is sold'
+    : 'format must be one in which prices rise and a single item is sold'
 }
 
 /** `undefined` where it may be created: it is no lot, or one that its sale takes. */
