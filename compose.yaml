@@ -1,6 +1,6 @@
-# A house on this machine:             docker compose up --build
-# A whole cluster beside it, to try:   docker compose --profile cluster up --build
-# The house is at http://127.0.0.1:8080, the cluster's two servers are at :8081 and :8082.
+# One server on this machine:                    docker compose up --build
+# Also a cluster with the after-sale services:   docker compose --profile cluster up --build
+# The single server is at http://127.0.0.1:8080, and the cluster's two servers are at :8081 and :8082.
 name: martillo
 
 x-container: &container
@@ -22,6 +22,8 @@ x-environment: &environment
   MARTILLO_WEBHOOK_PRIVATE_ADDRESSES: allow
   SQS_QUEUE_URL: http://queue:4566/000000000000/notification-events.fifo
   AWS_ENDPOINT_URL_SQS: http://queue:4566
+  MARTILLO_AFTER_SALE_TOKEN: for-after-sale-on-this-machine-alone-0001
+  MARTILLO_AFTER_SALE_SERVICES: orders=http://orders:7200,payments=http://payments:7200,distribution=http://distribution:7200,delivery=http://delivery:7200,reporting=http://reporting:7200
 
 x-state: &state
   <<: *container
@@ -38,6 +40,13 @@ x-server: &server
   profiles: [cluster]
   command: [server]
   depends_on: [queue]
+
+x-after-sale: &after-sale
+  <<: *container
+  profiles: [cluster]
+  tmpfs: ["/data:uid=1000,gid=1000"]
+  depends_on:
+    postgres: { condition: service_healthy }
 
 services:
   house:
@@ -82,7 +91,61 @@ services:
     profiles: [cluster]
     command: [notifier]
     environment: { <<: *environment }
+    volumes: ["notifier:/data"]
     depends_on: [queue]
+
+  # The built-in provider records payments and deliveries as done, and moves neither money nor parcels.
+  orders:
+    <<: *after-sale
+    command: [orders]
+    environment:
+      <<: *environment
+      MARTILLO_PORT: 7200
+      MARTILLO_ORDERS_DATABASE_URL: postgres://martillo:for-this-machine-alone@postgres:5432/orders
+  payments:
+    <<: *after-sale
+    command: [payments]
+    environment:
+      <<: *environment
+      MARTILLO_PORT: 7200
+      MARTILLO_PAYMENTS_DATABASE_URL: postgres://martillo:for-this-machine-alone@postgres:5432/payments
+      MARTILLO_PROVIDERS_DATABASE_URL: postgres://martillo:for-this-machine-alone@postgres:5432/providers
+  distribution:
+    <<: *after-sale
+    command: [distribution]
+    environment:
+      <<: *environment
+      MARTILLO_PORT: 7200
+      MARTILLO_DISTRIBUTION_DATABASE_URL: postgres://martillo:for-this-machine-alone@postgres:5432/distribution
+      MARTILLO_PROVIDERS_DATABASE_URL: postgres://martillo:for-this-machine-alone@postgres:5432/providers
+  delivery:
+    <<: *after-sale
+    command: [delivery]
+    environment:
+      <<: *environment
+      MARTILLO_PORT: 7200
+      MARTILLO_DELIVERY_DATABASE_URL: postgres://martillo:for-this-machine-alone@postgres:5432/delivery
+      MARTILLO_PROVIDERS_DATABASE_URL: postgres://martillo:for-this-machine-alone@postgres:5432/providers
+  reporting:
+    <<: *after-sale
+    command: [reporting]
+    environment:
+      <<: *environment
+      MARTILLO_PORT: 7200
+      MARTILLO_REPORTING_DATABASE_URL: postgres://martillo:for-this-machine-alone@postgres:5432/reporting
+
+  postgres:
+    profiles: [cluster]
+    image: postgres:17
+    restart: unless-stopped
+    environment: { POSTGRES_USER: martillo, POSTGRES_PASSWORD: for-this-machine-alone }
+    configs: [{ source: databases, target: /docker-entrypoint-initdb.d/databases.sql }]
+    volumes: ["postgres:/var/lib/postgresql/data"]
+    healthcheck:
+      # Over TCP, because the temporary server that creates the databases listens only on a Unix socket.
+      test: [CMD, pg_isready, --host, 127.0.0.1, --username, martillo]
+      interval: 2s
+      retries: 60
 
   # In memory: notifications that it holds are lost when it stops.
   queue:
@@ -92,6 +155,17 @@ services:
     # It knows no signals.
     init: true
 
+# Inline content needs Docker Compose 2.23.1 or later.
+configs:
+  databases:
+    content: |
+      CREATE DATABASE orders;
+      CREATE DATABASE payments;
+      CREATE DATABASE distribution;
+      CREATE DATABASE delivery;
+      CREATE DATABASE reporting;
+      CREATE DATABASE providers;
+
 volumes:
   house:
   state-1:
@@ -99,3 +173,5 @@ volumes:
   state-3:
   server-1:
   server-2:
+  notifier:
+  postgres:

@@ -1,4 +1,4 @@
-# Restores one state node from a backup into its empty volume; docs/operating/running.md says when, and replaces the words in capitals.
+# Restores one state node from a backup into its empty volume. docs/operating/running.md replaces the words in capitals.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -9,57 +9,66 @@ spec:
     requests:
       storage: 20Gi
 ---
+# A Job cannot be changed, so this is a template that never runs by itself. Start it with `kubectl create job --from`.
 apiVersion: batch/v1
-kind: Job
+kind: CronJob
 metadata:
   name: martillo-restore-NODE
+  labels: &labels
+    app.kubernetes.io/component: restore
 spec:
-  backoffLimit: 0
-  template:
+  suspend: true
+  schedule: "@yearly"
+  jobTemplate:
+    metadata:
+      labels: *labels
     spec:
-      restartPolicy: Never
-      automountServiceAccountToken: false
-      enableServiceLinks: false
-      securityContext:
-        runAsNonRoot: true
-        runAsUser: 1000
-        runAsGroup: 1000
-        fsGroup: 1000
-        seccompProfile:
-          type: RuntimeDefault
-      containers:
-        - name: restore
-          image: IMAGE
-          args:
-            - state
-            - restore
-            - /backups/FILE
-            - --data=/data
-            - --cluster=CLUSTER
-            - --node-id=NODE
-            - --members=1=martillo-state-1:7000,2=martillo-state-2:7000,3=martillo-state-3:7000
-          terminationMessagePolicy: FallbackToLogsOnError
-          resources:
-            requests:
-              cpu: 500m
-              memory: 1Gi
-            limits:
-              memory: 2Gi
+      backoffLimit: 0
+      template:
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          enableServiceLinks: false
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
-          volumeMounts:
+            runAsNonRoot: true
+            runAsUser: 1000
+            runAsGroup: 1000
+            fsGroup: 1000
+            seccompProfile:
+              type: RuntimeDefault
+          containers:
+            - name: restore
+              image: IMAGE
+              args:
+                - state
+                - restore
+                - /backups/FILE
+                - --data=/data
+                - --cluster=CLUSTER
+                - --node-id=NODE
+                - --members=1=martillo-state-1:7000,2=martillo-state-2:7000,3=martillo-state-3:7000
+              terminationMessagePolicy: FallbackToLogsOnError
+              resources:
+                requests:
+                  cpu: 500m
+                  memory: 1Gi
+                limits:
+                  memory: 2Gi
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities:
+                  drop: [ALL]
+              volumeMounts:
+                - name: data
+                  mountPath: /data
+                - name: backups
+                  mountPath: /backups
+                  readOnly: true
+          volumes:
             - name: data
-              mountPath: /data
+              persistentVolumeClaim:
+                claimName: data-martillo-state-NODE
             - name: backups
-              mountPath: /backups
-              readOnly: true
-      volumes:
-        - name: data
-          persistentVolumeClaim:
-            claimName: data-martillo-state-NODE
-        - name: backups
-          persistentVolumeClaim:
-            claimName: martillo-backups
+              persistentVolumeClaim:
+                claimName: martillo-backups

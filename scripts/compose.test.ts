@@ -43,6 +43,7 @@ function faultsIn(compose: string): Promise<readonly string[]> {
         process.env['MARTILLO_MEMBERS'],
         process.env['MARTILLO_STATE_NODES'],
         process.env['MARTILLO_MONITORS'],
+        process.env['MARTILLO_AFTER_SALE_SERVICES'],
       ]
       const hosts = lists.flatMap((list) =>
         [...(list ?? '').matchAll(/([\w-]+):\d+/g)].map(([, host]) => host),
@@ -67,4 +68,12 @@ test('CONFIG1: every service of compose.yaml has the settings that its role need
   expect((await faultsIn(text.replace('volumes: ["state-2:/data"]', ''))).join()).toContain(
     'state-2: dataDir',
   )
+})
+
+test('every after-sale service of compose.yaml has a database that is created', async () => {
+  const used = [...text.matchAll(/_DATABASE_URL: .*@postgres:5432\/(\w+)/g)].map(([, name]) => name)
+  const created = [...text.matchAll(/CREATE DATABASE (\w+);/g)].map(([, name]) => name)
+  expect(new Set(used)).toEqual(new Set(created))
+  const faults = await faultsIn(text.replace(/MARTILLO_ORDERS_DATABASE_URL: .*/, ''))
+  expect(faults.join()).toContain('ordersDatabaseUrl')
 })

@@ -69,7 +69,6 @@ async function startAll(site: RunningSite, { first, queue }: Images): Promise<vo
   const names = ['server', 'notifier', 'monitor', 'state']
   await Promise.all([
     site.start('queue', queue),
-    site.runJob('create-queues', first),
     ...names.map((name) => site.start(name, first)),
   ])
   await Promise.all(site.pods.map((pod) => pod.untilReady()))

@@ -8,7 +8,7 @@ import { openHealth } from '../cmd/wiring/health.ts'
 import { createMetrics } from '../lib/runtime/metrics.ts'
 import { TestHouse } from '../server/testing/test-server.ts'
 import { faultsOf } from './k8s/check.ts'
-import type { K8sObject } from './k8s/objects.ts'
+import { type K8sObject, workloadsOf } from './k8s/objects.ts'
 import { probeRoutes } from './k8s/pods.ts'
 import { manifests, objectsIn, render, renderer, renderWith } from './k8s/render.ts'
 import { unknownFields } from './k8s/schemas.ts'
@@ -219,6 +219,18 @@ const mistakes: readonly (readonly [what: string, title: string, change: Change,
     /no network policy lets it reach StatefulSet\/martillo-state:7000/,
   ],
   [
+    'a notifier that cannot look up removed buyers',
+    'NetworkPolicy/martillo-notifier',
+    set(['spec', 'egress', 1, 'ports', 0, 'port'], 7001),
+    /martillo-notifier: no network policy lets it reach StatefulSet\/martillo-state:7000/,
+  ],
+  [
+    'a bucket that no policy lets it reach',
+    settings,
+    set(['data', 'MARTILLO_BACKUP_TO'], 's3://backups/martillo'),
+    /martillo-state: no network policy lets it reach its bucket/,
+  ],
+  [
     'a policy that allows too much',
     'NetworkPolicy/martillo-state',
     set(['spec', 'ingress', 0], {}),
@@ -285,6 +297,32 @@ describe.skipIf(!isHere)('manifests', () => {
     )
     const others = renderWith('dev', (own) => [...own, 'backup'])
     expect(await faultsOf([...others, ...objectsIn(filled)])).toEqual([])
+  })
+
+  test.for(['uat', 'prd'])('%s serves its public URL over HTTPS and stores pictures', async (name) => {
+    const all = [...render(`${manifests}/overlays/${name}`), ...render(`${manifests}/gateways/${name}`)]
+    const find = (title: string) => all.find((object) => titleOf(object) === title)
+    expect(await faultsOf(all, true)).toEqual([])
+    const { MARTILLO_PUBLIC_URL: url = '', MARTILLO_PICTURES: pictures } = find(settings)?.data ?? {}
+    const { hostname, protocol } = new URL(url)
+    expect([protocol, pictures]).toEqual(['https:', expect.stringMatching(/^s3:/)])
+    expect(find('Gateway/martillo')?.spec).toMatchObject({
+      listeners: [{ hostname }, { name: 'https', protocol: 'HTTPS', hostname }],
+    })
+    expect(find('HTTPRoute/martillo')?.spec).toMatchObject({
+      parentRefs: [{ sectionName: 'https' }],
+      hostnames: [hostname],
+    })
+    const blocked = all.filter(({ metadata }) => metadata.name !== 'martillo-acme-solver')
+    expect((await faultsOf(blocked)).join()).toContain("cert-manager's solver")
+  })
+
+  test('old backups are deleted only after a new one has succeeded', () => {
+    const workloads = workloadsOf(render(`${manifests}/overlays/prd`))
+    expect(workloads.find(({ name }) => name === 'martillo-backup')?.pod).toMatchObject({
+      initContainers: [{ args: ['state', 'backup', '/backups', '--health', expect.stringMatching(/,.+,/)] }],
+      containers: [{ command: expect.arrayContaining(['-delete']) }],
+    })
   })
 
   test('production takes images by digest alone', async () => {

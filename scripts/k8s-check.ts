@@ -14,7 +14,7 @@ import { unknownFields } from './k8s/schemas.ts'
 
 const help = `Usage: npm run --silent k8s:check [-- FOLDER…]
 
-Renders each overlay of k8s/overlays, also with the components that it leaves out, and checks every object: its schema,
+Renders each overlay of k8s/overlays with its gateway, also with the components that it leaves out, and checks every object: its schema,
 what it refers to, and its settings, ports, probes, stops and network policies against what the roles do.
 With FOLDER: the kustomizations there, for overlays of your own.
 
@@ -46,7 +46,8 @@ const variants: readonly (readonly [overlay: string, more: readonly string[], le
   ['prd', ['after-sale', 'cluster-tls', 'monitoring'], []],
   ['prd', ['notifier-by-queue'], []],
   ['prd', ['servers-by-sockets'], []],
-  ['prd', ['gateway'], ['ingress', 'ingress-tls']],
+  ['prd', ['ingress', 'ingress-tls'], []],
+  ['prd', ['webhook-key', 'continuous-backup'], []],
   ['prd', ['cluster-tls', 'monitoring', 'begun', 'notifier-by-queue', 'servers-by-sockets'], []],
 ]
 
@@ -54,7 +55,10 @@ function subjects(): readonly Subject[] {
   const overlays = ['dev', 'uat', 'prd'].map((name) => ({
     title: `k8s/overlays/${name}`,
     isByDigest: name !== 'dev',
-    read: () => render(`${manifests}/overlays/${name}`),
+    read: () => [
+      ...render(`${manifests}/overlays/${name}`),
+      ...(name === 'dev' ? [] : render(`${manifests}/gateways/${name}`)),
+    ],
   }))
   const others = variants.map(([overlay, more, left]) => ({
     title: `k8s/overlays/${overlay} with ${more.join(', ')}${left.length > 0 ? ` for ${left.join(', ')}` : ''}`,

@@ -27,7 +27,8 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: sudo apt-get update && sudo apt-get install --yes chromium-browser openssl python3-websockets libquickfix-dev
+      - name: Install test tools, with iproute2, and allow unprivileged user namespaces
+        run: .github/prepare-runner.sh
       - run: npm ci
       - run: npm run test:all
 

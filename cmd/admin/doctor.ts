@@ -1,9 +1,6 @@
 /**
- * `martillo doctor`: finds what stands in the way of a house.
- *
- * It looks at this machine: settings, data folder, disk, file limit, clock, and at the house itself where one answers.
- * Invariant: it changes nothing but a file of its own, which it removes; each finding is one line, and says what to do.
- * Source: docs/reference/spec.md CLI51.
+ * `martillo doctor` checks the settings, data folder, disk and open file limit of this machine, and the server if one responds.
+ * Each finding is one line that says what to do. The only write is a temporary file, which is removed.
  */
 
 import {
@@ -32,16 +29,16 @@ export interface DoctorOptions {
 }
 
 interface Finding {
-  /** What was looked at. */
+  /** The subject of the check. Scripts match on it, so it never changes. */
   readonly name: string
   readonly state: 'well' | 'warning' | 'fault'
-  /** What was found, and what to do. */
+  /** The result, and what to do about it. */
   readonly text: string
 }
 
 const urlDefault = 'http://127.0.0.1:8080'
 const syncs = 20
-/** A bid waits for one on the way to its answer. */
+/** Every bid waits for an fsync before it is acknowledged. */
 const slowSyncMs = 20
 const freeBytesMin = 1_073_741_824
 /** Each socket is a file. */
@@ -65,18 +62,44 @@ async function settingsFinding({ io, origins }: Shell): Promise<Finding> {
   try {
     loadConfig(sections, { env: io.env, origins, withoutOptions: true, known: await knownVariables() })
     const count = Object.keys(io.env).filter((name) => name.startsWith('MARTILLO_')).length
-    return { name: 'settings', state: 'well', text: `${count} variables MARTILLO_… are set, all valid` }
+    return { name: 'settings', state: 'well', text: `valid (MARTILLO_* variables set: ${count})` }
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error
     return { name: 'settings', state: 'fault', text: error.faults.join('; ') }
   }
 }
 
-/** The folder, or what is there of its path. */
+/** Returns the folder, or its nearest ancestor that exists. */
 function existing(folder: string): string {
   let path = resolve(folder)
   while (!existsSync(path)) path = dirname(path)
   return path
+}
+
+/** Network file systems, by the type that statfs(2) reports on Linux. */
+const networkFileSystems: ReadonlyMap<number, string> = new Map([
+  [0x6969, 'NFS'],
+  [0x517b, 'SMB'],
+  [0xfe534d42, 'SMB'],
+  [0xff534d42, 'SMB'],
+  [0x00c36400, 'CephFS'],
+  [0x01021997, '9P'],
+  [0x5346414f, 'AFS'],
+  [0x6b414653, 'AFS'],
+  [0x0bd00bd0, 'Lustre'],
+  [0x47504653, 'GPFS'],
+])
+/** FUSE hides what is behind it: sshfs, GlusterFS and bucket mounts all report this type. */
+const fuseType = 0x65735546
+
+/** LMDB relies on memory mapping and file locks, which network file systems do not implement reliably. */
+function fileSystemFindings(folder: string): readonly Finding[] {
+  if (process.platform !== 'linux') return []
+  const type = statfsSync(existing(folder)).type >>> 0
+  const kind = type === fuseType ? 'FUSE, which may be' : networkFileSystems.get(type)?.concat(',')
+  if (kind === undefined) return []
+  const text = `${folder} is on ${kind} a network file system. That can corrupt the database: use a local disk or a block volume`
+  return [{ name: 'file system', state: 'warning', text }]
 }
 
 function diskFindings(folder: string): readonly Finding[] {
@@ -88,12 +111,12 @@ function diskFindings(folder: string): readonly Finding[] {
     name: 'disk space',
     state: freeBytes < freeBytesMin ? 'warning' : 'well',
     text:
-      freeBytes < freeBytesMin ? `${free} for ${folder}: a house stops taking bids before it is full` : free,
+      freeBytes < freeBytesMin ? `${free} for ${folder}: free some space, because the server refuses bids when the disk is nearly full` : free,
   }
   try {
     const ms = medianSyncMs(path)
     const isSlow = ms > slowSyncMs
-    const text = `a write is safe after ${ms.toFixed(1)} ms${isSlow ? ': each bid waits for that; use a faster disk' : ''}`
+    const text = `a durable write takes ${ms.toFixed(1)} ms${isSlow ? ': every bid waits that long, so use a faster disk' : ''}`
     return [space, { name: 'disk speed', state: isSlow ? 'warning' : 'well', text }]
   } catch (error) {
     const { message } = error as Error
@@ -101,7 +124,7 @@ function diskFindings(folder: string): readonly Finding[] {
   }
 }
 
-/** Throws where the folder cannot be written, or is full. */
+/** Throws if the folder is not writable or the disk is full. */
 function medianSyncMs(folder: string): number {
   const scratch = mkdtempSync(join(folder, '.martillo-doctor-'))
   const file = openSync(join(scratch, 'file'), 'w')
@@ -119,17 +142,17 @@ function medianSyncMs(folder: string): number {
   }
 }
 
-/** None where the system does not say. */
+/** Returns nothing on systems without /proc. */
 function filesFinding(): readonly Finding[] {
   const path = '/proc/self/limits'
   if (!existsSync(path)) return []
   const [, limit = ''] = /Max open files\s+(\d+|unlimited)/.exec(readFileSync(path, 'utf8')) ?? []
   const isLow = Number(limit) < filesMin
-  const text = isLow ? `${limit}: raise it before many clients come (ulimit -n 65536)` : limit
+  const text = isLow ? `the limit is ${limit}, and every client needs one: raise it with ulimit -n 65536` : limit
   return [{ name: 'open files', state: isLow ? 'warning' : 'well', text }]
 }
 
-/** Whether a house answers, and how its clock differs. */
+/** Checks that the server is ready, and compares its clock with this machine's. */
 async function houseFindings(url: string, isNamed: boolean): Promise<readonly Finding[]> {
   const beganMs = Date.now()
   let response: Response
@@ -138,28 +161,28 @@ async function houseFindings(url: string, isNamed: boolean): Promise<readonly Fi
   } catch (error) {
     const { cause, message } = error as Error
     const why = cause instanceof Error ? cause.message : message
-    const text = `none answers at ${url} (${why})${isNamed ? '' : ': npx martillo start starts one'}`
+    const text = `no server responds at ${url} (${why})${isNamed ? '' : ': start one with npx martillo start'}`
     return [{ name: 'house', state: isNamed ? 'fault' : 'well', text }]
   }
   const endedMs = Date.now()
   const house: Finding = response.ok
-    ? { name: 'house', state: 'well', text: `${url} is ready, and answered within ${endedMs - beganMs} ms` }
+    ? { name: 'house', state: 'well', text: `${url} is ready and responded in ${endedMs - beganMs} ms` }
     : {
         name: 'house',
         state: 'fault',
-        text: `${url} answers ${response.status}: it has no leader, or is stopping`,
+        text: `${url} responded with ${response.status}: the server has no leader or is shutting down`,
       }
   const date = Date.parse(response.headers.get('date') ?? '')
   if (Number.isNaN(date)) return [house]
   const offMs = Math.abs(date + 500 - (beganMs + endedMs) / 2)
   const isOff = offMs > clockOffMsMax
   const text = isOff
-    ? `${Math.round(offMs / 1_000)} s apart from that of the house: set one of them (NTP)`
-    : 'as that of the house, to the second'
+    ? `differs from the server's clock by ${Math.round(offMs / 1_000)} s: synchronize both with NTP`
+    : `within ${clockOffMsMax / 1_000} s of the server's clock`
   return [house, { name: 'clock', state: isOff ? 'warning' : 'well', text }]
 }
 
-/** None where no house answers, or an older one. */
+/** Returns nothing if the server does not respond or is too old to have this route. */
 async function proxyFindings(url: string): Promise<readonly Finding[]> {
   const answer = await fetch(`${url}/connection`, { signal: AbortSignal.timeout(answerMsMax) })
     .then((response) => response.json())
@@ -167,18 +190,18 @@ async function proxyFindings(url: string): Promise<readonly Finding[]> {
   const { data } = connectionSeen.loose().safeParse(answer)
   if (data === undefined) return []
   const { address, proxyHeaders, proxyTrusted } = data
-  const seen = `you are ${address} to the house; proxy headers: ${proxyHeaders.join(', ') || 'none'}`.replace(
+  const seen = `the server sees your address as ${address}; proxy headers: ${proxyHeaders.join(', ') || 'none'}`.replace(
     /\p{C}/gu,
     '',
   )
   if (proxyHeaders.length === 0 || proxyTrusted) return [{ name: 'proxy', state: 'well', text: seen }]
-  const text = `${seen}, ignored: check MARTILLO_TRUSTED_PROXIES and MARTILLO_FORWARDED_HEADER`
+  const text = `${seen}. The server ignores these headers: check MARTILLO_TRUSTED_PROXIES and MARTILLO_FORWARDED_HEADER`
   return [{ name: 'proxy', state: 'warning', text }]
 }
 
 const marks = { well: 'ok  ', warning: 'warn', fault: 'FAIL' } as const
 
-/** Rejects with `CliFailure` where something is at fault. */
+/** Rejects with `CliFailure` if a check fails. Warnings do not count. */
 export async function examine(options: DoctorOptions, shell: Shell): Promise<void> {
   const { env } = shell.io
   const { url = env['MARTILLO_URL'] } = options
@@ -189,6 +212,7 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
     nodeFinding(process.versions.node),
     await settingsFinding(shell),
     ...diskFindings(folder),
+    ...fileSystemFindings(folder),
     ...filesFinding(),
     ...(await houseFindings(house, url !== undefined)),
     ...(await proxyFindings(house)),
@@ -198,5 +222,5 @@ export async function examine(options: DoctorOptions, shell: Shell): Promise<voi
     print(shell, options, { text: `${marks[state]}  ${name.padEnd(12)}${text}`, facts: finding })
   }
   const faults = findings.filter(({ state }) => state === 'fault').length
-  if (faults > 0) throw new CliFailure(exitCodes.refused, `${faults} of ${findings.length} at fault`)
+  if (faults > 0) throw new CliFailure(exitCodes.refused, `${faults} of ${findings.length} checks failed`)
 }

@@ -100,6 +100,9 @@ spec:
           envFrom:
             - configMapRef:
                 name: martillo-settings
+            - secretRef:
+                name: martillo-secret-settings
+                optional: true
           env:
             - name: MARTILLO_MONITOR_ID
               valueFrom:

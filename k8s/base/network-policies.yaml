@@ -1,7 +1,7 @@
 # Who may connect to whom, as ARCHITECTURE.md has it; everything else is closed.
 #
 #   ingress controller ─► server ─► state ◄─ monitor        server ─► monitor
-#                                   state ◄► state          notifier ─► webhooks on the internet
+#                                   state ◄► state          notifier ─► state, and webhooks on the internet
 #
 # Where the queue is, and who scrapes metrics, is said by the component that brings it.
 apiVersion: networking.k8s.io/v1
@@ -53,7 +53,7 @@ spec:
             matchExpressions:
               - key: app.kubernetes.io/component
                 operator: In
-                values: [state, server, monitor]
+                values: [state, server, monitor, notifier]
       ports:
         - port: state
   egress:
@@ -119,7 +119,7 @@ spec:
       ports:
         - port: 7100
 ---
-# Buyers choose the addresses of their webhooks: the open internet, and nothing inside.
+# Buyers choose their webhook addresses, so private networks stay closed. State nodes tell the notifier which buyers were removed.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -143,3 +143,10 @@ spec:
               - 192.168.0.0/16
         - ipBlock:
             cidr: 2000::/3
+    - to:
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/name: martillo
+              app.kubernetes.io/component: state
+      ports:
+        - port: 7000

@@ -48,6 +48,9 @@ spec:
           envFrom:
             - configMapRef:
                 name: martillo-settings
+            - secretRef:
+                name: martillo-secret-settings
+                optional: true
           env:
             # Signs webhooks by what follows from it, as the servers tell their buyers.
             - name: MARTILLO_JWT_SECRET

@@ -71,6 +71,9 @@ spec:
           envFrom:
             - configMapRef:
                 name: martillo-settings
+            - secretRef:
+                name: martillo-secret-settings
+                optional: true
           env:
             - name: MARTILLO_SERVER_ID
               valueFrom:
@@ -83,6 +86,19 @@ spec:
                 secretKeyRef:
                   name: martillo-secrets
                   key: jwt-secret
+            # These two exist only while the token key is being rotated.
+            - name: MARTILLO_JWT_SECRET_OTHER
+              valueFrom:
+                secretKeyRef:
+                  name: martillo-secrets
+                  key: jwt-secret-other
+                  optional: true
+            - name: MARTILLO_JWT_SECRET_OTHER_UNTIL
+              valueFrom:
+                secretKeyRef:
+                  name: martillo-secrets
+                  key: jwt-secret-other-until
+                  optional: true
             # The rest is for sockets, which are not on the heap.
             - name: NODE_OPTIONS
               value: --max-old-space-size-percentage=60

@@ -83,6 +83,9 @@ spec:
           envFrom:
             - configMapRef:
                 name: martillo-settings
+            - secretRef:
+                name: martillo-secret-settings
+                optional: true
           env:
             - name: MARTILLO_NODE_ID
               valueFrom:

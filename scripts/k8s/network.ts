@@ -8,7 +8,7 @@
 import { isIn, networks } from '../../lib/runtime/networks.ts'
 import { parseAddress } from '../../lib/wire/stream.ts'
 import { type K8sObject, type Labels, type Selector, selects, type Workload } from './objects.ts'
-import { portOf, targetOf } from './references.ts'
+import { acmeSolver, portOf, targetOf } from './references.ts'
 import type { Process } from './settings.ts'
 
 interface Peer {
@@ -98,13 +98,13 @@ function dialledBy({ role, container, config, env }: Process): readonly { host: 
   const isCommand = role === undefined && verb !== 'create-queues'
   const services = listed('afterSaleServices').map((entry) => entry.replace(/^\w+=/, ''))
   const queue = services.length > 0 && role !== 'server' ? '' : (env['AWS_ENDPOINT_URL_SQS'] ?? '')
-  const overHttp = (isCommand ? args : [queue, ...services])
+  const overHttp = (isCommand ? args.flatMap((arg) => arg.split(',')) : [queue, ...services])
     .filter((text) => text.startsWith('http://'))
     .map((url) => new URL(url))
     .map(({ hostname, port }) => ({ host: hostname, port: Number(port) }))
   if (role === 'state') return listed('members').map((member) => parseAddress(member.replace(/^\d+=/, '')))
   if (role === 'monitor') return listed('stateNodes').map(parseAddress)
-  if (role === 'server' || role === 'orders')
+  if (role === 'server' || role === 'orders' || role === 'notifier')
     return [...[...listed('stateNodes'), ...listed('monitors')].map(parseAddress), ...overHttp]
   return overHttp
 }
@@ -163,6 +163,10 @@ function outsideFaults(
   const usesQueue = (role === 'server' || role === 'notifier') && config['sqsEndpointUrl'] === undefined
   if (usesQueue && !reaches({ address: publicAddress }, 443))
     faults.push('no network policy lets it reach its queue')
+  const bucket = role === 'state' ? config['backupTo'] : config['pictures']
+  const isAtAws = (config[role === 'state' ? 'backupS3Endpoint' : 'picturesS3Endpoint'] ?? '') === ''
+  if (String(bucket).startsWith('s3://') && isAtAws && !reaches({ address: publicAddress }, 443))
+    faults.push('no network policy lets it reach its bucket')
   if (role === 'notifier' && !reaches({ address: publicAddress }, 8443))
     faults.push('no network policy lets it reach webhooks')
   if (role === 'notifier' && reaches({ address: podAddress }, 8443))
@@ -175,10 +179,15 @@ function outsideFaults(
   const isPublished = objects.some(({ kind }) => kind === 'Ingress' || kind === 'HTTPRoute')
   const http = portOf(container, 'http')
   if (role === 'server' && isPublished && http !== undefined) {
-    const proxies = ['ingress-nginx', 'envoy-gateway-system']
-    const from = proxies.map((name) => ({ namespace: { 'kubernetes.io/metadata.name': name } }))
-    if (!from.some((other) => policies.allows('Ingress', labels, other, { number: http, name: 'http' })))
-      faults.push('no network policy lets clients in')
+    const proxy = ['ingress-nginx', 'envoy-gateway-system']
+      .map((name) => ({ namespace: { 'kubernetes.io/metadata.name': name } }))
+      .find((other) => policies.allows('Ingress', labels, other, { number: http, name: 'http' }))
+    const usesCertManager = objects.some(({ metadata }) =>
+      Object.keys(metadata.annotations ?? {}).some((key) => key.startsWith('cert-manager.io/')),
+    )
+    if (proxy === undefined) faults.push('no network policy lets clients in')
+    else if (usesCertManager && !policies.allows('Ingress', acmeSolver.labels, proxy, { number: acmeSolver.port }))
+      faults.push("no network policy lets its proxy reach cert-manager's solver")
   }
   return faults
 }

@@ -34,7 +34,7 @@ export interface EnvVariable {
   readonly value?: string
   readonly valueFrom?: {
     readonly fieldRef?: { readonly fieldPath: string }
-    readonly secretKeyRef?: { readonly name: string; readonly key: string }
+    readonly secretKeyRef?: { readonly name: string; readonly key: string; readonly optional?: boolean }
     readonly configMapKeyRef?: { readonly name: string; readonly key: string }
   }
 }
@@ -47,7 +47,7 @@ export interface Container {
   readonly env?: readonly EnvVariable[]
   readonly envFrom?: readonly {
     readonly configMapRef?: { readonly name: string }
-    readonly secretRef?: { readonly name: string }
+    readonly secretRef?: { readonly name: string; readonly optional?: boolean }
   }[]
   readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[]
   readonly lifecycle?: { readonly preStop?: { readonly sleep?: { readonly seconds: number } } }

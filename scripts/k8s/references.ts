@@ -17,7 +17,7 @@ import {
 } from './objects.ts'
 
 /** Made by a person, where an overlay does not make it. */
-export const secretOfHouse = { name: 'martillo-secrets', keys: ['cluster-secret', 'jwt-secret'] }
+export const secretOfHouse = { name: 'martillo-secrets', keys: ['cluster-secret', 'jwt-secret', 'webhook-key'] }
 
 /** The same for the component after-sale, with an example of each value. */
 export const secretOfAfterSale = {
@@ -34,6 +34,9 @@ export const secretOfAfterSale = {
     ),
   },
 }
+
+/** The Pod that cert-manager starts in the namespace to answer an HTTP-01 challenge. */
+export const acmeSolver = { labels: { 'acme.cert-manager.io/http01-solver': 'true' }, port: 8089 }
 
 export function referenceFaults(objects: readonly K8sObject[]): readonly string[] {
   const workloads = workloadsOf(objects)
@@ -92,11 +95,11 @@ function faultsOfPods(workload: Workload, objects: readonly K8sObject[]): readon
   for (const container of [...(pod.initContainers ?? []), ...pod.containers]) {
     for (const { configMapRef, secretRef } of container.envFrom ?? []) {
       if (configMapRef !== undefined) need('ConfigMap', configMapRef.name)
-      if (secretRef !== undefined) need('Secret', secretRef.name)
+      if (secretRef !== undefined && secretRef.optional !== true) need('Secret', secretRef.name)
     }
     for (const { valueFrom } of container.env ?? []) {
       const { secretKeyRef, configMapKeyRef } = valueFrom ?? {}
-      if (secretKeyRef !== undefined) need('Secret', secretKeyRef.name, [secretKeyRef.key])
+      if (secretKeyRef !== undefined && secretKeyRef.optional !== true) need('Secret', secretKeyRef.name, [secretKeyRef.key])
       if (configMapKeyRef !== undefined) need('ConfigMap', configMapKeyRef.name, [configMapKeyRef.key])
     }
     for (const { name } of container.volumeMounts ?? [])
@@ -186,7 +189,7 @@ function faultsOfObject(
     object.kind === 'NetworkPolicy'
   ) {
     const selector = spec.selector ?? spec.podSelector ?? {}
-    if (!workloads.some(({ labels }) => selects(selector, labels)))
+    if (![...workloads, acmeSolver].some(({ labels }) => selects(selector, labels)))
       faults.push(`${title}: it selects no pods`)
   }
   if (spec.scaleTargetRef !== undefined)

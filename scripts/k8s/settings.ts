@@ -68,7 +68,9 @@ export function environmentOf(
   const maps = envFrom.flatMap(({ configMapRef }) =>
     objects.filter(({ kind, metadata }) => kind === 'ConfigMap' && metadata.name === configMapRef?.name),
   )
-  const own = env.map((one) => [one.name, settled(one, pod, objects)])
+  const own = env
+    .filter(({ valueFrom }) => valueFrom?.secretKeyRef?.optional !== true)
+    .map((one) => [one.name, settled(one, pod, objects)])
   return { ...Object.assign({}, ...maps.map(({ data }) => data)), ...Object.fromEntries(own) }
 }
 
@@ -108,8 +110,8 @@ export async function processesOf(
   const image = environmentOfImage()
   const processes: Process[] = []
   for (const workload of workloads)
-    for (const container of workload.pod.containers) {
-      if (!isOurs(container.image)) continue
+    for (const container of [...(workload.pod.initContainers ?? []), ...workload.pod.containers]) {
+      if (!isOurs(container.image) || container.command !== undefined) continue
       const [verb = 'start', next = '-'] = container.args ?? []
       const role = verb in roles && next.startsWith('-') ? (verb as RoleName) : undefined
       const sections =
@@ -148,7 +150,7 @@ const needed: Readonly<Partial<Record<RoleName, readonly string[]>>> = {
   state: ['members'],
   server: ['stateNodes', 'monitors', 'jwtSecret', 'sqsQueueUrl'],
   monitor: ['stateNodes'],
-  notifier: ['sqsQueueUrl', 'jwtSecret'],
+  notifier: ['sqsQueueUrl', 'jwtSecret', 'stateNodes'],
   orders: ['afterSaleServices', 'ordersDatabaseUrl', 'stateNodes'],
   payments: ['afterSaleServices', 'paymentsDatabaseUrl'],
   distribution: ['afterSaleServices', 'distributionDatabaseUrl'],

@@ -26,6 +26,9 @@ spec:
           envFrom:
             - configMapRef:
                 name: martillo-settings
+            - secretRef:
+                name: martillo-secret-settings
+                optional: true
             - configMapRef:
                 name: martillo-after-sale
           env:

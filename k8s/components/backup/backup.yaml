@@ -36,10 +36,23 @@ spec:
             fsGroup: 1000
             seccompProfile:
               type: RuntimeDefault
+          # Old backups are deleted only after this container has succeeded.
           initContainers:
-            - name: remove-old
+            - name: backup
               image: martillo
-              command: [find, /backups, -maxdepth, "1", -name, "martillo-*.backup", -mtime, "+14", -delete]
+              args:
+                - state
+                - backup
+                - /backups
+                - --health
+                - http://martillo-state-3:9090,http://martillo-state-2:9090,http://martillo-state-1:9090
+              envFrom:
+                - configMapRef:
+                    name: martillo-settings
+                - secretRef:
+                    name: martillo-secret-settings
+                    optional: true
+              terminationMessagePolicy: FallbackToLogsOnError
               resources: &resources
                 requests:
                   cpu: 100m
@@ -54,22 +67,18 @@ spec:
               volumeMounts:
                 - name: backups
                   mountPath: /backups
+                - name: secrets
+                  mountPath: /etc/martillo/secrets
+                  readOnly: true
           containers:
-            - name: backup
+            - name: remove-old
               image: martillo
-              args: [state, backup, /backups, --health, "http://martillo-state-3:9090"]
-              envFrom:
-                - configMapRef:
-                    name: martillo-settings
-              terminationMessagePolicy: FallbackToLogsOnError
+              command: [find, /backups, -maxdepth, "1", -name, "martillo-*.backup", -mtime, "+14", -delete]
               resources: *resources
               securityContext: *security
               volumeMounts:
                 - name: backups
                   mountPath: /backups
-                - name: secrets
-                  mountPath: /etc/martillo/secrets
-                  readOnly: true
           volumes:
             - name: backups
               persistentVolumeClaim:

@@ -58,3 +58,23 @@ spec:
   issuerRef:
     name: martillo-authority
     kind: Issuer
+---
+apiVersion: cert-manager.io/v1
+kind: Certificate
+metadata:
+  name: martillo-notifier
+spec:
+  secretName: martillo-notifier-tls
+  duration: 2160h
+  renewBefore: 720h
+  # The name that every side asks for (MARTILLO_TLS_SERVER_NAME); the URI says which role it is.
+  dnsNames: [martillo.internal]
+  uris: ["martillo:server:notifier"]
+  usages: [digital signature, server auth, client auth]
+  privateKey:
+    algorithm: ECDSA
+    size: 256
+    rotationPolicy: Always
+  issuerRef:
+    name: martillo-authority
+    kind: Issuer

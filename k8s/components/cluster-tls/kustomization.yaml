@@ -1,4 +1,4 @@
-# Mutual TLS between state nodes, servers and monitors, beside the cluster secret. cert-manager makes an authority for this
+# Mutual TLS between state nodes, servers, monitors and notifiers, beside the cluster secret. cert-manager makes an authority for this
 # house alone and renews the certificates, which the processes read again while they run.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
@@ -58,6 +58,23 @@ patches:
           name: tls
           secret:
             secretName: martillo-server-tls
+            defaultMode: 0440
+      - op: add
+        path: /spec/template/spec/containers/0/volumeMounts/-
+        value:
+          name: tls
+          mountPath: /etc/martillo/tls
+          readOnly: true
+  - target:
+      kind: Deployment
+      name: martillo-notifier
+    patch: |-
+      - op: add
+        path: /spec/template/spec/volumes/-
+        value:
+          name: tls
+          secret:
+            secretName: martillo-notifier-tls
             defaultMode: 0440
       - op: add
         path: /spec/template/spec/containers/0/volumeMounts/-

@@ -2,6 +2,8 @@
 # ClusterIssuer named `letsencrypt`, or another one by a patch of the annotation.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
+resources:
+  - network-policy.yaml
 patches:
   - target:
       kind: Ingress

@@ -1,10 +1,9 @@
-# A queue in the cluster, for development: the Dockerfile's target `queue`. It is in memory, and ends with its pod; the
-# Job makes the queue and its dead-letter queue, and `kubectl apply` runs it again.
+# A queue in the cluster, for development: the Dockerfile's target `queue`. It is in memory, and ends with its pod.
+# Servers and notifiers create the queue and its dead-letter queue when they start, so restart a notifier after replacing this Pod.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
   - queue.yaml
-  - job.yaml
 configMapGenerator:
   - name: martillo-settings
     behavior: merge

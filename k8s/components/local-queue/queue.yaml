@@ -79,7 +79,7 @@ spec:
             matchExpressions:
               - key: app.kubernetes.io/component
                 operator: In
-                values: [server, notifier, create-queues]
+                values: [server, notifier]
       ports:
         - port: sqs
 ---
@@ -94,7 +94,7 @@ spec:
     matchExpressions:
       - key: app.kubernetes.io/component
         operator: In
-        values: [server, notifier, create-queues]
+        values: [server, notifier]
   policyTypes: [Egress]
   egress:
     - to:

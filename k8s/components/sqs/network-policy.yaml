@@ -1,4 +1,4 @@
-# SQS and the service that gives out its credentials. Through an endpoint of your own network: add its addresses.
+# SQS, S3 and the service that gives out its credentials. Through an endpoint of your own network: add its addresses.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

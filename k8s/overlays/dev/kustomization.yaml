@@ -8,6 +8,9 @@ resources: [../../base]
 components:
   - ../../components/ingress
   - ../../components/local-queue
+  - ../../components/pictures-volume
+  - ../../components/otlp
+  - ../../components/mail
 images:
   - name: martillo
     newTag: dev
@@ -18,6 +21,7 @@ configMapGenerator:
     behavior: merge
     literals:
       - MARTILLO_CLUSTER=martillo-dev
+      - MARTILLO_PUBLIC_URL=http://subastas.com
 secretGenerator:
   - name: martillo-secrets
     literals:

@@ -1,13 +1,14 @@
 # Production. The image is written by `scripts/promote.ts` alone. Secrets are made once (docs/operating/running.md).
+# Clients enter through the Gateway in k8s/gateways/prd.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: martillo-prd
 resources: [../../base]
 components:
-  - ../../components/ingress
-  - ../../components/ingress-tls
   - ../../components/sqs
   - ../../components/backup
+  - ../../components/otlp
+  - ../../components/mail
   # These need what a cluster may not have yet: cert-manager, and the Prometheus operator.
   # - ../../components/cluster-tls
   # - ../../components/monitoring
@@ -24,3 +25,6 @@ configMapGenerator:
     literals:
       - MARTILLO_CLUSTER=martillo-prd
       - SQS_QUEUE_URL=https://sqs.eu-west-1.amazonaws.com/111122223333/notification-events.fifo
+      - MARTILLO_PUBLIC_URL=https://subastas.com
+      - MARTILLO_PICTURES=s3://example-martillo-prd/pictures
+      - AWS_REGION=eu-west-1

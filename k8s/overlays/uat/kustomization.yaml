@@ -1,13 +1,14 @@
 # Acceptance: as production is, smaller. The image is written by `scripts/promote.ts` alone. Secrets are made once (docs/operating/running.md).
+# Clients enter through the Gateway in k8s/gateways/uat.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: martillo-uat
 resources: [../../base]
 components:
-  - ../../components/ingress
-  - ../../components/ingress-tls
   - ../../components/sqs
   - ../../components/backup
+  - ../../components/otlp
+  - ../../components/mail
   # These need what a cluster may not have yet: cert-manager, and the Prometheus operator.
   # - ../../components/cluster-tls
   # - ../../components/monitoring
@@ -24,14 +25,6 @@ configMapGenerator:
     literals:
       - MARTILLO_CLUSTER=martillo-uat
       - SQS_QUEUE_URL=https://sqs.eu-west-1.amazonaws.com/111122223333/uat-notification-events.fifo
-patches:
-  - target:
-      kind: Ingress
-      name: martillo
-    patch: |-
-      - op: replace
-        path: /spec/rules/0/host
-        value: uat.subastas.com
-      - op: replace
-        path: /spec/tls/0/hosts/0
-        value: uat.subastas.com
+      - MARTILLO_PUBLIC_URL=https://uat.subastas.com
+      - MARTILLO_PICTURES=s3://example-martillo-uat/pictures
+      - AWS_REGION=eu-west-1

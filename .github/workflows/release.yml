@@ -1,6 +1,7 @@
-name: image
+name: release
 
-# Builds the image of a commit, tests it as .ci/run does, and certifies it for dev; or moves an image that is certified.
+# For a version tag: runs the tests, publishes the image, certifies it for dev, and attaches the packages to a GitHub release.
+# The packages also go to npm if the repository has the secret NPM_TOKEN. Started by hand: promotes a certified image.
 on:
   push:
     tags: ["v*"]
@@ -24,7 +25,7 @@ permissions:
   contents: read
 
 concurrency:
-  group: image
+  group: release
 
 jobs:
   certify:
@@ -34,8 +35,6 @@ jobs:
     permissions:
       contents: write
       packages: write
-    env:
-      IMAGE: ghcr.io/${{ github.repository }}
     steps:
       - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
         with:
@@ -47,7 +46,9 @@ jobs:
           cache: npm
       - name: The tag is what is on main
         run: test "$(git rev-parse HEAD)" = "$GITHUB_SHA"
-      - run: sudo apt-get update && sudo apt-get install --yes chromium-browser openssl python3-websockets libquickfix-dev
+      - name: The tag is the version in package.json
+        run: test "v$(node --print 'require("./package.json").version')" = "$GITHUB_REF_NAME"
+      - run: .github/prepare-runner.sh
       - run: npm ci
       - name: Test
         run: |
@@ -57,6 +58,7 @@ jobs:
       - run: npm run --silent k8s:check
       - name: Build and push
         run: |
+          IMAGE="ghcr.io/${GITHUB_REPOSITORY,,}"
           echo "${{ github.token }}" | docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
           docker build --pull --build-arg VERSION="$GITHUB_REF_NAME" --build-arg REVISION="$GITHUB_SHA" --tag "$IMAGE:$GITHUB_REF_NAME" .
           docker push "$IMAGE:$GITHUB_REF_NAME"
@@ -68,6 +70,45 @@ jobs:
           git config user.name "$GITHUB_ACTOR"
           git config user.email "$GITHUB_ACTOR@users.noreply.github.com"
           git add k8s && git commit --message "Certify $GITHUB_REF_NAME for dev" && git push origin HEAD:main
+
+  packages:
+    needs: certify
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@11bd71901bbe5b1630ceea73d27597364c9af683 # v4.2.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version-file: .nvmrc
+      - run: npm ci
+      - name: Pack the server and the client
+        run: |
+          mkdir "$RUNNER_TEMP/packages"
+          npm run --silent build
+          # `private` guards against publishing from a developer's checkout.
+          npm pkg delete private
+          npm pack --ignore-scripts --pack-destination "$RUNNER_TEMP/packages"
+          npm run --silent tool -- client:package "$RUNNER_TEMP/packages"
+      - name: Attach them to the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          gh release view "$GITHUB_REF_NAME" > /dev/null ||
+            gh release create "$GITHUB_REF_NAME" --verify-tag --notes "See CHANGELOG.md for the changes."
+          gh release upload "$GITHUB_REF_NAME" "$RUNNER_TEMP"/packages/*.tgz --clobber
+      - name: Publish them to npm
+        env:
+          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
+        run: |
+          if [ -z "$NPM_TOKEN" ]; then echo "::notice::NPM_TOKEN is not set, so nothing was published to npm."; exit 0; fi
+          registry=$(npm config get registry)
+          npm config set "${registry#https:}:_authToken" '${NPM_TOKEN}'
+          case "$GITHUB_REF_NAME" in *-*) tag=next ;; *) tag=latest ;; esac
+          for package in "$RUNNER_TEMP"/packages/*.tgz; do npm publish "$package" --access public --tag "$tag"; done
 
   promote:
     if: github.event_name == 'workflow_dispatch'
