@@ -67,10 +67,7 @@ async function houseAlone({ first }: Images): Promise<void> {
 async function startAll(site: RunningSite, { first, queue }: Images): Promise<void> {
   // In any order: each waits for what it needs.
   const names = ['server', 'notifier', 'monitor', 'state']
-  await Promise.all([
-    site.start('queue', queue),
-    ...names.map((name) => site.start(name, first)),
-  ])
+  await Promise.all([site.start('queue', queue), ...names.map((name) => site.start(name, first))])
   await Promise.all(site.pods.map((pod) => pod.untilReady()))
 }
 

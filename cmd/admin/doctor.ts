@@ -111,7 +111,9 @@ function diskFindings(folder: string): readonly Finding[] {
     name: 'disk space',
     state: freeBytes < freeBytesMin ? 'warning' : 'well',
     text:
-      freeBytes < freeBytesMin ? `${free} for ${folder}: free some space, because the server refuses bids when the disk is nearly full` : free,
+      freeBytes < freeBytesMin
+        ? `${free} for ${folder}: free some space, because the server refuses bids when the disk is nearly full`
+        : free,
   }
   try {
     const ms = medianSyncMs(path)
@@ -148,7 +150,9 @@ function filesFinding(): readonly Finding[] {
   if (!existsSync(path)) return []
   const [, limit = ''] = /Max open files\s+(\d+|unlimited)/.exec(readFileSync(path, 'utf8')) ?? []
   const isLow = Number(limit) < filesMin
-  const text = isLow ? `the limit is ${limit}, and every client needs one: raise it with ulimit -n 65536` : limit
+  const text = isLow
+    ? `the limit is ${limit}, and every client needs one: raise it with ulimit -n 65536`
+    : limit
   return [{ name: 'open files', state: isLow ? 'warning' : 'well', text }]
 }
 
@@ -190,10 +194,11 @@ async function proxyFindings(url: string): Promise<readonly Finding[]> {
   const { data } = connectionSeen.loose().safeParse(answer)
   if (data === undefined) return []
   const { address, proxyHeaders, proxyTrusted } = data
-  const seen = `the server sees your address as ${address}; proxy headers: ${proxyHeaders.join(', ') || 'none'}`.replace(
-    /\p{C}/gu,
-    '',
-  )
+  const seen =
+    `the server sees your address as ${address}; proxy headers: ${proxyHeaders.join(', ') || 'none'}`.replace(
+      /\p{C}/gu,
+      '',
+    )
   if (proxyHeaders.length === 0 || proxyTrusted) return [{ name: 'proxy', state: 'well', text: seen }]
   const text = `${seen}. The server ignores these headers: check MARTILLO_TRUSTED_PROXIES and MARTILLO_FORWARDED_HEADER`
   return [{ name: 'proxy', state: 'warning', text }]

@@ -186,7 +186,10 @@ function outsideFaults(
       Object.keys(metadata.annotations ?? {}).some((key) => key.startsWith('cert-manager.io/')),
     )
     if (proxy === undefined) faults.push('no network policy lets clients in')
-    else if (usesCertManager && !policies.allows('Ingress', acmeSolver.labels, proxy, { number: acmeSolver.port }))
+    else if (
+      usesCertManager &&
+      !policies.allows('Ingress', acmeSolver.labels, proxy, { number: acmeSolver.port })
+    )
       faults.push("no network policy lets its proxy reach cert-manager's solver")
   }
   return faults

@@ -17,7 +17,10 @@ import {
 } from './objects.ts'
 
 /** Made by a person, where an overlay does not make it. */
-export const secretOfHouse = { name: 'martillo-secrets', keys: ['cluster-secret', 'jwt-secret', 'webhook-key'] }
+export const secretOfHouse = {
+  name: 'martillo-secrets',
+  keys: ['cluster-secret', 'jwt-secret', 'webhook-key'],
+}
 
 /** The same for the component after-sale, with an example of each value. */
 export const secretOfAfterSale = {
@@ -99,7 +102,8 @@ function faultsOfPods(workload: Workload, objects: readonly K8sObject[]): readon
     }
     for (const { valueFrom } of container.env ?? []) {
       const { secretKeyRef, configMapKeyRef } = valueFrom ?? {}
-      if (secretKeyRef !== undefined && secretKeyRef.optional !== true) need('Secret', secretKeyRef.name, [secretKeyRef.key])
+      if (secretKeyRef !== undefined && secretKeyRef.optional !== true)
+        need('Secret', secretKeyRef.name, [secretKeyRef.key])
       if (configMapKeyRef !== undefined) need('ConfigMap', configMapKeyRef.name, [configMapKeyRef.key])
     }
     for (const { name } of container.volumeMounts ?? [])

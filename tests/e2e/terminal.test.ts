@@ -101,7 +101,9 @@ test.runIf(here)('CLI50, CLI51 rehearse, doctor and completion on a terminal and
   expect(rehearsal.screen()).toMatch(/^AUCTION.*\n1 +20\.50.*40\.00.*\+95\.1% +same/)
   expect((await piped('rehearse', recorded)).at(-1)).toMatchObject({ event: 'summary', prices: 1 })
 
-  await terminal(['doctor']).shows(/ok +house .* is ready.*proxy +the server sees your address as 127\.0\.0\.1/s)
+  await terminal(['doctor']).shows(
+    /ok +house .* is ready.*proxy +the server sees your address as 127\.0\.0\.1/s,
+  )
   expect(await piped('doctor')).toContainEqual(expect.objectContaining({ name: 'house', state: 'well' }))
 
   const rc = join(folder, 'bashrc')
