@@ -1,40 +1,48 @@
 /**
- * Networks and addresses: reading them from settings, and loopback.
+ * Parses IP addresses and networks, and tests membership.
  *
- * Invariant: an IPv4 address within IPv6 (`::ffff:127.0.0.1`) is judged as the IPv4 address. Source: docs/reference/spec.md
- * CONFIG9; RFC 4291 §2.5.5.2.
+ * An IPv4-mapped IPv6 address (`::ffff:127.0.0.1`) is treated as its IPv4 address. Node's `isIP` decides what is valid,
+ * because ipaddr.js also accepts octal, hexadecimal and shortened IPv4 forms. Source: docs/reference/spec.md CONFIG9;
+ * RFC 4291 §2.5.5.2.
  */
-import { BlockList, isIP } from 'node:net'
+import { isIP, isIPv4 } from 'node:net'
+import ipaddr from 'ipaddr.js'
 
-type Family = 'ipv4' | 'ipv6'
+/** IPv4 networks are stored in their IPv4-mapped form, so that one comparison serves both families. */
+type Network = [address: ipaddr.IPv6, bits: number]
+export type Networks = readonly Network[]
 
-const familyOf = (address: string): Family => (isIP(address) === 6 ? 'ipv6' : 'ipv4')
+const mappedPrefixBits = 96
 
-/** `10.0.0.0/8`, `::1/128`, `192.0.2.7`. */
-function readNetwork(text: string): [address: string, bits: number, family: Family] | undefined {
-  const [address = '', bitsText, ...rest] = text.split('/')
-  if (isIP(address) === 0 || rest.length > 0) return undefined
-  const family = familyOf(address)
-  const bitsMax = family === 'ipv4' ? 32 : 128
-  if (bitsText !== undefined && !/^\d{1,3}$/.test(bitsText)) return undefined
-  const bits = bitsText === undefined ? bitsMax : Number(bitsText)
-  return bits <= bitsMax ? [address, bits, family] : undefined
+/** Parses an address that `isIP` accepts. IPv4 is mapped to IPv6, and a zone is dropped. */
+export function parseAddress(address: string): ipaddr.IPv6 {
+  if (isIPv4(address)) return ipaddr.IPv4.parse(address).toIPv4MappedAddress()
+  // ipaddr.js would read `::127.0.0.1` as `::ffff:127.0.0.1`, which is a different address.
+  return ipaddr.IPv6.parse(address.replace(/%.*$/s, '').replace(/^::(?=\d+\.)/, '::0:'))
+}
+
+/** Parses `10.0.0.0/8`, `::1/128` or `192.0.2.7`. */
+function parseNetwork(text: string): Network | undefined {
+  const [, address = '', prefix] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? []
+  if (isIP(address) === 0) return undefined
+  const bits = prefix === undefined ? 128 : Number(prefix) + (isIPv4(address) ? mappedPrefixBits : 0)
+  return bits <= 128 ? [parseAddress(address), bits] : undefined
 }
 
 export function isNetwork(text: string): boolean {
-  return readNetwork(text) !== undefined
+  return parseNetwork(text) !== undefined
 }
 
-/** Addresses of any of the networks, which `isNetwork` has checked. */
-export function networks(texts: readonly string[]): BlockList {
-  const list = new BlockList()
-  for (const network of texts.map(readNetwork)) if (network !== undefined) list.addSubnet(...network)
-  return list
+/** Parses networks for `isIn`. Entries that `isNetwork` rejects are skipped. */
+export function networks(texts: readonly string[]): Networks {
+  return texts.map(parseNetwork).filter((network) => network !== undefined)
 }
 
-/** Whether an address is in one of the networks; false for what is no IP address. */
-export function isIn(list: BlockList, address: string): boolean {
-  return isIP(address) !== 0 && list.check(address, familyOf(address))
+/** Whether an address is in one of the networks. False if the text is not an IP address. */
+export function isIn(list: Networks, address: string): boolean {
+  if (list.length === 0 || isIP(address) === 0) return false
+  const parsed = parseAddress(address)
+  return list.some((network) => parsed.match(network))
 }
 
 /** The name or address in a `Host` header, in lower case: without port and brackets. */

@@ -5,8 +5,15 @@
  * one also all together; bids by bidder. Answering the client is left to the caller. Invariant: an operator is never limited. The address that a
  * proxy reports counts only when that proxy is configured as trusted. Source: docs/reference/spec.md RATE.
  */
-import { type BlockList, isIP, isIPv6 } from 'node:net'
-import { hostIn, isIn, isLoopback, networks } from '../../lib/runtime/networks.ts'
+import { isIP, isIPv6 } from 'node:net'
+import {
+  hostIn,
+  isIn,
+  isLoopback,
+  type Networks,
+  networks,
+  parseAddress,
+} from '../../lib/runtime/networks.ts'
 import type { ServerConfig } from '../config.ts'
 import { Budget, type Holder } from '../limits/budget.ts'
 import { Connections, openFilesMax } from '../limits/connections.ts'
@@ -41,8 +48,8 @@ export class Admission {
   readonly waiting: Budget
   readonly #sockets: Budget
   readonly #connections: Connections
-  readonly #trustedProxies: BlockList
-  readonly #operatorNetworks: BlockList
+  readonly #trustedProxies: Networks
+  readonly #operatorNetworks: Networks
 
   constructor(config: ServerConfig, filesMax = openFilesMax()) {
     this.#config = config
@@ -231,17 +238,5 @@ function networkOf(address: string): string {
 
 /** The eight groups of an IPv6 address, in lower-case hex without leading zeros. */
 function groupsOf(address: string): string[] {
-  const dotted = /(\d+)\.(\d+)\.(\d+)\.(\d+)$/.exec(address)
-  let text = address
-  if (dotted !== null) {
-    const [a = 0, b = 0, c = 0, d = 0] = dotted.slice(1).map(Number)
-    text = `${address.slice(0, dotted.index)}${((a << 8) | b).toString(16)}:${((c << 8) | d).toString(16)}`
-  }
-  const [head = '', tail] = text.split('::')
-  const split = (part: string): string[] => (part === '' ? [] : part.split(':'))
-  const before = split(head)
-  const after = tail === undefined ? [] : split(tail)
-  const zeros = Array.from({ length: Math.max(0, 8 - before.length - after.length) }, () => '0')
-  const all = tail === undefined ? before : [...before, ...zeros, ...after]
-  return all.map((group) => group.toLowerCase().replace(/^0+(?=.)/, ''))
+  return parseAddress(address).parts.map((group) => group.toString(16))
 }

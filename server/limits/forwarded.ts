@@ -1,14 +1,15 @@
 /**
- * Reads the addresses that proxies report of whom they speak for.
+ * Reads client addresses from `X-Forwarded-For` and `Forwarded`. `admission.ts` decides which of them to trust.
  *
- * Two forms are read: lists of `X-Forwarded-For`, and `for=` of `Forwarded`. Which of them counts, and from whom, is
- * left to `admission.ts`. Invariant: an address has one spelling, without port, brackets, quotes and zone, and as IPv4
- * where it is one within IPv6; text that is no address gives `undefined`, never a guess.
+ * Addresses are normalized: no port, brackets, quotes or zone, and IPv4-mapped addresses become IPv4. An entry that is
+ * not an address becomes `undefined` and ends the chain of trust. The proxy-addr package is not used, because it skips
+ * empty entries and reads neither ports nor `Forwarded`.
  * Source: RFC 7239; RFC 5952; docs/reference/spec.md RATE5, RATE16.
  */
-import { isIP, isIPv4, isIPv6, SocketAddress } from 'node:net'
+import { isIP, isIPv4, isIPv6 } from 'node:net'
+import { parseAddress } from '../../lib/runtime/networks.ts'
 
-/** Hops that are looked at, from the right. No house has so many proxies in a row; what is beyond was sent by a client. */
+/** Hops read from the right. No deployment has this many proxies in a row, so the rest came from the client. */
 const hopsMax = 32
 
 /** The hops of an `X-Forwarded-For`, the last first. Lines that came more than once are one list already. */
@@ -44,8 +45,8 @@ export function addressIn(text: string): string | undefined {
 /** An address in its one spelling. IPv6 in RFC 5952, without zone; IPv4-mapped IPv6 (`::ffff:192.0.2.7`) as IPv4. */
 export function plainAddress(address: string): string {
   if (!isIPv6(address)) return address
-  const short = new SocketAddress({ address: address.replace(/%.*$/s, ''), family: 'ipv6' }).address
-  return /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(short)?.[1] ?? short
+  const parsed = parseAddress(address)
+  return parsed.isIPv4MappedAddress() ? parsed.toIPv4Address().toString() : parsed.toRFC5952String()
 }
 
 function lastFirst(all: readonly string[]): string[] {

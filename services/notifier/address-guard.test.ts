@@ -9,7 +9,7 @@ import {
 } from './address-guard.ts'
 
 const notOpen =
-  'not an address of the open internet (MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow permits private ones)'
+  'not a public internet address (MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow permits private ones)'
 
 const lookUp = (addresses: LookupAddress[], all: boolean) =>
   new Promise((resolve, reject) => {
@@ -31,6 +31,7 @@ describe('NOTE13 addresses of webhooks', () => {
     '172.31.255.255',
     '192.0.0.8',
     '192.168.1.1',
+    '192.175.48.1',
     '198.18.0.1',
     '224.0.0.1',
     '255.255.255.255',
@@ -73,10 +74,10 @@ describe('NOTE13 addresses of webhooks', () => {
   })
 
   it.each([
-    ['ftp://shop.example/hook', 'neither http nor https'],
-    ['file:///etc/passwd', 'neither http nor https'],
-    ['shop.example/hook', 'not an address'],
-    ['http://user:word@shop.example/', 'carries a user name or password'],
+    ['ftp://shop.example/hook', 'not an http or https URL'],
+    ['file:///etc/passwd', 'not an http or https URL'],
+    ['shop.example/hook', 'not a valid URL'],
+    ['http://user:word@shop.example/', 'contains a user name or password'],
     ['http://127.0.0.1/', notOpen],
     ['http://2130706433/', notOpen],
     ['http://0x7f.1/', notOpen],
@@ -91,7 +92,7 @@ describe('NOTE13 addresses of webhooks', () => {
     expect(endpointFault('https://shop.example/hook?a=b', false)).toBeUndefined()
     expect(endpointFault('http://8.8.8.8:81/', false)).toBeUndefined()
     expect(endpointFault('http://127.0.0.1:3000/', true)).toBeUndefined()
-    expect(endpointFault('ftp://127.0.0.1/', true)).toBe('neither http nor https')
+    expect(endpointFault('ftp://127.0.0.1/', true)).toBe('not an http or https URL')
   })
 
   it('NOTE13 a name is judged by its addresses when it is connected to', async () => {

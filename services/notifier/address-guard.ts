@@ -1,15 +1,14 @@
 /**
- * Which network addresses a webhook may reach.
- * A buyer chooses the address, and the house's machine makes the request. Without a guard, every registered buyer
- * could make it send requests to its own network.
- * Invariant: the address that was checked is the address that is connected to (the check is in the lookup), so a
- * name whose address changes between the two gains nothing.
+ * Decides which network addresses a webhook may reach.
+ *
+ * A buyer chooses the URL and the notifier makes the request, so without this guard any buyer could reach the internal
+ * network. The check runs inside the socket's DNS lookup, so the checked address is the one that is connected to.
  * Source: IANA special-purpose address registries (RFC 6890 and its updates); OWASP "SSRF prevention".
  */
 import type { LookupAddress } from 'node:dns'
 import { isIP, isIPv4, type LookupFunction } from 'node:net'
 import { networkInterfaces } from 'node:os'
-import { isIn, networks } from '../../lib/runtime/networks.ts'
+import { isIn, networks, parseAddress } from '../../lib/runtime/networks.ts'
 import type { Resolve } from './addresses.ts'
 
 /** Longest webhook address, in characters. */
@@ -17,39 +16,19 @@ const endpointLengthMax = 2_048
 /** Longest name of a host (RFC 1035); no longer one has an address. */
 const hostLengthMax = 253
 
-const special = networks([
-  '0.0.0.0/8',
-  '10.0.0.0/8',
-  '100.64.0.0/10',
-  '127.0.0.0/8',
-  '169.254.0.0/16',
-  // Azure gives each machine its platform's services here, in the midst of public addresses.
-  '168.63.129.16',
-  '172.16.0.0/12',
-  '192.0.0.0/24',
-  '192.0.2.0/24',
-  '192.88.99.0/24',
-  '192.168.0.0/16',
-  '198.18.0.0/15',
-  '198.51.100.0/24',
-  '203.0.113.0/24',
-  '224.0.0.0/4',
-  '240.0.0.0/4',
-  // Parts of global unicast that are reserved or tunnel to IPv4.
-  '2001::/23',
-  '2001:db8::/32',
-  '2002::/16',
-  '3fff::/20',
-])
+/** Azure serves its platform services to every machine at this address, which is inside a public range. */
+const azurePlatform = '168.63.129.16'
 const globalUnicast = networks(['2000::/3'])
 
 /**
- * Whether an IP address is one of the open internet: not loopback, private, link-local, reserved or tunnelled, and not
- * this machine's own. What a machine sends to its public address stays on it, behind the firewall that others meet.
+ * Whether an IP address is public: not in a special-purpose range, and not one of this machine's own. Traffic to the
+ * machine's own public address stays local and so bypasses the firewall.
  */
 export function isPublicAddress(address: string, own: readonly string[] = ownAddresses()): boolean {
-  const isGlobal = (isIPv4(address) || isIn(globalUnicast, address)) && !isIn(special, address)
-  return isGlobal && !isIn(networks(own), address)
+  if (!isIPv4(address) && !isIn(globalUnicast, address)) return false
+  const parsed = parseAddress(address)
+  const range = (isIPv4(address) ? parsed.toIPv4Address() : parsed).range()
+  return range === 'unicast' && !isIn(networks([azurePlatform, ...own]), address)
 }
 
 let knownOwn: readonly string[] = []
@@ -66,7 +45,7 @@ export function ownAddresses(interfaces = networkInterfaces): readonly string[] 
 
 /** The setting is named, because a newcomer with a receiver on the same machine meets this first. */
 const notOpen =
-  'not an address of the open internet (MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow permits private ones)'
+  'not a public internet address (MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow permits private ones)'
 
 /** A name that resolves to addresses which webhooks may not reach. */
 export class AddressRefused extends Error {
@@ -80,10 +59,10 @@ export class AddressRefused extends Error {
 /** Why an address cannot serve as a webhook, in words, or `undefined` when it can. Names are not resolved here. */
 export function endpointFault(endpoint: string, privateAllowed: boolean): string | undefined {
   if (endpoint.length > endpointLengthMax) return `longer than ${endpointLengthMax} characters`
-  if (!URL.canParse(endpoint)) return 'not an address'
+  if (!URL.canParse(endpoint)) return 'not a valid URL'
   const url = new URL(endpoint)
-  if (url.protocol !== 'http:' && url.protocol !== 'https:') return 'neither http nor https'
-  if (url.username !== '' || url.password !== '') return 'carries a user name or password'
+  if (url.protocol !== 'http:' && url.protocol !== 'https:') return 'not an http or https URL'
+  if (url.username !== '' || url.password !== '') return 'contains a user name or password'
   if (url.hostname.length > hostLengthMax) return `its host has more than ${hostLengthMax} characters`
   const literal = url.hostname.replace(/^\[|\]$/g, '')
   if (!privateAllowed && isIP(literal) !== 0 && !isPublicAddress(literal)) return notOpen
