@@ -8,6 +8,7 @@ import { json } from 'node:stream/consumers'
 import { gzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
 import { ManualClock, systemClock } from '../../lib/runtime/clock.ts'
+import { loadConfig } from '../../lib/runtime/config.ts'
 import { linesPerSecondMax, loggedTraces } from '../../lib/runtime/logged-traces.ts'
 import { createLogger } from '../../lib/runtime/logger.ts'
 import { createMetrics } from '../../lib/runtime/metrics.ts'
@@ -15,7 +16,7 @@ import { passingTraces } from '../../lib/runtime/traces.ts'
 import { removeFolder, temporaryFolder, until } from '../../tests/support/processes.ts'
 import { openHealth } from './health.ts'
 import { houseLogs } from './house-logs.ts'
-import { openLogs } from './logs.ts'
+import { logsSection, openLogs } from './logs.ts'
 
 function newFolder(): string {
   const folder = temporaryFolder()
@@ -85,7 +86,10 @@ test('LOG5, LOG8 files and the collector get info lines without secrets; a refus
   await once(collector, 'listening')
   const otlpLogsEndpoint = `http://127.0.0.1:${(collector.address() as AddressInfo).port}/v1/logs`
   const metrics = createMetrics({ withProcess: false })
-  const config = { logDir: undefined, logMegabytesMax: 1, logPeers: [], otlpLogsEndpoint }
+  const { config } = loadConfig(
+    { config: logsSection },
+    { env: {}, overrides: { logMegabytesMax: 1, otlpLogsEndpoint } },
+  )
   const logs = await openLogs({
     config,
     metrics,

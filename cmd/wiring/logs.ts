@@ -11,6 +11,7 @@ import { createLogger, type Logger, type LogLevel } from '../../lib/runtime/logg
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
 import { RollingFile } from '../../lib/runtime/rolling-file.ts'
+import { chooseOtlpProtocol, otlpProtocolSetting } from './otlp-protocol.ts'
 
 export const logsSection = configSection('logs', {
   logDir: {
@@ -24,6 +25,12 @@ export const logsSection = configSection('logs', {
   logPeers: {
     is: list(isHttpUrl, 'must be an http or https address').default([]),
     doc: 'Health ports (http://host:port) of other processes to include in log searches, separated by commas',
+  },
+  otlpProtocol: otlpProtocolSetting,
+  otlpLogsProtocol: {
+    is: text().optional(),
+    env: 'OTEL_EXPORTER_OTLP_LOGS_PROTOCOL',
+    doc: 'Overrides OTEL_EXPORTER_OTLP_PROTOCOL for logs',
   },
   otlpLogsEndpoint: {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
@@ -78,11 +85,13 @@ export async function openLogs(options: LogOptions): Promise<Logs> {
   const own = join(folder, process.replace(/[^\w.@-]/g, '_'))
   const file =
     bytesMax === 0 ? undefined : new RollingFile({ folder: own, bytesMax, clock, onFault: lost('file') })
+  const { protocol, warning } = chooseOtlpProtocol(config.otlpLogsProtocol ?? config.otlpProtocol)
   const collector =
     url === undefined
       ? undefined
       : (await import('../../lib/runtime/otlp.ts')).otlpLogs({
           url,
+          protocol,
           service: role,
           process,
           onLost: lost('otlp'),
@@ -94,6 +103,7 @@ export async function openLogs(options: LogOptions): Promise<Logs> {
     else if (early.length < startLinesMax) early.push(line.trimEnd())
   }
   const logger: Logger = createLogger({ level, role, copy: { write } })
+  if (collector !== undefined && warning !== undefined) logger.warn('otlp_protocol_unsupported', warning)
   return {
     logger,
     places: { folder, peers: config.logPeers },

@@ -10,6 +10,7 @@ import type { Service } from '../../lib/runtime/services.ts'
 import { passingTraces, type Traces } from '../../lib/runtime/traces.ts'
 import type { StateNodeOptions } from '../../state-cluster/index.ts'
 import type { FollowedOrders } from './followed-orders.ts'
+import { chooseOtlpProtocol, otlpProtocolSetting } from './otlp-protocol.ts'
 import type { RoleOptions } from './role.ts'
 import { deadlines } from './settings.ts'
 
@@ -18,6 +19,12 @@ export const tracesSection = configSection('traces', {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
     env: 'OTEL_EXPORTER_OTLP_ENDPOINT',
     doc: 'Address of a collector that takes traces by OTLP over HTTP; not set: none are sent',
+  },
+  otlpProtocol: otlpProtocolSetting,
+  otlpTracesProtocol: {
+    is: text().optional(),
+    env: 'OTEL_EXPORTER_OTLP_TRACES_PROTOCOL',
+    doc: 'Overrides OTEL_EXPORTER_OTLP_PROTOCOL for traces',
   },
   traceEvery: {
     is: integer(0, 1_000_000_000).default(100),
@@ -28,11 +35,14 @@ export const tracesSection = configSection('traces', {
 const notedEveryMs = 60_000
 
 export async function openTraces(
-  { otlpEndpoint: endpoint, traceEvery: every }: ConfigOf<(typeof tracesSection)['settings']>,
+  config: ConfigOf<(typeof tracesSection)['settings']>,
   service: string,
   { clock, logger, metrics }: Pick<RoleOptions<unknown>, 'clock' | 'logger' | 'metrics'>,
 ): Promise<Traces> {
+  const { otlpEndpoint: endpoint, traceEvery: every } = config
   if (endpoint === undefined) return passingTraces
+  const { protocol, warning } = chooseOtlpProtocol(config.otlpTracesProtocol ?? config.otlpProtocol)
+  if (warning !== undefined) logger.warn('otlp_protocol_unsupported', warning)
   const lost = metrics.counter({
     name: 'martillo_trace_spans_lost_total',
     help: 'Spans that the collector of traces did not take.',
@@ -40,7 +50,7 @@ export async function openTraces(
   const notes = new NoteLimit({ clock, everyMs: notedEveryMs, kindsMax: 1 })
   const { otlpTraces } = await import('../../lib/runtime/otlp.ts')
   return otlpTraces({
-    ...{ endpoint, every, service, random: Math.random },
+    ...{ endpoint, every, protocol, service, random: Math.random },
     onLost(count, error) {
       lost.add(count)
       const omitted = notes.pass('lost')

@@ -25,6 +25,26 @@ describe('log lines', () => {
     expect(String(lines[0]?.['time'])).toMatch(/^\d{4}-\d\d-\d\dT/)
   })
 
+  test('LOG1 no key appears twice, and the most specific value wins', () => {
+    const lines: string[] = []
+    const logger = createLogger({
+      level: 'info',
+      role: 'house',
+      destination: { write: (line) => lines.push(line) },
+    })
+    const child = logger.child({ role: 'server', groupId: 1 }).child({ groupId: 2 })
+    child.info('moved', { groupId: 3, role: undefined, level: 7, time: 8, event: 'bid' })
+    const [line = ''] = lines
+    expect(line.trim()).toBe(JSON.stringify(JSON.parse(line)))
+    expect(JSON.parse(line)).toMatchObject({
+      role: 'server',
+      groupId: 3,
+      level: 'info',
+      event: 'moved',
+      level_: 7,
+    })
+  })
+
   test('LOG2 lines below the level are left out', () => {
     const { logger, lines } = capture('info')
     logger.debug('detail')

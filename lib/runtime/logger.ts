@@ -61,7 +61,7 @@ export function createLogger(options: {
   const base = pino(
     {
       level: copy === undefined ? level : copyLevel,
-      base: { role: options.role },
+      base: null,
       messageKey: 'event',
       timestamp: pino.stdTimeFunctions.isoTime,
       formatters: { level: (label) => ({ level: label }) },
@@ -70,7 +70,7 @@ export function createLogger(options: {
     },
     copy === undefined ? destination : pino.multistream([...own, { level: copyLevel, stream: copy }]),
   )
-  return wrap(base)
+  return wrap(base, { role: options.role })
 }
 
 /** Drops every line. */
@@ -82,12 +82,26 @@ export const silentLogger: Logger = {
   child: () => silentLogger,
 }
 
-function wrap(base: pino.Logger): Logger {
+/** Keys that pino writes itself. A fact with one of these names gets a trailing underscore. */
+const reservedKeys = new Set(['level', 'time', 'event'])
+
+function mergeFacts(inherited: LogFacts, facts: LogFacts = {}): LogFacts {
+  const merged = { ...inherited }
+  for (const [key, value] of Object.entries(facts))
+    if (value !== undefined) merged[reservedKeys.has(key) ? `${key}_` : key] = value
+  return merged
+}
+
+/** Facts are merged here because pino's own child loggers write a repeated key twice. */
+function wrap(base: pino.Logger, inherited: LogFacts): Logger {
+  const writeAt = (level: pino.Level) => (event: string, facts?: LogFacts) => {
+    if (base.isLevelEnabled(level)) base[level](mergeFacts(inherited, facts), event)
+  }
   return {
-    debug: (event, facts) => base.debug(facts ?? {}, event),
-    info: (event, facts) => base.info(facts ?? {}, event),
-    warn: (event, facts) => base.warn(facts ?? {}, event),
-    error: (event, facts) => base.error(facts ?? {}, event),
-    child: (facts) => wrap(base.child(facts)),
+    debug: writeAt('debug'),
+    info: writeAt('info'),
+    warn: writeAt('warn'),
+    error: writeAt('error'),
+    child: (facts) => wrap(base, mergeFacts(inherited, facts)),
   }
 }

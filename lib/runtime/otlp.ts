@@ -1,8 +1,9 @@
 /**
  * Sends spans and log lines to a collector by OTLP over HTTP.
  *
- * The only file that names the packages of OpenTelemetry; it is loaded where a collector is named. Invariant: spans wait within a
- * bound, and one that is away costs spans and nothing else. Source: opentelemetry.io, "OTLP Specification"; docs/reference/spec.md TRACE4.
+ * This is the only file that imports OpenTelemetry, and it is loaded only when a collector is configured. The queues are
+ * limited, so an unreachable collector loses data and delays nothing.
+ * Source: opentelemetry.io, "OTLP Specification"; docs/reference/spec.md TRACE4.
  */
 
 import {
@@ -14,8 +15,10 @@ import {
   trace,
 } from '@opentelemetry/api'
 import { OTLPLogExporter } from '@opentelemetry/exporter-logs-otlp-http'
+import { OTLPLogExporter as ProtobufLogExporter } from '@opentelemetry/exporter-logs-otlp-proto'
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http'
-import { resourceFromAttributes } from '@opentelemetry/resources'
+import { OTLPTraceExporter as ProtobufTraceExporter } from '@opentelemetry/exporter-trace-otlp-proto'
+import { detectResources, envDetector, type Resource, resourceFromAttributes } from '@opentelemetry/resources'
 import { BatchLogRecordProcessor, LoggerProvider, type LogRecordExporter } from '@opentelemetry/sdk-logs'
 import { BatchSpanProcessor, type SpanExporter, TracerProvider } from '@opentelemetry/sdk-trace'
 import { isFollowed, type Span, type Traces } from './traces.ts'
@@ -25,22 +28,32 @@ const exportTimeoutMs = 5_000
 const gatherMs = 1_000
 const kinds = { server: SpanKind.SERVER, client: SpanKind.CLIENT, internal: SpanKind.INTERNAL }
 
+export type OtlpProtocol = 'http/json' | 'http/protobuf'
+
+/** `OTEL_SERVICE_NAME` and `OTEL_RESOURCE_ATTRIBUTES` override the defaults. */
+function describeResource(defaults: Readonly<Record<string, string>>): Resource {
+  return resourceFromAttributes(defaults).merge(detectResources({ detectors: [envDetector] }))
+}
+
 export interface OtlpOptions {
+  /** Default: `http/json`. */
+  readonly protocol?: OtlpProtocol
   /** Address of the collector, without `/v1/traces`. */
   readonly endpoint: string
   /** The role, for `service.name`. */
   readonly service: string
-  /** One request of so many that no client follows has a trace; 0: none has. */
+  /** Trace one in this many of the requests whose client did not ask for a trace. 0 traces none. */
   readonly every: number
   /** 0 to below 1. */
   readonly random: () => number
-  /** So many spans were lost. */
+  /** Called with the number of spans that the collector did not accept. */
   readonly onLost: (count: number, error: Error | undefined) => void
 }
 
 export function otlpTraces(options: OtlpOptions): Traces {
   const { endpoint, every, onLost, random, service } = options
-  const inner = new OTLPTraceExporter({
+  const Exporter = options.protocol === 'http/protobuf' ? ProtobufTraceExporter : OTLPTraceExporter
+  const inner = new Exporter({
     url: `${endpoint.replace(/\/$/, '')}/v1/traces`,
     timeoutMillis: exportTimeoutMs,
   })
@@ -53,7 +66,7 @@ export function otlpTraces(options: OtlpOptions): Traces {
     shutdown: () => inner.shutdown(),
   }
   const provider = new TracerProvider({
-    resource: resourceFromAttributes({ 'service.name': `martillo-${service}` }),
+    resource: describeResource({ 'service.name': `martillo-${service}` }),
     spanProcessors: [
       new BatchSpanProcessor({
         exporter,
@@ -98,7 +111,8 @@ function spanOf(span: ApiSpan): Span {
 const severities = { debug: 5, info: 9, warn: 13, error: 17 } as const
 
 interface OtlpLogOptions {
-  /** With its path. */
+  readonly protocol: OtlpProtocol
+  /** The full URL, including its path. */
   readonly url: string
   readonly service: string
   readonly process: string
@@ -106,8 +120,9 @@ interface OtlpLogOptions {
 }
 
 /** Takes lines as the logger writes them, with secrets already removed. `close` never rejects. */
-export function otlpLogs({ onLost, process, service, url }: OtlpLogOptions) {
-  const inner = new OTLPLogExporter({ url, timeoutMillis: exportTimeoutMs })
+export function otlpLogs({ onLost, process, protocol, service, url }: OtlpLogOptions) {
+  const Exporter = protocol === 'http/protobuf' ? ProtobufLogExporter : OTLPLogExporter
+  const inner = new Exporter({ url, timeoutMillis: exportTimeoutMs })
   const exporter: LogRecordExporter = {
     export: (records, done) =>
       inner.export(records, (result) => {
@@ -118,7 +133,7 @@ export function otlpLogs({ onLost, process, service, url }: OtlpLogOptions) {
     shutdown: () => inner.shutdown(),
   }
   const provider = new LoggerProvider({
-    resource: resourceFromAttributes({
+    resource: describeResource({
       'service.name': `martillo-${service}`,
       'service.instance.id': process,
     }),
