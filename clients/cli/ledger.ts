@@ -15,6 +15,7 @@ import {
   readCheckpoint,
   readPolicy,
   verifyCheckpoint,
+  writeNoteKeys,
 } from '../../protocol/ledger/checkpoint.ts'
 import { fairnessOf } from '../../protocol/ledger/fairness.ts'
 import { isConsistent } from '../../protocol/ledger/merkle.ts'
@@ -31,6 +32,7 @@ import { readSmallTextFile } from './text-file.ts'
 
 interface Options extends TargetOptions {
   readonly key?: readonly string[]
+  readonly note?: true
   readonly group?: string
   readonly keep?: string
   readonly seq?: string
@@ -59,10 +61,17 @@ const examples = (...lines: readonly string[]): string =>
 export function registerLedgerVerbs(program: Command, io: Io): void {
   const ledger = program.command('ledger').description('the signed record of all that happens in a house')
   withTargetOptions(ledger.command('keys').description('print the keys that proofs are checked with'))
-    .addHelpText('after', examples('ledger keys > house.keys'))
+    .option('--note', "print the keys in the form that Go's sumdb/note accepts, one per line")
+    .addHelpText('after', examples('ledger keys > house.keys', 'ledger keys --note > note.keys'))
     .action(async (options: Options) => {
       const { policy } = await new Target(options, io).http().get<LedgerBody>('/ledger')
-      if (options.json) printJson(io, { policy })
+      if (options.note) {
+        const noteKeys = await asProof('the key list', async () =>
+          writeNoteKeys(sha256, readPolicy(sha256, policy)),
+        )
+        if (options.json) printJson(io, { policy, noteKeys })
+        else for (const key of noteKeys) printLine(io, key)
+      } else if (options.json) printJson(io, { policy })
       else printLine(io, policy)
     })
   withTargetOptions(withKeyOption(ledger.command('checkpoint')))

@@ -120,6 +120,16 @@ export function readPolicy(sha256: Sha256, text: string): Policy {
   return { keys: [...keys.values()], quorum, origins }
 }
 
+/**
+ * The policy's keys as plain signed-note keys, which Go's `sumdb/note` accepts. The node that serves a checkpoint signs
+ * it under the name of its origin, so there is one key for each origin and node.
+ */
+export function writeNoteKeys(sha256: Sha256, { keys, origins }: Policy): string[] {
+  return origins.flatMap((name) =>
+    keys.map(({ publicKey }) => writeKey(sha256, { name, type: signatureTypes.note, publicKey })),
+  )
+}
+
 /** Reads a signed note without checking its signatures. Throws `ProofError`. */
 export function readCheckpoint(note: string) {
   const end = note.lastIndexOf('\n\n') + 1

@@ -99,6 +99,23 @@ afterAll(async () => {
   removeFolder(folder)
 })
 
+test('`ledger keys --note` prints a key that verifies the plain signature of a checkpoint', async () => {
+  const noteKeys = succeeded(await run('ann', 'ledger', 'keys', '--note'))
+    .stdout.trim()
+    .split('\n')
+  const { origins } = readPolicy(sha256, keys)
+  expect(noteKeys).toHaveLength(origins.length * 3)
+  const { checkpoint, signatures, text } = readCheckpoint(readFileSync(pathOf('checkpoint'), 'utf8'))
+  const signature = Buffer.from(signatures.find(({ name }) => name === checkpoint.origin)?.bytes ?? [])
+  const prefix = `${checkpoint.origin}+${signature.toString('hex', 0, 4)}+`
+  const key = Buffer.from(
+    noteKeys.find((one) => one.startsWith(prefix))?.slice(prefix.length) ?? '',
+    'base64',
+  )
+  expect(key[0]).toBe(1)
+  expect(await nodePrimitives.verify(key.subarray(1), Buffer.from(text), signature.subarray(4))).toBe(true)
+})
+
 test('LEDGER7: anybody gets a receipt, its bidder alone the secrets, and the public tile has its leaf', async () => {
   const receipt = async (who: string, more = '') =>
     (await must(who, `/auctions/${ids.sold}/receipt?seq=3${more}`))['text'] ?? ''
