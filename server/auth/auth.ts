@@ -12,6 +12,7 @@
 import { webcrypto } from 'node:crypto'
 import {
   createLocalJWKSet,
+  createRemoteJWKSet,
   decodeJwt,
   decodeProtectedHeader,
   errors,
@@ -66,9 +67,12 @@ export interface Authority {
   readonly isAtHand: boolean
   /** Required `iss` of its tokens. */
   readonly issuer: string
-  /** The `aud` of its tokens, and whether they must carry it; one with another is refused in any case. */
+  /** The expected `aud`. In a token without `aud`, `client_id` stands in for it. */
   readonly audience: string
+  /** False also accepts tokens without `aud`. A token with another `aud` is always refused. */
   readonly isAudienceRequired: boolean
+  /** The operator set an audience for this provider, so Cognito tokens of other app clients are always refused. */
+  readonly isAudienceExplicit?: boolean
   /** The claim that names roles, and what its values give. */
   readonly rolesClaim: string
   readonly roles: RoleMapping
@@ -255,7 +259,7 @@ export class Tokens {
     const read = isOwn ? await this.#readOwn(token) : await this.#readOutside(token, algorithm)
     if ('refused' in read) return read.refused
     const identity = isOwn ? this.#ownIdentity(read) : this.#outsideIdentity(read.payload)
-    if (identity === undefined) return refused('the subject of the token is not usable here')
+    if (identity === undefined) return refused("the token's sub claim is not a valid subject")
     const end = this.#endOf(identity)
     if (end !== undefined) return refused(end)
     this.#remember(token, identity)
@@ -307,7 +311,7 @@ export class Tokens {
     const { authority } = this.#options
     const source = this.#authorityKeys
     if (source === undefined || authority === undefined || !authorityAlgorithms.includes(algorithm))
-      return { refused: refused('the token is signed with an algorithm that this house does not accept') }
+      return { refused: refused('the token is signed with an algorithm that this server does not accept') }
     const hopeless = this.#hopeless(token, authority)
     if (hopeless !== undefined) return { refused: refused(hopeless) }
     const { fetches } = source
@@ -329,7 +333,7 @@ export class Tokens {
     try {
       const { exp, iss } = decodeJwt(token)
       const { clock, toleranceSeconds } = this.#options
-      if (iss !== issuer) return "the token's iss claim is missing or not accepted by this house"
+      if (iss !== issuer) return describeWrongClaim('iss')
       return exp !== undefined && clock.nowMs() >= (exp + toleranceSeconds) * 1000
         ? 'the token has expired'
         : undefined
@@ -345,13 +349,13 @@ export class Tokens {
   async #readWith(
     token: string,
     { keys }: Published<readonly JWTVerifyGetKey[]>,
-    { issuer, audience, isAudienceRequired }: Authority,
+    authority: Authority,
   ): Promise<Read | { readonly signature: 'wrong' } | undefined> {
     const options: JWTVerifyOptions = {
       ...this.#times(),
       algorithms: authorityAlgorithms,
-      issuer,
-      requiredClaims: ['exp', 'sub', ...(isAudienceRequired ? ['aud'] : [])],
+      issuer: authority.issuer,
+      requiredClaims: ['exp', 'sub'],
     }
     let isNamed = false
     for (const [at, key] of keys.entries())
@@ -363,10 +367,8 @@ export class Tokens {
           continue
         }
         if (read instanceof Error) return { refused: this.#refusal(read) }
-        const { aud } = read
-        if (aud !== undefined && ![aud].flat().includes(audience))
-          return { refused: refused("the token's aud claim is missing or not accepted by this house") }
-        return { payload: read }
+        const claim = findWrongAudienceClaim(read, authority)
+        return claim === undefined ? { payload: read } : { refused: refused(describeWrongClaim(claim)) }
       }
     return isNamed ? { signature: 'wrong' } : undefined
   }
@@ -393,6 +395,40 @@ export class Tokens {
   }
 }
 
+/** Returns a function that verifies an access token with an identity provider's keys, and rejects if it is invalid. */
+export function createAccessTokenVerifier(
+  jwksUrl: string,
+  issuer: string,
+  clockTolerance: number,
+): (token: string) => Promise<JWTPayload> {
+  // No cooldown: tokens come from the provider itself, so an unknown key means that the keys were rotated.
+  const keys = createRemoteJWKSet(new URL(jwksUrl), { cooldownDuration: 0 })
+  return async (token) => (await jwtVerify(token, keys, { issuer, clockTolerance })).payload
+}
+
+/** The claims of a JWT, NOT verified. `undefined` for an opaque token. */
+export function peekClaims(token: string): JWTPayload | undefined {
+  try {
+    return decodeJwt(token)
+  } catch {
+    return undefined
+  }
+}
+
+/** Names the claim that shows that a token was not issued for this server, if there is one. */
+function findWrongAudienceClaim(payload: JWTPayload, authority: Authority): 'aud' | 'client_id' | undefined {
+  const { aud, client_id: clientId, token_use: cognitoUse } = payload
+  if (aud !== undefined) return [aud].flat().includes(authority.audience) ? undefined : 'aud'
+  if (clientId === authority.audience) return undefined
+  if (cognitoUse === 'access' && (authority.isAudienceRequired || authority.isAudienceExplicit))
+    return 'client_id'
+  return authority.isAudienceRequired ? 'aud' : undefined
+}
+
+function describeWrongClaim(claim: string): string {
+  return `the token's ${claim} claim is missing or not accepted by this server`
+}
+
 /** The token of an `Authorization` header, or `undefined` when it holds none. */
 export function bearerToken(header: string): string | undefined {
   return /^bearer +(\S+) *$/i.exec(header)?.[1]
@@ -404,7 +440,7 @@ export function hasRole(identity: Identity | undefined, role: Role): boolean {
 }
 
 function imported(secret: Uint8Array): Promise<webcrypto.CryptoKey> {
-  if (secret.length < 32) throw new RangeError('the secret for tokens has at least 32 bytes')
+  if (secret.length < 32) throw new RangeError('the token secret must have at least 32 bytes')
   const algorithm = { name: 'HMAC', hash: 'SHA-256' }
   return webcrypto.subtle.importKey('raw', secret, algorithm, false, ['sign', 'verify'])
 }
@@ -414,10 +450,10 @@ function refused(message: string): TokenCheck {
 }
 
 function later(retryAfterMs: number): TokenCheck {
-  return { ok: false, message: 'the keys to check the token with could not be fetched', retryAfterMs }
+  return { ok: false, message: "the identity provider's keys could not be fetched", retryAfterMs }
 }
 
-const untrusted = refused('the token is not signed with a key that this house trusts')
+const untrusted = refused('the token is not signed with a key that this server trusts')
 
 /**
  * The published keys, to be tried in order: those that a token names, then those without a name. Symmetric keys are
@@ -496,8 +532,7 @@ function refusal(error: unknown, nowMs: number): TokenCheck {
     if (waitMs > 0 && waitMs <= earlyMsMax)
       return { ok: false, message: 'the token is not valid yet', retryAfterMs: waitMs }
   }
-  if (error instanceof errors.JWTClaimValidationFailed)
-    return refused(`the token's ${error.claim} claim is missing or not accepted by this house`)
+  if (error instanceof errors.JWTClaimValidationFailed) return refused(describeWrongClaim(error.claim))
   const isMalformed =
     error instanceof errors.JOSEError && !(error instanceof errors.JWSSignatureVerificationFailed)
   return isMalformed ? refused('the token is malformed') : untrusted

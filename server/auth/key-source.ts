@@ -113,7 +113,9 @@ export class KeySource<Keys> {
     this.#askedMs = askedMs
     const fetch = ++this.#fetches
     const timeout = new AbortController()
-    const cancel = clock.setTimer(loadMsMax, () => timeout.abort(new Error('no answer in time')))
+    const cancel = clock.setTimer(loadMsMax, () =>
+      timeout.abort(new Error('the identity provider did not respond in time')),
+    )
     let isNew = false
     try {
       const text = await load(timeout.signal)
@@ -149,12 +151,13 @@ export function fromUrl(url: string): LoadKeys {
     const headers = { accept: 'application/json, application/jwk-set+json' }
     const response = await fetch(url, { signal, redirect: 'manual', headers })
     try {
-      if (response.status !== 200) throw new TypeError(`status ${response.status} in place of the keys`)
+      if (response.status !== 200)
+        throw new TypeError(`the key set request returned status ${response.status}`)
       const chunks: Uint8Array[] = []
       let bytes = 0
       for await (const chunk of response.body ?? []) {
         bytes += chunk.length
-        if (bytes > keyBytesMax) throw new RangeError(`more than ${keyBytesMax} bytes of keys`)
+        if (bytes > keyBytesMax) throw new RangeError(`the key set has more than ${keyBytesMax} bytes`)
         chunks.push(chunk)
       }
       return Buffer.concat(chunks).toString('utf8')

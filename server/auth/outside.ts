@@ -63,7 +63,8 @@ export function outsideRoles(claims: object, claim: string, mapping: RoleMapping
   )
 }
 
-function claimOf(claims: object, claim: string): unknown {
+/** Reads a claim by its full name or, failing that, by a dotted path. */
+export function claimOf(claims: object, claim: string): unknown {
   if (Object.hasOwn(claims, claim)) return (claims as Record<string, unknown>)[claim]
   let held: unknown = claims
   for (const name of claim.split('.')) {

@@ -34,7 +34,7 @@ export class SecretFileError extends Error {
 /** The keys in the file, which must be there. */
 export async function readSecrets(path: string): Promise<HouseSecrets> {
   const text = await readIfThere(path)
-  if (text === undefined) throw new SecretFileError(`there is no ${path} any more`)
+  if (text === undefined) throw new SecretFileError(`${path} no longer exists`)
   return secretsOf(path, text)
 }
 
@@ -53,7 +53,11 @@ export async function keepSecret(path: string, logger: Logger): Promise<HouseSec
     // Beside the token of an operator there was another one, whose tokens have ended.
     const isFirst = (await readIfThere(join(dirname(path), operatorFile))) === undefined
     if (isFirst) logger.info('token_secret_made', { path })
-    else logger.warn('token_secret_lost', { path, effect: 'a new one was made: all tokens have ended' })
+    else
+      logger.warn('token_secret_lost', {
+        path,
+        effect: 'a new secret was created, so all existing tokens are invalid',
+      })
   } else if (((await stat(path)).mode & 0o077) !== 0) logger.warn('token_secret_readable_by_others', { path })
   return secretsOf(path, await readFile(path, 'utf8'))
 }
@@ -65,11 +69,11 @@ export async function keepSecret(path: string, logger: Logger): Promise<HouseSec
 export async function changeSecret(path: string, untilMs: number, nowMs: number): Promise<void> {
   const text = await readIfThere(path)
   if (text === undefined)
-    throw new SecretFileError(`there is no ${path}: a house that has started there keeps its key in it`)
+    throw new SecretFileError(`there is no ${path}: use the data directory of a server that has been started`)
   const { other } = secretsOf(path, text)
   if (untilMs > nowMs && other !== undefined && other.untilMs > nowMs)
     throw new SecretFileError(
-      `tokens of the key before this one count until ${new Date(other.untilMs).toISOString()}: change it again after that, or end them with --keep-days 0`,
+      `tokens signed with the previous key are valid until ${new Date(other.untilMs).toISOString()}: change the key after that, or invalidate them with --keep-days 0`,
     )
   const [known = ''] = text.trim().split(/\s+/)
   const kept = untilMs > nowMs ? `${known} ${new Date(untilMs).toISOString()}\n` : ''
@@ -88,7 +92,7 @@ function secretsOf(path: string, text: string): HouseSecrets {
   const isOther = second === undefined || (other.secret.length >= secretBytes && other.untilMs > 0)
   if (secret.length < secretBytes || !isOther || more.length > 0)
     throw new SecretFileError(
-      `${path} is damaged: it holds no key of ${secretBytes} bytes, or more than it should. Remove it to get a new one (all tokens end).`,
+      `${path} is damaged: expected a key of ${secretBytes} bytes, optionally followed by the previous key and its expiry. Remove it to get a new key (this invalidates all tokens).`,
     )
   return second === undefined ? { secret } : { secret, other }
 }

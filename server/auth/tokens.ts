@@ -39,6 +39,11 @@ export async function openTokens(options: TokenOptions): Promise<OpenedTokens> {
   const authority = authorityOf(config)
   if (config.jwksUrl !== undefined && isExposed(config.jwksUrl))
     logger.warn('authority_keys_unprotected', { url: config.jwksUrl })
+  if (authority?.isAudienceRequired === false)
+    logger.warn('authority_audience_unchecked', {
+      reason:
+        'tokens that the identity provider issued for other applications may be accepted; set MARTILLO_AUTHORITY_AUDIENCE (for Cognito, to the app client id) and remove MARTILLO_TOKEN_AUDIENCE_REQUIRED=false',
+    })
   const tokens = new Tokens({
     ...secrets,
     audience: config.tokenAudience,
@@ -101,6 +106,7 @@ function authorityOf(config: ServerConfig): Authority | undefined {
     issuer: tokenIssuer,
     audience: config.authorityAudience ?? config.tokenAudience,
     isAudienceRequired: config.tokenAudienceRequired,
+    isAudienceExplicit: config.authorityAudience !== undefined,
     rolesClaim: config.tokenRolesClaim,
     roles: roleMapping(config.tokenRoles),
   }

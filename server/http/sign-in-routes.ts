@@ -57,7 +57,8 @@ function codeHandlers({ clock, tokens }: SignInContext) {
       const found = isLocal(request) ? codes.get(code) : undefined
       if (found === undefined || clock.nowMs() >= found.expiresAt)
         return problemAnswer('token_invalid', {
-          detail: 'the code is used, expired, or from another machine: get a link with `martillo token`',
+          detail:
+            'this sign-in link was already used, has expired, or was opened on another machine: get a new one with `martillo token`',
         })
       codes.delete(code)
       const check = await tokens.verify(found.token ?? '')
@@ -87,7 +88,7 @@ function oidcHandlers({ admission, clock, cluster, config, logger, tokens }: Sig
     // Each call can cost the provider a request.
     const waitMs = admission.registration(undefined, call.address, clock.monotonicMs())
     if (waitMs > 0) return rateAnswer(waitMs)
-    discovered ??= import('../auth/oidc.ts').then(({ discover }) => discover(config))
+    discovered ??= import('../auth/oidc.ts').then(({ discover }) => discover(config, logger))
     const provider = await discovered.catch(failed)
     if (provider !== undefined) return await use(provider)
     discovered = undefined
@@ -104,7 +105,7 @@ function oidcHandlers({ admission, clock, cluster, config, logger, tokens }: Sig
         const subject = outsideSubject(claims['sub'])
         if (subject === undefined)
           return problemAnswer('token_invalid', {
-            detail: 'the provider did not confirm the sign-in: start again',
+            detail: 'the identity provider did not confirm the sign-in: please sign in again',
           })
         const startedMs = clock.nowMs()
         // `auth_time` is when the person last logged in at the provider. Not every provider reports it.
