@@ -96,13 +96,13 @@ export const auctionFormats = {
   sealed: {
     direction: 'rising',
     isSealed: true,
-    words: 'secret bids until the close, the highest wins at its price',
+    words: 'sealed bids, the highest bidder wins and pays their own bid',
     terms: commitmentTerms,
   },
   vickrey: {
     direction: 'rising',
     isSealed: true,
-    words: 'secret bids until the close, the highest wins at the second price',
+    words: 'sealed bids, the highest bidder wins and pays the second-highest bid',
     terms: commitmentTerms,
   },
   multi_unit: {

@@ -186,7 +186,7 @@ function render(): void {
 history.scrollRestoration = 'manual'
 document.documentElement.lang = language
 const skip = document.querySelector('.skip')
-skip?.replaceChildren(t`Skip to the content`)
+skip?.replaceChildren(t`Skip to content`)
 skip?.addEventListener('click', (event) => {
   // The hash is the route: following the link would leave the view.
   event.preventDefault()

@@ -75,7 +75,7 @@ test.runIf(here)(
 
     await desk.goto(`${house.url}/#/sign-in/${token}`)
     await desk.goto(`${house.url}/#/sale/${saleId}`)
-    await desk.getByRole('link', { name: 'Lead this sale' }).click()
+    await desk.getByRole('link', { name: 'Run this sale' }).click()
     for (const paddle of [1, 2]) await desk.getByRole('button', { name: `Approve paddle ${paddle}` }).click()
     await opens(1).waitFor()
     const room = await context.newPage()
@@ -85,7 +85,7 @@ test.runIf(here)(
 
     // A bid from the room at the asking bid, one from afar, and one that was not meant.
     await press('n')
-    await hammer.getByText('Hammer: no bids').waitFor()
+    await hammer.getByText('Pass: no bids').waitFor()
     await desk.keyboard.type('2')
     await desk.getByText('bob', { exact: true }).waitFor()
     await desk.keyboard.press('Enter')
@@ -123,14 +123,14 @@ test.runIf(here)(
     for (let lot = 2; lot <= lotCount; lot++) {
       await opens(lot).waitFor()
       await press('n')
-      await hammer.getByText('Hammer: no bids').waitFor()
+      await hammer.getByText('Pass: no bids').waitFor()
       await desk.keyboard.type('1')
       await desk.keyboard.press('Enter')
       await hammer.getByText('Sell to Paddle 1 for €100.00').waitFor()
       await press('h')
       await hammer.waitFor({ state: 'hidden' })
     }
-    await desk.getByText(`10 of 10 lots over, 10 sold for €1,100.00 together`).waitFor()
+    await desk.getByText(`10 of 10 lots closed, 10 sold for a total of €1,100.00`).waitFor()
     await room.getByText('Clock 10', { exact: true }).waitFor()
     const { purchases } = await seller.purchases(saleId)
     expect(purchases.map(({ hammerPrice, paddle }) => [hammerPrice, paddle])).toEqual(

@@ -231,7 +231,7 @@ test.runIf(here)('PAGE9 a whole purchase by keyboard alone', async () => {
     }
     await page.keyboard.type(keys)
   }
-  await reach(page.getByText('Skip to the content'))
+  await reach(page.getByText('Skip to content'))
   await reach(page.getByRole('link', { name: 'Keys' }))
   // The last row does not exist until the focus comes near it.
   await reach(page.locator('[aria-posinset="1"] a'), '')
@@ -242,9 +242,9 @@ test.runIf(here)('PAGE9 a whole purchase by keyboard alone', async () => {
   await reach(page.getByLabel('Your name'), 'Kim\n')
   await reach(buttonOf(page, /paddle/))
   await reach(page.locator('#bid-amount'), '150\n')
-  await sees(page, 'You lead, with a maximum of $150.00.')
+  await sees(page, 'You are in the lead with a maximum of $150.00.')
   await http.manage(lotIdOf(id, '25'), 'close')
-  await sees(page, 'It is yours')
+  await sees(page, 'You won this lot')
   await reach(page.locator('.account-link'))
   await sees(panelOf(page, 'Totals by sale'), '$100.00')
 })
@@ -389,7 +389,7 @@ test.runIf(here)(
     registration.showNotification = (...given) => resolve(given)
     dispatchEvent(new PushEvent('push', ${JSON.stringify({ data })}))
   })`)
-    expect(shown).toMatchObject(['You are outbid', { body: title, tag: auctionId }])
+    expect(shown).toMatchObject(['You have been outbid', { body: title, tag: auctionId }])
     await buttonOf(page, 'Sign out').click()
     await until('it is removed', async () => (await http.endpoints(buyerId)).endpoints.length === 0)
   },
@@ -408,14 +408,14 @@ test.runIf(here)(
       await page.locator('#bid-amount').fill(String(amount))
       await buttonOf(page, 'Place bid').click()
       await meanwhile()
-      await sees(page, `You lead, with a maximum of $${amount}.00.`)
+      await sees(page, `You are in the lead with a maximum of $${amount}.00.`)
     }
     for (const page of pages) await bid(page)
     // This bid is unanswered when the server dies.
     house.process.kill('SIGSTOP')
     await bid(pages[0] as Page, async () => {
       await house.stop('SIGKILL')
-      for (const page of pages) await sees(page, 'Not current')
+      for (const page of pages) await sees(page, 'Out of date')
       house = await start()
     }).finally(() => house.process.kill('SIGCONT'))
     for (const page of pages.slice(1)) await bid(page)
@@ -423,7 +423,7 @@ test.runIf(here)(
     for (const [at, page] of pages.entries()) {
       await sees(page, 'Sold for')
       expect(await page.locator('.history-row').count()).toBe(6)
-      expect(await page.getByText('It is yours').isVisible()).toBe(at === 2)
+      expect(await page.getByText('You won this lot').isVisible()).toBe(at === 2)
     }
   },
 )

@@ -106,7 +106,7 @@ test.runIf(hasTools)(
         ...where,
       ]),
     )
-    await page.locator('.report-run', { hasText: /buyers-2024-11\.xlsx.*Written/ }).waitFor()
+    await page.locator('.report-run', { hasText: /buyers-2024-11\.xlsx.*Finished/ }).waitFor()
     const [keys, file] = [join(dataDir, 'house.keys'), join(dataDir, 'reports/buyers-2024-11.pdf')]
     writeFileSync(keys, (await operator.get<{ policy: string }>('/ledger')).policy)
     succeeded(await martillo(['reports', 'verify', file, '--key', keys]))

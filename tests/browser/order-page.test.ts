@@ -89,7 +89,7 @@ test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within
   for (const page of [ada, sara]) await page.goto(`${house.url}/#/auction/${id}`)
   await ada.getByRole('button', { name: /Buy now/ }).click()
   await ada.getByRole('dialog').getByRole('button', { name: /Buy/ }).click()
-  await ada.getByText('It is yours').waitFor()
+  await ada.getByText('You won this lot').waitFor()
   for (const page of [ada, sara]) {
     const panel = page.getByRole('region', { name: 'After the sale' })
     await panel.getByText('Paid, packed and delivered.').waitFor()
@@ -97,7 +97,7 @@ test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within
     expect(await fits(page)).toBe(true)
   }
 
-  await ada.getByRole('link', { name: 'Open the order' }).click()
+  await ada.getByRole('link', { name: 'View order' }).click()
   await ada.getByRole('heading', { name: "A ship's clock" }).waitFor()
   await ada.getByText('MX-1').first().waitFor()
   const bill = ada.locator('.bill-sheet')
@@ -105,7 +105,7 @@ test.runIf(here)('AFTER14 a lot that is bought is delivered, on the page, within
   await ada.emulateMedia({ media: 'print' })
   await bill.getByText(/^Paid on /).waitFor()
   await bill.getByRole('heading', { name: "A ship's clock" }).waitFor()
-  expect(await ada.getByRole('button', { name: 'Print the bill' }).isVisible()).toBe(false)
+  expect(await ada.getByRole('button', { name: 'Print invoice' }).isVisible()).toBe(false)
   expect(complaints).toEqual([])
 })
 
@@ -122,25 +122,25 @@ test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is 
   await houseHttp(house.url, token).direct(auctionId as AuctionId, 'buy-now', {})
   const bob = await pageOf(token)
   await bob.goto(`${house.url}/#/account`)
-  const bought = bob.getByRole('region', { name: 'What you bought' })
+  const bought = bob.getByRole('region', { name: 'Your purchases' })
   await bought.getByText('On its way').waitFor()
   await bought.getByText('A sextant').click()
   await bob.locator('.step[data-tone="now"]').getByText('Delivery').waitFor()
   carrierStatus = 422
-  await bob.getByText('Reason: no such address. The money was returned.').waitFor()
+  await bob.getByText('Reason: no such address. The payment was refunded.').waitFor()
   expect(await bob.locator('.step').allTextContents()).toEqual(
-    ['Sold', 'Paid', 'Packed', 'It could not be delivered', 'Back in the stock', 'Money returned'].map(
-      (text) => expect.stringContaining(text),
+    ['Sold', 'Paid', 'Packed', 'Delivery failed', 'Returned to stock', 'Refunded'].map((text) =>
+      expect.stringContaining(text),
     ),
   )
   expect(await fits(bob)).toBe(true)
 
   const stranger = await pageOf((await operator.registerBuyer({ name: 'Eve', interests: [] })).token)
   await stranger.goto(bob.url())
-  await stranger.getByText('There is no such order, or it is not yours.').waitFor()
+  await stranger.getByText('This order does not exist or belongs to another account.').waitFor()
   const all = await pageOf(house.operatorToken())
   await all.goto(`${house.url}/#/account`)
-  await all.getByRole('region', { name: 'Orders of the house' }).getByText('Cancelled').waitFor()
+  await all.getByRole('region', { name: 'All orders' }).getByText('Cancelled').waitFor()
 })
 
 test.runIf(here)(
@@ -168,14 +168,14 @@ test.runIf(here)(
     await cy.getByText('2 watching').waitFor({ state: 'hidden' })
 
     await cy.goto(`${house.url}/#/account`)
-    const offers = cy.getByRole('region', { name: 'A second chance' })
+    const offers = cy.getByRole('region', { name: 'Second-chance offer' })
     await offers.getByRole('button', { name: 'Accept A globe' }).click()
     await cy.getByRole('dialog').getByRole('button', { name: 'Go back' }).click()
     expect(await houseHttp(house.url, second.token).offers()).toMatchObject({ offers: [{ status: 'open' }] })
     expect(await findingsOn(cy)).toEqual([])
     await offers.getByRole('button', { name: 'Accept A globe' }).click()
     await cy.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
-    await cy.getByRole('region', { name: 'What you bought' }).getByText('Delivered').waitFor()
+    await cy.getByRole('region', { name: 'Your purchases' }).getByText('Delivered').waitFor()
     expect(await offers.isVisible()).toBe(false)
   },
 )

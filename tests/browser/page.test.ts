@@ -85,7 +85,7 @@ test.runIf(here)(
     await page.goto(`${house.url}/#/auction/${auction.id}`)
     await page.locator('#bid-amount').fill('15.00')
     await page.getByRole('button', { name: 'Place bid' }).click()
-    await page.getByText('You lead, with a maximum of $15.00.').waitFor()
+    await page.getByText('You are in the lead with a maximum of $15.00.').waitFor()
 
     const { token } = await operator.registerBuyer({ name: 'Bob', interests: [] })
     await houseHttp(house.url, token).placeBid({ auctionId: auction.id, amount: 3_000 })
@@ -108,13 +108,13 @@ test.runIf(here)(
       .waitFor({ state: 'hidden' })
     await page.locator('#bid-amount').fill('40.00')
     await page.getByRole('button', { name: 'Place bid' }).click()
-    await page.getByText('You lead, with a maximum of $40.00.').waitFor()
+    await page.getByText('You are in the lead with a maximum of $40.00.').waitFor()
     await page.locator('.chart canvas').waitFor()
     expect((await operator.auction(auction.id)).price).toBe(3_100)
 
     await page.goto(`${house.url}/#/account`)
     const own = page.getByRole('list', { name: /Your bids/ })
-    await own.getByText('You lead').waitFor()
+    await own.getByText('You are in the lead').waitFor()
     await own.getByText("A ship's clock").waitFor()
     expect(complaints).toEqual([])
   },
@@ -147,7 +147,7 @@ test.runIf(here)(
     await tab.goto(`${house.url}/#/auction/${id}`)
     await tab.locator('#bid-amount').fill('15.00')
     await tab.getByRole('button', { name: 'Place bid' }).click()
-    await tab.getByText('You lead', { exact: true }).waitFor()
+    await tab.getByText('You are in the lead', { exact: true }).waitFor()
     const { token } = await operator.registerBuyer({ name: 'Cy', interests: [] })
     const rival = houseHttp(house.url, token)
 
@@ -157,7 +157,7 @@ test.runIf(here)(
     await stale.waitFor()
     await rival.placeBid({ auctionId: id, amount: 3_000 })
     expect(await tab.getByText(/You lead|Live/).allTextContents()).toEqual([])
-    expect(await tab.getByText('You led then.').isVisible()).toBe(true)
+    expect(await tab.getByText('You were in the lead at that time.').isVisible()).toBe(true)
     // Long enough to give the silent socket up, and for pauses between attempts.
     await tab.clock.runFor(2 * heartbeatMs)
     // Time stands still: no pause ends, and the network alone makes the page connect.
@@ -165,7 +165,7 @@ test.runIf(here)(
     await tab.context().setOffline(false)
     await connects
     await tab.clock.resume()
-    await tab.getByText('You are outbid').waitFor()
+    await tab.getByText('You have been outbid').waitFor()
 
     // A house that hangs: nothing tells the page, only silence.
     house.process.kill('SIGSTOP')
@@ -179,7 +179,7 @@ test.runIf(here)(
     }
     await tab.clock.resume()
     await stale.waitFor({ state: 'hidden' })
-    await tab.getByText('You are outbid').waitFor()
+    await tab.getByText('You have been outbid').waitFor()
     expect(complaints).toEqual([])
   },
 )
@@ -235,19 +235,19 @@ test.runIf(here)(
     await tab.getByLabel('Your name').fill(script('Dora'))
     await tab.getByRole('button', { name: 'Register' }).click()
     // Registered, the reader is back in the sale.
-    await tab.getByRole('button', { name: 'Ask for a paddle' }).click()
-    await tab.getByText('Paddle 1 waits for approval').waitFor()
+    await tab.getByRole('button', { name: 'Request a paddle' }).click()
+    await tab.getByText('Paddle 1 is awaiting approval').waitFor()
     expect(await tab.locator('#bid-amount').isVisible()).toBe(false)
     const { origins } = await tab.context().storageState()
     const kept = origins[0]?.localStorage.find(({ name }) => name === 'martillo.identity')?.value ?? ''
     const own = houseHttp(house.url, (JSON.parse(kept) as { token: string }).token)
     const { bidderId } = await own.paddle(sale.id)
     await seller.admitBidder(sale.id, { bidderId, status: 'approved', limit: 200_000 })
-    await tab.getByText('Of your limit of $2,000.00, $2,000.00 is left.').waitFor()
+    await tab.getByText('Your limit is $2,000.00, and you have $2,000.00 left.').waitFor()
 
     const amount = front.locator('#bid-amount')
     await amount.fill('3000')
-    await front.getByText('Your limit in this sale allows a bid of $2,000.00 here.').waitFor()
+    await front.getByText('Your limit for this sale lets you bid up to $2,000.00 on this lot.').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
     await tab.getByRole('button', { name: 'Bid $3,000.00' }).click()
     await front.getByText('ask the seller for a higher limit').waitFor()
@@ -255,8 +255,8 @@ test.runIf(here)(
     await front.getByText('You would pay at most $1,300.00').waitFor()
     await front.getByRole('button', { name: 'Place bid' }).click()
     await tab.getByRole('button', { name: 'Bid $1,000.00' }).click()
-    await front.getByText('You lead', { exact: true }).waitFor()
-    await tab.getByText('Of your limit of $2,000.00, $1,000.00 is left.').waitFor()
+    await front.getByText('You are in the lead', { exact: true }).waitFor()
+    await tab.getByText('Your limit is $2,000.00, and you have $1,000.00 left.').waitFor()
 
     await seller.direct(first, 'announce', { text: script('The stand is later') })
     await front.getByText('The stand is later').waitFor()
@@ -266,7 +266,7 @@ test.runIf(here)(
       window.wasInert ||= document.querySelector('.front[inert]') !== null
     }).observe(document.querySelector('.front-place'), { childList: true })`)
     await seller.manage(first, 'close')
-    await front.getByText('It is yours').waitFor()
+    await front.getByText('You won this lot').waitFor()
     await front.getByRole('link', { name: 'Globe 2' }).waitFor()
     expect(await tab.evaluate('window.wasInert')).toBe(true)
     await tab.getByRole('button', { name: 'Results' }).click()
@@ -274,8 +274,8 @@ test.runIf(here)(
     // The hammer is taken back: the lot is in front again, and the reader leads.
     await seller.direct(first, 'reopen', { reason: 'a bid was not seen' })
     await front.getByRole('link', { name: 'Globe 1' }).waitFor()
-    await front.getByText('You lead', { exact: true }).waitFor()
-    await tab.getByText('Of your limit of $2,000.00, $1,000.00 is left.').waitFor()
+    await front.getByText('You are in the lead', { exact: true }).waitFor()
+    await tab.getByText('Your limit is $2,000.00, and you have $1,000.00 left.').waitFor()
     await seller.manage(first, 'close')
     await front.getByRole('link', { name: 'Globe 2' }).waitFor()
 

@@ -127,14 +127,14 @@ export async function furnish(house: House): Promise<Views> {
     ['order', `order/${order}`, 'Delivered', 'Entregado'],
     ['receipt', `receipt/${second}`, 'Save this receipt', 'Guardar este comprobante'],
     ['verify', 'verify', 'Check the proof', 'Comprobar la prueba'],
-    ['markets', 'markets', 'No trade yet', 'Sin operaciones'],
+    ['markets', 'markets', 'No trades yet', 'Sin operaciones'],
     ['book', 'book/nyx%3Agold', 'Order book', 'Libro de órdenes'],
   ]
   const ofSeller: readonly View[] = [
     ['desk', `desk/${id}`, 'Sell to Paddle 1', 'Vender a Paleta 1'],
     ['room', `room/${id}?EUR=0.9&JPY=150`, '€164', 'Próxima puja'],
     ['sell', 'sell', 'Title', 'Título'],
-    ['office', 'office', 'What you sold', 'Nuevo remate'],
+    ['office', 'office', 'Your sold items', 'Nuevo remate'],
     ['manage', `manage/${id}`, 'Pending', 'Pendiente'],
   ]
   const ofOperator: readonly View[] = [

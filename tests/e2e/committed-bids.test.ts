@@ -159,7 +159,7 @@ test.runIf(hasChromium())(
       await page.getByText('Your bid is hidden').waitFor()
 
       await operator.manage(id, 'close')
-      await page.getByText('Your bid is revealed').waitFor()
+      await page.getByText('Your bid has been revealed').waitFor()
       await page.getByText('It is $15.00').waitFor()
       expect((await own()).you).toEqual({ status: 'none', maxBid: 1_500 })
 

@@ -240,7 +240,7 @@ test.runIf(hasBrowser)(
     expect(await line.textContent()).toMatch(/Not proven.*oleg/)
     const bidder = await pageOf('ann', `/#/auction/${ids.sold}`)
     await bidder.getByRole('link', { name: 'Your receipt' }).click()
-    await bidder.getByText('A later bid went beyond your limit. (Rule BID5)').waitFor()
+    await bidder.getByText('A later bid beat your limit. (Rule BID5)').waitFor()
   },
 )
 

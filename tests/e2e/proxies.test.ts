@@ -470,7 +470,7 @@ test.runIf(proxies[0]?.isHere === true && chromiumPath !== undefined)(
     await tab.goto(`${url}/sales/#/auction/${id}`)
     await tab.locator('#bid-amount').fill('15.00')
     await tab.getByRole('button', { name: 'Place bid' }).click()
-    await tab.getByText('You lead, with a maximum of $15.00.').waitFor()
+    await tab.getByText('You are in the lead with a maximum of $15.00.').waitFor()
     expect(elsewhere).toEqual([])
   },
 )

@@ -41,7 +41,7 @@ export function accountPage(app: App): View {
       h(
         'div',
         { class: 'page-head' },
-        h('h1', {}, identity === undefined ? t`Who are you?` : nameOf(identity)),
+        h('h1', {}, identity === undefined ? t`Register or sign in` : nameOf(identity)),
       ),
       ...(identity === undefined
         ? waysIn(app)
@@ -49,7 +49,7 @@ export function accountPage(app: App): View {
             signedIn(app, identity),
             ...panels.map(({ element }) => element),
             isBuyer(identity) && profilePanel(app, identity),
-            pasting(app),
+            staffSignIn(app),
           ]),
     ),
     title: t`Account`,
@@ -77,29 +77,23 @@ function waysIn(app: App): readonly HTMLElement[] {
     // The masthead shows a lost connection. Other errors are thrown.
     (error: unknown) => void sentenceFor(error),
   )
-  return [single, register, pasting(app)]
+  return [single, register, staffSignIn(app)]
 }
 
 function signedIn(app: App, identity: Identity): HTMLElement {
-  const until = identity.expiresAtMs === undefined ? t`without end` : momentInWords(identity.expiresAtMs)
+  const until = identity.expiresAtMs === undefined ? t`No expiry` : momentInWords(identity.expiresAtMs)
   function signOut(): void {
     // Signing out must not depend on the network; the browser drops its subscription first.
     stopPush(app, identity.id as SubjectId).catch(() => undefined)
     app.signOut()
   }
-  const copy = button(t`Copy my token`, () => {
-    navigator.clipboard.writeText(identity.token).then(
-      () => app.say(t`Copied. Keep it to yourself: who has it bids as you.`, 'good'),
-      () => app.say(t`The browser does not allow copying here.`, 'bad'),
-    )
-  })
   return h(
     'div',
     { class: 'panel' },
     termsList([
-      [t`Signed in as`, identity.id],
-      [t`You may`, identity.roles.length === 0 ? t`watch` : identity.roles.map(roleInWords).join(', ')],
-      [t`Until`, until],
+      [t`Signed in as`, nameOf(identity)],
+      [t`You can`, identity.roles.length === 0 ? t`watch` : identity.roles.map(roleInWords).join(', ')],
+      [t`Session expires`, until],
     ]),
     h(
       'div',
@@ -111,14 +105,13 @@ function signedIn(app: App, identity: Identity): HTMLElement {
             h('a', { class: 'button', href: '#/reports' }, t`Reports`),
           ]
         : []),
-      copy,
       button(t`Sign out`, signOut, { class: 'button button-danger' }),
     ),
   )
 }
 
 function roleInWords(role: string): string {
-  return { bidder: t`bid`, seller: t`sell`, operator: t`run the house` }[role] ?? role
+  return { bidder: t`bid`, seller: t`sell`, operator: t`manage the site` }[role] ?? role
 }
 
 function registration(app: App): HTMLElement {
@@ -127,16 +120,16 @@ function registration(app: App): HTMLElement {
     t`Your name`,
     textInput({ maxlength: nameLengthMax, autocomplete: 'nickname' }),
     {
-      hint: t`Other bidders never see it: to them you are a number.`,
+      hint: t`Other bidders see only your bidder number, never your name.`,
     },
   )
   const interests = field('interests', t`Interests`, textInput({ placeholder: t`clocks, maps` }), {
     optional: true,
-    hint: t`Tags separated by commas. The house tells you of auctions that match.`,
+    hint: t`Separate tags with commas. We will notify you of matching auctions.`,
   })
   const endpoint = field('endpoint', t`Webhook`, textInput({ type: 'url', placeholder: 'https://…' }), {
     optional: true,
-    hint: t`Where the house posts notifications, if you run a receiver.`,
+    hint: t`If you run a webhook receiver, notifications are posted to this address.`,
   })
   const message = h('p', { class: 'message', role: 'alert' })
   const submit = h('button', { type: 'submit', class: 'button button-primary' }, t`Register`)
@@ -146,7 +139,12 @@ function registration(app: App): HTMLElement {
     h('h2', {}, t`Register as a buyer`),
     name.element,
     interests.element,
-    h('details', { class: 'details' }, h('summary', {}, t`For receivers of notifications`), endpoint.element),
+    h(
+      'details',
+      { class: 'details' },
+      h('summary', {}, t`Advanced: webhook notifications`),
+      endpoint.element,
+    ),
     message,
     h('div', { class: 'form-end' }, submit),
   )
@@ -154,18 +152,18 @@ function registration(app: App): HTMLElement {
 
   function faults(): boolean {
     const tags = tagsOf(interests.control.value)
-    const nameFault = name.control.value.trim() === '' ? t`A name, please; any will do.` : undefined
+    const nameFault = name.control.value.trim() === '' ? t`Please enter a name.` : undefined
     const tagsFault =
       tags.length > interestsMax
-        ? t`At most ${interestsMax} tags.`
+        ? t`Use up to ${interestsMax} tags.`
         : tags.some((tag) => tag.length > tagLengthMax)
-          ? t`A tag has at most ${tagLengthMax} characters.`
+          ? t`Each tag can have up to ${tagLengthMax} characters.`
           : undefined
     const address = endpoint.control.value.trim()
     const endpointFault =
       address === '' || (/^https?:\/\/\S+$/.test(address) && address.length <= endpointLengthMax)
         ? undefined
-        : t`An address that begins with http:// or https://.`
+        : t`Enter an address that starts with http:// or https://.`
     name.fault(nameFault)
     interests.fault(tagsFault)
     endpoint.fault(endpointFault)
@@ -210,26 +208,40 @@ function registration(app: App): HTMLElement {
   return form
 }
 
-function pasting(app: App): HTMLElement {
+function copyTokenButton(app: App, identity: Identity): HTMLElement {
+  return button(t`Copy my access token`, () => {
+    navigator.clipboard.writeText(identity.token).then(
+      () => app.say(t`Copied. Keep it private: anyone who has it can use your account.`, 'good'),
+      () => app.say(t`The browser does not allow copying here.`, 'bad'),
+    )
+  })
+}
+
+/** Everything about tokens sits in a closed disclosure, because guests do not need it. */
+function staffSignIn(app: App): HTMLElement {
   const token = field(
     'token',
     t`Token`,
     h('textarea', { rows: 3, spellcheck: 'false', class: 'token-text' }),
     {
-      hint: t`Sellers and operators get one from the house: npx martillo token --role seller --subject NAME`,
+      hint: t`Paste the access token that your administrator gave you.`,
     },
   )
   const form = h(
     'form',
-    { class: 'panel form', novalidate: true },
-    h('h2', {}, t`Sign in with a token`),
+    { class: 'form', novalidate: true },
     token.element,
-    h('div', { class: 'form-end' }, h('button', { type: 'submit', class: 'button' }, t`Sign in`)),
+    h(
+      'div',
+      { class: 'form-end' },
+      app.identity !== undefined && copyTokenButton(app, app.identity),
+      h('button', { type: 'submit', class: 'button' }, t`Sign in`),
+    ),
   )
   form.addEventListener('submit', (event) => {
     event.preventDefault()
     const identity = identityOf(token.control.value)
-    if (identity === undefined) token.fault(t`That is no token. It has three parts with points between them.`)
+    if (identity === undefined) token.fault(t`This token is not valid. Check that you copied all of it.`)
     else if ((identity.expiresAtMs ?? Number.POSITIVE_INFINITY) <= Date.now())
       token.fault(t`This token has expired.`)
     else {
@@ -237,5 +249,5 @@ function pasting(app: App): HTMLElement {
       app.say(t`Signed in as ${nameOf(identity)}.`, 'good')
     }
   })
-  return form
+  return h('details', { class: 'details' }, h('summary', {}, t`Staff sign-in`), form)
 }

@@ -105,7 +105,7 @@ function profileForm(app: App, identity: Identity, buyer: BuyerProfileBody | und
     textInput({ value: buyer?.interests.join(', ') ?? '' }),
     {
       optional: true,
-      hint: t`Tags separated by commas. The house tells you of auctions that match.`,
+      hint: t`Separate tags with commas. We will notify you of matching auctions.`,
     },
   )
   return form(t`Save`, [name.element, interests.element], async () => {

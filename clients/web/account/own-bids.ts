@@ -36,8 +36,8 @@ export function ownBids(app: App): OwnBids {
   let isAsking = false
   let hasLeft = false
   let isStale = false
-  const list = h('ol', { class: 'rows', 'aria-label': t`Your bids, the last ones first` })
-  const note = h('p', { class: 'hint', role: 'status' }, t`Looking them up…`)
+  const list = h('ol', { class: 'rows', 'aria-label': t`Your bids, newest first` })
+  const note = h('p', { class: 'hint', role: 'status' }, t`Loading…`)
   const more = button(t`Show more`, () => showMore(), { class: 'button button-wide', hidden: true })
   const own = ownResults(
     app,
@@ -78,7 +78,7 @@ export function ownBids(app: App): OwnBids {
     ]
     list.replaceChildren(...lines.slice(0, linesMax).map((make) => make()))
     show(more, lines.length > linesMax)
-    setText(note, t`When you bid, it appears here.`)
+    setText(note, t`Your bids will appear here.`)
     show(note, lines.length === 0)
   }
 

@@ -44,14 +44,14 @@ async function subscribe(applicationServerKey: string): Promise<Subscription> {
     await Notification.requestPermission()
     // One that is left may belong to another account.
     await (await subscribed())?.unsubscribe()
-    const texts = new URLSearchParams({ OUTBID: t`You are outbid`, WON_AUCTION: t`You won` })
+    const texts = new URLSearchParams({ OUTBID: t`You have been outbid`, WON_AUCTION: t`You won` })
     const { pushManager } = await navigator.serviceWorker.register(`./push-worker.js?${texts}`)
     await navigator.serviceWorker.ready
     return (
       await pushManager.subscribe({ userVisibleOnly: true, applicationServerKey })
     ).toJSON() as unknown as Subscription
   } catch {
-    throw new InputError(t`The browser refused. Allow notifications for this site and try again.`)
+    throw new InputError(t`Your browser blocked notifications. Allow them for this site and try again.`)
   }
 }
 

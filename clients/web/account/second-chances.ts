@@ -26,7 +26,11 @@ interface Offer extends OfferBody {
 export function secondChances(app: App) {
   const lookUp = auctionLookup(app)
   const list = h('div', { class: 'form stack' })
-  const element = panel(t`A second chance`, hint(t`The winner did not pay, and your bid was next.`), list)
+  const element = panel(
+    t`Second-chance offer`,
+    hint(t`The winner did not pay, and yours was the next best bid.`),
+    list,
+  )
   const answered = new Set<string>()
   let shown: readonly Offer[] = []
   show(element, false)
@@ -56,14 +60,14 @@ export function secondChances(app: App) {
 
   async function answer({ currency, id, title, total }: Offer, accept: boolean): Promise<void> {
     const isSure = accept
-      ? await app.ask(t`Buy “${title}” for ${money(total, currency)} in all?`, t`Accept`)
+      ? await app.ask(t`Buy “${title}” for a total of ${money(total, currency)}?`, t`Accept`)
       : await app.ask(t`Decline “${title}”? It will not be offered to you again.`, t`Decline`)
     if (!isSure) return
     const { status } = await app.http.answerOffer(id, accept)
     answered.add(id)
     draw(shown)
-    if (status === 'accepted') app.say(t`You bought it. Your order appears here in a moment.`, 'good')
-    else if (status === 'declined') app.say(t`The offer is declined.`, 'plain')
+    if (status === 'accepted') app.say(t`Purchase confirmed. Your order will appear here shortly.`, 'good')
+    else if (status === 'declined') app.say(t`You declined the offer.`, 'plain')
     else app.say(t`The offer has expired.`, 'bad')
   }
 
@@ -77,7 +81,7 @@ export function secondChances(app: App) {
         {},
         h('a', { href: hashOf({ page: 'auction', id: auctionId }) }, title),
         h('br'),
-        t`${money(total, currency)} in all, if you accept by ${momentInWords(expiresAt)}`,
+        t`${money(total, currency)} in total, if you accept by ${momentInWords(expiresAt)}`,
       ),
       actions(
         action(app, t`Accept`, title, () => answer(offer, true)),

@@ -20,7 +20,7 @@ export async function redeemCode(app: App, code: string): Promise<void> {
     app.signIn((await app.http.redeemSignInCode(code)).token, undefined, '#/office')
     app.say(t`You are signed in.`, 'good')
   } catch (error) {
-    const used = t`This link is used, expired, or for another machine. Get a new one with “martillo token”.`
+    const used = t`This sign-in link has expired, has already been used or only works on another computer. Please ask for a new one.`
     app.say(isRefused(error) ? used : sentenceFor(error), 'bad')
   }
 }

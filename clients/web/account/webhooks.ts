@@ -31,7 +31,7 @@ export function webhooksOf(app: App, buyerId: SubjectId, first: string | undefin
     first !== undefined && hint(t`Registered with ${first}`),
     table(
       (await http.endpoints(buyerId)).endpoints,
-      t`The house posts notifications to the addresses that you add here.`,
+      t`Notifications are posted to the addresses you add here.`,
       [
         [t`Address`, ({ url }) => (subscriptionOf(url) === undefined ? url : t`Browser notifications`)],
         [t`Actions`, buttonsOf, 'end'],

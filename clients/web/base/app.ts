@@ -117,14 +117,14 @@ export function sentenceFor(error: unknown): string {
   if (error instanceof ProblemError) {
     const { code, detail } = error.problem
     return codesWithManyCauses.has(code) && detail !== undefined
-      ? t`The house says: ${detail}.`
+      ? t`The request failed: ${detail}.`
       : sentenceOf(code)
   }
   if (error instanceof ClientError) {
-    if (error.code === 'unreachable') return t`The house cannot be reached. Check your connection.`
+    if (error.code === 'unreachable') return t`Cannot reach the server. Check your connection.`
     if (error.code === 'outcome_unknown') return sentenceOf('outcome_unknown')
     if (error.code === 'frame_refused' && error.frameCode !== undefined) return sentenceOf(error.frameCode)
-    return t`The house did not answer as expected. Reload the page.`
+    return t`The server sent an unexpected response. Please reload the page.`
   }
   throw error
 }

@@ -15,15 +15,18 @@ const shiftsMs = [-4, -3, -2, -1, 1, 2, 3, 4].map((halves) => halves * 30 * 60_0
 /** Reads the value of a `datetime-local` field, as `2026-11-20T18:00`. */
 export function localMoment(text: string): LocalMoment {
   const match = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2})/.exec(text)
-  if (match === null) return { ok: false, fault: t`That is no date and time.` }
+  if (match === null) return { ok: false, fault: t`Enter a valid date and time.` }
   const [year = 0, month = 0, day = 0, hour = 0, minute = 0] = match.slice(1).map(Number)
   const date = new Date(year, month - 1, day, hour, minute)
   const wanted = match[0]
   if (fieldText(date) !== wanted)
-    return { ok: false, fault: t`That time does not exist here: the clocks go forward over it.` }
+    return {
+      ok: false,
+      fault: t`This time does not exist because the clocks go forward. Choose another time.`,
+    }
   const atMs = date.getTime()
   if (shiftsMs.some((shiftMs) => fieldText(new Date(atMs + shiftMs)) === wanted))
-    return { ok: false, fault: t`That time comes twice here: the clocks go back over it. Choose another.` }
+    return { ok: false, fault: t`This time occurs twice because the clocks go back. Choose another time.` }
   return { ok: true, atMs }
 }
 

@@ -25,7 +25,7 @@ export class InputError extends Error {
 export function messageOf(error: unknown): string {
   if (error instanceof InputError) return error.message
   const detail = error instanceof ProblemError ? error.problem.detail : undefined
-  return detail === undefined ? sentenceFor(error) : t`The house says: ${detail}.`
+  return detail === undefined ? sentenceFor(error) : t`The request failed: ${detail}.`
 }
 
 export function panel(title: string, ...children: readonly Child[]): HTMLElement {

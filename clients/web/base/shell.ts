@@ -15,9 +15,9 @@ const themes = ['auto', 'light', 'dark'] as const
 type Theme = (typeof themes)[number]
 
 const themeLabels: Readonly<Record<Theme, string>> = {
-  auto: t`Colours: as the system`,
-  light: t`Colours: light`,
-  dark: t`Colours: dark`,
+  auto: t`Theme: system`,
+  light: t`Theme: light`,
+  dark: t`Theme: dark`,
 }
 /** Each in itself: it is for those who speak it. */
 const languageNames: Readonly<Record<Language, string>> = { en: 'English', es: 'Español' }
@@ -88,7 +88,11 @@ export function footer(): HTMLElement {
   return h(
     'div',
     { class: 'footer-inner' },
-    h('p', {}, t`One order of bids, the same for everybody. Times are the house’s own.`),
+    h(
+      'p',
+      {},
+      t`Everyone sees the same bids in the same order. The auction house’s clock is the official time.`,
+    ),
     h('div', {}, languages, toggle),
   )
 }
@@ -103,14 +107,12 @@ function navLink(route: Route, label: string): HTMLAnchorElement {
 
 /** `undefined` while all is well. */
 export function connectionWords(state: SessionState, isLive: boolean): string | undefined {
-  if (state.name === 'open') return isLive ? undefined : t`The house is silent`
+  if (state.name === 'open') return isLive ? undefined : t`Waiting for the server`
   if (state.name === 'connecting')
-    return state.retryInMs === undefined ? t`Connecting` : t`The house does not answer`
+    return state.retryInMs === undefined ? t`Connecting` : t`Cannot reach the server`
   if (state.name === 'closed')
-    return state.reason === 'token' ? t`Signed out by the house` : t`Disconnected: reload the page`
-  return state.reason === 'drain' || state.reason === 'restart'
-    ? t`The house changes servers`
-    : t`Reconnecting`
+    return state.reason === 'token' ? t`You have been signed out` : t`Disconnected: reload the page`
+  return state.reason === 'drain' || state.reason === 'restart' ? t`Switching servers` : t`Reconnecting`
 }
 
 function connectionSign(session: Session): HTMLElement {

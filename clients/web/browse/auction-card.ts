@@ -103,11 +103,11 @@ export function auctionCard(first: AuctionView, ticker: Ticker): AuctionCard {
     setText(
       bids,
       typeof auction.winner === 'string'
-        ? t`${bidsInWords(auction)}, to ${aliasInWords(auction.winner)}`
+        ? t`${bidsInWords(auction)}, won by ${aliasInWords(auction.winner)}`
         : bidsInWords(auction),
     )
-    const phase = auction.revealing === true ? t`Bids are revealed` : statusInWords(auction.status)
-    setText(status, isStale() ? t`Not current` : phase)
+    const phase = auction.revealing === true ? t`Revealing bids` : statusInWords(auction.status)
+    setText(status, isStale() ? t`Out of date` : phase)
     setAttribute(status, 'data-status', isStale() ? 'stale' : auction.status)
     setAttribute(link, 'data-stale', isStale() ? 'true' : undefined)
     show(reserve, auction.reserve !== 'none' && auction.status === 'open')
@@ -146,7 +146,7 @@ export function timeOf(auction: AuctionView, nowMs: number, isStale: boolean) {
       nextChangeMs: 60_000,
     }
   const left = countdown((isScheduled ? auction.opensAt : auction.closesAt) - nowMs)
-  const over = isStale ? t`Not known` : isScheduled ? t`Opening` : t`Closing`
+  const over = isStale ? t`Unknown` : isScheduled ? t`Opening` : t`Closing`
   const running = isScheduled ? t`Opens in ${left.text}` : left.text
   return {
     text: left.urgency === 'over' ? over : running,

@@ -30,7 +30,7 @@ function listWords(status: AuctionStatus): string {
 export function emptyWords(filter: ListFilter): string {
   if (filter.q !== undefined || filter.currency !== undefined) return t`No lots match.`
   if (filter.tag !== undefined) return t`Nothing tagged “${filter.tag}” here.`
-  return filter.status === 'open' ? t`Nothing is under the hammer right now.` : t`Nothing here yet.`
+  return filter.status === 'open' ? t`There are no live auctions right now.` : t`Nothing here yet.`
 }
 
 /** `go` opens the address of a filter. */

@@ -98,7 +98,7 @@ export function listPage(app: App, filter: ListFilter): View {
 function emptyNotice(filter: ListFilter): readonly HTMLElement[] {
   const hint =
     filter.status === 'open' && (filter.tag ?? filter.q ?? filter.currency) === undefined
-      ? t`When a seller opens an auction, it appears here by itself.`
+      ? t`New auctions will appear here automatically.`
       : t`Try another status or tag.`
   return [
     h('p', { class: 'empty-title' }, emptyWords(filter)),

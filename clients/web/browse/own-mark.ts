@@ -60,10 +60,10 @@ export function markAfter(mark: OwnMark, event: WatchEvent): OwnMark {
 const words: Readonly<Record<OwnMark['status'], string>> = {
   none: '',
   bid: t`You have bid`,
-  winning: t`You lead`,
-  outbid: t`You are outbid`,
+  winning: t`You are in the lead`,
+  outbid: t`You have been outbid`,
   won: t`You won`,
-  lost: t`Somebody else won`,
+  lost: t`Another bidder won`,
 }
 
 export const markInWords = ({ status }: OwnMark): string => words[status]

@@ -50,9 +50,9 @@ export function salesPage(app: App): View {
     show(more, waiting.length > 0)
     show(notice, cards.childElementCount === 0)
     notice.replaceChildren(
-      h('p', { class: 'empty-title' }, t`No sales are planned.`),
-      h('p', {}, t`A sale has many lots, which are sold one after the other.`),
-      h('a', { class: 'button', href: '#/' }, t`To the auctions`),
+      h('p', { class: 'empty-title' }, t`No sales are scheduled.`),
+      h('p', {}, t`A sale is a catalogue of lots that are sold one after another.`),
+      h('a', { class: 'button', href: '#/' }, t`Browse auctions`),
     )
   }
 

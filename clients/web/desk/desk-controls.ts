@@ -85,7 +85,7 @@ export function deskControls(app: App): DeskControls {
   return {
     element: h(
       'div',
-      { class: 'desk-acts', role: 'group', 'aria-label': t`Lead the lot` },
+      { class: 'desk-acts', role: 'group', 'aria-label': t`Lot controls` },
       ...[...buttons.values()].map(({ element }) => element),
     ),
     update(next) {
@@ -123,7 +123,7 @@ function requestOf(app: App, act: DeskAct, { lot, next }: AtRostrum): (() => Pro
       return () => http.manage(id, act)
     case 'withdraw':
       return async () => {
-        const isSure = await app.ask(t`Withdraw “${lot.title}”? Nobody gets it.`, t`Withdraw`)
+        const isSure = await app.ask(t`Withdraw “${lot.title}”? It will not be sold.`, t`Withdraw`)
         if (isSure) await http.manage(id, 'cancel')
       }
   }

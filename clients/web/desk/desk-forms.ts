@@ -38,7 +38,7 @@ export function askingForm(set: (amount: Amount) => Promise<boolean>): DeskForm 
     const typed = typedAmount(entry.text(), currency)
     entry.setInvalid(!typed.ok)
     if (!typed.ok) {
-      setText(note, typed.doubt ?? t`That is not an amount.`)
+      setText(note, typed.doubt ?? t`Enter a valid amount.`)
       return
     }
     leaveForm(element)
@@ -69,8 +69,8 @@ export function sayForm(say: (text: string) => Promise<boolean>): DeskForm {
   const element = h(
     'form',
     { class: 'desk-form' },
-    h('label', { for: 'say-text', class: 'field-label' }, t`Say to all`),
-    h('div', { class: 'field-row' }, text, h('button', { class: 'button' }, t`Say`)),
+    h('label', { for: 'say-text', class: 'field-label' }, t`Announcement`),
+    h('div', { class: 'field-row' }, text, h('button', { class: 'button' }, t`Announce`)),
   )
   element.addEventListener('submit', (event) => {
     event.preventDefault()

@@ -36,7 +36,7 @@ export function deskKeys(pressed: (key: string) => boolean): DeskKeys {
       h(
         'label',
         { for: 'desk-keys' },
-        t`Keys: the letters on the buttons; a digit begins a paddle, A asks for an amount, M speaks to all`,
+        t`Shortcuts: press the letter shown on a button, a digit to enter a paddle, A to set the asking bid or M to make an announcement`,
       ),
     ),
     leave: () => document.removeEventListener('keydown', typed),

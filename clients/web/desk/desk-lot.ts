@@ -68,7 +68,7 @@ function lotParts(nameOf: (alias: string) => string) {
       setText(number, t`Lot ${numberOf(auction)}`)
       setText(title, auction.title)
       setAttribute(title, 'href', hashOf({ page: 'auction', id: auction.id }))
-      setText(status, isUnheard ? t`Not current` : statusInWords(auction.status))
+      setText(status, isUnheard ? t`Out of date` : statusInWords(auction.status))
       setAttribute(status, 'data-status', isUnheard ? 'stale' : auction.status)
       setText(facts, factsOf(auction).join(' · '))
       price.update(auction, undefined, isUnheard)

@@ -63,10 +63,10 @@ describe('CLERK11 the desk', () => {
   it('says what the hammer means at this moment', () => {
     const words = (more: Partial<AuctionView>, leader?: string) =>
       actsFor(lot(1, 'open', more), undefined, leader).get('hammer')
-    expect(words({})).toBe('Hammer: no bids')
+    expect(words({})).toBe('Pass: no bids')
     expect(words({ price: 12_500 }, 'Paddle 7')).toBe('Sell to Paddle 7 for $125.00')
-    expect(words({ price: 12_500, reserve: 'not_met' }, 'Paddle 7')).toBe('Hammer: below the reserve')
-    expect(words({ format: 'sealed' })).toBe('Hammer: open the bids')
+    expect(words({ price: 12_500, reserve: 'not_met' }, 'Paddle 7')).toBe('Pass: reserve not met')
+    expect(words({ format: 'sealed' })).toBe('Close and open the bids')
   })
 
   it('has one act for a key, whatever is at the rostrum', () => {

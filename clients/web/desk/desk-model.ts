@@ -70,21 +70,21 @@ export function actsFor(
   if (lot.status === 'open' && lot.revealing !== true) {
     acts.set('hammer', hammerWords(lot, leader))
     acts.set('warn', t`Fair warning`)
-    if (lot.bidCount > 0) acts.set('retract', t`Take back the last bid`)
-    acts.set('extend', t`One minute more`)
+    if (lot.bidCount > 0) acts.set('retract', t`Retract the last bid`)
+    acts.set('extend', t`Add 1 minute`)
     acts.set('pause', t`Pause`)
   }
-  if (lot.status === 'paused') acts.set('resume', t`Go on`)
+  if (lot.status === 'paused') acts.set('resume', t`Resume`)
   if (!isEnded(lot)) acts.set('withdraw', t`Withdraw the lot`)
-  else if (lot.format === 'english') acts.set('reopen', t`Open lot ${numberOf(lot)} again`)
+  else if (lot.format === 'english') acts.set('reopen', t`Reopen lot ${numberOf(lot)}`)
   return acts
 }
 
 /** What the hammer would mean at this moment. */
 function hammerWords(lot: AuctionView, leader: string | undefined): string {
   const { currency, price, reserve } = lot
-  if (isSecret(lot)) return t`Hammer: open the bids`
-  if (price === null || leader === undefined) return t`Hammer: no bids`
-  if (reserve === 'not_met') return t`Hammer: below the reserve`
+  if (isSecret(lot)) return t`Close and open the bids`
+  if (price === null || leader === undefined) return t`Pass: no bids`
+  if (reserve === 'not_met') return t`Pass: reserve not met`
   return t`Sell to ${leader} for ${money(price, currency)}`
 }

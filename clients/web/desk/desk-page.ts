@@ -39,7 +39,7 @@ export function deskPage(app: App, saleId: SaleId): View {
     show(refused, true)
     refused.replaceChildren(
       h('p', { class: 'empty-title' }, text),
-      h('a', { class: 'button', href: hashOf({ page: 'sales' }) }, t`To the sales`),
+      h('a', { class: 'button', href: hashOf({ page: 'sales' }) }, t`Browse sales`),
     )
   }
   const draw = (): void => {
@@ -69,12 +69,12 @@ function deskHead(saleId: SaleId) {
   const back = h('a', { class: 'back', href: hashOf({ page: 'sale', id: saleId }) }, icon('back'), t`Sale`)
   const screen = { class: 'button', href: hashOf({ page: 'room', id: saleId }), target: '_blank' }
   return {
-    element: h('div', { class: 'desk-head' }, back, title, progress, h('a', screen, t`Screen for the room`)),
+    element: h('div', { class: 'desk-head' }, back, title, progress, h('a', screen, t`Saleroom display`)),
     update(sale: SaleBody, { all, totals: { hammer, over, sold } }: SaleLots): void {
       setText(title, sale.title)
       document.title = `Desk: ${sale.title} · Martillo`
       const sum = money(hammer, sale.currency)
-      setText(progress, t`${over} of ${all.length} lots over, ${sold} sold for ${sum} together`)
+      setText(progress, t`${over} of ${all.length} lots closed, ${sold} sold for a total of ${sum}`)
     },
   }
 }

@@ -48,7 +48,7 @@ export function floorBid(
   const send = h('button', { class: 'button button-primary' }, t`Place`)
   const element = h(
     'form',
-    { class: 'floor-bid', 'aria-label': t`Bid from the room` },
+    { class: 'floor-bid', 'aria-label': t`Floor bid` },
     h('div', {}, h('label', { for: 'floor-paddle', class: 'field-label' }, t`Paddle`), paddle),
     h('div', {}, h('label', { for: 'floor-amount', class: 'field-label' }, t`Amount`), amount.element),
     send,
@@ -80,7 +80,7 @@ export function floorBid(
     event.preventDefault()
     const number = numberTyped()
     if (number === undefined) {
-      setText(note, t`Which paddle? Type its number.`)
+      setText(note, t`Enter a paddle number.`)
       paddle.focus()
       return
     }
@@ -88,7 +88,7 @@ export function floorBid(
     const typed = typedAmount(amount.text(), auction.currency)
     if (!typed.ok) {
       amount.setInvalid(true)
-      setText(note, typed.doubt ?? t`That is not an amount.`)
+      setText(note, typed.doubt ?? t`Enter a valid amount.`)
       amount.focus()
       return
     }
@@ -124,12 +124,12 @@ export function floorBid(
   }
 }
 
-const statusWords = { approved: '', waiting: t`waits for a paddle`, refused: t`refused`, blocked: t`blocked` }
+const statusWords = { approved: '', waiting: t`awaiting approval`, refused: t`refused`, blocked: t`blocked` }
 
 function lineOf(number: number, paddle: PaddleBody | undefined, currency: string | undefined): string {
   if (paddle?.paddle !== number) return t`There is no paddle ${number}.`
   if (paddle.status !== 'approved') return t`${paddle.bidderId} cannot bid: ${statusWords[paddle.status]}.`
   const { exposure, limit } = paddle
   if (limit === undefined || currency === undefined) return paddle.bidderId
-  return t`${paddle.bidderId}: ${money(Math.max(0, limit - exposure), currency)} left of its limit at current prices.`
+  return t`${paddle.bidderId}: ${money(Math.max(0, limit - exposure), currency)} of their limit left at current prices.`
 }

@@ -28,7 +28,7 @@ export function waitingPaddles(app: App, saleId: SaleId): WaitingPaddles {
   const element = h(
     'section',
     { class: 'panel', 'aria-labelledby': 'waiting-title', hidden: true },
-    h('h2', { id: 'waiting-title' }, t`Waiting for a paddle`),
+    h('h2', { id: 'waiting-title' }, t`Paddle requests`),
     list,
   )
   let hasLeft = false

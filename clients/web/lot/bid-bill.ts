@@ -40,11 +40,11 @@ export function bidBill(id: string): BidBill {
       const isLimit = kind === 'max' && auction.format !== 'sealed'
       const words = billWords(chargesOn(sale.charges, auction.lotFee), read.amount, currency, isLimit)
       const isBeyond = words === undefined || (room !== undefined && read.amount > room)
-      setText(total, words === undefined ? t`Nobody can pay that` : words.total)
+      setText(total, words === undefined ? t`This amount is too large` : words.total)
       setText(
         parts,
         isBeyond && room !== undefined
-          ? t`Your limit in this sale allows a bid of ${money(room, currency)} here.`
+          ? t`Your limit for this sale lets you bid up to ${money(room, currency)} on this lot.`
           : (words?.parts ?? ''),
       )
       setAttribute(element, 'data-tone', isBeyond ? 'bad' : undefined)

@@ -19,9 +19,12 @@ export interface BidKindSwitch {
 const kindWords: Readonly<Record<BidKind, { readonly label: string; readonly help: string }>> = {
   max: {
     label: t`Up to`,
-    help: t`The house bids for you, only as far as needed. Nobody sees this amount.`,
+    help: t`We bid for you, only as much as needed to keep you in the lead. This amount stays secret.`,
   },
-  exact: { label: t`Exactly`, help: t`Your bid is this amount, even if a lesser bid would do.` },
+  exact: {
+    label: t`Exactly`,
+    help: t`You bid exactly this amount, even if a smaller step would put you in the lead.`,
+  },
 }
 
 /** `changed` is called when the reader chooses the other kind. */
@@ -40,7 +43,7 @@ export function bidKindSwitch(helpId: string, changed: () => void): BidKindSwitc
     labels[kind].htmlFor = id
     return [input, labels[kind]]
   })
-  const legend = h('legend', { class: 'visually-hidden' }, t`Kind of bid`)
+  const legend = h('legend', { class: 'visually-hidden' }, t`Bid type`)
   const element = h('fieldset', { class: 'switch' }, legend, ...parts.flat())
   return {
     element,

@@ -36,7 +36,7 @@ describe('the words of the bid box', () => {
     expect(submitWords(false, true, { status: 'none' }, hidden)).toBe('Place hidden bid')
     expect(submitWords(false, true, you, hidden)).toBe('Replace your hidden bid')
     expect(acceptedWords(you, you, hidden)).toContain('This browser reveals it after the close')
-    expect(acceptedWords({ status: 'none' }, you, hidden)).toBe('You have no bid any more.')
+    expect(acceptedWords({ status: 'none' }, you, hidden)).toBe('Your bid has been withdrawn.')
   })
 
   it('name a bid under way before a lost connection', () => {
@@ -49,7 +49,7 @@ describe('the words of the bid box', () => {
   it('report an accepted bid by the answer, with the maximum that is known now', () => {
     expect(acceptedWords({ status: 'outbid' }, { status: 'outbid' }, auction)).toContain('$10.00 or more')
     expect(acceptedWords({ status: 'winning' }, { status: 'winning', maxBid: 1_500 }, auction)).toBe(
-      'You lead, with a maximum of $15.00.',
+      'You are in the lead with a maximum of $15.00.',
     )
   })
 
@@ -62,7 +62,7 @@ describe('the words of the bid box', () => {
     })
     const you = { status: 'none', maxBid: 900 } as const
     const context = { auction: ranks, you, least: 850 }
-    expect(readBid('8.51', context)).toEqual({ ok: false, fault: 'Your next bid is $8.50 or less.' })
+    expect(readBid('8.51', context)).toEqual({ ok: false, fault: 'Your next bid must be $8.50 or less.' })
     expect(readBid('8.50', context)).toEqual({ ok: true, amount: 850 })
     expect(submitWords(false, true, you, ranks)).toBe('Lower your sealed bid')
     expect(acceptedWords(you, you, ranks)).toContain('only their own place')
@@ -88,8 +88,8 @@ describe('ABSENT1 a maximum on a lot that is not open yet', () => {
   it('is left, replaced, and kept from others', () => {
     const lot = view({ id: 'spring:1' as AuctionId, status: 'scheduled' })
     const left = { status: 'none', maxBid: 2_000 } as const
-    expect(submitWords(false, true, { status: 'none' }, lot)).toBe('Leave a maximum')
-    expect(submitWords(false, true, left, lot)).toBe('Replace your maximum')
+    expect(submitWords(false, true, { status: 'none' }, lot)).toBe('Leave a maximum bid')
+    expect(submitWords(false, true, left, lot)).toBe('Change your maximum bid')
     expect(acceptedWords(left, left, lot)).toContain('once the lot opens')
     expect(submitWords(false, true, left, { ...lot, status: 'open' })).toBe('Place bid')
   })

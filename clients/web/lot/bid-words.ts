@@ -34,11 +34,11 @@ export function readBid(typed: string, { auction, you, least }: BidContext): Bid
   if (beats(askingBid, amount))
     return { ok: false, fault: t`The asking bid is ${money(askingBid, currency)}.` }
   if (showsRanks(auction) && you.maxBid !== undefined && beats(least, amount))
-    return { ok: false, fault: t`Your next bid is ${money(least, currency)} or less.` }
+    return { ok: false, fault: t`Your next bid must be ${money(least, currency)} or less.` }
   if (you.status === 'winning' && you.maxBid !== undefined && !beats(amount, you.maxBid))
     return {
       ok: false,
-      fault: t`You lead already, with a ${limit} of ${money(you.maxBid, currency)}. Only a bid beyond that changes anything.`,
+      fault: t`You are already in the lead with a ${limit} of ${money(you.maxBid, currency)}. A new bid must improve on that.`,
     }
   return { ok: true, amount }
 }
@@ -56,9 +56,9 @@ export function submitWords(
 ): string {
   if (isPending) return t`Sending your bid…`
   if (!isConnected) return t`Reconnecting…`
-  if (auction.schedule !== undefined) return t`Take it at this price`
+  if (auction.schedule !== undefined) return t`Buy at this price`
   if (isHidden(auction)) return hasSealedBid(you) ? t`Replace your hidden bid` : t`Place hidden bid`
-  if (isAwaited(auction)) return hasSealedBid(you) ? t`Replace your maximum` : t`Leave a maximum`
+  if (isAwaited(auction)) return hasSealedBid(you) ? t`Change your maximum bid` : t`Leave a maximum bid`
   if (unitsOf(auction) !== undefined) return t`Place sealed bid`
   const { change, limit } = wayInWords(auction)
   if (isSecret(auction)) return hasSealedBid(you) ? t`${change} your sealed bid` : t`Place sealed bid`
@@ -69,20 +69,20 @@ export function submitWords(
 export function acceptedWords(answered: Standing, now: Standing, auction: AuctionView): string {
   const { limit, orBetter } = wayInWords(auction)
   if (answered.status === 'outbid')
-    return t`Your bid counts, but somebody's ${limit} is better. To lead, bid ${money(auction.askingBid, auction.currency)} ${orBetter}.`
-  if (answered.status === 'won') return t`It is yours.`
+    return t`Your bid was accepted, but another bidder’s ${limit} beats it. Bid ${money(auction.askingBid, auction.currency)} ${orBetter} to take the lead.`
+  if (answered.status === 'won') return t`You won this lot.`
   if (answered.commitment !== undefined)
-    return t`Not even the house knows your bid. This browser reveals it after the close: have a page of the house open then.`
+    return t`Not even the auction house can see your bid. Have this site open in this browser when bidding closes, so that your bid is revealed.`
   if (answered.status === 'none' && answered.maxBid !== undefined && isAwaited(auction))
-    return t`The house bids for you once the lot opens. Nobody sees your maximum.`
+    return t`We will bid for you when the lot opens. Your maximum bid stays secret.`
   if (answered.status === 'none')
     return answered.maxBid === undefined
-      ? t`You have no bid any more.`
+      ? t`Your bid has been withdrawn.`
       : showsRanks(auction)
-        ? t`Other bidders see only their own place, not your bid.`
-        : t`Nobody sees your bid until the close.`
-  if (now.maxBid === undefined) return t`You lead.`
-  return t`You lead, with a ${limit} of ${money(now.maxBid, auction.currency)}.`
+        ? t`Other bidders see only their own rank, not your bid.`
+        : t`Your bid stays secret until the auction closes.`
+  if (now.maxBid === undefined) return t`You are in the lead.`
+  return t`You are in the lead with a ${limit} of ${money(now.maxBid, auction.currency)}.`
 }
 
 export function rejectedWords(code: string, askingBid: Amount | undefined, auction: AuctionView): string {

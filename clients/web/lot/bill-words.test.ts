@@ -33,7 +33,7 @@ describe('SALE8, CHARGE2 what a lot costs, before the bid', () => {
 
 it('CHARGE1 charges are said as they are, by bands', () => {
   expect(chargesInWords(charges, 'USD')).toBe(
-    'Buyer’s premium 25%, 20.5% of what is above $5,000.00; 20% tax on the premium; $2.00 for each lot',
+    'Buyer’s premium 25%, 20.5% on the amount above $5,000.00; 20% tax on the premium; $2.00 per lot',
   )
   expect(chargesInWords(noCharges, 'USD')).toBe('Nothing is added to the hammer price')
   // A tax on a premium that there is not is none.

@@ -54,7 +54,9 @@ export function chargesInWords(
   currency: string,
 ): string {
   const bands = premium.map(({ basisPoints, from }) =>
-    from === 0 ? percent(basisPoints) : t`${percent(basisPoints)} of what is above ${money(from, currency)}`,
+    from === 0
+      ? percent(basisPoints)
+      : t`${percent(basisPoints)} on the amount above ${money(from, currency)}`,
   )
   const hasPremium = premium.some(({ basisPoints }) => basisPoints > 0)
   const taxed = hasPremium ? taxedWords[taxOn] : taxedWords.hammer
@@ -63,7 +65,7 @@ export function chargesInWords(
     taxBasisPoints > 0 &&
       (hasPremium || taxOn !== 'premium') &&
       t`${percent(taxBasisPoints)} tax on ${taxed}`,
-    feePerLot > 0 && t`${money(feePerLot, currency)} for each lot`,
+    feePerLot > 0 && t`${money(feePerLot, currency)} per lot`,
   ].filter((part) => part !== false)
   return parts.length === 0 ? t`Nothing is added to the hammer price` : parts.join('; ')
 }

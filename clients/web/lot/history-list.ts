@@ -11,9 +11,9 @@ import { aliasInWords, sentenceOf } from '../base/words.ts'
 import { type HistoryBid, type LotState, retractedBids } from './lot-model.ts'
 
 export const rowsMax = 200
-const outbidAtOnce = t`outbid at once`
-const noBids = t`No bids yet. The first one sets the price to the opening bid.`
-const sealedBids = t`Bids are sealed here, and none is listed.`
+const outbidAtOnce = t`immediately outbid`
+const noBids = t`No bids yet. Bidding starts at the opening bid.`
+const sealedBids = t`Bids in this auction are sealed, so they are not listed.`
 
 export interface HistoryList {
   readonly element: HTMLElement
@@ -60,8 +60,7 @@ export function historyList(nameOf: (alias: string) => string = aliasInWords): H
       if (auction === undefined) return
       const retracted = retractedBids(state)
       empty.hidden = history.length > 0
-      const none =
-        auction.schedule === undefined ? noBids : t`The first bid wins, at the price of that moment.`
+      const none = auction.schedule === undefined ? noBids : t`The first bid wins at the current price.`
       setText(empty, isRemoved ? sentenceOf('history_removed') : areBidsSealed(auction) ? sealedBids : none)
       const shown = history.slice(-rowsMax)
       const wanted = new Set(shown.map(({ seq }) => seq))
@@ -86,7 +85,7 @@ export function historyList(nameOf: (alias: string) => string = aliasInWords): H
         setAttribute(known.element, 'data-retracted', retracted.has(bid.seq) ? 'true' : undefined)
         setText(
           known.note,
-          retracted.has(bid.seq) ? t`taken back` : bid.bidder === bid.highBidder ? '' : outbidAtOnce,
+          retracted.has(bid.seq) ? t`retracted` : bid.bidder === bid.highBidder ? '' : outbidAtOnce,
         )
         setAttribute(known.element, 'data-own', bid.bidder === alias ? 'true' : undefined)
       }

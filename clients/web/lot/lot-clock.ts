@@ -41,21 +41,22 @@ export function lotClock(): LotClock {
 }
 
 function overWords(isScheduled: boolean, isStale: boolean): string {
-  if (isStale) return t`Not known`
+  if (isStale) return t`Unknown`
   return isScheduled ? t`Opening…` : t`Closing…`
 }
 
 function labelOf(auction: AuctionView, isStale: boolean): string {
-  if (auction.status === 'scheduled') return isStale ? t`Was to open in` : t`Opens in`
+  if (auction.status === 'scheduled') return isStale ? t`Was due to open in` : t`Opens in`
   if (auction.revealing === true && !isStale) return t`Time to reveal bids`
-  if (auction.status === 'open') return isStale ? t`Was to close in` : t`Closes in`
+  if (auction.status === 'open') return isStale ? t`Was due to close in` : t`Closes in`
   return auction.status === 'paused' ? t`On hold` : t`Closed`
 }
 
 function noteOf(auction: AuctionView, serverNowMs: number): string {
-  if (auction.status === 'paused') return t`The seller has paused the sale. The time that was left stays.`
+  if (auction.status === 'paused')
+    return t`The seller has paused the auction. The countdown will continue when it resumes.`
   if (isEnded(auction))
-    return auction.closesAt > serverNowMs ? t`Before its time` : momentInWords(auction.closesAt)
+    return auction.closesAt > serverNowMs ? t`Ended early` : momentInWords(auction.closesAt)
   return auction.extensions > 0 && auction.status === 'open' ? extendedWords(auction.extensions) : ''
 }
 

@@ -51,7 +51,7 @@ export function lotHeading(number: string | undefined, actions: HTMLElement): Lo
       show(lot, true)
     },
     update(auction, isStale) {
-      setText(status, isStale ? t`Not current` : statusInWords(auction.status))
+      setText(status, isStale ? t`Out of date` : statusInWords(auction.status))
       setAttribute(status, 'data-status', isStale ? 'stale' : auction.status)
       show(reserve, auction.reserve !== 'none')
       setText(reserve, auction.reserve === 'met' ? t`Reserve met` : t`Reserve not met`)

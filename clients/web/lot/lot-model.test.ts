@@ -227,9 +227,9 @@ describe('the model of one auction', () => {
     const auction = view({ format: 'reverse', formatTerms: { visibility: 'rank' } })
     const bid = fed(fed(fed(emptyLot, { type: 'snapshot', auction }), ranked(1, 500)), answered)
     expect(bid.you).toEqual({ status: 'none', maxBid: 900, rank: 1, rankAt: 500 })
-    expect(standingOf(bid)).toMatchObject({ tone: 'good', title: 'You lead' })
+    expect(standingOf(bid)).toMatchObject({ tone: 'good', title: 'You are in the lead' })
     const passed = fed(bid, ranked(3, 700))
-    expect(standingOf(passed)).toMatchObject({ tone: 'bad', title: 'You are number 3' })
+    expect(standingOf(passed)).toMatchObject({ tone: 'bad', title: 'You are ranked number 3' })
     const late = { ...auction, you: { status: 'none', maxBid: 900, rank: 1, rankAt: 600 } } as const
     expect(fed(passed, { type: 'snapshot', auction: late }).you.rank).toBe(3)
   })
@@ -295,18 +295,18 @@ describe('CLIENT22 what was missed', () => {
   it('is shown as outbid after a new connection, though no event says who the reader is', () => {
     const you = { status: 'outbid', maxBid: 2_000 } as const
     const back = lotReducer(led, { type: 'standing', you, seq: 3 })
-    expect(standingOf(back)?.title).toBe('You are outbid')
-    expect(standingOf(lotReducer(back, outbid(3)))?.title).toBe('You are outbid')
+    expect(standingOf(back)?.title).toBe('You have been outbid')
+    expect(standingOf(lotReducer(back, outbid(3)))?.title).toBe('You have been outbid')
   })
 
   it('does not take back a lead that another device of the bidder won since', () => {
     const back = lotReducer(led, { type: 'standing', you: { status: 'winning', maxBid: 9_000 }, seq: 4 })
     const missed = lotReducer({ ...back, alias: 'bidder-1' }, outbid(3))
-    expect(standingOf(missed)?.title).toBe('You lead')
+    expect(standingOf(missed)?.title).toBe('You are in the lead')
     const auction = view({ price: 3_000, highBidder: 'bidder-2', seq: 3 })
     const event = { type: 'event', auction, event: placed(3, 'bidder-2', 3_000) } as const
-    expect(standingOf(lotReducer(missed, event))?.title).toBe('You lead')
-    expect(standingOf(lotReducer(missed, outbid(5)))?.title).toBe('You are outbid')
+    expect(standingOf(lotReducer(missed, event))?.title).toBe('You are in the lead')
+    expect(standingOf(lotReducer(missed, outbid(5)))?.title).toBe('You have been outbid')
   })
 })
 
@@ -363,21 +363,21 @@ describe('CLIENT21 what may have changed unseen', () => {
   const stale = lotReducer(led, { type: 'stale', sinceMs: Date.UTC(2026, 10, 20, 18, 0, 5) })
 
   it('is not claimed: a lead is something past, with the time when it was known', () => {
-    expect(standingOf(led)?.title).toBe('You lead')
-    expect(standingOf(stale)).toMatchObject({ tone: 'stale', title: 'Not current' })
+    expect(standingOf(led)?.title).toBe('You are in the lead')
+    expect(standingOf(stale)).toMatchObject({ tone: 'stale', title: 'Out of date' })
     expect(standingOf(stale)?.text).toMatch(/last heard at .*05.* You led then\./)
     expect(headline(led.auction as AuctionView, isStale(led)).label).toBe('Current bid')
     expect(headline(stale.auction as AuctionView, isStale(stale)).label).toBe('Last known bid')
   })
 
   it('is claimed again once it is current', () => {
-    expect(standingOf(lotReducer(stale, { type: 'current' }))?.title).toBe('You lead')
+    expect(standingOf(lotReducer(stale, { type: 'current' }))?.title).toBe('You are in the lead')
   })
 
   it('does not include what has ended', () => {
     const sold = view({ status: 'sold', winner: 'bidder-1', hammerPrice: 1_000, price: 1_000 })
     const ended: LotState = { ...stale, auction: sold, you: { status: 'won' } }
-    expect([isStale(ended), standingOf(ended)?.title]).toEqual([false, 'It is yours'])
+    expect([isStale(ended), standingOf(ended)?.title]).toEqual([false, 'You won this lot'])
   })
 })
 
@@ -392,10 +392,10 @@ describe('COMMIT8 a bid that is hidden from the house', () => {
     expect(titleOf(snapshot)).toBe('Your bid is hidden')
     const event = { type: 'reveal_started', auctionId, seq: 2, epoch: 1, serverTime: 1, closesAt: 9 } as const
     const revealing = { type: 'event', auction: applyEvent(hidden, event), event } as const
-    expect(titleOf(snapshot, revealing)).toBe('Your bid is not revealed yet')
+    expect(titleOf(snapshot, revealing)).toBe('Your bid has not been revealed yet')
     const accepted = { type: 'bid_accepted', you: { status: 'none', maxBid: 2_000 } } as BidOutcome
     expect(titleOf(snapshot, revealing, { type: 'bid_answered', outcome: accepted })).toBe(
-      'Your bid is revealed',
+      'Your bid has been revealed',
     )
   })
 })

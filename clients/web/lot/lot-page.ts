@@ -169,7 +169,7 @@ function lotFrame(body: readonly HTMLElement[], announcer: HTMLElement) {
       show(problem, true)
       problem.replaceChildren(
         h('p', { class: 'empty-title' }, sentenceOf(code)),
-        h('a', { class: 'button', href: '#/' }, t`To the auctions`),
+        h('a', { class: 'button', href: '#/' }, t`Browse auctions`),
       )
     },
   }

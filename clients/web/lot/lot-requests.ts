@@ -102,7 +102,7 @@ export class LotRequests {
       this.#store.dispatch({ type: 'bid_answered', outcome: revealed })
     else if (revealed.type === 'not_kept')
       this.#app.say(
-        t`This browser does not have your bid. Open this page in the one where you made it.`,
+        t`Your bid is not saved in this browser. Open this page in the browser you used to place it.`,
         'bad',
       )
   }

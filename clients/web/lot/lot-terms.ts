@@ -33,11 +33,11 @@ function rowsOf(auction: AuctionView): TermRow[] {
     [t`Opening bid`, money(auction.openingBid, currency)],
     isEnded(auction) ? undefined : [t`Next bid from`, money(auction.askingBid, currency)],
     auction.buyNow === null ? undefined : [t`Buy now`, money(auction.buyNow, currency)],
-    auction.lotFee === undefined ? undefined : [t`Fee of this lot`, money(auction.lotFee, currency)],
+    auction.lotFee === undefined ? undefined : [t`Lot fee`, money(auction.lotFee, currency)],
     [auction.status === 'scheduled' ? t`Opens` : t`Opened`, momentInWords(auction.opensAt)],
-    [isEnded(auction) ? t`Was to close` : t`Closes`, momentInWords(auction.closesAt)],
+    [isEnded(auction) ? t`Scheduled close` : t`Closes`, momentInWords(auction.closesAt)],
     softClose && [t`Soft close`, softCloseWords(softClose)],
-    showsRanks(auction) ? [t`Bidders see`, t`Their own place among the bids, no price`] : undefined,
+    showsRanks(auction) ? [t`Bidders see`, t`Their own rank, but no prices`] : undefined,
     ...hiddenRows(auction),
     extensions === 0
       ? undefined
@@ -75,8 +75,8 @@ function formatRows(auction: AuctionView): TermRow[] {
 function softCloseWords({ anyBid, extensionMs, windowMs }: NonNullable<AuctionView['softClose']>): string {
   const [last, more] = [spanInWords(windowMs), spanInWords(extensionMs)]
   return anyBid === true
-    ? t`A bid in the last ${last} gives ${more} more`
-    : t`A new price or leader in the last ${last} gives ${more} more`
+    ? t`A bid in the last ${last} resets the time left to ${more}`
+    : t`A new price or leader in the last ${last} resets the time left to ${more}`
 }
 
 /** Where the house learns bids only when their bidders reveal them. */
@@ -86,11 +86,11 @@ function hiddenRows({ currency, formatTerms = {} }: AuctionView): TermRow[] {
   const rows: TermRow[] = [
     [
       t`Bids`,
-      t`Hidden, also from the house; bidders reveal them within ${spanInWords(revealForMs)} after the close`,
+      t`Hidden from everyone, including the auction house; bidders must reveal them within ${spanInWords(revealForMs)} of closing`,
     ],
   ]
   return typeof deposit === 'number'
-    ? [...rows, [t`Not revealed`, t`Does not count, and forfeits ${money(deposit, currency)}`]]
+    ? [...rows, [t`Not revealed`, t`The bid is void and ${money(deposit, currency)} is forfeited`]]
     : rows
 }
 

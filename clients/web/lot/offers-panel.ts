@@ -31,7 +31,7 @@ function mayRead({ formatTerms, sellerId, status }: AuctionView, identity: Ident
 
 export function offersPanel({ http, identity, session }: App, auctionId: AuctionId): OffersPanel {
   const list = h('ol', { class: 'offers' })
-  const title = h('h2', { id: 'offers-title' }, t`All bids, the best first`)
+  const title = h('h2', { id: 'offers-title' }, t`All bids, best first`)
   const element = h(
     'section',
     { class: 'panel', 'aria-labelledby': 'offers-title', hidden: true },

@@ -22,12 +22,13 @@ export function revealElsewhere({ isShown, sealedBids, say, session }: Elsewhere
     const outcome = await sealedBids.reveal(auctionId).catch(() => undefined)
     // Another page was faster.
     if (outcome?.type === 'nothing_hidden') return
-    if (outcome?.type === 'bid_accepted') say(t`Bids are closed, and your hidden bid is revealed.`, 'good')
-    else say(t`A bid of yours is still hidden. Open its auction to reveal it in time.`, 'bad')
+    if (outcome?.type === 'bid_accepted')
+      say(t`Bidding has closed, and your hidden bid has been revealed.`, 'good')
+    else say(t`One of your bids is still hidden. Open the auction to reveal it before the deadline.`, 'bad')
   }
   return session.on('private', ({ auctionId, type }) => {
     if (type !== 'reveal_due' || isShown(auctionId)) return
     if (sealedBids.hasBid(auctionId)) void reveal(auctionId)
-    else say(t`Bids are closed. Reveal yours in the browser where you made it.`, 'bad')
+    else say(t`Bidding has closed. Reveal your bid from the browser you used to place it.`, 'bad')
   })
 }

@@ -58,37 +58,37 @@ export function sellerDesk(app: App, auctionId: AuctionId): SellerDesk {
   }
   const { http } = app
   const close = add(
-    t`Bring the hammer down`,
+    t`Close bidding now`,
     () => http.manage(auctionId, 'close'),
     t`The auction is closed.`,
-    t`Close this auction now? It goes to the highest bidder, if the reserve is met.`,
+    t`Close this auction now? The best bid wins if the reserve is met.`,
   )
   const extend = add(
-    t`5 minutes more`,
+    t`Add 5 minutes`,
     () => http.extend(auctionId, { byMs: extendByMs }),
-    t`Five minutes more.`,
+    t`Extended by five minutes.`,
   )
   const pause = add(t`Pause`, () => http.manage(auctionId, 'pause'), t`The auction is paused.`)
-  const resume = add(t`Resume`, () => http.manage(auctionId, 'resume'), t`The auction goes on.`)
+  const resume = add(t`Resume`, () => http.manage(auctionId, 'resume'), t`The auction has resumed.`)
   const cancel = add(
     t`Cancel`,
     () => http.manage(auctionId, 'cancel'),
     t`The auction is cancelled.`,
     lotOfId(auctionId) === undefined
-      ? t`Cancel this auction? Nobody gets it, and it cannot be opened again.`
-      : t`Pass this lot over? Nobody gets it.`,
+      ? t`Cancel this auction? The item will not be sold, and the auction cannot be reopened.`
+      : t`Pass this lot? It will not be sold.`,
   )
   cancel.classList.add('button-danger')
   const reopen = add(
-    t`Open again`,
+    t`Reopen`,
     () => http.direct(auctionId, 'reopen', {}),
-    t`The lot is open again.`,
-    t`Open this lot again? Its result does not count then, and all who bid hear of it.`,
+    t`The lot has been reopened.`,
+    t`Reopen this lot? Its result will be cancelled and everyone who bid will be notified.`,
   )
   const element = h(
     'section',
     { class: 'panel desk', 'aria-labelledby': 'desk-title' },
-    h('h2', { id: 'desk-title' }, t`At the rostrum`),
+    h('h2', { id: 'desk-title' }, t`Auctioneer’s controls`),
     h('div', { class: 'desk-buttons' }, close, extend, pause, resume, cancel, reopen),
   )
   return {

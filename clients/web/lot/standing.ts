@@ -27,67 +27,71 @@ export function standingOf(state: LotState): StandingLine | undefined {
       if (you.status === 'won')
         return {
           tone: 'good',
-          title: t`It is yours`,
-          text: t`The hammer fell at ${amount(auction.hammerPrice ?? 0)}.`,
+          title: t`You won this lot`,
+          text: t`The hammer price was ${amount(auction.hammerPrice ?? 0)}.`,
         }
       return {
         tone: you.status === 'lost' ? 'bad' : 'plain',
-        title: you.status === 'lost' ? t`Somebody else won` : t`Sold`,
-        text: t`${aliasInWords(auction.winner ?? '')} has it for ${amount(auction.hammerPrice ?? 0)}.`,
+        title: you.status === 'lost' ? t`Another bidder won` : t`Sold`,
+        text: t`Sold to ${aliasInWords(auction.winner ?? '')} for ${amount(auction.hammerPrice ?? 0)}.`,
       }
     case 'passed':
       return {
         tone: 'plain',
         title: t`Not sold`,
-        text: auction.bidCount === 0 ? t`There was no bid.` : t`The reserve was not met.`,
+        text: auction.bidCount === 0 ? t`There were no bids.` : t`The reserve was not met.`,
       }
     case 'cancelled':
-      return { tone: 'plain', title: t`Cancelled`, text: t`Nobody gets it, and no bid binds anybody.` }
+      return {
+        tone: 'plain',
+        title: t`Cancelled`,
+        text: t`The item will not be sold, and all bids are void.`,
+      }
     case 'paused':
       return {
         tone: 'plain',
         title: t`On hold`,
-        text: t`No bids are taken until the seller goes on. ${mine}`.trim(),
+        text: t`Bidding is paused until the seller resumes the auction. ${mine}`.trim(),
       }
     case 'scheduled':
       if (you.maxBid !== undefined)
         return {
           tone: 'plain',
           title: t`Not open yet`,
-          text: t`The house bids for you once it opens. ${mine}`,
+          text: t`We will bid for you when the lot opens. ${mine}`,
         }
       return {
         tone: 'plain',
         title: t`Not open yet`,
         text: isAwaited(auction)
-          ? t`You can leave a maximum until it opens.`
-          : t`Bids are taken as soon as it opens.`,
+          ? t`You can leave a maximum bid before the lot opens.`
+          : t`You can bid as soon as the auction opens.`,
       }
     case 'open':
       if (isHidden(auction)) return hiddenLine(auction, you)
       if (you.rank !== undefined && you.maxBid !== undefined)
         return {
           tone: you.rank === 1 ? 'good' : 'bad',
-          title: you.rank === 1 ? t`You lead` : t`You are number ${you.rank}`,
+          title: you.rank === 1 ? t`You are in the lead` : t`You are ranked number ${you.rank}`,
           text: t`Your bid is ${amount(you.maxBid)}. Only the buyer sees what others bid.`,
         }
       if (you.status === 'none' && you.maxBid !== undefined && isSecret(auction))
         return {
           tone: 'plain',
           title: t`Your bid is sealed`,
-          text: t`It is ${amount(you.maxBid)}. Bids are opened at the close.`,
+          text: t`You bid ${amount(you.maxBid)}. Bids are opened when the auction closes.`,
         }
       if (you.status === 'winning')
         return {
           tone: 'good',
-          title: t`You lead`,
-          text: auction.reserve === 'not_met' ? t`The reserve is not met yet. ${mine}`.trim() : mine,
+          title: t`You are in the lead`,
+          text: auction.reserve === 'not_met' ? t`The reserve has not been met yet. ${mine}`.trim() : mine,
         }
       if (you.status === 'outbid')
         return {
           tone: 'bad',
-          title: t`You are outbid`,
-          text: t`To lead again, bid ${amount(auction.askingBid)} ${orBetter}.`,
+          title: t`You have been outbid`,
+          text: t`Bid ${amount(auction.askingBid)} ${orBetter} to regain the lead.`,
         }
       return undefined
   }
@@ -100,21 +104,21 @@ function hiddenLine(auction: AuctionView, { commitment, maxBid }: Standing): Sta
     return isRevealing
       ? {
           tone: 'bad',
-          title: t`Your bid is not revealed yet`,
-          text: t`It counts only if you reveal it in time.${depositText(auction)}`,
+          title: t`Your bid has not been revealed yet`,
+          text: t`Your bid only counts if you reveal it before the deadline.${depositText(auction)}`,
         }
       : {
           tone: 'plain',
           title: t`Your bid is hidden`,
-          text: t`Not even the house knows it. Open this page in this browser after the close, to reveal it.${depositText(auction)}`,
+          text: t`Not even the auction house can see it. To reveal it, open this page in this browser after bidding closes.${depositText(auction)}`,
         }
   if (!isRevealing) return undefined
   return maxBid === undefined
-    ? { tone: 'plain', title: t`Closed for new bids`, text: t`Bidders reveal their hidden bids now.` }
+    ? { tone: 'plain', title: t`Bidding has closed`, text: t`Bidders are now revealing their hidden bids.` }
     : {
         tone: 'good',
-        title: t`Your bid is revealed`,
-        text: t`It is ${money(maxBid, auction.currency)}. All are opened together when the time is over.`,
+        title: t`Your bid has been revealed`,
+        text: t`You bid ${money(maxBid, auction.currency)}. All bids are opened together after the reveal deadline.`,
       }
 }
 
@@ -126,7 +130,11 @@ function depositText({ currency, formatTerms }: AuctionView): string {
 /** What was known last, as something past. */
 function staleLine({ staleSinceMs = 0, you }: LotState): StandingLine {
   const then =
-    you.status === 'winning' ? t`You led then.` : you.status === 'outbid' ? t`You were outbid then.` : ''
-  const text = t`The house was last heard at ${timeInWords(staleSinceMs)}. Bids since are not shown. ${then}`
-  return { tone: 'stale', title: t`Not current`, text: text.trim() }
+    you.status === 'winning'
+      ? t`You were in the lead at that time.`
+      : you.status === 'outbid'
+        ? t`You had been outbid at that time.`
+        : ''
+  const text = t`Last updated at ${timeInWords(staleSinceMs)}. Newer bids are not shown. ${then}`
+  return { tone: 'stale', title: t`Out of date`, text: text.trim() }
 }

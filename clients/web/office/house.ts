@@ -131,7 +131,7 @@ function webhooksPanel(app: App): HTMLElement {
 function deadLettersPanel(app: App): HTMLElement {
   async function settle(id: string, what: 'retry' | 'drop'): Promise<void> {
     const { detail = '', outcome } = await app.http.settleDeadLetter(id, what)
-    if (outcome === 'failed') app.say(t`The house says: ${detail}.`, 'bad')
+    if (outcome === 'failed') app.say(t`The request failed: ${detail}.`, 'bad')
     await list.reload()
   }
   const list = loaded(async () => {
@@ -154,7 +154,7 @@ function deadLettersPanel(app: App): HTMLElement {
       more && hint(t`There are more. See them all with “martillo notifications dead list”.`),
     ]
   })
-  return panel(t`Dead letters`, list.element)
+  return panel(t`Undelivered notifications`, list.element)
 }
 
 function settingsForm({ http }: App, settings: HouseSettings): HTMLElement {
@@ -186,7 +186,7 @@ function serversPanel({ http }: App): HTMLElement {
   const { element } = loaded(async () =>
     (await http.servers()).groups.flatMap(({ group, ready, servers }) => [
       h('h3', {}, t`Group ${group}`),
-      table(servers, ready ? t`Nothing here yet.` : t`Its leader cannot be reached.`, [
+      table(servers, ready ? t`Nothing here yet.` : t`The group’s leader cannot be reached.`, [
         [t`Server`, ({ id }) => id],
         [t`Status`, ({ status }) => (status === 'live' ? t`Running` : t`Out of service`)],
         [t`Auctions`, ({ auctions }) => String(auctions), 'end'],

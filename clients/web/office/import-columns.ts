@@ -20,15 +20,15 @@ function describeUse({ field, found, reason, use }: Column, isMadePublic: boolea
     return isMadePublic ? t`The reserve, shown to everyone.` : t`The reserve. It stays secret.`
   if (use === 'secret') return t`Part of the lot. It stays secret.`
   if (use === 'field') return `${t`Part of the lot. Everyone can see it.`} ${finding}`
-  if (isMadePublic || reason === undefined) return t`A public fact on the lot’s page.`
+  if (isMadePublic || reason === undefined) return t`Shown as a detail on the lot’s page.`
   const why = {
     private_heading: t`The heading looks private.`,
     private_value: finding,
     no_heading: t`The column has no heading.`,
-    result: t`It is a result of an earlier sale.`,
-    unknown_field: t`A lot has no such field.`,
+    result: t`This is a result from an earlier sale.`,
+    unknown_field: t`Lots do not have this field.`,
   }[reason]
-  return `${t`Left out.`} ${why}`
+  return `${t`Not imported.`} ${why}`
 }
 
 /** Sentences for the confirmation: the facts that become public, the columns that are left out, and any warnings. */
@@ -41,8 +41,8 @@ export function summarizeColumns(columns: readonly Column[]): string[] {
   const facts = list(({ isMadePublic, use }) => use === 'fact' || isMadePublic === true)
   const leftOut = list(({ use }) => use === 'left_out')
   return [
-    ...(facts === '' ? [] : [t`Public facts: ${facts}.`]),
-    ...(leftOut === '' ? [] : [t`Left out: ${leftOut}.`]),
+    ...(facts === '' ? [] : [t`Public details: ${facts}.`]),
+    ...(leftOut === '' ? [] : [t`Not imported: ${leftOut}.`]),
     ...columns.flatMap(({ found, heading, use }) =>
       use === 'field' && found !== undefined ? [`${heading}: ${describeFinding(found)}`] : [],
     ),
@@ -66,11 +66,11 @@ export class ColumnsPreview {
 
   show(columns: readonly Column[]): void {
     this.element.replaceChildren(
-      h('h3', {}, t`What each column becomes`),
+      h('h3', {}, t`How each column is imported`),
       table(columns, '', [
         [t`Column`, ({ heading }) => heading],
         [t`Example`, ({ example }) => example],
-        [t`Becomes`, (column) => this.#useCell(column)],
+        [t`Imported as`, (column) => this.#useCell(column)],
       ]),
     )
     show(this.element, columns.length > 0)

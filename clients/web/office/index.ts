@@ -40,7 +40,7 @@ function contentOf(app: App, route: Route, signal: AbortSignal): readonly HTMLEl
     return [head(t`Back office`), h('div', { class: 'empty' }, text, link({ page: 'account' }, t`Sign in`))]
   }
   if (route.page === 'house')
-    return [head(t`House`, link({ page: 'office' }, t`Back office`)), ...housePanels(app)]
+    return [head(t`Administration`, link({ page: 'office' }, t`Back office`)), ...housePanels(app)]
   if (route.page === 'manage') return [loaded(() => saleContent(app, route.id as SaleId, signal)).element]
   const orders = ordersPanel(app, app.identity as Identity, isOperator ? 'all' : 'sold')
   signal.addEventListener('abort', orders.leave)
@@ -48,7 +48,7 @@ function contentOf(app: App, route: Route, signal: AbortSignal): readonly HTMLEl
     head(
       t`Back office`,
       link({ page: 'sell' }, t`Sell one item`),
-      isOperator && link({ page: 'house' }, t`House`),
+      isOperator && link({ page: 'house' }, t`Administration`),
     ),
     salesPanel(app),
     orders.element,

@@ -81,7 +81,7 @@ function filterForm(app: App, filter: Filter): HTMLElement {
 export function logsPage(app: App): View {
   const filter = filterOf(new URLSearchParams(location.hash.split('?')[1]))
   const live = h('input', { type: 'checkbox', checked: true })
-  const status = h('p', { class: 'hint', role: 'status' }, t`Looking it up…`)
+  const status = h('p', { class: 'hint', role: 'status' }, t`Loading…`)
   const faults = h('p', { class: 'fault', role: 'alert' })
   const list = h('ol', { class: 'ops-list log-lines', tabindex: 0, 'aria-label': t`Log lines` })
   let items = new Map<string, HTMLElement>()
@@ -98,7 +98,7 @@ export function logsPage(app: App): View {
     for (const [at, item] of [...items.values()].entries())
       if (list.children[at] !== item) list.insertBefore(item, list.children[at] ?? null)
     if (isAtEnd) list.scrollTop = list.scrollHeight
-    const whole = lines.length === 0 ? t`No line matches.` : ''
+    const whole = lines.length === 0 ? t`No matching log lines.` : ''
     setText(
       status,
       isTruncated ? t`Only the newest lines are shown. Narrow the search to see older ones.` : whole,

@@ -16,10 +16,10 @@ function runItem(run: ReportRunsBody['runs'][number], nowMs: number): HTMLElemen
   const isOver = run.state === 'done' || run.state === 'failed'
   const state = !isOver && nowMs - run.updatedAt > silentMs ? 'silent' : run.state
   const words = {
-    running: t`Being written`,
+    running: t`In progress`,
     throttled: t`Throttled to protect bids`,
     silent: t`No recent progress`,
-    done: t`Written`,
+    done: t`Finished`,
     failed: t`Failed`,
   }
   const megabytes = (run.bytes / 1e6).toLocaleString(locale, { maximumFractionDigits: 2 })
@@ -36,7 +36,7 @@ function runItem(run: ReportRunsBody['runs'][number], nowMs: number): HTMLElemen
 }
 
 export function reportsPage(app: App): View {
-  const status = h('p', { class: 'hint', role: 'status' }, t`Looking it up…`)
+  const status = h('p', { class: 'hint', role: 'status' }, t`Loading…`)
   const list = h('ul', { class: 'ops-list' })
   const leave = poll({
     ask: () => app.http.reportRuns(),

@@ -60,7 +60,7 @@ export function resultsPanel({ http }: App, { currency, id }: SaleBody): HTMLEle
     const sold = pages.flatMap(({ purchases }) => purchases)
     const sum = sold.reduce((before, { total }) => addCapped(before, total), 0)
     return [
-      table(sold, t`Nothing is sold yet.`, [
+      table(sold, t`Nothing has been sold yet.`, [
         [t`Lot`, ({ lot }) => lot],
         [t`Paddle`, ({ bidderId, paddle }) => `${paddle} · ${bidderId}`],
         [t`Hammer price`, ({ hammerPrice }) => money(hammerPrice, currency), 'end'],

@@ -61,7 +61,7 @@ export function newSalePanel(app: App): HTMLElement {
     ['both', t`Both`],
   ] as const
   const taxOn = field('sale-tax-on', t`Tax applies to`, select(bases, 'premium'))
-  const limit = amountField('sale-limit', t`Limit of each bidder`)
+  const limit = amountField('sale-limit', t`Limit per bidder`)
   const clerks = field('sale-clerks', t`Clerks`, textInput(), {
     optional,
     hint: t`Account names, separated by commas.`,

@@ -56,8 +56,8 @@ export function sellFields(left: () => void): SellFieldSet {
   const format = formatSelect()
   const visibility = select<SellFields['visibility']>(
     [
-      ['price', t`the price, as everybody does`],
-      ['rank', t`only their own place among the bids`],
+      ['price', t`the current price`],
+      ['rank', t`only their own rank`],
     ],
     'price',
   )
@@ -121,7 +121,7 @@ function durationUnitSelect(): HTMLSelectElement {
       ['days', t`days`],
     ],
     'minutes',
-    { 'aria-label': t`Unit of the duration` },
+    { 'aria-label': t`Duration unit` },
   )
 }
 
@@ -152,7 +152,7 @@ function amountFields(currency: HTMLSelectElement) {
     openingBid: field('opening-bid', t`Opening bid`, amountInput(), { beside: currency }),
     reserve: field('reserve', t`Reserve`, amountInput(), {
       optional: true,
-      hint: t`Kept secret. Below it, nothing is sold.`,
+      hint: t`Hidden from bidders. The item is not sold unless this price is reached.`,
     }),
     buyNow: field('buy-now', t`Buy now`, amountInput(), {
       optional: true,
@@ -169,7 +169,7 @@ function timeFields(unit: HTMLSelectElement) {
     duration: field('duration', t`Runs for`, duration, { beside: unit }),
     opensAt: field('opens-at', t`Opens`, h('input', { type: 'datetime-local' }), {
       optional: true,
-      hint: t`Left empty: at once. Times are those of ${zoneName()}.`,
+      hint: t`Leave empty to open immediately. Time zone: ${zoneName()}.`,
     }),
   }
 }
@@ -181,7 +181,9 @@ function softCloseFields() {
   const extension = minutes(freshFields.softCloseExtension)
   return {
     softCloseWindow: field('soft-close-window', t`A bid in the last`, window, { beside: beside() }),
-    softCloseExtension: field('soft-close-extension', t`leaves at least`, extension, { beside: beside() }),
+    softCloseExtension: field('soft-close-extension', t`extends the time left to`, extension, {
+      beside: beside(),
+    }),
   }
 }
 
@@ -201,7 +203,7 @@ function layout(
   const pair = (one: keyof Laid, other: keyof Laid): HTMLElement =>
     h('div', { class: 'field-pair' }, fields[one].element, fields[other].element)
   const spans = pair('softCloseWindow', 'softCloseExtension')
-  const softCloseLabel = t`Soft close: a late bid gives everybody time to answer`
+  const softCloseLabel = t`Soft close: a late bid extends the auction so that others can respond`
   softClose.addEventListener('input', () => show(spans, softClose.checked))
   const seen = field('visibility', t`Suppliers see`, visibility).element
   const showSeen = () => show(seen, format.value === 'reverse')

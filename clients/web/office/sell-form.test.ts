@@ -85,7 +85,7 @@ describe('the form for a new auction', () => {
     expect(at({ ok: false, fault: 'None.' })).toMatchObject({ ok: false, faults: { opensAt: 'None.' } })
     expect(at({ ok: true, atMs: nowMs })).toMatchObject({
       ok: false,
-      faults: { opensAt: 'That is in the past.' },
+      faults: { opensAt: 'Choose a time in the future.' },
     })
   })
 

@@ -95,13 +95,13 @@ export function readSellForm(
   const isSealed = factsOfFormat(format).isSealed === true
 
   const title = fields.title.trim()
-  if (title === '') faults.title = t`Say what you are selling.`
-  else if (title.length > titleLengthMax) faults.title = t`At most ${titleLengthMax} characters.`
+  if (title === '') faults.title = t`Enter a title.`
+  else if (title.length > titleLengthMax) faults.title = t`Use up to ${titleLengthMax} characters.`
 
   const tags = tagsOf(fields.tags)
-  if (tags.length > tagsPerAuctionMax) faults.tags = t`At most ${tagsPerAuctionMax} tags.`
+  if (tags.length > tagsPerAuctionMax) faults.tags = t`Use up to ${tagsPerAuctionMax} tags.`
   else if (tags.some((tag) => tag.length > tagLengthMax))
-    faults.tags = t`A tag has at most ${tagLengthMax} characters.`
+    faults.tags = t`Each tag can have up to ${tagLengthMax} characters.`
 
   const description = fields.description.trim()
   const item = description === '' ? {} : { item: { description } }
@@ -116,28 +116,29 @@ export function readSellForm(
     return undefined
   }
   const openingBid = amount('openingBid')
-  if (fields.openingBid.trim() === '') faults.openingBid = t`At what amount do the bids begin?`
+  if (fields.openingBid.trim() === '') faults.openingBid = t`Enter an opening bid.`
   const reserve = amount('reserve')
   if (reserve !== undefined && openingBid !== undefined) {
     if (isFalling ? reserve > openingBid : reserve < openingBid)
       faults.reserve = isFalling
-        ? t`A reserve is at most the opening bid.`
-        : t`A reserve is at least the opening bid.`
+        ? t`The reserve cannot be higher than the opening bid.`
+        : t`The reserve cannot be lower than the opening bid.`
   }
   const buyNow = amount('buyNow')
-  if (buyNow !== undefined && format !== 'english') faults.buyNow = t`Only where the price rises in public.`
+  if (buyNow !== undefined && format !== 'english')
+    faults.buyNow = t`Buy now is only available in English (ascending) auctions.`
   else if (buyNow !== undefined && buyNow < Math.max(openingBid ?? 0, reserve ?? 0))
-    faults.buyNow = t`Buy now is at least the opening bid and the reserve.`
-  else if (buyNow === 0) faults.buyNow = t`Nobody pays nothing: leave it empty instead.`
+    faults.buyNow = t`The buy-now price cannot be lower than the opening bid or the reserve.`
+  else if (buyNow === 0) faults.buyNow = t`Enter a price above zero, or leave this field empty.`
 
   const durationMs = spanMs(fields.duration, durationUnits[fields.durationUnit])
-  if (durationMs === undefined) faults.duration = t`A whole number, at least 1.`
-  else if (durationMs > durationMsMax) faults.duration = t`At most ${daysMax} days.`
+  if (durationMs === undefined) faults.duration = t`Enter a whole number, 1 or more.`
+  else if (durationMs > durationMsMax) faults.duration = t`The maximum is ${daysMax} days.`
 
   const opening = fields.opensAt === '' ? undefined : localTime(fields.opensAt)
   const opensAt = opening?.ok === true ? opening.atMs : undefined
   if (opening?.ok === false) faults.opensAt = opening.fault
-  else if (opensAt !== undefined && opensAt <= nowMs) faults.opensAt = t`That is in the past.`
+  else if (opensAt !== undefined && opensAt <= nowMs) faults.opensAt = t`Choose a time in the future.`
 
   const windowMs = softCloseSpan('softCloseWindow')
   const extensionMs = softCloseSpan('softCloseExtension')
@@ -145,8 +146,8 @@ export function readSellForm(
     // Where bids are sealed, an extension would tell of one.
     if (!fields.hasSoftClose || isSealed) return undefined
     const ms = spanMs(fields[field], durationUnits.minutes)
-    if (ms === undefined) faults[field] = t`Whole minutes, at least 1.`
-    else if (ms > softCloseMsMax) faults[field] = t`At most a day.`
+    if (ms === undefined) faults[field] = t`Enter a whole number of minutes, 1 or more.`
+    else if (ms > softCloseMsMax) faults[field] = t`The maximum is one day.`
     return ms
   }
 
@@ -183,8 +184,8 @@ export function tagsOf(text: string): string[] {
 function amountWords(currency: string): string {
   const digits = digitsOf(currency)
   return digits === 0
-    ? t`A whole amount in ${currency}.`
-    : t`An amount in ${currency} with at most ${digits} digits after the point.`
+    ? t`Enter a whole amount in ${currency}.`
+    : t`Enter an amount in ${currency} with up to ${digits} decimal places.`
 }
 
 function spanMs(text: string, unitMs: number): number | undefined {

@@ -82,7 +82,10 @@ function termsSender(app: App) {
         const content = JSON.stringify(terms)
         if (sent?.content !== content) sent = { content, key: newId() as RequestId }
         const auction = await app.http.createAuction(terms, sent.key)
-        app.say(auction.status === 'scheduled' ? t`The auction is planned.` : t`The auction is open.`, 'good')
+        app.say(
+          auction.status === 'scheduled' ? t`The auction is scheduled.` : t`The auction is open.`,
+          'good',
+        )
         app.go(hashOf({ page: 'auction', id: auction.id }))
       } catch (error) {
         if (error instanceof ProblemError) sent = undefined
@@ -104,7 +107,6 @@ async function withPictures({ http }: App, terms: Terms, files: readonly File[])
 }
 
 function signInFirst(isSignedIn: boolean): HTMLElement {
-  const command = h('code', {}, 'npx martillo token --role seller --subject YOUR-NAME')
   return h(
     'section',
     { class: 'page page-narrow' },
@@ -113,10 +115,9 @@ function signInFirst(isSignedIn: boolean): HTMLElement {
       'div',
       { class: 'panel' },
       h('p', {}, isSignedIn ? t`You are signed in, but not as a seller.` : t`To sell, sign in as a seller.`),
-      h('p', { class: 'hint' }, t`The house gives sellers a token. On the machine where it runs:`),
-      h('p', { class: 'command' }, command),
+      h('p', { class: 'hint' }, t`Ask the auction house for a seller’s sign-in link.`),
       button(
-        t`I have a token`,
+        t`Sign in`,
         () => {
           location.hash = hashOf({ page: 'account' })
         },

@@ -25,7 +25,7 @@ export function sellPreview({ session, ticker }: App, first: SellFields): SellPr
   const element = h(
     'aside',
     { class: 'preview', 'aria-hidden': 'true' },
-    h('p', { class: 'figure-label' }, t`In the list`),
+    h('p', { class: 'figure-label' }, t`Preview`),
     h('ul', { class: 'cards' }, card.element),
   )
   return {

@@ -23,7 +23,7 @@ export function billSheet(): BillSheet {
   const amounts = h('dl', { class: 'terms' })
   const payment = h('p')
   return {
-    element: h('section', { class: 'bill-sheet' }, h('h1', {}, t`Bill`), parties, lot, amounts, payment),
+    element: h('section', { class: 'bill-sheet' }, h('h1', {}, t`Invoice`), parties, lot, amounts, payment),
     update(order, title) {
       const { buyerId, id, path, sellerId } = order
       const sold = path.find(({ event }) => event === 'SaleMade')

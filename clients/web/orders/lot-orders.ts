@@ -41,9 +41,9 @@ function queryOf(
 export function lotOrders(app: App): LotOrders {
   const lookUp = auctionLookup(app)
   const one = orderView()
-  const link = h('a', { class: 'button button-wide' }, t`Open the order`)
+  const link = h('a', { class: 'button button-wide' }, t`View order`)
   const single = h('div', { class: 'order' }, one.element, link)
-  const many = h('ol', { class: 'rows', 'aria-label': t`Orders of this auction` })
+  const many = h('ol', { class: 'rows', 'aria-label': t`Orders for this auction` })
   const element = h(
     'section',
     { class: 'panel', 'aria-labelledby': 'lot-orders', hidden: true },

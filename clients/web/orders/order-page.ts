@@ -16,7 +16,7 @@ import { orderView } from './order-view.ts'
 
 export function orderPage(app: App, id: string): View {
   const title = h('h1', {}, t`An order`)
-  const lot = h('a', { class: 'button' }, t`To the auction`)
+  const lot = h('a', { class: 'button' }, t`View auction`)
   const view = orderView()
   const bill = billSheet()
   const panel = h(
@@ -26,12 +26,12 @@ export function orderPage(app: App, id: string): View {
     h(
       'div',
       { class: 'form-end' },
-      button(t`Print the bill`, () => window.print()),
+      button(t`Print invoice`, () => window.print()),
       lot,
     ),
   )
   const isKnown = app.identity !== undefined
-  const waiting = isKnown ? t`Looking it up…` : sentenceOf('token_missing')
+  const waiting = isKnown ? t`Loading…` : sentenceOf('token_missing')
   const note = h('p', { class: 'hint', role: 'status' }, waiting)
   const lookUp = auctionLookup(app)
 
@@ -53,7 +53,7 @@ export function orderPage(app: App, id: string): View {
           show(panel, true)
           show(note, false)
         },
-        absent: () => setText(note, t`There is no such order, or it is not yours.`),
+        absent: () => setText(note, t`This order does not exist or belongs to another account.`),
         failed: (sentence) => setText(note, sentence),
       })
     : undefined

@@ -75,7 +75,7 @@ describe('AFTER14 what is owed', () => {
     ['paid', ['SaleMade', 'PaymentTaken'], '€0.00'],
     ['cancelled', ['SaleMade', 'PaymentRefused'], '€0.00'],
   ])('in state %s is the total or nothing', (state, events, owed) => {
-    expect(new Map(orderTerms(orderIn(state, events))).get('Still owed')).toBe(owed)
+    expect(new Map(orderTerms(orderIn(state, events))).get('Amount due')).toBe(owed)
   })
 
   it('an order that failed says why, and whether money came back', () => {
@@ -85,8 +85,8 @@ describe('AFTER14 what is owed', () => {
     ).toEqual({
       tone: 'bad',
       title: 'Cancelled',
-      text: 'Reason: no such address. The money was returned.',
+      text: 'Reason: no such address. The payment was refunded.',
     })
-    expect(orderLine(orderIn('cancelled', ['SaleMade', 'PaymentRefused'])).text).toBe('No money was taken.')
+    expect(orderLine(orderIn('cancelled', ['SaleMade', 'PaymentRefused'])).text).toBe('No payment was taken.')
   })
 })

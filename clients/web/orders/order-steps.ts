@@ -24,15 +24,15 @@ const happened: Readonly<Record<string, string>> = {
   PaymentTaken: t`Paid`,
   OrderPrepared: t`Packed`,
   OrderDelivered: t`Delivered`,
-  OrderUnprepared: t`Back in the stock`,
-  PaymentRefunded: t`Money returned`,
+  OrderUnprepared: t`Returned to stock`,
+  PaymentRefunded: t`Refunded`,
 }
 
 const failed: Readonly<Record<string, string>> = {
-  SaleUndone: t`The sale does not count`,
-  PaymentRefused: t`The payment was refused`,
-  PreparationFailed: t`It could not be packed`,
-  DeliveryFailed: t`It could not be delivered`,
+  SaleUndone: t`Sale cancelled`,
+  PaymentRefused: t`Payment declined`,
+  PreparationFailed: t`Packing failed`,
+  DeliveryFailed: t`Delivery failed`,
 }
 
 /** What is under way in a state, then what follows. */
@@ -40,7 +40,7 @@ const toCome: Readonly<Record<string, readonly string[]>> = {
   created: [t`Payment`, t`Packing`, t`Delivery`],
   paid: [t`Packing`, t`Delivery`],
   prepared: [t`Delivery`],
-  returning: [t`Return of the money`],
+  returning: [t`Refund`],
 }
 
 /** Those that happened, by their time, then those to come. */
@@ -54,7 +54,7 @@ export function stepsOf({ path, state }: SaleOrderBody): readonly OrderStep[] {
         : { text: fault, tone: 'failed', atMs }
     })
   const isTakenBack = state !== 'returning' && path.some(({ event }) => event === 'SaleUndone')
-  const next = isTakenBack && toCome[state] !== undefined ? [t`Taking it back`] : (toCome[state] ?? [])
+  const next = isTakenBack && toCome[state] !== undefined ? [t`Return`] : (toCome[state] ?? [])
   return [...past, ...next.map((text, at): OrderStep => ({ text, tone: at === 0 ? 'now' : 'next' }))]
 }
 
@@ -63,11 +63,11 @@ export const isEnded = ({ state }: SaleOrderBody): boolean => state === 'deliver
 /** How an order stands, in a few words for a list. */
 export function orderInWords({ state }: SaleOrderBody): string {
   const words: Readonly<Record<string, string>> = {
-    created: t`To be paid`,
+    created: t`Awaiting payment`,
     paid: t`Being packed`,
     prepared: t`On its way`,
     delivered: t`Delivered`,
-    returning: t`Money on its way back`,
+    returning: t`Refund in progress`,
     cancelled: t`Cancelled`,
   }
   return words[state] ?? state
@@ -80,11 +80,11 @@ export function orderLine(order: SaleOrderBody): StandingLine {
   const wasPaid = path.some(({ event }) => event === 'PaymentTaken')
   switch (state) {
     case 'created':
-      return { tone: 'plain', title, text: t`${money(total, currency)} is owed. The house asks for it now.` }
+      return { tone: 'plain', title, text: t`${money(total, currency)} is due. Payment is being requested.` }
     case 'paid':
-      return { tone: 'good', title, text: t`${money(total, currency)} is paid.` }
+      return { tone: 'good', title, text: t`${money(total, currency)} has been paid.` }
     case 'prepared':
-      return { tone: 'good', title, text: t`The carrier has it, or gets it next.` }
+      return { tone: 'good', title, text: t`The order is with the carrier or is awaiting collection.` }
     case 'delivered':
       return { tone: 'good', title, text: t`Paid, packed and delivered.` }
     case 'returning':
@@ -93,7 +93,7 @@ export function orderLine(order: SaleOrderBody): StandingLine {
       return {
         tone: 'bad',
         title,
-        text: `${why} ${wasPaid ? t`The money was returned.` : t`No money was taken.`}`.trim(),
+        text: `${why} ${wasPaid ? t`The payment was refunded.` : t`No payment was taken.`}`.trim(),
       }
     default:
       return { tone: 'plain', title, text: why }
@@ -107,7 +107,7 @@ export function paymentInWords({ path, state }: SaleOrderBody): string {
     return found && momentInWords(found.at)
   }
   const [paid, returned] = [at('PaymentTaken'), at('PaymentRefunded')]
-  if (returned !== undefined) return t`Cancelled. The money was returned on ${returned}.`
+  if (returned !== undefined) return t`Cancelled. Refunded on ${returned}.`
   if (state === 'cancelled') return t`Cancelled. Nothing is owed.`
   return paid === undefined ? t`Not paid yet.` : t`Paid on ${paid}.`
 }
@@ -125,7 +125,7 @@ export function orderTerms(order: SaleOrderBody): readonly TermRow[] {
     [t`Hammer price`, money(hammerPrice, currency)],
     ...parts.flatMap(([name, amount]) => (amount > 0 ? [[name, money(amount, currency)] as const] : [])),
     [t`Total`, money(total, currency)],
-    [t`Still owed`, money(state === 'created' ? total : 0, currency)],
+    [t`Amount due`, money(state === 'created' ? total : 0, currency)],
     ...(trackingNumber === undefined ? [] : [[t`Tracking number`, trackingNumber] as const]),
   ]
 }

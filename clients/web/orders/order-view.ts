@@ -19,7 +19,7 @@ export interface OrderView {
 
 export function orderView(): OrderView {
   const banner = lineBanner()
-  const steps = h('ol', { class: 'steps', 'aria-label': t`What happened, and what comes` })
+  const steps = h('ol', { class: 'steps', 'aria-label': t`Order progress` })
   const terms = h('dl', { class: 'terms' })
   const number = h('p', { class: 'hint' })
   return {
@@ -41,7 +41,7 @@ function stepOf({ atMs, text, tone }: OrderStep): HTMLElement {
     { class: 'step', 'data-tone': tone, 'aria-current': tone === 'now' ? 'step' : undefined },
     h('span', {}, text),
     atMs === undefined
-      ? h('span', { class: 'step-time' }, tone === 'now' ? t`under way` : '')
+      ? h('span', { class: 'step-time' }, tone === 'now' ? t`in progress` : '')
       : h(
           'time',
           { class: 'step-time', datetime: new Date(atMs).toISOString() },

@@ -19,9 +19,9 @@ const linesMax = 1_000
 type Side = 'bought' | 'sold' | 'all'
 
 const titles: Readonly<Record<Side, string>> = {
-  bought: t`What you bought`,
-  sold: t`What you sold`,
-  all: t`Orders of the house`,
+  bought: t`Your purchases`,
+  sold: t`Your sold items`,
+  all: t`All orders`,
 }
 
 export interface OrdersPanel {
@@ -39,7 +39,7 @@ export function sidesOf({ roles }: Identity): readonly Side[] {
 
 export function ordersPanel(app: App, { id }: Identity, side: Side): OrdersPanel {
   const lookUp = auctionLookup(app)
-  const list = h('ol', { class: 'rows', 'aria-label': t`${titles[side]}, the latest first` })
+  const list = h('ol', { class: 'rows', 'aria-label': t`${titles[side]}, newest first` })
   const note = h('p', { class: 'hint', role: 'status' })
   const more = button(t`Show more`, () => follow(limit + linesStep), {
     class: 'button button-wide',
@@ -66,7 +66,7 @@ export function ordersPanel(app: App, { id }: Identity, side: Side): OrdersPanel
         changed(orders) {
           list.replaceChildren(...orders.map((order) => orderRow(order, lookUp)))
           show(more, orders.length === limit && limit < linesMax)
-          setText(note, t`What is sold appears here, with its payment and its way to the buyer.`)
+          setText(note, t`Orders will appear here, with their payment and delivery status.`)
           show(note, orders.length === 0)
           show(element, true)
         },

@@ -23,16 +23,9 @@ import {
 
 export function auditPage(app: App, id: string): View {
   if (app.identity?.roles.some((role) => role === 'auditor' || role === 'operator') !== true) {
-    const command = h('code', {}, 'martillo token --role auditor --subject NAME')
     return proofPage(
       t`Audit`,
-      h(
-        'p',
-        { class: 'panel' },
-        t`This page is for auditors. The operator makes a sign-in link with:`,
-        ' ',
-        command,
-      ),
+      h('p', { class: 'panel' }, t`This page is for auditors. Ask the auction house for a sign-in link.`),
     )
   }
   const status = h('p', { role: 'status' })
@@ -50,8 +43,8 @@ export function auditPage(app: App, id: string): View {
         setText(
           status,
           length === 0
-            ? t`The ledger has nothing of this id.`
-            : t`Proven in this browser: ${proven} of ${length}.`,
+            ? t`The ledger has no entries for this ID.`
+            : t`Verified in this browser: ${proven} of ${length}.`,
         )
         status.classList.toggle('proof-failed', proven < length)
         if (length > 0) append(result, partsOf(id, audit))
@@ -68,7 +61,7 @@ export function auditPage(app: App, id: string): View {
 
 function searchForm(app: App, id: string): HTMLElement {
   const search = field('audit-id', t`Id`, textInput({ value: id, spellcheck: 'false' }), {
-    hint: t`Of an auction, sale, book, bidder, operator, order or request. Type house for all acts.`,
+    hint: t`The ID of an auction, sale, order book, bidder, operator, order or request. Enter “house” for all audit events.`,
     beside: h('button', { type: 'submit', class: 'button button-primary' }, t`Look up`),
   })
   const form = h('form', { class: 'panel', role: 'search' }, search.element)
@@ -76,7 +69,7 @@ function searchForm(app: App, id: string): HTMLElement {
     event.preventDefault()
     const wanted = search.control.value.trim()
     if (isId(wanted)) app.go(hashOf({ page: 'audit', id: wanted }))
-    else search.fault(t`This is not an id.`)
+    else search.fault(t`Enter a valid ID.`)
   })
   return form
 }
@@ -85,8 +78,8 @@ function partsOf(id: string, audit: Audit): readonly Child[] {
   const { isWhole, ledger, lines } = audit
   const whose =
     trustedKeys.read() === undefined
-      ? t`Checked with the keys that the house names today.`
-      : t`Checked with the keys that you gave.`
+      ? t`Verified with the auction house’s current keys.`
+      : t`Verified with the keys you provided.`
   return [
     ...ledger.forks.map(({ nodeId }) =>
       h('p', { class: 'proof-failed', role: 'alert' }, t`Node ${nodeId} has signed two different ledgers.`),
@@ -96,13 +89,13 @@ function partsOf(id: string, audit: Audit): readonly Child[] {
       h(
         'p',
         { class: 'hint' },
-        t`Only auditors see who bid, and they see maxima and the reserve only after the close.`,
+        t`Only auditors can see who bid. Maximum bids and the reserve are shown only after the auction closes.`,
       ),
     (!isWhole || lines.length > linesMax) &&
       h(
         'p',
         { class: 'proof-failed' },
-        t`This is only a part. The command martillo audit lists and exports all of it.`,
+        t`Only some entries are shown. Use “martillo audit” to list or export them all.`,
       ),
     isWhole &&
       h(
@@ -120,8 +113,8 @@ function fairnessPanel(id: string, { lines }: Audit): Child {
     lines.map(({ event }) => event).filter(({ auctionId }) => auctionId === id),
   )
   const sentences = [
-    t`Bids that counted after one that arrived later: ${inversions.length} of ${bids.length}.`,
-    ...inversions.map(({ behind, byMs, seq }) => t`Seq ${seq} arrived ${byMs} ms before seq ${behind}.`),
+    t`Bids processed out of arrival order: ${inversions.length} of ${bids.length}.`,
+    ...inversions.map(({ behind, byMs, seq }) => t`Entry ${seq} arrived ${byMs} ms before entry ${behind}.`),
     ...servers.map(
       (one) =>
         t`Server ${one.serverId}: bids waited up to ${one.waitMsMax} ms, and its clock was off by up to ${one.clockErrorMsMax} ms.`,

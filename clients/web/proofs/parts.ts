@@ -20,7 +20,7 @@ export const browserCrypto: Primitives = {
     const key = await crypto.subtle
       ?.importKey('raw', publicKey.slice(), 'Ed25519', false, ['verify'])
       .catch(() => undefined)
-    if (key === undefined) invalid(t`this browser checks signatures only over https, in a recent version`)
+    if (key === undefined) invalid(t`checking signatures requires HTTPS and an up-to-date browser`)
     return await crypto.subtle.verify('Ed25519', key, signature.slice(), message.slice())
   },
 }
@@ -34,7 +34,7 @@ export const trustedKeys = {
 }
 
 export const faultSentence = (error: unknown): string =>
-  error instanceof ProofError ? t`Not proven: ${error.message}.` : sentenceFor(error)
+  error instanceof ProofError ? t`Verification failed: ${error.message}.` : sentenceFor(error)
 
 export function download(name: string, parts: Iterable<string | Blob>): void {
   const href = URL.createObjectURL(new Blob([...parts]))
@@ -89,8 +89,8 @@ export function timeline(lines: readonly Line[], options: TimelineOptions = {}):
       .map(([name, value]) => h('div', {}, h('dt', {}, name), h('dd', {}, shown(name, value))))
     const mark =
       fault === undefined
-        ? h('span', { class: 'proof-mark' }, icon('check'), t`Proven`)
-        : h('span', { class: 'proof-mark proof-failed', title: fault }, icon('alert'), t`Not proven`)
+        ? h('span', { class: 'proof-mark' }, icon('check'), t`Verified`)
+        : h('span', { class: 'proof-mark proof-failed', title: fault }, icon('alert'), t`Not verified`)
     const what = h('strong', {}, String(event['act'] ?? event.type))
     return h(
       'li',

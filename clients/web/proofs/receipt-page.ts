@@ -15,15 +15,15 @@ import { t } from '../base/text.ts'
 import { browserCrypto, download, faultSentence, proofPage, timeline, trustedKeys } from './parts.ts'
 
 const reasons: Readonly<Record<string, string>> = {
-  BID5: t`A later bid went beyond your limit.`,
-  BID6: t`An earlier bidder’s limit was already beyond your bid.`,
-  BID7: t`An earlier bidder had the same limit, and the earlier one leads.`,
-  BUYNOW1: t`It was bought at its fixed price.`,
+  BID5: t`A later bid beat your limit.`,
+  BID6: t`Another bidder had already set a limit that beat your bid.`,
+  BID7: t`Another bidder set the same limit before you, and the earlier bid wins a tie.`,
+  BUYNOW1: t`The lot was bought at its buy-now price.`,
   RESERVE2: t`No bid reached the reserve.`,
-  CLOSE5: t`The auction was called off.`,
-  SEALED1: t`Another sealed bid was better, or equal and earlier.`,
-  UNITS1: t`Bids before yours took all units.`,
-  UNITS3: t`The bids were for less than the supply.`,
+  CLOSE5: t`The auction was cancelled.`,
+  SEALED1: t`Another sealed bid was better, or was equal and placed earlier.`,
+  UNITS1: t`All units went to bids ranked above yours.`,
+  UNITS3: t`There were not enough bids to cover all units.`,
 }
 
 export function receiptPage({ http }: App, id: string): View {
@@ -47,7 +47,7 @@ export function receiptPage({ http }: App, id: string): View {
     result.append(h('h2', {}, t`Your last bid`), ...(await shown(receipt, 'bid')))
     if (lost !== undefined)
       result.append(
-        h('h2', {}, t`Why it lost`),
+        h('h2', {}, t`Why your bid did not win`),
         h('p', {}, reasons[lost.rule], ' ', t`(Rule ${lost.rule})`),
         ...(await shown(lost.receipt, 'rival')),
       )
@@ -56,7 +56,7 @@ export function receiptPage({ http }: App, id: string): View {
       h(
         'p',
         { class: 'hint' },
-        t`With a receipt and the house’s keys, anybody can check your bid without asking the house. Your receipt shows your maximum.`,
+        t`With your receipt and the auction house’s public keys, anyone can verify your bid independently. The receipt shows your maximum bid.`,
       ),
       h(
         'div',
@@ -71,7 +71,9 @@ export function receiptPage({ http }: App, id: string): View {
     const isMissing = error instanceof ProblemError && error.problem.code === 'not_found'
     setText(
       status,
-      isMissing ? t`There is no receipt yet. A sealed bid gets one at the close.` : faultSentence(error),
+      isMissing
+        ? t`There is no receipt yet. Receipts for sealed bids are issued when the auction closes.`
+        : faultSentence(error),
     )
   })
   return proofPage(t`Your receipt`, status, result)

@@ -16,14 +16,14 @@ const fileBytesMax = 2 ** 24
 
 export function verifyPage(app: App): View {
   const file = field('proof-file', t`Receipt or bundle`, h('input', { type: 'file' }), {
-    hint: t`It is checked in this browser and sent nowhere.`,
+    hint: t`The file is checked in your browser and is not uploaded.`,
   })
   const keys = field(
     'proof-keys',
     t`Trusted keys`,
     h('textarea', { rows: 5, spellcheck: 'false' }, trustedKeys.read()),
     {
-      hint: t`Best are keys that you saved before the sale. This browser keeps them.`,
+      hint: t`Ideally, use keys that you saved before the sale. This browser will remember them.`,
     },
   )
   const status = h('p', { role: 'status' })
@@ -41,16 +41,19 @@ export function verifyPage(app: App): View {
     const chosen = file.control.files?.[0]
     if (chosen === undefined) return say(t`Choose a file first.`, true)
     if (chosen.size > fileBytesMax)
-      return say(t`This file is too large for a browser: use martillo verify.`, true)
+      return say(
+        t`This file is too large to check in a browser. Ask the auction house for its verification tool.`,
+        true,
+      )
     say(t`Checking…`)
     const policy = readPolicy(browserCrypto.sha256, keys.control.value)
     const { checkpoints, entries } = await verifyText(browserCrypto, policy, await chosen.text())
     const signers = new Set(checkpoints.flatMap((one) => one.signers.map(({ name }) => name)))
-    say(t`Proven. Signed by ${[...signers].join(', ')}.`)
+    say(t`Verified. Signed by ${[...signers].join(', ')}.`)
     if (entries.length > 0) result.append(timeline(entries))
   }
   const submit = h('button', { type: 'submit', class: 'button button-primary' }, t`Check the proof`)
-  const fetching = button(t`Use the house’s keys`, () => void fetchKeys().catch(failed))
+  const fetching = button(t`Use the auction house’s keys`, () => void fetchKeys().catch(failed))
   const form = h(
     'form',
     { class: 'panel form' },

@@ -15,8 +15,8 @@ import { isFound } from './lot-search.ts'
 
 const parts = {
   all: { label: t`All lots`, empty: t`There are no lots yet.` },
-  coming: { label: t`To come`, empty: t`All lots are over.` },
-  over: { label: t`Results`, empty: t`No lot is over yet.` },
+  coming: { label: t`Remaining`, empty: t`All lots have closed.` },
+  over: { label: t`Results`, empty: t`No lots have closed yet.` },
   own: { label: t`Your bids`, empty: t`You have not bid in this sale yet.` },
 } as const
 type Part = keyof typeof parts
@@ -73,7 +73,7 @@ export function catalogueFilters(marks: OwnMarks | undefined, changed: () => voi
   const element = h(
     'div',
     { class: 'catalogue-tools' },
-    h('div', { class: 'segments', role: 'group', 'aria-label': t`Which lots` }, ...choices),
+    h('div', { class: 'segments', role: 'group', 'aria-label': t`Filter lots` }, ...choices),
     h('div', { class: 'tag-filter' }, q),
     h(
       'details',

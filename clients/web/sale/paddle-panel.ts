@@ -43,7 +43,7 @@ export function paddlePanel({ identity }: LotApp, visit: SaleVisit): PaddlePanel
       if (sale == null || isOwn || !isKnown) return
       show(link, barrier !== undefined)
       show(ask, barrier === undefined && paddle === null)
-      setText(ask, sale.needsApproval ? t`Ask for a paddle` : t`Get a paddle`)
+      setText(ask, sale.needsApproval ? t`Request a paddle` : t`Get a paddle`)
       banner.update(
         barrier === undefined
           ? paddleLine(sale, paddle ?? null)

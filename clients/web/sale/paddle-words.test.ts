@@ -37,7 +37,7 @@ describe('PADDLE1 a bidder reads what its paddle allows, and what to do next', (
 
   it('PADDLE4 with what is left of its limit', () => {
     expect(paddleLine(sale, paddle).text).toBe(
-      'Of your limit of $1,000.00, $300.00 is left. Won so far: $200.00.',
+      'Your limit is $1,000.00, and you have $300.00 left. Won so far: $200.00.',
     )
     // A limit that was lowered later may be below what the bidder owes.
     expect(paddleLine(sale, { ...paddle, limit: 10 }).text).toContain('$0.00 is left')

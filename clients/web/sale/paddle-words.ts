@@ -17,9 +17,9 @@ export function paddleLine(sale: SaleBody, paddle: PaddleBody | null): StandingL
       tone: 'plain',
       title: t`You need a paddle to bid`,
       text: sale.needsApproval
-        ? t`The seller approves each bidder of this sale, so ask in time.`
+        ? t`The seller must approve each bidder in this sale, so request your paddle early.`
         : sale.deposit === undefined
-          ? t`It is a number that is yours in this sale. You can bid at once.`
+          ? t`A paddle is your bidder number for this sale. Once you have one, you can bid straight away.`
           : depositWords(sale),
     }
   const name = t`Paddle ${paddle.paddle}`
@@ -27,22 +27,22 @@ export function paddleLine(sale: SaleBody, paddle: PaddleBody | null): StandingL
     case 'waiting':
       return {
         tone: 'stale',
-        title: t`${name} waits for approval`,
-        text: t`The seller decides who may bid. You see the answer here as soon as there is one.`,
+        title: t`${name} is awaiting approval`,
+        text: t`The seller is reviewing your request. The decision will appear here.`,
       }
     case 'approved':
-      return { tone: 'good', title: t`${name} is yours`, text: limitWords(sale, paddle) }
+      return { tone: 'good', title: t`${name} is ready to use`, text: limitWords(sale, paddle) }
     case 'refused':
       return {
         tone: 'bad',
         title: t`${name} was refused`,
-        text: t`You cannot bid in this sale. If that is a mistake, ask the seller, ${sale.sellerId}: a refusal can be changed.`,
+        text: t`You cannot bid in this sale. If you think this is a mistake, contact the seller (${sale.sellerId}).`,
       }
     case 'blocked':
       return {
         tone: 'bad',
         title: t`${name} is blocked`,
-        text: t`You cannot bid any more; bids that you have made stand. Ask the seller, ${sale.sellerId}, why.`,
+        text: t`You can no longer bid, but your existing bids still stand. Please contact the seller (${sale.sellerId}).`,
       }
   }
 }
@@ -51,7 +51,7 @@ export function paddleLine(sale: SaleBody, paddle: PaddleBody | null): StandingL
 function depositWords({ currency, deposit, sellerId }: SaleBody): string {
   if (deposit === undefined) return ''
   const least = money(deposit.least, currency)
-  return t`This sale asks for a deposit of at least ${least}. You may then bid up to ${deposit.multiple} times what you have paid. Ask the seller, ${sellerId}, how to pay it.`
+  return t`This sale requires a deposit of at least ${least}. You can then bid up to ${deposit.multiple} times your deposit. Ask the seller (${sellerId}) how to pay.`
 }
 
 function limitWords(sale: SaleBody, { deposit, exposure, limit, won }: PaddleBody): string {
@@ -60,7 +60,7 @@ function limitWords(sale: SaleBody, { deposit, exposure, limit, won }: PaddleBod
   if (limit === 0 && deposit !== undefined) return depositWords(sale)
   const wins = won === 0 ? '' : t` Won so far: ${amount(won)}.`
   if (limit === undefined) return t`You can bid on every lot.${wins}`
-  return t`Of your limit of ${amount(limit)}, ${amount(Math.max(0, limit - exposure))} is left.${wins}`
+  return t`Your limit is ${amount(limit)}, and you have ${amount(Math.max(0, limit - exposure))} left.${wins}`
 }
 
 /**

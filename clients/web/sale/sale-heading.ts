@@ -23,7 +23,7 @@ type Stage = 'scheduled' | 'open' | 'over'
 const stageWords: Readonly<Record<Stage, string>> = {
   scheduled: t`Upcoming sale`,
   open: t`Live sale`,
-  over: t`Sale over`,
+  over: t`Sale ended`,
 }
 
 export function stageOf({ all, totals: { over } }: SaleLots): Stage {
@@ -70,22 +70,19 @@ function rowsOf(
   const { all, isComplete, totals } = lots
   const isKnown = isComplete && all.length > 0
   const rows: (TermRow | false)[] = [
-    [t`Beside the hammer price`, chargesInWords(charges, currency)],
-    limit !== undefined && [t`Limit of each bidder`, money(limit, currency)],
+    [t`Additional charges`, chargesInWords(charges, currency)],
+    limit !== undefined && [t`Limit per bidder`, money(limit, currency)],
     deposit !== undefined && [
       t`Deposit`,
-      t`At least ${money(deposit.least, currency)}; you may bid up to ${deposit.multiple} times what you have paid`,
+      t`At least ${money(deposit.least, currency)}; you can bid up to ${deposit.multiple} times your deposit`,
     ],
     closesEveryMs !== undefined && [
       t`Closing`,
-      t`One lot after the other, ${spanInWords(closesEveryMs)} apart: a late bid on one moves all after it`,
+      t`Lots close ${spanInWords(closesEveryMs)} apart; a late bid on one lot also delays the lots after it`,
     ],
-    isKnown && [
-      t`Lots`,
-      totals.over === 0 ? String(all.length) : t`${all.length}, ${totals.over} of them over`,
-    ],
+    isKnown && [t`Lots`, totals.over === 0 ? String(all.length) : t`${all.length} (${totals.over} closed)`],
     isKnown &&
-      totals.over > 0 && [t`Sold so far`, t`${totals.sold} for ${money(totals.hammer, currency)} together`],
+      totals.over > 0 && [t`Sold so far`, t`${totals.sold} for a total of ${money(totals.hammer, currency)}`],
   ]
   return rows.filter((row) => row !== false)
 }

@@ -46,7 +46,7 @@ export function salePage(app: App, saleId: SaleId): View {
   const desk = h(
     'a',
     { class: 'button', href: hashOf({ page: 'desk', id: saleId }), hidden: true },
-    t`Lead this sale`,
+    t`Run this sale`,
   )
   void holds(app, saleId).then((isSo) => show(desk, isSo))
   const side = h('div', { class: 'lot-side' }, desk, front, paddle.element)
@@ -109,7 +109,7 @@ function missingNotice(): HTMLElement {
     'div',
     { class: 'empty', role: 'alert', hidden: true },
     h('p', { class: 'empty-title' }, sentenceOf('sale_not_found')),
-    h('a', { class: 'button', href: hashOf({ page: 'sales' }) }, t`To the sales`),
+    h('a', { class: 'button', href: hashOf({ page: 'sales' }) }, t`Browse sales`),
   )
 }
 

@@ -64,7 +64,7 @@ function rowParts(lot: AuctionView) {
       setText(own, markInWords(mark))
       setAttribute(own, 'data-own', mark.status)
       show(own, mark.status !== 'none')
-      setText(status, isStale ? t`Not current` : statusInWords(auction.status))
+      setText(status, isStale ? t`Out of date` : statusInWords(auction.status))
       setAttribute(status, 'data-status', isStale ? 'stale' : auction.status)
       setAttribute(link, 'data-status', auction.status)
       setAttribute(link, 'data-stale', isStale ? 'true' : undefined)
