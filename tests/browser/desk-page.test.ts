@@ -106,7 +106,7 @@ test.runIf(here)(
     held = []
     await ann?.placeBid({ auctionId: lotIdOf(saleId, '1'), amount: 20_000, kind: 'exact' })
     await press('h')
-    await desk.getByText('The auction has changed meanwhile').waitFor()
+    await desk.getByText('The auction has just changed').waitFor()
     expect(await seller.auction(lotIdOf(saleId, '1'))).toMatchObject({ status: 'open' })
     const late = held
     held = undefined

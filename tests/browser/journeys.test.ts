@@ -283,7 +283,7 @@ test.runIf(here)(
     const { code } = await http.createSignInCode()
     const page = await open('#/house', code)
     const other = await open(`#/sign-in/${code}`)
-    await sees(other, 'This link is used')
+    await sees(other, 'This sign-in link has expired')
     await page.locator('#link-account').fill('clerk')
     await buttonOf(page, 'Create link').click()
     await sees(page, 'Valid until')
@@ -301,6 +301,20 @@ test.runIf(here)(
     expect((await http.house()).settings).toEqual({ ...settings, archiveAfterMs: 9 * 86_400_000 })
   },
 )
+
+test.runIf(here)('guests see no token or shell command, and staff can still paste a token', async () => {
+  const page = await open('#/sell')
+  const visibleText = () => page.locator('main').innerText()
+  await sees(page, 'To sell, sign in as a seller.')
+  expect(await visibleText()).not.toMatch(/token|martillo/i)
+  await buttonOf(page, 'Sign in').click()
+  await page.getByLabel('Your name').waitFor()
+  expect(await visibleText()).not.toMatch(/token|martillo/i)
+  await page.getByText('Staff sign-in').click()
+  await page.getByLabel('Token').fill(await tokenFor(house, 'sam', 'seller'))
+  await buttonOf(page, 'Sign in').click()
+  await sees(page, 'Signed in as sam.')
+})
 
 test.runIf(here)(
   'SIGNIN2 single sign-on gives mapped roles only, and refuses a forged or repeated response',

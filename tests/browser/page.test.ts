@@ -156,7 +156,7 @@ test.runIf(here)(
     await tab.clock.runFor(1_000)
     await stale.waitFor()
     await rival.placeBid({ auctionId: id, amount: 3_000 })
-    expect(await tab.getByText(/You lead|Live/).allTextContents()).toEqual([])
+    expect(await tab.getByText(/You are in the lead|Live/).allTextContents()).toEqual([])
     expect(await tab.getByText('You were in the lead at that time.').isVisible()).toBe(true)
     // Long enough to give the silent socket up, and for pauses between attempts.
     await tab.clock.runFor(2 * heartbeatMs)

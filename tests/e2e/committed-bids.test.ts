@@ -160,7 +160,7 @@ test.runIf(hasChromium())(
 
       await operator.manage(id, 'close')
       await page.getByText('Your bid has been revealed').waitFor()
-      await page.getByText('It is $15.00').waitFor()
+      await page.getByText('You bid $15.00').waitFor()
       expect((await own()).you).toEqual({ status: 'none', maxBid: 1_500 })
 
       await page.goto(`${house.url}/#/auction/${other}`)
@@ -169,7 +169,7 @@ test.runIf(hasChromium())(
       await page.getByText('Your bid is hidden').waitFor()
       await page.goto(`${house.url}/#/sales`)
       await operator.manage(other, 'close')
-      await page.getByText('your hidden bid is revealed').waitFor()
+      await page.getByText('your hidden bid has been revealed').waitFor()
       expect((await houseHttp(house.url, token).auction(other)).you).toEqual({
         status: 'none',
         maxBid: 1_700,

@@ -227,7 +227,7 @@ test.runIf(hasBrowser)(
     await page.getByLabel('Id', { exact: true }).fill(ids.cancelled)
     await page.keyboard.press('Enter')
     const line = page.getByRole('listitem').filter({ hasText: 'cancel_auction' })
-    expect(await line.textContent()).toMatch(/\d{4}-.* UTC.*Proven.*olga.*operator.*It is a forgery/)
+    expect(await line.textContent()).toMatch(/\d{4}-.* UTC.*Verified.*olga.*operator.*It is a forgery/)
     const [saved] = await Promise.all([
       page.waitForEvent('download'),
       page.getByText('Export with proofs').click(),
@@ -237,7 +237,7 @@ test.runIf(hasBrowser)(
       route.fulfill({ body: (await (await route.fetch()).text()).replace('olga', 'oleg') }),
     )
     await page.reload()
-    expect(await line.textContent()).toMatch(/Not proven.*oleg/)
+    expect(await line.textContent()).toMatch(/Not verified.*oleg/)
     const bidder = await pageOf('ann', `/#/auction/${ids.sold}`)
     await bidder.getByRole('link', { name: 'Your receipt' }).click()
     await bidder.getByText('A later bid beat your limit. (Rule BID5)').waitFor()
@@ -256,8 +256,8 @@ test.runIf(hasBrowser)('LEDGER9: the browser agrees with the command line, offli
       .setInputFiles({ name: `${at}.jsonl`, mimeType: 'text/plain', buffer })
     await page.getByRole('button', { name: 'Check the proof' }).click()
     const verdict = await verified(buffer.toString()).then(
-      () => 'Proven. Signed by',
-      ({ message }) => `Not proven: ${message}`,
+      () => 'Verified. Signed by',
+      ({ message }) => `Verification failed: ${message}`,
     )
     await page.getByText(verdict).waitFor()
   }

@@ -1,6 +1,5 @@
 /**
- * The account page: who is signed in, its bids and orders, registering, pasting a token.
- * Invariant: a token is shown only when its owner asks for it.
+ * The account page: registration and sign-in, and the signed-in user's bids and orders.
  */
 
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
@@ -249,5 +248,6 @@ function staffSignIn(app: App): HTMLElement {
       app.say(t`Signed in as ${nameOf(identity)}.`, 'good')
     }
   })
-  return h('details', { class: 'details' }, h('summary', {}, t`Staff sign-in`), form)
+  const account = app.identity !== undefined && termsList([[t`Account`, app.identity.id]])
+  return h('details', { class: 'details' }, h('summary', {}, t`Staff sign-in`), account, form)
 }

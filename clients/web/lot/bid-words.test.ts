@@ -35,7 +35,7 @@ describe('the words of the bid box', () => {
     const you = { status: 'none', commitment: 'a'.repeat(64) } as const
     expect(submitWords(false, true, { status: 'none' }, hidden)).toBe('Place hidden bid')
     expect(submitWords(false, true, you, hidden)).toBe('Replace your hidden bid')
-    expect(acceptedWords(you, you, hidden)).toContain('This browser reveals it after the close')
+    expect(acceptedWords(you, you, hidden)).toContain('open in this browser when bidding closes')
     expect(acceptedWords({ status: 'none' }, you, hidden)).toBe('Your bid has been withdrawn.')
   })
 
@@ -65,7 +65,7 @@ describe('the words of the bid box', () => {
     expect(readBid('8.51', context)).toEqual({ ok: false, fault: 'Your next bid must be $8.50 or less.' })
     expect(readBid('8.50', context)).toEqual({ ok: true, amount: 850 })
     expect(submitWords(false, true, you, ranks)).toBe('Lower your sealed bid')
-    expect(acceptedWords(you, you, ranks)).toContain('only their own place')
+    expect(acceptedWords(you, you, ranks)).toContain('only their own rank')
   })
 
   it('REVERSE1: say less and minimum where the price falls', () => {
@@ -90,7 +90,7 @@ describe('ABSENT1 a maximum on a lot that is not open yet', () => {
     const left = { status: 'none', maxBid: 2_000 } as const
     expect(submitWords(false, true, { status: 'none' }, lot)).toBe('Leave a maximum bid')
     expect(submitWords(false, true, left, lot)).toBe('Change your maximum bid')
-    expect(acceptedWords(left, left, lot)).toContain('once the lot opens')
+    expect(acceptedWords(left, left, lot)).toContain('when the lot opens')
     expect(submitWords(false, true, left, { ...lot, status: 'open' })).toBe('Place bid')
   })
 })

@@ -330,7 +330,7 @@ describe('how the reader stands, in a line', () => {
 
   it('says what would be enough, and why leading may not be', () => {
     expect(titleOf(view({ askingBid: 2_050 }), { status: 'outbid' })?.text).toMatch(/20[.,]50/)
-    expect(titleOf(view({ reserve: 'not_met' }), { status: 'winning' })?.text).toContain('reserve is not met')
+    expect(titleOf(view({ reserve: 'not_met' }), { status: 'winning' })?.text).toContain('reserve has not been met')
     expect(titleOf(view({ status: 'passed', bidCount: 3 }), { status: 'lost' })?.text).toContain('reserve')
     expect(standingOf(emptyLot)).toBeUndefined()
   })
@@ -365,7 +365,7 @@ describe('CLIENT21 what may have changed unseen', () => {
   it('is not claimed: a lead is something past, with the time when it was known', () => {
     expect(standingOf(led)?.title).toBe('You are in the lead')
     expect(standingOf(stale)).toMatchObject({ tone: 'stale', title: 'Out of date' })
-    expect(standingOf(stale)?.text).toMatch(/last heard at .*05.* You led then\./)
+    expect(standingOf(stale)?.text).toMatch(/Last updated at .*05.* You were in the lead at that time\./)
     expect(headline(led.auction as AuctionView, isStale(led)).label).toBe('Current bid')
     expect(headline(stale.auction as AuctionView, isStale(stale)).label).toBe('Last known bid')
   })

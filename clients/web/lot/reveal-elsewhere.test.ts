@@ -52,7 +52,7 @@ describe('COMMIT10: while a bidder looks at another page', () => {
     }
     const other = page({ type: 'nothing_hidden' }, false)
     other.hear(due)
-    expect(other.said).toEqual([expect.stringContaining('in the browser where you made it')])
+    expect(other.said).toEqual([expect.stringContaining('from the browser you used to place it')])
     expect(other.reveal).not.toHaveBeenCalled()
   })
 

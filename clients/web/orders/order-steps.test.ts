@@ -36,11 +36,11 @@ describe('AFTER14 the way of an order', () => {
       ['SaleMade', 'PaymentTaken', 'OrderPrepared'],
       ['done: Sold', 'done: Paid', 'done: Packed', 'now: Delivery'],
     ],
-    ['cancelled', ['SaleMade', 'PaymentRefused'], ['done: Sold', 'failed: The payment was refused']],
+    ['cancelled', ['SaleMade', 'PaymentRefused'], ['done: Sold', 'failed: Payment declined']],
     [
       'paid',
       ['SaleMade', 'PaymentTaken', 'SaleUndone'],
-      ['done: Sold', 'done: Paid', 'failed: The sale does not count', 'now: Taking it back'],
+      ['done: Sold', 'done: Paid', 'failed: Sale cancelled', 'now: Return'],
     ],
     ['delivered', ['SaleMade', 'SomethingNewer'], ['done: Sold', 'done: SomethingNewer']],
     ['elsewhere', ['SaleMade'], ['done: Sold']],
@@ -55,7 +55,7 @@ describe('AFTER14 the way of an order', () => {
         { event: 'OrderUnprepared', from: 'distribution', at: 8 },
       ],
     })
-    expect(textOf(order)).toEqual(['done: Back in the stock', 'done: Money returned'])
+    expect(textOf(order)).toEqual(['done: Returned to stock', 'done: Refunded'])
   })
 })
 
@@ -64,7 +64,7 @@ describe('AFTER14 what is owed', () => {
     ['created', ['SaleMade'], /^Not paid yet/],
     ['paid', ['SaleMade', 'PaymentTaken'], /^Paid on .*19[67]/],
     ['returning', ['SaleMade', 'PaymentTaken', 'PreparationFailed'], /^Paid on/],
-    ['cancelled', ['SaleMade', 'PaymentTaken', 'PaymentRefunded'], /returned on .*19[67]/],
+    ['cancelled', ['SaleMade', 'PaymentTaken', 'PaymentRefunded'], /Refunded on .*19[67]/],
     ['cancelled', ['SaleMade', 'PaymentRefused'], /Nothing is owed/],
   ])('in state %s the bill says so', (state, events, words) => {
     expect(paymentInWords(orderIn(state, events))).toMatch(words)

@@ -30,27 +30,27 @@ const paddle: PaddleBody = {
 describe('PADDLE1 a bidder reads what its paddle allows, and what to do next', () => {
   it('in every status', () => {
     for (const status of paddleStatuses) expect(paddleLine(sale, { ...paddle, status }).title).toContain('12')
-    expect(paddleLine(sale, { ...paddle, status: 'refused' }).text).toContain('ask the seller, abe')
-    expect(paddleLine(sale, null).text).toContain('approves')
-    expect(paddleLine({ ...sale, needsApproval: false }, null).text).toContain('at once')
+    expect(paddleLine(sale, { ...paddle, status: 'refused' }).text).toContain('contact the seller (abe)')
+    expect(paddleLine(sale, null).text).toContain('must approve')
+    expect(paddleLine({ ...sale, needsApproval: false }, null).text).toContain('straight away')
   })
 
-  it('PADDLE4 with what is left of its limit', () => {
+  it('PADDLE4 with what left of its limit', () => {
     expect(paddleLine(sale, paddle).text).toBe(
       'Your limit is $1,000.00, and you have $300.00 left. Won so far: $200.00.',
     )
     // A limit that was lowered later may be below what the bidder owes.
-    expect(paddleLine(sale, { ...paddle, limit: 10 }).text).toContain('$0.00 is left')
+    expect(paddleLine(sale, { ...paddle, limit: 10 }).text).toContain('$0.00 left')
   })
 })
 
 it('PADDLE7 who has paid no deposit reads how much it takes', () => {
   const asking = { ...sale, needsApproval: false, deposit: { least: 50_000, multiple: 10 } }
   const words =
-    'a deposit of at least $500.00. You may then bid up to 10 times what you have paid. Ask the seller, abe,'
+    'a deposit of at least $500.00. You can then bid up to 10 times your deposit. Ask the seller (abe)'
   expect(paddleLine(asking, null).text).toContain(words)
   expect(paddleLine(asking, { ...paddle, limit: 0, deposit: 0 }).text).toContain(words)
-  expect(paddleLine(asking, { ...paddle, deposit: 10_000 }).text).toContain('$300.00 is left')
+  expect(paddleLine(asking, { ...paddle, deposit: 10_000 }).text).toContain('$300.00 left')
 })
 
 it('PADDLE3 its own bid on a lot does not count against a new one, as in the house', () => {
