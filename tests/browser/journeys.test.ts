@@ -304,12 +304,15 @@ test.runIf(here)(
 
 test.runIf(here)('guests see no token or shell command, and staff can still paste a token', async () => {
   const page = await open('#/sell')
-  const visibleText = () => page.locator('main').innerText()
+  const technicalTexts = page
+    .locator('main')
+    .getByText(/token|martillo/i)
+    .filter({ visible: true })
   await sees(page, 'To sell, sign in as a seller.')
-  expect(await visibleText()).not.toMatch(/token|martillo/i)
+  expect(await technicalTexts.allTextContents()).toEqual([])
   await buttonOf(page, 'Sign in').click()
   await page.getByLabel('Your name').waitFor()
-  expect(await visibleText()).not.toMatch(/token|martillo/i)
+  expect(await technicalTexts.allTextContents()).toEqual([])
   await page.getByText('Staff sign-in').click()
   await page.getByLabel('Token').fill(await tokenFor(house, 'sam', 'seller'))
   await buttonOf(page, 'Sign in').click()

@@ -138,12 +138,7 @@ function registration(app: App): HTMLElement {
     h('h2', {}, t`Register as a buyer`),
     name.element,
     interests.element,
-    h(
-      'details',
-      { class: 'details' },
-      h('summary', {}, t`Advanced: webhook notifications`),
-      endpoint.element,
-    ),
+    h('details', { class: 'details' }, h('summary', {}, t`Advanced: webhooks`), endpoint.element),
     message,
     h('div', { class: 'form-end' }, submit),
   )

@@ -66,7 +66,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Additional charges': 'Gastos adicionales',
   Address: 'Dirección',
   Administration: 'Administración',
-  'Advanced: webhook notifications': 'Avanzado: notificaciones por webhook',
+  'Advanced: webhooks': 'Avanzado: webhooks',
   'After the sale': 'Después de la venta',
   All: 'Todas',
   'All auctions': 'Todas las subastas',

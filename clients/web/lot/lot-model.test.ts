@@ -330,7 +330,9 @@ describe('how the reader stands, in a line', () => {
 
   it('says what would be enough, and why leading may not be', () => {
     expect(titleOf(view({ askingBid: 2_050 }), { status: 'outbid' })?.text).toMatch(/20[.,]50/)
-    expect(titleOf(view({ reserve: 'not_met' }), { status: 'winning' })?.text).toContain('reserve has not been met')
+    expect(titleOf(view({ reserve: 'not_met' }), { status: 'winning' })?.text).toContain(
+      'reserve has not been met',
+    )
     expect(titleOf(view({ status: 'passed', bidCount: 3 }), { status: 'lost' })?.text).toContain('reserve')
     expect(standingOf(emptyLot)).toBeUndefined()
   })
