@@ -117,7 +117,8 @@ async function open(
   })
   if (token !== undefined) {
     await page.goto(`${url}/#/sign-in/${token}`)
-    await page.locator('.toast-good').waitFor()
+    // The confirmation toast can disappear before a busy machine sees it.
+    await page.locator('.account-link', { hasNotText: /Sign in|Entrar/ }).waitFor()
   }
   await page.goto(`${url}/${address}`)
   return page
