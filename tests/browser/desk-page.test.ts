@@ -64,7 +64,7 @@ test.runIf(here)(
         else held.push(pass)
       })
     })
-    const hammer = desk.getByRole('button', { name: /^(Sell to|Hammer)/ })
+    const hammer = desk.getByRole('button', { name: /^(Sell to|Pass:)/ })
     const opens = (lot: number) => desk.getByRole('button', { name: `Open lot ${lot}`, exact: true })
 
     /** Presses a key once no act is under way. */

@@ -40,7 +40,7 @@ export function accountPage(app: App): View {
       h(
         'div',
         { class: 'page-head' },
-        h('h1', {}, identity === undefined ? t`Register or sign in` : nameOf(identity)),
+        h('h1', {}, identity === undefined ? t`Register or sign in` : (nameOf(identity) ?? t`Your account`)),
       ),
       ...(identity === undefined
         ? waysIn(app)
@@ -90,7 +90,6 @@ function signedIn(app: App, identity: Identity): HTMLElement {
     'div',
     { class: 'panel' },
     termsList([
-      [t`Signed in as`, nameOf(identity)],
       [t`You can`, identity.roles.length === 0 ? t`watch` : identity.roles.map(roleInWords).join(', ')],
       [t`Session expires`, until],
     ]),
@@ -240,9 +239,9 @@ function staffSignIn(app: App): HTMLElement {
       token.fault(t`This token has expired.`)
     else {
       app.signIn(identity.token)
-      app.say(t`Signed in as ${nameOf(identity)}.`, 'good')
+      app.say(t`Signed in as ${nameOf(identity) ?? identity.id}.`, 'good')
     }
   })
   const account = app.identity !== undefined && termsList([[t`Account`, app.identity.id]])
-  return h('details', { class: 'details' }, h('summary', {}, t`Staff sign-in`), account, form)
+  return h('details', { class: 'panel details' }, h('summary', {}, t`Staff sign-in`), account, form)
 }

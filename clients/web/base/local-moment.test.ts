@@ -23,7 +23,7 @@ describe('MOMENT1 times of the page', () => {
   it.each([
     ['2027-03-28T02:30', /does not exist/],
     ['2027-02-30T18:00', /does not exist/],
-    ['2026-10-25T02:30', /comes twice/],
+    ['2026-10-25T02:30', /occurs twice/],
     ['2026-11-20', /valid date and time/],
     ['', /valid date and time/],
   ])('refuses %j', (text, words) => {

@@ -41,7 +41,8 @@ export function masthead(session: Session, identity: Identity | undefined): Mast
   const sales = navLink({ page: 'sales' }, t`Sales`)
   const sell = maySell(identity) ? navLink({ page: 'office' }, t`Office`) : navLink({ page: 'sell' }, t`Sell`)
   const markets = navLink({ page: 'markets' }, t`Markets`)
-  const account = navLink({ page: 'account' }, identity === undefined ? t`Sign in` : nameOf(identity))
+  const accountLabel = identity === undefined ? t`Sign in` : (nameOf(identity) ?? t`Your account`)
+  const account = navLink({ page: 'account' }, accountLabel)
   account.classList.add('account-link')
   account.prepend(icon('person'))
   const connection = connectionSign(session)
@@ -97,8 +98,9 @@ export function footer(): HTMLElement {
   )
 }
 
-export function nameOf(identity: Identity): string {
-  return identity.name ?? (identity.id.length > 14 ? `${identity.id.slice(0, 12)}…` : identity.id)
+export function nameOf(identity: Identity): string | undefined {
+  // A long id is usually a generated one, which means nothing to its owner.
+  return identity.name ?? (identity.id.length > 14 ? undefined : identity.id)
 }
 
 function navLink(route: Route, label: string): HTMLAnchorElement {

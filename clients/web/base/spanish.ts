@@ -656,7 +656,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Sign out': 'Salir',
   'Sign-in failed. Try again.': 'No se pudo iniciar sesión. Inténtalo de nuevo.',
   'Sign-in links': 'Enlaces de acceso',
-  'Signed in as': 'Has entrado como',
   'Signed in as {0}.': 'Has entrado como {0}.',
   'Signing secret': 'Secreto de firma',
   'since {0}': 'desde {0}',
