@@ -3,22 +3,16 @@
  *
  * Such fields are accepted, so that a newer client can talk to an older server. The response names them, because a misspelled
  * `reserve` must not vanish unnoticed. Source: docs/reference/protocol.md, "Unknown fields"; docs/reference/spec.md WIRE6.
+ *
+ * The web page loads this file at startup, so it must not import zod; the schema is in ignored-fields-schema.ts.
  */
-import { z } from 'zod'
 
 /** These limits keep the response header below 4 KiB, the smallest default buffer of common proxies. */
-const fieldsMax = 20
+export const fieldsMax = 20
 const pathLengthMax = 100
 const headerLengthMax = 2_000
 
 export const ignoredFieldsHeader = 'Ignored-Fields'
-
-export const ignoredFields = z
-  .array(z.string())
-  .readonly()
-  .describe(
-    `Fields of the request that the server does not know and did not use, as dotted paths (\`softClose.window\`); at most ${fieldsMax}. Absent if there are none`,
-  )
 
 type Fields = Readonly<Record<string, unknown>>
 

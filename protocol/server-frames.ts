@@ -23,7 +23,7 @@ import {
   subjectId,
 } from './fields.ts'
 import { type FrameErrorCode, frameErrors } from './frame-errors.ts'
-import { ignoredFields } from './ignored-fields.ts'
+import { ignoredFields } from './ignored-fields-schema.ts'
 
 export const protocolVersion = 1
 

@@ -13,7 +13,8 @@ import * as httpAnswers from '../../protocol/http-answers.ts'
 import { type HttpBodyName, httpBodies } from '../../protocol/http-bodies.ts'
 import { httpQueries } from '../../protocol/http-queries.ts'
 import { idShape } from '../../protocol/ids.ts'
-import { ignoredFields, ignoredFieldsHeader } from '../../protocol/ignored-fields.ts'
+import { ignoredFieldsHeader } from '../../protocol/ignored-fields.ts'
+import { ignoredFields } from '../../protocol/ignored-fields-schema.ts'
 import * as ledgerAnswers from '../../protocol/ledger/answers.ts'
 import {
   eventTypeOf,
