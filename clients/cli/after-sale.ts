@@ -20,14 +20,14 @@ interface OrdersOptions extends TargetOptions {
 export function registerAfterSaleVerbs(program: Command, io: Io): void {
   const verb = program
     .command('after-sale')
-    .description('orders of what was sold, where the house runs with --after-sale')
+    .description('inspect orders for sold lots (the server must run with --after-sale)')
   withTargetOptions(
     verb
       .command('orders [id]')
-      .description('list the latest orders, or show the way of one')
-      .option('--buyer <id>', 'of one buyer')
-      .option('--seller <id>', 'of one seller; sellers name themselves to see what they sold')
-      .option('--auction <id>', 'of one auction'),
+      .description('list the latest orders, or show the progress of one order')
+      .option('--buyer <id>', "only this buyer's orders")
+      .option('--seller <id>', "only this seller's orders; sellers pass their own id to see what they sold")
+      .option('--auction <id>', 'only orders from this auction'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo after-sale orders --buyer ada')
     .action((id: string | undefined, options: OrdersOptions) =>
@@ -35,22 +35,22 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
         ? listOrders(new Target(options, io), options, io)
         : showOrder(new Target(options, io), id, io),
     )
-  withTargetOptions(verb.command('parked').description('list the orders that do not go on, with the reason'))
+  withTargetOptions(verb.command('parked').description('list stuck (parked) orders, with the reason'))
     .addHelpText('after', '\nExample:\n  $ martillo after-sale parked')
     .action((options: TargetOptions) => listParked(new Target(options, io), io))
   withTargetOptions(verb.command('saga <id>').description("show an order's events in all services"))
     .addHelpText('after', '\nExample:\n  $ martillo after-sale saga 73a6e3640744e0bb07fcc5d2')
     .action((id: string, options: TargetOptions) => showSaga(new Target(options, io), id, io))
-  withTargetOptions(verb.command('totals').description('sum up the orders of the last 24 hours'))
+  withTargetOptions(verb.command('totals').description('summarize the orders of the last 24 hours'))
     .addHelpText('after', '\nExample:\n  $ martillo after-sale totals')
     .action((options: TargetOptions) => showTotals(new Target(options, io), io))
-  withTargetOptions(verb.command('retry <id>').description('try a parked order again'))
+  withTargetOptions(verb.command('retry <id>').description('retry a parked order'))
     .addHelpText('after', '\nExample:\n  $ martillo after-sale retry 73a6e3640744e0bb07fcc5d2')
     .action(async (id: string, options: TargetOptions) => {
       const target = new Target(options, io)
       const retried = await target.http(await target.requireManagingToken()).retryOrder(id)
       if (target.isJson) printJson(io, retried)
-      else printLine(io, `${plain(retried.id)} is tried again by ${retried.services.join(', ')}`)
+      else printLine(io, `retrying ${plain(retried.id)} in ${retried.services.join(', ')}`)
     })
 }
 
@@ -96,14 +96,14 @@ async function listParked(target: Target, io: Io): Promise<void> {
   const { parked } = await target.http(await target.requireManagingToken()).parkedOrders()
   if (target.isJson) return printJson(io, { parked })
   const columns = ['order', 'in', 'state', 'since', 'why'].map((title) => ({ title }))
-  const rows = parked.map(({ id, reason = 'waits for an earlier event', service, since, state }) => [
+  const rows = parked.map(({ id, reason = 'waiting for an earlier event', service, since, state }) => [
     plain(id),
     service,
     state,
     momentText(since),
     plain(reason),
   ])
-  printLine(io, rows.length === 0 ? 'every order goes on' : table(columns, rows))
+  printLine(io, rows.length === 0 ? 'no parked orders' : table(columns, rows))
 }
 
 async function showSaga(target: Target, id: string, io: Io): Promise<void> {

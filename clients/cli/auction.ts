@@ -58,38 +58,38 @@ const formatsText = Object.entries(auctionFormats)
   .join('; ')
 
 export function registerAuctionVerbs(program: Command, io: Io): void {
-  const auction = program.command('auction').description('make, list, show and manage auctions')
+  const auction = program.command('auction').description('create, list, show and manage auctions')
   withOwnTermOptions(
     withTargetOptions(
       auction
         .command('create')
-        .description('open an auction, now or later')
-        .requiredOption('--title <text>', 'what is sold')
-        .option('--opening <amount>', 'opening bid, in units', '1.00')
-        .option('--duration <duration>', 'how long it takes bids, as 90s, 10m, 1h30m, 7d', '10m')
-        .option('--currency <code>', 'three capital letters', 'USD')
+        .description('create an auction that opens now or later')
+        .requiredOption('--title <text>', 'title shown to bidders')
+        .option('--opening <amount>', 'opening bid, e.g. 12.50', '1.00')
+        .option('--duration <duration>', 'how long bidding stays open, e.g. 90s, 10m, 1h30m, 7d', '10m')
+        .option('--currency <code>', 'ISO 4217 currency code, e.g. EUR', 'USD')
         .option(
           '--opens-at <moment>',
-          'when it opens, as +10m or 2026-11-20T18:00:00Z, with its zone; default: now',
+          'opening time, e.g. +10m or 2026-11-20T18:00:00Z (include the time zone); default: now',
         )
-        .option('--reserve <amount>', 'below this it is not sold')
-        .option('--hide-reserve', 'nobody sees that there is a reserve, nor whether it is met')
-        .option('--buy-now <amount>', 'price at which it can be had at once')
-        .option('--tag <tag>', 'for buyers with that interest; may be given several times', collect)
+        .option('--reserve <amount>', 'reserve price: the item is not sold for less')
+        .option('--hide-reserve', 'do not show that there is a reserve, or whether it is met')
+        .option('--buy-now <amount>', 'price at which a bidder can buy the item immediately')
+        .option('--tag <tag>', 'notify buyers who are interested in this tag; repeatable', collect)
         .option(
           '--soft-close <window[:extension[:any]]>',
-          'a bid in the last WINDOW that changes price or leader extends it, as 1m or 1m:2m; 1m:2m:any: every bid does',
+          'extend the auction when a bid in the last WINDOW changes the price or the leader, e.g. 1m or 1m:2m; with 1m:2m:any, every bid extends it',
         )
         .option(
           '--increments <table>',
-          'own increments, as 0:0.50,100:5,1000:2.5%; default: those of the house',
+          "custom bid increments, e.g. 0:0.50,100:5,1000:2.5%; default: the server's increments",
         )
         .option(
           '--bids-on-ladder',
-          'prices are rungs of the increments; a maximum between two counts as the lower',
+          'allow only prices on the increment steps; a maximum between two steps is rounded down',
         )
         .option('--format <name>', formatsText, 'english')
-        .option('--item <json>', 'description of the thing, as JSON'),
+        .option('--item <json>', 'item details, as JSON'),
     ),
   )
     .addHelpText(
@@ -103,9 +103,9 @@ export function registerAuctionVerbs(program: Command, io: Io): void {
       .command('list')
       .description('list auctions')
       .option('--status <status>', auctionStatuses.join(', '))
-      .option('--tag <tag>', 'only those with this tag')
-      .option('--closing', 'open ones, the next to close first')
-      .option('--limit <count>', 'at most so many', '50'),
+      .option('--tag <tag>', 'only auctions with this tag')
+      .option('--closing', 'only open auctions, closing soonest first')
+      .option('--limit <count>', 'maximum number of results', '50'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo auction list --closing --tag clocks')
     .action((options: ListOptions) => listAuctions(new Target(options, io), options, io))
@@ -124,17 +124,17 @@ interface ManagingOptions extends TargetOptions {
 }
 
 const withReason = (command: Command): Command =>
-  command.option('--reason <text>', 'why: kept in the stream of the house (martillo stream house)')
+  command.option('--reason <text>', 'reason, recorded in the audit log (martillo stream house)')
 
 const reasonOf = ({ reason }: ManagingOptions): { reason?: string } =>
   reason === undefined ? {} : { reason }
 
 function registerManagingVerbs(auction: Command, io: Io): void {
   const actions: readonly (readonly [AuctionAction, string])[] = [
-    ['close', 'let the hammer fall now: sold, or passed'],
+    ['close', 'close an auction now, as sold or passed'],
     ['cancel', 'cancel an auction; nobody wins it'],
-    ['pause', 'stop the clock and take no bids'],
-    ['resume', 'continue with the time that was left'],
+    ['pause', 'pause the countdown and stop accepting bids'],
+    ['resume', 'resume a paused auction with its remaining time'],
   ]
   for (const [action, description] of actions) {
     withTargetOptions(
@@ -158,7 +158,7 @@ function registerManagingVerbs(auction: Command, io: Io): void {
         .command('extend')
         .description('give an auction more time')
         .argument('<id>', 'id of the auction')
-        .argument('<duration>', 'by how much, as 90s, 10m, 1h30m'),
+        .argument('<duration>', 'time to add, e.g. 90s, 10m, 1h30m'),
     ),
   )
     .addHelpText('after', '\nExample:\n  $ martillo auction extend ID 10m')
@@ -274,7 +274,7 @@ async function listAuctions(target: Target, options: ListOptions, io: Io): Promi
     return
   }
   if (views.length === 0) {
-    printLine(io, 'no such auctions (make one: martillo auction create --title "A clock" --opening 10)')
+    printLine(io, 'no auctions found (create one: martillo auction create --title "A clock" --opening 10)')
     return
   }
   const nowMs = systemClock.nowMs()
@@ -299,5 +299,5 @@ async function listAuctions(target: Target, options: ListOptions, io: Io): Promi
       ]),
     ),
   )
-  if (after !== undefined) printLine(io, `there are more: --limit ${limit * 2}`)
+  if (after !== undefined) printLine(io, `more results are available: use --limit ${limit * 2}`)
 }

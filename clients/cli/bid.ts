@@ -53,13 +53,13 @@ interface BidOptions extends KeepOptions {
 
 const withBidder = (command: Command): Command =>
   withTargetOptions(
-    command.option('--as <name>', 'bid as this bidder of yours; its token is kept in the data folder'),
+    command.option('--as <name>', 'bid as this named bidder, whose token is stored in the data folder'),
   )
 
 const withKeep = (command: Command): Command =>
   command.option(
     '--keep <folder>',
-    'where bids are commitments: keeps what you bid until you reveal it (default: martillo in your configuration folder)',
+    'folder that stores commit-reveal bids until you reveal them (default: martillo in your configuration folder)',
   )
 
 export function registerBidVerbs(program: Command, io: Io): void {
@@ -71,16 +71,16 @@ export function registerBidVerbs(program: Command, io: Io): void {
 function registerBid(program: Command, io: Io): void {
   withBidder(
     withKeep(program.command('bid'))
-      .description('bid on an auction: by default up to a hidden maximum')
+      .description('bid on an auction; by default the amount is your hidden maximum')
       .argument('<id>', 'id of the auction')
-      .argument('[amount]', 'in units of its currency, as 12.50')
+      .argument('[amount]', "amount in the auction's currency, e.g. 12.50")
       .option(
         '--up-to <amount>',
         'pay at most this: a hidden maximum, or in a Dutch auction wait for this price',
       )
-      .option('--max', 'the amount is a hidden maximum; the house bids for you (the default)')
+      .option('--max', 'treat the amount as a hidden maximum; the server bids for you up to it (default)')
       .option('--exact', 'bid exactly this amount')
-      .option('--quantity <count>', 'where many units are sold: how many, each at this amount'),
+      .option('--quantity <count>', 'number of units in a multi-unit auction; the amount is per unit'),
   )
     .addHelpText(
       'after',
@@ -91,19 +91,21 @@ function registerBid(program: Command, io: Io): void {
       const amount = given ?? upTo
       if (amount === undefined) throw usageFailure("missing required argument 'amount' (or give --up-to)")
       if (upTo !== undefined && (given !== undefined || options.exact === true))
-        throw usageFailure('--up-to takes the place of the amount and of --exact')
+        throw usageFailure('--up-to cannot be combined with an amount or with --exact')
       const auctionId = readAuctionId(id)
       if (!/\d/.test(amount)) throw usageFailure(`not an amount: ${amount} (write it as 12.50)`)
       if (options.exact === true && options.max === true)
-        throw usageFailure('--exact and --max exclude each other')
+        throw usageFailure('--exact and --max cannot be used together')
       const kind = options.exact === true ? 'exact' : 'max'
       await asBidder(options, io, auctionId, ({ currency, format, formatTerms, schedule }) => {
         if (upTo !== undefined && factsOfFormat(format).direction === 'falling')
-          throw usageFailure('the lowest bid wins here: give your minimum as the amount, without --up-to')
+          throw usageFailure(
+            'the lowest bid wins this auction: give your minimum as the amount, without --up-to',
+          )
         const inMinorUnits = readAmount(amount, currency)
         const isCommitted = formatTerms?.['revealForMs'] !== undefined
         if (isCommitted && options.quantity !== undefined)
-          throw usageFailure('--quantity is for auctions of many units')
+          throw usageFailure('--quantity applies only to multi-unit auctions')
         if (isCommitted) return (bidder) => sealedBids(bidder, options, io).commit(auctionId, inMinorUnits)
         const units =
           options.quantity === undefined
@@ -113,7 +115,7 @@ function registerBid(program: Command, io: Io): void {
           if (upTo !== undefined && schedule !== undefined) {
             if (inMinorUnits < schedule.floor)
               throw usageFailure(
-                `the price stops at ${formatAmount(schedule.floor, currency)}: raise --up-to`,
+                `the price will not fall below ${formatAmount(schedule.floor, currency)}: raise --up-to`,
               )
             await untilPrice(session, auctionId, inMinorUnits, io)
           }
@@ -134,7 +136,7 @@ async function untilPrice(session: Session, auctionId: AuctionId, amount: number
     if (latest?.status !== 'open') return
     if (viewAt(latest, session.serverNowMs() - priceCheckMs).view.askingBid <= amount) reached.abort()
   }, priceCheckMs)
-  note(io, 'waiting for the price to fall (Ctrl-C ends this)')
+  note(io, 'waiting for the price to fall (press Ctrl-C to stop)')
   await untilEnded(session, [auctionId], AbortSignal.any([io.signal, reached.signal]), {
     seen({ auction }) {
       latest = auction
@@ -146,7 +148,7 @@ async function untilPrice(session: Session, auctionId: AuctionId, amount: number
 function registerRevealBid(program: Command, io: Io): void {
   withBidder(
     withKeep(program.command('reveal-bid'))
-      .description('after the close, reveal the bid that you committed to; waits for the close')
+      .description('wait for the auction to close, then reveal your committed bid')
       .argument('<id>', 'id of the auction'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo reveal-bid ID')
@@ -159,7 +161,9 @@ function registerRevealBid(program: Command, io: Io): void {
         if (revealed.type === 'nothing_hidden')
           throw new CliFailure(exitCodes.refused, `you have no bid to reveal in ${view.id}`)
         const folder = keepFolder(options.keep, io)
-        throw usageFailure(`${folder} does not have this bid: it was made elsewhere, or with another --keep`)
+        throw usageFailure(
+          `${folder} does not have this bid: it was placed on another machine, or with a different --keep folder`,
+        )
       })
     })
 }
@@ -177,7 +181,7 @@ async function untilRevealing(session: Session, auctionId: AuctionId, io: Io): P
       if (event.type === 'refused') reject(new CliFailure(exitCodes.refused, `refused: ${event.message}`))
       else if (mayReveal(event.auction) || isEnded(event.auction)) resolve()
       else if (event.type === 'snapshot')
-        note(io, `waiting for the close: ${momentText(event.auction.closesAt)} (Ctrl-C ends this)`)
+        note(io, `waiting for the close: ${momentText(event.auction.closesAt)} (press Ctrl-C to stop)`)
     })
     session.on('state', ({ name }) => {
       if (name === 'closed') session.opened().catch(reject)
@@ -210,9 +214,9 @@ function registerOtherVerbs(program: Command, io: Io): void {
   withBidder(
     program
       .command('withdraw-bid')
-      .description('take back a sealed bid before the close, or a maximum on a lot before it opens')
+      .description('withdraw a sealed bid before the close, or an absentee bid before the lot opens')
       .argument('<id>', 'id of the auction')
-      .option('--amount <amount>', 'where many units are sold: only the bid at this price'),
+      .option('--amount <amount>', 'in a multi-unit auction, withdraw only the bid at this price'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo withdraw-bid ID')
     .action(async (id: string, options: BidderOptions & { readonly amount?: string }) => {
@@ -284,7 +288,7 @@ function printOutcome(target: Target, view: AuctionView, outcome: BidOutcome, io
     else
       printLine(
         io,
-        `accepted, but outbid at once: the price is ${money(price)}, the asking bid ${money(askingBid)}`,
+        `accepted, but immediately outbid: the price is ${money(price)} and the asking bid is ${money(askingBid)}`,
       )
     return
   }
@@ -293,13 +297,13 @@ function printOutcome(target: Target, view: AuctionView, outcome: BidOutcome, io
 
 function sealedText({ currency, id, status }: AuctionView, { commitment, maxBid, rank }: Standing): string {
   if (rank !== undefined && maxBid !== undefined)
-    return `accepted: your bid of ${formatAmount(maxBid, currency)} is number ${rank} now`
+    return `accepted: your bid of ${formatAmount(maxBid, currency)} is now ranked ${rank}`
   if (commitment !== undefined)
-    return `committed: the house learns your bid when you reveal it after the close (martillo reveal-bid ${id})`
+    return `committed: your bid stays secret until you reveal it after the close (martillo reveal-bid ${id})`
   if (maxBid === undefined) return 'withdrawn'
   const amount = formatAmount(maxBid, currency)
   return status === 'scheduled'
-    ? `kept until the lot opens: your maximum is ${amount}`
+    ? `saved until the lot opens: your maximum is ${amount}`
     : `sealed until the close: your bid is ${amount}`
 }
 
@@ -318,7 +322,7 @@ function refusalText(
       return ` (request a paddle, or see whether yours is approved: martillo sale enter ${saleId})`
     if (code === 'over_limit') return ' (bid less, or ask the seller about a higher limit or a deposit)'
     if (code === 'limit_exceeded')
-      return ' (the auction has as many bidders, or you have as many bids, as it allows)'
+      return ' (the auction has reached its limit on bidders, or on bids per bidder)'
     return code === 'not_a_bidder' ? ' (bid without --token, or get one: martillo buyer add --name NAME)' : ''
   }
   return `refused: ${words}${asking}${next()}`

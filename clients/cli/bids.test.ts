@@ -1,3 +1,4 @@
+import { mkdirSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
@@ -15,6 +16,19 @@ afterAll(async () => {
 const martillo = (...argv: string[]) =>
   startVerb(argv, { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path }).ended
 
+it('uses ./data when MARTILLO_DATA_DIR is empty', async ({ onTestFinished }) => {
+  const [previous, current] = [process.cwd(), temporaryFolder()]
+  process.chdir(current.path)
+  onTestFinished(() => {
+    process.chdir(previous)
+    current.remove()
+  })
+  mkdirSync('data')
+  writeFileSync('data/operator.token', house.operatorToken)
+  const env = { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: '' }
+  expect(await startVerb(['buyer', 'blocked'], env).ended).toMatchObject({ code: 0, stderr: '' })
+})
+
 it('CLI44 the operator blocks a bidder in all sales, and unblocks it', async () => {
   const operator = (...argv: string[]) => martillo(...argv, '--token', house.operatorToken)
   const blocked = await operator('buyer', 'block', 'cora', '--reason', 'two invoices unpaid')
@@ -28,7 +42,7 @@ it('CLI44 the operator blocks a bidder in all sales, and unblocks it', async () 
 it('CLI43 lists what closes next, where a bidder has a bid, and what it has won', async () => {
   const none = await martillo('bids', '--as', 'ada')
   expect(none).toMatchObject({ code: 2, stdout: '' })
-  expect(none.stderr).toContain('it bids first')
+  expect(none.stderr).toContain('place a bid with that name first')
 
   const late = await house.createAuction({ title: 'A late clock', durationMs: 7_200_000, currency: 'EUR' })
   const soon = await house.createAuction({ title: 'A clock', durationMs: 600_000, currency: 'EUR' })
@@ -38,7 +52,7 @@ it('CLI43 lists what closes next, where a bidder has a bid, and what it has won'
   for (const id of [late, soon]) expect((await martillo('bid', id, '500', '--as', 'ada')).code).toBe(0)
   const open = await martillo('bids', '--as', 'ada', '--limit', '1')
   expect(open.stdout).toMatch(/winning +[\d.]+ EUR +500\.00 EUR +open, closes in 1h 59m|2h/)
-  const cursor = /there are more: --after (\S+)/.exec(open.stderr)?.[1]
+  const cursor = /more results are available: use --after (\S+)/.exec(open.stderr)?.[1]
   const rest = await martillo('bids', '--as', 'ada', '--after', String(cursor), '--json')
   expect(JSON.parse(rest.stdout)).toMatchObject({ id: soon, you: { status: 'winning' } })
 

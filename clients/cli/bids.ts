@@ -29,11 +29,11 @@ export function registerBidsVerb(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('bids')
-      .description('list the auctions that are not over and in which you have a bid')
-      .option('--won', 'what you have won, the first one first')
-      .option('--as <name>', 'those of this bidder of yours')
-      .option('--after <cursor>', 'continue where an earlier list ended')
-      .option('--limit <count>', 'at most so many', '100'),
+      .description('list the unfinished auctions in which you have a bid')
+      .option('--won', 'list the auctions you have won, oldest first')
+      .option('--as <name>', 'show the bids of this named bidder')
+      .option('--after <cursor>', 'continue from the cursor that an earlier list printed')
+      .option('--limit <count>', 'maximum number of results', '100'),
   )
     .addHelpText('after', '\nExamples:\n  $ martillo bids --as ada\n  $ martillo bids --won --json')
     .action((options: BidsOptions) => listBids(new Target(options, io), options, io))
@@ -43,11 +43,14 @@ async function listBids(target: Target, options: BidsOptions, io: Io): Promise<v
   const limit = readInteger('--limit', options.limit, 1, 1_000_000)
   const token = options.as === undefined ? target.givenToken : undefined
   const known = token ?? target.keptToken(options.as)
-  if (known === undefined) throw usageFailure('no bidder of that name here: it bids first, or give --token')
+  if (known === undefined)
+    throw usageFailure(
+      'no bidder with that name is stored here: place a bid with that name first, or use --token',
+    )
   const http = target.http(known)
   const list = options.won === true ? printWins : printOpen
   const next = await list(http, { after: options.after, limit }, target.isJson, io)
-  if (next !== undefined) note(io, `there are more: --after ${next}`)
+  if (next !== undefined) note(io, `more results are available: use --after ${next}`)
 }
 
 interface Asked {
@@ -71,7 +74,7 @@ async function printOpen(
     after = page.next
   } while (after !== undefined && views.length < asked.limit)
   if (isJson) for (const view of views) printJson(io, view)
-  else if (views.length === 0) printLine(io, 'no bid in an auction that is not over')
+  else if (views.length === 0) printLine(io, 'you have no bids in unfinished auctions')
   else printLine(io, openText(views))
   return after
 }

@@ -19,19 +19,19 @@ interface BlockOptions extends TargetOptions {
 /** Under `martillo buyer`. */
 export function registerBlockVerbs(buyer: Command, io: Io): void {
   const verbs = [
-    ['block', true, 'take no bids of a bidder in any sale; those that it has made stand'],
-    ['unblock', false, 'take bids of a blocked bidder in sales again'],
+    ['block', true, 'block a bidder from all sales; existing bids remain valid'],
+    ['unblock', false, 'allow a blocked bidder to bid in sales again'],
   ] as const
   for (const [verb, blocked, description] of verbs)
     withTargetOptions(
       buyer
         .command(`${verb} <id>`)
         .description(description)
-        .option('--reason <text>', 'why: kept in the stream of the house'),
+        .option('--reason <text>', 'reason, recorded in the audit log'),
     )
       .addHelpText('after', `\nExample:\n  $ martillo buyer ${verb} ID --reason "two invoices unpaid"`)
       .action(async (id: string, { reason, ...options }: BlockOptions) => {
-        if (!isId(id)) throw usageFailure(`not the id of a bidder: ${id}`)
+        if (!isId(id)) throw usageFailure(`not a bidder id: ${id}`)
         const target = new Target(options, io)
         const http = target.http(await target.requireManagingToken())
         const wanted = { bidderId: id as SubjectId, blocked, ...(reason !== undefined && { reason }) }
@@ -39,7 +39,7 @@ export function registerBlockVerbs(buyer: Command, io: Io): void {
         if (target.isJson) printJson(io, done)
         else printLine(io, `${verb}ed ${id} in all sales`)
       })
-  withTargetOptions(buyer.command('blocked').description('list who may bid in no sale'))
+  withTargetOptions(buyer.command('blocked').description('list blocked bidders'))
     .addHelpText('after', '\nExample:\n  $ martillo buyer blocked --json')
     .action((options: TargetOptions) => listBlocked(new Target(options, io), io))
 }

@@ -38,10 +38,10 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
   withTargetOptions(
     buyer
       .command('add')
-      .description('register a buyer and print its token, with which it bids')
+      .description('register a buyer and print the token for bidding')
       .requiredOption('--name <name>', 'name of the buyer')
-      .option('--interest <tag>', 'a tag to be notified of; may be given several times', collect)
-      .option('--endpoint <url>', 'webhook for its notifications'),
+      .option('--interest <tag>', 'tag to receive notifications about; repeatable', collect)
+      .option('--endpoint <url>', "webhook URL for the buyer's notifications"),
   )
     .addHelpText(
       'after',
@@ -51,7 +51,7 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
   withTargetOptions(
     buyer
       .command('remove <id>')
-      .description('forget name, interests and webhook of a buyer; its bids stay')
+      .description("delete a buyer's name, interests and webhook; the bids remain")
       .addHelpText('after', '\nExample:\n  $ martillo buyer remove abcdefghijklmnopqrst'),
   ).action((id: string, options: TargetOptions) => removeBuyer(new Target(options, io), id, io))
 
@@ -71,10 +71,10 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('token')
-      .description('have the operator issue a token')
-      .requiredOption('--role <role>', `${roles.join(', ')}; may be given several times`, collect)
-      .requiredOption('--subject <name>', 'the subject of the token')
-      .option('--ttl <duration>', 'how long it is valid', '30d'),
+      .description('issue a token (operator only)')
+      .requiredOption('--role <role>', `${roles.join(', ')}; repeatable`, collect)
+      .requiredOption('--subject <name>', 'id of the user that the token identifies')
+      .option('--ttl <duration>', 'how long the token is valid', '30d'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo token --role seller --subject gallery-1 --ttl 7d')
     .action((options: TokenOptions) => issueToken(new Target(options, io), options, io))
@@ -91,10 +91,13 @@ function registerRevoke(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('revoke')
-      .description('have the operator revoke the tokens that a subject, or everybody, was issued until now')
-      .option('--subject <name>', 'the subject of the tokens')
-      .option('--outside <name>', 'the subject as an outside authority names it')
-      .option('--all', "everybody's, the operator's included, which each server renews in its data folder"),
+      .description('revoke all tokens issued so far to one subject, or to everyone (operator only)')
+      .option('--subject <name>', 'subject whose tokens are revoked')
+      .option('--outside <name>', 'subject as named by the external identity provider')
+      .option(
+        '--all',
+        "revoke every token, including the operator's; each server writes a new operator token to its data folder",
+      ),
   )
     .addHelpText('after', '\nExample:\n  $ martillo revoke --subject gallery-1')
     .action((options: RevokeOptions) => revokeTokens(new Target(options, io), options, io))
@@ -103,7 +106,7 @@ function registerRevoke(program: Command, io: Io): void {
 async function revokeTokens(target: Target, options: RevokeOptions, io: Io): Promise<void> {
   const { subject, outside, all } = options
   if ([subject, outside, all].filter((given) => given !== undefined).length !== 1)
-    throw usageFailure('give --subject, --outside or --all')
+    throw usageFailure('specify --subject, --outside or --all')
   if (subject !== undefined && !isId(subject))
     throw usageFailure(`not a subject: ${subject} (1 to 128 characters of A-Z a-z 0-9 . _ : @ -)`)
   const token = await target.requireManagingToken()
@@ -142,7 +145,7 @@ async function addBuyer(target: Target, options: AddOptions, io: Io): Promise<vo
 }
 
 async function removeBuyer(target: Target, id: string, io: Io): Promise<void> {
-  if (!isId(id)) throw usageFailure(`not the id of a buyer: ${id}`)
+  if (!isId(id)) throw usageFailure(`not a buyer id: ${id}`)
   const token = await target.requireManagingToken()
   await target.http(token).removeBuyer(id as SubjectId)
   if (target.isJson) printJson(io, { id, removed: true })
@@ -159,7 +162,7 @@ async function issueToken(target: Target, options: TokenOptions, io: Io): Promis
   if (!isId(subject))
     throw usageFailure(`not a subject: ${subject} (1 to 128 characters of A-Z a-z 0-9 . _ : @ -)`)
   const ttlSeconds = Math.ceil(readDuration(options.ttl) / 1000)
-  if (ttlSeconds > tokenTtlSecondsMax) throw usageFailure(`too long a time: ${options.ttl} (at most 366d)`)
+  if (ttlSeconds > tokenTtlSecondsMax) throw usageFailure(`--ttl is too long: ${options.ttl} (at most 366d)`)
   const token = await target.requireManagingToken()
   const issued = await target
     .http(token)
@@ -176,7 +179,7 @@ async function issueToken(target: Target, options: TokenOptions, io: Io): Promis
       ['roles', issued.roles.join(', ')],
       ['valid until', momentText(issued.expiresAt)],
       ['token', issued.token],
-      ['signs a browser in', link],
+      ['sign-in link', link],
     ]),
   )
 }

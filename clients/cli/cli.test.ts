@@ -112,7 +112,7 @@ describe('auction', () => {
     expect(rows.at(-1)).toContain('--limit')
     const places = rows.slice(0, -1).map((row) => row.indexOf('open, closes in'))
     expect(new Set(places).size).toBe(1)
-    expect((await martillo('auction', 'list', '--status', 'paused')).stdout).toContain('no such auctions')
+    expect((await martillo('auction', 'list', '--status', 'paused')).stdout).toContain('no auctions found')
   })
 
   it('close, pause, resume, extend and cancel manage one', async () => {
@@ -149,7 +149,7 @@ describe('bid', () => {
     expect(again).toMatchObject({ code: 0, stderr: '' })
     const other = await martillo('bid', view.id, '15', '--as', 'ada')
     expect(other.stdout).toBe(
-      'accepted, but outbid at once: the price is 15.50 USD, the asking bid 16.00 USD\n',
+      'accepted, but immediately outbid: the price is 15.50 USD and the asking bid is 16.00 USD\n',
     )
     expect(readFileSync(join(folder.path, 'bidder-ada.token'), 'utf8')).toMatch(/^token-of-b/)
     expect((await martillo('bid', view.id, '25', '--as', 'ada', '--exact', '--json')).code).toBe(0)
@@ -288,7 +288,7 @@ describe('CLI6 exit codes', () => {
       ['rehearse', new URL('testdata/small-sale.csv', import.meta.url).pathname],
     ]) {
       const ran = await startVerb([...argv, '--url', url, '--data', empty.path]).ended
-      expectOneLine(ran, 3, new RegExp(`no answer from ${url} .*martillo start`))
+      expectOneLine(ran, 3, new RegExp(`no response from ${url} .*martillo start`))
       expect([argv[0], ran.stdout]).toEqual([argv[0], ''])
     }
     empty.remove()
@@ -377,7 +377,7 @@ describe('watch', () => {
     const ran = await watching.ended
     expect(ran.code).toBe(0)
     expect(typesOf(ran.stdout)).toEqual(['snapshot', 'bid_placed', 'bid_placed', 'auction_sold'])
-    expect(ran.stderr).toContain('lost the house (connection lost)')
+    expect(ran.stderr).toContain('disconnected from the server (connection lost)')
   })
 
   it('prints events for people', async () => {
@@ -393,7 +393,7 @@ describe('watch', () => {
     expect(code).toBe(0)
     for (const words of [
       '#2  bidder-1 leads at 10.00 USD, asking 10.50 USD',
-      '#3  bidder-2 outbid at once by bidder-1 at 12.50 USD, asking 13.00 USD',
+      '#3  bidder-2 immediately outbid by bidder-1 at 12.50 USD, asking 13.00 USD',
       '#4  paused',
       '#5  resumed, closes 20',
       '#6  sold to bidder-1 for 12.50 USD',
@@ -470,9 +470,9 @@ describe('stream', () => {
     try {
       const { code, stderr, stdout } = await martillo('stream', 'house')
       expect(code).toBe(0)
-      expect(stderr).toContain('what happened until 2020-09-13 12:26:40Z is removed')
+      expect(stderr).toContain('events up to 2020-09-13 12:26:40Z have been deleted')
       expect(stdout).toMatch(
-        /^2023-.*the house: removed the history of 214 auctions that ended until 2020-09-13 12:26:40Z$/m,
+        /^2023-.*the server: removed the history of 214 auctions that ended by 2020-09-13 12:26:40Z$/m,
       )
       expect((await martillo('stream', 'house', '--after', '0-1')).stderr).not.toContain('removed')
     } finally {
@@ -557,7 +557,7 @@ describe('house', () => {
     expect(house.house.settings).not.toHaveProperty('increments')
     house.house = before
     for (const text of ['JPY', 'yen=0:1', 'JPY='])
-      expectOneLine(await martillo('house', 'configure', '--increments', text), 2, /not the increments of/)
+      expectOneLine(await martillo('house', 'configure', '--increments', text), 2, /invalid increments/)
     expectOneLine(
       await martillo('house', 'configure', '--increments', 'USD=0:1.000'),
       2,
@@ -572,7 +572,7 @@ describe('house', () => {
     expect(house.clockMs).toBeLessThanOrEqual(Date.now())
     await martillo('house', 'shift-clock', '--to', '2021-05-01T12:00:00Z', '--json')
     expect(house.clockMs).toBe(Date.UTC(2021, 4, 1, 12))
-    expectOneLine(await martillo('house', 'shift-clock', '--to', 'noon'), 2, /not a moment: noon/)
+    expectOneLine(await martillo('house', 'shift-clock', '--to', 'noon'), 2, /not a date and time: noon/)
     expect((await martillo('house', 'shift-clock')).code).toBe(2)
   })
 
@@ -609,7 +609,7 @@ describe('house', () => {
     }
     const shown = await martillo('house', 'show')
     house.house = before
-    expectOneLine(shown, 0, /groups of the house differ; repeat martillo house configure/)
+    expectOneLine(shown, 0, /groups have different settings; run martillo house configure/)
     expect(shown.stdout).toMatch(/group 1\noutage minimum +9s\n/)
   })
 
@@ -619,6 +619,6 @@ describe('house', () => {
     expectOneLine(await martillo('house', 'configure', '--outage-minimum', '2d'), 1, /refused/)
     const { stdout, code } = await martillo('house', 'configure', '--help')
     expect(code).toBe(0)
-    expect(stdout).toMatch(/Before --upgrade all processes of the house must run the new version/)
+    expect(stdout).toMatch(/All processes must run the new version before --upgrade/)
   })
 })

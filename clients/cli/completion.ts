@@ -66,8 +66,8 @@ function scriptFor(shell: Shell, program: Command): string {
 export function registerCompletionVerb(program: Command, io: Io): void {
   program
     .command('completion')
-    .description('print what your shell needs to complete verbs and options')
-    .addOption(new Option('--shell <name>', 'which one').choices(shells).default('bash'))
+    .description('print a shell completion script for commands and options')
+    .addOption(new Option('--shell <name>', 'shell to print the script for').choices(shells).default('bash'))
     .addHelpText(
       'after',
       `

@@ -25,18 +25,19 @@ interface DepositOptions extends TargetOptions {
 export function readDepositTerms(text: string, currency: string): NonNullable<SaleBody['deposit']> {
   const [least = '', times, ...rest] = text.split(':')
   if (times === undefined || rest.length > 0)
-    throw usageFailure(`not terms of a deposit: ${text} (write them as 500:10)`)
+    throw usageFailure(`invalid deposit terms: ${text} (write them as 500:10)`)
   return { least: readAmount(least, currency), multiple: readInteger('--deposit', times, 1, 1_000) }
 }
 
-export function paddleText(currency: string): (paddle: PaddleBody) => string {
+/** The staff see open bids at their current prices, because a bidder's maximums are hidden from them. */
+export function paddleText(currency: string, reader: 'staff' | 'bidder'): (paddle: PaddleBody) => string {
   return ({ bidderId, deposit, exposure, limit, paddle, status, won }) =>
     facts([
       ['paddle', String(paddle)],
       ['bidder', bidderId],
       ['status', status],
-      ['may owe', formatAmount(exposure, currency)],
-      ['of it won', formatAmount(won, currency)],
+      [reader === 'staff' ? 'may owe at current prices' : 'may owe', formatAmount(exposure, currency)],
+      ['of which won', formatAmount(won, currency)],
       ['limit', limit === undefined ? 'none' : formatAmount(limit, currency)],
       ...(deposit === undefined ? [] : [['deposit', formatAmount(deposit, currency)] as const]),
     ])
@@ -47,17 +48,17 @@ export function registerDepositVerbs(sale: Command, io: Io): void {
   withTargetOptions(
     sale
       .command('deposit <id> <bidder> <amount>')
-      .description('note that a bidder has paid a deposit, from which its limit follows')
-      .requiredOption('--reference <text>', 'of the payment: it counts once')
-      .option('--refunded', 'it got it back')
-      .option('--forfeited', 'it does not get it back')
-      .option('--reason <text>', 'why: kept in the stream of the house'),
+      .description("record a bidder's deposit, which determines their bidding limit")
+      .requiredOption('--reference <text>', 'payment reference; the same reference is counted only once')
+      .option('--refunded', 'record that the amount was refunded')
+      .option('--forfeited', 'record that the amount was forfeited')
+      .option('--reason <text>', 'reason, recorded in the audit log'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo sale deposit ID ada 500 --reference SEPA-4711')
     .action((id: string, bidder: string, amount: string, options: DepositOptions) =>
       recordDeposit(new Target(options, io), [id, bidder, amount], options, io),
     )
-  withTargetOptions(sale.command('deposits <id>').description('list what bidders have paid and got back'))
+  withTargetOptions(sale.command('deposits <id>').description('list deposits paid and refunded'))
     .addHelpText('after', '\nExample:\n  $ martillo sale deposits ID --json')
     .action((id: string, options: TargetOptions) => listDeposits(new Target(options, io), id, io))
 }
@@ -68,7 +69,7 @@ async function recordDeposit(
   { forfeited, reason, reference, refunded }: DepositOptions,
   io: Io,
 ): Promise<void> {
-  if (refunded && forfeited) throw usageFailure('--refunded and --forfeited exclude each other')
+  if (refunded && forfeited) throw usageFailure('--refunded and --forfeited cannot be used together')
   const saleId = readSaleId(id)
   const http = target.http(await target.requireManagingToken())
   const { currency } = await http.sale(saleId)
@@ -80,7 +81,7 @@ async function recordDeposit(
     ...(reason !== undefined && { reason }),
   })
   if (target.isJson) printJson(io, paddle)
-  else printLine(io, paddleText(currency)(paddle))
+  else printLine(io, paddleText(currency, 'staff')(paddle))
 }
 
 async function listDeposits(target: Target, id: string, io: Io): Promise<void> {

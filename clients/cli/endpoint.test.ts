@@ -20,5 +20,5 @@ it('ENDPOINT1 to ENDPOINT3 webhooks of a buyer are made, listed, renewed and rem
     code: 2,
   })
   expect(await run('remove', 'shop')).toMatchObject({ code: 0 })
-  expect((await run('list')).stdout).toContain('none')
+  expect((await run('list')).stdout).toContain('no additional webhooks')
 })

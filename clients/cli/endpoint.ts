@@ -29,25 +29,31 @@ interface RotateOptions extends OfBuyer {
 }
 
 export function registerEndpointVerbs(program: Command, io: Io): void {
-  const verbs = program.command('endpoint').description("a buyer's further webhooks")
+  const verbs = program.command('endpoint').description("manage a buyer's additional webhooks")
   const verb = (name: string, description: string): Command =>
     withTargetOptions(
-      verbs.command(name).description(description).requiredOption('--buyer <id>', 'whose they are'),
+      verbs
+        .command(name)
+        .description(description)
+        .requiredOption('--buyer <id>', 'id of the buyer who owns the webhooks'),
     )
-  verb('set <name>', 'make or change one; the first time its secret is printed')
-    .requiredOption('--endpoint <url>', 'where notifications are posted to')
-    .option('--kind <kind>', 'it gets these alone; may be given several times', collect)
-    .option('--paused', 'it gets nothing for now')
+  verb('set <name>', 'create or update a webhook; its secret is printed when it is created')
+    .requiredOption('--endpoint <url>', 'URL that notifications are posted to')
+    .option('--kind <kind>', 'send only this kind of notification; repeatable', collect)
+    .option('--paused', 'pause deliveries to this webhook')
     .addHelpText(
       'after',
       '\nExample:\n  $ martillo endpoint set shop --buyer ID --endpoint https://shop.example/hook --kind WON_AUCTION',
     )
     .action((name: string, options: SetOptions) => setEndpoint(name, options, io))
-  verb('list', 'list them').action((options: OfBuyer) => listEndpoints(options, io))
-  verb('rotate <name>', 'give one a new secret; the one before signs too for a while')
-    .option('--former-for <duration>', 'for how long', '1d')
+  verb('list', "list the buyer's webhooks").action((options: OfBuyer) => listEndpoints(options, io))
+  verb(
+    'rotate <name>',
+    'give a webhook a new secret; deliveries are also signed with the old one for a while',
+  )
+    .option('--former-for <duration>', 'how long the old secret stays in use', '1d')
     .action((name: string, options: RotateOptions) => rotateEndpoint(name, options, io))
-  verb('remove <name>', 'remove one').action(async (name: string, options: OfBuyer) => {
+  verb('remove <name>', 'remove a webhook').action(async (name: string, options: OfBuyer) => {
     const { buyer, http, isJson } = await whose(options, io)
     await http.removeEndpoint(buyer, name)
     if (isJson) printJson(io, { id: name, removed: true })
@@ -57,7 +63,7 @@ export function registerEndpointVerbs(program: Command, io: Io): void {
 
 async function whose(options: OfBuyer, io: Io) {
   const { buyer } = options
-  if (!isId(buyer)) throw usageFailure(`not the id of a buyer: ${buyer}`)
+  if (!isId(buyer)) throw usageFailure(`not a buyer id: ${buyer}`)
   const target = new Target(options, io)
   return {
     buyer: buyer as SubjectId,
@@ -89,7 +95,7 @@ async function listEndpoints(options: OfBuyer, io: Io): Promise<void> {
   const { buyer, http, isJson } = await whose(options, io)
   const { endpoints } = await http.endpoints(buyer)
   if (isJson) for (const one of endpoints) printJson(io, one)
-  else if (endpoints.length === 0) printLine(io, 'none beside that of its registration')
+  else if (endpoints.length === 0) printLine(io, 'no additional webhooks')
   else
     printLine(
       io,
@@ -115,14 +121,11 @@ function print(endpoint: EndpointBody, isJson: boolean, io: Io): void {
     facts([
       ['endpoint', plain(id)],
       ['url', plain(url)],
-      [
-        'gets',
-        paused ? 'nothing, it is paused' : kinds.length === 0 ? 'all notifications' : kinds.join(', '),
-      ],
+      ['gets', paused ? 'nothing (paused)' : kinds.length === 0 ? 'all notifications' : kinds.join(', ')],
       ...(secret === undefined ? [] : [['webhook secret', secret] as const]),
       ...(formerSecretUntil === undefined
         ? []
-        : [['the one before signs until', momentText(formerSecretUntil)] as const]),
+        : [['old secret valid until', momentText(formerSecretUntil)] as const]),
     ]),
   )
 }

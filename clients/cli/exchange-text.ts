@@ -46,7 +46,7 @@ export function exchangeEventText(event: ExchangeEvent, quote: string): string {
     case 'trade_made':
       return `${of}: traded ${event.quantity} at ${price(event.price)} with ${event.orderId}`
     case 'order_removed':
-      return `${of}: ${event.orderId} is gone`
+      return `${of}: ${event.orderId} was removed`
     case 'order_reduced':
       return `${of}: ${event.orderId} has ${event.left} left`
     case 'phase_changed':

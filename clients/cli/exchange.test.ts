@@ -53,10 +53,10 @@ it('CLI18, CLI46 a market is opened, traded in and shown, in units of its curren
 
   expect(
     await done('order', 'sell', 'nyx:gold', '10', '--price', '12.50', '--number', '1', '--token', ana),
-  ).toBe('order 1: 10 lots rest\n')
+  ).toBe('order 1: 10 lots resting\n')
   await until('the book', () => shown.stdout().includes('sellers 10 at 12.50'))
   expect(await done('order', 'buy', 'nyx:gold', '4', '--price', '13', '--number', '1', '--token', bo)).toBe(
-    'order 1: nothing of it rests\n',
+    'order 1: nothing left in the book\n',
   )
   await until('the book', () => shown.stdout().includes('buy 4 at 12.50'))
   shown.interrupt()
@@ -79,7 +79,7 @@ it('CLI18, CLI46 a market is opened, traded in and shown, in units of its curren
   const batch = ['order', 'batch', 'nyx:gold', file, '--token', ana] as const
   expect(await martillo(...batch)).toMatchObject({
     code: 0,
-    stdout: '2: 3 lots rest\n3: 2 lots rest\n4: replaced, 1 lots rest\n3: cancelled\n',
+    stdout: '2: 3 lots resting\n3: 2 lots resting\n4: replaced, 1 lots resting\n3: cancelled\n',
   })
   writeFileSync(file, 'buy 3 12.40\nbuy three 12.40\n')
   expect(await martillo(...batch)).toMatchObject({ code: 2, stderr: expect.stringContaining(`${file}:2: `) })

@@ -23,7 +23,7 @@ interface ReplayOptions extends TargetOptions {
 }
 
 export function registerExchangeVerbs(program: Command, io: Io): void {
-  const exchange = program.command('exchange').description('try the exchange of a house')
+  const exchange = program.command('exchange').description('test the exchange with recorded orders')
   withTargetOptions(
     exchange
       .command('replay')
@@ -32,16 +32,16 @@ export function registerExchangeVerbs(program: Command, io: Io): void {
         '<file>',
         'a workload (.bin, .bin.xz) or cases (.jsonl) of the public matching-engine benchmark',
       )
-      .option('--speed <count>', 'messages a second at most; default: as many as the house answers in order')
-      .option('--limit <count>', 'only so many messages of each flow')
-      .option('--expect <sha256>', 'of the right report of a workload; cases bring theirs'),
+      .option('--speed <count>', 'maximum messages per second; default: as fast as the server responds')
+      .option('--limit <count>', 'replay only this many messages of each flow')
+      .option('--expect <sha256>', "expected SHA-256 of a workload's report; cases include their own"),
   )
     .addHelpText(
       'after',
       [
         '',
-        'Prints the SHA-256 of the report of each flow: what was taken, traded and cancelled, as `npm run matching` does.',
-        'It takes the token of an operator, and opens a market of its own (`replay`). One replay at a time.',
+        "Prints the SHA-256 of each flow's report (orders accepted, traded and cancelled), as `npm run matching` does.",
+        'Requires an operator token and creates its own market (`replay`). Run only one replay at a time.',
         '',
         'Example:',
         '  $ martillo exchange replay orders_normal.bin.xz --limit 20000',
@@ -144,7 +144,7 @@ async function replayOne(flow: Flow, operator: HouseHttp, target: Target, speed:
     onSent: (count) =>
       progress.show(() => {
         const perSecond = Math.round((count * 1_000) / (performance.now() - beganMs))
-        return `replayed ${count} of ${flow.length} messages, ${perSecond} a second`
+        return `replayed ${count} of ${flow.length} messages, ${perSecond} per second`
       }),
   })
   try {

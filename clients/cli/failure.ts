@@ -37,13 +37,13 @@ export function usageFailure(message: string): CliFailure {
 
 /** What to do about a code, where its title does not say it. */
 const advice: Readonly<Partial<Record<ProblemCode | RejectionCode, string>>> = {
-  auction_not_found: 'see which there are: martillo auction list',
-  token_missing: 'give --token, or --data with the folder of the house',
+  auction_not_found: 'list auctions: martillo auction list',
+  token_missing: "use --token, or --data with the server's data folder",
   token_invalid: 'get a new one: martillo buyer add, or martillo token',
   role_missing: 'get a token with that role: martillo token --role ROLE --subject NAME',
-  not_the_seller: 'use the token of the seller, or --data with the folder of the house',
-  not_a_bidder: 'get a token of a bidder: martillo buyer add --name NAME',
-  registration_closed: 'use the token of the operator: --data with the folder of the house',
+  not_the_seller: "use the seller's token, or --data with the server's data folder",
+  not_a_bidder: 'get a bidder token: martillo buyer add --name NAME',
+  registration_closed: "use the operator token: pass --data with the server's data folder",
   rate_limited: 'wait a moment and try again',
 }
 
@@ -60,7 +60,8 @@ function ofProblem({ problem }: ProblemError): CliFailure {
     ...(closesAt === undefined ? {} : { closesAt }),
   }
   const text = detail === undefined ? title : `${title}: ${detail}`
-  if (status >= 500) return new CliFailure(exitCodes.unreachable, `the house cannot answer: ${text}`, facts)
+  if (status >= 500)
+    return new CliFailure(exitCodes.unreachable, `the server could not handle the request: ${text}`, facts)
   if (status === 400) return new CliFailure(exitCodes.usage, withAdvice(text, code), facts)
   // The server has said who may do it, and that is not always an operator.
   if (code === 'not_the_seller' && detail !== undefined)
@@ -73,7 +74,7 @@ function ofClientError(error: ClientError): CliFailure {
     case 'unreachable':
       return new CliFailure(
         exitCodes.unreachable,
-        `${error.message} (start a house: martillo start; or name another: --url)`,
+        `${error.message} (start a server with martillo start, or choose another with --url)`,
         { code: 'unreachable' },
       )
     case 'outcome_unknown':

@@ -35,7 +35,9 @@ export function folderKeep(folder: string): Keep {
         renameSync(`${path}.new`, path)
       } catch (cause) {
         const why = cause instanceof Error ? cause.message : String(cause)
-        throw usageFailure(`cannot keep the bid in ${path}, so it was not sent: ${why} (give another --keep)`)
+        throw usageFailure(
+          `cannot save the bid in ${path}, so it was not sent: ${why} (choose another folder with --keep)`,
+        )
       }
     },
   }

@@ -24,7 +24,7 @@ const wrong: ReadonlyMap<number, readonly [text: string, fault: string]> = new M
   [30_000, ['29999,"A clock, tall,10,,', 'quote']],
   [30_001, ['30000,"A clock"s case",10,,', 'text after the closing quote']],
   [40_000, ['39999,Clock,10,,,oak,brass', 'more fields than columns']],
-  [50_000, ['17,Clock,10,,', 'lot 17 is there twice']],
+  [50_000, ['17,Clock,10,,', 'lot 17 appears twice']],
   [60_000, ['0059999,Clock,10,,', 'lot']],
   [70_000, ['69999,Clock,10,,5', 'buyNow must be at least openingBid']],
   [80_000, ['79999,Clock,10,30,20', 'buyNow must be at least reserve']],
@@ -67,8 +67,8 @@ describe('CLI41 a catalogue of 100,000 lines, of which 17 are wrong', { timeout:
     expect(faults.map(([line]) => line)).toEqual([...wrong.keys()])
     for (const [line, fault] of faults) expect(fault, `line ${line}`).toContain(wrong.get(line)?.[1])
     expect(said.slice(faults.length)).toEqual([
-      expect.stringContaining(`${count} lots, and a sale has at most 10000`),
-      expect.stringContaining('18 faults in'),
+      expect.stringContaining(`${count} lots, but a sale can have at most 10000`),
+      expect.stringContaining('18 errors in'),
     ])
     expect(code).toBe(2)
   })

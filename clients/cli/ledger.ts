@@ -44,23 +44,23 @@ interface Options extends TargetOptions {
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  BID5: 'a later bid went beyond your limit',
-  BID6: "an earlier bidder's limit was already beyond your bid",
-  BID7: 'an earlier bidder had the same limit, and the earlier one leads',
-  BUYNOW1: 'it was bought at its fixed price',
+  BID5: 'a later bid exceeded your maximum',
+  BID6: "an earlier bidder's maximum was already higher than your bid",
+  BID7: 'an earlier bidder had the same maximum, and the earlier bid wins a tie',
+  BUYNOW1: 'the lot was bought at its buy-now price',
   RESERVE2: 'no bid reached the reserve',
   CLOSE5: 'the auction was cancelled',
   SEALED1: 'another sealed bid was better, or equal and earlier',
-  UNITS1: 'bids before yours took all units',
-  UNITS3: 'the bids were for less than the supply',
+  UNITS1: 'higher-ranked bids took all the units',
+  UNITS3: 'total demand was less than the supply',
 }
 
 const examples = (...lines: readonly string[]): string =>
   `\nExamples:\n${lines.map((line) => `  $ martillo ${line}`).join('\n')}`
 
 export function registerLedgerVerbs(program: Command, io: Io): void {
-  const ledger = program.command('ledger').description('the signed record of all that happens in a house')
-  withTargetOptions(ledger.command('keys').description('print the keys that proofs are checked with'))
+  const ledger = program.command('ledger').description('inspect the signed record of all events')
+  withTargetOptions(ledger.command('keys').description('print the public keys used to verify proofs'))
     .option('--note', "print the keys in the form that Go's sumdb/note accepts, one per line")
     .addHelpText('after', examples('ledger keys > house.keys', 'ledger keys --note > note.keys'))
     .action(async (options: Options) => {
@@ -75,16 +75,19 @@ export function registerLedgerVerbs(program: Command, io: Io): void {
       else printLine(io, policy)
     })
   withTargetOptions(withKeyOption(ledger.command('checkpoint')))
-    .description('print the signed head of the ledger, or follow it as a witness')
-    .option('--group <number>', 'of this group', '0')
-    .option('--keep <file>', 'prove that the ledger has only grown since this file, then update it')
+    .description("print the ledger's signed checkpoint, or monitor it as a witness")
+    .option('--group <number>', 'number of the state group', '0')
+    .option(
+      '--keep <file>',
+      'verify that the ledger has only been appended to since the checkpoint in this file, then update the file',
+    )
     .addHelpText('after', examples('ledger checkpoint --keep house.checkpoint --key house.keys'))
     .action((options: Options) => asProof('the ledger', () => showCheckpoint(options, io)))
   withTargetOptions(program.command('receipt <auction>'))
     .description('print the proof of your last bid, or of any public event')
-    .option('--seq <number>', 'of this event')
-    .addOption(new Option('--why', 'of what beat your bid, with the rule').conflicts('seq'))
-    .option('--as <name>', 'the bidder that `martillo bid --as` kept')
+    .option('--seq <number>', 'prove the event with this sequence number')
+    .addOption(new Option('--why', 'prove the event that beat your bid, and name the rule').conflicts('seq'))
+    .option('--as <name>', 'bidder name used with `martillo bid --as`')
     .addOption(
       new Option('--disclose <what>', 'secrets of your own bid to include')
         .choices(['all', 'amount', 'party', 'none'])
@@ -94,16 +97,17 @@ export function registerLedgerVerbs(program: Command, io: Io): void {
     .action((id: string, options: Options) => showReceipt(id, options, io))
   withTargetOptions(withKeyOption(program.command('audit <id>')))
     .description(
-      'the proven timeline of an auction, sale, book, bidder, actor, order or request; `house`: all acts',
+      'print the verified timeline of an auction, sale, book, bidder, actor, order or request; use `house` for all audit events',
     )
     .option(
       '--export <file>',
-      'write it as a bundle for `martillo verify`; to replay it, export as an auditor',
+      'write a bundle for `martillo verify`; export with an auditor token to make it replayable',
     )
     .addOption(
-      new Option('--fairness', 'compare when the bids of an auction arrived with how they counted').conflicts(
-        'export',
-      ),
+      new Option(
+        '--fairness',
+        "compare the order in which an auction's bids arrived with the order in which they were applied",
+      ).conflicts('export'),
     )
     .addHelpText('after', examples('audit ID', 'audit SALE --export sale.jsonl --token AUDITOR_TOKEN'))
     .action((id: string, options: Options) => asProof('the audit', () => showAudit(id, options, io)))
@@ -113,12 +117,13 @@ async function showCheckpoint(options: Options, io: Io): Promise<void> {
   const http = new Target(options, io).http()
   const ledger = await http.get<LedgerBody>('/ledger')
   const latest = ledger.groups.find(({ group }) => String(group) === options.group)
-  if (latest === undefined) throw usageFailure(`the house has the groups 0 to ${ledger.groups.length - 1}`)
+  if (latest === undefined)
+    throw usageFailure(`no such group: this cluster has groups 0 to ${ledger.groups.length - 1}`)
   const policy = readPolicy(sha256, options.key === undefined ? ledger.policy : policyText(options.key))
   const head = await verifyCheckpoint(nodePrimitives, policy, latest.checkpoint)
   const [fork] = ledger.forks
   if (fork !== undefined)
-    invalid(`node ${fork.nodeId} has signed two roots for one size; GET /ledger has both`)
+    invalid(`node ${fork.nodeId} signed two different roots for the same ledger size; GET /ledger shows both`)
   if (options.keep !== undefined) {
     const kept = existsSync(options.keep) ? readSmallTextFile(options.keep) : undefined
     const old = kept === undefined ? head : readCheckpoint(kept).checkpoint
@@ -133,7 +138,9 @@ async function showCheckpoint(options: Options, io: Io): Promise<void> {
 
 async function proveGrowth(http: HouseHttp, group: number, old: Checkpoint, head: Checkpoint): Promise<void> {
   if (old.origin !== head.origin)
-    invalid(`${old.origin} is not ${head.origin}: another house, or a restored one`)
+    invalid(
+      `${old.origin} does not match ${head.origin}: this is a different cluster, or it was restored from a backup`,
+    )
   if (head.size === 0) return
   const { proof } = await http.get<ConsistencyBody>(`/ledger/${group}/consistency`, {
     from: Math.max(1, old.size),
@@ -149,7 +156,7 @@ async function showReceipt(id: string, options: Options, io: Io): Promise<void> 
   const target = new Target(options, io)
   const token = target.givenToken ?? target.keptToken(options.as)
   if (token === undefined && seq === undefined)
-    throw usageFailure('say whose bid with --token or --as, or which event with --seq')
+    throw usageFailure('specify the bidder with --token or --as, or the event with --seq')
   const http = target.http(token)
   const outcome: OutcomeBody =
     seq === undefined
@@ -177,12 +184,13 @@ async function showAudit(id: string, options: Options, io: Io): Promise<void> {
   const { isWhole, lines } = audit
   if (!isWhole) throw new CliFailure(exitCodes.refused, 'stopped before the end')
   if (lines.length === 0)
-    throw new CliFailure(exitCodes.refused, `the ledger has nothing of ${id}`, { code: 'not_found' })
+    throw new CliFailure(exitCodes.refused, `the ledger has no events for ${id}`, { code: 'not_found' })
   if (options.fairness) printFairness(id, audit, options, io)
   else if (options.export !== undefined) {
     await save(options.export, bundleOf(sha256, audit))
     if (options.json) printJson(io, { file: options.export, entries: lines.length })
-    else printLine(io, `${lines.length} events are in ${options.export}; check it with: martillo verify`)
+    else
+      printLine(io, `wrote ${lines.length} events to ${options.export}; check the file with: martillo verify`)
   } else
     for (const { entry: _, ...line } of lines)
       if (options.json) printJson(io, { ...line, proven: line.fault === undefined })
@@ -193,7 +201,7 @@ async function showAudit(id: string, options: Options, io: Io): Promise<void> {
 
 function printFairness(id: string, { lines }: Audit, options: Options, io: Io): void {
   const events = lines.map(({ event }) => event).filter(({ auctionId }) => auctionId === id)
-  if (events.length === 0) throw usageFailure('--fairness takes the id of an auction')
+  if (events.length === 0) throw usageFailure('--fairness requires an auction id')
   const report = fairnessOf(events)
   if (options.json) {
     printJson(io, report)
@@ -201,7 +209,7 @@ function printFairness(id: string, { lines }: Audit, options: Options, io: Io): 
   }
   printLine(
     io,
-    `${report.bids.length} bids, of which ${report.inversions.length} counted after one that arrived later`,
+    `${report.bids.length} bids, of which ${report.inversions.length} were applied after a bid that arrived later`,
   )
   for (const { behind, byMs, seq } of report.inversions)
     printLine(io, `  seq ${seq} arrived ${byMs} ms before seq ${behind}`)

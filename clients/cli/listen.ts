@@ -34,12 +34,12 @@ const seenMax = 10_000
 export function registerListenVerb(program: Command, io: Io): void {
   program
     .command('listen')
-    .description('receive notifications as a webhook does, verify and print them')
+    .description('run a local webhook receiver that verifies and prints notifications')
     .requiredOption('--secret <secret>', 'webhook secret of the buyer, whsec_…')
-    .option('--port <port>', 'port to listen on; 0 picks one', '9000')
+    .option('--port <port>', 'port to listen on; 0 picks a free port', '9000')
     .option('--host <address>', 'address to listen on', '127.0.0.1')
-    .option('--forward <url>', 'pass each on to this address, and answer as that does')
-    .option('--json', 'print machine-readable lines')
+    .option('--forward <url>', 'forward each notification to this URL and return its response')
+    .option('--json', 'print JSON, one object per line')
     .addHelpText(
       'after',
       [
@@ -47,7 +47,7 @@ export function registerListenVerb(program: Command, io: Io): void {
         'Example:',
         '  $ martillo buyer add --name Ada --interest clocks --endpoint http://127.0.0.1:9000/',
         '  $ martillo listen --secret whsec_… --forward http://127.0.0.1:3000/hooks',
-        'A house posts to this machine only where MARTILLO_WEBHOOK_PRIVATE_ADDRESSES is allow.',
+        'The server posts to local addresses only if MARTILLO_WEBHOOK_PRIVATE_ADDRESSES is set to allow.',
       ].join('\n'),
     )
     .action((options: ListenOptions) => listen(options, io))
@@ -60,7 +60,7 @@ async function listen(options: ListenOptions, io: Io): Promise<void> {
   const receive = receiver(options, io)
   const server = createServer((request, response) => {
     receive(request, response).catch((error: Error) => {
-      note(io, `a post broke off: ${error.message}`)
+      note(io, `a request was interrupted: ${error.message}`)
       response.destroy()
     })
   })
@@ -69,7 +69,7 @@ async function listen(options: ListenOptions, io: Io): Promise<void> {
       reject(
         new CliFailure(
           exitCodes.usage,
-          error.code === 'EADDRINUSE' ? `port ${port} is in use: give another --port` : error.message,
+          error.code === 'EADDRINUSE' ? `port ${port} is in use: choose another with --port` : error.message,
         ),
       ),
     )
@@ -106,13 +106,13 @@ function receiver({ forward, json, secret }: ListenOptions, io: Io) {
     try {
       event = webhook.verify(body, request.headers as Record<string, string>) as typeof event
     } catch (error) {
-      note(io, `refused a post that is not signed with this secret: ${(error as Error).message}`)
+      note(io, `refused a request that is not signed with this secret: ${(error as Error).message}`)
       response.writeHead(401).end()
       return
     }
     const { challenge } = event.data
     if (challenge !== undefined) {
-      note(io, 'the house asks whether notifications are welcome here: yes')
+      note(io, "confirmed the server's webhook verification request")
       response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify({ challenge }))
       return
     }
@@ -125,7 +125,7 @@ function receiver({ forward, json, secret }: ListenOptions, io: Io) {
 function webhookOf(secret: string): Webhook {
   if (!/^whsec_[A-Za-z0-9+/]{32,}={0,2}$/.test(secret))
     throw usageFailure(
-      'not a webhook secret: it begins with whsec_, and is in the answer to `martillo buyer add`',
+      'not a webhook secret: use the value starting with whsec_ that `martillo buyer add` printed',
     )
   return new Webhook(secret)
 }
@@ -135,7 +135,7 @@ async function bodyOf(request: IncomingMessage): Promise<string> {
   let bytes = 0
   for await (const chunk of request as AsyncIterable<Buffer>) {
     bytes += chunk.length
-    if (bytes > bodyBytesMax) throw new Error('it is too long')
+    if (bytes > bodyBytesMax) throw new Error('the request body is too large')
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString('utf8')
@@ -151,7 +151,7 @@ async function passOn(forward: string, request: IncomingMessage, body: string, i
     if (status >= 300) note(io, `${forward} answered ${status}: the house will try again`)
     return status
   } catch (error) {
-    note(io, `${forward} does not answer (${(error as Error).message}): the house will try again`)
+    note(io, `${forward} did not respond (${(error as Error).message}): the server will retry`)
     return 502
   }
 }

@@ -28,16 +28,16 @@ export function registerLogsVerb(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('logs')
-      .description('search the logs of all processes of a house')
-      .option('--since <time>', 'as 10m (ago) or 2026-11-20T18:00:00Z')
-      .option('--until <time>', 'likewise')
-      .option('--request <id>', 'one request through all processes; a request id or a trace id')
+      .description('search the logs of all server processes')
+      .option('--since <time>', 'start of the time range, e.g. 10m (ago) or 2026-11-20T18:00:00Z')
+      .option('--until <time>', 'end of the time range, in the same format as --since')
+      .option('--request <id>', 'follow one request across all processes, by request id or trace id')
       .addOption(
-        new Option('--level <level>', 'the lowest level').choices(['debug', 'info', 'warn', 'error']),
+        new Option('--level <level>', 'minimum log level').choices(['debug', 'info', 'warn', 'error']),
       )
-      .option('--role <role>', 'as server, state, notifier or after-sale')
-      .option('--text <text>', 'lines that contain this text')
-      .option('--limit <count>', `the newest lines, at most ${pageLimitMax}`, '200')
+      .option('--role <role>', 'e.g. server, state, notifier or after-sale')
+      .option('--text <text>', 'only lines that contain this text')
+      .option('--limit <count>', `number of most recent lines to show, at most ${pageLimitMax}`, '200')
       .option('--follow', 'keep printing new lines'),
   )
     .addHelpText(
@@ -85,7 +85,7 @@ async function logs(options: LogsOptions, io: Io): Promise<void> {
     const { isTruncated, lines, unreachable } = await http.logLines(query)
     const fresh = lines.filter((line) => !seen.has(JSON.stringify(line)))
     if (isTruncated && fresh.length === lines.length)
-      note(io, 'earlier lines are left out: raise --limit, or use --until')
+      note(io, 'earlier lines were omitted: raise --limit, or use --until')
     for (const { process, reason } of unreachable.filter(isNew))
       note(io, `no logs from ${process}: ${reason}`)
     for (const line of fresh) {

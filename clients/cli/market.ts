@@ -35,7 +35,9 @@ interface TransferOptions extends TargetOptions {
 }
 
 export function registerMarketVerbs(program: Command, io: Io): void {
-  const market = program.command('market').description('run a market: books, accounts, money, phases')
+  const market = program
+    .command('market')
+    .description('manage markets: books, accounts, funds and trading phases')
   const done = async (options: TargetOptions, path: string, body: object): Promise<void> => {
     const target = new Target(options, io)
     const token = await target.requireManagingToken()
@@ -44,16 +46,16 @@ export function registerMarketVerbs(program: Command, io: Io): void {
     else printLine(io, 'done')
   }
 
-  withTargetOptions(market.command('list').description('markets and their books'))
+  withTargetOptions(market.command('list').description('list markets and their books'))
     .addHelpText('after', '\nExample:\n  $ martillo market list')
     .action((options: TargetOptions) => list(new Target(options, io), io))
 
   withTargetOptions(
     market
       .command('create')
-      .description('make a market')
-      .argument('<id>', 'its name, without a colon')
-      .requiredOption('--fees-to <subject>', 'whose account gets the fees'),
+      .description('create a market')
+      .argument('<id>', 'market name, without a colon')
+      .requiredOption('--fees-to <subject>', 'account that receives the fees'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo market create nyx --fees-to house')
     .action((id: string, options: TargetOptions & { readonly feesTo: string }) =>
@@ -64,8 +66,8 @@ export function registerMarketVerbs(program: Command, io: Io): void {
   withTargetOptions(
     market
       .command('phase')
-      .description('open, halt or close a book, or begin an auction')
-      .argument('<book>', 'as nyx:gold')
+      .description('open, halt or close a book, or start an auction phase')
+      .argument('<book>', 'book id, e.g. nyx:gold')
       .argument('<phase>', 'pre_open, opening_auction, continuous, closing_auction, halted or closed'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo market phase nyx:gold continuous')
@@ -81,18 +83,33 @@ function registerBook(market: Command, done: Act): void {
   withTargetOptions(
     market
       .command('book')
-      .description('make a book')
-      .argument('<id>', 'MARKET:NAME, as nyx:gold')
-      .requiredOption('--base <asset>', 'what is bought and sold')
-      .requiredOption('--quote <asset>', 'what it is paid with')
-      .option('--tick <price>', 'prices are multiples of it; default: the smallest unit')
-      .option('--lot-units <count>', 'smallest units of the base asset in a lot', '1')
-      .option('--maker-ppm <count>', 'fee of the order that rested, in millionths', '0')
-      .option('--taker-ppm <count>', 'fee of the order that came in', '0')
-      .option('--static-band-ppm <count>', 'how far limits may be from the reference price; 0: any', '0')
-      .option('--dynamic-band-ppm <count>', 'how far trades may be from the last price; 0: any', '0')
-      .option('--volatility <duration>', 'how long the auction in place of such a trade lasts')
-      .option('--protection-ppm <count>', 'how far an order without a price goes from the best one', '50000'),
+      .description('create an order book')
+      .argument('<id>', 'MARKET:NAME, e.g. nyx:gold')
+      .requiredOption('--base <asset>', 'asset that is bought and sold')
+      .requiredOption('--quote <asset>', 'asset in which prices are quoted')
+      .option('--tick <price>', 'tick size: prices must be multiples of it; default: the smallest unit')
+      .option('--lot-units <count>', 'lot size, in smallest units of the base asset', '1')
+      .option('--maker-ppm <count>', 'maker fee (resting order), in parts per million', '0')
+      .option('--taker-ppm <count>', 'taker fee (incoming order), in parts per million', '0')
+      .option(
+        '--static-band-ppm <count>',
+        'maximum distance of a limit price from the reference price; 0 for no limit',
+        '0',
+      )
+      .option(
+        '--dynamic-band-ppm <count>',
+        'maximum distance of a trade from the last price; 0 for no limit',
+        '0',
+      )
+      .option(
+        '--volatility <duration>',
+        'length of the volatility auction that starts when a trade would exceed that distance',
+      )
+      .option(
+        '--protection-ppm <count>',
+        'maximum distance from the best price at which a market order trades',
+        '50000',
+      ),
   )
     .addHelpText('after', '\nExample:\n  $ martillo market book nyx:gold --base GOLD --quote USD --tick 0.05')
     .action((id: string, options: BookOptions) => {
@@ -116,12 +133,15 @@ function registerAccounts(market: Command, done: Act): void {
   withTargetOptions(
     market
       .command('account')
-      .description('open an account, or change it')
+      .description('create or update an account')
       .argument('<market>')
-      .argument('<subject>', 'the id of the trader, as its token has it')
-      .option('--group <number>', 'accounts of one group do not trade with each other; 0: none')
-      .option('--suspend', 'end all its orders and take no new ones')
-      .option('--no-suspend', 'take its orders again'),
+      .argument('<subject>', "trader's id (the subject of their token)")
+      .option(
+        '--group <number>',
+        'self-trade prevention group: its accounts do not trade with each other; 0 for none',
+      )
+      .option('--suspend', "cancel all of the account's orders and reject new ones")
+      .option('--no-suspend', "accept the account's orders again"),
   )
     .addHelpText('after', '\nExample:\n  $ martillo market account nyx SUBJECT')
     .action((marketId: string, subject: string, options: AccountOptions) => {
@@ -142,9 +162,9 @@ function registerAccounts(market: Command, done: Act): void {
         .description(description)
         .argument('<market>')
         .argument('<subject>')
-        .argument('<amount>', 'in units of a currency, in smallest units of anything else')
+        .argument('<amount>', 'decimal amount for a currency; smallest units for any other asset')
         .argument('<asset>')
-        .requiredOption('--id <transfer>', 'its name outside: the same one counts once'),
+        .requiredOption('--id <transfer>', 'external reference; the same reference is counted only once'),
     )
       .addHelpText('after', `\nExample:\n  $ martillo market ${verb} nyx SUBJECT 250.00 USD --id wire-4711`)
       .action(
@@ -166,7 +186,7 @@ async function list(target: Target, io: Io): Promise<void> {
   }
   const books = markets.flatMap((market) => market.books)
   if (books.length === 0) {
-    printLine(io, 'no books (make one: martillo market create, martillo market book)')
+    printLine(io, 'no books (create one: martillo market create, martillo market book)')
     return
   }
   const lastOf = ({ lastPrice, quote }: BookBody): string =>

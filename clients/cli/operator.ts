@@ -29,8 +29,8 @@ interface ShiftOptions extends TargetOptions {
 }
 
 export function registerHouseVerbs(program: Command, io: Io): void {
-  const verb = program.command('house').description('see and set what holds for the whole house')
-  withTargetOptions(verb.command('show').description('settings, and features that are on or off'))
+  const verb = program.command('house').description('show or change deployment-wide settings')
+  withTargetOptions(verb.command('show').description('show the settings and which features are enabled'))
     .addHelpText('after', '\nExample:\n  $ martillo house show --json')
     .action(async (options: TargetOptions) => {
       const target = new Target(options, io)
@@ -40,9 +40,7 @@ export function registerHouseVerbs(program: Command, io: Io): void {
   withTargetOptions(
     verb
       .command('increments <currency>')
-      .description(
-        'the increments that a new auction gets which brings none: the own ones of the house, or the defaults',
-      ),
+      .description('show the default bid increments for new auctions in a currency'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo house increments JPY')
     .action((currency: string, options: TargetOptions) =>
@@ -52,18 +50,17 @@ export function registerHouseVerbs(program: Command, io: Io): void {
   withTargetOptions(
     verb
       .command('shift-clock')
-      .description('set the time by which the house opens and closes, where it is far from true time')
-      .requiredOption(
-        '--to <moment>',
-        'now (by the clock of this machine), or a date as 2026-12-01T18:00:00Z',
-      ),
+      .description(
+        'correct the cluster clock that opens and closes auctions, when it is far from the real time',
+      )
+      .requiredOption('--to <moment>', "now (this machine's clock), or a date such as 2026-12-01T18:00:00Z"),
   )
     .addHelpText(
       'after',
       [
         '',
-        'Open auctions keep the time that they have left; scheduled ones keep their moment. Set the clocks of all nodes',
-        'right first. The time of a house on several nodes comes back by itself where it is off by less than minutes.',
+        'Open auctions keep their remaining time; scheduled auctions keep their opening time. Correct the system clock of',
+        'every node first. A cluster of several nodes corrects itself unless its clock is off by minutes or more.',
         '',
         'Example:',
         '  $ martillo house shift-clock --to now',
@@ -76,33 +73,36 @@ function registerConfigure(verb: Command, io: Io): void {
   withTargetOptions(
     verb
       .command('configure')
-      .description('change settings; those not named stay')
+      .description('change settings; omitted settings are unchanged')
       .option(
         '--outage-minimum <duration>',
-        'an auction that an outage hit is extended by at least this, as 5s',
+        'minimum extension for an auction affected by an outage, e.g. 5s',
       )
-      .option('--outage-threshold <duration>', 'a silence of a server longer than this is an outage, as 2s')
+      .option(
+        '--outage-threshold <duration>',
+        'how long a server must be unresponsive to count as an outage, e.g. 2s',
+      )
       .option(
         '--archive-after <duration>',
-        'an auction that ended longer ago leaves memory and is read from the disk, as 30d',
+        'move an auction from memory to disk this long after it ends, e.g. 30d',
       )
       .option(
         '--history-for <duration>',
-        `the history of an auction that ended longer ago is removed, as 400d, or ${forEver}; sales and acts stay`,
+        `delete an auction's history this long after it ends, e.g. 400d, or ${forEver}; sale results and audit events are kept`,
       )
       .option(
         '--increments <currency=table>',
-        'increments of new auctions that bring none, as JPY=0:100,10000:500, or JPY=default; may be given several times',
+        'default bid increments for new auctions, e.g. JPY=0:100,10000:500 or JPY=default; repeatable',
         collect,
       )
-      .option('--upgrade', 'switch on, permanently, all features that this version brings'),
+      .option('--upgrade', 'permanently enable all features of this version'),
   )
     .addHelpText(
       'after',
       [
         '',
-        'Before --upgrade all processes of the house must run the new version: it is refused, and names the others.',
-        'There is no way back to an older version afterwards.',
+        'All processes must run the new version before --upgrade; otherwise it is refused and lists the outdated ones.',
+        'You cannot go back to an older version afterwards.',
         '',
         'Example:',
         '  $ martillo house configure --outage-minimum 10s',
@@ -123,7 +123,7 @@ async function showIncrements(target: Target, currency: string, io: Io): Promise
 
 function readCurrency(text: string): string {
   if (/^[A-Z]{3}$/.test(text)) return text
-  throw usageFailure(`not a currency: ${text} (three capital letters of ISO 4217, as JPY)`)
+  throw usageFailure(`not a currency: ${text} (use a three-letter ISO 4217 code, e.g. JPY)`)
 }
 
 async function shiftClock(target: Target, moment: string, io: Io): Promise<void> {
@@ -155,13 +155,16 @@ async function configure(target: Target, options: ConfigureOptions, io: Io): Pro
 function readHouseTable(text: string): [string, IncrementBand[] | null] {
   const [, currency, table] = /^([A-Z]{3})=(.+)$/.exec(text) ?? []
   if (currency === undefined || table === undefined)
-    throw usageFailure(`not the increments of a currency: ${text} (write it as JPY=0:100,10000:500)`)
+    throw usageFailure(`invalid increments: ${text} (write them as JPY=0:100,10000:500)`)
   return [currency, table === 'default' ? null : readIncrements(table, currency)]
 }
 
 function print(target: Target, body: HouseBody, io: Io): void {
   if (body.groups !== undefined)
-    note(io, 'martillo: groups of the house differ; repeat martillo house configure with all you want')
+    note(
+      io,
+      'martillo: the state groups have different settings; run martillo house configure again with all the settings you want',
+    )
   if (target.isJson) {
     printJson(io, body)
     return

@@ -105,7 +105,7 @@ function readLine([verb = '', ...words]: readonly string[], quote: string, numbe
 function answerText({ number, type }: BatchedRequest, answer: BatchAnswers[number]): string {
   if ('code' in answer) return `${number}: refused, ${rejections[answer.code].title}`
   if ('count' in answer) return `${number}: cancelled`
-  const known = answer.repeated === true ? 'its number was used before; ' : ''
+  const known = answer.repeated === true ? 'order number already used; ' : ''
   const what = type === 'replace_order' ? 'replaced, ' : ''
-  return `${number}: ${known}${what}${answer.left === 0 ? 'nothing of it rests' : `${answer.left} lots rest`}`
+  return `${number}: ${known}${what}${answer.left === 0 ? 'nothing left in the book' : `${answer.left} lots resting`}`
 }

@@ -31,27 +31,24 @@ interface PlaceOptions extends TraderOptions {
 export function registerOrderVerbs(program: Command, io: Io): void {
   const order = program.command('order').description('buy and sell in a book')
   const withTrader = (command: Command): Command =>
-    withTargetOptions(command.option('--as <name>', 'trade as this bidder of yours'))
+    withTargetOptions(command.option('--as <name>', 'trade as this named bidder'))
   for (const side of sides)
     withTrader(
       order
         .command(side)
-        .description(`${side} at a price or better, or at once without one`)
-        .argument('<book>', 'as nyx:gold')
+        .description(`${side} with a limit order, or with a market order if no price is given`)
+        .argument('<book>', 'book id, e.g. nyx:gold')
         .argument('<lots>')
-        .option(
-          '--price <price>',
-          'the worst price, in units of the currency; without one it takes what there is',
-        )
-        .option('--stop <price>', 'wait until there is a trade at this price')
-        .option('--force <time>', 'gtc, day, ioc or fok')
-        .option('--post-only', 'refuse it where it would trade at once')
-        .option('--number <number>', 'its number, higher than all before it; default: the next one'),
+        .option('--price <price>', 'limit price, e.g. 12.50; omit it for a market order')
+        .option('--stop <price>', 'stop price: wait until there is a trade at this price')
+        .option('--force <time>', 'time in force: gtc, day, ioc or fok')
+        .option('--post-only', 'reject the order if it would trade immediately')
+        .option('--number <number>', 'order number, higher than all previous ones; default: the next number'),
     )
       .addHelpText('after', `\nExample:\n  $ martillo order ${side} nyx:gold 10 --price 12.50 --as ana`)
       .action((book: string, lots: string, options: PlaceOptions) => place(side, book, lots, options, io))
   withTrader(
-    order.command('cancel').description('cancel an order that rests').argument('<book>').argument('<number>'),
+    order.command('cancel').description('cancel a resting order').argument('<book>').argument('<number>'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo order cancel nyx:gold 7')
     .action(async (bookId: string, number: string, options: TraderOptions) => {
@@ -63,10 +60,10 @@ export function registerOrderVerbs(program: Command, io: Io): void {
   withTrader(
     order
       .command('batch')
-      .description('send up to 100 orders of a file, all of them or none')
-      .argument('<book>', 'as nyx:gold')
-      .argument('<file>', 'a line for each: buy 10 12.50 · sell 5 · replace 7 5 12.45 · cancel 7')
-      .option('--number <number>', 'of the first order; default: the next one'),
+      .description('send up to 100 orders from a file, all or none')
+      .argument('<book>', 'book id, e.g. nyx:gold')
+      .argument('<file>', 'one order per line: buy 10 12.50 · sell 5 · replace 7 5 12.45 · cancel 7')
+      .option('--number <number>', 'number of the first order; default: the next number'),
   )
     .addHelpText(
       'after',
@@ -77,7 +74,9 @@ export function registerOrderVerbs(program: Command, io: Io): void {
       const http = target.http(await tokenOf(target, options))
       await sendBatch(http, bookId, file, { ...options, isJson: target.isJson }, io)
     })
-  withTrader(order.command('list').description('balances and open orders of an account').argument('<market>'))
+  withTrader(
+    order.command('list').description("show an account's balances and open orders").argument('<market>'),
+  )
     .addHelpText('after', '\nExample:\n  $ martillo order list nyx --as ana')
     .action((market: string, options: TraderOptions) => list(market, options, io))
 
@@ -85,8 +84,8 @@ export function registerOrderVerbs(program: Command, io: Io): void {
     program
       .command('book')
       .description('show the best prices of a book, until Ctrl-C')
-      .argument('<id>', 'as nyx:gold')
-      .option('--depth <count>', '1, 10 or 100 levels of each side', '10'),
+      .argument('<id>', 'book id, e.g. nyx:gold')
+      .option('--depth <count>', 'price levels per side: 1, 10 or 100', '10'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo book nyx:gold')
     .action((id: string, options: TargetOptions & { readonly depth: string }) => watch(id, options, io))
@@ -101,7 +100,7 @@ async function place(side: Side, bookId: string, lots: string, options: PlaceOpt
   const { force, postOnly, price, stop } = options
   const timeInForce = (['gtc', 'day', 'ioc', 'fok'] as const).find((one) => one === force)
   if (force !== undefined && timeInForce === undefined)
-    throw usageFailure(`not gtc, day, ioc or fok: ${force}`)
+    throw usageFailure(`invalid time in force: ${force} (gtc, day, ioc or fok)`)
   const { quote } = await target.http(target.givenToken).book(bookId, 0)
   const http = target.http(await tokenOf(target, options))
   const order = {
@@ -124,8 +123,8 @@ function printAnswer(target: Target, answer: OrderAnswer & { readonly number?: n
   if (target.isJson) printJson(io, answer)
   else if ('count' in answer) printLine(io, answer.count === 1 ? 'cancelled' : `cancelled ${answer.count}`)
   else {
-    const rest = answer.left === 0 ? 'nothing of it rests' : `${answer.left} lots rest`
-    printLine(io, `order ${answer.number}: ${answer.repeated ? 'its number was used before; ' : ''}${rest}`)
+    const rest = answer.left === 0 ? 'nothing left in the book' : `${answer.left} lots resting`
+    printLine(io, `order ${answer.number}: ${answer.repeated ? 'order number already used; ' : ''}${rest}`)
   }
 }
 

@@ -10,31 +10,33 @@ import { type Profile, profileNames, readProfile, removeProfile, writeProfile } 
 import { readUrl, type TargetOptions } from './target.ts'
 
 export function registerProfileVerbs(program: Command, io: Io): void {
-  const profile = program.command('profile').description('save houses by name, for --house')
+  const profile = program
+    .command('profile')
+    .description('save server addresses and tokens as profiles, for use with --house')
   const verb = (usage: string, description: string, example: string): Command =>
     profile
       .command(usage)
       .description(description)
-      .option('--json', 'print machine-readable lines')
+      .option('--json', 'print JSON, one object per line')
       .addHelpText('after', `\nExample:\n  $ martillo profile ${example}`)
   const print = ({ json }: TargetOptions, facts: object, text: string): void =>
     json ? printJson(io, facts) : printLine(io, text)
 
   verb(
     'add <name>',
-    'save a house, or replace its token',
+    'save a profile, or replace its token',
     'add live --url https://bids.example.com --token "$TOKEN"',
   )
-    .requiredOption('--url <url>', 'address of the house')
-    .option('--token <token>', 'token to act with')
-    .option('--data <dir>', 'data folder of the house, if it is on this machine')
+    .requiredOption('--url <url>', 'server URL')
+    .option('--token <token>', 'access token')
+    .option('--data <dir>', "server's data folder, if it is on this machine")
     .action((name: string, options: TargetOptions & Profile) => {
       const { data, token } = options
       const url = readUrl(options.url)
       writeProfile(name, { url, ...(token && { token }), ...(data && { data: resolve(data) }) }, io)
       print(options, { name, url }, `saved; try it: martillo auction list --house ${name}`)
     })
-  verb('list', 'print the saved houses', 'list').action((options: TargetOptions) => {
+  verb('list', 'list saved profiles', 'list').action((options: TargetOptions) => {
     for (const name of profileNames(io)) {
       const { url } = readProfile(name, io)
       print(options, { name, url }, `${name}  ${url}`)

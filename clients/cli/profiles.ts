@@ -52,7 +52,7 @@ export function writeProfile(name: string, profile: Profile, io: Io): void {
   // Its folder holds tokens of the old house, which must not go to a new one.
   if (existsSync(file) && readProfile(name, io).url !== profile.url)
     throw usageFailure(
-      `profile ${name} names another house (remove it first: martillo profile remove ${name})`,
+      `profile ${name} points to a different server (remove it first: martillo profile remove ${name})`,
     )
   try {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 })
@@ -67,6 +67,6 @@ export function writeProfile(name: string, profile: Profile, io: Io): void {
 
 export function removeProfile(name: string, io: Io): void {
   if (!existsSync(fileOf(name, io)))
-    throw usageFailure(`no profile ${name} (see them: martillo profile list)`)
+    throw usageFailure(`no profile ${name} (list profiles: martillo profile list)`)
   rmSync(dirname(fileOf(name, io)), { recursive: true })
 }

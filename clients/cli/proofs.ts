@@ -16,7 +16,7 @@ import { plain } from './text.ts'
 export function withKeyOption(command: Command): Command {
   return command.option(
     '--key <key>',
-    'a trusted key, or a file from `martillo ledger keys`; may be given again',
+    'a trusted key, or a file from `martillo ledger keys`; repeatable',
     (key: string, earlier: readonly string[] = []) => [...earlier, key],
   )
 }

@@ -166,10 +166,10 @@ describe('rehearse', () => {
   })
 
   it.each([
-    ['1,000,5\n', /:1: a band has two values/],
+    ['1,000,5\n', /:1: each row needs two values/],
     ['0,5\n"1,000",10\n', /1,000 can be read as/],
     ['5,10\n', /the first band starts at 0/],
-    ['step,from\n', /:1: the first line names the columns from,step/],
+    ['step,from\n', /:1: the first line must name the columns from,step/],
     ['[{"from":0,"step":0.5}]', /integers in minor units/],
     ['[5', /not a table of increments/],
     ['', /1 to 64 bands/],
@@ -207,7 +207,7 @@ describe('rehearse', () => {
       '--json',
     )
     expect(ran.code).toBe(0)
-    expect(ran.stderr).toMatch(/sale\.csv:3: openbid of auction D1 is not that of line 2/)
+    expect(ran.stderr).toMatch(/sale\.csv:3: openbid of auction D1 differs from line 2/)
     expect(ran.stderr).not.toContain('price of auction')
   })
 
@@ -233,9 +233,9 @@ describe('CLI11 files that cannot be read', () => {
   it.each([
     ['', /:1: the first line must name the columns/],
     ['a,b,c\n', /:1: .*missing: auctionid, item/],
-    [`${head}\n`, /there is no bid/],
+    [`${head}\n`, /contains no bids/],
     [`${head},bid\nA,b,3,1,2,0.1,ann,1,2\n`, /:1: more than one column is named bid/],
-    [`${head}\nA,b,3,1,2,0.1,ann\n`, /:2: 7 fields where the first line names 8/],
+    [`${head}\nA,b,3,1,2,0.1,ann\n`, /:2: 7 fields, but the header has 8/],
     [`${head}\nA,b,3,1,2,0.1,ann,1\nA,b,3,1,2,0.1,ann,x\n`, /:3: bid: not an amount in USD: x/],
     [`${head}\nA,b,3,1,2,0.1,ann,1.005\n`, /:2: bid: 1\.005 can be read as 1005 USD or as 1\.005 USD/],
     [`${head}\nA,b,3,1,2,0.1,ann,"1,000"\n`, /:2: bid: 1,000 can be read as 1000 USD or as 1\.000 USD/],
@@ -354,12 +354,15 @@ describe('CLI14 files in other forms', () => {
   })
 
   it.each([
-    [['2026-11-20T18:00:00Z', '2026-11-20T18:00:00'], /:3: bidtime must have a zone in all rows, or in none/],
-    [['2026-11-20T18:00:00Z', '0.5'], /:3: bidtime is not a date with time/],
-    [['2026-02-30T18:00:00Z'], /:2: bidtime is not a number, nor a date/],
-    [['20.11.2026 18:00'], /:2: bidtime is not a number, nor a date/],
+    [
+      ['2026-11-20T18:00:00Z', '2026-11-20T18:00:00'],
+      /:3: bidtime must have a time zone in all rows or in none/,
+    ],
+    [['2026-11-20T18:00:00Z', '0.5'], /:3: bidtime is not a date and time/],
+    [['2026-02-30T18:00:00Z'], /:2: bidtime is not a number, or a date/],
+    [['20.11.2026 18:00'], /:2: bidtime is not a number, or a date/],
     [['0x10'], /:2: bidtime is not a number/],
-    [['1,234', '2,345'], /:2: bidtime can be read as two numbers/],
+    [['1,234', '2,345'], /:2: bidtime is ambiguous/],
     [['1,5', '1.234'], /:2: bidtime has points in some rows and commas in others/],
   ])('times that leave a doubt are refused: %j', (times, words) => {
     expect(() => timed(...times)).toThrow(words)

@@ -33,20 +33,24 @@ export function registerRehearseVerb(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('rehearse')
-      .description('run a recorded sale through the house and compare')
+      .description('replay a recorded sale on the server and compare the results')
       .argument('<file>', 'CSV: auctionid,item,days,openbid,price,bidtime,bidder,bid')
-      .option('--concurrency <count>', 'auctions side by side', '24')
+      .option('--concurrency <count>', 'number of auctions to run concurrently', '24')
       .option('--currency <code>', 'currency of the recorded amounts', 'USD')
-      .option('--exact', 'play the bids as plain bids, each for its amount')
+      .option('--exact', 'place each bid for its exact amount instead of as a hidden maximum')
       .option('--increments <file>', 'table of increments: CSV from,step in units; 0:0.50,100:5; or JSON')
       .addOption(
-        new Option('--format <name>', 'sell in another format').choices(['english', 'sealed', 'vickrey']),
+        new Option('--format <name>', 'use a different auction format').choices([
+          'english',
+          'sealed',
+          'vickrey',
+        ]),
       )
-      .option('--reserve <amount>', 'add a reserve: an amount, or a share of the recorded price, as 90%')
-      .option('--speed <factor>', 'keep the recorded times, this many times faster; default: no pauses')
+      .option('--reserve <amount>', 'add a reserve: an amount, or a share of the recorded price, e.g. 90%')
+      .option('--speed <factor>', 'keep the recorded timing, sped up by this factor; default: no pauses')
       .option(
         '--soft-close <duration>',
-        'with --speed: a late bid extends the auction, in recorded time, as 5m',
+        'with --speed: extend the auction after a late bid, in recorded time, e.g. 5m',
       )
       .option(
         '--compare',
@@ -55,16 +59,16 @@ export function registerRehearseVerb(program: Command, io: Io): void {
       .option('--picture <file>', 'plot recorded against rehearsed prices, as SVG')
       .option(
         '--encoding <name>',
-        'of the file, as windows-1252; default: UTF-8, or what its first bytes say',
+        'file encoding, e.g. windows-1252; default: UTF-8, or as given by the byte order mark',
       ),
   )
     .addHelpText(
       'after',
       [
         '',
-        'Every bid is placed as a hidden maximum, or with --exact as a plain bid, in order of time; then the hammer',
-        "falls. A difference is explained as hidden_reserve when the winner's maximum is the recorded price, unless the",
-        'whole sale looks like one of plain bids (plain_bids). What is not explained exits 1.',
+        'Bids are placed in time order as hidden maximums (or as plain bids with --exact), and then the auction is',
+        "closed. A difference is explained as hidden_reserve when the winner's maximum is the recorded price, unless the",
+        'whole sale appears to use plain bids (plain_bids). Unexplained differences cause exit code 1.',
         '',
         'Examples:',
         '  $ martillo rehearse ebay-auctions.csv --json',
@@ -148,6 +152,8 @@ function writePicture(file: string, svg: string): void {
   try {
     writeFileSync(file, svg)
   } catch (error) {
-    throw usageFailure(`cannot write ${file}: ${(error as Error).message} (give another --picture)`)
+    throw usageFailure(
+      `cannot write ${file}: ${(error as Error).message} (choose another path for --picture)`,
+    )
   }
 }

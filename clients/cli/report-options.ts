@@ -44,15 +44,15 @@ export const namesOf = (all: readonly { readonly name: string }[]): string =>
 
 export function named<T extends { readonly name: string }>(what: string, all: readonly T[], name: string): T {
   const found = all.find((one) => one.name === name)
-  if (found === undefined) throw usageFailure(`no ${what} is called ${name} (${namesOf(all)})`)
+  if (found === undefined) throw usageFailure(`unknown ${what}: ${name} (${namesOf(all)})`)
   return found
 }
 
 /** Fails if the period is not over. */
 export function readPeriod({ day, from, month, to }: PeriodOptions, nowMs: number): NamedPeriod {
   if ([month, day, from ?? to].filter((one) => one !== undefined).length > 1)
-    throw usageFailure('give --month, --day, or --from and --to')
-  if ((from === undefined) !== (to === undefined)) throw usageFailure('--from and --to belong together')
+    throw usageFailure('specify --month, --day, or --from and --to')
+  if ((from === undefined) !== (to === undefined)) throw usageFailure('--from and --to must be used together')
   let read = lastPeriod('month', nowMs)
   if (month !== undefined) read = readCalendar('month', month)
   if (day !== undefined) read = readCalendar('day', day)
@@ -63,7 +63,9 @@ export function readPeriod({ day, from, month, to }: PeriodOptions, nowMs: numbe
   const { fromMs, toMs } = read.period
   if (fromMs >= toMs) throw usageFailure('--from must be before --to')
   if (toMs > nowMs - settleMs)
-    throw usageFailure(`it is not over yet: ask from ${new Date(toMs + settleMs).toISOString()} on`)
+    throw usageFailure(
+      `the period is not over yet: try again after ${new Date(toMs + settleMs).toISOString()}`,
+    )
   return read
 }
 
@@ -79,7 +81,7 @@ export function readCalendar(unit: Unit, text: string): NamedPeriod {
 export function momentOf(text: string): number {
   const moment = parseMoment(text)
   if (moment === undefined || !moment.hasZone || !Number.isInteger(moment.atMs) || moment.atMs < 0)
-    throw usageFailure(`not a moment: ${text} (write it with its zone, as 2026-11-20T18:00:00Z)`)
+    throw usageFailure(`not a date and time: ${text} (include the time zone, e.g. 2026-11-20T18:00:00Z)`)
   return moment.atMs
 }
 
@@ -96,7 +98,7 @@ export function readFeeds(options: readonly string[] = []): readonly Feed[] {
     return { source: named('source', sources, name), address }
   })
   if (new Set(feeds.map(({ source }) => source)).size < feeds.length)
-    throw usageFailure('give each --source once')
+    throw usageFailure('each --source may be given only once')
   return feeds.sort((a, b) => sources.indexOf(a.source) - sources.indexOf(b.source))
 }
 
@@ -108,7 +110,7 @@ function readTerms({ commission, issuer, party }: ContentOptions): Terms {
   if (issuer !== undefined && (issuer.length > 200 || !isVisibleText(issuer)))
     throw usageFailure('--issuer takes one line of up to 200 characters')
   if (commission !== undefined && !/^(100|\d{1,2}(\.\d{1,2})?)$/.test(commission))
-    throw usageFailure('--commission takes a percentage from 0 to 100, as 12.5')
+    throw usageFailure('--commission takes a percentage from 0 to 100, e.g. 12.5')
   return {
     party,
     issuer,
@@ -138,7 +140,7 @@ export function readPlans(
       const format = named('format', formats, name)
       if (format.isForStatements && report.statement === undefined)
         throw usageFailure(
-          `${name} is for statements (${namesOf(reports.filter(({ statement }) => statement))})`,
+          `${name} applies only to statements (${namesOf(reports.filter(({ statement }) => statement))})`,
         )
       if (report.terms?.includes('commissionBasisPoints') && options.commission === undefined)
         throw usageFailure(`${report.name} needs --commission, a percentage of the hammer price (0 for none)`)

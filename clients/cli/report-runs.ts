@@ -45,12 +45,12 @@ export function reportFailure(error: unknown): CliFailure {
   if (error instanceof ProblemError && error.problem.code === 'cursor_unknown')
     return new CliFailure(
       exitCodes.refused,
-      'the house was restored since this run began: remove its .progress file and run it again',
+      "the cluster was restored from a backup after this run started: remove the run's .progress file and try again",
     )
   if (error instanceof Error && 'syscall' in error)
     return new CliFailure(
       exitCodes.refused,
-      `${error.message} (make room or choose another --folder; the same command resumes)`,
+      `${error.message} (free up disk space or choose another --folder; run the same command to resume)`,
     )
   const failure = failureOf(error)
   if (failure === undefined) throw error
@@ -140,9 +140,10 @@ export class ReportRuns {
     if (this.#target.isJson) printJson(this.#io, { file: location, ...manifest })
     else printLine(this.#io, `${location}: ${sizeText(manifest)}${result.isNew ? '' : ' (written earlier)'}`)
     const pending = pendingFeeds(plan, result).map(
-      (feed) => `${feed.source.name} is pending (${this.cache.entryOf(feed).error ?? 'no answer yet'})`,
+      (feed) => `${feed.source.name} is pending (${this.cache.entryOf(feed).error ?? 'no response yet'})`,
     )
-    for (const text of pending) note(this.#io, `${text}: a later run fills its columns in a new file`)
+    for (const text of pending)
+      note(this.#io, `${text}: a later run will write a new file with its columns filled in`)
     this.#publish(
       { file: fileNameOf(plan), state: 'done', rows, bytes, sha256 },
       [location, ...pending].join('; '),

@@ -161,7 +161,7 @@ describe('martillo reports', () => {
     writeFileSync(manifest, readFileSync(manifest, 'utf8').replace('Points": 500', 'Points": 400'))
     expect(await reports('verify', file, '--again')).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining('other bytes'),
+      stdout: expect.stringContaining('regenerated report differs'),
     })
     writeFileSync(file, readFileSync(file, 'utf8').replace('Ortiz', 'Ortis'))
     expect(await reports('verify', file)).toMatchObject({ code: 1 })
@@ -224,9 +224,9 @@ describe('martillo reports', () => {
   })
 
   it.each([
-    ['nothing', 'no report is called nothing (sales, bids'],
+    ['nothing', 'unknown report: nothing (sales, bids'],
     ['sales --format doc', 'csv, json-lines, parquet, pdf, xlsx'],
-    ['sales --format pdf', 'pdf is for statements (buyers, sellers)'],
+    ['sales --format pdf', 'pdf applies only to statements (buyers, sellers)'],
     ['sales --month 2999-01', 'not over yet'],
     ['sales --party ann', 'does not apply'],
     ['sellers', 'needs --commission'],
@@ -258,10 +258,10 @@ describe('martillo reports', () => {
       [{ day: '2026-12-21' }, 'not over yet'],
       [{ month: '2026-13' }, 'not a month'],
       [{ day: '2026-02-30' }, 'not a day'],
-      [{ day: '2026-02-01', month: '2026-02' }, 'give --month, --day'],
-      [{ from: '2026-11-20T18:00:00Z' }, 'belong together'],
+      [{ day: '2026-02-01', month: '2026-02' }, 'specify --month, --day'],
+      [{ from: '2026-11-20T18:00:00Z' }, 'must be used together'],
       [{ from: '2026-11-20T18:00:00Z', to: '2026-11-20T18:00:00Z' }, 'before'],
-      [{ from: '2026-11-20', to: '2026-11-21' }, 'not a moment'],
+      [{ from: '2026-11-20', to: '2026-11-21' }, 'not a date and time'],
     ] as const)
       expect(() => of(options), text).toThrow(text)
   })

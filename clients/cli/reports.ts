@@ -74,7 +74,7 @@ function withReportOptions(command: Command): Command {
     command
       .argument('<report...>', namesOf(reports))
       .option('--format <list>', `one or more of ${namesOf(formats)}, separated by commas`, 'csv')
-      .option('--folder <dir>', 'for the files, their progress and cached sources', folderDefault)
+      .option('--folder <dir>', 'folder for reports, progress files and cached sources', folderDefault)
       .option('--s3 <address>', 'upload to s3://BUCKET/PREFIX instead')
       .option(
         '--source <name=address>',
@@ -82,21 +82,26 @@ function withReportOptions(command: Command): Command {
         (one, all: string[] = []) => [...all, one],
       )
       .option('--party <id>', 'statements: only this buyer or seller')
-      .option('--issuer <text>', 'statements: name and address of the house, for PDF')
-      .option('--commission <percent>', 'sellers: what the house keeps of the hammer price'),
+      .option('--issuer <text>', 'statements: name and address of the auction house, for PDF')
+      .option(
+        '--commission <percent>',
+        "sellers: the auction house's commission, as a percentage of the hammer price",
+      ),
   )
 }
 
 export function registerReportVerbs(program: Command, io: Io): void {
-  const verbs = program.command('reports').description('what happened in a house, as files')
+  const verbs = program
+    .command('reports')
+    .description('write reports on sales, bids and other activity to files')
   withReportOptions(
     verbs
       .command('run')
-      .description('write reports of a period that is over; by default of the last month')
-      .option('--month <month>', 'a calendar month in UTC, as 2026-11')
-      .option('--day <day>', 'a day in UTC, as 2026-11-20')
-      .option('--from <moment>', 'from this moment on, as 2026-11-20T18:00:00Z')
-      .option('--to <moment>', 'and before this one'),
+      .description('write reports for a completed period; default: last month')
+      .option('--month <month>', 'a calendar month in UTC, e.g. 2026-11')
+      .option('--day <day>', 'a day in UTC, e.g. 2026-11-20')
+      .option('--from <moment>', 'start of the period (inclusive), e.g. 2026-11-20T18:00:00Z')
+      .option('--to <moment>', 'end of the period (exclusive)'),
   )
     .addHelpText(
       'after',
@@ -106,7 +111,7 @@ export function registerReportVerbs(program: Command, io: Io): void {
         '  $ martillo reports run sales --month 2026-11',
         '  $ martillo reports run bids --format parquet --s3 s3://archive/martillo',
         '  $ martillo reports run buyers --format pdf --source forms=clients.csv',
-        'The same command resumes a run that was stopped or killed.',
+        'Run the same command again to resume a run that was stopped or killed.',
       ].join('\n'),
     )
     .action((names: string[], options: RunOptions) => run(names, options, io).catch(explain))
@@ -124,15 +129,15 @@ export function registerReportVerbs(program: Command, io: Io): void {
     .action((names: string[], options: ScheduleOptions) => schedule(names, options, io).catch(explain))
   verbs
     .command('list')
-    .description('the reports and sources that exist, and the files in a folder')
-    .option('--folder <dir>', 'where the files are', folderDefault)
-    .option('--json', 'print machine-readable lines')
+    .description('list the available reports and sources, and the files in a folder')
+    .option('--folder <dir>', 'folder that contains the reports', folderDefault)
+    .option('--json', 'print JSON, one object per line')
     .action((options: OutputOptions) => list(options, io).catch(explain))
   withTargetOptions(
     withKeyOption(verbs.command('verify'))
       .description('check files against their manifests')
       .argument('<file...>', 'paths or s3:// addresses')
-      .option('--again', 'also produce each report again: the house must give the same bytes')
+      .option('--again', 'also regenerate each report and check that it is identical')
       .option('--folder <dir>', 'where the sources were cached (default: beside the file)'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo reports verify reports/sales-2026-11.csv --again')
@@ -239,6 +244,6 @@ async function changeOf(manifest: Manifest, folder: string, target: Target): Pro
     joins: await Promise.all(joins.map((one) => cache.load(one))),
   }
   const { rows, sha256 } = await reproduce(job, houseOf(await patientHttp(target)).read)
-  if (rows !== manifest.rows) return `the house gives ${rows} rows instead of ${manifest.rows}`
-  return sha256 === manifest.sha256 ? undefined : 'the house gives other bytes now'
+  if (rows !== manifest.rows) return `the server now returns ${rows} rows instead of ${manifest.rows}`
+  return sha256 === manifest.sha256 ? undefined : 'the regenerated report differs from the file'
 }

@@ -66,13 +66,13 @@ describe('bids that are commitments', () => {
     })
     expect(await martillo('bid', id, '70', '--quantity', '2').ended).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('many units'),
+      stderr: expect.stringContaining('multi-unit'),
     })
     expect(await martillo('bid', id, '70').ended).toMatchObject({ code: 0 })
     await close(id)
     expect(await martillo('reveal-bid', id, '--keep', folder.path).ended).toMatchObject({
       code: 2,
-      stderr: expect.stringContaining('made elsewhere'),
+      stderr: expect.stringContaining('placed on another machine'),
     })
     expect(await martillo('reveal-bid', id).ended).toMatchObject({ code: 0 })
   })

@@ -35,7 +35,7 @@ import { registerWatchVerb } from './watch.ts'
 
 /** Adds every client verb to a program. */
 function registerClientVerbs(program: Command, io: Io): void {
-  program.commandsGroup('Clients of a house:')
+  program.commandsGroup('Client commands:')
   registerAuctionVerbs(program, io)
   registerSaleVerbs(program, io)
   registerBidVerbs(program, io)
@@ -89,14 +89,14 @@ export async function run(
   version: string,
   registerMore: (program: Command) => void = () => {},
 ): Promise<number> {
-  const program = new Command('martillo').description('A real-time auction house.').version(version)
+  const program = new Command('martillo').description('A real-time auction server.').version(version)
   registerMore(program)
   registerClientVerbs(program, io)
   program.addHelpText(
     'after',
     [
       '',
-      'Exit codes: 0 done, 1 refused by the house, 2 wrong usage, 3 no house answers.',
+      'Exit codes: 0 success, 1 refused by the server, 2 usage error, 3 server unreachable.',
       'Try:',
       '  $ martillo start',
       '  $ martillo auction create --title "A ship\'s clock" --opening 10',

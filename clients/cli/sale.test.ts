@@ -48,7 +48,7 @@ describe('a catalogue', () => {
     ]
     expect(readCatalogue(JSON.stringify(lots), 'c.json', plan).faults).toEqual([
       'c.json, entry 2: not an object',
-      'c.json, entry 3: lot 1 is there twice',
+      'c.json, entry 3: lot 1 appears twice',
     ])
     expect(() => readCatalogue('number,title\n1,Clock', 'c.csv', plan)).toThrow(
       'c.csv:1: no column lot, opening',
@@ -219,11 +219,11 @@ describe('sale and lot', () => {
     writeFileSync(file, 'lot,title,opening,wood\n2,"A clock, tall",10,oak\n1,Another,20.50,\n1,Third,5,\n')
     const refused = await martillo('sale', 'import', id, file)
     expect(refused.code).toBe(2)
-    expect(refused.stderr).toContain('catalogue.csv:4: lot 1 is there twice')
+    expect(refused.stderr).toContain('catalogue.csv:4: lot 1 appears twice')
     expect((await martillo('sale', 'show', id, '--json')).stdout).toContain('"lots":0')
     const catalogue = 'lot,title,opening,wood\n2,"A clock, tall",10,oak\n1,Another,20.50,\n'
     writeFileSync(file, catalogue)
-    expect((await martillo('sale', 'import', id, file, '--dry-run')).stdout).toContain('2 lots are right')
+    expect((await martillo('sale', 'import', id, file, '--dry-run')).stdout).toContain('2 lots are valid')
     const opensAt = new Date(Date.now() + 3_600_000).toISOString()
     // A run that broke off is repeated.
     for (let time = 0; time < 2; time++)
@@ -235,7 +235,10 @@ describe('sale and lot', () => {
     expect(first - second).toBe(45_000)
 
     expect((await martillo('lot', 'open', `${id}:2`)).stdout).toContain('open, closes in 1h')
-    expect(await martillo('sale', 'admit', id, 'ann', '--limit', '100')).toMatchObject({ code: 0 })
+    expect(await martillo('sale', 'admit', id, 'ann', '--limit', '100')).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/may owe at current prices +0\.00 EUR/),
+    })
     expect((await martillo('lot', 'ask', `${id}:2`, '15')).stdout).toContain('15.00 EUR')
     expect((await martillo('lot', 'bid', `${id}:2`, '1', '101')).stderr).toContain('owe more')
     expect((await martillo('lot', 'bid', `${id}:2`, '1', '40')).stdout).toContain('40.00 EUR by bidder-1')
@@ -249,7 +252,9 @@ describe('sale and lot', () => {
     const bill = (await martillo('sale', 'purchases', id)).stdout
     // 25% of 30.00 is 7.50, and 20% of that 1.50.
     expect(bill).toMatch(/2 +1 +ann +30\.00 EUR +7\.50 EUR +1\.50 EUR +1\.50 EUR +40\.50 EUR/)
-    expect((await martillo('sale', 'purchases', id, '--paddle', '2')).stdout).toBe('nothing was sold yet\n')
+    expect((await martillo('sale', 'purchases', id, '--paddle', '2')).stdout).toBe(
+      'nothing has been sold yet\n',
+    )
     const exported = (await martillo('sale', 'export', id)).stdout
     expect(exported).toBe(
       [

@@ -62,7 +62,7 @@ interface AdmitOptions extends TargetOptions {
 /** `25%` or `13.5%` as hundredths of a percent. */
 function readPart(text: string): number {
   const [, whole, hundredths = ''] = /^(\d{1,3})(?:\.(\d{1,2}))?%$/.exec(text) ?? []
-  if (whole === undefined) throw usageFailure(`not a part: ${text} (write it as 25% or 13.5%)`)
+  if (whole === undefined) throw usageFailure(`not a percentage: ${text} (write it as 25% or 13.5%)`)
   return Number(whole) * 100 + Number(hundredths.padEnd(2, '0'))
 }
 
@@ -77,7 +77,7 @@ function readPremium(text: string, currency: string): PremiumBand[] {
 
 function readCharges({ currency, fee, premium, tax, taxOn }: CreateOptions) {
   const basis = taxBases.find((one) => one === taxOn)
-  if (basis === undefined) throw usageFailure(`not what a tax is on: ${taxOn} (${taxBases.join(', ')})`)
+  if (basis === undefined) throw usageFailure(`invalid value for --tax-on: ${taxOn} (${taxBases.join(', ')})`)
   return {
     premium: premium === undefined ? [] : readPremium(premium, currency),
     taxBasisPoints: tax === undefined ? 0 : readPart(tax),
@@ -104,7 +104,7 @@ function saleText({ charges, currency, ...sale }: SaleBody): string {
       'tax',
       charges.taxBasisPoints === 0 ? 'none' : `${partText(charges.taxBasisPoints)} on ${charges.taxOn}`,
     ],
-    ...(charges.feePerLot === 0 ? [] : [['fee', `${money(charges.feePerLot)} a lot`] as const]),
+    ...(charges.feePerLot === 0 ? [] : [['fee', `${money(charges.feePerLot)} per lot`] as const]),
     ...(bill === undefined ? [] : [['so', `${money(example)} costs ${money(bill.total)}`] as const]),
     ['bidders', sale.needsApproval ? 'need approval' : 'register themselves'],
     ['limit', sale.limit === undefined ? 'none' : money(sale.limit)],
@@ -145,7 +145,7 @@ async function lotsOf(http: HouseHttp, saleId: SaleId): Promise<AuctionView[]> {
 }
 
 export function registerSaleVerbs(program: Command, io: Io): void {
-  const sale = program.command('sale').description('hold sales of many lots')
+  const sale = program.command('sale').description('manage sales with multiple lots')
   registerCreate(sale, io)
   registerSales(sale, io)
   registerCatalogues(sale, io)
@@ -159,25 +159,25 @@ function registerCreate(sale: Command, io: Io): void {
   withTargetOptions(
     sale
       .command('create')
-      .description('make a sale, to which lots are added')
-      .requiredOption('--title <text>', 'what is sold')
-      .option('--place <text>', 'where')
-      .option('--currency <code>', 'three capital letters', 'USD')
-      .option('--premium <parts>', "the buyer's premium, as 25% or 0:26%,8000:20%")
-      .option('--tax <part>', 'as 20%')
+      .description('create a sale to add lots to')
+      .requiredOption('--title <text>', 'title shown to bidders')
+      .option('--place <text>', 'where the sale takes place')
+      .option('--currency <code>', 'ISO 4217 currency code, e.g. EUR', 'USD')
+      .option('--premium <parts>', "the buyer's premium, e.g. 25% or 0:26%,8000:20%")
+      .option('--tax <part>', 'tax rate, e.g. 20%')
       .option('--tax-on <what>', taxBases.join(', '), 'both')
-      .option('--fee <amount>', 'for each lot')
-      .option('--limit <amount>', 'the most that a bidder may owe, unless it has a limit of its own')
+      .option('--fee <amount>', 'fixed fee per lot')
+      .option('--limit <amount>', 'the most that a bidder may owe, unless they have an individual limit')
       .option(
         '--deposit <amount:times>',
-        'bidders may owe so many times what they have paid, as 500:10; the amount is the least',
+        'minimum deposit and multiplier, e.g. 500:10: bidders pay at least 500 and may owe 10 times their deposit',
       )
-      .option('--approval', 'bidders wait until they are admitted')
+      .option('--approval', 'require approval before a bidder can bid')
       .option(
         '--closes-every <duration>',
-        'soft close of a lot moves all later ones, so that the next closes so much after it',
+        'minimum time between lot closings; a soft close of one lot postpones all later lots',
       )
-      .option('--auctioneer <subject>', 'who may lead the lots; may be given several times', collect),
+      .option('--auctioneer <subject>', 'user who may run the lots as auctioneer; repeatable', collect),
   )
     .addHelpText(
       'after',
@@ -216,7 +216,7 @@ function registerSales(sale: Command, io: Io): void {
     } while (after !== undefined)
     if (target.isJson) for (const one of sales) printJson(io, one)
     else if (sales.length === 0)
-      printLine(io, 'no sales (make one: martillo sale create --title "Spring sale")')
+      printLine(io, 'no sales (create one: martillo sale create --title "Spring sale")')
     else {
       const rows = sales.map(({ id, lots, title }) => [id, String(lots), clip(plain(title), 60)])
       printLine(io, table([{ title: 'SALE' }, { title: 'LOTS', isRight: true }, { title: 'TITLE' }], rows))
@@ -231,14 +231,14 @@ function registerSales(sale: Command, io: Io): void {
       if (!target.isJson) printLots(io, await lotsOf(http, saleId))
     },
   )
-  withTargetOptions(sale.command('remove <id>').description('forget a sale whose lots are over')).action(
-    async (id: string, options: TargetOptions) => {
-      const target = new Target(options, io)
-      const saleId = readSaleId(id)
-      await target.http(await target.requireManagingToken()).removeSale(saleId)
-      print(target, io, { id: saleId, removed: true }, () => `removed ${saleId}`)
-    },
-  )
+  withTargetOptions(
+    sale.command('remove <id>').description('remove a sale whose lots have all ended'),
+  ).action(async (id: string, options: TargetOptions) => {
+    const target = new Target(options, io)
+    const saleId = readSaleId(id)
+    await target.http(await target.requireManagingToken()).removeSale(saleId)
+    print(target, io, { id: saleId, removed: true }, () => `removed ${saleId}`)
+  })
 }
 
 function printLots(io: Io, lots: readonly AuctionView[]): void {
@@ -264,16 +264,16 @@ function registerCatalogues(sale: Command, io: Io): void {
     sale
       .command('import <id> <file>')
       .description('add the lots of a catalogue (CSV or JSON)')
-      .option('--dry-run', 'check the file, show what each column becomes, and add nothing')
-      .option('--public <column>', 'publish a column that looks private; may be given several times', collect)
-      .option('--opens-at <moment>', 'when the lots open, as +10m or 2026-11-20T18:00:00Z; default: now')
+      .option('--dry-run', 'check the file and show how each column is used, without adding lots')
+      .option('--public <column>', 'publish a column that looks private; repeatable', collect)
+      .option('--opens-at <moment>', 'when the lots open, e.g. +10m or 2026-11-20T18:00:00Z; default: now')
       .option('--duration <duration>', 'how long the first lot is open', '1h')
+      .option('--every <duration>', "time between lot closings; default: the sale's setting, or 30s")
       .option(
-        '--every <duration>',
-        'how much later each further lot closes; default: as the sale says, or 30s',
+        '--soft-close <duration>',
+        'a bid within this time before the close extends the lot by the same time',
       )
-      .option('--soft-close <duration>', 'a bid in this time before the close gives as much again')
-      .option('--encoding <name>', 'where the file is not UTF-8'),
+      .option('--encoding <name>', 'file encoding, if it is not UTF-8'),
   )
     .addHelpText(
       'after',
@@ -306,7 +306,7 @@ function importCatalogue(io: Io) {
     }
     const { columns, faults, lots } = readCatalogue(readTextFile(file, options.encoding), file, plan)
     for (const fault of faults) note(io, fault)
-    if (faults.length > 0) throw usageFailure(`${faults.length} faults in ${file}; no lot was added`)
+    if (faults.length > 0) throw usageFailure(`${faults.length} errors in ${file}; no lot was added`)
     if (columns.length > 0) note(io, formatColumns(columns))
     if (options.dryRun !== true) {
       const http = target.http(await target.requireManagingToken())
@@ -327,7 +327,7 @@ function importCatalogue(io: Io) {
       added: options.dryRun !== true,
       columns: columns.map(({ example: _example, ...column }) => column),
     }
-    print(target, io, done, () => `${lots.length} lots ${options.dryRun === true ? 'are right' : 'added'}`)
+    print(target, io, done, () => `${lots.length} lots ${options.dryRun === true ? 'are valid' : 'added'}`)
   }
 }
 
@@ -357,7 +357,7 @@ function registerPurchases(sale: Command, io: Io): void {
     sale
       .command('purchases <id>')
       .description('print who bought what, and what it costs with premium, tax and fee')
-      .option('--paddle <number>', 'of one bidder alone'),
+      .option('--paddle <number>', 'only the purchases of this paddle'),
   ).action(async (id: string, options: PurchaseOptions) => {
     const target = new Target(options, io)
     const saleId = readSaleId(id)
@@ -373,7 +373,8 @@ function registerPurchases(sale: Command, io: Io): void {
       after = page.next
     } while (after !== undefined)
     if (target.isJson) for (const one of purchases) printJson(io, one)
-    else printLine(io, purchases.length === 0 ? 'nothing was sold yet' : purchasesText(purchases, currency))
+    else
+      printLine(io, purchases.length === 0 ? 'nothing has been sold yet' : purchasesText(purchases, currency))
   })
 }
 
@@ -381,10 +382,10 @@ function registerPaddles(sale: Command, io: Io): void {
   withTargetOptions(
     sale
       .command('admit <id> <bidder>')
-      .description('decide about a bidder of a sale')
+      .description('approve, suspend or set a limit for a bidder in a sale')
       .option('--status <status>', paddleStatuses.join(', '), 'approved')
-      .option('--limit <amount>', 'the most that it may owe')
-      .option('--reason <text>', 'why: kept in the stream of the house'),
+      .option('--limit <amount>', 'the most that the bidder may owe')
+      .option('--reason <text>', 'reason, recorded in the audit log'),
   ).action(async (id: string, bidder: string, options: AdmitOptions) => {
     const target = new Target(options, io)
     const status = paddleStatuses.find((one) => one === options.status)
@@ -400,17 +401,17 @@ function registerPaddles(sale: Command, io: Io): void {
       ...(limit !== undefined && { limit: readAmount(limit, currency) }),
       ...(reason !== undefined && { reason }),
     }
-    print(target, io, await http.admitBidder(saleId, decision), paddleText(currency))
+    print(target, io, await http.admitBidder(saleId, decision), paddleText(currency, 'staff'))
   })
   withTargetOptions(
-    sale.command('enter <id>').description('ask for a paddle, as the bidder of this machine'),
+    sale.command('enter <id>').description('request a paddle for the bidder stored on this machine'),
   ).action(async (id: string, options: TargetOptions) => {
     const target = new Target(options, io)
     const saleId = readSaleId(id)
     const token = target.givenToken ?? (await target.bidder(undefined)).token
     const http = target.http(token)
     const { currency } = await http.sale(saleId)
-    print(target, io, await http.enterSale(saleId), paddleText(currency))
+    print(target, io, await http.enterSale(saleId), paddleText(currency, 'bidder'))
   })
 }
 
@@ -422,13 +423,15 @@ interface LotOptions extends TargetOptions {
 function registerLotVerbs(program: Command, io: Io): void {
   const lot = program
     .command('lot')
-    .description('lead a lot of a sale; the hammer is `auction close`, and `auction cancel` passes it over')
+    .description(
+      'run a lot as the auctioneer; use `auction close` for the hammer and `auction cancel` to skip the lot',
+    )
   const verb = (words: string, description: string): Command =>
     withTargetOptions(
       lot
         .command(words)
         .description(description)
-        .option('--reason <text>', 'why: kept in the stream of the house'),
+        .option('--reason <text>', 'reason, recorded in the audit log'),
     )
   /** Sends what `bodyOf` makes of the arguments, given the lot as it is. */
   const act =
@@ -444,20 +447,20 @@ function registerLotVerbs(program: Command, io: Io): void {
       const view = await http.direct(auctionId, path, { ...body, ...(reason !== undefined && { reason }) })
       print(target, io, view, (one) => auctionText(one, systemClock.nowMs()))
     }
-  verb('open <id>', 'open a lot before its time').action(act('open'))
-  verb('reopen <id>', 'take back the hammer, until another lot opens or is over').action(act('reopen'))
-  verb('ask <id> <amount>', 'ask for this amount').action(
+  verb('open <id>', 'open a lot ahead of schedule').action(act('open'))
+  verb('reopen <id>', 'reopen a closed lot; possible until another lot opens or ends').action(act('reopen'))
+  verb('ask <id> <amount>', 'set the asking bid').action(
     act('asking-bid', ([amount = ''], { currency }) => ({ amount: readAmount(amount, currency) })),
   )
-  verb('bid <id> <paddle> <amount>', 'bid for somebody in the room or on the telephone').action(
+  verb('bid <id> <paddle> <amount>', 'place a bid for a bidder in the room or on the telephone').action(
     act('floor-bid', ([paddle = '', amount = ''], { currency }) => ({
       paddle: readInteger('PADDLE', paddle, 1, 1_000_000),
       amount: readAmount(amount, currency),
     })),
   )
-  verb('retract <id>', 'take back the last bid').action(act('retract-bid'))
+  verb('retract <id>', 'retract the last bid').action(act('retract-bid'))
   withTargetOptions(
-    lot.command('say <id> <text>').description('say something to all who follow the sale'),
+    lot.command('say <id> <text>').description('send a message to everyone following the sale'),
   ).action(act('announce', ([text = '']) => ({ text })))
   withTargetOptions(lot.command('warn <id>').description('give fair warning before the hammer')).action(
     act('announce', () => ({ kind: 'fair_warning', text: 'Fair warning' })),

@@ -25,7 +25,7 @@ export async function operatorLink(url: string, dataDir: string, io: Io): Promis
     // Terminals are logged and shared, so the link carries a one-time code instead of the token.
     return signInLink(url, (await target.http(token).createSignInCode()).code)
   } catch (error) {
-    note(io, `martillo: no link to sign in with: ${(error as Error).message}`)
+    note(io, `martillo: could not create a sign-in link: ${(error as Error).message}`)
     return undefined
   }
 }

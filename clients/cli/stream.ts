@@ -24,14 +24,17 @@ export function registerStreamVerb(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('stream')
-      .description('print what happened: to a bidder, in an auction, what was sold, who did what')
-      .argument('<name>', 'account, auction/ID, book/ID, sales, house, or account/ID of somebody else')
+      .description('print the events of an account, auction or book, completed sales, or the audit log')
+      .argument(
+        '<name>',
+        'account, auction/ID, book/ID, sales, house (the audit log), or account/ID for another user',
+      )
       .option(
         '--after <cursor>',
         'continue after this event; every event is printed with its cursor (--json)',
       )
-      .option('--follow', 'wait for what comes next, until Ctrl-C')
-      .option('--as <name>', 'read as this bidder of yours'),
+      .option('--follow', 'keep printing new events, until Ctrl-C')
+      .option('--as <name>', 'read as this named bidder'),
   )
     .addHelpText(
       'after',
@@ -61,7 +64,7 @@ async function stream(target: Target, name: string, options: StreamOptions, io: 
 }
 
 function noteRemoved(io: Io, untilMs: number): void {
-  note(io, `martillo: what happened until ${momentText(untilMs)} is removed`)
+  note(io, `martillo: events up to ${momentText(untilMs)} have been deleted`)
 }
 
 interface Following {
@@ -123,7 +126,7 @@ class Printer {
       }
       case 'history_removed': {
         const { auctions, endedUntil } = event
-        return `${at}  the house: removed the history of ${auctions} auctions that ended until ${momentText(endedUntil)}`
+        return `${at}  the server: removed the history of ${auctions} auctions that ended by ${momentText(endedUntil)}`
       }
       case 'sale_made': {
         const { auctionId, currency, hammerPrice, sellerId, winnerId } = event
@@ -132,11 +135,11 @@ class Printer {
       }
       case 'sale_undone': {
         const { auctionId, currency, hammerPrice, winnerId } = event
-        return `${at}  ${auctionId}: open again; the sale to ${plain(winnerId)} for ${formatAmount(hammerPrice, currency)} does not count`
+        return `${at}  ${auctionId}: reopened; the sale to ${plain(winnerId)} for ${formatAmount(hammerPrice, currency)} is void`
       }
       case 'deposit_forfeited': {
         const { auctionId, currency, deposit, payerId } = event
-        return `${at}  ${auctionId}: ${plain(payerId)} did not reveal its bid and forfeits ${formatAmount(deposit, currency)}`
+        return `${at}  ${auctionId}: ${plain(payerId)} did not reveal their bid and forfeits ${formatAmount(deposit, currency)}`
       }
       case 'deposit_recorded': {
         const { amount, bidderId, currency, kind, reference, saleId } = event

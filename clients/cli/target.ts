@@ -30,14 +30,14 @@ const urlDefault = 'http://127.0.0.1:8080'
 
 export function withTargetOptions(command: Command): Command {
   return command
-    .option('--json', 'print machine-readable lines')
+    .option('--json', 'print JSON, one object per line')
     .option('--house <name>', 'use a saved profile (martillo profile add)')
-    .option('--wait-ready <duration>', 'first wait this long for a house that is starting, as 30s')
-    .option('--url <url>', `address of the house (MARTILLO_URL; default: ${urlDefault})`)
-    .option('--token <token>', 'act with this token (MARTILLO_TOKEN; default: by the data folder)')
+    .option('--wait-ready <duration>', 'wait up to this long for the server to start, e.g. 30s')
+    .option('--url <url>', `server URL (MARTILLO_URL; default: ${urlDefault})`)
+    .option('--token <token>', 'access token (MARTILLO_TOKEN; default: read from the data folder)')
     .option(
       '--data <dir>',
-      'data folder of the house, for its operator.token (MARTILLO_DATA_DIR; default: ./data)',
+      "server's data folder, which contains operator.token (MARTILLO_DATA_DIR; default: ./data)",
     )
 }
 
@@ -72,7 +72,7 @@ export function readUrl(text: string): string {
   }
   const protocol = { 'http:': 'http:', 'https:': 'https:', 'ws:': 'http:', 'wss:': 'https:' }[url.protocol]
   if (protocol === undefined || url.username !== '' || url.search !== '' || url.hash !== '')
-    throw usageFailure(`not the address of a house: ${text} (write it as ${urlDefault})`)
+    throw usageFailure(`not a server URL: ${text} (write it as ${urlDefault})`)
   return `${protocol}//${url.host}${url.pathname}`.replace(/\/+$/, '')
 }
 
@@ -98,11 +98,11 @@ export class Target {
 
   constructor(given: TargetOptions, io: Io) {
     if (given.house !== undefined && given.url !== undefined)
-      throw usageFailure('--house and --url exclude each other')
+      throw usageFailure('--house and --url cannot be used together')
     const options = given.house === undefined ? given : { ...readProfile(given.house, io), ...given }
     this.#options = options
     this.#io = io
-    this.#dataDir = options.data ?? io.env['MARTILLO_DATA_DIR'] ?? './data'
+    this.#dataDir = options.data ?? (io.env['MARTILLO_DATA_DIR'] || './data')
     this.url = readUrl(options.url ?? io.env['MARTILLO_URL'] ?? urlDefault)
   }
 
@@ -128,7 +128,7 @@ export class Target {
     if (token !== undefined) return token
     await this.http().auctions({ limit: 1 })
     throw usageFailure(
-      `this takes a token, and ${join(this.#dataDir, 'operator.token')} cannot be read (give --token, or --data with the folder of the house)`,
+      `this command needs a token, and ${join(this.#dataDir, 'operator.token')} cannot be read (use --token, or --data with the server's data folder)`,
     )
   }
 
@@ -141,7 +141,7 @@ export class Target {
       random: Math.random,
       newId: randomUUID,
       onIgnoredFields: (paths) =>
-        note(this.#io, `warning: the server ignored fields that it does not know: ${paths.join(', ')}`),
+        note(this.#io, `warning: the server ignored unknown fields: ${paths.join(', ')}`),
       ...options,
     })
   }
@@ -197,7 +197,7 @@ export class Target {
       renameSync(`${path}.new`, path)
     } catch (cause) {
       const why = cause instanceof Error ? cause.message : String(cause)
-      throw usageFailure(`cannot keep a token in ${path}: ${why} (give --token, or another --data)`)
+      throw usageFailure(`cannot save a token in ${path}: ${why} (use --token, or another --data folder)`)
     }
     return path
   }

@@ -35,9 +35,9 @@ export function decodeText(bytes: Uint8Array, file: string, encoding: string | u
   try {
     text = decoder.decode(bytes)
   } catch {
-    if (label !== undefined) throw usageFailure(`${file}: not text in ${label}`)
+    if (label !== undefined) throw usageFailure(`${file}: not valid ${label} text`)
     throw usageFailure(
-      `${file}:${firstBadLine(bytes)}: not UTF-8 (save it as UTF-8, or name what it is: --encoding windows-1252)`,
+      `${file}:${firstBadLine(bytes)}: not UTF-8 (save it as UTF-8, or specify its encoding, e.g. --encoding windows-1252)`,
     )
   }
   const damaged = /[\uFFFD\0]/.exec(text)
@@ -45,7 +45,7 @@ export function decodeText(bytes: Uint8Array, file: string, encoding: string | u
     const line = text.slice(0, damaged.index).split('\n').length
     const what = damaged[0] === '\0' ? 'is not text' : 'lost characters in an earlier conversion'
     throw usageFailure(
-      `${file}:${line}: ${what} (save it as UTF-8 from its source, or name it: --encoding NAME)`,
+      `${file}:${line}: ${what} (save the original as UTF-8, or specify its encoding: --encoding NAME)`,
     )
   }
   return text
@@ -62,7 +62,7 @@ function decoderOf(label: string): InstanceType<typeof TextDecoder> {
   try {
     return new TextDecoder(label, { fatal: true })
   } catch {
-    throw usageFailure(`not an encoding: ${label} (as utf-8, utf-16le, windows-1252, iso-8859-15)`)
+    throw usageFailure(`not an encoding: ${label} (e.g. utf-8, utf-16le, windows-1252, iso-8859-15)`)
   }
 }
 

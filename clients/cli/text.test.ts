@@ -13,8 +13,8 @@ describe('RANK3 and RANK4: an auction in which bidders see ranks, in a terminal'
       { type: 'outbid', ...event, price: 900, you: { status: 'outbid' } },
     ]
     expect(heard.map((one) => ownEventText(one, 'EUR'))).toEqual([
-      'number 2 of the bids',
-      'offered 357.50 EUR by bidder-4, number 1 of the bids',
+      'ranked 2',
+      'offered 357.50 EUR by bidder-4, ranked 1',
       'outbid at 9.00 EUR',
     ])
     expect(ownEventText(heard[2] as PrivateEventFrame, undefined)).toBe('outbid at 900')
@@ -22,9 +22,7 @@ describe('RANK3 and RANK4: an auction in which bidders see ranks, in a terminal'
 
   it('shows the place of a bid, and the ranking to those who may see it', () => {
     const you = { status: 'none', maxBid: 900, rank: 2, rankAt: 5 } as const
-    expect(auctionText(view({ currency: 'EUR', you }), 0)).toMatch(
-      /^you +number 2 of the bids, with 9\.00 EUR$/m,
-    )
+    expect(auctionText(view({ currency: 'EUR', you }), 0)).toMatch(/^you +ranked 2, with 9\.00 EUR$/m)
     const ranking = [{ bidder: 'bidder-2', amount: 850 }]
     expect(auctionText(view({ currency: 'EUR', ranking }), 0)).toMatch(/^number 1 +8\.50 EUR by bidder-2$/m)
   })

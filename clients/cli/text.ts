@@ -76,7 +76,7 @@ export function statusText(view: AuctionView, nowMs: number): string {
       return `scheduled, opens in ${durationText(view.opensAt - nowMs)}`
     case 'open':
       if (view.revealing === true)
-        return `closed for new bids, bidders reveal theirs for ${durationText(Math.max(0, view.closesAt - nowMs))}`
+        return `closed for new bids, ${durationText(Math.max(0, view.closesAt - nowMs))} left to reveal bids`
       return view.closesAt > nowMs
         ? `open, closes in ${durationText(view.closesAt - nowMs)}`
         : 'open, closing now'
@@ -140,9 +140,9 @@ export function ownEventText(event: PrivateEventFrame, currency: string | undefi
     case 'reveal_due':
       return `bids are closed; reveal yours until ${momentText(event.closesAt)}`
     case 'ranked':
-      return `number ${event.you.rank} of the bids`
+      return `ranked ${event.you.rank}`
     case 'offer_made':
-      return `offered ${money(event.price)} by ${plain(event.bidder)}, number ${event.rank} of the bids`
+      return `offered ${money(event.price)} by ${plain(event.bidder)}, ranked ${event.rank}`
     case 'outbid':
     case 'won':
     case 'lost':
@@ -154,7 +154,7 @@ export function ownEventText(event: PrivateEventFrame, currency: string | undefi
 function ownText({ maxBid, rank, status }: Standing, money: (amount: number) => string): string | undefined {
   const limit = maxBid === undefined ? '' : `, up to ${money(maxBid)}`
   if (rank !== undefined && maxBid !== undefined)
-    return `${status === 'none' ? '' : `${status}, `}number ${rank} of the bids, with ${money(maxBid)}`
+    return `${status === 'none' ? '' : `${status}, `}ranked ${rank}, with ${money(maxBid)}`
   return status === 'none' ? undefined : status + limit
 }
 
@@ -165,7 +165,7 @@ export function eventText(event: PublicEventFrame, currency: string): string {
     switch (event.type) {
       case 'bid_placed': {
         const leads =
-          event.bidder === event.highBidder ? 'leads' : `outbid at once by ${plain(event.highBidder)}`
+          event.bidder === event.highBidder ? 'leads' : `immediately outbid by ${plain(event.highBidder)}`
         const reserve = event.reserve === 'not_met' ? ', reserve not met' : ''
         return `${plain(event.bidder)} ${leads} at ${money(event.price)}, asking ${money(event.askingBid)}${reserve}`
       }
@@ -189,10 +189,10 @@ export function eventText(event: PublicEventFrame, currency: string): string {
         return `sold to ${plain(event.winner)} for ${money(event.hammerPrice)}`
       case 'bid_retracted': {
         const price = event.price === undefined ? 'no bid' : money(event.price)
-        return `the last bid of ${plain(event.bidder)} was taken back: ${price}, asking ${money(event.askingBid)}`
+        return `the last bid of ${plain(event.bidder)} was retracted: ${price}, asking ${money(event.askingBid)}`
       }
       case 'lot_reopened':
-        return `open again, closes ${momentText(event.closesAt)}`
+        return `reopened, closes ${momentText(event.closesAt)}`
       case 'asking_bid_set':
         return `asking ${money(event.askingBid)}`
       case 'auction_passed':

@@ -25,11 +25,11 @@ describe('CLI12 durations and moments', () => {
       '1795000000',
       '2026-11-20T18:00:00.0005Z',
     ])
-      expect(() => readMoment(text, 0), text).toThrow('not a moment: ')
-    expect(() => readMoment('2026-11-20T18:00', 0)).toThrow('(say the zone: 2026-11-20T18:00Z, or')
+      expect(() => readMoment(text, 0), text).toThrow(/not a date and time: |missing time zone: /)
+    expect(() => readMoment('2026-11-20T18:00', 0)).toThrow('(write it as 2026-11-20T18:00Z or')
     const nowMs = Date.UTC(2026, 10, 20, 18)
     expect(readMoment('2026-11-20T17:59:30Z', nowMs)).toBe(nowMs - 30_000)
-    expect(() => readMoment('2026-11-20T17:50:00Z', nowMs)).toThrow('not a moment to come')
+    expect(() => readMoment('2026-11-20T17:50:00Z', nowMs)).toThrow('not in the future')
   })
 
   it('are printed by their two largest units', () => {

@@ -32,9 +32,10 @@ export function readMoment(text: string, nowMs: number): number {
   if (text.startsWith('+')) return nowMs + readDuration(text.slice(1))
   const moment = parseMoment(text)
   if (moment === undefined || !Number.isInteger(moment.atMs))
-    throw usageFailure(`not a moment: ${text} (write it as +10m or 2026-11-20T18:00:00Z)`)
-  if (!moment.hasZone) throw usageFailure(`not a moment: ${text} (say the zone: ${text}Z, or ${text}+01:00)`)
-  if (moment.atMs < nowMs - pastAllowedMs) throw usageFailure(`not a moment to come: ${text}`)
+    throw usageFailure(`not a date and time: ${text} (write it as +10m or 2026-11-20T18:00:00Z)`)
+  if (!moment.hasZone)
+    throw usageFailure(`missing time zone: ${text} (write it as ${text}Z or ${text}+01:00)`)
+  if (moment.atMs < nowMs - pastAllowedMs) throw usageFailure(`not in the future: ${text}`)
   return moment.atMs
 }
 
@@ -67,7 +68,7 @@ export function readStep(text: string, currency: string): Omit<IncrementBand, 'f
 }
 
 export function readAuctionId(text: string): AuctionId {
-  if (!isId(text)) throw usageFailure(`not an auction id: ${text} (see them: martillo auction list)`)
+  if (!isId(text)) throw usageFailure(`not an auction id: ${text} (list auctions: martillo auction list)`)
   return text as AuctionId
 }
 
@@ -75,11 +76,11 @@ export function readAuctionId(text: string): AuctionId {
 export function readInteger(name: string, text: string, min: number, max: number): number {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN
   if (!(value >= min && value <= max))
-    throw usageFailure(`not a value of ${name}: ${text} (an integer from ${min} to ${max})`)
+    throw usageFailure(`invalid value for ${name}: ${text} (an integer from ${min} to ${max})`)
   return value
 }
 
 export function readSaleId(text: string): SaleId {
-  if (!isId(text)) throw usageFailure(`not the id of a sale: ${text} (see them: martillo sale list)`)
+  if (!isId(text)) throw usageFailure(`not a sale id: ${text} (list sales: martillo sale list)`)
   return text as SaleId
 }

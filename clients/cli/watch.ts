@@ -28,8 +28,8 @@ export function registerWatchVerb(program: Command, io: Io): void {
       .command('watch')
       .description('follow auctions until they end: a live table on a terminal, lines in a pipe')
       .argument('<id...>', 'ids of the auctions')
-      .option('--lines', 'print a line for each event on a terminal too')
-      .option('--as <name>', 'watch as this bidder of yours: be notified when you are outbid'),
+      .option('--lines', 'print one line per event, even on a terminal')
+      .option('--as <name>', 'watch as this named bidder, and be notified when you are outbid'),
   )
     .addHelpText(
       'after',
@@ -186,7 +186,7 @@ export function noteStates(target: Target, io: Io): (state: SessionState) => voi
   let former: SessionState['name'] | undefined
   return ({ name, reason }) => {
     if (name === 'reconnecting' && name !== former)
-      note(io, `lost the house (${reason.replaceAll('_', ' ')}); trying again at ${target.url}`)
+      note(io, `disconnected from the server (${reason.replaceAll('_', ' ')}); reconnecting to ${target.url}`)
     else if (name === 'open') note(io, `connected to ${target.url}`)
     former = name
   }

@@ -564,7 +564,7 @@ export class HouseHttp {
       const response = await this.#options.fetch(this.#base + path, request)
       return { response, text: await response.text() }
     } catch (cause) {
-      throw new ClientError('unreachable', `no answer from ${this.#base}`, { cause })
+      throw new ClientError('unreachable', `no response from ${this.#base}`, { cause })
     }
   }
 
@@ -586,7 +586,10 @@ function answerOf<Answer>(response: HttpResponse, text: string): Answer {
   if (response.status === 204) return {} as Answer
   const read = readJson(text, answerDepthMax)
   if (!read.ok || typeof read.value !== 'object' || read.value === null)
-    throw new ClientError('unexpected_answer', `status ${response.status} without a JSON object`)
+    throw new ClientError(
+      'unexpected_answer',
+      `the server returned status ${response.status} without a JSON object`,
+    )
   return read.value as Answer
 }
 
@@ -595,7 +598,7 @@ function failureOf(response: HttpResponse, text: string): ProblemError | ClientE
   if (read.ok && isProblem(read.value)) return new ProblemError(read.value)
   return new ClientError(
     'unexpected_answer',
-    `status ${response.status} without a problem that could be read`,
+    `the server returned status ${response.status} without a readable error`,
   )
 }
 

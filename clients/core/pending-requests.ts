@@ -59,7 +59,10 @@ export class PendingRequests {
   place(id: number, frame: RequestFrame): Promise<Outcome> {
     if (this.#pending.size >= pendingMax)
       return Promise.reject(
-        new ClientError('too_many_pending', `${pendingMax} requests wait for an answer already`),
+        new ClientError(
+          'too_many_pending',
+          `too many pending requests: ${pendingMax} are already waiting for a response`,
+        ),
       )
     return new Promise((resolve, reject) => {
       const settle = (outcome: Outcome | ClientError): void => {
@@ -68,7 +71,7 @@ export class PendingRequests {
       }
       const bid: Pending = { frame, settle, retries: 0, sentMs: undefined, cancelTimers: [] }
       const { clock, patienceMs } = this.#options
-      bid.cancelTimers.push(clock.setTimer(patienceMs, () => this.#giveUp(id, 'no answer came in time')))
+      bid.cancelTimers.push(clock.setTimer(patienceMs, () => this.#giveUp(id, 'the request timed out')))
       this.#pending.set(id, bid)
       this.#send(bid)
     })
@@ -101,7 +104,8 @@ export class PendingRequests {
     const bid = this.#take(id)
     if (bid === undefined) return
     const { frame } = bid
-    const how = 'requestId' in frame ? `ask again with requestId ${frame.requestId}` : 'send the same again'
+    const how =
+      'requestId' in frame ? `retry with requestId ${frame.requestId}` : 'send the same request again'
     bid.settle(
       bid.sentMs !== undefined
         ? new ClientError('outcome_unknown', `${why}; ${how}`)

@@ -50,7 +50,7 @@ export function platformTransport(given = globals.WebSocket): Transport {
   if (given === undefined)
     throw new ClientError(
       'unreachable',
-      'this platform has no WebSocket: give a class, as that of the package ws',
+      'this platform has no WebSocket: pass a WebSocket class, such as the one from the ws package',
     )
   return webSocketTransport(given, platformClock)
 }

@@ -47,7 +47,11 @@ export class SealedBids {
   async commit(auctionId: AuctionId, amount: Amount): Promise<BidOutcome> {
     const { keep, randomBytes, session } = this.#options
     const bidder = session.subject
-    if (bidder === undefined) throw new ClientError('unreachable', 'the house has not said who bids')
+    if (bidder === undefined)
+      throw new ClientError(
+        'unreachable',
+        'the server has not identified the bidder: connect with a bidder token',
+      )
     const nonce = Array.from(randomBytes(nonceBytes), (byte) => byte.toString(16).padStart(2, '0')).join('')
     const commitment = commitmentOf({ auctionId, bidder, amount, nonce })
     keep.setItem(keyOf(commitment), JSON.stringify({ auctionId, amount, nonce }))

@@ -634,10 +634,11 @@ export class Session {
 
   #closedError(reason: SessionReason): ClientError {
     const url = this.#urls.join(', ')
-    if (reason === 'unreachable') return new ClientError('unreachable', `no answer from ${url}`)
+    if (reason === 'unreachable') return new ClientError('unreachable', `no response from ${url}`)
     if (reason === 'not_a_house')
-      return new ClientError('unexpected_answer', `what answers at ${url} does not speak the protocol`)
-    if (reason === 'token') return new ClientError('closed', 'the token is not valid, or no longer')
+      return new ClientError('unexpected_answer', `the server at ${url} does not speak the Martillo protocol`)
+    if (reason === 'token')
+      return new ClientError('closed', 'the token is not valid: it may have expired or been revoked')
     return new ClientError('closed', `the session is closed (${reason})`)
   }
 }

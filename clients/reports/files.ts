@@ -74,7 +74,7 @@ export function lock(path: string): () => void {
       const who = holder === undefined ? 'another process' : `process ${holder.pid} on ${holder.host}`
       throw new ReportError(
         'busy',
-        `${who} is writing ${basename(path, '.lock')}: wait for it, or for a minute if it died`,
+        `${who} is writing ${basename(path, '.lock')}: wait for it to finish, or for one minute if it crashed`,
       )
     }
     rmSync(path, { force: true })

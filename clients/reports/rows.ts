@@ -120,7 +120,7 @@ const pageSchema = z.object({
 })
 
 const badData = (what: string): ReportError =>
-  new ReportError('bad_data', `the house sent ${what}: check --url, and use the same version as the house`)
+  new ReportError('bad_data', `the server sent ${what}: check --url, and use the same version as the server`)
 
 async function* pagesOf({ joins, period, report, terms }: Job, read: ReadPage, first: string | undefined) {
   const joiners = joins.map((join) => joiner(join, report))
@@ -141,7 +141,7 @@ async function* pagesOf({ joins, period, report, terms }: Job, read: ReadPage, f
     if (page.serverTime < period.toMs + settleMs)
       throw new ReportError(
         'not_over',
-        `the period is not over yet by the clock of the house (${new Date(page.serverTime).toISOString()})`,
+        `the period is not over yet according to the server's clock (${new Date(page.serverTime).toISOString()})`,
       )
     if (page.next !== undefined) coming = ask(page.next)
     const rows = recordsOf(report.table, page)

@@ -86,7 +86,7 @@ export function checked<T>(schema: z.ZodType<T>, value: unknown, place: string):
 export async function csvLookup(text: string, key: string, fields: readonly string[]): Promise<Lookup> {
   const { parse } = await import('csv-parse/sync')
   const [heading = [], ...records] = parse(text, { skip_empty_lines: true })
-  if (!heading.includes(key)) throw new Error(`the heading has no column "${key}"`)
+  if (!heading.includes(key)) throw new Error(`the header has no column "${key}"`)
   const index = new Map<unknown, Found>()
   for (const [at, record] of records.entries()) {
     // As in RFC 7111, the heading is row 1.

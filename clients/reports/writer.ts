@@ -81,7 +81,7 @@ export async function writeReport(job: Job, writing: Writing): Promise<Manifest>
   if (digest === undefined)
     throw new ReportError(
       'damaged',
-      `a part of ${destination.location} was lost or changed: the same command writes it again`,
+      `a part of ${destination.location} was lost or changed: run the same command to write it again`,
     )
   const journal: Manifest['journal'] = []
   for (const head of progress.heads) journal.push({ ...head, checkpoint: await house.checkpoint(head) })
@@ -137,7 +137,7 @@ async function writeParts(job: Job, progress: Progress, writing: Writing): Promi
     filled = 0
   }
   const read: ReadPage = async (table, query) => {
-    if (signal.aborted) throw new ReportError('stopped', 'stopped: the same command resumes')
+    if (signal.aborted) throw new ReportError('stopped', 'stopped: run the same command to resume')
     const page = await house.read(table, query)
     const head = headSchema.safeParse(page.head).data
     if (head !== undefined && head.group <= heads.length) heads[head.group] = head

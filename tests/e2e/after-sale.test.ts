@@ -110,7 +110,7 @@ describe.skipIf(!hasPostgres)('after the sale', () => {
       succeeded(await martillo(['after-sale', ...args, '--url', house.url, '--data', dataDir])).stdout
     expect(await verb('orders')).toContain(`${orders[0]?.id}  delivered  5.00 USD`)
     expect(await verb('orders', orders[0]?.id ?? '')).toMatch(/tracking +trk-.*\n.*sales {2}SaleMade\n/s)
-    expect(await verb('parked')).toBe('every order goes on\n')
+    expect(await verb('parked')).toBe('no parked orders\n')
     const { code, stderr } = await house.stop()
     expect(code).toBe(0)
     // No line of the log: to start and to stop is no fault.

@@ -35,13 +35,13 @@ export function registerDemoVerb(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('demo')
-      .description('hold a sale with pictures and bidders of its own, to see a house at work')
-      .option('--lots <number>', `how many lots a sale has, up to ${things.length}`, String(things.length))
-      .option('--every <duration>', 'a lot closes every so often', everyDefault),
+      .description('run a demo sale with pictures and simulated bidders')
+      .option('--lots <number>', `number of lots per sale, up to ${things.length}`, String(things.length))
+      .option('--every <duration>', 'time between lot closings', everyDefault),
   )
     .addHelpText(
       'after',
-      '\nExample:\n  $ martillo demo --every 5s\nOr with the house: martillo start --demo',
+      '\nExample:\n  $ martillo demo --every 5s\nOr start a server with the demo: martillo start --demo',
     )
     .action((options: DemoOptions) => playDemo(options, io))
 }
@@ -51,7 +51,7 @@ export async function playDemo(options: TargetOptions & Partial<DemoOptions>, io
   const lotCount = readInteger('--lots', options.lots ?? String(things.length), 1, things.length)
   const everyMs = readDuration(options.every ?? everyDefault)
   if (everyMs < 1_000 || everyMs > everyMsMax)
-    throw usageFailure(`not a value of --every: ${options.every} (1s to 1h)`)
+    throw usageFailure(`invalid value for --every: ${options.every} (1s to 1h)`)
   const target = new Target(options, io)
   const houseFor = (token: string): HouseHttp => target.http(token, { unreachableRepeatsMax })
   const token = await target.requireManagingToken()

@@ -22,8 +22,8 @@ function momentReader(first: string): ReadTime {
   const hasZone = parseMoment(first)?.hasZone
   return (text) => {
     const moment = parseMoment(text)
-    if (moment === undefined) return 'is not a date with time, as that of the first bid is'
-    if (moment.hasZone !== hasZone) return 'must have a zone in all rows, or in none'
+    if (moment === undefined) return "is not a date and time, but the first bid's is"
+    if (moment.hasZone !== hasZone) return 'must have a time zone in all rows or in none'
     return moment.atMs
   }
 }
@@ -34,9 +34,9 @@ function numberReader(texts: readonly string[]): ReadTime {
   // Three digits after a comma can be a group; any other number of them shows what the comma means in this file.
   const isCommaDecimal = texts.some((text) => /^-?(?:0+,\d+|\d+,(?!\d{3}$)\d+)$/.test(text))
   return (text) => {
-    if (!number.test(text)) return 'is not a number, nor a date with time as 2026-11-20T18:00:00Z'
-    if (hasComma && hasPoint) return 'has points in some rows and commas in others; which is the fraction'
-    if (text.includes(',') && !isCommaDecimal) return 'can be read as two numbers; write it with a point'
+    if (!number.test(text)) return 'is not a number, or a date and time such as 2026-11-20T18:00:00Z'
+    if (hasComma && hasPoint) return 'has points in some rows and commas in others; use one decimal separator'
+    if (text.includes(',') && !isCommaDecimal) return 'is ambiguous; write it with a decimal point'
     const value = Number(text.replace(',', '.'))
     return Number.isFinite(value) ? value : 'is not a finite number'
   }

@@ -31,7 +31,7 @@ function jsonTable(text: string, file: string): IncrementBand[] {
       step,
       ...(stepBasisPoints !== undefined && { stepBasisPoints }),
     }))
-  throw usageFailure(`${file}: not a table of increments (as [{"from": 0, "step": 50}], in minor units)`)
+  throw usageFailure(`${file}: not a table of increments (e.g. [{"from": 0, "step": 50}], in minor units)`)
 }
 
 function csvTable(text: string, file: string, currency: string): IncrementBand[] {
@@ -41,9 +41,9 @@ function csvTable(text: string, file: string, currency: string): IncrementBand[]
     // A first line without a digit names the columns.
     if (bands.length === 0 && !/\d/.test(from + step)) {
       if (from.toLowerCase() === 'from') continue
-      throw usageFailure(`${file}:${line}: the first line names the columns from,step`)
+      throw usageFailure(`${file}:${line}: the first line must name the columns from,step`)
     }
-    if (rest.length > 0) throw usageFailure(`${file}:${line}: a band has two values, from and step`)
+    if (rest.length > 0) throw usageFailure(`${file}:${line}: each row needs two values, from and step`)
     bands.push({ from: readAmount(from, currency), ...readStep(step, currency) })
   }
   return bands

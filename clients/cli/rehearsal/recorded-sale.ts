@@ -73,14 +73,14 @@ export function readRecordedSale(
       if (isSameAmount(row[column], gathered.first[column], currency)) continue
       gathered.warned.add(column)
       warn(
-        `${at}: ${column} of auction ${row.auctionid} is not that of line ${gathered.first.line}, which counts`,
+        `${at}: ${column} of auction ${row.auctionid} differs from line ${gathered.first.line}; using the value from that line`,
       )
     }
     const time = timeOf(row.bidtime)
     if (typeof time === 'string') throw usageFailure(`${at}: bidtime ${time}: ${row.bidtime}`)
     gathered.bids.push({ bidder: row.bidder, amount: amountOf(row, 'bid', at, currency), time })
   }
-  if (auctions.size === 0) throw usageFailure(`${file}: there is no bid in it`)
+  if (auctions.size === 0) throw usageFailure(`${file}: the file contains no bids`)
   return [...auctions].map(([id, gathered]) => auctionOf(id, gathered, file, currency))
 }
 
@@ -95,13 +95,13 @@ function* rowsOf(text: string, file: string): Generator<Row> {
     )
   const repeated = columns.filter((column) => names.indexOf(column) !== names.lastIndexOf(column))
   if (repeated.length > 0)
-    throw usageFailure(`${file}:1: more than one column is named ${repeated.join(', ')}: which one counts?`)
+    throw usageFailure(
+      `${file}:1: more than one column is named ${repeated.join(', ')}: rename or remove the duplicates`,
+    )
   const places = columns.map((column) => [column, names.indexOf(column)] as const)
   for (const { line, fields } of records) {
     if (fields.length !== names.length)
-      throw usageFailure(
-        `${file}:${line}: ${fields.length} fields where the first line names ${names.length}`,
-      )
+      throw usageFailure(`${file}:${line}: ${fields.length} fields, but the header has ${names.length}`)
     const values = Object.fromEntries(
       places.map(([column, place]) => [column, fields[place]?.trim().normalize('NFC') ?? '']),
     )

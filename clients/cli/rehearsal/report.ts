@@ -101,8 +101,10 @@ export function resultsText(
     table(resultColumns, rows),
     '',
     `${winners} of ${auctions} auctions have the recorded winner, ${prices} the recorded price;`,
-    `${hidden_reserve} differ by a hidden reserve, ${unexplained} without an explanation.`,
+    `${hidden_reserve} differ because of a hidden reserve, ${unexplained} without an explanation.`,
     `${bidsAccepted} of ${bids} recorded bids were accepted.`,
-    ...(plain_bids === 0 ? [] : ['All bids rise to the price, as plain bids do: try --exact.']),
+    ...(plain_bids === 0
+      ? []
+      : ['The recorded bids look like plain bids rather than hidden maximums: try --exact.']),
   ].join('\n')
 }

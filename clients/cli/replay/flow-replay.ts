@@ -184,7 +184,7 @@ function placedBy(answer: BatchAnswers[number] | undefined, named: Named) {
   if (answer !== undefined && 'orderId' in answer)
     return { ...named, orderId: answer.orderId, left: answer.left }
   const code = answer !== undefined && 'code' in answer ? answer.code : 'none'
-  throw new CliFailure(exitCodes.refused, `the house refused order ${named.id} of the flow: ${code}`, {
+  throw new CliFailure(exitCodes.refused, `the server refused order ${named.id} of the flow: ${code}`, {
     code,
   })
 }

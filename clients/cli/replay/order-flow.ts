@@ -55,7 +55,7 @@ function workload(bytes: Buffer): Flow {
     at(number) {
       const from = headerBytes + number * recordBytes
       const type = types[bytes.readUInt8(from)]
-      if (type === undefined) throw new FlowError(`message ${number} is of no known type`)
+      if (type === undefined) throw new FlowError(`message ${number} has an unknown type`)
       return {
         type,
         isBuy: bytes.readUInt8(from + 1) === 0,
@@ -88,7 +88,7 @@ const sentence = /^(\d+) sells of 1 at (\d+) with ids 1\.\.\1, then an IOC buy (
 
 function madeBy(text: string): readonly CaseMessage[] {
   const numbers = sentence.exec(text)?.slice(1).map(Number)
-  if (numbers === undefined) throw new FlowError(`not a sentence that makes messages: ${text}`)
+  if (numbers === undefined) throw new FlowError(`unrecognized description of generated messages: ${text}`)
   const [count = 0, price = 0, id = 0, qty = 0, limit = 0] = numbers
   if (count > generatedMessagesMax)
     throw new FlowError(`a case may generate at most ${generatedMessagesMax} messages, not ${count}`)

@@ -64,7 +64,7 @@ export function readCatalogue(text: string, file: string, plan: LotPlan): Catalo
       if (fault !== undefined) found.push(fault)
     }
     const { lot: number } = lot
-    if (number !== undefined && numbers.has(number)) found.push(`lot ${String(number)} is there twice`)
+    if (number !== undefined && numbers.has(number)) found.push(`lot ${String(number)} appears twice`)
     numbers.add(number)
     checked.push({ place, lot, faults: found })
     faults.push(...found.map((fault) => `${place}: ${fault}`))
@@ -110,7 +110,9 @@ function planFaults(plan: LotPlan, right: number, count: number): string[] {
   if (count === 0) return ['no lots']
   const faults: string[] = []
   if (count > lotsPerSaleMax)
-    faults.push(`${count} lots, and a sale has at most ${lotsPerSaleMax}: make several of it`)
+    faults.push(
+      `${count} lots, but a sale can have at most ${lotsPerSaleMax}: split the file into several sales`,
+    )
   if (durationOf(plan, Math.max(0, right - 1)) > durationMsMax)
     faults.push('the last lot would be open for more than 366 days: choose a shorter --duration or --every')
   return faults

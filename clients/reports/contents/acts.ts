@@ -8,7 +8,7 @@ import { columnsOf, type Report } from '../report.ts'
 
 export const acts: Report<'acts'> = {
   name: 'acts',
-  description: 'what operators, sellers and the house itself did, and why',
+  description: 'actions by operators, sellers and the server, with reasons',
   table: 'acts',
   columns: columnsOf({
     time: 'time',

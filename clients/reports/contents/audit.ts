@@ -8,7 +8,7 @@ import { columnsOf, type Report } from '../report.ts'
 
 export const audit: Report<'acts'> = {
   name: 'audit',
-  description: 'every act, with its position in the journal',
+  description: 'every audit event, with its position in the journal',
   table: 'acts',
   columns: columnsOf({
     time: 'time',

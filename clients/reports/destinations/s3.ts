@@ -17,7 +17,7 @@ export function s3Destination(location: string, endpoint?: string): Destination 
   const manifest = { ...file, Key: `${file.Key}${manifestSuffix}` }
   const s3 = createS3Client(endpoint)
   function fail(cause: Error): never {
-    const advice = 'check the bucket and the AWS_* variables; the same command resumes'
+    const advice = 'check the bucket and the AWS_* variables; run the same command to resume'
     throw new ReportError('storage', `${location}: ${cause.name}: ${cause.message} (${advice})`, { cause })
   }
   async function* guarded(body: unknown): AsyncGenerator<Uint8Array> {

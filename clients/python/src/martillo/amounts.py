@@ -27,7 +27,7 @@ def parse_amount(text: str, currency: str) -> int:
         raise ValueError(f"not an amount in {currency}: {text} (write it as {format_amount(1250, currency)})")
     amount = int(match[1] + fraction.ljust(digits, "0"))
     if amount > AMOUNT_MAX:
-        raise ValueError(f"more than an amount can be: {text}")
+        raise ValueError(f"amount is too large: {text}")
     return amount
 
 

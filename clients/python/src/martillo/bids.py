@@ -53,12 +53,12 @@ class PendingBids:
     async def place(self, frame: Frame) -> Frame:
         """Sends a bid now or with the next socket; gives `bid_accepted` or `bid_rejected`."""
         if len(self._pending) >= PENDING_MAX:
-            raise ClientError("too_many_pending", f"{PENDING_MAX} bids wait for an answer already")
+            raise ClientError("too_many_pending", f"too many pending bids: {PENDING_MAX} are already waiting for a response")
         bid = _Bid(frame)
         self._pending[frame["id"]] = bid
         self._transmit(bid)
         patience = asyncio.get_running_loop().call_later(
-            self._patience_s, self._give_up, frame["id"], "no answer came in time"
+            self._patience_s, self._give_up, frame["id"], "the request timed out"
         )
         try:
             return await bid.outcome

@@ -82,7 +82,7 @@ def _ask(request: Request) -> tuple[int, bytes, float]:
             after = refusal.headers.get("Retry-After", "")
             return refusal.code, refusal.read(), float(after) if after.isdigit() else 0.5
     except (URLError, OSError) as error:
-        raise ClientError("unreachable", f"no answer from {request.full_url}") from error
+        raise ClientError("unreachable", f"no response from {request.full_url}") from error
 
 
 def _answer(status: int, text: bytes) -> Any:
@@ -91,9 +91,9 @@ def _answer(status: int, text: bytes) -> Any:
     try:
         value = json.loads(text)
     except ValueError as error:
-        raise ClientError("unexpected_answer", f"status {status} without JSON") from error
+        raise ClientError("unexpected_answer", f"the server returned status {status} without JSON") from error
     if 200 <= status < 300:
         return value
     if isinstance(value, dict) and "code" in value and "title" in value:
         raise ProblemError(value)
-    raise ClientError("unexpected_answer", f"status {status} without a problem that could be read")
+    raise ClientError("unexpected_answer", f"the server returned status {status} without a readable error")
