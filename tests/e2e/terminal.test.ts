@@ -127,7 +127,7 @@ test.runIf(here)(
     const listed = verb('auction', 'list', '--url', url, '--wait-ready', '2m')
     const started = terminal(['start', '--config', file, '--data', join(folder, 'other')])
     expect(await listed).toMatchObject({ code: 0, stderr: expect.stringContaining('waiting for') })
-    await started.shows(/Ctrl-C stops/)
+    await started.shows(/Press Ctrl-C to stop/)
     const { token } = await houseHttp(url).redeemSignInCode(
       /sign-in\/(\S+)/.exec(started.screen())?.[1] ?? '',
     )
