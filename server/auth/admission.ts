@@ -14,11 +14,11 @@ import {
   networks,
   parseAddress,
 } from '../../lib/runtime/networks.ts'
+import { KeyedBuckets, TokenBucket } from '../../lib/runtime/token-bucket.ts'
 import type { ServerConfig } from '../config.ts'
 import { Budget, type Holder } from '../limits/budget.ts'
 import { Connections, openFilesMax } from '../limits/connections.ts'
 import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.ts'
-import { KeyedBuckets, TokenBucket } from '../limits/token-bucket.ts'
 import type { HttpRequest } from '../transport/socket.ts'
 import { hasRole, type Identity } from './auth.ts'
 

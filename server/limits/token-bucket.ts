@@ -1,1 +1,0 @@
-export { KeyedBuckets, TokenBucket } from '../../lib/runtime/token-bucket.ts'
