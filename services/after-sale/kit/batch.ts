@@ -201,7 +201,7 @@ export class Batch {
     try {
       const { facts, type } = contentOf(event)
       const cell = onEvent(this.#machine, row.state, type)
-      if (cell === undefined) throw new UnreadableEvent(`${type} is not lawful in state ${row.state}`)
+      if (cell === undefined) throw new UnreadableEvent(`${type} is not valid in state ${row.state}`)
       if (cell === 'early') return false
       if (cell !== 'ignored') this.#step(row, cell, facts)
       row.path = [...row.path, [source, number, type, atMs]]
@@ -255,6 +255,7 @@ function contentOf(event: Envelope): { readonly type: EventType | OwnType; reado
   const { data, decoded, type } = event
   if (isOwnType(type)) return { type, facts: decoded ?? (JSON.parse(Buffer.from(data).toString()) as Facts) }
   const known = shortType(type)
-  if (known === undefined) throw new UnreadableEvent(`this version knows no event ${type.slice(0, 100)}`)
+  if (known === undefined)
+    throw new UnreadableEvent(`this version does not know the event type ${type.slice(0, 100)}`)
   return { type: known, facts: factsIn(known, event) }
 }

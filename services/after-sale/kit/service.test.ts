@@ -81,10 +81,10 @@ describe.skipIf(!hasPostgres)('a service', () => {
       {
         orderId: 'newer',
         state: 'new',
-        parked: expect.stringContaining('knows no event martillo.aftersale.v2'),
+        parked: expect.stringContaining('does not know the event type martillo.aftersale.v2'),
       },
-      { orderId: 'poisoned', state: 'new', parked: expect.stringContaining('the bytes are no OrderCreated') },
-      { orderId: 'twice', state: 'taking', parked: expect.stringContaining('not lawful in state taking') },
+      { orderId: 'poisoned', state: 'new', parked: expect.stringContaining('not a valid OrderCreated') },
+      { orderId: 'twice', state: 'taking', parked: expect.stringContaining('not valid in state taking') },
     ])
     await service.reader.rows(`update waiting set data = $1 where order_id = 'poisoned'`, [
       created('poisoned').data,
@@ -265,7 +265,7 @@ describe.skipIf(!hasPostgres)('a service', () => {
     await vi.waitFor(() => expect(said).toEqual(['a PaymentTaken', 'a PaymentRefunded']), patience)
     await service.receive([failed('a', { number: 2 })])
     expect(await stuck()).toMatchObject([
-      { state: 'refunded', parked: expect.stringContaining('not lawful') },
+      { state: 'refunded', parked: expect.stringContaining('not valid in state') },
     ])
   })
 

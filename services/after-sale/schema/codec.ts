@@ -1,13 +1,11 @@
 /**
- * Encodes plain objects as Protobuf, driven by the generated descriptors.
+ * Converts between plain objects and Protobuf, driven by the generated descriptors.
  *
- * The library's codec builds a message object and a BigInt per amount, which is too slow for eleven decodes an order. This one
- * covers what our schemas use: string, bytes, int64 as a number, messages and lists of messages.
- * Invariant: it writes the same bytes as the library and reads what the library writes (codec.test.ts).
- * Source: protobuf.dev, "Encoding".
+ * The library does all parsing. The writer is our own, because the library takes about four times the CPU time to write an
+ * event. It writes the same bytes (codec.test.ts) for what our schemas use: string, bytes, int64 as a number, messages and
+ * lists of messages. Source: protobuf.dev, "Encoding".
  */
-import { isUtf8 } from 'node:buffer'
-import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf'
+import { type DescField, type DescMessage, fromBinary, ScalarType } from '@bufbuild/protobuf'
 
 type Fields = Record<string, unknown>
 
@@ -16,23 +14,19 @@ type Field = { readonly name: string; readonly tag: number } & (
   | { readonly kind: 'message' | 'list'; readonly codec: Codec }
 )
 
-const wireType = { varint: 0, fixed64: 1, delimited: 2, fixed32: 5 }
+const wireType = { varint: 0, delimited: 2 }
 const varintBytesMax = 10
-const defaults = { string: '', bytes: Buffer.alloc(0), int64: 0, message: undefined, list: undefined }
+const readOptions = { readUnknownFields: false }
 
 export class Codec {
+  readonly #schema: DescMessage
   readonly #name: string
   readonly #fields: readonly Field[]
-  readonly #nested: readonly Field[]
-  readonly #byNumber: (Field | undefined)[] = []
-  readonly #empty: Fields
 
   constructor(schema: DescMessage) {
+    this.#schema = schema
     this.#name = schema.name
     this.#fields = schema.fields.map(fieldOf)
-    this.#nested = this.#fields.filter(({ codec }) => codec !== undefined)
-    for (const field of this.#fields) this.#byNumber[field.tag >> 3] = field
-    this.#empty = Object.fromEntries(this.#fields.map(({ kind, name }) => [name, defaults[kind]]))
   }
 
   /** Ignores properties that the message does not have. Throws if a nested message is missing. */
@@ -44,10 +38,9 @@ export class Codec {
     return bytes
   }
 
-  /** Skips unknown fields. Throws RangeError on anything malformed. Bytes in the result share memory with `data`. */
+  /** Skips unknown fields. Throws on anything malformed. Bytes in the result share memory with `data`. */
   decode(data: Uint8Array): Fields {
-    const bytes = Buffer.isBuffer(data) ? data : Buffer.from(data)
-    return this.#read(new Reader(bytes), bytes.length)
+    return this.#toPlain(fromBinary(this.#schema, data, readOptions))
   }
 
   #write(fields: Fields): void {
@@ -66,32 +59,28 @@ export class Codec {
     writer.close(from)
   }
 
-  #read(reader: Reader, end: number): Fields {
-    const fields = Object.assign({}, this.#empty)
-    for (const { kind, name } of this.#nested) if (kind === 'list') fields[name] = []
-    while (reader.at < end) {
-      const tag = reader.varint()
-      if (tag < 8 || tag >= 2 ** 32) throw new RangeError('invalid field number')
-      const field = this.#byNumber[tag >>> 3]
-      if (field === undefined) reader.skip(tag & 7)
-      else if (field.tag !== tag) throw new RangeError(`${field.name} has the wrong wire type`)
-      else if (field.kind === 'list') (fields[field.name] as unknown[]).push(Codec.#value(reader, field))
-      else fields[field.name] = Codec.#value(reader, field)
+  #toPlain(message: Fields): Fields {
+    const fields: Fields = {}
+    for (const { codec, kind, name } of this.#fields) {
+      const value = message[name]
+      if (codec === undefined) fields[name] = checkScalar(name, value)
+      else if (value === undefined) throw new RangeError(`${this.#name} without its ${name}`)
+      else if (kind === 'message') fields[name] = codec.#toPlain(value as Fields)
+      else fields[name] = (value as Fields[]).map((item) => codec.#toPlain(item))
     }
-    if (reader.at > end) throw new RangeError('truncated')
-    for (const { name } of this.#nested)
-      if (fields[name] === undefined) throw new RangeError(`${this.#name} without its ${name}`)
     return fields
   }
+}
 
-  static #value(reader: Reader, { codec, kind, name }: Field): unknown {
-    if (codec !== undefined) return codec.#read(reader, reader.end())
-    if (kind === 'string') return reader.text()
-    if (kind === 'bytes') return reader.slice()
-    const value = reader.varint()
-    if (!Number.isSafeInteger(value)) throw new RangeError(`${name} is beyond 2^53`)
-    return value
-  }
+function checkScalar(name: string, value: unknown): unknown {
+  // PostgreSQL cannot store it. Caught here, it fails one event instead of a transaction.
+  if (typeof value === 'string' && value.includes('\0')) throw new RangeError(`${name} has a zero character`)
+  if (value instanceof Uint8Array) return Buffer.from(value.buffer, value.byteOffset, value.length)
+  if (typeof value !== 'bigint') return value
+  const number = Number(value)
+  if (number < 0) throw new RangeError(`${name} is negative`)
+  if (!Number.isSafeInteger(number)) throw new RangeError(`${name} is beyond 2^53`)
+  return number
 }
 
 function fieldOf(field: DescField): Field {
@@ -174,57 +163,3 @@ class Writer {
 }
 
 const writer = new Writer()
-
-class Reader {
-  readonly #bytes: Buffer
-  at = 0
-
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes
-  }
-
-  /** Unsigned, and exact below 2^53. A negative int64 therefore reads as too large. */
-  varint(): number {
-    let value = 0
-    for (let count = 0, scale = 1; count < varintBytesMax; count++, scale *= 128) {
-      const byte = this.#bytes[this.at++]
-      if (byte === undefined) break
-      value += (byte & 127) * scale
-      if (byte < 128) return value
-    }
-    throw new RangeError('truncated')
-  }
-
-  /** Reads a length, and returns where the field ends. */
-  end(): number {
-    const end = this.varint() + this.at
-    if (end > this.#bytes.length) throw new RangeError('truncated')
-    return end
-  }
-
-  slice(): Buffer {
-    const end = this.end()
-    const bytes = this.#bytes.subarray(this.at, end)
-    this.at = end
-    return bytes
-  }
-
-  text(): string {
-    const end = this.end()
-    const text = this.#bytes.toString(undefined, this.at, end)
-    if (text.includes('\ufffd') && !isUtf8(this.#bytes.subarray(this.at, end)))
-      throw new RangeError('a text is not UTF-8')
-    // PostgreSQL cannot store it. Caught here, it fails one event instead of a transaction.
-    if (text.includes('\0')) throw new RangeError('a text has a zero character')
-    this.at = end
-    return text
-  }
-
-  skip(type: number): void {
-    if (type === wireType.varint) this.varint()
-    else if (type === wireType.delimited) this.at = this.end()
-    else if (type === wireType.fixed64) this.at += 8
-    else if (type === wireType.fixed32) this.at += 4
-    else throw new RangeError(`unknown wire type ${type}`)
-  }
-}

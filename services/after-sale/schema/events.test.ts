@@ -43,3 +43,20 @@ test('SCHEMA3 what cannot be read whole is refused', () => {
   )
   expect(() => encodeFacts('OrderCreated', {})).toThrow('OrderCreated needs its order')
 })
+
+test('SCHEMA3 a message that is split over two records is merged, and an unknown group is skipped', () => {
+  const first = encodeFacts('OrderCreated', { order: { ...order, buyerId: '', tax: 7 } })
+  const second = encodeFacts('OrderCreated', { order: { ...order, sellerId: '' } })
+  // Field 15: start of a group, one varint, end of the group.
+  const group = Buffer.from([0x7b, 0x08, 1, 0x7c])
+  const merged = { order: { ...order, tax: 7 } }
+  expect(decodeFacts('OrderCreated', Buffer.concat([first, second]))).toEqual(merged)
+  expect(decodeFacts('OrderCreated', Buffer.concat([first, group, second]))).toEqual(merged)
+})
+
+test('SCHEMA3 text comes back unchanged, and invalid UTF-8 is refused', () => {
+  const reason = '\ufeffñ\uffff'
+  const bytes = Buffer.from(encodeFacts('PaymentRefused', { reason }))
+  expect(decodeFacts('PaymentRefused', bytes)).toEqual({ reason })
+  expect(() => decodeFacts('PaymentRefused', bytes.fill(0xff, bytes.length - 1))).toThrow(UnreadableEvent)
+})

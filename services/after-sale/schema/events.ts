@@ -128,7 +128,6 @@ function decode(codec: Codec, name: string, data: Uint8Array): object {
   try {
     return codec.decode(data)
   } catch (error) {
-    if (!(error instanceof RangeError)) throw error
-    throw new UnreadableEvent(`the bytes are no ${name}: ${error.message}`, error)
+    throw new UnreadableEvent(`the data is not a valid ${name}: ${(error as Error).message}`, error)
   }
 }
