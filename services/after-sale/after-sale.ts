@@ -126,7 +126,27 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
     'backlog',
     () => new Loop({ clock, random, idleMs: 2_000, turn, onFault: faultOf('metrics') }),
   )
+  if (bus.countDeadLetters !== undefined) {
+    const turn = deadLetterGauge(metrics, bus.countDeadLetters.bind(bus))
+    await run(
+      start,
+      'dead letters',
+      () => new Loop({ clock, random, idleMs: 10_000, turn, onFault: faultOf('RabbitMQ') }),
+    )
+  }
   return running
+}
+
+/** Returns the function that refreshes the gauge. */
+function deadLetterGauge(metrics: Metrics, count: () => Promise<number>): () => Promise<boolean> {
+  const gauge = metrics.gauge({
+    name: 'martillo_after_sale_dead_letters',
+    help: 'Messages in the RabbitMQ queue martillo.dead. Their orders wait until an operator acts.',
+  })
+  return async () => {
+    gauge.set(await count())
+    return false
+  }
 }
 
 function startBuiltInParty(
@@ -177,12 +197,12 @@ function counters(metrics: Metrics): (service: ServiceName) => Count {
   const labels = { service: serviceNames }
   const handled = metrics.counter({
     name: 'martillo_after_sale_events_total',
-    help: 'Events and answers of others that were committed after a sale.',
+    help: 'Events and provider responses that an after-sale service has committed.',
     labels,
   })
   const parkedOrders = metrics.counter({
     name: 'martillo_after_sale_parked_total',
-    help: 'Orders that were parked: a person has to look at them (martillo after-sale parked).',
+    help: 'Orders that were parked and need an operator (see martillo after-sale parked).',
     labels,
   })
   return (service) => (committed, parked) => {

@@ -27,7 +27,10 @@ export function openServicePort(
       const [, service = '', name = ''] = path.split('/')
       if (name === 'events') {
         if (!(bus instanceof HttpBus))
-          throw new RequestError(409, 'this service uses RabbitMQ: set MARTILLO_AMQP_URL on all')
+          throw new RequestError(
+            409,
+            'this service uses RabbitMQ: set MARTILLO_AMQP_URL on all after-sale services',
+          )
         await bus.accept(service, body)
         return {}
       }

@@ -10,7 +10,8 @@ import { join } from 'node:path'
 import { signalTree } from './process-tree.ts'
 import { freePort, hasTool, until } from './processes.ts'
 
-const program = '/usr/lib/rabbitmq/bin/rabbitmq-server'
+/** TEST_RABBITMQ_SERVER selects another build, such as RabbitMQ 4. Its Erlang must be first on the PATH. */
+const program = process.env['TEST_RABBITMQ_SERVER'] ?? '/usr/lib/rabbitmq/bin/rabbitmq-server'
 export const hasRabbitMq = (): boolean => hasTool('RabbitMQ', 'test', ['-x', program])
 export const noRabbitMq = 'RabbitMQ is not installed (apt-get install rabbitmq-server)'
 

@@ -5,6 +5,7 @@ import { systemClock as clock } from '../../../lib/runtime/clock.ts'
 import { silentLogger as logger } from '../../../lib/runtime/logger.ts'
 import { removeFolder, temporaryFolder } from '../../../tests/support/processes.ts'
 import { hasRabbitMq, noRabbitMq, RabbitMq } from '../../../tests/support/rabbitmq.ts'
+import { decodeBatch } from '../schema/events.ts'
 import { AmqpBus } from './amqp.ts'
 import { busContract, eventOf, patience, testSubscriptions as subscriptions } from './bus-contract.ts'
 
@@ -43,7 +44,8 @@ describe.runIf(hasRabbitMq())('RabbitMQ', () => {
   busContract('amqp', async () => (await open()).bus)
 
   test('BUS4 a message has CloudEvents headers; one that is no batch becomes a dead letter', async () => {
-    const { consume, exchange, send } = await open()
+    const { bus, consume, exchange, send } = await open()
+    expect(await bus.countDeadLetters()).toBe(0)
     const other = new Connection(broker.url)
     onTestFinished(() => other.unsafeDestroy())
     const channel = await other.acquire()
@@ -59,10 +61,30 @@ describe.runIf(hasRabbitMq())('RabbitMQ', () => {
     })
     const got = consume()
     await vi.waitFor(() => expect(got).toEqual([1]), patience)
+    await vi.waitFor(async () => expect(await bus.countDeadLetters()).toBe(1), patience)
     await vi.waitFor(
       async () => expect(String((await channel.basicGet(`${exchange}.dead`))?.body)).toBe('poison'),
       patience,
     )
+  })
+
+  test('BUS3 an event outlasts more consumer restarts than the delivery limit of RabbitMQ 4', async () => {
+    const { bus, exchange, send } = await open()
+    await send(1)
+    for (let restart = 0; restart < 23; restart++) {
+      const receive = vi.fn(() => new Promise<void>(() => undefined))
+      const stop = bus.consume({ name: 'payments', hears: () => true, receive })
+      await vi.waitFor(() => expect(receive, `restart ${restart}`).toHaveBeenCalled(), patience)
+      stop()
+    }
+    const other = new Connection(broker.url)
+    onTestFinished(() => other.unsafeDestroy())
+    const channel = await other.acquire()
+    const message = await vi.waitUntil(() => channel.basicGet(`${exchange}.payments`), patience)
+    // RabbitMQ 3 has no default limit, but it counts deliveries in the same way.
+    expect(message.headers?.['x-delivery-count'] ?? 0).toBeLessThan(20)
+    expect(decodeBatch(message.body)).toMatchObject([{ number: 1 }])
+    expect(await bus.countDeadLetters()).toBe(0)
   })
 
   test('BUS5 confirmed events survive a kill of the broker, and both sides reconnect', async () => {

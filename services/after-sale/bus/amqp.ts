@@ -5,7 +5,7 @@
  * Invariant: a batch counts as carried after the broker's confirm, and a message is acknowledged after the consumer's commit.
  * A message that cannot be decoded moves to the dead-letter queue. Source: docs/guides/integrate.md; docs/reference/spec.md BUS1 to BUS5.
  */
-import { type Channel, Connection, ConsumerStatus } from 'rabbitmq-client'
+import { type AsyncMessage, type Channel, Connection, ConsumerStatus } from 'rabbitmq-client'
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import { type Clock, sleep } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
@@ -27,6 +27,8 @@ export interface AmqpOptions {
 /** Messages handled at once, so that a backlog of small ones shares transactions. */
 const prefetchCount = 32
 const confirmMs = 15_000
+/** Half of RabbitMQ 4's default delivery limit of 20. */
+const renewAfterDeliveries = 10
 const quorum = { 'x-queue-type': 'quorum' } as const
 
 interface Publisher {
@@ -67,7 +69,10 @@ export class AmqpBus implements Bus {
     }
     const reader = connection.createConsumer(
       { queue, queueOptions, ...topology, qos: { prefetchCount }, requeue: true },
-      ({ body }) => this.#deliver(consumer, body, stopping.signal),
+      async (message) =>
+        (await this.#renew(queue, message))
+          ? ConsumerStatus.ACK
+          : await this.#deliver(consumer, message.body, stopping.signal),
     )
     reader.on('error', report)
     return () => {
@@ -76,6 +81,13 @@ export class AmqpBus implements Bus {
       // The broker redelivers what was not acknowledged.
       connection.unsafeDestroy()
     }
+  }
+
+  async countDeadLetters(): Promise<number> {
+    const { messageCount } = await this.#withPublisher((channel) =>
+      channel.queueDeclare({ queue: `${this.#exchange}.dead`, passive: true }),
+    )
+    return messageCount
   }
 
   close(): void {
@@ -129,16 +141,35 @@ export class AmqpBus implements Bus {
   }
 
   async #carry(events: readonly Envelope[]): Promise<void> {
-    this.#publisher ??= this.#openPublisher()
-    const publisher = this.#publisher
     const exchange = this.#exchange
-    const work = publisher.channel.then(async (channel) => {
+    await this.#withPublisher(async (channel) => {
       for (const { body, headers, type } of messagesOf(events))
         await channel.basicPublish({ exchange, routingKey: type, durable: true, contentType, headers }, body)
     })
+  }
+
+  /**
+   * Every restart of a consumer counts as a delivery of the messages that it held, and RabbitMQ 4 dead-letters them after 20.
+   * Raising that limit would need new queues, so a message that nears it is replaced by a copy, which counts from zero.
+   * Resolves with true once the broker has confirmed the copy.
+   */
+  async #renew(queue: string, message: AsyncMessage): Promise<boolean> {
+    const { 'x-delivery-count': deliveries = 0, ...headers } = message.headers ?? {}
+    if (Number(deliveries) < renewAfterDeliveries || !Buffer.isBuffer(message.body)) return false
+    return await this.#withPublisher((channel) =>
+      channel.basicPublish({ routingKey: queue, durable: true, contentType, headers }, message.body),
+    ).then(
+      () => true,
+      () => false,
+    )
+  }
+
+  async #withPublisher<Value>(use: (channel: Channel) => Promise<Value>): Promise<Value> {
+    this.#publisher ??= this.#openPublisher()
+    const publisher = this.#publisher
     try {
-      await withDeadline({
-        work,
+      return await withDeadline({
+        work: publisher.channel.then(use),
         deadlineMs: confirmMs,
         what: "the broker's confirm",
         clock: this.#options.clock,

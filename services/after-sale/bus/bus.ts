@@ -28,6 +28,8 @@ export interface Bus {
   readonly channels: readonly Channel[]
   /** Until the returned function is called. */
   consume(consumer: Consumer): () => void
+  /** The number of messages in the dead-letter queue, if the bus has one. */
+  countDeadLetters?(): Promise<number>
 }
 
 export class ConsumerAway extends Error {

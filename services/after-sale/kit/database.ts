@@ -10,9 +10,9 @@ import pg from 'pg'
 import { DatabaseVersionError, type Migration, migrate } from './migrations.ts'
 import type { Session } from './session.ts'
 
-/** Away, full, or held by another process: worth another attempt. A fault of a statement is thrown as it is. */
+/** The database cannot be used at present, so the work can be retried. Errors in a statement are thrown unchanged. */
 export class DatabaseError extends Error {
-  readonly code: 'database_away' | 'database_in_use'
+  readonly code: 'database_away' | 'database_in_use' | 'database_pooled'
   readonly retryable = true
   constructor(code: DatabaseError['code'], message: string, cause?: unknown) {
     super(message, { cause })
@@ -137,7 +137,7 @@ export class Database {
       this.#drop(client)
       throw new DatabaseError(
         'database_away',
-        `the database does not answer: ${(error as Error).message}`,
+        `the database is not responding: ${(error as Error).message}`,
         error,
       )
     }
@@ -150,19 +150,15 @@ export class Database {
 
   async #connect(): Promise<pg.Client> {
     const { isSole, migrations, url } = this.#options
-    const client = new pg.Client({
-      connectionString: url,
-      connectionTimeoutMillis: connectMs,
-      query_timeout: statementMs,
-      keepAlive: true,
-      application_name: 'martillo',
-      types,
-    })
+    const client = createClient(url, statementMs)
     client.on('error', () => this.#drop(client))
     try {
       await client.connect()
       const session = this.#on(client)
-      if (isSole === true) await lock(session, url)
+      if (isSole === true) {
+        await refuseSharedSession(client, url)
+        await lock(session, url)
+      }
       if (migrations !== undefined) await migrate(session, migrations)
       if (isSole === true) await session.rows(writerSettings)
     } catch (error) {
@@ -171,12 +167,63 @@ export class Database {
       if (isKnown || isOfStatement(error)) throw error
       throw new DatabaseError(
         'database_away',
-        `${shown(url)} cannot be reached: ${(error as Error).message}`,
+        `${shown(url)} cannot be reached: ${explainConnectError(error as Error)}`,
         error,
       )
     }
     this.#client = client
     return client
+  }
+}
+
+function createClient(url: string, queryTimeoutMs: number): pg.Client {
+  return new pg.Client({
+    connectionString: url,
+    connectionTimeoutMillis: connectMs,
+    query_timeout: queryTimeoutMs,
+    keepAlive: true,
+    application_name: 'martillo',
+    types,
+  })
+}
+
+/** Unlike psql, we verify the server's certificate even with `sslmode=require`, which surprises operators. */
+function explainConnectError({ code = '', message }: NodeJS.ErrnoException): string {
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID')
+    return `its TLS certificate is for another host (${message}). Use a host name from the certificate in the database URL.`
+  if (/SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)/.test(code))
+    return `its TLS certificate is not trusted (${message}). Martillo verifies certificates even with sslmode=require. Add sslrootcert=/path/to/ca.pem, the file of the certificate authority, to the database URL.`
+  return message
+}
+
+async function readBackendPid(client: pg.Client): Promise<number | undefined> {
+  return (await client.query<{ pid: number }>('select pg_backend_pid() as pid')).rows[0]?.pid
+}
+
+/**
+ * The writer's lock belongs to a server session. A pooler in transaction mode lends that session to other clients and keeps
+ * it open after we exit, so the lock would exclude nobody, or everybody.
+ */
+async function refuseSharedSession(client: pg.Client, url: string): Promise<void> {
+  const own = await readBackendPid(client)
+  // A pooler invents the process id that it sends at login.
+  if (own === (client as { processID?: number }).processID) return
+  const other = createClient(url, connectMs).on('error', () => undefined)
+  try {
+    // A pool that rotates its sessions gives us another one. A pool that reuses the latest gives ours to the other client.
+    const hasRotated = own !== (await readBackendPid(client))
+    // In session mode, the pool may have no session left for the other client.
+    const others = await other
+      .connect()
+      .then(() => readBackendPid(other))
+      .catch(() => undefined)
+    if (hasRotated || others === own || own !== (await readBackendPid(client)))
+      throw new DatabaseError(
+        'database_pooled',
+        `${shown(url)} is behind a connection pooler in transaction or statement mode, where Martillo cannot hold its lock. Connect directly to PostgreSQL, or set pool_mode=session for this database in PgBouncer.`,
+      )
+  } finally {
+    other.end().catch(() => undefined)
   }
 }
 
@@ -187,7 +234,7 @@ async function lock(session: Session, url: string): Promise<void> {
   if (row?.has !== true)
     throw new DatabaseError(
       'database_in_use',
-      `${shown(url)} is in use by another process of the house: stop that one first`,
+      `${shown(url)} is in use by another Martillo process: stop that process first`,
     )
 }
 

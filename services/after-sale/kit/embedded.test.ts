@@ -24,7 +24,7 @@ describe.skipIf(!hasPostgres)('the embedded server', () => {
     await database.rows('create table kept (number int)')
     await database.rows('insert into kept values (4711)')
     expect(await database.rows('show fsync')).toEqual([{ fsync: 'on' }])
-    await expect(startEmbedded(folder, systemClock)).rejects.toThrow(/in use by another process of the house/)
+    await expect(startEmbedded(folder, systemClock)).rejects.toThrow(/in use by another Martillo process/)
     const [pid] = (await readFile(join(folder, 'postgres/postmaster.pid'), 'utf8')).split('\n')
     process.kill(Number(pid), 'SIGKILL')
     const log = () => readFile(join(folder, 'postgres/server.log'), 'utf8')

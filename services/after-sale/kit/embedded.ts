@@ -172,10 +172,7 @@ async function start(
       }
     }
     if (clock.monotonicMs() > untilMs)
-      throw new EmbeddedPostgresError(
-        `PostgreSQL does not start; see ${join(cluster, 'server.log')}`,
-        failure,
-      )
+      throw new EmbeddedPostgresError(`PostgreSQL did not start; see ${join(cluster, 'server.log')}`, failure)
     await sleep(clock, 500)
   }
 }
@@ -232,7 +229,7 @@ async function hold(holder: Database, folder: string, clock: Clock): Promise<voi
         const isUsed = error.code === 'database_in_use'
         throw isUsed
           ? new EmbeddedPostgresError(
-              `${folder} is in use by another process of the house: stop that one first`,
+              `${folder} is in use by another Martillo process: stop that process first`,
             )
           : error
       }

@@ -18,7 +18,7 @@ async function open(inside: RequestListener, options: Partial<HttpClientOptions>
 
 test('AFTER17 a call times out, also in the middle of its answer', async () => {
   const { call } = await open((_, response) => response.write('{'), { timeoutMs: 100 })
-  await expect(call()).rejects.toThrow('no answer within 100 ms')
+  await expect(call()).rejects.toThrow('no response within 100 ms')
 })
 
 test('AFTER17 the bulkhead bounds running and waiting calls, and an open breaker sends nothing', async () => {

@@ -106,13 +106,13 @@ export class HttpClient {
         reject(error)
         request.destroy()
       }
-      const timer = setTimeout(() => fail(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs)
+      const timer = setTimeout(() => fail(new Error(`no response within ${timeoutMs} ms`)), timeoutMs)
       request.on('error', fail).on('response', (response) => {
         const chunks: Buffer[] = []
         let length = 0
         response.on('error', fail).on('data', (chunk: Buffer) => {
           length += chunk.length
-          if (length > answerBytesMax) fail(new Error(`the answer is longer than ${answerBytesMax} bytes`))
+          if (length > answerBytesMax) fail(new Error(`the response is longer than ${answerBytesMax} bytes`))
           else chunks.push(chunk)
         })
         response.on('end', () => {

@@ -58,7 +58,7 @@ export async function listen(
   async function answer(request: IncomingMessage): Promise<object> {
     const { headers, method, socket, url = '' } = request
     if (countRequest(socket.remoteAddress) > requestsPerSecond)
-      throw new RequestError(429, `send at most ${requestsPerSecond} requests a second`)
+      throw new RequestError(429, `send at most ${requestsPerSecond} requests per second`)
     if (
       token !== undefined &&
       !timingSafeEqual(digest(headers.authorization ?? ''), digest(`Bearer ${token}`))

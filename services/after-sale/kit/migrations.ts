@@ -14,7 +14,7 @@ export class DatabaseVersionError extends Error {
   readonly retryable = false
   constructor(found: number, known: number) {
     super(
-      `the database has version ${found}, this build knows ${known}: start the version of the house that made it, or a newer one`,
+      `the database has version ${found}, this build knows ${known}: run the Martillo release that last wrote it, or a newer one`,
     )
     this.name = 'DatabaseVersionError'
   }
@@ -22,11 +22,13 @@ export class DatabaseVersionError extends Error {
 
 const migrationLock = 4_712
 
-/** Throws DatabaseVersionError. After any error the caller must close the connection, which releases the lock. */
+/** Throws DatabaseVersionError. After any error the caller must close the connection, which ends the transaction. */
 export async function migrate(session: Session, migrations: readonly Migration[]): Promise<void> {
-  await session.rows('select pg_advisory_lock($1)', [migrationLock])
+  // Behind a pooler, a session-level lock could stay on a connection that another client gets.
+  await session.rows('begin isolation level read committed')
+  await session.rows('select pg_advisory_xact_lock($1)', [migrationLock])
   await apply(session, migrations)
-  await session.rows('select pg_advisory_unlock($1)', [migrationLock])
+  await session.rows('commit')
 }
 
 async function apply(session: Session, migrations: readonly Migration[]): Promise<void> {
@@ -36,6 +38,5 @@ async function apply(session: Session, migrations: readonly Migration[]): Promis
   if (found > migrations.length) throw new DatabaseVersionError(found, migrations.length)
   if (found === migrations.length) return
   const steps = migrations.slice(found).join(';\n')
-  // Several statements in one text are one transaction.
   await session.rows(`${steps};\ndelete from version;\ninsert into version values (${migrations.length})`)
 }

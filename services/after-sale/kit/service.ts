@@ -118,13 +118,20 @@ export class Service {
     try {
       await service.#open()
     } catch (error) {
-      if (!(error instanceof DatabaseError)) {
+      if (!(error instanceof DatabaseError) || error.code === 'database_pooled') {
         await service.stop()
         throw error
       }
       service.#fault('database', error)
+      let reported = error.message
       const turn = async (): Promise<boolean> => {
-        if (service.#relay === undefined) await service.#open()
+        if (service.#relay !== undefined) return false
+        await service.#open().catch((next: Error) => {
+          // A database that comes up may fail for a new reason, which the operator must see.
+          if (next.message !== reported) service.#fault('database', next)
+          reported = next.message
+          throw next
+        })
         return false
       }
       service.#opening = new Loop({ clock, random, idleMs: 60_000, turn, onFault: () => undefined })
