@@ -12,7 +12,12 @@ import { loggedTraces } from '../lib/runtime/logged-traces.ts'
 import { logLevels } from '../lib/runtime/logger.ts'
 import { type StartService, startServices } from '../lib/runtime/services.ts'
 import { type OrderDesk, type RunningServer, serverSection, startServer } from '../server/index.ts'
-import { notifierConfig, startNotifier, visitDeadLetters } from '../services/notifier/index.ts'
+import {
+  isUnlistedPush,
+  notifierConfig,
+  startNotifier,
+  visitDeadLetters,
+} from '../services/notifier/index.ts'
 import { type BackupSource, openSingleNode } from '../state-cluster/index.ts'
 import { backupDownloads, openLocalState } from './backup/downloads.ts'
 import { backupService } from './backup/service.ts'
@@ -117,6 +122,7 @@ async function startHouse(
         webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
         notifications: {
           pushKey: notifier.pushKey,
+          isUnlistedPush: (url) => isUnlistedPush(config.notifier, url),
           eraseRemoved: () => notifier.eraseRemoved(),
           visitDeadLetters: visitDeadLetters({ config: config.notifier, dataFolder: dataDir, clock }),
         },

@@ -22,6 +22,7 @@ import { type RunningServer, type ServerOptions, serverSection, startServer } fr
 import {
   Erasure,
   eraseLetters,
+  isUnlistedPush,
   notifierConfig,
   openSink,
   pushKeyOf,
@@ -238,6 +239,7 @@ function serverOptions(
       sink,
       notifications: {
         pushKey: pushKeyOf(config.notifier, key),
+        isUnlistedPush: (url) => isUnlistedPush(config.notifier, url),
         visitDeadLetters: visit,
         eraseRemoved: () => erasure.run(),
       },

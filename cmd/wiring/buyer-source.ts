@@ -1,4 +1,4 @@
-/** Lets the notifier look up buyers in the replicated state. */
+/** Lets the notifier look up buyers in the replicated state, and remove their expired push subscriptions. */
 import { randomBytes } from 'node:crypto'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { ConfigOf } from '../../lib/runtime/config.ts'
@@ -19,6 +19,14 @@ export function buyersIn(cluster: Cluster): BuyerSource {
   return {
     find: (buyerId) => cluster.read(reads.buyer, { buyerId }),
     refresh: async () => await cluster.readBarrier?.(cluster.groups[0] as GroupId),
+    async removeEndpoint(buyerId, endpointId) {
+      const reply = await cluster.propose(cluster.groups[0] as GroupId, {
+        type: 'remove_endpoint',
+        buyerId,
+        endpointId,
+      })
+      if (!reply.ok) throw new Error(`the webhook was not removed: ${reply.code}`)
+    },
   }
 }
 
@@ -58,7 +66,8 @@ export async function linkBuyers(parts: LinkParts): Promise<OptionalBuyers> {
   }
   if (link === undefined)
     logger.warn('removed_buyers_unchecked', {
-      effect: 'notifications that were queued before a buyer was removed are still delivered',
+      effect:
+        'notifications that were queued before a buyer was removed are still delivered, and expired push subscriptions are not removed',
       remedy:
         'give the notifier --state and the cluster secret or a certificate, and let it reach the state nodes',
     })

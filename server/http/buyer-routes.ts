@@ -18,7 +18,7 @@ import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
-import type { Notifications } from './notification-routes.ts'
+import { type Notifications, refuseUnlistedPush } from './notification-routes.ts'
 import { firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 
@@ -63,6 +63,8 @@ async function registerBuyer(
     metrics.rateLimited.add(1, { what: 'registration' })
     return rateAnswer(waitMs)
   }
+  const unlisted = refuseUnlistedPush(context.notifications, body.endpoint)
+  if (unlisted !== undefined) return unlisted
   const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
   const isOwn = hasRole(identity, 'bidder') && !isOperator
   const interests = body.interests.toSorted()

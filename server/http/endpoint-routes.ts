@@ -13,7 +13,7 @@ import { hasRole } from '../auth/auth.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose } from './call-parts.ts'
-import type { Notifications } from './notification-routes.ts'
+import { type Notifications, refuseUnlistedPush } from './notification-routes.ts'
 import type { Call, Handlers } from './route.ts'
 
 interface EndpointContext {
@@ -72,6 +72,9 @@ async function setEndpoint(
   { kinds, paused: isPaused, url }: HttpBodyOf<'setEndpoint'>,
 ): Promise<HttpAnswer> {
   const known = endpoints.find(({ id }) => id === idOf(call))
+  // A stored subscription can still be paused after its host was taken off the list.
+  const unlisted = known?.url === url ? undefined : refuseUnlistedPush(context.notifications, url)
+  if (unlisted !== undefined) return unlisted
   const endpoint = { id: idOf(call), url, kinds, isPaused, secret: known?.secret ?? 1 }
   const { id: endpointId, ...terms } = endpoint
   const refused = await decide(context, {

@@ -16,6 +16,8 @@ type Letter = Omit<DeadLettersBody['letters'][number], 'at'> & { readonly atMs: 
 /** What the notifier of the house offers to a server. */
 export interface Notifications {
   readonly pushKey: string | undefined
+  /** Whether a webhook URL is a push subscription at a host that the notifier does not send to. */
+  isUnlistedPush?(url: string): boolean
   /** Erases the dead letters and delivery attempts of removed buyers and webhooks. Never rejects. */
   eraseRemoved?(): Promise<void>
   visitDeadLetters(decide: (letter: Letter) => 'keep' | 'drop' | 'retry'): AsyncIterable<{
@@ -23,6 +25,17 @@ export interface Notifications {
     readonly became: DeadLetterSettledBody['outcome'] | 'kept'
     readonly detail?: string
   }>
+}
+
+/** The error response for a push subscription that would never get a message, or `undefined` for any other URL. */
+export function refuseUnlistedPush(
+  notifications: Notifications | undefined,
+  url: string | undefined,
+): HttpAnswer | undefined {
+  if (url === undefined || notifications?.isUnlistedPush?.(url) !== true) return undefined
+  return problemAnswer('terms_invalid', {
+    detail: `this browser's push service (${URL.parse(url)?.host}) is not allowed here: use another browser, or ask the operator to add it to MARTILLO_PUSH_HOSTS`,
+  })
 }
 
 export function notificationHandlers(notifications: Notifications | undefined) {

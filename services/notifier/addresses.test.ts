@@ -26,7 +26,7 @@ describe('addresses of hosts', () => {
     for (const host of ['a.example', 'b.example', 'c.example', 'a.example']) ask(host)
     expect(open.map(({ host }) => host)).toEqual(['shop.example', 'a.example', 'b.example'])
     clock.advance(60_000)
-    expect(answers.filter((line) => line.includes('did not come'))).toHaveLength(4)
+    expect(answers.filter((line) => line.includes('did not finish'))).toHaveLength(4)
     ask('shop.example')
     expect(answers.at(-1)).toBe('shop.example 8.8.8.8')
     open[1]?.end('9.9.9.9')

@@ -86,7 +86,7 @@ export class HostAddresses {
       lookup.waiting.delete(answer)
       if (lookup.waiting.size === 0 && !lookup.isRefresh && this.#toCome.get(host) === lookup)
         this.#toCome.delete(host)
-      then(new Error(`the address of ${host} did not come within ${lookupMsMax} ms`), [])
+      then(new Error(`the DNS lookup of ${host} did not finish within ${lookupMsMax} ms`), [])
     })
     lookup.waiting.add(answer)
     this.#lookUpWhatFits()

@@ -52,7 +52,7 @@ export async function openByHand({ clock, config, dataFolder, key }: ByHandParts
     socketsMax: 1,
     addresses: new HostAddresses(clock),
   })
-  const poster = withPush(plain, config, houseKey)
+  const poster = withPush(plain, config, houseKey, nowMs)
   const never = new AbortController().signal
   const queue = hasQueue(config)
     ? await (await import('./over-queue.ts')).openConfiguredQueue(config)

@@ -23,56 +23,56 @@ export const notifierConfig = configSection(
         .refine(isQueueUrl, 'must be the address of a FIFO queue (its name ends in .fifo)')
         .optional(),
       env: 'SQS_QUEUE_URL',
-      doc: 'Address of the FIFO queue of notifications. Not set: this process delivers them itself.',
+      doc: 'URL of the SQS FIFO queue for notifications. Default: no queue; this process delivers them itself.',
     },
     sqsEndpointUrl: {
       is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
       env: 'AWS_ENDPOINT_URL_SQS',
-      doc: "Another SQS endpoint than Amazon's.",
+      doc: 'URL of an SQS-compatible service to use instead of Amazon SQS.',
     },
     sqsCreateQueues: {
       is: choice(['auto', 'always', 'never']).default('auto'),
-      doc: 'Make the queue and its dead-letter queue where missing; auto: where AWS_ENDPOINT_URL_SQS is set.',
+      doc: 'Whether to create the queue and its dead-letter queue if they are missing. auto creates them only if AWS_ENDPOINT_URL_SQS is set.',
     },
     notifierPollers: {
       is: integer(1, 256).default(8),
-      doc: 'Notifications that are delivered at the same time, beside those to slow webhooks.',
+      doc: 'Number of notifications delivered concurrently, not counting those to slow webhooks.',
     },
     notifierVisibilityTimeoutS: {
       is: integer(3, 43_200).default(30),
-      doc: 'After this long without a sign of life from a notifier another one takes its message (seconds).',
+      doc: 'SQS visibility timeout in seconds. If a notifier stops responding for this long, another one takes over its messages.',
     },
     notifierStopGraceMs: {
       is: integer(0, 600_000).default(5_000),
-      doc: 'How long deliveries under way may take when the process stops.',
+      doc: 'How long to wait for in-flight deliveries at shutdown.',
     },
     webhookTimeoutMs: {
       is: integer(100, 120_000).default(10_000),
-      doc: 'How long a webhook may take to answer.',
+      doc: 'Timeout for a webhook request.',
     },
     webhookAttemptsMax: {
       is: integer(1, 100).default(8),
-      doc: 'Attempts before a notification goes to the dead-letter queue.',
+      doc: 'Number of delivery attempts before a notification goes to the dead-letter queue.',
     },
     webhookBackoffBaseMs: {
       is: integer(0, 3_600_000).default(1_000),
-      doc: 'Wait before the second attempt; doubled before each later one. SQS counts whole seconds.',
+      doc: 'Delay before the first retry. It doubles for each further retry. With SQS, it is rounded up to whole seconds.',
     },
     webhookBackoffMaxMs: {
       is: integer(0, 3_600_000).default(60_000),
-      doc: 'Longest wait between two attempts.',
+      doc: 'Maximum delay between two delivery attempts.',
     },
     webhookPrivateAddresses: {
       is: choice(['refuse', 'allow', 'auto']).default('refuse'),
-      doc: 'Whether webhooks may be on loopback and private networks, as a receiver on the same machine is. auto, the default of 0.1.0, now means refuse.',
+      doc: 'Whether webhooks may use loopback and private network addresses. Set allow for a receiver on the same machine. auto means refuse.',
     },
     webhookChallenge: {
       is: choice(['answer', 'repeat']).default('answer'),
-      doc: 'What a webhook must do with the challenge that comes before its first notification: answer it with 2xx, or repeat it in the answer.',
+      doc: 'How a webhook must respond to the challenge sent before its first notification. answer: with any 2xx status. repeat: also with the challenge in the body.',
     },
     webhookAttemptsMb: {
       is: integer(0, 1_048_576).default(128),
-      doc: 'Size of the record of attempts in the data folder (`martillo notifications attempts`), in MB; the oldest go first. 0: none.',
+      doc: 'Maximum size in MB of the log of delivery attempts (`martillo notifications attempts`). The oldest entries are deleted first. 0 turns the log off.',
     },
     pushContact: {
       is: text()
@@ -81,26 +81,26 @@ export const notifierConfig = configSection(
           'must be a mailto: or https: address',
         )
         .optional(),
-      doc: 'How push services can contact you, as mailto:ops@example.com. Turns on web push; set it on servers and notifiers.',
+      doc: 'Contact address for push services, such as mailto:ops@example.com. Setting it turns on web push. Set it on servers and notifiers.',
     },
     pushHosts: {
       is: list((host) => /^[a-z\d.-]+(:\d+)?$/.test(host), 'must be host names in lower case').default([
         'fcm.googleapis.com',
+        'jmt17.google.com',
         'push.services.mozilla.com',
         'push.apple.com',
         'notify.windows.com',
       ]),
-      doc: 'Hosts of push services, including their subdomains.',
+      doc: 'Hosts of the allowed push services, including their subdomains. Set the same list on servers and notifiers.',
     },
     webhookKeyFile: {
       is: text().optional(),
-      doc: 'File with the key that signs webhooks; the same for all notifiers and servers. Default: webhook.key in the data folder, made at the first start; in several processes what follows from MARTILLO_JWT_SECRET, where that is set.',
+      doc: 'File with the key that signs webhooks. All servers and notifiers need the same key. Default: webhook.key in the data directory, created at the first start. Separate processes derive the key from MARTILLO_JWT_SECRET if that is set.',
     },
   },
   [
     {
-      reason:
-        'webhookBackoffBaseMs is at most webhookBackoffMaxMs, or the first wait would exceed the longest',
+      reason: 'webhookBackoffBaseMs must not be greater than webhookBackoffMaxMs',
       holds: (config) => config.webhookBackoffBaseMs <= config.webhookBackoffMaxMs,
     },
   ],

@@ -27,20 +27,20 @@ export function notifierCounters(metrics: Metrics) {
   return {
     sent: metrics.counter({
       name: 'martillo_notifications_sent_total',
-      help: 'Notifications that the queue took, or delivery in the same process.',
+      help: 'Notifications accepted by the queue or by in-process delivery.',
     }),
     refused: metrics.counter({
       name: 'martillo_notifications_refused_total',
-      help: 'Notifications that the queue will never take.',
+      help: 'Notifications that the queue rejected permanently.',
     }),
     settled: metrics.counter({
       name: 'martillo_notifications_settled_total',
-      help: 'Notifications that ended, by how.',
+      help: 'Finished notifications, by outcome.',
       labels: { outcome: outcomes },
     }),
     attempts: metrics.counter({
       name: 'martillo_webhook_attempts_total',
-      help: 'Posts to webhooks, by their result.',
+      help: 'Webhook requests, by result.',
       labels: { result: results },
     }),
   }

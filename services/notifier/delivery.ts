@@ -7,10 +7,11 @@
  * Source: docs/reference/protocol.md, "Notifications"; Standard Webhooks, "Deliverability and reliability".
  */
 import { type BackoffLimits, backoffMs } from '../../lib/runtime/backoff.ts'
+import { subscriptionOf } from '../../protocol/web-push.ts'
 import { BoundedSet } from './bounded-set.ts'
 import type { Passage } from './gate.ts'
 import type { OutgoingMessage } from './queue.ts'
-import { type BuyerSource, currentEndpoint } from './recipients.ts'
+import { type BuyerSource, currentEndpoint, removeWebhook } from './recipients.ts'
 import type { Post, PostResult } from './webhook.ts'
 
 /** Ids remembered to drop repeats: more than a publisher or a queue can repeat. */
@@ -25,7 +26,7 @@ const deferredMax = 10_000
 const buyersUnreadable: PostFault = {
   ok: false,
   failure: 'deferred',
-  detail: 'the state nodes could not be asked whether the buyer still exists',
+  detail: 'could not check with the state nodes whether the buyer still exists',
   retryAfterMs: 5_000,
 }
 
@@ -128,6 +129,8 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     }
     if (result.failure === 'stopped') return { settled: false, retryInMs: 0, detail: result.detail }
     if (result.failure === 'deferred') return await defer(message, id, result)
+    if (result.failure === 'gone' && (await removeSubscription(message, options.buyers?.())))
+      return settle(id, 'without_endpoint')
     const receives = message.receives - (deferrals.get(id) ?? 0)
     // A webhook that has used up every attempt once gets one for each later message until it answers again:
     // otherwise a dead one would hold back its buyer's messages, and with them the publisher, for hours.
@@ -164,6 +167,15 @@ export function createDelivery(options: DeliveryOptions): Delivery {
       }
     },
   }
+}
+
+/** Removes an expired push subscription. If that fails, the message becomes a dead letter and the next one tries again. */
+async function removeSubscription(
+  { endpoint = '', groupId, signers }: ReceivedMessage,
+  buyers: BuyerSource | undefined,
+): Promise<boolean> {
+  if (buyers === undefined || subscriptionOf(endpoint) === undefined) return false
+  return await removeWebhook(buyers, { recipient: groupId, signers }, endpoint).catch(() => false)
 }
 
 interface Readdressed {

@@ -35,7 +35,7 @@ export { type ByHand, openByHand, visitDeadLetters } from './by-hand.ts'
 export { type NotifierConfig, notifierConfig } from './config.ts'
 export type { DeadLetter, Fate, Visited } from './dead-letter-box.ts'
 export { Erasure, eraseLetters } from './erasure.ts'
-export { pushKeyOf } from './push.ts'
+export { isUnlistedPush, pushKeyOf } from './push.ts'
 export type { BuyerSource } from './recipients.ts'
 export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 
@@ -94,7 +94,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
   const { config } = parts
   const path = config.webhookKeyFile ?? join(parts.dataFolder, 'webhook.key')
   const effect =
-    'a new one was made: buyers get its secrets when they register again, and must refuse posts until then'
+    'a new key was created: buyers cannot verify webhook signatures until they register again and get new secrets'
   const made = (): void => {
     if (parts.hadBuyers === true) parts.logger.warn('webhook_key_lost', { path, effect })
   }
@@ -110,7 +110,12 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
   })
   const gate = new Gate({
     poster: timed(
-      withPush(poster, config, () => key),
+      withPush(
+        poster,
+        config,
+        () => key,
+        () => parts.clock.nowMs(),
+      ),
       parts.clock,
     ),
     isPush: (endpoint) => isPush(config, endpoint),
@@ -246,7 +251,11 @@ export async function openSink(
 ): Promise<OpenSink> {
   const { config, metrics } = parts
   if (!hasQueue(config))
-    throw new QueueError('queue_url_missing', 'SQS_QUEUE_URL names no queue for the notifications', false)
+    throw new QueueError(
+      'queue_url_missing',
+      'SQS_QUEUE_URL is not set: set it to the URL of the notification queue',
+      false,
+    )
   const { openConfiguredQueue, sinkOver } = await import('./over-queue.ts')
   const queue = await openConfiguredQueue(config)
   const sink = sinkOver(queue, notifierCounters(metrics), parts)
@@ -268,7 +277,12 @@ export async function openSink(
 export async function createQueues(
   config: NotifierConfig,
 ): Promise<{ readonly url: string; readonly deadLetterUrl: string | undefined }> {
-  if (!hasQueue(config)) throw new QueueError('queue_url_missing', 'SQS_QUEUE_URL names no queue', false)
+  if (!hasQueue(config))
+    throw new QueueError(
+      'queue_url_missing',
+      'SQS_QUEUE_URL is not set: set it to the URL of the queue to create',
+      false,
+    )
   const { openConfiguredQueue } = await import('./over-queue.ts')
   const queue = await openConfiguredQueue({ ...config, sqsCreateQueues: 'always' })
   queue.close()

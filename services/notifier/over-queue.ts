@@ -58,6 +58,14 @@ export function consume(queue: Queue, delivery: Delivery, config: NotifierConfig
   const { notifierVisibilityTimeoutS: visibilityTimeoutS, notifierPollers: deliveriesMax } = config
   if (queue.deadLetterUrl === undefined)
     parts.logger.warn('dead_letter_queue_missing', { queueUrl: queue.url })
+  const needed = config.webhookAttemptsMax + otherReceives
+  if (queue.receiveLimit !== undefined && queue.receiveLimit < needed)
+    parts.logger.warn('queue_receive_limit_low', {
+      queueUrl: queue.url,
+      maxReceiveCount: queue.receiveLimit,
+      effect: 'SQS may move notifications to the dead-letter queue before all delivery attempts are made',
+      remedy: `set maxReceiveCount in the queue's redrive policy to at least ${needed}`,
+    })
   const lines = new Lines({
     ...parts,
     delivery,

@@ -23,7 +23,7 @@ async function sentTo(
     return Promise.resolve({ ok: true, status: 201 } as const)
   }
   const { notifier } = loadConfig({ notifier: notifierConfig }, { env })
-  await withPush({ post, close: () => undefined }, notifier, () => randomBytes(32)).post(
+  await withPush({ post, close: () => undefined }, notifier, () => randomBytes(32), Date.now).post(
     { endpoint: pushAddressOf({ endpoint, keys: given }), id: '1', body: '{"data":{}}', secrets: [] },
     new AbortController().signal,
   )
@@ -33,6 +33,7 @@ async function sentTo(
 it('PUSH1 only configured services get a message, and never the keys', async () => {
   const known = 'https://db5.notify.windows.com/w/?token=a%2Bb'
   expect(await sentTo(known)).toEqual([known])
+  expect(await sentTo('https://jmt17.google.com/fcm/send/1')).toHaveLength(1)
   expect(await sentTo(known, {})).toEqual([])
   expect(await sentTo(known, pushOn, { ...keys, p256dh: 'A'.repeat(87) })).toEqual([])
   for (const host of [
@@ -42,4 +43,33 @@ it('PUSH1 only configured services get a message, and never the keys', async () 
     'example.com/.push.apple.com',
   ])
     expect(await sentTo(`https://${host}/1`), host).toEqual([])
+})
+
+it('PUSH1 a VAPID token is reused for one push service, and renewed before it expires', async () => {
+  let nowMs = Date.now()
+  let header = ''
+  const post = (one: Post) => {
+    header = one.encrypted?.headers['Authorization'] ?? ''
+    return Promise.resolve({ ok: true, status: 201 } as const)
+  }
+  const { notifier } = loadConfig({ notifier: notifierConfig }, { env: pushOn })
+  const key = randomBytes(32)
+  const poster = withPush(
+    { post, close: () => undefined },
+    notifier,
+    () => key,
+    () => nowMs,
+  )
+  async function tokenFor(endpoint: string) {
+    const message = { endpoint: pushAddressOf({ endpoint, keys }), id: '1', body: '{"data":{}}', secrets: [] }
+    await poster.post(message, new AbortController().signal)
+    return { header, ...JSON.parse(Buffer.from(header.split('.')[1] ?? '', 'base64url').toString()) }
+  }
+  const first = await tokenFor('https://web.push.apple.com/a')
+  expect(first.aud).toBe('https://web.push.apple.com')
+  expect((await tokenFor('https://fcm.googleapis.com/a')).aud).toBe('https://fcm.googleapis.com')
+  nowMs += 3_600_000
+  expect(await tokenFor('https://web.push.apple.com/b')).toEqual(first)
+  nowMs = first.exp * 1_000 - 60_000
+  expect((await tokenFor('https://web.push.apple.com/a')).exp).toBeGreaterThan(first.exp)
 })

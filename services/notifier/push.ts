@@ -6,14 +6,20 @@
  * Source: RFC 8030, RFC 8291, RFC 8292; docs/reference/spec.md PUSH1.
  */
 import { createECDH, createHmac } from 'node:crypto'
+import { LRUCache } from 'lru-cache'
 import type { NotificationEvent } from '../../protocol/notifications.ts'
 import { type Subscription, subscriptionOf } from '../../protocol/web-push.ts'
 import type { NotifierConfig } from './config.ts'
 import type { WebhookKey } from './secret.ts'
-import type { Post, WebhookPoster } from './webhook.ts'
+import type { Post, PostResult, WebhookPoster } from './webhook.ts'
 
 /** How long the service keeps a message for a browser that is offline. */
 const ttlSeconds = 86_400
+/** Apple asks senders to renew a VAPID token at most once an hour. RFC 8292 allows a lifetime of 24 hours. */
+const tokenLifetimeMs = 12 * 3_600_000
+const tokenReuseMs = tokenLifetimeMs / 2
+/** One token is cached per origin, and buyers choose the subdomain. */
+const cachedTokens = 256
 
 function vapidKeysOf(key: WebhookKey) {
   // No signer of a webhook starts with a slash, so no buyer is ever given this secret.
@@ -29,11 +35,27 @@ export function pushKeyOf({ pushContact }: NotifierConfig, key: WebhookKey | und
 }
 
 /** Whether an address is a subscription at a configured push service. */
-export function isPush({ pushContact, pushHosts }: NotifierConfig, address: string): boolean {
-  const endpoint = subscriptionOf(address)?.endpoint ?? ''
-  if (pushContact === undefined || !URL.canParse(endpoint)) return false
+export function isPush(config: NotifierConfig, address: string): boolean {
+  const subscription = subscriptionOf(address)
+  return config.pushContact !== undefined && subscription !== undefined && isListed(config, subscription)
+}
+
+/** Whether an address is a subscription at a host that is not a configured push service. */
+export function isUnlistedPush(config: NotifierConfig, address: string): boolean {
+  const subscription = subscriptionOf(address)
+  return subscription !== undefined && !isListed(config, subscription)
+}
+
+function isListed({ pushHosts }: NotifierConfig, { endpoint }: Subscription): boolean {
+  if (!URL.canParse(endpoint)) return false
   const { host } = new URL(endpoint)
   return pushHosts.some((known) => host === known || host.endsWith(`.${known}`))
+}
+
+/** Push services report an expired or cancelled subscription with 404 or 410 (RFC 8030, section 7.3). */
+function markExpired(result: PostResult): PostResult {
+  if (result.ok || (result.status !== 404 && result.status !== 410)) return result
+  return { ...result, failure: 'gone', detail: `the push subscription has expired (${result.status})` }
 }
 
 /** The same poster, which encrypts posts to subscriptions. */
@@ -41,14 +63,37 @@ export function withPush(
   poster: WebhookPoster,
   config: NotifierConfig,
   keyOf: () => WebhookKey,
+  nowMs: () => number,
 ): WebhookPoster {
+  const tokens = new LRUCache<string, { readonly header: string; readonly signedMs: number }>({
+    max: cachedTokens,
+  })
+  async function authorize(origin: string): Promise<string> {
+    const { getVapidHeaders } = await import('web-push')
+    const cached = tokens.get(origin)
+    const now = nowMs()
+    if (cached !== undefined && Math.abs(now - cached.signedMs) < tokenReuseMs) return cached.header
+    const { privateKey, publicKey } = vapidKeysOf(keyOf())
+    const subject = config.pushContact as string
+    const expiresS = Math.floor((now + tokenLifetimeMs) / 1_000)
+    const header = getVapidHeaders(
+      origin,
+      subject,
+      publicKey,
+      privateKey,
+      'aes128gcm',
+      expiresS,
+    ).Authorization
+    tokens.set(origin, { header, signedMs: now })
+    return header
+  }
   async function encrypted(post: Post, subscription: Subscription): Promise<Post> {
     const { generateRequestDetails } = await import('web-push')
     // A push message holds 4 kB, less than an auction's view.
     const { auction, kind } = (JSON.parse(post.body) as NotificationEvent).data
     const message = JSON.stringify({ kind, auctionId: auction?.id, title: auction?.title })
     const { body, headers } = generateRequestDetails(subscription, message, {
-      vapidDetails: { subject: config.pushContact as string, ...vapidKeysOf(keyOf()) },
+      headers: { Authorization: await authorize(new URL(subscription.endpoint).origin) },
       TTL: ttlSeconds,
       urgency: 'high',
     })
@@ -60,9 +105,11 @@ export function withPush(
       const subscription = subscriptionOf(post.endpoint)
       if (subscription === undefined) return await poster.post(post, stop)
       if (!isPush(config, post.endpoint))
-        return refused('push is off for this host: check MARTILLO_PUSH_CONTACT and MARTILLO_PUSH_HOSTS')
+        return refused(
+          'push notifications are not enabled for this host: check MARTILLO_PUSH_CONTACT and MARTILLO_PUSH_HOSTS',
+        )
       return await encrypted(post, subscription).then(
-        (ready) => poster.post(ready, stop),
+        async (ready) => markExpired(await poster.post(ready, stop)),
         () => refused('the keys of the push subscription are not valid'),
       )
     },

@@ -68,6 +68,8 @@ export interface Queue {
   readonly url: string
   /** Absent where the queue has no redrive policy: dead letters are then logged only. */
   readonly deadLetterUrl: string | undefined
+  /** `maxReceiveCount` of the redrive policy: after this many receives, SQS itself dead-letters a message. */
+  readonly receiveLimit?: number
   /**
    * Sends 1 to 10 messages of at most 256 KiB together. Resolves with the entries that were not taken (an empty
    * list: all were); rejects with `QueueError` when the whole request failed.
@@ -81,7 +83,7 @@ export interface Queue {
     options: { readonly waitS: number; readonly holdS: number },
     stop: AbortSignal,
   ): Promise<readonly HeldMessage[]>
-  /** Removes up to 10. */
+  /** Removes up to 10. Rejects with `QueueError` if any of them failed, as `hide` does. */
   remove(handles: readonly string[]): Promise<void>
   /** Hides up to 10 for so long from now on; 0: they are shown. */
   hide(handles: readonly string[], forS: number): Promise<void>
@@ -101,7 +103,7 @@ export function queueNameOf(queueUrl: string): string {
   if (name === undefined || !/^[A-Za-z0-9_-]{1,75}\.fifo$/.test(name))
     throw new QueueError(
       'queue_url_invalid',
-      `SQS_QUEUE_URL is the address of a FIFO queue (its name ends in .fifo), not ${JSON.stringify(queueUrl)}`,
+      `SQS_QUEUE_URL must be the URL of a FIFO queue (its name ends in .fifo), not ${JSON.stringify(queueUrl)}`,
       false,
     )
   return name

@@ -12,11 +12,13 @@ interface Webhooks {
   readonly endpoints?: readonly { readonly id: string; readonly url: string }[]
 }
 
-/** Where buyers are stored. Both methods reject if the state cannot be read. */
+/** Where buyers are stored. `find` and `refresh` reject if the state cannot be read. */
 export interface BuyerSource {
   find(id: SubjectId): Promise<Webhooks | undefined>
   /** Makes later reads show everything that is committed now. */
   refresh(): Promise<void>
+  /** Removes an additional webhook. Rejects if that fails. */
+  removeEndpoint?(id: SubjectId, endpointId: string): Promise<void>
 }
 
 export interface Addressed {
@@ -26,12 +28,35 @@ export interface Addressed {
   readonly signers?: readonly string[] | undefined
 }
 
+const buyerIdOf = ({ recipient, signers }: Addressed): SubjectId =>
+  (signers?.[0] ?? recipient).split('/')[0] as SubjectId
+
+/**
+ * Removes an additional webhook, unless its URL has changed. Resolves with false if the URL cannot be removed this way,
+ * because it is part of the buyer's registration.
+ */
+export async function removeWebhook(
+  buyers: BuyerSource,
+  addressed: Addressed,
+  url: string,
+): Promise<boolean> {
+  const id = buyerIdOf(addressed)
+  if (addressed.recipient === id || buyers.removeEndpoint === undefined) return false
+  await buyers.refresh()
+  const webhook = (await buyers.find(id))?.endpoints?.find(
+    (one) => lineOf(id, one.id) === addressed.recipient,
+  )
+  if (webhook?.url === url) await buyers.removeEndpoint(id, webhook.id)
+  return true
+}
+
 /** The webhook's current URL, or `undefined` if it or its buyer was removed. */
 export async function currentEndpoint(
   buyers: BuyerSource,
-  { recipient, signers }: Addressed,
+  addressed: Addressed,
 ): Promise<string | undefined> {
-  const id = (signers?.[0] ?? recipient).split('/')[0] as SubjectId
+  const { recipient } = addressed
+  const id = buyerIdOf(addressed)
   const urlIn = (buyer: Webhooks | undefined): string | undefined =>
     recipient === id
       ? buyer?.endpoint

@@ -70,7 +70,9 @@ export function loadWebhookKey(path: string, made: () => void = () => undefined)
   }
   const key = readKey(path)
   if (key === undefined)
-    throw new WebhookKeyError(`${path} is gone again: is something else clearing this folder?`)
+    throw new WebhookKeyError(
+      `${path} disappeared just after it was created: check whether another program clears this folder`,
+    )
   return key
 }
 
@@ -78,7 +80,9 @@ export function loadWebhookKey(path: string, made: () => void = () => undefined)
 export function existingWebhookKey(path: string): WebhookKey {
   const key = readKey(path)
   if (key === undefined)
-    throw new WebhookKeyError(`there is no webhook key ${path}: is this the folder of the house?`)
+    throw new WebhookKeyError(
+      `there is no webhook key at ${path}: check that this is the server's data directory`,
+    )
   return key
 }
 

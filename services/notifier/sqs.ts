@@ -5,6 +5,7 @@
  * Source: docs/reference/protocol.md, "Notifications"; SQS API 2012-11-05.
  */
 import {
+  type BatchResultErrorEntry,
   ChangeMessageVisibilityBatchCommand,
   ChangeMessageVisibilityCommand,
   CreateQueueCommand,
@@ -20,6 +21,7 @@ import {
   SQSClient,
   SQSServiceException,
 } from '@aws-sdk/client-sqs'
+import { sleep, systemClock } from '../../lib/runtime/clock.ts'
 import {
   batchEntriesMax,
   type HeldLetter,
@@ -53,6 +55,10 @@ const requestTimeoutMs = 10_000
 const socketsMax = 32
 /** A long poll waits 20 s at most; a connection that is silent for longer is dead. */
 const pollTimeoutMs = 30_000
+/** Delays before the entries of a batch that failed on the side of SQS are sent again. */
+const entryRetryDelaysMs = [50, 250]
+/** SQS accepts only the characters of XML 1.0 in bodies and attributes. */
+const forbiddenCharacters = /[^\t\n\r\x20-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu
 
 /** The dead-letter queue of a queue that is made here: `a.fifo` → `a-dead-letter.fifo`. */
 function deadLetterNameOf(queueName: string): string {
@@ -106,10 +112,14 @@ export async function openQueue(options: QueueOptions): Promise<Queue> {
     },
   })
   try {
-    const urls = options.create
-      ? await createQueues(client, name, options.create)
-      : { url: options.queueUrl, deadLetterUrl: await findDeadLetterQueue(client, options.queueUrl) }
-    return queueOver(client, urls.url, urls.deadLetterUrl)
+    const created = options.create && (await createQueues(client, name, options.create))
+    const url = created?.url ?? options.queueUrl
+    const { deadLetterTargetArn, maxReceiveCount } = await readRedrivePolicy(client, url)
+    const deadLetterUrl = created?.deadLetterUrl ?? (await findQueue(client, deadLetterTargetArn))
+    return {
+      ...queueOver(client, url, deadLetterUrl),
+      ...(maxReceiveCount !== undefined && { receiveLimit: Number(maxReceiveCount) }),
+    }
   } catch (error) {
     client.destroy()
     throw error instanceof QueueError ? error : queueError(error)
@@ -132,7 +142,7 @@ function queueOver(client: SQSClient, url: string, deadLetterUrl: string | undef
       return (Failed ?? []).map((fault) => ({
         index: Number(fault.Id),
         code: fault.Code ?? 'unknown',
-        permanent: fault.SenderFault === true && !throttled(fault.Code),
+        permanent: isPermanent(fault),
       }))
     },
     async receive({ holdS, waitS }, stop) {
@@ -151,34 +161,61 @@ function queueOver(client: SQSClient, url: string, deadLetterUrl: string | undef
         handle: message.ReceiptHandle ?? '',
       }))
     },
-    async remove(handles) {
-      const Entries = handles.map((ReceiptHandle, at) => ({ Id: String(at), ReceiptHandle }))
-      const command = new DeleteMessageBatchCommand({ QueueUrl: url, Entries })
-      await client.send(command, limit()).catch((error) => Promise.reject(queueError(error)))
-    },
-    async hide(handles, forS) {
-      const VisibilityTimeout = Math.min(hiddenSMax, forS)
-      const Entries = handles.map((ReceiptHandle, at) => ({
-        Id: String(at),
-        ReceiptHandle,
-        VisibilityTimeout,
-      }))
-      const command = new ChangeMessageVisibilityBatchCommand({ QueueUrl: url, Entries })
-      await client.send(command, limit()).catch((error) => Promise.reject(queueError(error)))
-    },
+    remove: (handles) =>
+      sendHandles('delete', handles, (Entries) =>
+        client.send(new DeleteMessageBatchCommand({ QueueUrl: url, Entries }), limit()),
+      ),
+    hide: (handles, forS) =>
+      sendHandles('change the visibility of', handles, (entries) => {
+        const Entries = entries.map((entry) => ({ ...entry, VisibilityTimeout: Math.min(hiddenSMax, forS) }))
+        return client.send(new ChangeMessageVisibilityBatchCommand({ QueueUrl: url, Entries }), limit())
+      }),
     async deadLetter(message, reason) {
       if (deadLetterUrl === undefined) return
       const entry = entryOf(message)
       const command = new SendMessageCommand({
         QueueUrl: deadLetterUrl,
         ...entry,
-        MessageAttributes: { ...entry.MessageAttributes, [reasonAttribute]: stringAttribute(reason) },
+        MessageAttributes: {
+          ...entry.MessageAttributes,
+          [reasonAttribute]: stringAttribute(reason || 'unknown'),
+        },
       })
       await client.send(command, limit()).catch((error) => Promise.reject(queueError(error)))
     },
     ...lettersOver(client, deadLetterUrl),
     close: () => client.destroy(),
   }
+}
+
+/**
+ * SQS responds with 200 to a batch even if some entries failed. This retries the entries that may still succeed, and
+ * rejects with `QueueError` if any remain.
+ */
+async function sendHandles(
+  action: string,
+  handles: readonly string[],
+  send: (
+    entries: { Id: string; ReceiptHandle: string }[],
+  ) => Promise<{ Failed?: BatchResultErrorEntry[] | undefined }>,
+): Promise<void> {
+  let entries = handles.map((ReceiptHandle, at) => ({ Id: String(at), ReceiptHandle }))
+  const failures: BatchResultErrorEntry[] = []
+  for (let attempt = 0; entries.length > 0; attempt++) {
+    const { Failed = [] } = await send(entries).catch((error) => Promise.reject(queueError(error)))
+    const delayMs = entryRetryDelaysMs[attempt]
+    const retried = delayMs === undefined ? [] : Failed.filter((entry) => !isPermanent(entry))
+    failures.push(...Failed.filter((entry) => !retried.includes(entry)))
+    entries = entries.filter(({ Id }) => retried.some((entry) => entry.Id === Id))
+    if (delayMs !== undefined && entries.length > 0) await sleep(systemClock, delayMs)
+  }
+  if (failures.length === 0) return
+  const codes = [...new Set(failures.map(({ Code }) => Code))].join(', ')
+  throw new QueueError(
+    'batch_entries_failed',
+    `SQS could not ${action} ${failures.length} of ${handles.length} messages (${codes}). They may be received again.`,
+    !failures.every(isPermanent),
+  )
 }
 
 /** What an operator does with the dead-letter queue. */
@@ -248,7 +285,7 @@ function entryOf({ body, deduplicationId, endpoint, groupId, retry, signers }: O
     MessageGroupId: groupId,
     MessageDeduplicationId: deduplicationId,
     MessageAttributes: {
-      ...(endpoint === undefined ? {} : { [endpointAttribute]: stringAttribute(endpoint) }),
+      ...(endpoint === undefined ? {} : { [endpointAttribute]: stringAttribute(escapeUrl(endpoint)) }),
       ...(retry === undefined ? {} : { [retryAttribute]: stringAttribute(retry) }),
       ...(signers === undefined ? {} : { [signersAttribute]: stringAttribute(signers.join(' ')) }),
     },
@@ -256,7 +293,12 @@ function entryOf({ body, deduplicationId, endpoint, groupId, retry, signers }: O
 }
 
 function stringAttribute(value: string) {
-  return { DataType: 'String', StringValue: value }
+  return { DataType: 'String', StringValue: value.replace(forbiddenCharacters, '\ufffd') }
+}
+
+/** Percent-encodes a URL that SQS would refuse. The result is the URL that an HTTP client requests anyway. */
+function escapeUrl(url: string): string {
+  return url.search(forbiddenCharacters) >= 0 && URL.canParse(url) ? new URL(url).href : url
 }
 
 /** Makes the queues that are missing; those that exist keep their settings. */
@@ -270,7 +312,8 @@ async function createQueues(client: SQSClient, name: string, create: NonNullable
       Attributes: { FifoQueue: 'true', ContentBasedDeduplication: 'false', ...attributes },
     })
     const { QueueUrl } = await client.send(command, limit)
-    if (QueueUrl === undefined) throw new QueueError('queue_not_made', `${queueName} got no address`, true)
+    if (QueueUrl === undefined)
+      throw new QueueError('queue_not_made', `SQS returned no URL for ${queueName}`, true)
     return QueueUrl
   }
   const deadLetterUrl = await made(deadLetterNameOf(name), { MessageRetentionPeriod: '1209600' })
@@ -298,22 +341,32 @@ async function existingQueue(client: SQSClient, queueName: string): Promise<stri
   }
 }
 
-async function findDeadLetterQueue(client: SQSClient, queueUrl: string): Promise<string | undefined> {
-  const limit = { abortSignal: AbortSignal.timeout(requestTimeoutMs) }
+interface RedrivePolicy {
+  readonly deadLetterTargetArn?: string
+  readonly maxReceiveCount?: number | string
+}
+
+async function readRedrivePolicy(client: SQSClient, queueUrl: string): Promise<RedrivePolicy> {
   const { Attributes } = await client.send(
     new GetQueueAttributesCommand({ QueueUrl: queueUrl, AttributeNames: ['RedrivePolicy'] }),
-    limit,
+    { abortSignal: AbortSignal.timeout(requestTimeoutMs) },
   )
-  const policy = Attributes?.['RedrivePolicy']
-  if (policy === undefined) return undefined
-  const { deadLetterTargetArn } = JSON.parse(policy) as { deadLetterTargetArn?: string }
-  const [, , , , account, name] = deadLetterTargetArn?.split(':') ?? []
+  return JSON.parse(Attributes?.['RedrivePolicy'] || '{}') as RedrivePolicy
+}
+
+async function findQueue(client: SQSClient, arn: string | undefined): Promise<string | undefined> {
+  const limit = { abortSignal: AbortSignal.timeout(requestTimeoutMs) }
+  const [, , , , account, name] = arn?.split(':') ?? []
   if (name === undefined || account === undefined) return undefined
   const found = await client.send(
     new GetQueueUrlCommand({ QueueName: name, QueueOwnerAWSAccountId: account }),
     limit,
   )
   return found.QueueUrl
+}
+
+function isPermanent({ Code, SenderFault }: BatchResultErrorEntry): boolean {
+  return SenderFault === true && !throttled(Code)
 }
 
 function throttled(code: string | undefined): boolean {

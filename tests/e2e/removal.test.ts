@@ -1,8 +1,10 @@
 /** After a buyer or webhook is removed, nothing is sent to it and the notifier keeps no record of its address. */
+import { createECDH, randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import type { ServerResponse } from 'node:http'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
+import { pushAddressOf } from '../../protocol/web-push.ts'
 import { TestCluster } from '../support/cluster.ts'
 import { call, localEnv, removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
 import { type Answer, ok, repeat, startReceiver } from '../support/webhook-receiver.ts'
@@ -13,9 +15,9 @@ const env = {
   MARTILLO_WEBHOOK_BACKOFF_BASE_MS: '10',
 }
 
-async function openSingle() {
+async function openSingle(more: Record<string, string> = {}) {
   const dataDir = temporaryFolder()
-  const house = await startHouse({ dataDir, env })
+  const house = await startHouse({ dataDir, env: { ...env, ...more } })
   onTestFinished(async () => {
     await house.stop()
     removeFolder(dataDir)
@@ -24,8 +26,13 @@ async function openSingle() {
   return { url: house.url, token, dataDir }
 }
 
-async function openCluster() {
-  const cluster = await TestCluster.open({ nodes: 1, servers: 1, hasNotifier: true, env })
+async function openCluster(more: Record<string, string> = {}) {
+  const cluster = await TestCluster.open({
+    nodes: 1,
+    servers: 1,
+    hasNotifier: true,
+    env: { ...env, ...more },
+  })
   onTestFinished(() => cluster.close())
   return { url: cluster.servers[0]?.url ?? '', token: cluster.operatorToken() }
 }
@@ -36,7 +43,7 @@ async function scene({ url, token }: { url: string; token: string }, answer: Ans
   const ask = async (method: string, path: string, body?: unknown) => {
     const response = await call(url, method, path, { token, ...(body !== undefined && { body }) })
     expect(response.status).toBeLessThan(300)
-    return response.body as { id: string; letters: { recipient: string }[] }
+    return response.body as { id: string; letters: { recipient: string }[]; endpoints: { id: string }[] }
   }
   return {
     receiver,
@@ -126,4 +133,45 @@ test('in a cluster, the notifier drops queued messages and the server erases the
   await register('dan')
   await until('a later message has arrived', () => postsTo('dan') > 0)
   expect(postsTo('cid')).toBe(1)
+})
+
+test.each([
+  ['one process', openSingle],
+  ['a cluster', openCluster],
+])('PUSH1 %s removes expired push subscriptions, and refuses those at unlisted hosts', async (_, open) => {
+  const service = await startReceiver(({ path }, response) => response.writeHead(Number(path.slice(1))).end())
+  onTestFinished(() => service.stop())
+  const house = await open({
+    MARTILLO_PUSH_CONTACT: 'mailto:ops@example.com',
+    MARTILLO_PUSH_HOSTS: new URL(service.endpoint('')).host,
+  })
+  const { ask, dead, notifyAll, receiver, register } = await scene(house, ok)
+  const id = await register('ann')
+  const path = `/buyers/${id}/endpoints`
+  const keys = {
+    p256dh: createECDH('prime256v1').generateKeys('base64url'),
+    auth: randomBytes(16).toString('base64url'),
+  }
+  const unlisted = pushAddressOf({ endpoint: receiver.endpoint('push'), keys })
+  for (const [route, body] of [
+    [`${path}/unlisted`, { url: unlisted }],
+    ['/buyers', { name: 'bob', interests: ['clocks'], endpoint: unlisted }],
+  ] as const)
+    expect((await call(house.url, 'POST', route, { token: house.token, body })).body).toMatchObject({
+      code: 'terms_invalid',
+      detail: expect.stringContaining('MARTILLO_PUSH_HOSTS'),
+    })
+
+  for (const status of ['201', '404', '410'])
+    await ask('POST', `${path}/${status}`, {
+      url: pushAddressOf({ endpoint: service.endpoint(status), keys }),
+    })
+  // An ordinary webhook is never removed.
+  await ask('POST', `${path}/webhook`, { url: service.endpoint('410') })
+  await notifyAll()
+  const list = async () => (await ask('GET', path)).endpoints.map((one) => one.id)
+  await until('the expired subscriptions are removed', async () => (await list()).length === 2)
+  await until('the webhook has a dead letter', async () => (await dead()).size > 0)
+  expect(await list()).toEqual(['201', 'webhook'])
+  expect(service.received.filter((post) => post.path === '/404')).toHaveLength(1)
 })
