@@ -60,7 +60,7 @@ beforeAll(async () => {
 afterAll(() => house.close())
 
 describe('history that was removed', () => {
-  test('REPORT1 an export that would be incomplete is refused, and a later one is whole', async () => {
+  test('an export that would be incomplete is refused, and a later one is whole', async () => {
     const token = await house.tokenFor('aude', 'auditor')
     expect((await house.ask('/exports/bids', { token })).body).toMatchObject({ code: 'history_removed' })
     expect((await house.ask('/exports/sales', { token })).body['rows']).toHaveLength(1)

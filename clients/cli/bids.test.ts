@@ -29,7 +29,7 @@ it('uses ./data when MARTILLO_DATA_DIR is empty', async ({ onTestFinished }) => 
   expect(await startVerb(['buyer', 'blocked'], env).ended).toMatchObject({ code: 0, stderr: '' })
 })
 
-it('CLI44 the operator blocks a bidder in all sales, and unblocks it', async () => {
+it('the operator blocks a bidder in all sales, and unblocks it', async () => {
   const operator = (...argv: string[]) => martillo(...argv, '--token', house.operatorToken)
   const blocked = await operator('buyer', 'block', 'cora', '--reason', 'two invoices unpaid')
   expect(blocked).toEqual({ code: 0, stdout: 'blocked cora in all sales\n', stderr: '' })
@@ -39,7 +39,7 @@ it('CLI44 the operator blocks a bidder in all sales, and unblocks it', async () 
   expect(await operator('buyer', 'block', 'a b')).toMatchObject({ code: 2 })
 })
 
-it('CLI43 lists what closes next, where a bidder has a bid, and what it has won', async () => {
+it('lists what closes next, where a bidder has a bid, and what it has won', async () => {
   const none = await martillo('bids', '--as', 'ada')
   expect(none).toMatchObject({ code: 2, stdout: '' })
   expect(none.stderr).toContain('place a bid with that name first')

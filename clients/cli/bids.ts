@@ -2,7 +2,7 @@
  * `martillo bids`: where a bidder has a bid, and what it has won.
  *
  * Invariant: no bidder is registered for it, and amounts are printed in the currency of their auctions.
- * Source: docs/reference/spec.md LIST2, LIST3, CLI43.
+ * Source: docs/reference/spec.md LIST2, LIST3.
  */
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'

@@ -2,7 +2,7 @@
  * `martillo buyer block | unblock | blocked`: who may bid in no sale.
  *
  * Invariant: each is one request of the operator, and the reason is kept.
- * Source: docs/reference/spec.md PADDLE5, CLI44.
+ * Source: docs/reference/spec.md PADDLE5.
  */
 import type { Command } from 'commander'
 import { isId, type SubjectId } from '../../protocol/ids.ts'

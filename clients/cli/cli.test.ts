@@ -138,7 +138,7 @@ describe('auction', () => {
 })
 
 describe('bid', () => {
-  it('CLI3 bids as a bidder of this machine, registered once and kept to its owner', async () => {
+  it('bids as a bidder of this machine, registered once and kept to its owner', async () => {
     const { view } = house.create()
     const first = await martillo('bid', view.id, '12.50')
     expect(first.stdout).toBe('accepted: you lead at 10.00 USD, your maximum is 12.50 USD\n')
@@ -155,13 +155,13 @@ describe('bid', () => {
     expect((await martillo('bid', view.id, '25', '--as', 'ada', '--exact', '--json')).code).toBe(0)
   })
 
-  it('CLI3 registers again where the house does not know the kept token', async () => {
+  it('registers again where the house does not know the kept token', async () => {
     writeFileSync(join(folder.path, 'bidder-old.token'), 'of-another-house\n')
     const ran = await martillo('bid', house.create().view.id, '10', '--as', 'old')
     expectOneLine(ran, 0, /registered a bidder/)
   })
 
-  it('CLI4 a refused bid exits 1 with the reason, the asking bid and what to try', async () => {
+  it('a refused bid exits 1 with the reason, the asking bid and what to try', async () => {
     const { view } = house.create()
     expectOneLine(
       await martillo('bid', view.id, '9.99'),
@@ -199,7 +199,7 @@ describe('bid', () => {
     expect(house.auctions.size).toBe(auctions)
   })
 
-  it('CLI4 a bid on a closed auction, or on none, exits 1', async () => {
+  it('a bid on a closed auction, or on none, exits 1', async () => {
     const auction = house.create()
     house.manage(auction, 'close')
     expectOneLine(await martillo('bid', auction.view.id, '10'), 1, /refused: The auction is closed/)
@@ -340,7 +340,7 @@ describe('CLI14 arguments', () => {
 })
 
 describe('buyer and token', () => {
-  it('CLI7 print a token once, to standard output', async () => {
+  it('print a token once, to standard output', async () => {
     const added = await martillo(
       'buyer',
       'add',
@@ -363,7 +363,7 @@ describe('buyer and token', () => {
 describe('watch', () => {
   const typesOf = (text: string): unknown[] => json(text).map((line) => line['type'])
 
-  it('CLI8 follows an auction until it ends, through a lost connection, each event once', async () => {
+  it('follows an auction until it ends, through a lost connection, each event once', async () => {
     const auction = house.create()
     const { id } = auction.view
     const watching = startVerb(['watch', id, '--json', ...at(folder.path)])
@@ -419,7 +419,7 @@ describe('stream', () => {
   const auctionId = 'a1' as AuctionId
   const base = { auctionId, seq: 3, epoch: 1, serverTime: 1_700_000_000_000 }
 
-  it('CLI17 prints every event over all pages, with its cursor in JSON, and where to continue', async () => {
+  it('prints every event over all pages, with its cursor in JSON, and where to continue', async () => {
     const auction = house.create()
     const id = auction.view.id
     house.streams.set('sales', [
@@ -456,7 +456,7 @@ describe('stream', () => {
     expect(rest).toHaveLength(1)
   })
 
-  it('CLI17, ARCHIVE6 says on standard error that the beginning is removed', async () => {
+  it('ARCHIVE6 says on standard error that the beginning is removed', async () => {
     house.streams.set('house', [
       {
         type: 'history_removed',
@@ -480,7 +480,7 @@ describe('stream', () => {
     }
   })
 
-  it('CLI17 --follow waits for more until Ctrl-C; what may not be read is 1, what is no stream 2', async () => {
+  it('--follow waits for more until Ctrl-C; what may not be read is 1, what is no stream 2', async () => {
     house.streams.set('house', [{ type: 'act_done', serverTime: 0, act: 'configure_house', role: 'house' }])
     const following = startVerb(['stream', 'house', '--follow', ...at(folder.path)])
     await until('the event', () => following.stdout().includes('the house: configure_house'))
@@ -493,7 +493,7 @@ describe('stream', () => {
 })
 
 describe('house', () => {
-  it('CLI13 shows and changes the settings of the whole house, and leaves those not named', async () => {
+  it('shows and changes the settings of the whole house, and leaves those not named', async () => {
     const shown = await martillo('house', 'show')
     expect(shown).toMatchObject({ code: 0, stderr: '' })
     expect(lines(shown.stdout).map((line) => line.split(/ {2,}/))).toEqual([
@@ -534,7 +534,7 @@ describe('house', () => {
     expect(json((await martillo('house', 'show', '--json')).stdout)[0]).toEqual(house.house)
   })
 
-  it('CLI13, HOUSE8 sets and shows increments by currency, in units', async () => {
+  it('HOUSE8 sets and shows increments by currency, in units', async () => {
     const before = house.house
     const ran = await martillo(
       'house',
@@ -565,7 +565,7 @@ describe('house', () => {
     )
   })
 
-  it('TIME8, CLI13 shift-clock sends the moment that the house is to have', async () => {
+  it('TIME8 shift-clock sends the moment that the house is to have', async () => {
     const fromMs = Date.now()
     expect(await martillo('house', 'shift-clock', '--to', 'now')).toMatchObject({ code: 0, stderr: '' })
     expect(house.clockMs).toBeGreaterThanOrEqual(fromMs)
@@ -576,7 +576,7 @@ describe('house', () => {
     expect((await martillo('house', 'shift-clock')).code).toBe(2)
   })
 
-  it('CLI13 shows the increments of a currency: the own ones of the house, or the defaults', async () => {
+  it('shows the increments of a currency: the own ones of the house, or the defaults', async () => {
     const shown = await martillo('house', 'increments', 'JPY')
     expect(shown).toMatchObject({ code: 0, stderr: '' })
     expect(shown.stdout).toMatch(/^default +0:5,100:25,500:50,2,?500:100/)
@@ -591,7 +591,7 @@ describe('house', () => {
     expectOneLine(await martillo('house', 'increments', 'yen'), 2, /not a currency: yen/)
   })
 
-  it('CLI13 names the groups that differ, on standard error as well', async () => {
+  it('names the groups that differ, on standard error as well', async () => {
     const before = house.house
     const { settings, features } = before
     const other = {
@@ -613,7 +613,7 @@ describe('house', () => {
     expect(shown.stdout).toMatch(/group 1\noutage minimum +9s\n/)
   })
 
-  it('CLI6, CLI13 wrong usage is 2, a refusal of the house is 1, and help names the precondition', async () => {
+  it('CLI6 wrong usage is 2, a refusal of the house is 1, and help names the precondition', async () => {
     expectOneLine(await martillo('house', 'configure'), 2, /nothing to change \(see martillo house/)
     expectOneLine(await martillo('house', 'configure', '--outage-minimum', '5'), 2, /not a duration: 5/)
     expectOneLine(await martillo('house', 'configure', '--outage-minimum', '2d'), 1, /refused/)

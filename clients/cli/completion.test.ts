@@ -7,7 +7,7 @@ const scriptFor = async (shell: string): Promise<string> =>
 
 const hasShell = (name: string): boolean => spawnSync(name, ['-c', 'true']).status === 0
 
-it.runIf(hasShell('bash'))('CLI50 bash completes verbs, their verbs and options, and files', async () => {
+it.runIf(hasShell('bash'))('bash completes verbs, their verbs and options, and files', async () => {
   const script = await scriptFor('bash')
   const complete = (...words: readonly string[]): readonly string[] => {
     const typed = ['martillo', ...words].map((word) => `'${word}'`).join(' ')
@@ -25,7 +25,7 @@ it.runIf(hasShell('bash'))('CLI50 bash completes verbs, their verbs and options,
   expect(complete('bid', '/et')).toEqual(['/etc'])
 })
 
-it('CLI50 zsh and fish have scripts of their own', async () => {
+it('zsh and fish have scripts of their own', async () => {
   expect(await scriptFor('zsh')).toContain('bashcompinit')
   expect(await scriptFor('fish')).toMatch(/"auction create"' -a '[^']*--opening/)
 })

@@ -2,7 +2,7 @@
  * `martillo completion`: what a shell needs to complete verbs and options.
  *
  * Invariant: the script is made of the verbs as they are registered, and asks no house.
- * Source: docs/reference/spec.md CLI50; the manuals of bash, zsh and fish.
+ * Source: the manuals of bash, zsh and fish.
  */
 import { type Command, Option } from 'commander'
 import type { Io } from './io.ts'

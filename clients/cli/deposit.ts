@@ -2,7 +2,7 @@
  * `martillo sale deposit | deposits`: what bidders of a sale have paid, got back, or forfeited.
  *
  * Invariant: the reference is that of who moved the money, so that a repeat counts once.
- * Source: docs/reference/spec.md PADDLE7, PADDLE8, CLI45.
+ * Source: docs/reference/spec.md PADDLE7, PADDLE8.
  */
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'

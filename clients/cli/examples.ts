@@ -1,7 +1,7 @@
 /**
  * One-line examples for the `--help` of verbs that have no longer text of their own.
  *
- * Invariant: every verb has an example, and it uses only options of that verb. Source: docs/reference/spec.md TERMINAL7.
+ * Invariant: every verb has an example, and it uses only options of that verb.
  */
 import type { Command } from 'commander'
 

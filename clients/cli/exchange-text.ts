@@ -1,7 +1,7 @@
 /**
  * Prices and events of the exchange for people.
  * Invariant: a price is typed and printed in units where its asset is a currency (three capital letters, as everywhere in the
- * house), and in minor units otherwise. Source: docs/guides/exchange.md; spec CLI17.
+ * house), and in minor units otherwise. Source: docs/guides/exchange.md.
  */
 import type { BookEvent } from '../../protocol/exchange.ts'
 import type { Amount } from '../../protocol/money.ts'

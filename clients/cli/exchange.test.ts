@@ -22,7 +22,7 @@ const done = async (...argv: string[]): Promise<string> => {
   return stdout
 }
 
-it('CLI18, CLI46 a market is opened, traded in and shown, in units of its currency', async () => {
+it('a market is opened, traded in and shown, in units of its currency', async () => {
   await done('market', 'create', 'nyx', '--fees-to', 'house')
   await done(
     'market',
@@ -89,7 +89,7 @@ it('CLI18, CLI46 a market is opened, traded in and shown, in units of its curren
   expect((await martillo('order', 'buy', 'nyx:gold', '1', '--price', '1,250', '--token', bo)).code).toBe(2)
 })
 
-it('CLI47 recorded flow gives the report that is known, and says where it does not', async () => {
+it('recorded flow gives the report that is known, and says where it does not', async () => {
   const add = (id: number, side: string, qty: number, price: number, ioc = false) => {
     return { type: 'new', side, ioc, qty, id, price }
   }

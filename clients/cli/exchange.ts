@@ -3,7 +3,7 @@
  *
  * It compares the result with the right one, where that is known.
  * Invariant: all of it is in a market of its own, which is closed in the end; exit code 0 means that every result that is known was
- * the right one. Source: docs/guides/exchange.md, "Replay"; spec CLI47.
+ * the right one. Source: docs/guides/exchange.md, "Replay".
  */
 import type { Command } from 'commander'
 import type { SubjectId } from '../../protocol/ids.ts'

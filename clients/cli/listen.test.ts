@@ -36,7 +36,7 @@ async function listening(...options: readonly string[]) {
   return { verb, events, url: (JSON.parse(verb.stdout()) as { url: string }).url }
 }
 
-it('CLI48 prints each notification once, answers a challenge, and refuses what is not signed', async () => {
+it('prints each notification once, answers a challenge, and refuses what is not signed', async () => {
   const { events, url, verb } = await listening()
   const { event, id } = bidNotification(1, 'ana')
   const body = JSON.stringify(event)
@@ -50,7 +50,7 @@ it('CLI48 prints each notification once, answers a challenge, and refuses what i
   expect((await verb.ended).code).toBe(0)
 })
 
-it('CLI48 passes a notification on, and answers as its receiver does', async () => {
+it('passes a notification on, and answers as its receiver does', async () => {
   const statuses = [500, 204]
   const bodies: string[] = []
   const receiver = createServer((request, response) => {
@@ -70,7 +70,7 @@ it('CLI48 passes a notification on, and answers as its receiver does', async () 
   expect(bodies).toEqual([body, body])
 })
 
-it('CLI48 says what is wrong with a secret or a port', async () => {
+it('says what is wrong with a secret or a port', async () => {
   const wrong = await startVerb(['listen', '--secret', 'hunter2']).ended
   expect(wrong).toMatchObject({ code: 2 })
   expect(wrong.stderr).toContain('whsec_')

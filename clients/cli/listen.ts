@@ -5,7 +5,7 @@
  *
  * Invariant: nothing that is not signed with the secret is printed or passed on. A notification that is passed on is answered as its
  * receiver answered, so that the house tries again what that did not take; otherwise each is printed once.
- * Source: docs/reference/protocol.md, "Notifications"; docs/reference/spec.md CLI48.
+ * Source: docs/reference/protocol.md, "Notifications".
  */
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'

@@ -5,7 +5,7 @@
  *   sell LOTS [PRICE] …                                cancel ORDER               # a remark
  *
  * Invariant: the house takes all of the file or nothing of it, and a line that is not understood ends the run (2) before anything
- * is sent. The same command with the same `--number` does nothing twice. Source: docs/guides/exchange.md; spec ORDER7, CLI46.
+ * is sent. The same command with the same `--number` does nothing twice. Source: docs/guides/exchange.md; spec ORDER7.
  */
 
 import type { BatchedRequest } from '../../protocol/exchange.ts'

@@ -1,7 +1,7 @@
 /**
  * `martillo profile`: adds, lists and removes the houses that `--house` names.
  *
- * Invariant: no token is printed. Source: docs/reference/spec.md TERMINAL3.
+ * Invariant: no token is printed.
  */
 import { resolve } from 'node:path'
 import type { Command } from 'commander'

@@ -2,7 +2,6 @@
  * Profiles: named houses, each with a folder in the user's configuration.
  *
  * Invariant: only the owner can read a profile (0600), and a name never leads out of the folder.
- * Source: docs/reference/spec.md TERMINAL3.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'

@@ -3,7 +3,6 @@
  *
  * Maximum bids are secret, so it writes one plain bid for each change of the high bidder: the last price that bidder held.
  * Invariant: it reads only public data; `rehearse --exact` under the same increments gives the same winners and prices.
- * Source: docs/reference/spec.md TERMINAL6.
  */
 import type { Command } from 'commander'
 import type { AuctionView } from '../../protocol/auction-view.ts'

@@ -189,7 +189,7 @@ describe('rehearse', () => {
     expect(ran.code).toBe(1)
   })
 
-  it('CLI10 registers each bidder once and holds a bounded number of sockets', async () => {
+  it('registers each bidder once and holds a bounded number of sockets', async () => {
     const rows = Array.from(
       { length: 300 },
       (_, at) => `C${at % 30},Lot,1,1,9,${at},bidder-${at % 200},${1 + at}`,
@@ -219,7 +219,7 @@ describe('rehearse', () => {
     expect(noted.at(-1)).toContain('and 5 more like these')
   })
 
-  it('CLI10 an interrupted rehearsal reports how many auctions ran', async () => {
+  it('an interrupted rehearsal reports how many auctions ran', async () => {
     const running = startVerb(['rehearse', smallSale, '--url', house.url, '--data', folder.path])
     running.interrupt()
     expect(await running.ended).toMatchObject({
@@ -229,7 +229,7 @@ describe('rehearse', () => {
   })
 })
 
-describe('CLI11 files that cannot be read', () => {
+describe('files that cannot be read', () => {
   it.each([
     ['', /:1: the first line must name the columns/],
     ['a,b,c\n', /:1: .*missing: auctionid, item/],
@@ -261,7 +261,7 @@ describe('CLI11 files that cannot be read', () => {
 describe('CSV', () => {
   const read = (text: string) => [...readCsv(text, 'f')].map(({ line, fields }) => [line, ...fields])
 
-  it('CLI11 keeps commas, quotes and line ends in quoted fields, and counts lines', () => {
+  it('keeps commas, quotes and line ends in quoted fields, and counts lines', () => {
     expect(read('a,b\r\n"x,1","say ""hi"""\r\n\r\n"two\nlines",""\nend,')).toEqual([
       [1, 'a', 'b'],
       [2, 'x,1', 'say "hi"'],

@@ -1,7 +1,7 @@
 /**
  * Runs reports for the command line, and shows their progress there and on the page.
  *
- * Invariant: publishing progress never fails a run. Source: docs/reference/spec.md REPORT8.
+ * Invariant: publishing progress never fails a run.
  */
 
 import { systemClock } from '../../lib/runtime/clock.ts'

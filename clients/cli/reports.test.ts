@@ -148,7 +148,7 @@ describe('martillo reports', () => {
       expect((await house.ask(`/exports/${path}`, { token: auditor })).status, path).toBe(status)
   })
 
-  it('REPORT3, REPORT8 a file is listed, shown as done, and verified with its terms and sources', async () => {
+  it('a file is listed, shown as done, and verified with its terms and sources', async () => {
     const clients = join(folder.path, 'clients.csv')
     writeFileSync(clients, 'account,name\nsam,Sam Ortiz\n')
     const file = await fileOf(`sellers --commission 5 --format json-lines --source forms=${clients}`)
@@ -167,7 +167,7 @@ describe('martillo reports', () => {
     expect(await reports('verify', file)).toMatchObject({ code: 1 })
   })
 
-  it('REPORT7 a schedule writes every period, and says if a source is missing', async () => {
+  it('a schedule writes every period, and says if a source is missing', async () => {
     const argv = ['schedule', 'trades', '--every', 'day', '--since', day, '--once']
     expect(await reports(...argv)).toMatchObject({
       code: 0,
@@ -179,7 +179,7 @@ describe('martillo reports', () => {
     })
   })
 
-  it('REPORT4 a new format is one file and one line', async () => {
+  it('a new format is one file and one line', async () => {
     const copy = join(folder.path, 'checkout')
     for (const path of [
       'package.json',
@@ -234,14 +234,14 @@ describe('martillo reports', () => {
     ['acts --source rates=r.json', 'does not apply'],
     ['sales --source rates=ftp://x', 'NAME=FILE'],
     ['sales --s3 bucket', 's3://BUCKET'],
-  ])('REPORT4 refuses %s', async (command, text) => {
+  ])('refuses %s', async (command, text) => {
     expect(await reports('run', ...command.split(' '))).toMatchObject({
       code: 2,
       stderr: expect.stringContaining(text),
     })
   })
 
-  it('REPORT1 has months and days of UTC that are over, and says so of others', () => {
+  it('has months and days of UTC that are over, and says so of others', () => {
     const nowMs = Date.parse('2026-12-21T10:00:00Z')
     const of = (options: Parameters<typeof readPeriod>[0]) => {
       const { label, period: read } = readPeriod(options, nowMs)

@@ -2,7 +2,7 @@
  * `martillo reports`: what happened in a house, as files for accountants, auditors and other programs.
  *
  * Invariant: a report covers a period that is over, so everyone gets the same bytes at any time, and an interrupted run
- * resumes. Source: docs/guides/reports.md; docs/reference/spec.md REPORT1 to REPORT8.
+ * resumes. Source: docs/guides/reports.md.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'

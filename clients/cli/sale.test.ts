@@ -164,7 +164,7 @@ describe('sale and lot', () => {
     expect([body['reserve'], body['item']]).toEqual(['not_met', { donor: 'Acme', wood: 'oak' }])
   })
 
-  it('CLI45 records and lists deposits', async () => {
+  it('records and lists deposits', async () => {
     const made = await martillo(
       'sale',
       'create',
@@ -186,7 +186,7 @@ describe('sale and lot', () => {
     expect((await martillo('sale', 'deposits', id)).stdout).toMatch(/1 +dora +75\.00 EUR +refunded +SEPA-2/)
   })
 
-  it('CLI42, SALE12 a sale is made, filled from a file, led and exported', async () => {
+  it('SALE12 a sale is made, filled from a file, led and exported', async () => {
     const charges = [
       '--premium',
       '0:25%,500:12.5%',

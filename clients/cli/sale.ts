@@ -2,7 +2,7 @@
  * `martillo sale …` and `martillo lot …`: sales, and what an auctioneer does.
  *
  * Invariant: a catalogue is added whole or not at all where its file has a fault; added again, it goes on where it ended.
- * Source: docs/reference/protocol.md, "Sales"; spec CLI41, CLI42.
+ * Source: docs/reference/protocol.md, "Sales"; spec CLI41.
  */
 
 import type { Command } from 'commander'

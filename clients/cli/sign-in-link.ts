@@ -2,7 +2,7 @@
  * Links that sign a browser in.
  *
  * Invariant: the token is in the fragment, which browsers send to no server, and the page takes it out of the address at once.
- * Source: docs/reference/spec.md CLI49, CLIENT32.
+ * Source: docs/reference/spec.md CLIENT32.
  */
 import { type Io, note } from './io.ts'
 import { Target } from './target.ts'

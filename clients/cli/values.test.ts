@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { clip, durationText, plain, table } from './text.ts'
 import { readAmount, readDuration, readIncrements, readMoment } from './values.ts'
 
-describe('CLI12 durations and moments', () => {
+describe('durations and moments', () => {
   it('are read exactly', () => {
     expect(['90s', '10m', '1h30m', '7d', '500ms', '1d2h3m4s5ms'].map(readDuration)).toEqual([
       90_000, 600_000, 5_400_000, 604_800_000, 500, 93_784_005,

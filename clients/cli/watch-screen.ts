@@ -3,7 +3,7 @@
  *
  * It redraws in place, so the last state stays in the scrollback.
  * Invariant: the table fits the terminal, and a seller's text never carries control characters into it.
- * Source: docs/reference/spec.md TERMINAL1; no-color.org.
+ * Source: no-color.org.
  */
 import widthOf from 'string-width'
 import type { AuctionView } from '../../protocol/auction-view.ts'

@@ -1,7 +1,7 @@
 /**
  * Calendar months and days, for the schedule.
  *
- * Invariant: periods are in UTC and follow each other without gap or overlap. Source: docs/reference/spec.md REPORT7.
+ * Invariant: periods are in UTC and follow each other without gap or overlap.
  */
 import type { Period } from './report.ts'
 import { settleMs } from './rows.ts'

@@ -1,7 +1,7 @@
 /**
  * The manifest beside a report, and the check of a file against it.
  *
- * Invariant: a manifest has everything that is needed to produce the same bytes again. Source: docs/reference/spec.md REPORT3.
+ * Invariant: a manifest has everything that is needed to produce the same bytes again.
  */
 import { createHash } from 'node:crypto'
 import { z } from 'zod'

@@ -2,7 +2,7 @@
  * Reads the pages of an export and encodes them in batches.
  *
  * Invariant: batches have a fixed number of rows, so the bytes depend neither on page sizes nor on where a run resumed.
- * Memory holds one batch and two pages. Source: docs/reference/spec.md REPORT1.
+ * Memory holds one batch and two pages.
  */
 import { z } from 'zod'
 import { exportTables, type TableName, type TableRecord } from '../../protocol/export-tables.ts'

@@ -41,7 +41,7 @@ function flipByte(path: string, at: number): void {
 }
 
 test.each([csv, parquet])(
-  'REPORT1, REPORT2 $name resumes with other page sizes and ends with the same bytes',
+  '$name resumes with other page sizes and ends with the same bytes',
   async (format) => {
     const expected = await reproduce({ ...plan, format, joins: [] }, houseOf(bills).read)
     const asked: number[] = []
@@ -60,7 +60,7 @@ test.each([csv, parquet])(
   },
 )
 
-test('REPORT2, REPORT3 a damaged part is written again, and a damaged file is found', async () => {
+test('a damaged part is written again, and a damaged file is found', async () => {
   const runner = runnerOf(houseOf(bills))
   const path = join(runner.folder, name)
   await expect(runReport(plan, { ...runner, house: dyingAt(33_000) })).rejects.toThrow('killed')
@@ -81,7 +81,7 @@ test('REPORT2, REPORT3 a damaged part is written again, and a damaged file is fo
   await expect(runReport(plan, runner)).rejects.toMatchObject({ code: 'damaged' })
 })
 
-test.each([0, partBytes])('REPORT2 a file of %i bytes survives a kill before its manifest', async (bytes) => {
+test.each([0, partBytes])('a file of %i bytes survives a kill before its manifest', async (bytes) => {
   const exact = { ...plan, format: { ...csv, encode: () => ({ bytes: new Uint8Array(bytes) }) } }
   const runner = runnerOf({ ...houseOf([]), checkpoint: () => Promise.reject(new Error('killed')) })
   await expect(runReport(exact, runner)).rejects.toThrow('killed')
@@ -90,7 +90,7 @@ test.each([0, partBytes])('REPORT2 a file of %i bytes survives a kill before its
   expect(await runReport(exact, unread)).toMatchObject({ isNew: false })
 })
 
-test('REPORT2 of two runs one is refused; a dead holder and an old lease do not count', async () => {
+test('of two runs one is refused; a dead holder and an old lease do not count', async () => {
   const runner = runnerOf(houseOf([{}]))
   expect(await Promise.allSettled([runReport(plan, runner), runReport(plan, runner)])).toMatchObject([
     { status: 'fulfilled' },
@@ -106,7 +106,7 @@ test('REPORT2 of two runs one is refused; a dead holder and an old lease do not 
 })
 
 test.runIf(existsSync('/dev/full'))(
-  'REPORT2 a full disk or a stop leaves no file, and the next run succeeds',
+  'a full disk or a stop leaves no file, and the next run succeeds',
   async () => {
     const runner = runnerOf(houseOf([{}]))
     symlinkSync('/dev/full', join(runner.folder, `${name}.part`))
@@ -119,7 +119,7 @@ test.runIf(existsSync('/dev/full'))(
   },
 )
 
-test('REPORT2 S3: a cut connection, an outage, an expired upload and a lost part', async () => {
+test('S3: a cut connection, an outage, an expired upload and a lost part', async () => {
   let cuts = 1
   let isDown = true
   const s3 = await startLocalS3((part) => cuts-- > 0 || (isDown && part === 3))
@@ -155,13 +155,13 @@ test.each([
   [{ rows: [null] }, 'bad_data'],
   [{ columns: undefined }, 'bad_data'],
   [{ next: '0' }, 'bad_data'],
-])('REPORT1 a page with %j is refused', async (change, code) => {
+])('a page with %j is refused', async (change, code) => {
   const { read } = houseOf([{}])
   const changed: typeof read = async (...args) => Object.assign(await read(...args), change)
   await expect(reproduce({ ...plan, joins: [] }, changed)).rejects.toMatchObject({ code })
 })
 
-test('REPORT2 a progress file has a version: one without it is resumed, and a newer one is refused and kept', async () => {
+test('a progress file has a version: one without it is resumed, and a newer one is refused and kept', async () => {
   const runner = runnerOf({ ...houseOf([{}]), checkpoint: () => Promise.reject(new Error('killed')) })
   await expect(runReport(plan, runner)).rejects.toThrow('killed')
   const path = join(runner.folder, `${name}.progress`)

@@ -3,7 +3,6 @@
  *
  * A file's name has a hash of its terms and snapshots, so a source that arrives late makes a new revision beside the first.
  * Invariant: one name always means the same bytes, and sources delay the first revision by `sourceWaitMs` at most.
- * Source: docs/reference/spec.md REPORT2, SOURCE3.
  */
 import { createHash } from 'node:crypto'
 import { join } from 'node:path'

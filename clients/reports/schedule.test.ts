@@ -3,7 +3,7 @@ import { ManualClock } from '../../lib/runtime/clock.ts'
 import { Schedule, scheduleTickMs } from './schedule.ts'
 import { houseOf, plan, runnerOf } from './testing/fixtures.ts'
 
-test('REPORT7 a schedule waits for the end of a month, retries, and catches up after a restart', async () => {
+test('a schedule waits for the end of a month, retries, and catches up after a restart', async () => {
   const clock = new ManualClock(Date.parse('2025-01-01T00:00:30Z'))
   const runner = runnerOf(houseOf([]), clock)
   const ran: string[] = []

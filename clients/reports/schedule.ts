@@ -3,7 +3,6 @@
  *
  * The folder remembers the first period, so a schedule that was down catches up.
  * Invariant: a report that fails, or waits for a source, is tried again later and does not hold up the others.
- * Source: docs/reference/spec.md REPORT7.
  */
 import { join } from 'node:path'
 import type { Clock } from '../../lib/runtime/clock.ts'

@@ -5,7 +5,7 @@
  *     source-cache/snapshots/SHA256     the documents that reports used
  *
  * Invariant: only a document that parses replaces the cached one, and a failure of a source is recorded, not thrown. The breaker
- * is on disk, so it holds across runs. Source: docs/reference/spec.md SOURCE2.
+ * is on disk, so it holds across runs.
  */
 import { createReadStream } from 'node:fs'
 import { join, resolve } from 'node:path'

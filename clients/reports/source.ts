@@ -2,7 +2,7 @@
  * The interface of a source: outside data that reports join.
  *
  * A connector only parses. Fetching, limits, the breaker and the cache are in source-cache.ts.
- * Invariant: every joined value names the snapshot and the place in it that it came from. Source: docs/reference/spec.md SOURCE1.
+ * Invariant: every joined value names the snapshot and the place in it that it came from.
  */
 import { z } from 'zod'
 import { firstFault } from '../../protocol/fields.ts'

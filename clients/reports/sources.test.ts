@@ -38,7 +38,7 @@ function setUp() {
 
 const rowsOf = ({ location }: Result) => parse(readFileSync(location), { columns: true })
 
-test('SOURCE1 every joined value says where it came from', async () => {
+test('every joined value says where it came from', async () => {
   const runner = setUp()
   const address = join(runner.folder, 'clients.csv')
   writeFileSync(address, 'account,name\nann,Old\nann,"Ann ""A.""\nLee"\n')
@@ -68,7 +68,7 @@ test('SOURCE1 every joined value says where it came from', async () => {
   expect(JSON.stringify(result)).not.toContain('hush')
 })
 
-test('SOURCE3 a source that hangs delays only its columns, and its first answer is kept', async () => {
+test('a source that hangs delays only its columns, and its first answer is kept', async () => {
   const runner = setUp()
   const [slow, quick] = [await feedOf(rates, () => undefined), await feedOf(catalogue, catalogueText)]
   const joined = { ...plan, feeds: [slow, quick] }
@@ -93,7 +93,7 @@ test('SOURCE3 a source that hangs delays only its columns, and its first answer 
   expect(await runReport(joined, runner)).toMatchObject({ name: second.name, isNew: false })
 })
 
-test('SOURCE2 the cache answers while it is fresh, and the breaker holds across runs', async () => {
+test('the cache answers while it is fresh, and the breaker holds across runs', async () => {
   const { clock, folder, signal } = setUp()
   const tags: unknown[] = []
   let status = 200
@@ -133,7 +133,7 @@ test.each<[string, Source, (response: ServerResponse, clock: ManualClock) => unk
   ['no column "auction"', catalogue, (response) => response.end('<html>')],
   ['row=2, name', forms, (response) => response.end(`account,name\nann,${'x'.repeat(1_001)}`)],
   ['line=1', provenance, (response) => response.end('{"auction":')],
-])('SOURCE2 a bad answer is recorded, not cached: %s', async (error, source, answer) => {
+])('a bad answer is recorded, not cached: %s', async (error, source, answer) => {
   const { cache, clock, signal } = setUp()
   const feed = await feedOf(source, (_, response) => void answer(response, clock))
   expect(await cache.refresh(feed, 0, signal)).toMatchObject({

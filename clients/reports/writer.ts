@@ -4,7 +4,6 @@
  * `NAME.progress` lists the stored parts, each with the start of the batch in which it ends. A run resumes after the last
  * intact part: it encodes that batch again and drops the bytes that are stored already.
  * Invariant: the manifest is written last, after the file was read back; a file with a manifest is never written again.
- * Source: docs/reference/spec.md REPORT2, REPORT3.
  */
 import { rmSync } from 'node:fs'
 import { z } from 'zod'

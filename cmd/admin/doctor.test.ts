@@ -12,7 +12,7 @@ test.runIf(process.platform === 'linux').for([
   ['SMB', 0xfe534d42, true],
   ['FUSE', 0x65735546, true],
   ['ext4', 0xef53, false],
-] as const)('CLI51 doctor warns only about a network file system: %s', async ([kind, type, warns]) => {
+] as const)('doctor warns only about a network file system: %s', async ([kind, type, warns]) => {
   const data = temporaryFolder()
   vi.stubGlobal('fetch', () => Promise.reject(new Error('refused')))
   onTestFinished(() => {

@@ -2,7 +2,6 @@
  * `martillo init`: writes a configuration file for `--config`.
  *
  * Invariant: it never overwrites a file, and the new one changes nothing until a line is uncommented.
- * Source: docs/reference/spec.md TERMINAL4.
  */
 import { existsSync, writeFileSync } from 'node:fs'
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'

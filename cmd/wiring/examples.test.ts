@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { run } from '../../clients/cli/index.ts'
 import { registerRoleVerbs, type Shell } from './index.ts'
 
-it('TERMINAL7 the help of every verb has an example, with options that exist', async () => {
+it('the help of every verb has an example, with options that exist', async () => {
   let help = ''
   const stdout = { write: (text: string) => (help += text) }
   const io = { stdout, stderr: stdout, env: {}, signal: new AbortController().signal }

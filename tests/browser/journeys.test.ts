@@ -134,7 +134,7 @@ const tokenIn = (page: Page) =>
   page.evaluate<string | undefined>("JSON.parse(localStorage['martillo.identity:/shop/live'] ?? '{}').token")
 
 test.runIf(here)(
-  'OFFICE1, OFFICE2, PAGE5 a seller imports a catalogue with pictures, on a phone, in Spanish',
+  'a seller imports a catalogue with pictures, on a phone, in Spanish',
   async () => {
     const phone = { locale: 'es-PE', viewport: screens.phone, isMobile: true, hasTouch: true }
     const page = await open('#/office', await tokenFor(house, 'sara', 'seller'), phone)
@@ -220,7 +220,7 @@ test.runIf(here)(
   },
 )
 
-test.runIf(here)('PAGE9 a whole purchase by keyboard alone', async () => {
+test.runIf(here)('a whole purchase by keyboard alone', async () => {
   const { id } = await http.createSale({ title: 'Keys' })
   await addLots(http, id, 25)
   const page = await open('#/sales')
@@ -251,7 +251,7 @@ test.runIf(here)('PAGE9 a whole purchase by keyboard alone', async () => {
 })
 
 test.runIf(here)(
-  'PAGE3, PAGE6 a long catalogue keeps its filters and its place; a lot is watched',
+  'a long catalogue keeps its filters and its place; a lot is watched',
   async () => {
     const { id } = await http.createSale({ title: 'Many' })
     await addLots(http, id, 400)
@@ -279,7 +279,7 @@ test.runIf(here)(
 )
 
 test.runIf(here)(
-  'SIGNIN1, OFFICE3 an operator signs in once, gives a link, revokes it, and changes a setting',
+  'SIGNIN1 an operator signs in once, gives a link, revokes it, and changes a setting',
   async () => {
     const { code } = await http.createSignInCode()
     const page = await open('#/house', code)
@@ -354,7 +354,7 @@ test.runIf(here)(
 )
 
 test.runIf(here)(
-  'PAGE7, OFFICE4 a buyer adds a webhook and an interest; an operator retries what failed',
+  'OFFICE4 a buyer adds a webhook and an interest; an operator retries what failed',
   async () => {
     const { token } = await http.registerBuyer({ name: 'Wim' })
     const page = await open('#/account', token)
@@ -447,7 +447,7 @@ test.runIf(here)(
 )
 
 test.runIf(here)(
-  'PAGE10, PAGE11 a buyer bids for several units, and is asked before a large jump',
+  'a buyer bids for several units, and is asked before a large jump',
   async () => {
     const { id } = await http.createAuction({
       ...sampleLot(1),

@@ -36,7 +36,7 @@ async function buyerAt(url: string) {
 }
 
 test.runIf(hasTools)(
-  'LOG6, LOG9, REPORT3, REPORT8 /logs follows a frame through server, state, notifier and after-sale',
+  'LOG6, LOG9 /logs follows a frame through server, state, notifier and after-sale',
   async () => {
     const dataDir = temporaryFolder()
     // The database server may run as another user.

@@ -144,7 +144,7 @@ test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is 
 })
 
 test.runIf(here)(
-  'PAGE12 PAGE13 the underbidder sees who else watches, and later buys the unpaid lot',
+  'PAGE12 the underbidder sees who else watches, and later buys the unpaid lot',
   async () => {
     carrierStatus = 200
     const operator = houseHttp(house.url, house.operatorToken())

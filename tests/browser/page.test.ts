@@ -312,7 +312,7 @@ test.runIf(!here)('left out: Chromium is not installed (apt-get install chromium
 })
 
 test.runIf(here)(
-  'CLIENT32 and CLI49 a link signs a browser in, and its token leaves the address',
+  'CLIENT32 a link signs a browser in, and its token leaves the address',
   async () => {
     const args = [
       'token',

@@ -167,7 +167,7 @@ describe('starting', () => {
     expectOneClearLine(refused, 2, /martillo.env:2: .* did you mean MARTILLO_HEALTH_TOKEN/)
   })
 
-  test('CLI51 doctor says what is well, and what to do about the rest', async () => {
+  test('doctor says what is well, and what to do about the rest', async () => {
     const { stdout } = await martillo(['doctor', '--url', house.url, '--data', dataDir])
     for (const name of ['Node.js', 'settings', 'disk space', 'disk speed', 'house', 'clock'])
       expect(stdout).toMatch(new RegExp(`^(ok  |warn)  ${name} `, 'm'))

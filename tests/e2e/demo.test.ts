@@ -20,7 +20,7 @@ afterAll(async () => {
   removeFolder(dataDir)
 })
 
-test('CLI52 a demo sells lot after lot, and begins another sale', async () => {
+test('a demo sells lot after lot, and begins another sale', async () => {
   house = await startHouse({ dataDir })
   const place = ['--url', house.url, '--data', dataDir, '--json']
   const demo = spawnMartillo(['demo', '--lots', '3', '--every', '1s', ...place])
@@ -43,7 +43,7 @@ test('CLI52 a demo sells lot after lot, and begins another sale', async () => {
   expect(JSON.parse(stdout.split('\n')[0] ?? '')).toMatchObject({ event: 'sale', lots: 3 })
 })
 
-test('CLI52 a house that starts with a demo ends with it, and begins one sale at its next start', async () => {
+test('a house that starts with a demo ends with it, and begins one sale at its next start', async () => {
   const folder = temporaryFolder()
   const port = String(await freePort())
   const http = houseHttp(`http://127.0.0.1:${port}`)

@@ -58,7 +58,7 @@ const piped = async (...args: string[]) => linesOf(succeeded(await martillo([...
 /** In this process, which is faster. */
 const verb = (...args: string[]) => startVerb(args, env).ended
 
-test.runIf(here)('TERMINAL1 watch is one table on a terminal, and lines in a pipe', async () => {
+test.runIf(here)('watch is one table on a terminal, and lines in a pipe', async () => {
   const { id } = await http.createAuction(terms)
   const { id: other } = await http.createAuction({ ...terms, title: '古い時計'.repeat(20) })
   await ann.placeBid({ auctionId: id, amount: 2_000 })
@@ -80,7 +80,7 @@ test.runIf(here)('TERMINAL1 watch is one table on a terminal, and lines in a pip
   expect(types).toEqual(['snapshot', 'snapshot', 'bid_placed', 'auction_sold', 'auction_passed'])
 })
 
-test.runIf(here)('TERMINAL2 bid --up-to leaves a maximum, or waits for a falling price', async () => {
+test.runIf(here)('bid --up-to leaves a maximum, or waits for a falling price', async () => {
   const { id } = await http.createAuction(terms)
   expect(await piped('bid', id, '--up-to', '50')).toMatchObject([{ price: 1_000, you: { maxBid: 5_000 } }])
   const dutch = (fallEveryMs: number) =>
@@ -95,7 +95,7 @@ test.runIf(here)('TERMINAL2 bid --up-to leaves a maximum, or waits for a falling
   expect((await verb('bid', (await dutch(300)).id, '--up-to', '8')).stdout).toContain('sold to you for 8.00')
 })
 
-test.runIf(here)('CLI50, CLI51 rehearse, doctor and completion on a terminal and in a pipe', async () => {
+test.runIf(here)('rehearse, doctor and completion on a terminal and in a pipe', async () => {
   const rehearsal = terminal(['rehearse', recorded, '--format', 'sealed'])
   expect(await rehearsal.code).toBe(0)
   expect(rehearsal.screen()).toMatch(/^AUCTION.*\n1 +20\.50.*40\.00.*\+95\.1% +same/)
@@ -116,7 +116,7 @@ test.runIf(here)('CLI50, CLI51 rehearse, doctor and completion on a terminal and
 })
 
 test.runIf(here)(
-  'TERMINAL4, CLI49 init configures a house, which a verb waits for; its link has no token',
+  'init configures a house, which a verb waits for; its link has no token',
   async () => {
     const file = join(folder, 'martillo.env')
     await piped('init', file)
@@ -137,7 +137,7 @@ test.runIf(here)(
   },
 )
 
-test('TERMINAL3 a profile has its own address and token, and gets no others', async () => {
+test('a profile has its own address and token, and gets no others', async () => {
   await verb('profile', 'add', 'live', '--url', house.url, '--token', house.operatorToken())
   await verb('profile', 'add', 'bare', '--url', house.url)
   const others = { ...env, MARTILLO_URL: 'http://127.0.0.1:1', MARTILLO_TOKEN: house.operatorToken() }
@@ -151,7 +151,7 @@ test('TERMINAL3 a profile has its own address and token, and gets no others', as
   ])
 })
 
-test('TERMINAL5 other rules give other outcomes', async () => {
+test('other rules give other outcomes', async () => {
   const under = async (...rules: string[]) =>
     linesOf((await verb('rehearse', recorded, '--json', ...rules)).stdout).at(-1)
   const picture = join(folder, 'prices.svg')
@@ -181,7 +181,7 @@ test('TERMINAL5 other rules give other outcomes', async () => {
   })
 })
 
-test('TERMINAL6 a live sale is recorded, and rehearses to the same result', async () => {
+test('a live sale is recorded, and rehearses to the same result', async () => {
   const sale = await http.createSale({ title: 'Clocks' })
   const { id } = await http.createLot(sale.id, { ...terms, lot: '1' })
   const { id: defended } = await http.createLot(sale.id, { ...terms, lot: '2' })

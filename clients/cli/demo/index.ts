@@ -5,7 +5,6 @@
  *     a market of silver ─► two traders
  *
  * Invariant: it is a client as any other, acts by tokens of its own, and ends with Ctrl-C. What it did stays in the house.
- * Source: docs/reference/spec.md CLI52.
  */
 import type { Command } from 'commander'
 import { Random } from '../../../lib/runtime/random.ts'

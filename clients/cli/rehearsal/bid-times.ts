@@ -1,7 +1,7 @@
 /**
  * The times of recorded bids, for their order alone: numbers, or dates with time.
  * Invariant: one file has one kind of time: what the first bid has, all have. Numbers have one mark before the fraction
- * in the whole file. Source: spec CLI11, MOMENT1.
+ * in the whole file. Source: spec MOMENT1.
  */
 import { parseMoment } from '../../core/index.ts'
 

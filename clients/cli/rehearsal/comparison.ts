@@ -1,7 +1,7 @@
 /**
  * Compares a recorded sale with its rehearsal, as a table and as a picture.
  *
- * Invariant: both sides count the same auctions; one that did not sell counts as zero. Source: docs/reference/spec.md TERMINAL5.
+ * Invariant: both sides count the same auctions; one that did not sell counts as zero.
  */
 import { addCapped } from '../../../protocol/money.ts'
 import { formatAmount } from '../../core/index.ts'

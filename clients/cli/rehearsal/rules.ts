@@ -1,7 +1,7 @@
 /**
  * Other rules and a pace for a rehearsal.
  *
- * Invariant: durations, soft close and the times of bids are all divided by the same speed. Source: docs/reference/spec.md TERMINAL5.
+ * Invariant: durations, soft close and the times of bids are all divided by the same speed.
  */
 import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
 import { usageFailure } from '../failure.ts'

@@ -3,7 +3,7 @@
  *
  * Buyers have one account and sellers another, so nobody trades with itself. What follows each other on one side travels as one
  * batch; the other side waits for its answer, so that the house has the order of the flow. Invariant: no message is sent before all
- * earlier ones are decided. Source: docs/guides/exchange.md, "Replay"; docs/reference/spec.md BOOK8, ORDER7, CLI47.
+ * earlier ones are decided. Source: docs/guides/exchange.md, "Replay"; docs/reference/spec.md BOOK8, ORDER7.
  */
 import { setTimeout as delay } from 'node:timers/promises'
 import type { BatchedRequest, BookEvent } from '../../../protocol/exchange.ts'

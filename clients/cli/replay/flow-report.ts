@@ -6,7 +6,7 @@
  *
  * A trade does not say who came in: it was the message whose turn it is, as long as the price is within its limit and nothing new
  * has come to rest. Invariant: the report is that of the public matching-engine benchmark, so its hash can be compared.
- * Source: Flash One's matching-engine benchmark (MIT); docs/reference/spec.md BOOK8, CLI47.
+ * Source: Flash One's matching-engine benchmark (MIT); docs/reference/spec.md BOOK8.
  */
 import { createHash } from 'node:crypto'
 import type { BookEvent } from '../../../protocol/exchange.ts'

@@ -20,7 +20,7 @@ const bills = [...hostile.map((title) => ({ title })), largest, { what: 'undone'
 const write = (format: ReportFormat, rows: Parameters<typeof houseOf>[0] = bills) =>
   runReport({ ...plan, format }, runnerOf(houseOf(rows)))
 
-test('REPORT4 any text comes back from CSV, and none is a formula', async () => {
+test('any text comes back from CSV, and none is a formula', async () => {
   const text = fc.oneof(
     fc.string({ unit: 'grapheme' }),
     fc.constantFrom(...hostile, '+1', '-1', '@x', '\t=1', 'a\r\n;', "'"),
@@ -42,7 +42,7 @@ test('REPORT4 any text comes back from CSV, and none is a formula', async () => 
   )
 })
 
-test('REPORT4 DuckDB reads Parquet and JSON Lines exactly', async () => {
+test('DuckDB reads Parquet and JSON Lines exactly', async () => {
   const connection = await (await DuckDBInstance.create()).connect()
   const ask = async (sql: string) => (await connection.runAndReadAll(sql)).getRowsJson()
   // Two row groups, and an empty last batch.
@@ -59,7 +59,7 @@ test('REPORT4 DuckDB reads Parquet and JSON Lines exactly', async () => {
   expect(await ask(`select count(*) from '${(await write(parquet, [])).location}'`)).toEqual([['0']])
 })
 
-test('REPORT4 XLSX has dates, numbers and text, and refuses too many rows', async () => {
+test('XLSX has dates, numbers and text, and refuses too many rows', async () => {
   const [heading, ...rows] = await readSheet((await write(xlsx)).location)
   expect(heading).toEqual(plan.report.columns.map(({ name }) => name))
   expect(rows[0]?.[0]).toEqual(new Date(soldMs))
@@ -72,7 +72,7 @@ test('REPORT4 XLSX has dates, numbers and text, and refuses too many rows', asyn
   await expect(write(xlsx, Array(20_001).fill({}))).rejects.toMatchObject({ code: 'too_large' })
 })
 
-test('REPORT4 PDF has an invoice for each buyer and currency, over as many pages as it needs', async () => {
+test('PDF has an invoice for each buyer and currency, over as many pages as it needs', async () => {
   const { location } = await write(pdf, [...Array(30).fill({ buyer: 'bob' }), ...bills])
   const { text: pages } = await extractText(new Uint8Array(readFileSync(location)))
   expect(
@@ -86,7 +86,7 @@ test('REPORT4 PDF has an invoice for each buyer and currency, over as many pages
   expect(pages[1]).toMatch(/Часы, año[\s\S]*Credit: A clock/)
 })
 
-test.each(formats)('REPORT1 $name has the same bytes a year later in another time zone', async (format) => {
+test.each(formats)('$name has the same bytes a year later in another time zone', async (format) => {
   const first = await write(format)
   onTestFinished(() => void vi.useRealTimers().unstubAllEnvs())
   vi.stubEnv('TZ', 'Pacific/Chatham').setSystemTime(Date.now() + 365 * 86_400_000)

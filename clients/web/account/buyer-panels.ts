@@ -1,7 +1,7 @@
 /**
  * A buyer's own panels: the cost of its wins, its profile, its webhooks.
  *
- * Invariant: amounts of different currencies are never added up. Source: docs/reference/spec.md PAGE7.
+ * Invariant: amounts of different currencies are never added up.
  */
 
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'

@@ -2,7 +2,7 @@
  * Second-chance offers on the account page: lots that their winners did not pay for.
  *
  * Invariant: the panel shows only while an offer is open, and accepting asks first, because it is a purchase.
- * Source: docs/guides/after-sale.md, "Unpaid lots"; docs/reference/spec.md PAGE13.
+ * Source: docs/guides/after-sale.md, "Unpaid lots".
  */
 import type { OfferBody } from '../../../protocol/after-sale.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'

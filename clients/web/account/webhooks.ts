@@ -1,7 +1,7 @@
 /**
  * The webhooks of a buyer: add, pause, rotate, remove.
  *
- * Invariant: a secret is shown once and never stored. Source: docs/reference/spec.md PAGE7, ENDPOINT1.
+ * Invariant: a secret is shown once and never stored. Source: docs/reference/spec.md ENDPOINT1.
  */
 
 import type { EndpointBody } from '../../../protocol/http-answers.ts'

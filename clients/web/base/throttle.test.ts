@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { throttled } from './throttle.ts'
 
-it('PAGE4 of 200 changes in a second the first is drawn at once, and the last one too', () => {
+it('of 200 changes in a second the first is drawn at once, and the last one too', () => {
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   let price = 0

@@ -2,7 +2,6 @@
  * Limits how often something is drawn.
  *
  * Invariant: the first call runs at once, and the last call of a burst is never lost.
- * Source: docs/reference/spec.md PAGE4.
  */
 
 /** Nobody reads more than ten prices a second. */

@@ -3,7 +3,6 @@
  *
  * The page scrolls, not the list. All rows have the height that the style sheet gives them (`.virtual`).
  * Invariant: rows are in the document in list order, and the row with the focus stays, so Tab reaches every row.
- * Source: docs/reference/spec.md PAGE3.
  */
 import { h, setAttribute } from './dom.ts'
 

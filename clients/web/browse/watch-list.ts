@@ -2,7 +2,6 @@
  * The auctions that a reader watches, kept in this browser.
  *
  * Invariant: the list has at most `watchedMax` valid ids, the newest first, whatever the storage holds.
- * Source: docs/reference/spec.md PAGE6.
  */
 import { type AuctionId, isId } from '../../../protocol/ids.ts'
 import { houseUrlOf } from '../base/route.ts'

@@ -1,7 +1,7 @@
 /**
  * The watch list, as live cards.
  *
- * Invariant: an auction leaves the list by itself only when the house says that it is gone. Source: docs/reference/spec.md PAGE6.
+ * Invariant: an auction leaves the list by itself only when the house says that it is gone.
  */
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor, type View } from '../base/app.ts'

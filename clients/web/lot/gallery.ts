@@ -1,7 +1,7 @@
 /**
  * The pictures of a lot in a full-screen dialog, with zoom.
  *
- * Invariant: everything works by keyboard, and the dialog goes away with its page. Source: docs/reference/spec.md PAGE5.
+ * Invariant: everything works by keyboard, and the dialog goes away with its page.
  */
 import type { LotImage } from '../../../protocol/lot-details.ts'
 import { button, h, setText } from '../base/dom.ts'

@@ -1,7 +1,7 @@
 /**
  * The buttons that watch and share an auction.
  *
- * Invariant: the shared address is the one with a link preview. Source: docs/reference/spec.md PAGE1, PAGE6.
+ * Invariant: the shared address is the one with a link preview. Source: docs/reference/spec.md PAGE1.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { App } from '../base/app.ts'

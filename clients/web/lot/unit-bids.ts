@@ -2,7 +2,7 @@
  * The reader's bids in an auction of many units.
  *
  * Invariant: the list is read from the house after each answer, and only the latest reading is shown.
- * Source: docs/reference/spec.md PAGE10, UNITS5.
+ * Source: docs/reference/spec.md UNITS5.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { type App, sentenceFor } from '../base/app.ts'

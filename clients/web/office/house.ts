@@ -2,7 +2,6 @@
  * The operator's panels: access, blocked bidders, webhooks, settings, servers.
  *
  * Invariant: a revocation always names one account, and only settings that were edited are sent.
- * Source: docs/reference/spec.md OFFICE3.
  */
 import type { HouseSettings } from '../../../protocol/http-answers.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'

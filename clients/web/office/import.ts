@@ -4,7 +4,7 @@
  *     show the columns ─► check every line ─► confirm ─► upload pictures ─► create lots
  *
  * Invariant: nothing is sent while a line has a fault; lots that the sale already has are skipped, so an interrupted import
- * can be run again. Source: docs/reference/spec.md OFFICE1.
+ * can be run again.
  */
 import './no-eval.ts'
 import type { LotsBody, SaleBody } from '../../../protocol/sale-answers.ts'

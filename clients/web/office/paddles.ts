@@ -1,7 +1,7 @@
 /**
  * The bidders of a sale: approve, refuse, block, set limits.
  *
- * Invariant: a change of status keeps a bidder's own limit. Source: docs/reference/spec.md OFFICE2, PADDLE1.
+ * Invariant: a change of status keeps a bidder's own limit. Source: docs/reference/spec.md PADDLE1.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { PaddleBody, PaddlesBody, SaleBody } from '../../../protocol/sale-answers.ts'

@@ -2,7 +2,6 @@
  * Scales a photo in the browser and uploads it with a thumbnail.
  *
  * Invariant: only redrawn pixels leave the browser, so metadata such as the GPS position of a photo is never published.
- * Source: docs/reference/spec.md OFFICE1.
  */
 import { pictureBytesMax } from '../../../protocol/limits.ts'
 import type { HouseHttp } from '../../core/index.ts'

@@ -1,7 +1,7 @@
 /**
  * The progress of report runs, as their runners publish it.
  *
- * Invariant: a run that has been silent for a while is not shown as running. Source: docs/reference/spec.md REPORT8.
+ * Invariant: a run that has been silent for a while is not shown as running.
  */
 import type { ReportRunsBody } from '../../../protocol/reports.ts'
 import type { App, View } from '../base/app.ts'

@@ -2,7 +2,6 @@
  * The lots and the results of a sale, as tables.
  *
  * Invariant: a lot is withdrawn only after a confirmation, and only in the state that the table shows.
- * Source: docs/reference/spec.md OFFICE2.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { addCapped } from '../../../protocol/money.ts'

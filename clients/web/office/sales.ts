@@ -1,7 +1,7 @@
 /**
  * A seller's sales, and the form that creates one.
  *
- * Invariant: sending the same form twice creates one sale. Source: docs/reference/spec.md OFFICE1.
+ * Invariant: sending the same form twice creates one sale.
  */
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../protocol/limits.ts'

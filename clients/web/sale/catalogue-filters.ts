@@ -1,7 +1,7 @@
 /**
  * The search, filters and sort order of a catalogue.
  *
- * Invariant: every choice is in the address, so it survives a reload and can be shared. Source: docs/reference/spec.md PAGE3.
+ * Invariant: every choice is in the address, so it survives a reload and can be shared.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { detailsOf } from '../../../protocol/lot-details.ts'

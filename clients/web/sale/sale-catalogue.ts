@@ -1,7 +1,6 @@
 /**
  * The lots of a sale as a filtered list.
  * Invariant: only rows near the screen exist and are watched; going back from a lot returns to its row.
- * Source: docs/reference/spec.md PAGE3.
  */
 import '../style/catalogue.css'
 import type { AuctionView } from '../../../protocol/auction-view.ts'

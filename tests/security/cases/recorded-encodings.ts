@@ -2,7 +2,7 @@
  * Recorded sales in other encodings and notations.
  *
  * Invariant: other bytes than UTF-8 are exit 2, or are decoded as asked; bidders whose names differ stay different; other
- * separators, marks and line ends are read. Source: spec CLI11, CLI16.
+ * separators, marks and line ends are read.
  */
 import type { Attack } from '../attack.ts'
 import { atHouse, files, linesOf } from '../command-line.ts'

@@ -2,7 +2,7 @@
  * Amounts with a thousands separator, on the command line and in a recorded sale.
  *
  * Invariant: `1,000` is refused with both readings named, or read as one thousand; it is never one.
- * Source: spec MONEY3, CLI4, CLI11.
+ * Source: spec MONEY3.
  */
 import type { Attack } from '../attack.ts'
 import { atHouse, files } from '../command-line.ts'
