@@ -18,7 +18,9 @@ export async function writeConfig(
   if (existsSync(file))
     throw new CliFailure(exitCodes.usage, `${file} exists (edit it, or name another file)`)
   const command = `martillo ${name} --config ${file}`
-  const settings = describeConfig((await roles[name].load()).sections).map(
+  const lines = describeConfig((await roles[name].load()).sections)
+  // Two sections may share a variable.
+  const settings = [...new Map(lines.map((line) => [line.variable, line])).values()].map(
     (line) => `# ${line.doc} [${line.kind}]\n#${line.variable}=${line.default ?? ''}\n`,
   )
   const head = `# Settings for: ${command}\n# Uncomment a line to change it. Options and the environment take precedence.\n`
