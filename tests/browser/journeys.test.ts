@@ -133,92 +133,89 @@ const sees = (within: Page | Locator, text: string | RegExp) =>
 const tokenIn = (page: Page) =>
   page.evaluate<string | undefined>("JSON.parse(localStorage['martillo.identity:/shop/live'] ?? '{}').token")
 
-test.runIf(here)(
-  'a seller imports a catalogue with pictures, on a phone, in Spanish',
-  async () => {
-    const phone = { locale: 'es-PE', viewport: screens.phone, isMobile: true, hasTouch: true }
-    const page = await open('#/office', await tokenFor(house, 'sara', 'seller'), phone)
-    await page.getByLabel('Título').fill('Relojes')
-    await page.getByLabel('Comisión del comprador').fill('20')
-    await page.getByLabel('Aprobar a cada postor').check()
-    await buttonOf(page, 'Crear remate').tap()
-    const secret = 'GPS 12.05S 77.04W'
-    const photo = (name: string, side: number) => ({
-      name,
-      mimeType: 'image/png',
-      buffer: Buffer.concat([
-        readFileSync(join(root, `clients/web/public/icon-${side}.png`)),
-        Buffer.from(secret),
-      ]),
-    })
-    await page.getByLabel('Fotos').setInputFiles([photo('Front.png', 512), photo('back.png', 192)])
-    const id = page.url().split('/').at(-1) as SaleId
-    async function submit(...lines: readonly string[]): Promise<void> {
-      const text = ['lot,title,opening,images', '1,Reloj,100,front.png back.png', ...lines].join('\n')
-      await page
-        .getByLabel('Archivo del catálogo')
-        .setInputFiles({ name: 'lots.csv', mimeType: 'text/csv', buffer: Buffer.from(text) })
-      await buttonOf(page, 'Revisar e importar').tap()
-    }
-    await submit('2,Globo,mucho,', '3,Jarrón,5,lost.png')
-    await sees(page, 'No se importó nada')
-    expect(await page.locator('tr:has(.fault)').allTextContents()).toEqual([
-      expect.stringMatching(/^32Globoopening/),
-      expect.stringMatching(/^43Jarrón.*lost\.png/),
-    ])
-    expect((await http.sale(id)).lots).toBe(0)
-    for (const [lines, count] of [
-      [[], 1],
-      [['2,Globo,50,', '3,Jarrón,5,'], 2],
-    ] as const) {
-      await submit(...lines)
-      await buttonOf(page, 'Importar').tap()
-      await sees(page, `Lotes importados: ${count}.`)
-    }
-    await sees(page, 'Omitido')
-    const consigned =
-      'lot,title,opening,Reserva,Consignante,Dueño anterior\n4,Arcón,100,400,Pat Example,Un museo'
+test.runIf(here)('a seller imports a catalogue with pictures, on a phone, in Spanish', async () => {
+  const phone = { locale: 'es-PE', viewport: screens.phone, isMobile: true, hasTouch: true }
+  const page = await open('#/office', await tokenFor(house, 'sara', 'seller'), phone)
+  await page.getByLabel('Título').fill('Relojes')
+  await page.getByLabel('Comisión del comprador').fill('20')
+  await page.getByLabel('Aprobar a cada postor').check()
+  await buttonOf(page, 'Crear remate').tap()
+  const secret = 'GPS 12.05S 77.04W'
+  const photo = (name: string, side: number) => ({
+    name,
+    mimeType: 'image/png',
+    buffer: Buffer.concat([
+      readFileSync(join(root, `clients/web/public/icon-${side}.png`)),
+      Buffer.from(secret),
+    ]),
+  })
+  await page.getByLabel('Fotos').setInputFiles([photo('Front.png', 512), photo('back.png', 192)])
+  const id = page.url().split('/').at(-1) as SaleId
+  async function submit(...lines: readonly string[]): Promise<void> {
+    const text = ['lot,title,opening,images', '1,Reloj,100,front.png back.png', ...lines].join('\n')
     await page
       .getByLabel('Archivo del catálogo')
-      .setInputFiles({ name: 'more.csv', mimeType: 'text/csv', buffer: Buffer.from(consigned) })
-    await sees(page, 'El precio de reserva. Se mantiene en secreto.')
-    await page.getByLabel('Publicar «Dueño anterior»').check()
+      .setInputFiles({ name: 'lots.csv', mimeType: 'text/csv', buffer: Buffer.from(text) })
     await buttonOf(page, 'Revisar e importar').tap()
-    await sees(page.getByRole('dialog'), 'Datos públicos: Dueño anterior. No se importan: Consignante.')
+  }
+  await submit('2,Globo,mucho,', '3,Jarrón,5,lost.png')
+  await sees(page, 'No se importó nada')
+  expect(await page.locator('tr:has(.fault)').allTextContents()).toEqual([
+    expect.stringMatching(/^32Globoopening/),
+    expect.stringMatching(/^43Jarrón.*lost\.png/),
+  ])
+  expect((await http.sale(id)).lots).toBe(0)
+  for (const [lines, count] of [
+    [[], 1],
+    [['2,Globo,50,', '3,Jarrón,5,'], 2],
+  ] as const) {
+    await submit(...lines)
     await buttonOf(page, 'Importar').tap()
-    await sees(page, 'Lotes importados: 1.')
-    const chest = await http.auction(lotIdOf(id, '4'))
-    expect([chest.reserve, chest.item]).toEqual(['not_met', { 'dueño anterior': 'Un museo' }])
-    const auctionId = lotIdOf(id, '1')
-    const { images = [] } = detailsOf((await http.auction(auctionId)).item)
-    expect(images.map(({ width }) => width)).toEqual([512, 192])
-    expect(await (await fetch(url + images[0]?.url)).text()).not.toContain(secret)
+    await sees(page, `Lotes importados: ${count}.`)
+  }
+  await sees(page, 'Omitido')
+  const consigned =
+    'lot,title,opening,Reserva,Consignante,Dueño anterior\n4,Arcón,100,400,Pat Example,Un museo'
+  await page
+    .getByLabel('Archivo del catálogo')
+    .setInputFiles({ name: 'more.csv', mimeType: 'text/csv', buffer: Buffer.from(consigned) })
+  await sees(page, 'El precio de reserva. Se mantiene en secreto.')
+  await page.getByLabel('Publicar «Dueño anterior»').check()
+  await buttonOf(page, 'Revisar e importar').tap()
+  await sees(page.getByRole('dialog'), 'Datos públicos: Dueño anterior. No se importan: Consignante.')
+  await buttonOf(page, 'Importar').tap()
+  await sees(page, 'Lotes importados: 1.')
+  const chest = await http.auction(lotIdOf(id, '4'))
+  expect([chest.reserve, chest.item]).toEqual(['not_met', { 'dueño anterior': 'Un museo' }])
+  const auctionId = lotIdOf(id, '1')
+  const { images = [] } = detailsOf((await http.auction(auctionId)).item)
+  expect(images.map(({ width }) => width)).toEqual([512, 192])
+  expect(await (await fetch(url + images[0]?.url)).text()).not.toContain(secret)
 
-    const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
-    const { bidderId } = await ann.enterSale(id)
-    await http.admitBidder(id, { bidderId, status: 'waiting', limit: 50_000 })
-    await page.reload()
-    await buttonOf(page, 'Aprobar 1').tap()
-    await sees(page, 'Aprobada')
-    expect(await ann.paddle(id)).toMatchObject({ status: 'approved', limit: 50_000 })
-    await buttonOf(page, 'Retirar 3').tap()
-    await buttonOf(page, 'Retirar').tap()
-    await page.locator('[data-status=cancelled]').waitFor()
-    await ann.placeBid({ auctionId, amount: 10_000 })
-    await http.manage(auctionId, 'close')
-    await page.reload()
-    await sees(panelOf(page, 'Resultados'), '120.00')
+  const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
+  const { bidderId } = await ann.enterSale(id)
+  await http.admitBidder(id, { bidderId, status: 'waiting', limit: 50_000 })
+  await page.reload()
+  await buttonOf(page, 'Aprobar 1').tap()
+  await sees(page, 'Aprobada')
+  expect(await ann.paddle(id)).toMatchObject({ status: 'approved', limit: 50_000 })
+  await buttonOf(page, 'Retirar 3').tap()
+  await buttonOf(page, 'Retirar').tap()
+  await page.locator('[data-status=cancelled]').waitFor()
+  await ann.placeBid({ auctionId, amount: 10_000 })
+  await http.manage(auctionId, 'close')
+  await page.reload()
+  await sees(panelOf(page, 'Resultados'), '120.00')
 
-    await page.goto(`${url}/share/${auctionId}`)
-    await page.getByRole('link', { name: 'Foto 2 de 2' }).tap()
-    await buttonOf(page, 'Foto siguiente').tap()
-    await buttonOf(page, 'Ampliar').tap()
-    const picture = "document.querySelector('.gallery img')"
-    await until('it is loaded and zoomed', () =>
-      page.evaluate(`${picture}.naturalWidth === 512 && ${picture}.width > innerWidth`),
-    )
-  },
-)
+  await page.goto(`${url}/share/${auctionId}`)
+  await page.getByRole('link', { name: 'Foto 2 de 2' }).tap()
+  await buttonOf(page, 'Foto siguiente').tap()
+  await buttonOf(page, 'Ampliar').tap()
+  const picture = "document.querySelector('.gallery img')"
+  await until('it is loaded and zoomed', () =>
+    page.evaluate(`${picture}.naturalWidth === 512 && ${picture}.width > innerWidth`),
+  )
+})
 
 test.runIf(here)('a whole purchase by keyboard alone', async () => {
   const { id } = await http.createSale({ title: 'Keys' })
@@ -250,33 +247,30 @@ test.runIf(here)('a whole purchase by keyboard alone', async () => {
   await sees(panelOf(page, 'Totals by sale'), '$100.00')
 })
 
-test.runIf(here)(
-  'a long catalogue keeps its filters and its place; a lot is watched',
-  async () => {
-    const { id } = await http.createSale({ title: 'Many' })
-    await addLots(http, id, 400)
-    const page = await open(`#/sale/${id}`)
-    await page.locator('[aria-setsize="400"]').first().waitFor()
-    expect(await page.locator('.row').count()).toBeLessThan(30)
-    const duration = "getComputedStyle(document.querySelector('.virtual')).transitionDuration"
-    expect(await page.evaluate(duration), 'its height is measured as soon as it is set').toBe('0s')
-    await page.getByLabel('Search the lots').fill('SAXON')
-    await page.reload()
-    await page.locator('[aria-setsize="100"]').first().waitFor()
-    await page.keyboard.press('End')
-    const last = page.getByRole('link', { name: 'Lot 400' })
-    await last.click()
-    await buttonOf(page, 'Watch').click()
-    await page.goBack()
-    await last.waitFor()
-    await page.goto(`${url}/#/sale/${id}?tag=vase&max=199`)
-    await sees(page, 'No lots match.')
-    await page.getByLabel('Estimate up to').fill('200')
-    await page.locator('[aria-setsize="100"]').first().waitFor()
-    await page.goto(`${url}/#/watching`)
-    await sees(page.locator('.card'), 'A Saxon violin')
-  },
-)
+test.runIf(here)('a long catalogue keeps its filters and its place; a lot is watched', async () => {
+  const { id } = await http.createSale({ title: 'Many' })
+  await addLots(http, id, 400)
+  const page = await open(`#/sale/${id}`)
+  await page.locator('[aria-setsize="400"]').first().waitFor()
+  expect(await page.locator('.row').count()).toBeLessThan(30)
+  const duration = "getComputedStyle(document.querySelector('.virtual')).transitionDuration"
+  expect(await page.evaluate(duration), 'its height is measured as soon as it is set').toBe('0s')
+  await page.getByLabel('Search the lots').fill('SAXON')
+  await page.reload()
+  await page.locator('[aria-setsize="100"]').first().waitFor()
+  await page.keyboard.press('End')
+  const last = page.getByRole('link', { name: 'Lot 400' })
+  await last.click()
+  await buttonOf(page, 'Watch').click()
+  await page.goBack()
+  await last.waitFor()
+  await page.goto(`${url}/#/sale/${id}?tag=vase&max=199`)
+  await sees(page, 'No lots match.')
+  await page.getByLabel('Estimate up to').fill('200')
+  await page.locator('[aria-setsize="100"]').first().waitFor()
+  await page.goto(`${url}/#/watching`)
+  await sees(page.locator('.card'), 'A Saxon violin')
+})
 
 test.runIf(here)(
   'SIGNIN1 an operator signs in once, gives a link, revokes it, and changes a setting',
@@ -446,31 +440,28 @@ test.runIf(here)(
   },
 )
 
-test.runIf(here)(
-  'a buyer bids for several units, and is asked before a large jump',
-  async () => {
-    const { id } = await http.createAuction({
-      ...sampleLot(1),
-      format: 'multi_unit',
-      formatTerms: { quantity: 5 },
-    })
-    const page = await open(`#/auction/${id}`, await tokenFor(house, 'ann', 'bidder'))
-    const own = panelOf(page, 'Your bids')
-    async function bid(quantity: string, price: string): Promise<void> {
-      await page.getByLabel('Units').fill(quantity)
-      await page.locator('#bid-amount').fill(price)
-      await buttonOf(page, /sealed bid/).click()
-    }
-    await bid('5', '1200')
-    await buttonOf(page, 'Go back').click()
-    await bid('5', '120')
-    await sees(own, '5 × $120.00')
-    await bid('2', '130')
-    await buttonOf(own, 'Withdraw $130.00').click()
-    await own.getByText('2 ×').waitFor({ state: 'detached' })
-    expect((await http.manage(id, 'close')).allocations).toMatchObject([{ quantity: 5, total: 60_000 }])
-  },
-)
+test.runIf(here)('a buyer bids for several units, and is asked before a large jump', async () => {
+  const { id } = await http.createAuction({
+    ...sampleLot(1),
+    format: 'multi_unit',
+    formatTerms: { quantity: 5 },
+  })
+  const page = await open(`#/auction/${id}`, await tokenFor(house, 'ann', 'bidder'))
+  const own = panelOf(page, 'Your bids')
+  async function bid(quantity: string, price: string): Promise<void> {
+    await page.getByLabel('Units').fill(quantity)
+    await page.locator('#bid-amount').fill(price)
+    await buttonOf(page, /sealed bid/).click()
+  }
+  await bid('5', '1200')
+  await buttonOf(page, 'Go back').click()
+  await bid('5', '120')
+  await sees(own, '5 × $120.00')
+  await bid('2', '130')
+  await buttonOf(own, 'Withdraw $130.00').click()
+  await own.getByText('2 ×').waitFor({ state: 'detached' })
+  expect((await http.manage(id, 'close')).allocations).toMatchObject([{ quantity: 5, total: 60_000 }])
+})
 
 test.runIf(!here)('left out: Chromium is not installed (apt-get install chromium)', () => {
   console.log('LEFT OUT: the journeys through the pages, because Chromium is not installed')

@@ -143,42 +143,39 @@ test.runIf(here)('AFTER14 an order that cannot be delivered says so while it is 
   await all.getByRole('region', { name: 'All orders' }).getByText('Cancelled').waitFor()
 })
 
-test.runIf(here)(
-  'PAGE12 the underbidder sees who else watches, and later buys the unpaid lot',
-  async () => {
-    carrierStatus = 200
-    const operator = houseHttp(house.url, house.operatorToken())
-    const { id: auctionId } = await operator.createAuction({
-      title: 'A globe',
-      openingBid: 100,
-      durationMs: 3_600_000,
-    })
-    const register = (name: string) => operator.registerBuyer({ name, interests: [] })
-    const [second, first] = [await register('Cy'), await register('Di')]
-    broke.add(first.id)
-    const [cy, di] = [await pageOf(second.token), await pageOf(first.token)]
-    for (const page of [di, cy]) {
-      await page.goto(`${house.url}/#/auction/${auctionId}`)
-      await page.getByRole('heading', { name: 'A globe' }).waitFor()
-    }
-    await cy.getByText('2 watching').waitFor()
-    await houseHttp(house.url, second.token).placeBid({ auctionId, amount: 1_000 })
-    await houseHttp(house.url, first.token).placeBid({ auctionId, amount: 2_000 })
-    await operator.direct(auctionId, 'close', {})
-    await cy.getByText('2 watching').waitFor({ state: 'hidden' })
+test.runIf(here)('PAGE12 the underbidder sees who else watches, and later buys the unpaid lot', async () => {
+  carrierStatus = 200
+  const operator = houseHttp(house.url, house.operatorToken())
+  const { id: auctionId } = await operator.createAuction({
+    title: 'A globe',
+    openingBid: 100,
+    durationMs: 3_600_000,
+  })
+  const register = (name: string) => operator.registerBuyer({ name, interests: [] })
+  const [second, first] = [await register('Cy'), await register('Di')]
+  broke.add(first.id)
+  const [cy, di] = [await pageOf(second.token), await pageOf(first.token)]
+  for (const page of [di, cy]) {
+    await page.goto(`${house.url}/#/auction/${auctionId}`)
+    await page.getByRole('heading', { name: 'A globe' }).waitFor()
+  }
+  await cy.getByText('2 watching').waitFor()
+  await houseHttp(house.url, second.token).placeBid({ auctionId, amount: 1_000 })
+  await houseHttp(house.url, first.token).placeBid({ auctionId, amount: 2_000 })
+  await operator.direct(auctionId, 'close', {})
+  await cy.getByText('2 watching').waitFor({ state: 'hidden' })
 
-    await cy.goto(`${house.url}/#/account`)
-    const offers = cy.getByRole('region', { name: 'Second-chance offer' })
-    await offers.getByRole('button', { name: 'Accept A globe' }).click()
-    await cy.getByRole('dialog').getByRole('button', { name: 'Go back' }).click()
-    expect(await houseHttp(house.url, second.token).offers()).toMatchObject({ offers: [{ status: 'open' }] })
-    expect(await findingsOn(cy)).toEqual([])
-    await offers.getByRole('button', { name: 'Accept A globe' }).click()
-    await cy.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
-    await cy.getByRole('region', { name: 'Your purchases' }).getByText('Delivered').waitFor()
-    expect(await offers.isVisible()).toBe(false)
-  },
-)
+  await cy.goto(`${house.url}/#/account`)
+  const offers = cy.getByRole('region', { name: 'Second-chance offer' })
+  await offers.getByRole('button', { name: 'Accept A globe' }).click()
+  await cy.getByRole('dialog').getByRole('button', { name: 'Go back' }).click()
+  expect(await houseHttp(house.url, second.token).offers()).toMatchObject({ offers: [{ status: 'open' }] })
+  expect(await findingsOn(cy)).toEqual([])
+  await offers.getByRole('button', { name: 'Accept A globe' }).click()
+  await cy.getByRole('dialog').getByRole('button', { name: 'Accept' }).click()
+  await cy.getByRole('region', { name: 'Your purchases' }).getByText('Delivered').waitFor()
+  expect(await offers.isVisible()).toBe(false)
+})
 
 test.runIf(!here)('left out: Chromium or PostgreSQL is missing', () => {
   expect(here).toBe(false)

@@ -311,28 +311,25 @@ test.runIf(!here)('left out: Chromium is not installed (apt-get install chromium
   expect(here).toBe(false)
 })
 
-test.runIf(here)(
-  'CLIENT32 a link signs a browser in, and its token leaves the address',
-  async () => {
-    const args = [
-      'token',
-      '--role',
-      'seller',
-      '--subject',
-      'gallery',
-      '--url',
-      house.url,
-      '--data',
-      dataDir,
-      '--json',
-    ]
-    const { link } = JSON.parse(succeeded(await martillo(args)).stdout) as { link: string }
-    const own = await openPage(await browser.newContext())
-    await own.goto(link)
-    await own.getByText('You are signed in.').waitFor()
-    expect(own.url()).not.toContain('sign-in')
-    await own.goto(`${house.url}/#/account`)
-    await own.getByText('gallery', { exact: true }).first().waitFor()
-    await own.context().close()
-  },
-)
+test.runIf(here)('CLIENT32 a link signs a browser in, and its token leaves the address', async () => {
+  const args = [
+    'token',
+    '--role',
+    'seller',
+    '--subject',
+    'gallery',
+    '--url',
+    house.url,
+    '--data',
+    dataDir,
+    '--json',
+  ]
+  const { link } = JSON.parse(succeeded(await martillo(args)).stdout) as { link: string }
+  const own = await openPage(await browser.newContext())
+  await own.goto(link)
+  await own.getByText('You are signed in.').waitFor()
+  expect(own.url()).not.toContain('sign-in')
+  await own.goto(`${house.url}/#/account`)
+  await own.getByText('gallery', { exact: true }).first().waitFor()
+  await own.context().close()
+})

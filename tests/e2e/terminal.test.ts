@@ -115,27 +115,22 @@ test.runIf(here)('rehearse, doctor and completion on a terminal and in a pipe', 
   await shell.code
 })
 
-test.runIf(here)(
-  'init configures a house, which a verb waits for; its link has no token',
-  async () => {
-    const file = join(folder, 'martillo.env')
-    await piped('init', file)
-    const port = await freePort()
-    writeFileSync(file, readFileSync(file, 'utf8').replace('#MARTILLO_PORT=8080', `MARTILLO_PORT=${port}`))
-    expect((await martillo(['init', file])).code).toBe(2)
-    const url = `http://127.0.0.1:${port}`
-    const listed = verb('auction', 'list', '--url', url, '--wait-ready', '2m')
-    const started = terminal(['start', '--config', file, '--data', join(folder, 'other')])
-    expect(await listed).toMatchObject({ code: 0, stderr: expect.stringContaining('waiting for') })
-    await started.shows(/Press Ctrl-C to stop/)
-    const { token } = await houseHttp(url).redeemSignInCode(
-      /sign-in\/(\S+)/.exec(started.screen())?.[1] ?? '',
-    )
-    expect(await houseHttp(url, token).house()).toHaveProperty('settings')
-    started.type('\u0003')
-    expect(await started.code).toBe(0)
-  },
-)
+test.runIf(here)('init configures a house, which a verb waits for; its link has no token', async () => {
+  const file = join(folder, 'martillo.env')
+  await piped('init', file)
+  const port = await freePort()
+  writeFileSync(file, readFileSync(file, 'utf8').replace('#MARTILLO_PORT=8080', `MARTILLO_PORT=${port}`))
+  expect((await martillo(['init', file])).code).toBe(2)
+  const url = `http://127.0.0.1:${port}`
+  const listed = verb('auction', 'list', '--url', url, '--wait-ready', '2m')
+  const started = terminal(['start', '--config', file, '--data', join(folder, 'other')])
+  expect(await listed).toMatchObject({ code: 0, stderr: expect.stringContaining('waiting for') })
+  await started.shows(/Press Ctrl-C to stop/)
+  const { token } = await houseHttp(url).redeemSignInCode(/sign-in\/(\S+)/.exec(started.screen())?.[1] ?? '')
+  expect(await houseHttp(url, token).house()).toHaveProperty('settings')
+  started.type('\u0003')
+  expect(await started.code).toBe(0)
+})
 
 test('a profile has its own address and token, and gets no others', async () => {
   await verb('profile', 'add', 'live', '--url', house.url, '--token', house.operatorToken())

@@ -6,7 +6,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_server_ready_ratio{namespace="prd",pod="a"}'
-        values: '1x4 0x25'
+        values: "1x4 0x25"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloNoServerReady"}
         eval_time: 20m
@@ -17,9 +17,9 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_server_ready_ratio{namespace="prd",pod="a"}'
-        values: '1x4 stale'
+        values: "1x4 stale"
       - series: 'martillo_server_ready_ratio{namespace="uat"}'
-        values: '1x30'
+        values: "1x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloNoServerReady"}
         eval_time: 20m
@@ -30,9 +30,9 @@ tests:
     interval: 1m
     input_series:
       - series: 'kube_deployment_created{namespace="prd",deployment="martillo-server"}'
-        values: '0x30'
+        values: "0x30"
       - series: 'martillo_server_ready_ratio{namespace="uat"}'
-        values: '1x30'
+        values: "1x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloNoServerReady"}
         eval_time: 20m
@@ -52,9 +52,9 @@ tests:
     interval: 1m
     input_series:
       - series: 'kube_statefulset_replicas{namespace="prd",statefulset="martillo-state"}'
-        values: '3x30'
+        values: "3x30"
       - series: 'kube_statefulset_status_replicas_ready{namespace="prd",statefulset="martillo-state"}'
-        values: '3x4 2x25'
+        values: "3x4 2x25"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloPodsMissing"}
         eval_time: 20m
@@ -65,7 +65,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'kube_deployment_status_replicas_available{namespace="prd",deployment="martillo-notifier"}'
-        values: '2x4 0x25'
+        values: "2x4 0x25"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloPodsMissing"}
         eval_time: 20m
@@ -76,7 +76,7 @@ tests:
     interval: 15s
     input_series:
       - series: 'martillo_server_bids_total{namespace="prd",outcome="unavailable"}'
-        values: '0+5x120'
+        values: "0+5x120"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloBidsRefused"}
         eval_time: 20m
@@ -87,11 +87,11 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_server_bid_seconds_bucket{namespace="prd",le="0.1"}'
-        values: '0x30'
+        values: "0x30"
       - series: 'martillo_server_bid_seconds_bucket{namespace="prd",le="2"}'
-        values: '0+60x30'
+        values: "0+60x30"
       - series: 'martillo_server_bid_seconds_bucket{namespace="prd",le="+Inf"}'
-        values: '0+60x30'
+        values: "0+60x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloBidsSlow"}
         eval_time: 20m
@@ -102,11 +102,11 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_server_conduct_late_seconds_bucket{namespace="prd",le="0.1"}'
-        values: '0x30'
+        values: "0x30"
       - series: 'martillo_server_conduct_late_seconds_bucket{namespace="prd",le="2"}'
-        values: '0+60x30'
+        values: "0+60x30"
       - series: 'martillo_server_conduct_late_seconds_bucket{namespace="prd",le="+Inf"}'
-        values: '0+60x30'
+        values: "0+60x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloDeadlinesLate"}
         eval_time: 20m
@@ -117,7 +117,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_state_ledger_alarms_total{namespace="prd",pod="a"}'
-        values: '0x14 1x15'
+        values: "0x14 1x15"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloLedgersDiffer"}
         eval_time: 20m
@@ -128,7 +128,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_server_faults_total{namespace="prd",pod="a"}'
-        values: '0x17 1x12'
+        values: "0x17 1x12"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloServerFaults"}
         eval_time: 20m
@@ -139,7 +139,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_state_ready_ratio{namespace="prd",pod="a"}'
-        values: '1x4 0x25'
+        values: "1x4 0x25"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloNodeNotReady"}
         eval_time: 20m
@@ -150,7 +150,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_state_elections_won_total{namespace="prd",pod="a"}'
-        values: '0+1x30'
+        values: "0+1x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloElectionsOften"}
         eval_time: 20m
@@ -161,7 +161,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_state_stalls_total{namespace="prd",pod="a",kind="disk"}'
-        values: '0+1x30'
+        values: "0+1x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloDiskStalls"}
         eval_time: 20m
@@ -172,7 +172,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_state_unapplied_entries{namespace="prd",pod="a"}'
-        values: '20000x30'
+        values: "20000x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloNodeLags"}
         eval_time: 20m
@@ -183,9 +183,9 @@ tests:
     interval: 1m
     input_series:
       - series: 'kubelet_volume_stats_available_bytes{namespace="prd",persistentvolumeclaim="data-martillo-state-1"}'
-        values: '10x30'
+        values: "10x30"
       - series: 'kubelet_volume_stats_capacity_bytes{namespace="prd",persistentvolumeclaim="data-martillo-state-1"}'
-        values: '100x30'
+        values: "100x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloVolumeFilling"}
         eval_time: 20m
@@ -196,7 +196,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_clock_offset_seconds{namespace="prd",pod="a"}'
-        values: '-2x30'
+        values: "-2x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloClockOff"}
         eval_time: 20m
@@ -207,7 +207,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_state_leader_house_offset_seconds{namespace="prd",pod="a"}'
-        values: '2x30'
+        values: "2x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloHouseTimeOff"}
         eval_time: 20m
@@ -218,7 +218,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_monitor_acting_ratio{namespace="prd",pod="a"}'
-        values: '1x4 0x25'
+        values: "1x4 0x25"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloNoMonitorActs"}
         eval_time: 20m
@@ -229,7 +229,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_monitor_acting_ratio{namespace="prd",pod="a"}'
-        values: '1x4 stale'
+        values: "1x4 stale"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloNoMonitorActs"}
         eval_time: 20m
@@ -240,7 +240,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_server_notification_failures_total{namespace="prd",pod="a"}'
-        values: '0+1x30'
+        values: "0+1x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloNotificationsWait"}
         eval_time: 20m
@@ -251,7 +251,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_server_authority_failures_total{namespace="prd",pod="a"}'
-        values: '0+1x30'
+        values: "0+1x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloAuthorityAway"}
         eval_time: 20m
@@ -262,7 +262,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_notifications_settled_total{namespace="prd",outcome="dead_lettered"}'
-        values: '0+10x30'
+        values: "0+10x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloDeadLetters"}
         eval_time: 20m
@@ -273,7 +273,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_after_sale_queue_age_seconds{namespace="prd",service="orders"}'
-        values: '300x30'
+        values: "300x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloOrdersWaiting"}
         eval_time: 20m
@@ -284,7 +284,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'kube_cronjob_status_last_successful_time{namespace="prd",cronjob="martillo-backup"}'
-        values: '-100000x30'
+        values: "-100000x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloBackupMissing"}
         eval_time: 20m
@@ -295,7 +295,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'kube_cronjob_created{namespace="prd",cronjob="martillo-backup"}'
-        values: '-100000x30'
+        values: "-100000x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloBackupMissing"}
         eval_time: 20m
@@ -306,7 +306,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_backup_lag_seconds{namespace="prd",pod="a"}'
-        values: '0+60x30'
+        values: "0+60x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloBackupLagging"}
         eval_time: 20m
@@ -317,7 +317,7 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_backup_shipping_ratio{namespace="prd",pod="a"}'
-        values: '0x30'
+        values: "0x30"
     promql_expr_test:
       - expr: ALERTS{alertname="MartilloBackupNotShipping"}
         eval_time: 20m
@@ -328,33 +328,33 @@ tests:
     interval: 1m
     input_series:
       - series: 'martillo_server_ready_ratio{namespace="prd",pod="a"}'
-        values: '1x4 stale'
+        values: "1x4 stale"
       - series: 'martillo_server_ready_ratio{namespace="prd",pod="b"}'
-        values: '1x30'
+        values: "1x30"
       - series: 'martillo_state_ready_ratio{namespace="prd",pod="a"}'
-        values: '1x30'
+        values: "1x30"
       - series: 'martillo_monitor_acting_ratio{namespace="prd",pod="a"}'
-        values: '1x30'
+        values: "1x30"
       - series: 'martillo_monitor_acting_ratio{namespace="prd",pod="b"}'
-        values: '0x30'
+        values: "0x30"
       - series: 'martillo_server_bids_total{namespace="prd",outcome="accepted"}'
-        values: '0+50x30'
+        values: "0+50x30"
       - series: 'kube_deployment_created{namespace="prd",deployment="martillo-server"}'
-        values: '0x30'
+        values: "0x30"
       - series: 'kube_statefulset_replicas{namespace="prd",statefulset="martillo-state"}'
-        values: '3x30'
+        values: "3x30"
       - series: 'kube_statefulset_status_replicas_ready{namespace="prd",statefulset="martillo-state"}'
-        values: '3x30'
+        values: "3x30"
       - series: 'kube_cronjob_created{namespace="prd",cronjob="martillo-backup"}'
-        values: '-900000x30'
+        values: "-900000x30"
       - series: 'kube_cronjob_status_last_successful_time{namespace="prd",cronjob="martillo-backup"}'
-        values: '0x30'
+        values: "0x30"
       - series: 'martillo_backup_lag_seconds{namespace="prd",pod="a"}'
-        values: '1x30'
+        values: "1x30"
       - series: 'martillo_backup_shipping_ratio{namespace="prd",pod="a"}'
-        values: '1x30'
+        values: "1x30"
       - series: 'martillo_backup_shipping_ratio{namespace="prd",pod="b"}'
-        values: '0x30'
+        values: "0x30"
     promql_expr_test:
       - expr: ALERTS
         eval_time: 20m
