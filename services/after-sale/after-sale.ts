@@ -126,13 +126,10 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
     'backlog',
     () => new Loop({ clock, random, idleMs: 2_000, turn, onFault: faultOf('metrics') }),
   )
+  const refreshDeadLetters = deadLetterGauge(metrics, async () => (await bus.countDeadLetters?.()) ?? 0)
   if (bus.countDeadLetters !== undefined) {
-    const turn = deadLetterGauge(metrics, bus.countDeadLetters.bind(bus))
-    await run(
-      start,
-      'dead letters',
-      () => new Loop({ clock, random, idleMs: 10_000, turn, onFault: faultOf('RabbitMQ') }),
-    )
+    const loop = { clock, random, idleMs: 10_000, turn: refreshDeadLetters, onFault: faultOf('RabbitMQ') }
+    await run(start, 'dead letters', () => new Loop(loop))
   }
   return running
 }

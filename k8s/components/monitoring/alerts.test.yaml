@@ -280,6 +280,17 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="MartilloOrdersWaiting", alertstate="firing", severity="warning", namespace="prd", service="orders"}'
             value: 1
+  - name: an after-sale event is a dead letter
+    interval: 1m
+    input_series:
+      - series: 'martillo_after_sale_dead_letters{namespace="prd"}'
+        values: "1x30"
+    promql_expr_test:
+      - expr: ALERTS{alertname="MartilloOrderEventsDead"}
+        eval_time: 20m
+        exp_samples:
+          - labels: 'ALERTS{alertname="MartilloOrderEventsDead", alertstate="firing", severity="warning", namespace="prd"}'
+            value: 1
   - name: the last success is 28 hours old
     interval: 1m
     input_series:

@@ -187,6 +187,15 @@ spec:
           annotations:
             summary: "An after-sale service has work that is more than two minutes old."
             runbook: docs/operating/running.md#martilloorderswaiting
+        - alert: MartilloOrderEventsDead
+          expr: |-
+            max by (namespace) (martillo_after_sale_dead_letters) > 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "RabbitMQ holds after-sale events that no service could process."
+            runbook: docs/operating/running.md#martilloordereventsdead
         - alert: MartilloBackupMissing
           expr: |-
             time() - max by (namespace) (
