@@ -59,7 +59,7 @@ const commitmentTerms = {
     min: 1,
     max: 10 ** 10,
     isOptional: true,
-    words: 'what a bidder forfeits who does not reveal its commitment',
+    words: 'amount that a bidder forfeits by not revealing their bid',
   },
 } as const satisfies FormatFacts['terms']
 
@@ -73,14 +73,13 @@ export const auctionFormats = {
         kind: 'choice',
         of: ['price', 'rank'],
         isOptional: true,
-        words: 'what bidders see before the close: the price, or each its own rank alone',
+        words: 'what bidders see before the close: the price, or only their own rank',
       },
       afterClose: {
         kind: 'choice',
         of: ['result', 'ranking'],
         isOptional: true,
-        words:
-          'where bidders see ranks, what all see after the close: the winner and its price, or every bid',
+        words: 'in a ranked auction, what everyone sees after the close: the winner and price, or every bid',
       },
     },
   },
@@ -88,9 +87,9 @@ export const auctionFormats = {
     direction: 'rising',
     words: 'the price falls by the clock, the first bid takes it',
     terms: {
-      floor: { kind: 'amount', min: 0, max: amountMax, words: 'the price falls no further' },
-      fallBy: { kind: 'amount', min: 1, max: amountMax, words: 'by how much the price falls at a time' },
-      fallEveryMs: { kind: 'duration', min: 100, max: dayMs, words: 'how long each price stands' },
+      floor: { kind: 'amount', min: 0, max: amountMax, words: 'the lowest price' },
+      fallBy: { kind: 'amount', min: 1, max: amountMax, words: 'amount of each price drop' },
+      fallEveryMs: { kind: 'duration', min: 100, max: dayMs, words: 'time between price drops' },
     },
   },
   sealed: {
@@ -108,27 +107,26 @@ export const auctionFormats = {
   multi_unit: {
     direction: 'rising',
     isSealed: true,
-    words: 'many equal units for secret bids of price and quantity, the highest first',
+    words: 'identical units go to the highest sealed bids, which name a price and a quantity',
     terms: {
       quantity: { kind: 'count', min: 1, max: 1_000_000_000, words: 'how many units are sold' },
       pricing: {
         kind: 'choice',
         of: ['uniform', 'pay_as_bid', 'highest_losing'],
         standard: 'uniform',
-        words:
-          'all pay the lowest price that gets something, each its own, or all the highest that gets nothing',
+        words: 'what winners pay: the lowest winning price, their own price, or the highest losing price',
       },
       whenShort: {
         kind: 'choice',
         of: ['pass', 'sell'],
         standard: 'pass',
-        words: 'what happens where bids are for less than all units',
+        words: 'what happens when the bids cover fewer units than are on sale',
       },
       ties: {
         kind: 'choice',
         of: ['earlier', 'drawn'],
         standard: 'earlier',
-        words: 'which of equal prices comes first',
+        words: 'how ties between equal prices are broken',
       },
     },
   },
@@ -173,7 +171,7 @@ export function buyNowFault({
   readonly reserve?: Amount | undefined
 }): string | undefined {
   if (buyNow === undefined) return undefined
-  if (buyNow === 0) return 'buyNow must be at least 1 (minor units); leave it out where there is none'
+  if (buyNow === 0) return 'buyNow must be at least 1 (minor units); omit it for no buy-now price'
   if (buyNow < openingBid) return `buyNow must be at least openingBid (${openingBid})`
   return buyNow < reserve ? `buyNow must be at least reserve (${reserve})` : undefined
 }

@@ -114,7 +114,7 @@ async function removeBuyer({ cluster, notifications }: BuyerContext, call: Call)
   const identity = identityOf(call)
   const id = call.params['id'] as SubjectId
   if (!hasRole(identity, 'operator') && identity.subject !== id)
-    return problemAnswer('role_missing', { detail: 'a buyer is removed by itself or by an operator' })
+    return problemAnswer('role_missing', { detail: 'only the buyer or an operator can remove a buyer' })
   if (isId(id)) {
     const groupId = firstGroup(cluster)
     const reply = await cluster.propose(groupId, { type: 'remove_buyer', buyerId: id })

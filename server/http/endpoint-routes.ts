@@ -52,7 +52,9 @@ async function withBuyer(
   const identity = identityOf(call)
   const id = call.params['id'] as SubjectId
   if (!hasRole(identity, 'operator') && identity.subject !== id)
-    return problemAnswer('role_missing', { detail: 'webhooks are for their buyer and for operators' })
+    return problemAnswer('role_missing', {
+      detail: 'only the buyer or an operator can manage a buyer’s webhooks',
+    })
   const buyer = isId(id) ? await call.cluster.read(reads.buyer, { buyerId: id }) : undefined
   return buyer === undefined
     ? problemAnswer('not_found', { detail: 'there is no such buyer: register it first' })

@@ -418,7 +418,7 @@ describe('auctions', () => {
     const body = { title: 'x', openingBid: 500, durationMs: 60_000 }
     for (const [change, detail] of [
       [{ format: 'not-a-format' }, `format must be one of ${Object.keys(auctionFormats).join(', ')}`],
-      [{ buyNow: 0 }, 'buyNow must be at least 1 (minor units); leave it out where there is none'],
+      [{ buyNow: 0 }, 'buyNow must be at least 1 (minor units); omit it for no buy-now price'],
       [{ buyNow: 499 }, 'buyNow must be at least openingBid (500)'],
       [{ buyNow: 999, reserve: 1_000 }, 'buyNow must be at least reserve (1000)'],
     ] as const) {
