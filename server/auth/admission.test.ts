@@ -253,7 +253,7 @@ describe("the server's settings", () => {
       '1803859200',
     ])
       expect(faultsOf({ jwtSecret, jwtSecretOther, jwtSecretOtherUntil: wrong })[0], wrong).toContain(
-        'moment',
+        'timestamp',
       )
   })
 
