@@ -14,7 +14,7 @@ import { BackupError } from './backup-error.ts'
 import { restoreContinuous } from './continuous-restore.ts'
 import { type KeyOptions, loadDecrypter } from './encryption.ts'
 import { isPrefix } from './layout.ts'
-import { isBucket, openObjectStore } from './object-store.ts'
+import { isBucket, openObjectStore } from './open-store.ts'
 import {
   intoEmptyFolder,
   looksLikeBackup,
