@@ -227,7 +227,7 @@ function normalize(text: string): string {
     .replace(/(salt\\*":\\*"|martillo\/)[\w-]+/g, '$1RANDOM')
     .replace(/(\[\\*")[\w-]{21}(?=\\*",\{)/g, '$1RANDOM')
     .replace(/\b\d{13}\b/g, 'TIME')
-    .replace(/(waitMs|clockErrorMs)(\\*"):-?\d+/g, '$1$2:0')
+    .replace(/(waitMs|waitedMs|clockErrorMs)(\\*"):-?\d+/g, '$1$2:0')
 }
 
 async function play(base: number): Promise<{ transcript: Received[]; leaks: string[] }> {

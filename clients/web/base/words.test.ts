@@ -6,11 +6,11 @@ import { aliasInWords, bidsInWords, sentenceOf } from './words.ts'
 describe('the codes of the house, in sentences', () => {
   it('has one for every code of a problem or a refused frame that a reader can meet', () => {
     for (const code of [...Object.keys(problems), ...Object.keys(frameErrors)])
-      expect(sentenceOf(code)).not.toContain(code)
+      expect(sentenceOf(code)).not.toContain(`(${code})`)
   })
 
   it('says so when it does not know a code', () => {
-    expect(sentenceOf('from_the_future')).toContain('from_the_future')
+    expect(sentenceOf('from_the_future')).toContain('(from_the_future)')
     expect(sentenceOf('toString')).toContain('toString')
   })
 
