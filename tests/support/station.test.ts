@@ -5,7 +5,7 @@ import { expect, test } from 'vitest'
 import { collect, removeFolder, root, temporaryFolder, until } from './processes.ts'
 
 const source = `
-  import { Station } from './tests/station.ts'
+  import { Station } from './tests/support/station.ts'
   const line = JSON.stringify({ event: 'listening', url: 'none' })
   const station = new Station({
     name: 'child',

@@ -18,6 +18,7 @@ afterAll(() => removeFolder(folder))
 /** The rows of the table in docs/operating/queue.md: by behaviour, what each endpoint does. */
 const documented = new Map(
   readFileSync(join(root, 'docs/operating/queue.md'), 'utf8')
+    .replace(/^.*?\n## Conformance\n/s, '')
     .split('\n')
     .filter((line) => line.startsWith('| `'))
     .map((line) => line.split('|').map((cell) => cell.trim().replaceAll('`', '')))
