@@ -3,28 +3,43 @@
  * `npm run test:all`. An entry is a file, or a folder with a slash at its end.
  */
 
-/** Unit tests run in `npm test` unless they are listed here: simulations, fuzzers, and tests of the tooling. */
+/** Unit tests run in `npm test` unless they are listed here: simulations, fuzzers, and other slow files. */
 export const slowUnit = [
-  'tests/sim/',
   'bench/',
-  'services/after-sale/after-sale.test.ts',
+  'clients/cli/large-catalogue.test.ts',
   'clients/conformance/',
+  'clients/fix/fix.test.ts',
   'clients/reports/run.test.ts',
+  'lib/runtime/traces.test.ts',
+  'scripts/alerts.test.ts',
   'scripts/client-package.test.ts',
   'scripts/k8s-check.test.ts',
   'scripts/matching.test.ts',
+  'scripts/monitoring.test.ts',
   'scripts/raft.test.ts',
   'server/limits/abuse.test.ts',
   'server/transport/node.test.ts',
+  'server/transport/tls.test.ts',
+  'server/transport/uws.test.ts',
+  'services/after-sale/after-sale.test.ts',
+  'services/after-sale/bus/amqp.test.ts',
+  'services/after-sale/kit/',
+  'services/notifier/notifier.test.ts',
+  'state-cluster/link/client/',
+  'state-cluster/machine/codec.test.ts',
   'state-cluster/machine/fuzz.test.ts',
-  'state-cluster/node/single-node.test.ts',
+  'state-cluster/node/',
   'state-cluster/raft/fuzz/',
   'state-cluster/replica/archive.test.ts',
   'state-cluster/replica/catch-up.test.ts',
   'state-cluster/replica/fuzz/',
+  'state-cluster/replica/growth.test.ts',
+  'state-cluster/replica/history-removal.test.ts',
   'state-cluster/replica/replica-peers.test.ts',
   'state-cluster/storage/data-file.test.ts',
   'state-cluster/storage/folder-lock.test.ts',
+  'state-cluster/storage/journal.test.ts',
+  'tests/sim/',
 ]
 
 /** End-to-end tests run in `npm run test:all`, except for these, which pass once over each main path. */
