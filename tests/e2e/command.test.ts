@@ -83,7 +83,7 @@ describe('exit codes', () => {
     expectOneClearLine(
       await client('buyer', 'remove', 'another', '--token', token),
       1,
-      /itself or by an operator/,
+      /only the buyer or an operator/,
     )
     succeeded(await client('buyer', 'remove', id, '--token', token))
     expectOneClearLine(await client('buyer', 'remove', 'a b'), 2, /a b/)
