@@ -32,4 +32,6 @@ export const featureNumbers = {
    * decided without regard to hidden amounts, so a refusal reveals none.
    */
   first_run_fixes: 11,
+  /** Contact details, sign-in codes, watch lists, the organisation's details, chosen paddle numbers, and notices by e-mail. */
+  people: 12,
 } as const satisfies Readonly<Record<string, number>>
