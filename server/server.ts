@@ -11,15 +11,10 @@
  */
 
 import { join } from 'node:path'
-import { followChanges } from '../lib/runtime/changes.ts'
-import { type CancelTimer, type Clock, sleep } from '../lib/runtime/clock.ts'
-import type { Logger } from '../lib/runtime/logger.ts'
-import type { Metrics } from '../lib/runtime/metrics.ts'
-import { isLoopback } from '../lib/runtime/networks.ts'
-import { passingTraces, type Traces } from '../lib/runtime/traces.ts'
+import { type CancelTimer, sleep } from '../lib/runtime/clock.ts'
+import { passingTraces } from '../lib/runtime/traces.ts'
 import type { FrameId } from '../protocol/client-frames.ts'
 import type { GroupId, ServerId } from '../protocol/ids.ts'
-import { messageBytesMax } from '../protocol/limits.ts'
 import { type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
 import { Arrivals } from './arrivals.ts'
 import { Admission } from './auth/admission.ts'
@@ -27,30 +22,23 @@ import type { Tokens } from './auth/auth.ts'
 import { Revocations } from './auth/revocations.ts'
 import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
 import { type OpenedTokens, openTokens } from './auth/tokens.ts'
-import type { ServerConfig } from './config.ts'
 import { Faults } from './faults.ts'
 import { Following } from './following.ts'
-import type { OrderDesk } from './http/after-sale-routes.ts'
 import { clusterFault } from './http/answers.ts'
-import type { OpenBackup } from './http/backup-routes.ts'
 import { ExportPace } from './http/export-pace.ts'
 import { Http } from './http/http.ts'
-import type { Notifications } from './http/notification-routes.ts'
 import { loadPages, type Pages } from './http/pages.ts'
-import type { SearchLogs } from './http/report-routes.ts'
 import { routes } from './http/routes.ts'
 import { GroupDuties } from './jobs/group-duties.ts'
 import { HouseTime } from './jobs/house-time.ts'
-import type { NotificationSink } from './jobs/publisher.ts'
 import { WatcherCounts } from './jobs/watcher-counts.ts'
 import { Backlog } from './limits/backlog.ts'
 import type { Holder } from './limits/budget.ts'
 import { ReadQueue } from './limits/read-queue.ts'
 import { Tally } from './limits/tally.ts'
+import { type Listener, listen } from './listener.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
-import { openEdge } from './transport/open-edge.ts'
-import type { Edge, EdgeHandlers } from './transport/socket.ts'
-import { readTls, type TlsPair } from './transport/tls-files.ts'
+import type { RunningServer, ServerLoad, ServerOptions } from './server-options.ts'
 import { warmUp } from './warm-up.ts'
 import { Books } from './ws/books.ts'
 import { Commands } from './ws/commands.ts'
@@ -64,57 +52,12 @@ import type { SocketSession } from './ws/socket-session.ts'
 import { StreamReaders } from './ws/stream-readers.ts'
 import { Sweeps } from './ws/sweeps.ts'
 
+export type { RunningServer, ServerLoad, ServerOptions }
+
 /** Time for the last bytes to be sent before connections are dropped. */
 const closeGraceMs = 5000
 /** The shortest pause between two checks of the sockets; usually it is a quarter of a heartbeat. */
 const tendMsMin = 25
-
-export interface ServerOptions {
-  readonly config: ServerConfig
-  readonly cluster: Cluster
-  readonly clock: Clock
-  /** 0 to below 1, for jitter. */
-  readonly random: () => number
-  readonly logger: Logger
-  readonly metrics: Metrics
-  /** Absent: this server publishes no notifications; they stay in the outbox. */
-  readonly sink?: NotificationSink
-  /** Absent: no web push, and no dead letters. */
-  readonly notifications?: Notifications
-  /** The secret that signs a buyer's notifications. Absent: registration returns none. */
-  readonly webhookSecretOf?: (signer: string) => string
-  /** Orders after a sale, `undefined` until they can be asked for. Absent: this house has none. */
-  readonly orderDesk?: () => OrderDesk | undefined
-  /** Default: contexts of clients are handed on, and no spans are made. */
-  readonly traces?: Traces
-  /** Absent: this server has no access to logs. */
-  readonly searchLogs?: SearchLogs
-  /** Absent: this server offers no backups. */
-  readonly openBackup?: OpenBackup
-  /** Folder of the built web page. Absent or missing: none is served. */
-  readonly webDir?: string
-}
-
-export interface RunningServer {
-  /** Where clients connect, as `http://127.0.0.1:8080`. */
-  readonly url: string
-  /**
-   * Stops serving: the server is not ready, and `drain` goes to every socket. After the grace, or when no socket is
-   * left, it accepts no new connections and closes the remaining sockets with 1012. Further calls await the first.
-   */
-  drain(): Promise<void>
-  /** Stops everything, without grace unless drained before. */
-  close(): Promise<void>
-  /** The report to the monitors: number of sockets, and the epoch in each group. */
-  load(): ServerLoad
-  /** Whether clients should come: every group has a leader, and the server does not drain. */
-  isReady(): boolean
-}
-
-export interface ServerLoad {
-  readonly sockets: number
-  readonly epochs: readonly { readonly groupId: GroupId; readonly epoch: number }[]
-}
 
 /** Rejects with `ListenError`, `EdgeUnavailableError`, `TlsFilesError` or `SecretFileError`; nothing runs then. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
@@ -159,9 +102,8 @@ class Server {
   readonly #following: Following
   readonly #exportPace: ExportPace
   #endFeeds: readonly (() => void)[] = []
-  #edge: Edge | undefined
+  #listener: Listener | undefined
   #cancelTending: CancelTimer = () => undefined
-  #endTls: () => void = () => undefined
   readonly #followTokenKeys: () => () => void
   #endTokenKeys: () => void = () => undefined
   #isDraining = false
@@ -237,11 +179,7 @@ class Server {
   }
 
   get url(): string {
-    const { host, port } = this.#edge as Edge
-    const scheme = this.#options.config.serverTlsCert === undefined ? 'http' : 'https'
-    if (host === '0.0.0.0') return `${scheme}://127.0.0.1:${port}`
-    if (host === '::') return `${scheme}://[::1]:${port}`
-    return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}`
+    return (this.#listener as Listener).url
   }
 
   /** Follows the feeds, opens the port, and begins the duties. A failed start leaves nothing running. */
@@ -251,16 +189,16 @@ class Server {
     try {
       await Promise.all([this.#revocations.look(), this.#arrivals.look()])
       await warmUp(this.#tokens)
-      const { serverTlsCert: certFile, serverTlsKey: keyFile } = config
-      const tls =
-        certFile === undefined || keyFile === undefined ? undefined : await readTls({ certFile, keyFile })
-      this.#edge = await this.#openEdge(tls)
-      if (tls !== undefined) this.#endTls = this.#followTls(this.#edge, tls)
+      this.#listener = await listen(this.#options, {
+        gateway: this.#gateway,
+        http: this.#http,
+        admission: this.#admission,
+        fault: this.#faults.report,
+      })
     } catch (error) {
       for (const end of this.#endFeeds) end()
       throw error
     }
-    this.#warnOfPlainText()
     for (const group of this.#groups) group.start()
     this.#tend()
     this.#revocations.start()
@@ -269,7 +207,7 @@ class Server {
     logger.info('server_listening', {
       url: this.url,
       serverId: config.serverId,
-      carrier: this.#edge.carrier,
+      carrier: this.#listener.edge.carrier,
     })
   }
 
@@ -302,7 +240,7 @@ class Server {
       clusterFor,
       clock: this.#houseTime,
       subscriptionsMax: config.subscriptionsMax,
-      publish: (topic, message) => this.#edge?.publish(topic, message),
+      publish: (topic, message) => this.#listener?.edge.publish(topic, message),
       sectionSockets,
       afterTurn: this.#faults.deliverLater,
       // The carrier sweeps at the end of each turn, so after two more turns all earlier messages are handed over.
@@ -431,67 +369,6 @@ class Server {
     })
   }
 
-  #followTls(edge: Edge, tls: TlsPair): () => void {
-    const { clock, logger } = this.#options
-    return followChanges(tls, {
-      clock,
-      read: () => readTls(tls),
-      take: async (pair) => {
-        await edge.renew(pair)
-        logger.info('tls_renewed', { certFile: tls.certFile })
-      },
-      refused: (error) => logger.warn('tls_unusable', { error }),
-    })
-  }
-
-  #openEdge(tls: TlsPair | undefined): Promise<Edge> {
-    const { config, clock, logger } = this.#options
-    const gateway = this.#gateway
-    const handlers: EdgeHandlers<SocketSession> = {
-      http: (exchange) => this.#http.answer(exchange),
-      upgrade: (request) => gateway.upgrade(request),
-      open: (session, socket) => gateway.open(session, socket),
-      message: (session, bytes, isBinary) => gateway.message(session, bytes, isBinary),
-      drain: (session) => gateway.drained(session),
-      dropped: (session, bytes, isBinary) => gateway.dropped(session, bytes, isBinary),
-      ping: (session) => gateway.control(session),
-      pong: (session) => gateway.control(session),
-      close: (session, code) => gateway.closed(session, code),
-      fault: this.#faults.report,
-    }
-    return openEdge<SocketSession>(
-      { carrier: config.carrier, warn: (cost) => logger.warn('slow_carrier', { ...cost }) },
-      {
-        host: config.host,
-        port: config.port,
-        socketPath: '/ws',
-        messageBytesMax,
-        bufferedBytesMax: config.bufferedBytesMax,
-        messageTimeoutMs: config.bodyTimeoutMs,
-        idleTimeoutSeconds: backstopSeconds(config.heartbeatMs),
-        clock,
-        connections: {
-          opened: (peerAddress) => this.#admission.connectionOpened(peerAddress, clock.monotonicMs()),
-          closed: () => this.#admission.connectionClosed(),
-        },
-        ...(tls === undefined ? {} : { tls }),
-      },
-      handlers,
-    )
-  }
-
-  /** Other machines reach the port, and nothing says that a proxy ends TLS in front of it. */
-  #warnOfPlainText(): void {
-    const { config, logger } = this.#options
-    const isEncrypted = config.serverTlsCert !== undefined || config.trustedProxies.length > 0
-    if (isEncrypted || isLoopback(config.host)) return
-    const remedy =
-      'tokens and bids cross the network as plain text: configure a certificate (MARTILLO_SERVER_TLS_CERT, ' +
-      '…_KEY), run behind a TLS proxy (docs/operating/running-behind-a-proxy.md) listed in ' +
-      'MARTILLO_TRUSTED_PROXIES, or listen on 127.0.0.1'
-    logger.warn('no_tls', { host: config.host, remedy })
-  }
-
   #follow(group: GroupDuties): () => void {
     const { cluster, logger } = this.#options
     return cluster.subscribe(
@@ -554,7 +431,7 @@ class Server {
     const released = this.#hasSuccessor().then((isThere) => (isThere ? this.#release() : undefined))
     await gateway.untilEmpty(graceMs)
     await released
-    this.#edge?.stopListening()
+    this.#listener?.edge.stopListening()
     this.#isEnding = true
     await Promise.all([this.#bids.untilZero(closeGraceMs), this.#http.untilIdle(closeGraceMs)])
     gateway.closeAll(1012)
@@ -568,10 +445,9 @@ class Server {
     for (const end of this.#endFeeds) end()
     this.#cancelTending()
     this.#watchers.stop()
-    this.#endTls()
     this.#endTokenKeys()
     this.#revocations.close()
-    this.#edge?.close()
+    this.#listener?.close()
     this.#options.logger.info('server_closed', { url })
   }
 
@@ -593,9 +469,4 @@ class Server {
       throw error
     }
   }
-}
-
-/** The carrier's own timeout: three heartbeats, within its range, so that ours, which sends a close code, is earlier. */
-function backstopSeconds(heartbeatMs: number): number {
-  return Math.min(960, Math.max(8, Math.ceil((3 * heartbeatMs) / 1000)))
 }
