@@ -6,6 +6,7 @@
  * FLOW.
  */
 
+import { mailRule, mailSettings } from '../lib/mail/settings.ts'
 import {
   type ConfigOf,
   choice,
@@ -274,12 +275,14 @@ export const serverSection = configSection(
       doc: 'Time between sending the drain frame and closing all sockets when the server stops',
     },
 
+    ...mailSettings,
     publishWindow: {
       is: integer(1, 100_000).default(1000),
       doc: 'Maximum number of notifications in flight to the queue',
     },
   },
   [
+    mailRule,
     {
       reason: 'serverTlsCert and serverTlsKey belong together; set both or none',
       holds: (config) => (config.serverTlsCert === undefined) === (config.serverTlsKey === undefined),

@@ -4,6 +4,7 @@
  * Invariant: without SQS_QUEUE_URL there is no queue; only a house on one machine can deliver without one.
  * Source: docs/reference/protocol.md, "Notifications".
  */
+import { mailRule, mailSettings } from '../../lib/mail/settings.ts'
 import {
   type ConfigOf,
   choice,
@@ -93,12 +94,14 @@ export const notifierConfig = configSection(
       ]),
       doc: 'Hosts of the allowed push services, including their subdomains. Set the same list on servers and notifiers.',
     },
+    ...mailSettings,
     webhookKeyFile: {
       is: text().optional(),
       doc: 'File with the key that signs webhooks. All servers and notifiers need the same key. Default: webhook.key in the data directory, created at the first start. Separate processes derive the key from MARTILLO_JWT_SECRET if that is set.',
     },
   },
   [
+    mailRule,
     {
       reason: 'webhookBackoffBaseMs must not be greater than webhookBackoffMaxMs',
       holds: (config) => config.webhookBackoffBaseMs <= config.webhookBackoffMaxMs,

@@ -1,0 +1,94 @@
+/** Lays out an e-mail as plain text and as HTML. Every input is plain text, and is escaped here. */
+
+export type MailLanguage = 'en' | 'es'
+
+export type MailBlock =
+  /** A paragraph. */
+  | string
+  /** A code for the reader to type, shown large. */
+  | { readonly code: string }
+  | { readonly button: string; readonly url: string }
+  /** An entry in a list, such as a lot, with details below its linked title. */
+  | { readonly title: string; readonly url: string; readonly details: readonly string[] }
+
+export interface MailDraft {
+  readonly language: MailLanguage
+  /** Shown above the heading. Default: Martillo. */
+  readonly organisation?: string | undefined
+  /** The reader's name, for the greeting. */
+  readonly name?: string | undefined
+  /** Also the heading. */
+  readonly subject: string
+  readonly blocks: readonly MailBlock[]
+  readonly unsubscribeUrl?: string | undefined
+}
+
+export interface MailContent {
+  readonly language: MailLanguage
+  readonly subject: string
+  readonly text: string
+  readonly html: string
+  readonly unsubscribeUrl?: string | undefined
+}
+
+const words = {
+  en: { greeting: (name: string) => `Hello ${name},`, unsubscribe: 'Unsubscribe from these messages' },
+  es: { greeting: (name: string) => `Hola, ${name}:`, unsubscribe: 'Dejar de recibir estos mensajes' },
+}
+
+export function escapeHtml(value: string): string {
+  return value.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`)
+}
+
+/** Keeps a name on one line, and stops right-to-left text from reordering the sentence around it. */
+export function isolate(value: string): string {
+  const line = value.replace(/[\p{Cc}\s\u202a-\u202e\u2066-\u2069]+/gu, ' ').trim()
+  return /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc]/.test(line) ? `\u2068${line}\u2069` : line
+}
+
+export function layOutMail(draft: MailDraft): MailContent {
+  const { language, subject, unsubscribeUrl } = draft
+  const { greeting, unsubscribe } = words[language]
+  const organisation = isolate(draft.organisation || 'Martillo')
+  const blocks = draft.name ? [greeting(isolate(draft.name)), ...draft.blocks] : draft.blocks
+  const text = [
+    ...blocks.map(formatText),
+    `-- \n${organisation}${unsubscribeUrl === undefined ? '' : `\n${unsubscribe}: ${unsubscribeUrl}`}\n`,
+  ].join('\n\n')
+  const footer =
+    unsubscribeUrl === undefined
+      ? ''
+      : `<p style="margin:16px 0 0;font-size:13px;text-align:center"><a href="${escapeHtml(unsubscribeUrl)}" style="color:#57534e">${unsubscribe}</a></p>`
+  const html = `<!doctype html>
+<html lang="${language}">
+<head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1"><title>${escapeHtml(subject)}</title></head>
+<body style="margin:0;padding:16px;background:#f5f5f4;color:#1c1917;font:16px/1.5 system-ui,Arial,sans-serif">
+<div style="max-width:520px;margin:0 auto;padding:24px;background:#fff;border-radius:8px;overflow-wrap:anywhere">
+<p style="margin:0;color:#57534e;font-size:14px">${escapeHtml(organisation)}</p>
+<h1 style="margin:4px 0 16px;font-size:22px;line-height:1.3">${escapeHtml(subject)}</h1>
+${blocks.map(formatHtml).join('\n')}
+</div>
+${footer}
+</body>
+</html>
+`
+  return { language, subject, text, html, unsubscribeUrl }
+}
+
+function formatText(block: MailBlock): string {
+  if (typeof block === 'string') return block
+  if ('code' in block) return block.code
+  if ('button' in block) return `${block.button}: ${block.url}`
+  return [block.title, ...block.details, block.url].join('\n')
+}
+
+function formatHtml(block: MailBlock): string {
+  if (typeof block === 'string') return `<p>${escapeHtml(block)}</p>`
+  if ('code' in block)
+    return `<p style="font:bold 32px monospace;letter-spacing:4px">${escapeHtml(block.code)}</p>`
+  const href = `href="${escapeHtml(block.url)}"`
+  if ('button' in block)
+    return `<p style="margin:24px 0 8px"><a ${href} style="display:inline-block;padding:12px 20px;border-radius:6px;background:#1c1917;color:#fff;font-weight:bold;text-decoration:none">${escapeHtml(block.button)}</a></p>`
+  const details = block.details.map((line) => `<br>${escapeHtml(line)}`).join('')
+  return `<p style="padding:12px;border:1px solid #d6d3d1;border-radius:6px"><a ${href} style="color:#1c1917;font-weight:bold">${escapeHtml(block.title)}</a>${details}</p>`
+}
