@@ -10,6 +10,7 @@ import { auctionView, reserveStatus } from './auction-view.ts'
 import { amount, bidKind, count, increments, instantMs, list, requestId, subjectId } from './fields.ts'
 import { forEver } from './http-bodies.ts'
 import { notificationKind } from './notifications.ts'
+import { organisationSettings } from './organisation.ts'
 import { roles, serverFrames, streamEvent } from './server-frames.ts'
 
 /** `next` of a page: give it as `after` to get the next one; absent at the end. */
@@ -81,6 +82,7 @@ const houseSettings = z.strictObject({
     .record(z.string(), increments)
     .exactOptional()
     .describe('Default increment tables by currency; absent if none are set'),
+  ...organisationSettings,
 })
 export type HouseSettings = z.infer<typeof houseSettings>
 

@@ -34,6 +34,7 @@ import { readJson } from './json.ts'
 import * as limits from './limits.ts'
 import { detailsFault } from './lot-details.ts'
 import { notificationKind, notificationKinds } from './notifications.ts'
+import { organisationChanges } from './organisation.ts'
 import type { ProblemCode } from './problems.ts'
 import { reportRun } from './reports.ts'
 import { depositKinds, roles } from './server-frames.ts'
@@ -268,6 +269,7 @@ export const httpBodies = {
         .describe(
           'Default increment tables by currency. Null restores the built-in table; other currencies are unchanged',
         ),
+      ...organisationChanges,
       features: z
         .literal([true, 'all'], { error: 'must be true or "all"' })
         .exactOptional()

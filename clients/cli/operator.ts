@@ -7,6 +7,7 @@ import type { Command } from 'commander'
 import type { HouseBody, HouseSettings } from '../../protocol/http-answers.ts'
 import { forEver } from '../../protocol/http-bodies.ts'
 import { defaultIncrements, type IncrementBand, type IncrementTable } from '../../protocol/money.ts'
+import { type ContactField, contactFields } from '../../protocol/organisation.ts'
 import { amountText } from '../core/index.ts'
 import { collect } from './buyer.ts'
 import { usageFailure } from './failure.ts'
@@ -21,6 +22,9 @@ interface ConfigureOptions extends TargetOptions {
   readonly archiveAfter?: string
   readonly historyFor?: string
   readonly increments?: readonly string[]
+  readonly organisation?: string
+  readonly timeZone?: string
+  readonly requireContact?: string
   readonly upgrade?: true
 }
 
@@ -95,6 +99,12 @@ function registerConfigure(verb: Command, io: Io): void {
         'default bid increments for new auctions, e.g. JPY=0:100,10000:500 or JPY=default; repeatable',
         collect,
       )
+      .option('--organisation <name>', 'name shown to bidders and in e-mail; "" removes it')
+      .option('--time-zone <zone>', 'time zone for times in e-mail, e.g. Europe/Madrid; "" restores UTC')
+      .option(
+        '--require-contact <fields>',
+        `details that a bidder must give to register: any of ${contactFields.join(',')}, or none`,
+      )
       .option('--upgrade', 'permanently enable all features of this version'),
   )
     .addHelpText(
@@ -135,7 +145,11 @@ async function shiftClock(target: Target, moment: string, io: Io): Promise<void>
 
 async function configure(target: Target, options: ConfigureOptions, io: Io): Promise<void> {
   const { archiveAfter, historyFor, outageMinimum, outageThreshold, increments, upgrade } = options
+  const { organisation, timeZone, requireContact } = options
   const wanted = {
+    ...(organisation === undefined ? {} : { organisationName: organisation }),
+    ...(timeZone === undefined ? {} : { timeZone }),
+    ...(requireContact === undefined ? {} : { requiredContact: readContactFields(requireContact) }),
     ...(outageMinimum === undefined ? {} : { outageExtensionMinMs: readDuration(outageMinimum) }),
     ...(outageThreshold === undefined ? {} : { outageThresholdMs: readDuration(outageThreshold) }),
     ...(archiveAfter === undefined ? {} : { archiveAfterMs: readDuration(archiveAfter) }),
@@ -149,6 +163,15 @@ async function configure(target: Target, options: ConfigureOptions, io: Io): Pro
     throw usageFailure('nothing to change (see martillo house configure --help)')
   const token = await target.requireManagingToken()
   print(target, await target.http(token).configureHouse(wanted), io)
+}
+
+function readContactFields(text: string): ContactField[] {
+  if (text === 'none' || text === '') return []
+  return text.split(',').map((name) => {
+    const field = contactFields.find((known) => known === name.trim())
+    if (field !== undefined) return field
+    throw usageFailure(`not a contact detail: ${name} (use ${contactFields.join(', ')} or none)`)
+  })
 }
 
 /** `JPY=0:100,10000:500`, or `JPY=default`. */
@@ -186,7 +209,11 @@ function settingFacts(settings: HouseSettings) {
   const tables = Object.entries(increments).map(([currency, table]) => {
     return [`increments ${currency}`, tableText(table, currency)] as const
   })
+  const { organisationName, timeZone, requiredContact } = settings
   return [
+    ...(organisationName === undefined ? [] : [['organisation', plain(organisationName)] as const]),
+    ...(timeZone === undefined ? [] : [['time zone', plain(timeZone)] as const]),
+    ...(requiredContact === undefined ? [] : [['required contact', names(requiredContact)] as const]),
     ['outage minimum', exact(outageExtensionMinMs)] as const,
     ['outage threshold', exact(outageThresholdMs)] as const,
     ['archive after', exact(archiveAfterMs)] as const,

@@ -12,13 +12,16 @@ import type { HouseBody, HouseGroup } from '../../protocol/http-answers.ts'
 import { forEver, type HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import type { IncrementTable } from '../../protocol/money.ts'
+import { contactFields, timeZoneError } from '../../protocol/organisation.ts'
 import {
   archiveAfterMsDefault,
   type Cluster,
   type ClusterProcess,
   type ConfigureHouse,
   featureNameOf,
+  featureNumberOf,
   type HouseView,
+  isApplicable,
   knownFeatures,
   type Reply,
   reads,
@@ -36,6 +39,9 @@ type Groups = Pick<Cluster, 'groups' | 'read' | 'processes' | 'propose'>
 const attemptsMax = 8
 /** Processes that an answer names. */
 const namesMax = 20
+
+const organisationNotEnabled =
+  'the organisation settings need a feature that is not enabled yet: first run `martillo house configure --upgrade` on its own'
 
 export async function showHouse(cluster: Groups): Promise<HttpAnswer> {
   const { body, version } = await houseOf(cluster)
@@ -56,6 +62,8 @@ export async function configureHouse(
   const { features, reason: _, ...asked } = body
   if (features === undefined && Object.keys(asked).length === 0)
     return problemAnswer('field_invalid', { detail: 'name a setting, or features, to change' })
+  if (asked.timeZone && !isTimeZone(asked.timeZone))
+    return problemAnswer('terms_invalid', { detail: `timeZone ${timeZoneError}` })
   const fault = features === undefined ? undefined : await upgradeFault(cluster)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const wanted = features === undefined ? [] : knownFeatures
@@ -79,11 +87,30 @@ export async function configureHouse(
         ...(at === 0 && { by }),
       },
     }))
+    if (changes.some(({ command }, at) => !isEnabled(command, before[at]?.view)))
+      return problemAnswer('terms_invalid', { detail: organisationNotEnabled })
     const outcome = await changeHouse(cluster, changes, isMade)
     if (outcome.answer !== undefined) return outcome.answer
     isMade = outcome.isMade
   }
   return problemAnswer('overloaded', { detail: 'another request is changing the settings; try again' })
+}
+
+/** Accepts the IANA names that this runtime knows. UTC offsets are refused because they ignore daylight saving time. */
+function isTimeZone(name: string): boolean {
+  if (!/^[A-Za-z]/.test(name)) return false
+  try {
+    new Intl.DateTimeFormat('en', { timeZone: name })
+    return true
+  } catch {
+    return false
+  }
+}
+
+function isEnabled(command: ConfigureHouse, view: HouseView | undefined): boolean {
+  return isApplicable(command, {
+    has: (name) => view?.features.includes(featureNumberOf(name) ?? 0) === true,
+  })
 }
 
 /** Who cannot follow when the features of this build are switched on: a node that applies an unknown one ends. */
@@ -147,16 +174,21 @@ export async function shiftClock(cluster: Groups, toMs: number, by: Sender): Pro
 /** The settings with what was asked for; a currency's null takes its table away, and history for ever its bound. */
 function changed(
   settings: HouseView['settings'],
-  { historyForMs, increments, ...asked }: Omit<HttpBodyOf<'configureHouse'>, 'features' | 'reason'>,
+  change: Omit<HttpBodyOf<'configureHouse'>, 'features' | 'reason'>,
 ): HouseView['settings'] {
-  const { historyForMs: keptMs, increments: before, ...others } = settings
+  const { historyForMs, increments, ...asked } = change
+  const { historyForMs: keptMs, increments: before, ...kept } = settings
+  const { organisationName, timeZone, requiredContact, ...others } = { ...kept, ...asked }
+  const required = contactFields.filter((field) => requiredContact?.includes(field))
   const wantedMs = historyForMs ?? keptMs ?? forEver
   const tables = Object.entries({ ...before, ...increments })
     .filter((entry): entry is [string, IncrementTable] => entry[1] !== null)
     .sort(([a], [b]) => (a < b ? -1 : 1))
   return {
     ...others,
-    ...asked,
+    ...(organisationName && { organisationName }),
+    ...(timeZone && { timeZone }),
+    ...(required.length > 0 && { requiredContact: required }),
     ...(wantedMs === forEver ? {} : { historyForMs: wantedMs }),
     ...(tables.length === 0 ? {} : { increments: Object.fromEntries(tables) }),
   }
@@ -256,6 +288,9 @@ async function houseOf(cluster: Groups): Promise<{ readonly body: HouseBody; rea
       group.settings.outageThresholdMs === first.settings.outageThresholdMs &&
       group.settings.archiveAfterMs === first.settings.archiveAfterMs &&
       group.settings.historyForMs === first.settings.historyForMs &&
+      group.settings.organisationName === first.settings.organisationName &&
+      group.settings.timeZone === first.settings.timeZone &&
+      String(group.settings.requiredContact) === String(first.settings.requiredContact) &&
       JSON.stringify(group.settings.increments) === JSON.stringify(first.settings.increments),
   )
   return { body: areAlike ? body : { ...body, groups }, version: versionOf(views) }

@@ -23,6 +23,7 @@ import {
   type ValueOf,
   type VariantOf,
   variant,
+  word,
 } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { IncrementsByCurrency, IncrementTable } from '../../../../protocol/money.ts'
@@ -61,6 +62,11 @@ export const houseSettings = record('settings', {
   archiveAfterMs: added(number),
   /** The history of an auction that ended longer ago is removed. Absent: none is. */
   historyForMs: added(number),
+  organisationName: added(text(120)),
+  /** An IANA name. The server validates it, because replicas may have different time zone databases. Absent: UTC. */
+  timeZone: added(text(64)),
+  /** Contact details that a bidder must give to register. Absent: none. */
+  requiredContact: added(list(word({ email: 1, phone: 2, postalAddress: 3 }), 3)),
 })
 export type HouseSettings = ValueOf<typeof houseSettings>
 

@@ -29,6 +29,8 @@ declare module '../../domain.ts' {
 const configure: CommandDefinition<commands.ConfigureHouse> = {
   ...commands.configureHouse,
   run: configureHouse,
+  feature: ({ settings: { organisationName, timeZone, requiredContact } }) =>
+    (organisationName ?? timeZone ?? requiredContact) === undefined ? undefined : 'people',
   isComputable: ({ features }) => features.every((feature) => knownFeatures.includes(feature)),
 }
 

@@ -1,0 +1,49 @@
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { featureNumberOf } from '../../state-cluster/index.ts'
+import { TestHouse } from '../testing/test-server.ts'
+
+let house: TestHouse
+beforeEach(async () => {
+  house = await TestHouse.open()
+})
+afterEach(() => house.close())
+
+const configure = (body: object) => house.ask('/house', { token: house.operatorToken, body })
+
+test('organisation settings are set, kept by other changes, and removed', async () => {
+  const before = (await configure({ outageThresholdMs: 900 })).body['settings']
+  await configure({
+    organisationName: ' Amigos del Museo 東京 ',
+    timeZone: 'Europe/Madrid',
+    requiredContact: ['phone', 'email', 'phone', 'phone'],
+  })
+  expect((await configure({ outageThresholdMs: 900 })).body['settings']).toMatchObject({
+    organisationName: 'Amigos del Museo 東京',
+    timeZone: 'Europe/Madrid',
+    requiredContact: ['email', 'phone'],
+  })
+  const removed = await configure({ organisationName: '', timeZone: '', requiredContact: [] })
+  expect(removed.body['settings']).toEqual(before)
+})
+
+test.each([
+  [{ timeZone: 'Europe/Atlantis' }, 422, /^timeZone must be an IANA time zone/],
+  [{ timeZone: '+01:00' }, 422, /^timeZone must be an IANA time zone/],
+  [{ organisationName: 'A\r\nBcc: x@example.org' }, 400, /^organisationName must be/],
+  [{ requiredContact: ['fax'] }, 400, /must be one of email, phone, postalAddress/],
+])('%j is refused', async (body, status, detail) => {
+  expect(await configure(body)).toMatchObject({
+    status,
+    body: { detail: expect.stringMatching(detail) },
+  })
+})
+
+test('an upgraded deployment asks for the feature first, and other settings still change', async () => {
+  const { group } = house.cluster.state
+  group.features = group.features.filter((feature) => feature !== featureNumberOf('people'))
+  expect(await configure({ timeZone: 'UTC' })).toMatchObject({
+    status: 422,
+    body: { detail: expect.stringContaining('--upgrade') },
+  })
+  expect((await configure({ outageThresholdMs: 900 })).status).toBe(200)
+})
