@@ -36,7 +36,7 @@ type Bounds = Map<string, readonly number[]>
 
 function filesIn(folder: string): readonly string[] {
   return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
-    .filter((name) => name.endsWith('.ts') && !/\.test\.ts$|contract\.ts$|(^|\/)testing\//.test(name))
+    .filter((name) => /\.tsx?$/.test(name) && !/\.test\.ts$|contract\.ts$|(^|\/)testing\//.test(name))
     .map((name) => join(root, folder, name))
 }
 

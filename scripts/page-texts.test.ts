@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { describe, expect, it } from 'vitest'
-import { spanish } from '../clients/web/base/spanish.ts'
+import { spanish, tables } from '../clients/web/base/all-spanish.ts'
 import { factsOfFormat } from '../protocol/formats.ts'
 import { pageTexts } from './page-texts.ts'
 
@@ -15,6 +15,13 @@ describe('CLIENT43 the page in Spanish', () => {
     const wanted = [...said, ...shown]
     expect(wanted.filter((text) => !Object.hasOwn(spanish, text))).toEqual([])
     expect(Object.keys(spanish).filter((text) => !wanted.includes(text))).toEqual([])
+  })
+
+  it('translates a text the same way in every table that has it', () => {
+    const differing = Object.entries(tables).flatMap(([file, table]) =>
+      Object.keys(table).flatMap((text) => (table[text] === spanish[text] ? [] : [`${file}: ${text}`])),
+    )
+    expect(differing).toEqual([])
   })
 
   it('has the same values in each text, and the same spaces around it', () => {

@@ -13,7 +13,7 @@ interface AstNode {
 }
 
 /** The texts of one source. */
-function textsOf(source: string): readonly string[] {
+function textsOf(source: string, lang: 'ts' | 'tsx'): readonly string[] {
   const found: string[] = []
   const visit = (node: unknown): void => {
     if (typeof node !== 'object' || node === null) return
@@ -31,13 +31,17 @@ function textsOf(source: string): readonly string[] {
     }
     for (const value of Object.values(node)) visit(value)
   }
-  visit(parseAst(source, { lang: 'ts' }))
+  visit(parseAst(source, { lang }))
   return found
 }
 
 /** All that the page says, each text once. */
 export function pageTexts(folder: string): ReadonlySet<string> {
   const files = readdirSync(folder, { recursive: true, encoding: 'utf8' })
-  const sources = files.filter((name) => name.endsWith('.ts') && !name.endsWith('.test.ts'))
-  return new Set(sources.flatMap((name) => textsOf(readFileSync(join(folder, name), 'utf8'))))
+  const sources = files.filter((name) => /\.tsx?$/.test(name) && !name.endsWith('.test.ts'))
+  return new Set(
+    sources.flatMap((name) =>
+      textsOf(readFileSync(join(folder, name), 'utf8'), name.endsWith('x') ? 'tsx' : 'ts'),
+    ),
+  )
 }

@@ -51,7 +51,7 @@ export function changeLanguage(next: Language): void {
 const catalogue: Readonly<Record<string, string>> =
   language === 'en'
     ? {}
-    : await import('./spanish.ts').then(
+    : await import('./all-spanish.ts').then(
         ({ spanish }) => spanish,
         // Without its catalogue the page is in English, and works.
         () => ({}),

@@ -1,0 +1,223 @@
+/** Forms, labelled fields and buttons that send a request. Each runs one request at a time and shows its failure. */
+import { type Signal, useSignal } from '@preact/signals'
+import { type ComponentChildren, createContext, type JSX } from 'preact'
+import { useContext, useId } from 'preact/hooks'
+import { messageOf } from '../panels.ts'
+import { t } from '../text.ts'
+import { useApp } from './mount.tsx'
+
+/** Thrown by a form's `onSubmit` to show `message` under the field with that `name`. */
+export class FieldError extends Error {
+  readonly fieldName: string
+  constructor(fieldName: string, message: string) {
+    super(message)
+    this.fieldName = fieldName
+  }
+}
+
+const FieldErrorContext = createContext<FieldError | undefined>(undefined)
+
+interface FormProps {
+  /** The text of the submit button. */
+  readonly submit: string
+  /** May resolve with a confirmation to show. Throw `FieldError` or `InputError` for input that must be corrected. */
+  readonly onSubmit: () => Promise<unknown>
+  /** More buttons, shown beside the submit button. */
+  readonly buttons?: ComponentChildren
+  readonly children?: ComponentChildren
+}
+
+export function Form({ submit, onSubmit, buttons, children }: FormProps): JSX.Element {
+  const isBusy = useSignal(false)
+  const fieldError = useSignal<FieldError | undefined>(undefined)
+  const message = useSignal({ text: '', tone: 'good' })
+
+  async function run(form: HTMLFormElement): Promise<void> {
+    isBusy.value = true
+    fieldError.value = undefined
+    message.value = { text: '', tone: 'good' }
+    try {
+      const text = await onSubmit()
+      if (typeof text === 'string') message.value = { text, tone: 'good' }
+    } catch (error) {
+      const control = error instanceof FieldError && form.elements.namedItem(error.fieldName)
+      if (error instanceof FieldError && control instanceof HTMLElement) {
+        fieldError.value = error
+        control.focus()
+      } else
+        message.value = { text: error instanceof FieldError ? error.message : messageOf(error), tone: 'bad' }
+    } finally {
+      isBusy.value = false
+    }
+  }
+
+  return (
+    <form
+      class="form stack"
+      onSubmit={(event) => {
+        event.preventDefault()
+        if (!isBusy.value) void run(event.currentTarget)
+      }}
+    >
+      <FieldErrorContext.Provider value={fieldError.value}>{children}</FieldErrorContext.Provider>
+      <div class="actions">
+        {/* `disabled` would drop the focus. */}
+        <button type="submit" class="button button-primary" aria-disabled={isBusy.value}>
+          {submit}
+        </button>
+        {buttons}
+        <p class="message" role="status" data-tone={message.value.tone}>
+          {message.value.text}
+        </p>
+      </div>
+    </form>
+  )
+}
+
+interface Labelled {
+  readonly label: string
+  /** Identifies the field in a `FieldError`. */
+  readonly name: string
+  readonly hint?: string | undefined
+  /** Adds the word "optional" to the label. */
+  readonly optional?: boolean
+}
+
+/** The attributes that tie a control to its label, hint and error. */
+interface ControlProps {
+  readonly id: string
+  readonly name: string
+  readonly 'aria-describedby': string
+  readonly 'aria-invalid': boolean
+}
+
+/** A label, a hint and an error around any control: `<Field …>{(control) => <select {...control} />}</Field>`. */
+export function Field(
+  props: Labelled & { readonly children: (control: ControlProps) => ComponentChildren },
+): JSX.Element {
+  const { label, name, hint, optional, children } = props
+  // `useId` repeats between separately mounted trees, so the name is part of the id.
+  const id = `${name}-${useId()}`
+  const fieldError = useContext(FieldErrorContext)
+  const error = fieldError?.fieldName === name ? fieldError.message : undefined
+  return (
+    <div class="field">
+      <label class="field-label" for={id}>
+        {label}
+        {optional && <span class="field-optional">{t`optional`}</span>}
+      </label>
+      <div class="field-row">
+        {children({
+          id,
+          name,
+          'aria-describedby': `${id}-fault ${id}-hint`,
+          'aria-invalid': error !== undefined,
+        })}
+      </div>
+      <p class="fault" id={`${id}-fault`} role="alert" hidden={error === undefined}>
+        {error}
+      </p>
+      <p class="hint" id={`${id}-hint`} hidden={hint === undefined}>
+        {hint}
+      </p>
+    </div>
+  )
+}
+
+interface TextFieldProps extends Labelled {
+  readonly value: Signal<string>
+  readonly type?: 'text' | 'email' | 'tel' | 'search'
+  readonly inputMode?: 'numeric' | 'decimal' | 'email' | 'tel'
+  readonly autocomplete?: string
+  readonly required?: boolean
+  readonly maxLength?: number
+  /** Makes the field a text area with this many lines. */
+  readonly rows?: number
+}
+
+export function TextField(props: TextFieldProps): JSX.Element {
+  const { value, type = 'text', inputMode, autocomplete = 'off', required, maxLength, rows } = props
+  const shared = {
+    value: value.value,
+    autocomplete,
+    required,
+    maxLength,
+    inputMode,
+    onInput: (event: { readonly currentTarget: { readonly value: string } }): void => {
+      value.value = event.currentTarget.value
+    },
+  }
+  return (
+    <Field {...props}>
+      {(control) =>
+        rows === undefined ? (
+          <input {...control} {...shared} type={type as 'text'} />
+        ) : (
+          <textarea {...control} {...shared} rows={rows} />
+        )
+      }
+    </Field>
+  )
+}
+
+export function Checkbox({
+  label,
+  checked,
+}: {
+  readonly label: string
+  readonly checked: Signal<boolean>
+}): JSX.Element {
+  return (
+    <label class="check">
+      <input
+        type="checkbox"
+        checked={checked.value}
+        onChange={(event) => {
+          checked.value = event.currentTarget.checked
+        }}
+      />
+      {label}
+    </label>
+  )
+}
+
+interface ActionButtonProps {
+  readonly label: string
+  /** Names the button's row for screen readers. */
+  readonly about?: string
+  readonly class?: string
+  readonly onPress: () => Promise<unknown>
+}
+
+/** A button outside a form's submission. A failure is shown as a toast. */
+export function ActionButton({
+  label,
+  about,
+  class: classes = 'button',
+  onPress,
+}: ActionButtonProps): JSX.Element {
+  const app = useApp()
+  const isBusy = useSignal(false)
+  async function press(): Promise<void> {
+    if (isBusy.value) return
+    isBusy.value = true
+    try {
+      await onPress()
+    } catch (error) {
+      app.say(messageOf(error), 'bad')
+    } finally {
+      isBusy.value = false
+    }
+  }
+  return (
+    <button
+      type="button"
+      class={classes}
+      aria-label={about === undefined ? undefined : `${label} ${about}`}
+      aria-disabled={isBusy.value}
+      onClick={() => void press()}
+    >
+      {label}
+    </button>
+  )
+}
