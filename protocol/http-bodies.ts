@@ -29,6 +29,7 @@ import {
   tags,
   timestampMs,
 } from './fields.ts'
+import { guestBodies } from './guests.ts'
 import { findIgnoredFields } from './ignored-fields.ts'
 import { readJson } from './json.ts'
 import * as limits from './limits.ts'
@@ -305,6 +306,7 @@ export const httpBodies = {
     nonce: randomCode,
     verifier: randomCode,
   }),
+  ...guestBodies,
   ...marketBodies,
   /** POST /orders */
   placeOrder: z.object(orderRequests.place_order),

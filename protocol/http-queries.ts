@@ -105,6 +105,18 @@ export const httpQueries = {
     limit,
   }),
   blocks: z.object({ after: after(idShape, 'must be the id of a bidder'), limit }),
+  people: z.object({
+    q: z
+      .string()
+      .max(searchLengthMax, { error: `must be at most ${searchLengthMax} characters` })
+      .exactOptional()
+      .describe('Words of a name or e-mail address, part of a phone number, or a paddle number'),
+    saleId: word(idShape, 'must be the id of a sale')
+      .exactOptional()
+      .describe('Only people with a paddle in this sale, in paddle order'),
+    after: after(cursor),
+    limit,
+  }),
   stream: z.object({
     type: z
       .enum(streamEventTypes as [StreamEventBody['type'], ...StreamEventBody['type'][]], {

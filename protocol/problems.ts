@@ -5,6 +5,7 @@
  */
 import { z } from 'zod'
 import { amount, instantMs } from './fields.ts'
+import { type DuplicateBody, duplicatesBody } from './guests.ts'
 import type { Amount } from './money.ts'
 import { type RejectionCode, rejections } from './rejection-codes.ts'
 
@@ -26,6 +27,7 @@ const edgeProblems = {
   registration_closed: { status: 403, title: 'Registration is closed' },
   not_found: { status: 404, title: 'There is nothing at this path' },
   method_not_allowed: { status: 405, title: 'This method is not allowed for this path' },
+  likely_duplicate: { status: 409, title: 'This person may already be registered' },
   cursor_unknown: {
     status: 410,
     title: 'Unknown cursor: the data was restored from a backup, or the cursor is from another deployment',
@@ -84,6 +86,7 @@ export const problemBody = (codes: readonly ProblemCode[]) =>
       .exactOptional()
       .describe('For a rejected bid: the amount that would have been accepted'),
     closesAt: instantMs.exactOptional(),
+    duplicates: duplicatesBody.exactOptional().describe('For `likely_duplicate`: the similar people'),
   })
 export type Problem = z.infer<ReturnType<typeof problemBody>>
 
@@ -94,6 +97,7 @@ export interface ProblemFacts {
   readonly detail?: string
   readonly askingBid?: Amount
   readonly closesAt?: number
+  readonly duplicates?: readonly DuplicateBody[]
 }
 
 export const problemContentType = 'application/problem+json'

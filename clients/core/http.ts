@@ -26,6 +26,7 @@ import type {
   OrdersBody,
 } from '../../protocol/exchange-answers.ts'
 import type { TableName } from '../../protocol/export-tables.ts'
+import type { PeopleBody, PeopleImportedBody, PersonBody } from '../../protocol/guests.ts'
 import type {
   AuctionsBody,
   BidsBody,
@@ -232,6 +233,21 @@ export class HouseHttp {
     query: { readonly lot?: string; readonly after?: number; readonly limit?: number } = {},
   ): Promise<PaddlesBody> {
     return this.get(`/sales/${encodeURIComponent(saleId)}/paddles`, query)
+  }
+
+  /** People whom the caller may see. A page may be empty and still have a `next`. */
+  people(query: Partial<HttpQueryOf<'people'>> = {}): Promise<PeopleBody> {
+    return this.get('/people', query)
+  }
+
+  /** Adds a walk-in. The problem `likely_duplicate` lists similar people in `duplicates`. */
+  addPerson(person: HttpRequestOf<'addPerson'>, key?: RequestId): Promise<PersonBody> {
+    return this.#make('/people', person, key)
+  }
+
+  /** Imports one batch of a guest list. `importGuests` in tables/import-guests.ts sends a whole list. */
+  importPeople(batch: HttpRequestOf<'importPeople'>): Promise<PeopleImportedBody> {
+    return this.#make('/people/import', batch)
   }
 
   /** Says what has become of a bidder's deposit. */

@@ -1,0 +1,95 @@
+/**
+ * Schemas of the `/people` routes, with which staff find people, add a walk-in and import a guest list.
+ *
+ * Source: docs/reference/protocol.md, "People".
+ */
+import { z } from 'zod'
+import { count, list, saleId, subjectId } from './fields.ts'
+
+/** Guests in one import request. A client sends a longer list in batches. */
+export const guestsPerImportMax = 100
+
+const personBody = z.strictObject({
+  id: subjectId,
+  name: z.string(),
+  email: z.string().exactOptional(),
+  phone: z.string().exactOptional(),
+  postalAddress: z.string().exactOptional(),
+  emailStatus: z.enum(['unverified', 'vouched', 'verified']).exactOptional(),
+  paddle: count.exactOptional().describe('The paddle number in the requested sale'),
+  paddleStatus: z.enum(['waiting', 'approved', 'refused', 'blocked']).exactOptional(),
+  blocked: z.boolean().describe('Blocked from all sales, or from the requested sale'),
+})
+export type PersonBody = z.infer<typeof personBody>
+
+/** 201 of POST /people. */
+export const personAddedBody = personBody
+
+/** 200 of GET /people. */
+export const peopleBody = z.strictObject({
+  people: list(personBody),
+  next: z
+    .string()
+    .exactOptional()
+    .describe('Pass as `after` to continue. A page may be empty and still have a `next`'),
+})
+export type PeopleBody = z.infer<typeof peopleBody>
+
+const duplicateBody = personBody.extend({
+  matches: list(z.enum(['email', 'phone', 'name'])).describe('The details that are the same'),
+})
+export type DuplicateBody = z.infer<typeof duplicateBody>
+
+/** Part of the problem `likely_duplicate`. */
+export const duplicatesBody = list(duplicateBody)
+
+const guestResult = z.strictObject({
+  outcome: z
+    .enum(['added', 'joined', 'unchanged', 'refused'])
+    .describe(
+      '`added`: a new person. `joined`: a known person who gets a paddle. `unchanged`: already there. `refused`: see `detail`',
+    ),
+  id: subjectId.exactOptional().describe('Absent for a new person in a dry run'),
+  paddle: count.exactOptional().describe('Absent in a dry run if the next free number will be used'),
+  detail: z.string().exactOptional().describe('Why the guest was refused, or what to check'),
+})
+export type GuestResult = z.infer<typeof guestResult>
+
+/** 200 of POST /people/import. */
+export const peopleImportedBody = z.strictObject({
+  dryRun: z.boolean(),
+  results: list(guestResult).describe('One for each guest, in the order of the request'),
+})
+export type PeopleImportedBody = z.infer<typeof peopleImportedBody>
+
+const text = z.string({ error: 'must be text' })
+const flag = z.boolean({ error: 'must be true or false' })
+
+/** The values are checked guest by guest, so that one bad row does not refuse the others. */
+const guest = z.object(
+  {
+    name: text,
+    email: text.exactOptional(),
+    phone: text.exactOptional(),
+    postalAddress: text.exactOptional(),
+    paddle: z.number({ error: 'must be a number' }).exactOptional(),
+  },
+  { error: 'must be {name, email?, phone?, postalAddress?, paddle?}' },
+)
+export type Guest = z.infer<typeof guest>
+
+export const guestBodies = {
+  /** POST /people */
+  addPerson: guest.extend({
+    saleId: saleId.exactOptional().describe('The sale in which the person gets a paddle. Required of sellers'),
+    allowDuplicate: flag.exactOptional().describe('Adds the person even if they look like a known one'),
+  }),
+  /** POST /people/import */
+  importPeople: z.object({
+    people: z
+      .array(guest, { error: 'must be an array of guests' })
+      .max(guestsPerImportMax, { error: `must have at most ${guestsPerImportMax} guests: send batches` }),
+    saleId: saleId.exactOptional().describe('The sale in which the guests get paddles. Required of sellers'),
+    dryRun: flag.exactOptional().describe('Reports what would happen and changes nothing'),
+  }),
+} as const

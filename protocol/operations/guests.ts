@@ -1,0 +1,43 @@
+/**
+ * Operations with which staff find and add people.
+ *
+ * Source: docs/reference/protocol.md, "People".
+ */
+import { peopleBody, peopleImportedBody, personAddedBody } from '../guests.ts'
+import { decided, type Operation } from './operation.ts'
+
+const staff = ['seller', 'operator'] as const
+const held = ['sale_not_found', 'not_the_seller'] as const
+
+export const guestOperations = {
+  listPeople: {
+    method: 'GET',
+    path: '/people',
+    summary: 'Lists or searches people; sellers see only the people in their sales',
+    allow: staff,
+    query: 'people',
+    status: 200,
+    answer: peopleBody,
+    refusals: held,
+  },
+  addPerson: {
+    method: 'POST',
+    path: '/people',
+    summary: 'Adds a person, optionally with a paddle in a sale',
+    allow: staff,
+    body: 'addPerson',
+    status: 201,
+    answer: personAddedBody,
+    refusals: [...decided, ...held, 'likely_duplicate', 'exists_already'],
+  },
+  importPeople: {
+    method: 'POST',
+    path: '/people/import',
+    summary: 'Imports a batch of a guest list; repeating it adds nobody twice',
+    allow: staff,
+    body: 'importPeople',
+    status: 200,
+    answer: peopleImportedBody,
+    refusals: [...decided, ...held],
+  },
+} as const satisfies Readonly<Record<string, Operation>>
