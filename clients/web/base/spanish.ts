@@ -568,6 +568,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Register to bid': 'Regístrate para pujar',
   'Register to place a bid. All you need is a name.': 'Regístrate para pujar. Solo necesitas un nombre.',
   'Registered with {0}': 'Registrado con {0}',
+  'This person may already be registered.': 'Puede que esta persona ya esté registrada.',
   'Registration is closed. Please contact the auction house for an account.':
     'El registro está cerrado. Contacta con la casa de subastas para obtener una cuenta.',
   'Reload the page': 'Recargar la página',
