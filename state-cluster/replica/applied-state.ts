@@ -1,9 +1,8 @@
 /**
- * The machine's state as far as the log is applied, with its checkpoints and history.
+ * The state machine's state at the last applied log entry, together with its checkpoints and event history.
  *
- * Invariant: `state` is the outcome of the checkpoint's rows and every entry after it up to `appliedIndex`, each
- * once and in order; what is read (views, history) is exactly as of that index. Raft decides order and commitment of
- * entries, the replica when a checkpoint begins.
+ * `state` is the result of loading the checkpoint and applying every later entry up to `appliedIndex`, each
+ * once and in order. Reads of views and history reflect exactly that index.
  */
 
 import type { Timing } from '../../lib/wire/timing.ts'
@@ -50,16 +49,16 @@ import { corrupt, partsOfRowName } from '../storage/layout.ts'
 import { packTogether, unpack } from '../storage/pack.ts'
 import { type Store, StoreError, type StoreWrite } from '../storage/store.ts'
 
-/** So many pieces of changed rows stay with the machine: most rows of a busy auction change again soon. */
+/** Changed rows left ungathered, in chunks of `pieceRows`. Most rows of a busy auction soon change again. */
 const piecesLeft = 256
-/** How often `onProgress` is called while rows load. */
+/** Rows loaded between two calls of `onProgress`. */
 const progressEvery = 10_000
 
-/** The state machine of a replica. The simulator wraps the real one, to watch it and to plant faults. */
+/** The state machine of a replica. The simulator wraps the real one to observe it and to inject bugs. */
 export interface Machine {
   /** `index` is the entry's index in the log; the machine itself does not know it. */
   apply(state: State, entry: MachineEntry, index: number): Applied
-  /** The state of a checkpoint's rows, in steps between which others have their turns. */
+  /** Rebuilds the state from a checkpoint's rows, yielding between steps so that other work can run. */
   restoring(rows: Iterable<Row>): Generator<unknown, State>
   stateHash(state: State): string
 }
@@ -92,22 +91,24 @@ interface LoadedState {
 export interface LoadOptions {
   readonly store: Store
   readonly groupId: GroupId
-  /** Default the real one. */
+  /** Default: the production state machine. */
   readonly machine?: Machine | undefined
-  /** Rows with one commit of a checkpoint. */
+  /** Rows written per commit of a checkpoint. */
   readonly pieceRows?: number | undefined
-  /** Between two steps of the load, others have their turns. */
+  /** Used to yield to the event loop between two steps of the load. */
   readonly afterTurn: Timing['afterTurn']
   /** Rows loaded so far. */
   readonly onProgress?: (rows: number) => void
 }
 
-/** The first checkpoint of a new group: empty, so that all its members begin alike, whatever their builds. */
+/**
+ * The first checkpoint of a new group. It is empty so that all members start alike, whatever their version.
+ */
 export function writeOfNewState(groupId: GroupId, position: LogPosition): StoreWrite {
   return writeOfCheckpoint(groupId, { ...position, stateHash: stateHash(emptyState()) })
 }
 
-/** An entry of the log that the machine cannot apply: the state is not to be used any more. */
+/** The state machine could not apply a log entry. The state must not be used afterwards. */
 export class EntryError extends Error {
   override readonly name = 'EntryError'
   /** `feature_unknown` where an upgrade helps, else `entry_not_applied`. */
@@ -129,14 +130,16 @@ export class EntryError extends Error {
   }
 }
 
-/** One for all: a crowd causes it thousands of times a second, and nobody reads its stack. */
+/**
+ * One shared instance, because it can be thrown thousands of times per second and its stack is never read.
+ */
 export const archiveNeeded: Error = new Error('this read needs the archive')
 
 export class AppliedState {
   #state: State
   readonly checkpointer: Checkpointer
   readonly history: History<StreamEvent>
-  /** While this is false, a read that needs what has left memory throws `archiveNeeded`. */
+  /** While this is false, a read that needs data evicted from memory throws `archiveNeeded`. */
   isArchiveOpen = true
   readonly #disk: { readonly reader: Store; readonly groupId: GroupId }
   #ledger: Ledger | undefined
@@ -148,9 +151,9 @@ export class AppliedState {
   #removableTo: number
   /** Bytes of log entries applied since the last checkpoint began. */
   #bytesSinceCheckpoint = 0
-  /** Changed rows that the last turn left, once rows are taken ahead of a checkpoint. */
+  /** Changed rows that remained after the previous `gatherAhead` call. */
   #gatherLeft: number | undefined
-  /** Of the state that was released. */
+  /** The hash of the state at the time of `release`. */
   #lastHash: string | undefined
 
   private constructor({ store, groupId, machine, pieceRows, pause, state }: LoadedState) {
@@ -181,8 +184,8 @@ export class AppliedState {
   }
 
   /**
-   * Loads the checkpoint, in steps that each have a turn of their own; nobody else may write rows of the group
-   * meanwhile. Rejects with StoreError `corrupt` where a row is damaged or the state has another hash.
+   * Loads the checkpoint, one step per event-loop iteration. Nothing else may write the group's rows
+   * meanwhile. Rejects with StoreError `corrupt` if a row is damaged or the state hash does not match.
    */
   static async open(options: LoadOptions): Promise<AppliedState> {
     const { store, groupId, machine = auctionMachine, afterTurn, onProgress } = options
@@ -202,7 +205,7 @@ export class AppliedState {
     return this.#state
   }
 
-  /** `undefined` until an entry has opened it. */
+  /** `undefined` until a log entry has opened the ledger. */
   get ledger(): Ledger | undefined {
     return this.#ledger
   }
@@ -213,8 +216,8 @@ export class AppliedState {
   }
 
   /**
-   * Another state is about to take the place of this one: memory must not hold both. The facts of group and house
-   * stay, and the hash.
+   * Frees the state before a snapshot replaces it, so that memory never holds both. The `group` and `house`
+   * records and the hash stay available.
    */
   release(): void {
     this.#lastHash = this.hash()
@@ -222,7 +225,7 @@ export class AppliedState {
     this.#state = { ...emptyState(limits), group, house }
   }
 
-  /** Up to here all that is removed may leave the disk: no start from the last checkpoint needs it. */
+  /** History removed up to this position may be deleted from disk: a restart will not need it. */
   get removableTo(): number {
     return this.#removableTo
   }
@@ -240,7 +243,7 @@ export class AppliedState {
     return this.#bytesSinceCheckpoint
   }
 
-  /** Rows and events that the next checkpoint would write, or a few more. */
+  /** An upper estimate of the rows and events that the next checkpoint would write. */
   get unsavedCount(): number {
     return dirtyCount(this.state) + this.checkpointer.gatheredCount + this.history.freshCount
   }
@@ -254,7 +257,7 @@ export class AppliedState {
     return this.#run(entry, entry.data)
   }
 
-  /** Moves past the next entry of the log, a change of the members, and applies what the machine has to know of it. */
+  /** Applies a membership change entry and the state machine entry (`beside`) that it carries. */
   applyBeside(entry: Entry, confState: ConfState, beside: Uint8Array): Applied {
     this.#confState = confState
     return this.#run(entry, beside)
@@ -275,21 +278,21 @@ export class AppliedState {
     try {
       return this.#machine.apply(this.state, decodeEntry(unpack(data)), entry.index)
     } catch (error) {
-      // Some commands look at history: a disk that is damaged there is no fault of the entry, and dropping that would not help.
+      // Some commands read history. A damaged disk is not the entry's fault, so dropping it would not help.
       if (error instanceof StoreError) throw error
       throw new EntryError(entry, error)
     }
   }
 
-  /** Moves past the next entry of the log, one without commands. */
+  /** Advances past a log entry that has no commands. */
   pass(entry: Entry, confState?: ConfState): void {
     if (confState !== undefined) this.#confState = confState
     this.#moveTo(entry)
   }
 
   /**
-   * After each turn: takes over what will hardly change again, and costs memory until then, and what has changed beyond
-   * `piecesLeft`. So no turn has to take more than a few turns have changed.
+   * Called after each iteration. Hands the checkpointer the rows that are unlikely to change again, which
+   * frees their memory, and any changed rows beyond `piecesLeft`. This limits the work of later iterations.
    */
   gather(): void {
     this.#gather(takeFinished(this.state))
@@ -298,9 +301,10 @@ export class AppliedState {
   }
 
   /**
-   * Takes some changed rows over from the machine, ahead of a checkpoint, so that no single turn has to take all: a piece,
-   * and twice as many as have changed since the last call, so it ends under any load. A row that changes again is taken
-   * again, so it is not done before a checkpoint is due. Gives whether that may begin.
+   * Hands some changed rows to the checkpointer ahead of a checkpoint, so that no single iteration has to
+   * take them all. Each call takes one chunk plus twice the rows changed since the last call, so gathering
+   * finishes under any load. A row that changes again is gathered again, so call this only when a checkpoint
+   * is due. Returns true when the checkpoint may start.
    */
   gatherAhead(): boolean {
     const count = dirtyCount(this.state)
@@ -342,7 +346,7 @@ export class AppliedState {
     return this.#readEvents(auctionId, seq, seq + 1)[0]?.position ?? 0
   }
 
-  /** The state says which events exist. If the history lacks one of those, the disk is corrupt. */
+  /** The state records which events exist. If the history lacks one of them, the disk is corrupt. */
   #readEvents(auctionId: AuctionId, from: number, to: number): readonly PlacedEvent[] {
     if (from >= to) return []
     requireEvents(auctionId, this.#state.auctions.get(auctionId)?.seq ?? 0, from, to)

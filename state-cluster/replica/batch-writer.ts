@@ -1,10 +1,12 @@
 /**
- * Writes the commands of one turn for one group into batches.
+ * Collects the commands of one event-loop iteration, for one group, into encoded batches.
  *
  *   add ─► the last batch of its lane, or a new one ──end of the turn: take──► bytes, and a promise for all of them
  *
- * Who takes them sends or queues them, and settles them. Invariant: a command that cannot be read again is refused
- * alone, and the others travel; a command that may not be repeated travels alone; the batches of a lane keep the order of the calls.
+ * The caller of `take` sends or queues the batches and settles them. A command that would not decode is
+ * rejected without affecting the others. A command that is unsafe to retry gets a batch of its own. Within a
+ * lane, batches keep the order of the calls.
+ *
  * Source: docs/reference/spec.md LINK5, LINK15, STORE11, STORE18.
  */
 import type { Batch, BatchOutcome } from '../cluster.ts'
@@ -22,7 +24,7 @@ export class WrittenBatch implements Batch {
   readonly outcome: Promise<BatchOutcome>
   /** Resolves `outcome`. */
   settle: (outcome: BatchOutcome) => void = () => undefined
-  /** Its only command, where that is one that may not be repeated. */
+  /** The batch's only command, if that command is unsafe to retry. */
   readonly alone: Command | undefined
   readonly lane: Lane
   #commands: Uint8Array[] = []
@@ -51,7 +53,7 @@ export class WrittenBatch implements Batch {
     this.#byteLength += command.length
   }
 
-  /** As it travels. To be called once, when nothing is added any more. */
+  /** Returns the encoded batch. Call it once, after the last `push`. */
   written(): CommandBatch {
     const bytes = batchOf(this.#commands)
     this.#commands = []
@@ -59,7 +61,7 @@ export class WrittenBatch implements Batch {
   }
 }
 
-/** A command that follows another one in its batch has at most so many bytes: an order with the longest ids has fewer. */
+/** Bytes reserved for each follow-up command in a batch. An order with the longest ids needs fewer. */
 const followerBytesMax = 1024
 
 interface BatchLimits {
@@ -78,19 +80,20 @@ export class BatchWriter {
     this.#limits = limits
   }
 
-  /** Commands since `take`. */
+  /** Commands added since the last `take`. */
   get count(): number {
     return this.#count
   }
 
-  /** Of those commands. */
+  /** Total size of the commands added since the last `take`. */
   get byteLength(): number {
     return this.#byteLength
   }
 
   /**
-   * Adds a command to the last batch of its lane, or to a new one, unless there are more commands or bytes of them than `room` has.
-   * So many `followers`, small ones that may be repeated, are sure to find a place in the same batch.
+   * Adds a command to the last batch of its lane, or to a new batch. Returns 'overloaded' if that would
+   * exceed `room`. Space is reserved in the same batch for `followers` more commands, which must be small and
+   * safe to retry.
    */
   add(
     command: Command,
@@ -110,7 +113,7 @@ export class BatchWriter {
     return batch
   }
 
-  /** What was written since the last call, in order. */
+  /** Removes and returns the batches written since the last call, in order. */
   take(): readonly WrittenBatch[] {
     const batches = this.#batches
     if (batches.length === 0) return batches

@@ -1,26 +1,27 @@
 /**
- * Writes and recognizes the bytes of a bid, spelled out for speed.
+ * A hand-written fast path for encoding and recognizing bids, which are nearly all commands.
  *
  *   0x96 | 65 | subject | request id | auction id | amount | 0 or 1         MessagePack, as every other command
  *   0x97 | … the same | age
  *   0x99 | … the same | nil | nil | 0x93 | server id | moment | moment     with its arrival; moments are float 64
  *
- * Nearly all commands are bids. What is rare in one (an id that is no id, an amount of more than 32 bits, a quantity) is
- * left to command-bytes.ts. Invariant: what is written here are the bytes that the codec gives, and what is recognized decodes
- * to a bid. Source: `placeBid` in machine/domains/auctions/commands.ts; docs/reference/spec.md LINK15.
+ * Unusual bids (an invalid id, an amount over 32 bits, a quantity) fall back to command-bytes.ts. The fast
+ * path writes the same bytes as the general codec, and everything it recognizes decodes to a bid.
+ *
+ * Source: `placeBid` in machine/domains/auctions/commands.ts; docs/reference/spec.md LINK15.
  */
 import { commandCodes, type PlaceBid } from '../machine/index.ts'
 
 const bidCode = commandCodes.place_bid
 const idLengthMax = 128
-/** Four ids and three numbers, and what is before them. */
+/** The largest encoded bid: four ids, three numbers and their type bytes. */
 export const bidBytesMax = 4 * (2 + idLengthMax) + 29
-/** The first byte of a bid with its arrival. */
+/** The first byte of a bid that carries an arrival record. */
 export const withArrival = 0x99
 const beforeArrival = [0xc0, 0xc0, 0x93]
 const moment = new DataView(new ArrayBuffer(8))
 
-/** Writes a bid, and gives where it ends; 0: there is something rare in it, and what was written counts for nothing. */
+/** Writes a bid and returns its end offset. Returns 0 for an unusual bid; ignore the bytes written then. */
 export function writeBid(into: Uint8Array, bid: PlaceBid): number {
   const { subject, requestId, auctionId, amount, kind, ageMs, quantity, arrival } = bid
   if (arrival !== undefined && ageMs !== undefined) return 0
@@ -44,7 +45,7 @@ export function writeBid(into: Uint8Array, bid: PlaceBid): number {
   )
 }
 
-/** Smaller integers are written as such. */
+/** The codec encodes smaller values as integers, not as float 64. */
 const isMoment = (ms: number): boolean => Number.isSafeInteger(ms) && ms >= 2 ** 32
 
 function writeMoment(into: Uint8Array, at: number, ms: number): number {
@@ -72,7 +73,7 @@ function writeId(into: Uint8Array, at: number, id: string): number {
   return end
 }
 
-/** An integer from 0 to 2^32 − 1. */
+/** Writes an integer from 0 to 2^32 − 1. */
 function writeCount(into: Uint8Array, at: number, count: number): number {
   if (at === 0 || count >>> 0 !== count) return 0
   if (count < 0x80) {
@@ -85,7 +86,10 @@ function writeCount(into: Uint8Array, at: number, count: number): number {
   return at + 1 + bytes
 }
 
-/** Where a bid ends that begins at `at`, perhaps beyond the bytes; 0: it is none, or there is something rare in it. */
+/**
+ * Returns the end offset of the bid at `at`, which may lie beyond `bytes`. Returns 0 if the command is not a
+ * bid or is an unusual one.
+ */
 export function endOfBid(bytes: Uint8Array, at: number): number {
   const fields = (bytes[at] as number) - 0x90
   if ((fields !== 6 && fields !== 7 && fields !== 9) || bytes[at + 1] !== bidCode) return 0

@@ -1,33 +1,34 @@
 /**
  * Spreads the work of one checkpoint over the time until the next is due.
  *
- * Written at full speed, a checkpoint takes the processor and the disk for a second, on all replicas at the same moment, and
- * every bid waits for that. Paced, it does a little in each turn, in step with the changes that arrive meanwhile.
+ * At full speed a checkpoint occupies the CPU and the disk for a second, on all replicas at the same moment,
+ * and delays every bid. A paced checkpoint writes a little in each event-loop iteration, in step with
+ * incoming changes. The pacer never delays it for more than `spreadMsMax`, or once the next one is nearly
+ * due.
  *
- * Invariant: it never holds a checkpoint back for more than `spreadMsMax`, nor once the next one is nearly due.
  * Source: docs/reference/spec.md STORE24; PostgreSQL's `checkpoint_completion_target`.
  */
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 
-/** A checkpoint is to be written when the next one is due by this part. */
+/** A checkpoint should be finished when this fraction of the way to the next one has passed. */
 const completionTarget = 0.8
-/** Without any load, so many rows and events are written in a millisecond … */
+/** Rows and events written per millisecond when there is no load. */
 const idleRate = 10
-/** … or as many as it takes to end within this time. */
+/** The rate is raised as needed to finish within this time. */
 const spreadMsMax = 8_000
 /** Rows and events that are written without waiting. */
 const headStart = 512
-/** Work of one turn, in rows, events and blocks: about a millisecond, and more while the checkpoint is behind. */
+/** Rows, events and blocks written per iteration: about 1 ms of work, more while the checkpoint is behind. */
 const sliceMin = 128
 const sliceMax = 2_048
 const pollMs = 4
 
 export interface PacerOptions {
   readonly timing: Timing
-  /** Rows and events of the checkpoint. */
+  /** Number of rows and events in the checkpoint. */
   readonly total: number
-  /** How near the next checkpoint is: 0 when this one begins, 1 when that is due. */
+  /** Progress towards the next checkpoint: 0 when this one starts, 1 when the next is due. */
   readonly nextDue: () => number
 }
 
@@ -52,7 +53,7 @@ export class CheckpointPacer {
     return new Promise((resume) => this.#options.timing.afterTurn(() => this.#resumeWhenBehind(resume)))
   }
 
-  /** Something waits for the checkpoint: it goes on at full speed. */
+  /** Continues at full speed, because something is waiting for the checkpoint. */
   hurry(): void {
     this.#isHurried = true
     const waiting = this.#waiting
@@ -72,7 +73,7 @@ export class CheckpointPacer {
     resume()
   }
 
-  /** How much should be written by now. It goes on rising beyond the total. */
+  /** Rows and events that should be written by now. The value keeps rising past the total. */
   #due(): number {
     if (this.#isHurried) return Number.POSITIVE_INFINITY
     const { nextDue, timing, total } = this.#options

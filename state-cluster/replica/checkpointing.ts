@@ -1,7 +1,8 @@
 /**
- * Checkpoints, log compaction and removal of history of one replica, in the background.
- * Invariant: one piece of work runs at a time; the log is compacted only up to a checkpoint that is durable; a failure
- * is reported once. What a checkpoint is, is up to applied-state.ts; the replica decides when to look for work.
+ * Runs a replica's background storage work: checkpoints, log compaction and deletion of removed history.
+ *
+ * One job runs at a time. The log is compacted only up to a durable checkpoint. A failure is reported once.
+ *
  * Source: docs/reference/spec.md STORE7, STORE8, STORE16, STORE23, STORE24, ARCHIVE5.
  */
 
@@ -16,20 +17,20 @@ import type { ReplicaSettings } from './settings.ts'
 /** Entries that one commit of compaction removes. */
 const compactionEntriesMax = 1_000
 
-/** With so many times what begins a checkpoint, its rows are gathered at full speed. */
+/** At this multiple of the checkpoint threshold, rows are gathered at full speed. */
 const overdueTimes = 2
 
-/** So many times what begins a checkpoint may wait in memory before entries are slowed down … */
+/** Unsaved changes may reach this multiple of the checkpoint threshold before log writes are delayed. */
 const unsavedTimesFree = 8
-/** … by so much for each further time … */
+/** The delay added for each further multiple. */
 const slowdownMs = 25
-/** … up to this. */
+/** The longest delay. */
 const slowdownMsMax = 250
 
 type Unsaved = Pick<AppliedState, 'unsavedCount' | 'bytesSinceCheckpoint'>
 type Thresholds = Pick<ReplicaSettings, 'checkpointBytes' | 'checkpointRows'>
 
-/** What waits for a checkpoint, in times of what begins one. */
+/** The amount of unsaved changes, as a multiple of the checkpoint threshold. */
 function timesDue(
   { unsavedCount, bytesSinceCheckpoint }: Unsaved,
   { checkpointBytes, checkpointRows }: Thresholds,
@@ -38,8 +39,8 @@ function timesDue(
 }
 
 /**
- * How long entries wait before they are written. The log is quicker than the state's way to the disk, and what waits there is
- * in memory. Where it is too much, commands come more slowly, until both are level.
+ * Returns how long to delay log writes. The log is written faster than checkpoints are, and the difference
+ * accumulates in memory. This backpressure slows commands down until checkpoints keep up.
  */
 export function slowdownMsOf(unsaved: Unsaved, thresholds: Thresholds): number {
   const times = timesDue(unsaved, thresholds)
@@ -52,15 +53,15 @@ export interface CheckpointingOptions {
   readonly removal: HistoryRemoval
   readonly settings: ReplicaSettings
   readonly timing: Timing
-  /** As it is now: a snapshot replaces it. */
+  /** A getter, because installing a snapshot replaces the object. */
   readonly applied: () => AppliedState
-  /** The log after this index stays for others. */
+  /** Compaction must keep the entries after this index, because others still need them. */
   readonly keepAfter: () => number
-  /** There is more to prepare: look again in the next turn. */
+  /** Asks for another `look` in the next iteration, because more rows have to be gathered. */
   readonly again: () => void
-  /** A checkpoint has begun. */
+  /** Called when a checkpoint starts. */
   readonly began: () => void
-  /** A piece of work is done. */
+  /** Called when a job has finished. */
   readonly done: () => void
   readonly failed: (error: unknown) => void
 }
@@ -71,7 +72,7 @@ export class Checkpointing {
   #beganAtTick = 0
   #removedAtTick = 0
   #work: Promise<void> | undefined
-  /** Of the last checkpoint. */
+  /** The pacer of the latest checkpoint. */
   #pacer: CheckpointPacer | undefined
   #isStopped = false
 
@@ -83,25 +84,25 @@ export class Checkpointing {
     return this.#work !== undefined
   }
 
-  /** Brings to its end what a crash has interrupted. */
+  /** Completes a checkpoint that a crash interrupted. */
   finish(): void {
     this.#keepBusy(this.#options.applied().checkpointer.resume())
   }
 
-  /** The next look makes a checkpoint, due or not. */
+  /** Makes the next `look` start a checkpoint even if none is due. */
   want(): void {
     this.#isWanted = true
     this.hurry()
   }
 
-  /** A checkpoint that is under way goes on at full speed. */
+  /** Lets a running checkpoint continue at full speed. */
   hurry(): void {
     this.#pacer?.hurry()
   }
 
   /**
-   * Makes a checkpoint if one is due, after some turns in which its rows are gathered; else removes a piece of history where
-   * some is to go, one in a tick.
+   * Starts a checkpoint if one is due, after gathering its rows over several calls. Otherwise deletes one
+   * chunk of removed history, at most once per tick.
    */
   look(tick: number): void {
     if (this.#work !== undefined) return
@@ -131,13 +132,13 @@ export class Checkpointing {
     this.#options.began()
   }
 
-  /** Hurries what is under way, and resolves when it has ended. */
+  /** Speeds up the running job and resolves when it has finished. */
   async ended(): Promise<void> {
     this.#options.applied().checkpointer.hurry()
     await this.#work
   }
 
-  /** Begins no further piece of work. */
+  /** Prevents further jobs from starting. */
   stop(): void {
     this.#isStopped = true
     this.hurry()
@@ -151,7 +152,7 @@ export class Checkpointing {
       if (writes === undefined) break
       await store.commit(writes)
     }
-    // Where one checkpoint follows the other, there is no other time for it.
+    // When checkpoints run back to back, this is the only chance to delete removed history.
     const removed = this.#isStopped ? undefined : this.#nextRemoval()
     if (removed !== undefined) await store.commit(removed)
   }

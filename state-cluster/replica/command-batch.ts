@@ -1,16 +1,16 @@
 /**
- * Batches of commands as bytes, and the log entries that they become.
+ * The encoding of command batches, and of the log entries built from them.
  *
  *   batch   | 0xdc | count, 2 bytes | command | command | …
  *   entry   | 0x93 | version | stamp | 0xdd | count of all, 4 bytes | the commands of each batch, as they came |
  *           | 0x94 | … the same, then the ages of batches that were sent again; 0x95: then its lane and cuts    |
  *
- * Both are MessagePack: a batch is a list of commands, an entry the tuple of machine/commands.ts. Writing batches is left
- * to batch-writer.ts, the check of each command to command-bytes.ts, and how many batches make an entry to leading.ts.
+ * Both are MessagePack: a batch is a list of commands, and an entry is the tuple defined in
+ * machine/commands.ts. A batch goes into one entry whole or not at all, and its commands are not encoded
+ * again. A command that some replica could not apply is replaced by a command that records its refusal.
  *
- * Invariant: a batch goes into one entry, whole, or into none, and its commands are not encoded again; one that not every
- * replica can apply has its refusal in its place. Source: docs/reference/spec.md LINK15, STORE10, STORE18, COMPAT7, COMPAT8;
- * docs/internals/design.md "Life of a bid".
+ * Source: docs/reference/spec.md LINK15, STORE10, STORE18, COMPAT7, COMPAT8; docs/internals/design.md "Life
+ * of a bid".
  */
 import { corrupt } from '../../lib/wire/codec.ts'
 import {
@@ -29,11 +29,11 @@ import { packTogether } from '../storage/pack.ts'
 import { endOfBid, withArrival } from './bid-bytes.ts'
 import { commandAt } from './command-bytes.ts'
 
-/** Commands in one batch. */
+/** The most commands in one batch. */
 export const batchCommandsMax = 1_000
-/** Bytes of one batch. */
+/** The largest size of one batch. */
 export const batchBytesMax = 1024 * 1024
-/** Before the commands. */
+/** Size of the header that precedes the commands. */
 export const batchHeaderBytes = 3
 const entryHeaderBytes = 16
 const noAges = new Uint8Array([0x90])
@@ -41,9 +41,9 @@ const noAges = new Uint8Array([0x90])
 export interface CommandBatch {
   readonly count: number
   readonly bytes: Uint8Array
-  /** How long ago it reached its server; 0: just now, and it is sent for the first time. */
+  /** Time since the batch reached its server. It is 0 on the first attempt. */
   readonly ageMs: number
-  /** Its only command, where that is one that may not be repeated. */
+  /** The batch's only command, if that command is unsafe to retry. */
   readonly alone: Command | undefined
   readonly lane: Lane
 }
@@ -62,11 +62,11 @@ export function readBatch(
   if (!(count >= 1 && count <= batchCommandsMax))
     corrupt(`a batch of none or of more than ${batchCommandsMax}`)
   let alone: Command | undefined
-  /** Refusals, each after the bytes that are kept before it. */
+  /** Alternating runs of unchanged bytes and refusals. */
   const parts: Uint8Array[] = []
   let keptFrom = 0
   let end = batchHeaderBytes
-  /** An arrival needs a feature, so the first bid that has one is read in full. */
+  /** Arrival records depend on a feature, so the first bid that has one is fully decoded and checked. */
   let takesArrivals = false
   for (let place = 0; place < count; place++) {
     const bidEnd = endOfBid(bytes, end)
@@ -93,12 +93,12 @@ export function readBatch(
   return { count, bytes: admitted, ageMs, alone, lane }
 }
 
-/** The bytes of a batch of these commands. */
+/** Joins encoded commands into a batch. */
 export function batchOf(commands: readonly Uint8Array[]): Uint8Array {
   return joined([headerOf(commands.length), ...commands])
 }
 
-/** The bytes of a batch without its first `count` commands, of which it has more. */
+/** Returns the batch without its first `count` commands. The batch must have more than `count`. */
 export function batchAfter(bytes: Uint8Array, count: number): Uint8Array {
   const left = (bytes[1] as number) * 256 + (bytes[2] as number) - count
   let from = batchHeaderBytes
@@ -108,7 +108,7 @@ export function batchAfter(bytes: Uint8Array, count: number): Uint8Array {
 
 const headerOf = (count: number): Uint8Array => new Uint8Array([0xdc, count >> 8, count & 0xff])
 
-/** The data of an entry with the commands of these batches, in order. */
+/** Builds the data of a log entry from the commands of these batches, in order. */
 export function entryOf(atMs: number, batches: readonly CommandBatch[], bounded?: Bounded): Uint8Array {
   const ages = agesOf(batches)
   const tail: Uint8Array[] = []
@@ -128,7 +128,7 @@ export function entryOf(atMs: number, batches: readonly CommandBatch[], bounded?
   return joined([header, ...batches.map(({ bytes }) => bytes.subarray(batchHeaderBytes)), ...tail])
 }
 
-/** `undefined` where all were sent for the first time. */
+/** Encodes the ages of retried batches. Returns `undefined` if none was retried. */
 function agesOf(batches: readonly CommandBatch[]): Uint8Array | undefined {
   if (!batches.some(({ ageMs }) => ageMs > 0)) return undefined
   const ages = []

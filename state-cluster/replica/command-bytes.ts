@@ -1,12 +1,12 @@
 /**
- * The bytes of one command, as they travel and as the log holds them.
+ * Encodes and validates a single command, in the form used on the wire and in the log.
  *
- * A command is written once, by the process that proposes it, and its bytes become a part of an entry as they are. So
- * they are checked wherever they come from. They are text, numbers and lists alone: other MessagePack values (records,
- * references) change how the bytes after them are read, and text that is no UTF-8 is not read alike everywhere. And
- * `apply` can read them. Bids have a way of their own, in bid-bytes.ts; joining commands is left to command-batch.ts.
+ * The proposing process encodes a command once, and the bytes are copied into a log entry unchanged, so they
+ * are validated whatever their origin. They may contain only scalars, UTF-8 text and lists. Other MessagePack
+ * values (records, references) change how later bytes are read, and invalid UTF-8 is not decoded alike
+ * everywhere. Bytes that pass decode to the same command on every replica, in any entry. Bids have a fast
+ * path in bid-bytes.ts.
  *
- * Invariant: bytes that pass here decode to the same command at every replica, in whatever entry they stand.
  * Source: docs/reference/spec.md STORE18, LINK15; the MessagePack specification.
  */
 import { CodecError, corrupt, knownHere } from '../../lib/wire/codec.ts'
@@ -14,17 +14,17 @@ import { type Command, decodeCommand, encodeCommand, type Rejected } from '../ma
 import { packTogether, unpack } from '../storage/pack.ts'
 import { bidBytesMax, writeBid } from './bid-bytes.ts'
 
-/** No command is longer, in bytes. */
+/** The largest size of an encoded command. */
 export const commandBytesMax = 512 * 1024
-/** Of lists within lists. */
+/** The deepest nesting of lists. */
 const depthMax = 16
-/** The reply to a command that no log can hold. */
+/** The reply to a command that cannot be encoded for the log. */
 const refusal: Rejected = { ok: false, code: 'terms_invalid' }
 const utf8 = new TextDecoder('utf-8', { fatal: true })
-/** Of the bid that is being written. */
+/** Scratch buffer for the bid being encoded. */
 const written = new Uint8Array(bidBytesMax)
 
-/** The command as the log holds it, or the reply to one that no log can hold. */
+/** Encodes a command for the log, or returns a rejection if that is impossible. */
 export function encodeForLog(command: Command): Uint8Array | Rejected {
   try {
     const bidEnd = command.type === 'place_bid' ? writeBid(written, command) : 0
@@ -38,14 +38,14 @@ export function encodeForLog(command: Command): Uint8Array | Rejected {
 }
 
 interface CommandAt {
-  /** `undefined`: only a newer version knows it. */
+  /** `undefined` if only a newer version knows the command. */
   readonly command: Command | undefined
   readonly tuple: unknown
-  /** Where it ends. */
+  /** The offset just after the command. */
   readonly end: number
 }
 
-/** The command that begins at `at`. Throws CodecError. */
+/** Decodes the command at offset `at`. Throws CodecError. */
 export function commandAt(bytes: Uint8Array, at: number): CommandAt {
   const end = endOfPlain(bytes, at, depthMax)
   if (!(end > 0 && end <= bytes.length)) corrupt('a command that is cut off, or not plain')
@@ -54,10 +54,10 @@ export function commandAt(bytes: Uint8Array, at: number): CommandAt {
   return { command: knownHere(() => decodeCommand(tuple)), tuple, end }
 }
 
-/** Bytes of the values from 0xc0 to 0xd3; 0: neither null, boolean nor number. */
+/** Encoded size by type byte, from 0xc0 to 0xd3. 0 marks a type that is not null, boolean or number. */
 const widths: readonly number[] = [1, 0, 1, 1, 0, 0, 0, 0, 0, 0, 5, 9, 2, 3, 5, 9, 2, 3, 5, 9]
 
-/** Where a value of text, numbers, booleans, nulls and lists of them ends; 0: it is none. */
+/** Returns the end offset of a value made of text, numbers, booleans, nulls and lists, or 0 for any other. */
 function endOfPlain(bytes: Uint8Array, at: number, depth: number): number {
   const token = bytes[at]
   if (token === undefined) return 0
@@ -89,12 +89,12 @@ function endOfText(bytes: Uint8Array, from: number, length: number): number {
 function endOfList(bytes: Uint8Array, from: number, count: number, depth: number): number {
   let end = from
   if (depth === 0) return 0
-  // Each item takes a byte at least, so a count that is too large ends with the bytes.
+  // Each item takes at least one byte, so an inflated count stops at the end of the buffer.
   for (let left = count; left > 0 && end !== 0; left--) end = endOfPlain(bytes, end, depth - 1)
   return end
 }
 
-/** Big endian; NaN where the bytes end before. */
+/** Reads a big-endian integer. Returns NaN if the buffer ends too early. */
 function sizeAt(bytes: Uint8Array, at: number, count: number): number {
   let size = 0
   for (let next = at; next < at + count; next++) size = size * 256 + (bytes[next] as number)

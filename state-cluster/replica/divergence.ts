@@ -1,21 +1,23 @@
 /**
- * Finds divergence: replicas of a group with different state hashes at one index.
- * Invariant: a replica counts as divergent only when a majority of the voters agree on another hash than its own, so
- * that one damaged state stops one node, also where that node leads. A bounded number of indexes is remembered.
+ * Detects divergence: replicas of a group that have different state hashes at the same log index.
+ *
+ * A replica counts as divergent only when a majority of voters agree on a hash other than its own. One
+ * damaged state therefore stops only one node, even if that node is the leader.
+ *
  * Source: docs/internals/design.md; docs/reference/spec.md GUARD1.
  */
 
-/** Replicas send each other their hash as of every so many entries … */
+/** Replicas exchange state hashes at every index that is a multiple of this number. */
 const hashEveryEntries = 256
 
-/** … and as of each entry without content: with one, a leader begins, and a checkpoint of the leader. */
+/** Hashes are also exchanged at empty entries, which a leader appends when elected and at its checkpoints. */
 export function isCompared({ index, data }: { readonly index: number; readonly data: Uint8Array }): boolean {
   return index % hashEveryEntries === 0 || data.length === 0
 }
-/** Indexes that are remembered; older ones are compared no more. */
+/** Number of indexes remembered. Older indexes are no longer compared. */
 const indexesMax = 16
 
-/** The state of this replica is not what the log makes. */
+/** This replica's state differs from the state that the majority computed from the log. */
 export class DivergenceError extends Error {
   override readonly name = 'DivergenceError'
   readonly code = 'state_differs'
@@ -23,7 +25,7 @@ export class DivergenceError extends Error {
 }
 
 export class Divergence {
-  /** By index, in order of arrival; then by node. */
+  /** Hashes by index, in order of arrival, and then by node. */
   readonly #reported = new Map<number, Map<number, string>>()
 
   report(nodeId: number, index: number, hash: string): void {

@@ -1,25 +1,26 @@
 /**
- * The fast election: the voters campaign at once when the leader's process has ended.
+ * Starts an election immediately when the leader's process has exited, without waiting for the timeout.
  *
- * They campaign one after the other, in the order of the members, so that they do not split the votes, and without
- * waiting for the election timeout. Invariant: a voter campaigns `triesMax` times at most, and never while it knows a
- * leader; pre-vote keeps this from disturbing a leader that still lives. Where no try succeeds, the election timeout
- * takes over. Source: docs/reference/spec.md NODE2; Raft dissertation §9.6.
+ * Voters campaign one after another, in member order, so that they do not split the vote. A voter campaigns
+ * at most `triesMax` times and never while it knows a leader. Pre-vote keeps a campaign from disturbing a
+ * leader that is still alive. If no attempt succeeds, the normal election timeout applies.
+ *
+ * Source: docs/reference/spec.md NODE2; Raft dissertation §9.6.
  */
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import { NONE, type RawNode } from '../raft/index.ts'
 
-/** Between the campaigns of two voters: enough for an election over a network. */
+/** Delay between the campaigns of two voters, long enough for an election over a network. */
 const stepMs = 80
-/** How often one voter campaigns. */
+/** The most campaigns per voter. */
 const triesMax = 3
 
 export interface FastElectionOptions {
   readonly nodeId: number
   readonly raft: RawNode
   readonly timing: Timing
-  /** Runs what a timer began, and the turn that follows from it. */
+  /** Runs a timer's work and then schedules a replica iteration. */
   readonly run: (work: () => void) => void
 }
 
@@ -31,7 +32,7 @@ export class FastElection {
     this.#options = options
   }
 
-  /** The process of the leader of these voters has ended. */
+  /** Call this when the leader's process has exited. */
   begin(voters: readonly number[], leaderId: number): void {
     const { nodeId, timing } = this.#options
     const candidates = voters.filter((voter) => voter !== leaderId)
@@ -45,7 +46,7 @@ export class FastElection {
     this.#cancelTimer?.()
   }
 
-  /** Campaigns, and campaigns again later: at the first try the others may not know yet that the leader is gone. */
+  /** Campaigns and retries, because at first the other voters may not know that the leader is gone. */
   #campaignAfter(delayMs: number, everyMs: number, triesLeft: number): void {
     const { raft, timing, run } = this.#options
     this.#cancelTimer?.()

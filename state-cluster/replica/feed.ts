@@ -1,29 +1,30 @@
 /**
- * The feed of one group: what is applied, for subscribers and watchers.
+ * Publishes what one group's replica applies.
  *
- * Subscribers receive events, watchers everything. What they do with it is not the replica's concern.
- * Invariant: each receives what is applied, in order of index, from the moment it subscribed until it unsubscribes,
- * and nothing twice. Source: docs/reference/spec.md STORE13, LINK8.
+ * Subscribers receive event batches. Watchers also receive progress, gaps and leader changes. Both are called
+ * in index order and without duplicates for as long as they are subscribed.
+ *
+ * Source: docs/reference/spec.md STORE13, LINK8.
  */
 import type { FeedBatch } from '../cluster.ts'
 import { NONE } from '../raft/index.ts'
 
 export type FeedListener = (batch: FeedBatch) => void
 
-/** Who leads a group, as one node knows it. */
+/** The leader of a group, as one node sees it. */
 export interface LeaderView {
-  /** 0: none is known. */
+  /** 0 if no leader is known. */
   readonly leaderId: number
   readonly term: number
 }
 
-/** What happens in one group, in order, called as it happens. */
+/** Callbacks for what happens in one group. They are called synchronously and in order. */
 export interface GroupWatcher {
   /** An applied entry that has events or outbox entries. */
   batch(batch: FeedBatch): void
   /** Everything up to this index is applied; called after the batches of those entries. */
   applied(index: number): void
-  /** A snapshot as of `index` replaced the state: entries up to there were not seen one by one. */
+  /** A snapshot at `index` replaced the state, so the entries up to that index were not reported. */
   gap(index: number): void
   leader(view: LeaderView): void
 }
@@ -66,7 +67,7 @@ export class Feed {
     for (const watcher of this.#watchers) watcher.gap(toIndex)
   }
 
-  /** Reports the leader to the watchers where it is another one, or leads in another term. */
+  /** Notifies the watchers if the leader or the term has changed. */
   leads(leaderId: number, term: number): void {
     if (leaderId === this.#leader.leaderId && term === this.#leader.term) return
     this.#leader = { leaderId, term }

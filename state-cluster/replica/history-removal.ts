@@ -1,14 +1,14 @@
 /**
- * Takes off the disk what the group has removed of its history.
+ * Deletes from disk the history that the state machine has marked as removed.
  *
  *   ended   auction ─► accounts of its bidders ─► its events ─► its rows, but for a trace ─► out of `ended`
  *           auction …                                                                 up to the removed position
  *
- * The state decides what is removed (machine, retention/), and nobody reads it from then on. This follows in pieces, one at
- * a time; checkpointing.ts says when.
- * Invariant: nothing goes that the last durable checkpoint does not count as removed, so a replica that starts from there
- * finds all that it needs. What a crash cuts off is made again: an auction leaves `ended` after all else. The cost is that
- * of what is removed, however much stays.
+ * The state machine's retention rules decide what is removed, and nothing reads it afterwards. This class
+ * deletes it in chunks, scheduled by checkpointing.ts. It deletes only what the last durable checkpoint
+ * counts as removed, so a restart finds everything it needs. An auction leaves the `ended` stream last, so a
+ * deletion interrupted by a crash is redone. The cost depends on what is removed, not on what remains.
+ *
  * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { AuctionId, GroupId } from '../../protocol/ids.ts'
@@ -18,18 +18,18 @@ import type { StoreReader, StoreWrite } from '../storage/store.ts'
 import type { AppliedState } from './applied-state.ts'
 
 const ended = { kind: streamCodes.ended, key: '' }
-/** Auctions that are looked up together: a block of the history. */
+/** Auctions looked up together. They fill one history block. */
 const endedAtOnce = 32
 
 export class HistoryRemoval {
   readonly #store: StoreReader
   readonly #groupId: GroupId
-  /** As it is now: a snapshot replaces it, with the history. */
+  /** A getter, because installing a snapshot replaces the state and its history. */
   readonly #applied: () => AppliedState
   #of: AppliedState | undefined
-  /** What is under way, in steps that each belong into one commit. */
+  /** The deletion in progress. The writes of one step must go into the same commit. */
   #steps: Iterator<readonly StoreWrite[]> | undefined
-  /** All that is removed up to here is off the disk, or will be after the steps. */
+  /** History removed up to this position is deleted, or will be once `#steps` finishes. */
   #upTo = 0
 
   constructor(store: StoreReader, groupId: GroupId, applied: () => AppliedState) {
@@ -38,7 +38,7 @@ export class HistoryRemoval {
     this.#applied = applied
   }
 
-  /** Whether something is left that may go. */
+  /** Whether anything may be left to delete. */
   get isDue(): boolean {
     return (
       this.#applied() !== this.#of || this.#steps !== undefined || this.#applied().removableTo > this.#upTo
@@ -46,8 +46,8 @@ export class HistoryRemoval {
   }
 
   /**
-   * The writes of the next piece, about `rowsMax`, to be committed before anything else is written to the history.
-   * `undefined`: nothing is left. Throws StoreError `corrupt`.
+   * Returns the next chunk of about `rowsMax` writes, or `undefined` if nothing is left. Commit them before
+   * any other write to the history. Throws StoreError `corrupt`.
    */
   next(rowsMax: number): readonly StoreWrite[] | undefined {
     const applied = this.#applied()

@@ -1,15 +1,16 @@
 /**
- * What a leading replica does with commands: gathers, stamps and proposes them.
+ * The leader's side of a replica: batches commands, timestamps them and proposes them to Raft.
  *
  *   add ─► the turn's batch ─┐
  *   take: a batch of others ─┴► queue ─► one entry for as many batches as fit ─► Raft ─► settle: applied, the replies
  *
- * Invariant: nothing is proposed before everything that was in the log when this replica was elected is applied,
- * because only then the last stamp is known; a stamp is never less than one before it. The first command of all is the
- * leader's own: the features of a new group, the opening of its ledger, or the timeline of a house that was restored or recovered. The replica has
- * the turns and what is committed, batch-writer.ts and command-batch.ts the bytes, pending-commands.ts who waits,
- * stamp-clock.ts the time.
- * Source: docs/reference/spec.md STORE10 to STORE12, STORE14, STORE18, ENTRY6, ENTRY8, TIME1, TIME2, TIMELINE3, HOUSE3, COMPAT8.
+ * A new leader proposes nothing until it has applied every entry that was in its log at the election, because
+ * only then does it know the last timestamp. Timestamps never decrease, except through `shift_clock`. Before
+ * any client command, the leader proposes its own where needed: it enables a new group's features, opens the
+ * ledger, or starts a new timeline after a restore or recovery.
+ *
+ * Source: docs/reference/spec.md STORE10 to STORE12, STORE14, STORE18, ENTRY6, ENTRY8, TIME1, TIME2,
+ * TIMELINE3, HOUSE3, COMPAT8.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -38,7 +39,7 @@ import { type PendingBatch, PendingCommands } from './pending-commands.ts'
 import type { ReplicaSettings } from './settings.ts'
 import type { StampClock } from './stamp-clock.ts'
 
-/** `untilMs`: `untilTick` by the monotonic clock. */
+/** `untilMs` is the same deadline as `untilTick`, on the monotonic clock. */
 type Waiting = CommandBatch & PendingBatch<Reply> & { readonly untilMs: number }
 
 export interface LeadingOptions {
@@ -48,40 +49,42 @@ export interface LeadingOptions {
   readonly stampClock: StampClock
   readonly wallClocks: WallClocks
   readonly voters: () => readonly number[]
-  /** As it is now: a snapshot replaces it. */
+  /** A getter, because installing a snapshot replaces the object. */
   readonly applied: () => AppliedState
   /** See `ReplicaPorts`. */
   readonly timeline: () => string | undefined
   /** See `ReplicaPorts`. */
   readonly features: () => readonly number[]
-  /** The first group keeps the acts of the whole house. */
+  /** The first group records the audit events of the whole deployment. */
   readonly isFirstGroup: boolean
   readonly randomBytes: (length: number) => Uint8Array
 }
 
-/** How long a new leader that misses time waits for the clocks of the others before it stamps without them. */
+/**
+ * How long a new leader without a synchronized clock waits for the voters' clocks before it proceeds alone.
+ */
 const agreementMsMax = 1_000
 
 const ledgerFeature = featureNumberOf('ledger') ?? 0
 
 export class Leading {
   readonly pending: PendingCommands<Waiting, Reply>
-  /** The commands of this process, of this turn. */
+  /** Collects this process's commands during the current iteration. */
   readonly #writer: BatchWriter
   readonly #options: LeadingOptions
   #tick = 0
-  /** The first entry of this leader's term; when it is applied, so is all that was before. */
+  /** Index of the first entry of this leader's term. Once it is applied, so are all earlier entries. */
   #leadsFrom: number | undefined
   #lastStampMs = 0
-  /** Of the last entry: the lanes take turns. */
+  /** The lane of the last entry. Lanes are served round-robin. */
   #lastLane: Lane = 0
-  /** The entry by which this leader shifts house time: a stamp made before it is applied would not fit after it. */
+  /** Index of this leader's `shift_clock` entry. Nothing may be timestamped until it is applied. */
   #shiftIndex = 0
-  /** The entry by which this leader begins the group or its timeline. */
+  /** Index of the entry with which this leader initializes the group or its timeline. */
   #beginningIndex = 0
-  /** Of the ledger that this replica would open. */
+  /** The seed for the ledger, should this replica open it. */
   #seed: string | undefined
-  /** By the monotonic clock: until then a leader that misses time waits for agreement. */
+  /** Monotonic deadline for the voters' clocks to agree. See `agreementMsMax`. */
   #agreementUntilMs = 0
 
   constructor(options: LeadingOptions) {
@@ -103,17 +106,17 @@ export class Leading {
     return this.#leadsFrom !== undefined
   }
 
-  /** A new leader knows the last stamp only when it has applied everything before its own first entry. */
+  /** A new leader knows the last timestamp only after applying everything before its own first entry. */
   get knowsTime(): boolean {
     return this.#leadsFrom !== undefined && this.#options.applied().appliedIndex >= this.#leadsFrom
   }
 
-  /** Whether commands are taken: the state is in the timeline in which they are meant. */
+  /** Whether commands are accepted: the time is known and no initializing command is outstanding. */
   get isReady(): boolean {
     return this.knowsTime && this.#beginning === undefined
   }
 
-  /** Adds a command of this process to the batch of this turn. */
+  /** Adds a command from this process to the current iteration's batch. */
   add(command: Command, followers: number, lane = laneOf(command)): Added {
     if (!this.isLeader) return 'unavailable'
     const isApplicable = this.#isApplicable(command)
@@ -123,9 +126,9 @@ export class Leading {
     return this.#writer.add(isApplicable ? command : refusalOf(command), room, followers, lane)
   }
 
-  /** Whether a command of another process may enter the log, and not its refusal. See `LinkBackend`. */
+  /** Whether a remote command may enter the log. If not, its refusal is logged instead. See `LinkBackend`. */
   admits(command: Command): boolean {
-    // Another node decides.
+    // A non-leader leaves the decision to the leader.
     if (!this.isLeader || this.#isApplicable(command)) return true
     // The features of a new group are on once its first command is applied.
     if (this.isReady) return false
@@ -135,12 +138,12 @@ export class Leading {
     )
   }
 
-  /** One that some replica cannot compute would end it, now and at every start. */
+  /** A command that a replica cannot compute would crash that replica, now and at every restart. */
   #isApplicable(command: Command): boolean {
     return isApplicable(command, this.#options.applied().state.group)
   }
 
-  /** Takes a batch of another process, whole or not at all. */
+  /** Queues a batch from another process, whole or not at all. */
   take(batch: CommandBatch): Promise<BatchOutcome> {
     return new Promise((settle) => {
       const { commandsLeft, bytesLeft } = this.pending
@@ -153,8 +156,8 @@ export class Leading {
   }
 
   /**
-   * An entry of these acts, stamped now, to be committed together with something else; `undefined` where another group
-   * keeps the acts of the house. Only while `canStamp`.
+   * Builds a timestamped entry of audit events, to be committed with a membership change. Returns `undefined`
+   * if another group records audit events. Call it only while `canStamp` is true.
    */
   entryOfActs(acts: readonly ActFacts[]): EntryTuple | undefined {
     if (!this.#options.isFirstGroup) return undefined
@@ -164,12 +167,12 @@ export class Leading {
     return encodeEntry({ version: entryVersion, atMs, commands })
   }
 
-  /** Whether an entry can be stamped now: time is known, and is not about to be shifted. */
+  /** Whether an entry can be timestamped now: the time is known and no clock shift is pending. */
   get canStamp(): boolean {
     return this.isReady && !this.#isShifting && this.#hasTime()
   }
 
-  /** The turn is over: what was added in it is a batch now. */
+  /** Closes the batches of the current iteration and queues them. */
   #endBatches(): void {
     for (const batch of this.#writer.take()) this.#queue(batch.written(), batch.settle)
   }
@@ -178,7 +181,7 @@ export class Leading {
     const { proposalTimeoutMs, tickMs } = this.#options.settings
     const untilTick = this.#tick + Math.ceil(proposalTimeoutMs / tickMs)
     const untilMs = this.#options.clock.monotonicMs() + proposalTimeoutMs
-    // Spelled out: a spread gives each batch a shape of its own, and slows all code that reads it.
+    // The fields are listed because a spread gives each batch its own V8 shape and slows all readers.
     const { ageMs, alone, bytes, count, lane } = batch
     this.pending.add({
       count,
@@ -197,12 +200,12 @@ export class Leading {
   applied(index: number, term: number, replies: readonly Reply[], isCut = false): void {
     this.pending.applied(index, term, replies, isCut)
     if (!isCut) return
-    // Long turns make ticks slow, and a command that goes from entry to entry would outlive the age that it gives.
+    // Long iterations delay ticks, so a command requeued repeatedly could outlive its reported age.
     const nowMs = this.#options.clock.monotonicMs()
     this.pending.dropQueued(({ untilMs }) => untilMs <= nowMs)
   }
 
-  /** Raft may have another role than before. */
+  /** Call this when Raft's role may have changed. */
   noteRole(): void {
     const { raft } = this.#options
     if (!raft.isLeader) {
@@ -210,7 +213,7 @@ export class Leading {
       this.#dropQueued()
     } else if (this.#leadsFrom === undefined) {
       this.#leadsFrom = raft.lastIndex
-      // What an earlier leadership stamped is in the log, or was never committed.
+      // Timestamps from an earlier term as leader are either in the log or were never committed.
       this.#lastStampMs = 0
       this.#shiftIndex = 0
       this.#beginningIndex = 0
@@ -218,7 +221,7 @@ export class Leading {
     }
   }
 
-  /** Settles what has waited too long or cannot be proposed here. */
+  /** Fails the batches that have timed out or that this replica cannot propose. */
   expire(tick: number): void {
     this.#tick = tick
     this.pending.expire(tick)
@@ -230,7 +233,7 @@ export class Leading {
     this.pending.dropQueued()
   }
 
-  /** What is queued becomes entries, one for as many batches as fit. */
+  /** Proposes the queued batches, packing as many as fit into each entry. */
   proposeQueued(): void {
     const { raft, settings } = this.#options
     const { pending } = this
@@ -239,7 +242,7 @@ export class Leading {
     this.#begin()
     if (!this.isReady) return
     const { group } = this.#options.applied().state
-    // Older replicas cannot read an entry that says its lane.
+    // Older replicas cannot read an entry that has a lane.
     const hasLanes = group.has('bounded_entries')
     while (pending.queued.length > 0 && pending.inFlightEntriesOf(raft.term) < settings.entriesInFlightMax) {
       if (hasLanes) pending.prefer(1 - this.#lastLane)
@@ -249,7 +252,7 @@ export class Leading {
       if (this.#isShifting || (isShift && pending.inFlightEntriesOf(raft.term) > 0)) return
       const atMs = this.#stampMs()
       const bounded = hasLanes ? { lane, cuts: group.cutsIn(lane) } : undefined
-      // Dropped while leadership is handed over, or while too much is uncommitted: it stays queued.
+      // Raft drops proposals during a leadership transfer or with too much uncommitted. They stay queued.
       if (raft.propose(entryOf(atMs, batches, bounded)) !== null) return
       this.#lastLane = lane
       this.#lastStampMs = isShift ? 0 : atMs
@@ -258,20 +261,20 @@ export class Leading {
     }
   }
 
-  /** The replica ends, for this reason. */
+  /** Settles all waiting commands because the replica is stopping with this error code. */
   end(code: ClusterErrorCode): void {
     this.#leadsFrom = undefined
     this.#endBatches()
     this.pending.end(code)
   }
 
-  /** House time is corrected while this replica leads. */
+  /** Corrects cluster time towards the voters' wall clocks while this replica is the leader. */
   correctTime(): void {
     const { stampClock, wallClocks, voters } = this.#options
     if (this.knowsTime) stampClock.correct(wallClocks.agreed(voters()))
   }
 
-  /** What is to be committed before any command. */
+  /** The initializing command that must be committed before any other, if one is needed. */
   get #beginning(): Command | undefined {
     const { applied, features, isFirstGroup, timeline: timelineDue } = this.#options
     const { group, house } = applied().state
@@ -285,7 +288,7 @@ export class Leading {
       : { type: 'configure_house', settings: house.settings, features: known }
   }
 
-  /** What opens the ledger, if that is due with these features on. */
+  /** The command that opens the ledger, if these features and the settings call for it. */
   #opening(features: readonly number[]): Command | undefined {
     const { applied, randomBytes, settings } = this.#options
     if (applied().state.ledger.isOpen || !settings.opensLedger || !features.includes(ledgerFeature))
@@ -305,7 +308,7 @@ export class Leading {
       atMs,
       commands: opening ? [command, opening] : [command],
     })
-    // Dropped while leadership is handed over: the next leader does it.
+    // Raft drops the proposal during a leadership transfer. The next leader proposes it again.
     if (raft.propose(pack(entry)) !== null) return
     this.#lastStampMs = atMs
     this.#beginningIndex = raft.lastIndex
@@ -315,7 +318,7 @@ export class Leading {
     return this.#shiftIndex > this.#options.applied().appliedIndex
   }
 
-  /** Whether entries can be stamped: no time is missing, or no agreement came in time. */
+  /** Whether entries can be timestamped: the clock is synchronized, or the wait for agreement timed out. */
   #hasTime(): boolean {
     const { stampClock, wallClocks, voters, clock } = this.#options
     if (!stampClock.isCounted) this.correctTime()
@@ -326,7 +329,7 @@ export class Leading {
     return true
   }
 
-  /** Never after the last date that can be applied: an entry with such a stamp would end every replica. */
+  /** Capped at `stampMsMax`, because an entry with a later timestamp would crash every replica. */
   #stampMs(): number {
     const { stampClock, applied } = this.#options
     const nowMs = Math.min(stampMsMax, Math.floor(stampClock.nowMs()))
@@ -342,8 +345,9 @@ function restOf(batch: Waiting, count: number): Waiting {
 const isShiftClock = (batch: CommandBatch | undefined): boolean => batch?.alone?.type === 'shift_clock'
 
 /**
- * The first batches, as many as fit one entry and are of its lane, if it has one: one at least. A command that shifts house
- * time has an entry of its own, because the entries before and after it are stamped by different times.
+ * Picks the batches for the next entry from the front of the queue: at least one, as many as fit, and all
+ * from `lane` if it is given. A `shift_clock` command gets its own entry, because the entries before and
+ * after it are timestamped on different time bases.
  */
 function firstEntryOf(
   queued: readonly Waiting[],

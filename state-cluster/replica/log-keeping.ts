@@ -1,28 +1,30 @@
 /**
- * How much of its log a replica keeps for the other members.
+ * Decides how much of its log a replica retains for the other members.
  *
  *   firstIndex … keepAfter | still needed: by who acknowledged keepAfter last, or takes a snapshot of there | … lastIndex
  *
- * Without it, a follower that needs a snapshot under load would need the next one when that has come, for ever.
- * Invariant: an entry after the position of a snapshot that is under way, or after the last acknowledgement of a member
- * that was heard from lately, is not given up; a member that the log no longer reaches keeps nothing. Only a leader
- * knows what others have: it says so to the rest, who keep the same, because any of them may lead next.
- * How many bytes that may be is up to disk-log.ts, when to compact to checkpointing.ts. Source: docs/reference/spec.md SNAP5.
+ * Without retention, a follower that needs a snapshot under load would need another as soon as the first
+ * arrived, forever. The log is kept after the index of any snapshot in flight, and after the last
+ * acknowledgement of any recently active member. A member that is already behind the start of the log retains
+ * nothing. Only the leader knows each member's progress, so it tells the followers, which retain the same
+ * entries because any of them may lead next. disk-log.ts limits the retained bytes.
+ *
+ * Source: docs/reference/spec.md SNAP5.
  */
 import type { Progress, RawNode } from '../raft/index.ts'
 
 export interface LogKeepingOptions {
   readonly raft: RawNode
-  /** Ticks without a message after which a member is not waited for. */
+  /** Ticks of silence after which the log is no longer retained for a member. */
   readonly silenceTicks: number
-  /** The last snapshot for a member; `undefined`: none, or it failed. */
+  /** The last snapshot sent to a member, or `undefined` if there was none or it failed. */
   readonly sentTo: (nodeId: number) => SentSnapshot | undefined
 }
 
 export interface SentSnapshot {
-  /** Of its position. */
+  /** The log index of the snapshot. */
   readonly index: number
-  /** Its rows are still on their way. */
+  /** True while the transfer is in flight. */
   readonly isUnderWay: boolean
 }
 
@@ -31,7 +33,7 @@ export class LogKeeping {
   /** The tick of the last message from each node. */
   readonly #heardAt = new Map<number, number>()
   #leadsSince: number | undefined
-  /** What a leader said last; until it speaks, as if it had just said that everything is needed. */
+  /** The leader's last announcement. Until the first one arrives, the whole log counts as needed. */
   #named = { after: 0, tick: 0 }
 
   constructor(options: LogKeepingOptions) {
@@ -42,7 +44,9 @@ export class LogKeeping {
     this.#heardAt.set(nodeId, tick)
   }
 
-  /** A new leader waits for each member as if it had just heard from it. A former one waits for the next to speak. */
+  /**
+   * A new leader treats all members as just active. A former leader keeps its log until the next announces.
+   */
   noteRole(isLeader: boolean, tick: number): void {
     if (isLeader) {
       this.#leadsSince ??= tick
@@ -52,12 +56,12 @@ export class LogKeeping {
     }
   }
 
-  /** The leader says that members need the log after this index. */
+  /** Records the leader's announcement that members need the log after this index. */
   noteNeeded(after: number, tick: number): void {
     this.#named = { after, tick }
   }
 
-  /** The log after this index stays; `firstIndex` is where it begins now. */
+  /** Returns the index after which the log must be kept. `firstIndex` is the log's current start. */
   keepAfter(firstIndex: number, tick: number): number {
     const { raft, silenceTicks } = this.#options
     if (this.#leadsSince === undefined) {
@@ -74,8 +78,8 @@ export class LogKeeping {
   #neededAfter({ id, match }: Progress, firstIndex: number, tick: number): number {
     const sent = this.#options.sentTo(id)
     if (sent?.isUnderWay !== true && this.#isSilent(id, tick)) return Number.POSITIVE_INFINITY
-    // Since its election this leader has not heard what the member has: it may need more than is here, and
-    // a node with a longer log may lead when it is back.
+    // This leader does not know the member's progress yet. The member may need more than this log has, and a
+    // node with a longer log may be the leader when the member returns.
     if (sent === undefined && match === 0) return 0
     const has = Math.max(match, sent?.index ?? 0)
     return has < firstIndex - 1 ? Number.POSITIVE_INFINITY : has

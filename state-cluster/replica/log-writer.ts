@@ -1,24 +1,26 @@
 /**
- * Writes what Raft hands out, in its order: entries, hard state and snapshots.
+ * Persists Raft's entries, hard state and snapshots in the order in which Raft emits them.
  *
  *   MsgStorageAppend ─► store ─► its responses
  *        └─ with a snapshot ─► one commit: log replaced ─► rows to their places ─► the new state ─► its responses
  *
- * A snapshot replaces log and state. Invariant: the responses of an append leave only when it, and every append
- * before it, is durable; while a snapshot is installed, later appends wait, and they are slowed down while the state falls
- * behind on its way to the disk. The replica decides when a MsgSnap may be stepped; the `SnapshotInstaller` knows what a
- * snapshot's state is. Source: docs/internals/raft.md, the caller's duties 1 to 4; docs/reference/spec.md STORE1, STORE5, STORE23, SNAP2.
+ * The responses of an append are released only when it and every earlier append are durable. A snapshot
+ * replaces both the log and the state, and later appends wait until it is installed. Appends are also delayed
+ * while checkpoints are falling behind.
+ *
+ * Source: docs/internals/raft.md, the caller's duties 1 to 4; docs/reference/spec.md STORE1, STORE5, STORE23,
+ * SNAP2.
  */
 import type { HardState, Message, Snapshot } from '../raft/index.ts'
 import type { DiskLog, LogAppend, LogPosition } from '../storage/disk-log.ts'
 import type { Store, StoreWrite } from '../storage/store.ts'
 
-/** By how much the commit index in the row of the hard state may lag behind that beside the entries. */
+/** How far the commit index in the hard state row may lag behind the one stored with the entries. */
 export const rowLagMax = 64
 
-/** What a snapshot brings beside the log: the state whose rows have arrived before it. */
+/** Installs the state of a snapshot whose rows have already been received. */
 export interface SnapshotInstaller<Installed> {
-  /** What has to be committed together with the new log. Throws where the rows are not here. */
+  /** Returns the writes to commit together with the new log. Throws if the rows have not arrived. */
   begin(snapshot: Snapshot): { readonly position: LogPosition; readonly writes: readonly StoreWrite[] }
   /** Moves the rows to their places and loads the state, once that commit is durable. */
   finish(): Promise<Installed>
@@ -28,29 +30,29 @@ export interface LogWriterOptions<Installed> {
   readonly store: Store
   readonly log: DiskLog
   readonly installer: SnapshotInstaller<Installed>
-  /** These responses may leave now. */
+  /** Called with the responses that may now be sent. */
   readonly written: (responses: readonly Message[]) => void
   /** A snapshot has replaced log and state. */
   readonly installed: (installed: Installed) => void
-  /** Entries that come now wait so long before they are written; 0: not at all. */
+  /** How long to delay new entries before writing them. 0 means no delay. */
   readonly slowdownMs: () => number
-  /** They wait now. */
+  /** Called when a delay starts. */
   readonly slowed: (ms: number) => void
-  /** Calls once, so many ms later. */
+  /** Calls `run` once, after `ms` milliseconds. */
   readonly after: (ms: number, run: () => void) => void
-  /** Runs what follows a write; what it throws ends the replica. */
+  /** Runs the work that follows a write. An exception stops the replica. */
   readonly run: (work: () => void) => void
   readonly failed: (error: unknown) => void
 }
 
 export class LogWriter<Installed> {
   readonly #options: LogWriterOptions<Installed>
-  /** The hard state that Raft has handed out last: an append has to make it durable. */
+  /** The latest hard state emitted by Raft. */
   #known: HardState
   /** The hard state that was last given to the store. */
   #given: HardState
   #isInstalling = false
-  /** Appends that came while a snapshot is installed, or that are slowed down. */
+  /** Appends that are waiting for a snapshot installation or a backpressure delay. */
   #held: Message[] = []
 
   constructor(options: LogWriterOptions<Installed>) {
@@ -59,7 +61,7 @@ export class LogWriter<Installed> {
     this.#given = this.#known
   }
 
-  /** A snapshot is being installed: the state is neither the old one nor yet the new one. */
+  /** True while a snapshot is being installed, when neither the old nor the new state is usable. */
   get isInstalling(): boolean {
     return this.#isInstalling
   }
@@ -71,7 +73,7 @@ export class LogWriter<Installed> {
       return
     }
     const { snapshot, term, vote } = message
-    // A vote waits for nothing, nor does what comes before it.
+    // A vote is never delayed, and it also releases the delayed appends before it.
     const isVote = term > 0 && (term !== this.#known.term || vote !== this.#known.vote)
     const isUrgent = snapshot !== null || isVote
     const waitMs = isUrgent || message.entries.length === 0 ? 0 : this.#options.slowdownMs()
@@ -89,7 +91,7 @@ export class LogWriter<Installed> {
     else this.#write(message)
   }
 
-  /** Writes what was held, in its order. */
+  /** Writes the held appends in order. */
   #release(): void {
     const held = this.#held
     this.#held = []
@@ -101,7 +103,7 @@ export class LogWriter<Installed> {
 
   #write({ entries, term, vote, commit, responses }: Message): void {
     const { store, log, written, run, failed } = this.#options
-    // Raft leaves all three 0 where none has changed.
+    // Raft leaves term, vote and commit at 0 when none of them has changed.
     if (term > 0) this.#known = { term, vote, commit }
     const isDue = this.#isDue(entries.length > 0)
     if (entries.length === 0 && !isDue && responses.length === 0) return
@@ -119,11 +121,12 @@ export class LogWriter<Installed> {
   }
 
   /**
-   * Whether the row of the hard state has to be written now. Term and vote always, once changed. The commit index is
-   * kept beside the next entries: a node that has change k + 1 in its log must know after a crash that change k is
-   * committed, or it campaigns with a configuration that is two changes old. Alone it is not worth a sync: a node that
-   * restarts with an older one learns the newer one from the leader. The row follows now and then, so that a log
-   * whose end is lost is not taken for a shorter one.
+   * Whether the hard state row must be written now. A changed term or vote always must.
+   *
+   * The commit index is stored with the next entries instead. A node with membership change k + 1 in its log
+   * must know after a crash that change k is committed, or it would campaign with a configuration that is two
+   * changes old. The commit index alone is not worth an fsync, because a restarted node learns it from the
+   * leader. The row is still updated occasionally, so that a log that has lost its tail is detected.
    */
   #isDue(hasEntries: boolean): boolean {
     const { term, vote, commit } = this.#known
@@ -131,7 +134,7 @@ export class LogWriter<Installed> {
     return hasEntries && commit >= this.#given.commit + rowLagMax
   }
 
-  /** Installs a snapshot, then writes its append and those that came meanwhile. */
+  /** Installs a snapshot, then writes its append and the appends that arrived meanwhile. */
   async #install(message: Message): Promise<void> {
     const { installed, run, failed } = this.#options
     this.#isInstalling = true

@@ -1,12 +1,12 @@
 /**
- * The members of one group, and the membership changes that its replica has proposed.
+ * Tracks the members of one group, their addresses and liveness, and this replica's pending changes.
  *
  *   context of a change   nothing, or [addresses of new members, an entry of the machine that is applied with it]
  *
- * It knows who they are, where, and which of them sent a message lately. Invariant: members follow from applied entries
- * and installed snapshots alone; every requested change ends once, by what was applied or by the reason why not. A change
- * and its act are one entry: neither is there without the other.
- * The replica decides on turns, time and the end; membership.ts judges changes.
+ * Membership changes only through applied entries and installed snapshots. Every requested change settles
+ * exactly once. A change and its audit event share one log entry, so neither exists without the other.
+ * membership.ts decides which changes are allowed.
+ *
  * Source: docs/internals/raft.md, duties 6, 9 and 18; docs/reference/spec.md MEMBER1 to MEMBER4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
@@ -53,9 +53,9 @@ export interface GroupMembersOptions {
   /** Ticks within which a node must have sent a message to become a voter: a few heartbeats. */
   readonly freshTicks: number
   readonly onMembers: (members: Members) => void
-  /** The entry by which the change is in the stream of the house; `undefined`: another group keeps it. */
+  /** Builds the entry that records a change's audit events. `undefined` if another group records them. */
   readonly entryOfActs: (acts: readonly ActFacts[]) => EntryTuple | undefined
-  /** Another member was asked to lead. */
+  /** Called when a leadership transfer to another member starts. */
   readonly handedOver: (to: number) => void
   /** A write has failed. */
   readonly failed: (error: unknown) => void
@@ -76,7 +76,7 @@ function encodeContext(named: Members, entry: EntryTuple | undefined): Uint8Arra
   return pack([encodeMembers(named), entry === undefined ? null : pack(entry)])
 }
 
-/** Raft's own change, by which a joint configuration is left, has none. */
+/** The context is empty in the change that Raft itself proposes to leave a joint configuration. */
 function decodeContext(context: Uint8Array): {
   readonly named: Members
   readonly beside: Uint8Array | undefined
@@ -105,7 +105,7 @@ export class GroupMembers {
   readonly #options: GroupMembersOptions
   #addresses: Members
   #confState: ConfState
-  /** By index. */
+  /** Proposed changes by log index. */
   readonly #changes = new Map<number, PendingChange>()
   /** The tick of the last message from each node. */
   readonly #heardAt = new Map<number, number>()
@@ -140,7 +140,7 @@ export class GroupMembers {
     })
   }
 
-  /** On a leader. May hand leadership over instead, where it is the leader that is to leave. */
+  /** Proposes a change; leader only. If the leader itself is to be removed, transfers leadership instead. */
   change(change: MemberChange, tick: number): Promise<ChangeOutcome> {
     const { nodeId: self } = this.#options
     const members = this.view(tick)
@@ -167,7 +167,7 @@ export class GroupMembers {
     )
   }
 
-  /** Asks the best of the other voters that may to lead; `undefined`: there is none. */
+  /** Transfers leadership to the best voter that `mayLead` allows. Returns its id, or `undefined` if none. */
   handOver(tick: number, mayLead: (nodeId: number) => boolean = () => true): number | undefined {
     const { nodeId, raft, handedOver } = this.#options
     const candidates = this.view(tick).filter((member) => mayLead(member.nodeId))
@@ -178,7 +178,9 @@ export class GroupMembers {
     return successor
   }
 
-  /** On a leader: a learner that has caught up becomes a voter; the voter that it replaces leaves by the same change. */
+  /**
+   * Promotes a learner that has caught up, and removes any voter it replaces in the same change. Leader only.
+   */
   promote(tick: number): void {
     if (this.#changes.size > 0 || this.#confState.learners.length === 0) return
     const { nodeId: self, raft, freshTicks } = this.#options
@@ -186,7 +188,7 @@ export class GroupMembers {
     const promotion = promotionOf(raft.status(), this.view(tick, freshTicks), replacesOf)
     if (promotion === undefined) return
     const { nodeId, replaced } = promotion
-    // The next leader sees the same learner, and makes the change. A voter that is alone is joined first.
+    // The next leader sees the same learner and makes the change. A sole voter promotes the learner first.
     if (replaced === self && this.handOver(tick) !== undefined) return
     const isJoint = replaced !== undefined && replaced !== self
     const leaving: ConfChangeSingle[] = isJoint ? [{ type: 'ConfChangeRemoveNode', nodeId: replaced }] : []
@@ -197,7 +199,7 @@ export class GroupMembers {
     void this.#propose([{ type: 'ConfChangeAddNode', nodeId }, ...leaving], acts)
   }
 
-  /** On a leader: whether a member is not known to hold anything. A voter that was not heard of yet does. */
+  /** Whether a member is a learner with no known log entries. Leader only. */
   isNew(nodeId: number): boolean {
     return (this.#options.raft.status().progress.get(nodeId)?.match ?? 0) === 0 && this.#isLearner(nodeId)
   }
@@ -207,7 +209,9 @@ export class GroupMembers {
     return learners.includes(nodeId) || learnersNext.includes(nodeId)
   }
 
-  /** A committed change is applied. Gives the members from now on, and what the machine has to apply with it. */
+  /**
+   * Applies a committed change. Returns the new configuration and the state machine entry that it carries.
+   */
   apply(entry: Entry): { readonly confState: ConfState; readonly beside: Uint8Array | undefined } {
     const { raft, log, store, groupId, onMembers, failed } = this.#options
     const change = asV2(decodeConfChange(entry))
@@ -216,7 +220,7 @@ export class GroupMembers {
     const ids = new Set([...voters, ...learners, ...votersOutgoing, ...learnersNext])
     const { named, beside } = decodeContext(change.context)
     this.#addresses = new Map([...this.#addresses, ...named].filter(([nodeId]) => ids.has(nodeId)))
-    // A new member may need a snapshot, and must find itself in it.
+    // A new member may need a snapshot, and that snapshot must list it as a member.
     log.membersChanged(entry.index)
     store.commit([writeOfMembers(groupId, this.#addresses)]).catch(failed)
     onMembers(this.#addresses)
@@ -224,7 +228,7 @@ export class GroupMembers {
     return { confState: this.#confState, beside }
   }
 
-  /** An entry without a change is applied; the core puts one in the place of a change that may not be made now. */
+  /** Call this for an applied empty entry. Raft substitutes one for a change that is not allowed yet. */
   passed(entry: Entry): void {
     this.#settle(entry, refused('in_progress', 'another change is in progress: retry'))
   }
@@ -238,8 +242,8 @@ export class GroupMembers {
   }
 
   /**
-   * Which folder a member has, where the log has not said it: a founder, or a member of before incarnations. Resolves
-   * when that is durable; an incarnation that is recorded already stays.
+   * Records the incarnation (data folder id) of a member for which the log has none: a founding member, or
+   * one added before incarnations existed. Never overwrites one. Resolves when the record is durable.
    */
   async note(nodeId: number, incarnation: string): Promise<void> {
     const { store, groupId } = this.#options
@@ -249,7 +253,7 @@ export class GroupMembers {
     await store.commit([writeOfMembers(groupId, this.#addresses)])
   }
 
-  /** Ends all changes that are under way, with this outcome. */
+  /** Settles all pending changes with this outcome. */
   drop(outcome: RefusedChange = leadershipLost): void {
     for (const { resolve } of this.#changes.values()) resolve(outcome)
     this.#changes.clear()

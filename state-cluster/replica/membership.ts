@@ -1,13 +1,16 @@
 /**
- * Which membership changes a leader may propose: one node at a time, learners first.
- * Invariant: nothing is proposed after which the voters that are known to be reachable would be no majority; a
- * voter that leads is not removed while it leads. Every change ends once, by what was applied or why not.
- * Source: docs/internals/raft.md, duties 6 and 18; Raft dissertation §4.2; docs/reference/spec.md MEMBER1 to MEMBER4.
+ * Rules for the membership changes that a leader may propose: one node at a time, and learners first.
+ *
+ * No change is proposed that would leave the reachable voters without a majority. The leader is never removed
+ * while it leads.
+ *
+ * Source: docs/internals/raft.md, duties 6 and 18; Raft dissertation §4.2; docs/reference/spec.md MEMBER1 to
+ * MEMBER4.
  */
 import type { Sender } from '../machine/index.ts'
 import type { ConfState, Status } from '../raft/index.ts'
 
-/** Who asks for a change, and why; absent: the house itself. */
+/** Who requested a change, and why. Absent if the cluster made the change itself. */
 interface Asked {
   readonly by?: Sender
 }
@@ -17,9 +20,9 @@ export interface AddLearner extends Asked {
   readonly nodeId: number
   readonly host: string
   readonly port: number
-  /** Of the folder that joins; absent: of the node that runs under that number and has connected to the leader. */
+  /** The id of the joining data folder. Default: that of the node connected to the leader under `nodeId`. */
   readonly incarnation?: string
-  /** A voter that leaves by the same change by which this node becomes one. */
+  /** A voter to remove in the same change that promotes this node. */
   readonly replaces?: number
 }
 
@@ -30,7 +33,7 @@ export interface RemoveMember extends Asked {
 
 export type MemberChange = AddLearner | RemoveMember
 
-/** Why a change was not made; whether the same request may succeed a moment later, without an operator's action. */
+/** Reasons for refusing a change. `isRetryable` means that a retry may succeed without operator action. */
 const refusals = {
   /** Another replica leads, or this leader has not applied its first entry. */
   not_leader: { isRetryable: true },
@@ -38,7 +41,7 @@ const refusals = {
   leadership_lost: { isRetryable: true },
   /** The replica stopped while the change was in the log: it may have been made. */
   stopped: { isRetryable: true },
-  /** The member to remove leads; it hands leadership over first. */
+  /** The member to remove is the leader, which must transfer leadership first. */
   leader_leaves: { isRetryable: true },
   in_progress: { isRetryable: true },
   /** The node to add is not connected to the leader. */
@@ -46,11 +49,11 @@ const refusals = {
   already_member: { isRetryable: true },
   not_member: { isRetryable: false },
   only_voter: { isRetryable: false },
-  /** The voters that remain and are reachable would be no majority. */
+  /** The remaining reachable voters would not be a majority. */
   unreachable: { isRetryable: false },
   /** The leader is to leave and no other voter can lead. */
   no_successor: { isRetryable: false },
-  /** The request did not prove that it may change members. */
+  /** The request is not authorized to change membership. */
   not_allowed: { isRetryable: false },
 } as const
 
@@ -76,18 +79,18 @@ export function refused(code: ChangeRefusal, reason: string): RefusedChange {
 export interface MemberView {
   readonly nodeId: number
   readonly role: 'voter' | 'learner'
-  /** Whether the reporting node received a message from it lately. */
+  /** Whether the reporting node has recently received a message from this member. */
   readonly isActive: boolean
-  /** The last entry that it is known to hold; on a leader alone. */
+  /** The last entry that the member is known to have. Only the leader knows this. */
   readonly matchIndex: number
 }
 
-/** A learner this close to the end is as good as caught up. */
+/** A learner within this many entries of the commit index counts as caught up. */
 const learnerLagMax = 64
 
 const majorityOf = (voters: number): number => Math.floor(voters / 2) + 1
 
-/** `isHeard`: whether a message from a node came lately. */
+/** Lists the members. `isHeard` tells whether a node has sent a message recently. */
 export function membersOf(
   status: Status,
   confState: ConfState,
@@ -106,7 +109,7 @@ export function membersOf(
   ]
 }
 
-/** Why a change may not be made now; `undefined` where it may. */
+/** Returns the reason why a change is not allowed now, or `undefined` if it is allowed. */
 export function refusalOf(change: MemberChange, members: readonly MemberView[]): RefusedChange | undefined {
   return change.type === 'add' ? refusalOfAdding(change, members) : refusalOfRemoving(change.nodeId, members)
 }
@@ -152,9 +155,9 @@ export interface Promotion {
 }
 
 /**
- * A learner that may vote from now on: it has caught up, it was heard from lately, and the voters that were heard
- * from lately are a majority with it, of the old set and of the new one. `replacesOf`: which voter a learner is to
- * replace.
+ * Finds a learner that can be promoted. It must be caught up and recently active, and the active voters must
+ * be a majority of both the old and the new configuration. `replacesOf` returns the voter that a learner is
+ * meant to replace.
  */
 export function promotionOf(
   status: Status,
@@ -182,7 +185,7 @@ function hasMajority(voters: readonly MemberView[]): boolean {
   return voters.filter(({ isActive }) => isActive).length >= majorityOf(voters.length)
 }
 
-/** The voter to hand leadership to: the reachable one that has most of the log. */
+/** Picks the next leader: the reachable voter with the longest log. */
 export function successorOf(self: number, members: readonly MemberView[]): number | undefined {
   const others = members.filter(
     ({ nodeId, role, isActive }) => nodeId !== self && role === 'voter' && isActive,

@@ -1,27 +1,28 @@
 /**
- * Batches of commands that wait for the log, and for their replies.
+ * Tracks command batches from the time they are queued until their replies are known.
  *
  *   add ──► queued ──► proposed ──► in flight at (index, term) ──► applied there: the replies
  *             ▲                                                ├─► an entry of a later term was applied at or before
  *             │                                                │   that index: not proposed
  *             └────────────────────────────────────────────────┴── it, or one before it, was cut: what has not run
  *
- * Invariant: every batch settles exactly once, by the entry that carries it or by the reason why there is none;
- * `unknown` only where the entry may still be committed, or a part of the batch has run. An entry is known by index and term, because a later term may
- * put another one at the same index. Commands that wait, queued and in flight, are bounded in number and bytes: who
- * adds a batch asks before whether it fits. Stamping and proposing are done by leading.ts.
+ * Every batch settles exactly once, with replies or an error code. The code is `unknown` only if the entry
+ * may still be committed or part of the batch has run. An entry is identified by index and term, because a
+ * later term may put another entry at the same index. An entry is "cut" when the state machine stops partway
+ * through it at its work limit. Callers must check `commandsLeft` and `bytesLeft` before adding a batch.
+ *
  * Source: Raft dissertation §3.5 (log matching); docs/reference/spec.md STORE10, STORE11, ENTRY6.
  */
 import { assert } from '../../lib/runtime/assert.ts'
 import type { ClusterErrorCode } from '../cluster.ts'
 
 export interface PendingBatch<Reply> {
-  /** Commands in it. */
+  /** Number of commands in the batch. */
   readonly count: number
   readonly byteLength: number
-  /** Absent: 0. */
+  /** Default: 0. */
   readonly lane?: number
-  /** The tick at which its caller waits no longer. */
+  /** The tick at which the batch times out. */
   readonly untilTick: number
   readonly settle: (outcome: readonly Reply[] | ClusterErrorCode) => void
 }
@@ -30,20 +31,20 @@ export interface PendingBatch<Reply> {
 interface EntryInFlight<Batch> {
   readonly index: number
   readonly term: number
-  /** Of its first batch; an entry that may be cut has no other. */
+  /** The lane of the first batch. An entry that can be cut contains only one lane. */
   readonly lane: number
   /** Empty once their callers were answered `unknown`. */
   batches: readonly Batch[]
   readonly untilTick: number
 }
 
-/** What may wait, queued and in flight together. */
+/** Limits on queued and in-flight commands together. */
 export interface PendingLimits {
   readonly commandsMax: number
   readonly commandBytesMax: number
 }
 
-/** A batch without its first `count` commands. */
+/** Returns a batch without its first `count` commands. */
 export type RestOf<Batch> = (batch: Batch, count: number) => Batch
 
 export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
@@ -54,7 +55,7 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
   #inFlight: EntryInFlight<Batch>[] = []
   #queuedCommands = 0
   #inFlightCommands = 0
-  /** Of all commands that wait. */
+  /** Total size of the queued and in-flight commands. */
   #bytes = 0
   #unknownCount = 0
 
@@ -76,7 +77,7 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
     return this.#inFlightCommands
   }
 
-  /** Commands that were answered `unknown`, so far. */
+  /** Total number of commands answered `unknown`. */
   get unknownCount(): number {
     return this.#unknownCount
   }
@@ -93,7 +94,7 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
     return count
   }
 
-  /** How many more commands may wait, and how many bytes of them. */
+  /** How many more commands may be added. */
   get commandsLeft(): number {
     return this.#limits.commandsMax - this.#queuedCommands - this.#inFlightCommands
   }
@@ -131,8 +132,9 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
   }
 
   /**
-   * The entry (index, term) was applied; `replies` are those of its commands that ran, and `isCut` says that it stopped before
-   * the last one. Terms never fall along a log, so no entry in flight of an earlier term can be at this index or after it.
+   * Settles the batches of the applied entry (index, term). `replies` belong to the commands that ran, and
+   * `isCut` means that the entry stopped before its last command. Terms never decrease along a log, so
+   * in-flight entries of earlier terms have been overwritten.
    */
   applied(index: number, term: number, replies: readonly Reply[], isCut = false): void {
     this.#settleOverwritten(term)
@@ -153,15 +155,16 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
     if (isCut) this.#queueAgain(first.lane, first.batches.slice(done), replies.slice(from))
     else if (done < first.batches.length) {
       assert(replies.length === 0, 'an entry that is not cut runs all of its commands or none')
-      // It follows a cut that a snapshot has hidden.
+      // The entry was skipped because of an earlier cut, which this replica missed by installing a snapshot.
       this.#inFlightCommands -= commandsIn(first.batches)
       this.#settleAll(first.batches, 'unavailable')
     }
   }
 
   /**
-   * An entry was cut in the first of `batches`, after `replies`. No entry in flight in its lane will run a command, so all of
-   * it is queued again, in order and before what came later.
+   * Requeues work after an entry was cut in its first unfinished batch, which got `replies` so far. Later
+   * in-flight entries of that lane will run no commands, so their batches are requeued too, in order and
+   * ahead of newer batches.
    */
   #queueAgain(lane: number, [first, ...others]: readonly Batch[], replies: readonly Reply[]): void {
     const own = first === undefined ? [] : [this.#continued(first, replies), ...others]
@@ -173,7 +176,7 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
     this.#queued = [...again, ...this.#queued]
   }
 
-  /** What is left of a batch whose first commands have these replies. It settles the whole batch. */
+  /** Returns the remainder of a partly executed batch. Settling the remainder settles the whole batch. */
   #continued(batch: Batch, replies: readonly Reply[]): Batch {
     if (replies.length === 0) return batch
     const { byteLength, count, settle } = batch
@@ -181,25 +184,27 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
     this.#bytes -= byteLength - rest.byteLength
     const settleWhole: Batch['settle'] = (outcome) => {
       if (typeof outcome !== 'string') return settle([...replies, ...outcome])
-      // "Not proposed" is not true of all of it.
+      // Part of the batch has run, so the caller must not be told that it was not proposed.
       this.#unknownCount += outcome === 'unknown' ? replies.length : count
       settle('unknown')
     }
     return { ...rest, settle: settleWhole }
   }
 
-  /** A snapshot replaced everything up to (index, term): the outcome of what was proposed there is not known. */
+  /**
+   * A snapshot replaced the log up to (index, term), so the outcome of proposals in that range is unknown.
+   */
   skipTo(index: number, term: number): void {
     this.#settleInFlight((entry) => entry.index <= index && entry.term <= term, 'unknown')
     this.#settleOverwritten(term)
   }
 
-  /** What is queued, all of it by default, will not be proposed. */
+  /** Fails the matching queued batches (default: all) as `unavailable`. */
   dropQueued(isMeant: (batch: Batch) => boolean = () => true): void {
     this.#settleQueued(isMeant, 'unavailable')
   }
 
-  /** Settles what has waited past its time: queued as not proposed, in flight as unknown. */
+  /** Fails timed-out batches: queued ones as `unavailable`, in-flight ones as `unknown`. */
   expire(tick: number): void {
     this.#settleQueued(({ untilTick }) => untilTick <= tick, 'unavailable')
     for (const entry of this.#inFlight) {
@@ -211,7 +216,7 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
     this.#forgetAnswered()
   }
 
-  /** The replica ends, for this reason: the outcome of commands in flight is unknown. */
+  /** Fails queued batches with `code` and in-flight batches as `unknown`, because the replica is stopping. */
   end(code: ClusterErrorCode): void {
     this.#settleQueued(() => true, code)
     this.#settleInFlight(() => true, 'unknown')
@@ -219,7 +224,7 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
 
   #settleOverwritten(term: number): void {
     const first = this.#inFlight[0]
-    // The usual case, which should cost nothing.
+    // Fast path for the usual case.
     if (first === undefined || first.term >= term) return
     this.#settleInFlight((entry) => entry.term < term, 'unavailable')
   }
@@ -249,7 +254,9 @@ export class PendingCommands<Batch extends PendingBatch<Reply>, Reply> {
     }
   }
 
-  /** Entries of an earlier term whose callers were all answered; those of the last term still bound what is proposed. */
+  /**
+   * Drops answered entries of earlier terms. Those of the last term still count towards the in-flight limit.
+   */
   #forgetAnswered(): void {
     const lastTerm = this.#inFlight.at(-1)?.term
     const isDone = (entry: EntryInFlight<Batch>): boolean =>

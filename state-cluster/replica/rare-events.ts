@@ -1,15 +1,13 @@
 /**
- * What is rare in a replica and worth a count and a log line.
+ * Infrequent replica events that are worth a metric and a log line.
  *
- * A replica reports each through one port, when it happens. Invariant: the labels of an event are the closed lists
- * here; nothing that a client sends is among them. Counting and logging are done by node.ts and the roles.
+ * A replica reports them through its `onRare` port. Metric labels come only from the fixed lists in this
+ * file, never from client input.
+ *
  * Source: docs/reference/spec.md RARE1.
  */
 
-/**
- * Why a member gets a snapshot: the log no longer reaches it, it holds nothing yet, or the transfer before this one
- * broke.
- */
+/** Why a member needs a snapshot: the log was compacted, the member is new, or the last transfer failed. */
 export const snapshotReasons = ['compacted', 'new_member', 'broken'] as const
 export type SnapshotReason = (typeof snapshotReasons)[number]
 
@@ -22,14 +20,14 @@ export type RareEvent =
     }
   | { readonly type: 'snapshot_broken'; readonly to: number; readonly index: number; readonly cause: string }
   | { readonly type: 'snapshot_installed'; readonly index: number; readonly reason: SnapshotReason }
-  /** It asks for votes. */
+  /** This replica started an election. */
   | { readonly type: 'campaign'; readonly term: number }
   | { readonly type: 'elected'; readonly term: number }
-  /** It asked another member to lead. */
+  /** This replica started a leadership transfer. */
   | { readonly type: 'handover'; readonly to: number }
-  /** Entries wait for `ms` before they are written, because the state falls behind on its way to the disk. */
+  /** Log writes are delayed by `ms`, because checkpoints are falling behind. */
   | { readonly type: 'slowdown'; readonly ms: number }
-  /** An entry of this leader had more work than it may do. */
+  /** An entry proposed by this leader hit the work limit and was cut short. */
   | { readonly type: 'entry_cut'; readonly index: number }
-  /** Commands whose callers cannot know whether they count. */
+  /** Commands whose callers cannot know whether they took effect. */
   | { readonly type: 'unknown_outcomes'; readonly count: number }

@@ -1,7 +1,9 @@
 /**
- * Linearizable reads of one group that wait for their read index.
- * Invariant: every request is answered once: by the index that Raft has confirmed, or by `undefined` when leadership is
- * lost or the confirmation does not come in time.
+ * Tracks the linearizable reads of one group that are waiting for a read index.
+ *
+ * Every request resolves once: with the index that Raft confirmed, or with `undefined` after a timeout or a
+ * loss of leadership.
+ *
  * Source: docs/internals/raft.md, duty 16; Raft dissertation §6.4.
  */
 import type { ReadState } from '../raft/index.ts'
@@ -17,7 +19,7 @@ export class ReadIndex {
   readonly #waiting = new Map<number, Waiting>()
   #lastId = 0
 
-  /** Adds a request: its context for Raft, and the promise of its index. */
+  /** Registers a read. Returns the context to pass to Raft and a promise of the read index. */
   add(untilTick: number): { context: Uint8Array; index: Promise<number | undefined> } {
     this.#lastId += 1
     const id = this.#lastId

@@ -1,14 +1,16 @@
 /**
- * One replica of one group: it joins Raft, the state machine and the disk.
+ * One replica of one group. It connects Raft, the state machine and the disk.
  *
  *       add ─► queue ─► one entry a turn ─► Raft ─┬─► MsgStorageAppend ─► store ─► responses ─┐
  *   tick, step ──────────────────────────────────►│                                           ├─► Raft
  *                 replies, feed ◄── machine ◄─────┴─◄ MsgStorageApply ◄───────────────────────┘
  *
- * This file is the trunk: each turn it drains Ready, writes, sends and applies. Invariant: nothing is acknowledged,
- * and no promise to a peer leaves, before what it rests on is durable; every committed entry is applied once, in
- * order. A failing disk, a damaged value or a broken invariant ends the replica: it answers nothing more, and reports
- * why, once, to `onFatal`. Clock, randomness, disk and peers are ports, so the simulator runs this very code.
+ * In each iteration ("turn") the replica drains Raft's Ready, writes, sends and applies. No acknowledgement,
+ * to a client or a peer, is sent before the data it depends on is durable. Every committed entry is applied
+ * once, in order. A disk failure, a damaged value or a broken invariant stops the replica, which reports the
+ * cause once to `onFatal`. The clock, randomness, disk and peers are injected, so the simulator runs this
+ * same code.
+ *
  * Source: docs/internals/raft.md, the caller's duties and the replica's turn.
  */
 
@@ -67,11 +69,11 @@ import { checkStaleFolder, type OwnLog } from './stale-folder.ts'
 import { type HouseTime, StampClock } from './stamp-clock.ts'
 import { checkStartClock } from './start-clock.ts'
 
-/** States are compared beside checkpoints at most so often. */
+/** The shortest interval between the state comparisons that checkpoints trigger. */
 const compareMsMin = 1_000
-/** How often a leader says which part of the log members need. */
+/** Interval at which a leader announces which part of the log the members still need. */
 const neededMs = 1_000
-/** When a member that took no snapshot is offered one again. */
+/** Delay before a member that refused a snapshot is offered one again. */
 const refusedMs = 1_000
 
 export class Replica {
@@ -97,17 +99,17 @@ export class Replica {
   readonly #transfers: SnapshotTransfer
   readonly #arrival: SnapshotArrival
   readonly #members: GroupMembers
-  /** A MsgSnap whose rows are here; stepped when everything handed out is applied. */
+  /** A MsgSnap whose rows have arrived. It is passed to Raft once the apply queue is empty. */
   #heldSnapshot: Message | undefined
   readonly #divergence = new Divergence()
-  /** When this replica last had all compare their states. */
+  /** The tick at which this replica last triggered a state comparison. */
   #comparedTick = 0
   readonly #onProgress: ReplicaStart['onProgress']
-  /** Batches of committed entries that Raft has handed out and the machine has not seen. */
+  /** Batches of committed entries that are waiting to be applied. */
   readonly #applyQueue: Message[] = []
   readonly #replayUpTo: number
   #tick = 0
-  /** Role and unknown outcomes as they were last noted. */
+  /** The role and the count of unknown outcomes when they were last reported. */
   #notedRole: StateType = 'StateFollower'
   #notedUnknown = 0
   #cancelTick: CancelTimer | undefined
@@ -117,9 +119,7 @@ export class Replica {
   #end: ClusterError | undefined
   readonly #failed = (error: unknown): void => this.#fail(asError(error))
 
-  /**
-   * Loads the checkpoint. The log after it is replayed by turns once `start` is called. Rejects with StoreError.
-   */
+  /** Loads the checkpoint. The log after it is replayed gradually after `start`. Rejects with StoreError. */
   static async open(start: ReplicaStart): Promise<Replica> {
     const { groupId, ports, onProgress } = start
     const { store, machine, timing } = ports
@@ -204,7 +204,7 @@ export class Replica {
     this.#replayUpTo = this.#log.lastIndex()
   }
 
-  /** Whether some of the history is removed and still on the disk, as far as the last checkpoint goes. */
+  /** Whether history that the last checkpoint counts as removed is still on disk. */
   get isRemoving(): boolean {
     return this.#removal.isDue
   }
@@ -226,7 +226,7 @@ export class Replica {
     })
   }
 
-  /** Resolves when others have had their turns. */
+  /** Yields to the event loop. */
   readonly #pause = (): Promise<void> => new Promise((resolve) => this.#ports.timing.afterTurn(resolve))
 
   #newTransfers(): SnapshotTransfer {
@@ -277,7 +277,7 @@ export class Replica {
     })
   }
 
-  /** Begins to take part. A replica that is the only voter campaigns at once. */
+  /** Starts the replica. If it is the only voter, it campaigns immediately. */
   start(): void {
     this.#guard(() => {
       this.#checkpointing.finish()
@@ -289,14 +289,14 @@ export class Replica {
     })
   }
 
-  // ── What comes in ────────────────────────────────────────────────────────────────────────────────────
+  // ── Input ────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Whether all that was in the log at the start is applied, or was replaced. */
+  /** Whether every entry that was in the log at startup has been applied or replaced. */
   get hasReplayed(): boolean {
     return this.#applied.appliedIndex >= this.#replayUpTo
   }
 
-  /** Proposes a command of this process, with the others of this turn. */
+  /** Proposes a command from this process, batched with the others of this iteration. */
   add(command: Command, followers = 0, lane?: Lane): Added {
     if (this.#end) return this.#end.code
     this.#deferTurn()
@@ -313,21 +313,22 @@ export class Replica {
     return this.#leading.admits(command)
   }
 
-  /** Proposes a batch of another process. Resolves when it is committed and applied, or with why it is not. */
+  /** Proposes a batch from another process. Resolves with its replies once applied, or with an error code. */
   take(batch: CommandBatch): Promise<BatchOutcome> {
     if (this.#end) return Promise.resolve(this.#end.code)
     this.#deferTurn()
     return this.#leading.take(batch)
   }
 
-  /** A message of a peer's replica. A MsgSnap comes after its rows went to `receiveSnapshot`. */
+  /** Handles a message from a peer. A MsgSnap arrives after its rows were passed to `receiveSnapshot`. */
   step(message: Message): void {
     if (this.#end) return
     this.#guard(() => {
       this.#members.received(message.from, this.#tick)
       this.#logKeeping.heard(message.from, this.#tick)
       if (message.type === 'MsgSnap') this.#heldSnapshot = message
-      // It follows the snapshot, which is not in the log yet: a refusal would bring another one. It comes again.
+      // Drop a MsgApp while a snapshot is held. Rejecting it would trigger another snapshot, and the leader
+      // resends it anyway.
       else if (message.type !== 'MsgApp' || this.#heldSnapshot === undefined) {
         checkStaleFolder(message, this.#ownLog())
         this.#raft.step(message)
@@ -336,16 +337,18 @@ export class Replica {
     })
   }
 
-  /** Where the rows of a peer's snapshot go; `undefined`: not now, or it would bring nothing. */
+  /**
+   * Returns a sink for a peer's snapshot rows, or `undefined` if the replica is busy or does not need them.
+   */
   receiveSnapshot({ snapshot }: Message): SnapshotSink | undefined {
     const isBusy = this.#end !== undefined || this.#heldSnapshot !== undefined
     if (isBusy || this.#writer.isInstalling || snapshot === null) return undefined
-    // A new leader asks for it because of an answer from before the last one was installed.
+    // A new leader may offer a snapshot because of a response sent before the last one was installed.
     if (snapshot.metadata.index <= this.#raft.basicStatus().commit) return undefined
     return this.#arrival.receive(snapshot)
   }
 
-  /** What was sent to a node did not arrive. */
+  /** Reports that a message to a node was not delivered. */
   unreachable(nodeId: number): void {
     this.#guard(() => {
       this.#raft.reportUnreachable(nodeId)
@@ -354,7 +357,7 @@ export class Replica {
   }
 
   /**
-   * The process of a node has ended, as its closed connection shows. If it led, a fast election begins.
+   * Reports that a node's connection closed because it exited. If it was the leader, starts a fast election.
    */
   peerGone(nodeId: number): void {
     this.#members.gone(nodeId)
@@ -379,7 +382,7 @@ export class Replica {
     return this.#leading.isLeader
   }
 
-  /** The index that a linearizable read waits for; `undefined` where this replica cannot say. */
+  /** The index that a linearizable read must wait for, or `undefined` if this replica cannot confirm one. */
   readIndex(): Promise<number | undefined> {
     return this.#leading.isLeader ? this.confirmedCommitIndex() : Promise.resolve(undefined)
   }
@@ -395,7 +398,7 @@ export class Replica {
     return index
   }
 
-  /** Another node says that members need the log after this index. If it leads, it knows. */
+  /** Handles a node's announcement that members need the log after this index. Only the leader's counts. */
   logNeeded(nodeId: number, index: number): void {
     if (nodeId === this.#raft.basicStatus().lead) this.#logKeeping.noteNeeded(index, this.#tick)
   }
@@ -413,7 +416,9 @@ export class Replica {
     })
   }
 
-  /** A snapshot of this leader would be as of its checkpoint: the next leader has the log after it, too. */
+  /**
+   * Includes this leader's checkpoint index, so that the next leader has the log that follows its snapshot.
+   */
   #tellNeeded(): void {
     if (!this.#leading.isLeader || this.#tick % Math.ceil(neededMs / this.#settings.tickMs) !== 0) return
     this.#ports.onNeeded?.(Math.min(this.#keepAfter(), this.#applied.checkpointer.position.index))
@@ -437,7 +442,7 @@ export class Replica {
     this.#compare(this.#nodeId, index, hash)
   }
 
-  /** A leader that makes a checkpoint has all replicas compare their states beside it; not again within a second. */
+  /** Proposes an empty entry, at which all replicas compare state hashes. At most once per second. */
   #compareStates(): void {
     if (!this.#leading.isReady || this.#members.voters.length === 1) return
     if ((this.#tick - this.#comparedTick) * this.#settings.tickMs < compareMsMin) return
@@ -455,7 +460,7 @@ export class Replica {
     )
   }
 
-  /** Resolves when all that is applied now is in a checkpoint. Rejects when the replica ends before. */
+  /** Resolves when everything applied so far is checkpointed. Rejects if the replica stops first. */
   async checkpointed(): Promise<void> {
     const { appliedIndex } = this.#applied
     const { clock } = this.#ports.timing
@@ -477,12 +482,12 @@ export class Replica {
     return this.#members.view(this.#tick)
   }
 
-  /** Records which folder a member has, where the log has not named it. Resolves when that is durable. */
+  /** Records a member's incarnation (data folder id) if the log has none. Resolves when that is durable. */
   noteIncarnation(nodeId: number, incarnation: string): Promise<void> {
     return this.#members.note(nodeId, incarnation)
   }
 
-  /** Changes the membership by one node. Resolves when that is applied here, or with the reason why it is not. */
+  /** Changes the membership by one node. Resolves when the change is applied here or is refused. */
   change(change: MemberChange): Promise<ChangeOutcome> {
     if (this.#end || !this.#leading.isReady) {
       return Promise.resolve(refused('not_leader', 'this replica is not the leader of the group: retry'))
@@ -510,7 +515,9 @@ export class Replica {
     return this.#members.voters
   }
 
-  /** What it says of house time to the others, while it leads or where it has counted it. */
+  /**
+   * The cluster time to report to peers. `undefined` unless this replica leads or its clock is synchronized.
+   */
   houseTime(): HouseTime | undefined {
     const { isCounted } = this.#stampClock
     if (this.#end || !(this.#leading.isReady || isCounted)) return undefined
@@ -519,28 +526,31 @@ export class Replica {
     return houseMs === 0 ? undefined : { houseMs, isCounted, shifts }
   }
 
-  /** What another node says of house time, give or take `errorMs`: the leader counts, and who has counted where this has not. */
+  /**
+   * Handles a peer's cluster time, accurate to `errorMs`. The leader's is used, and so is that of a
+   * synchronized peer while this replica is not synchronized.
+   */
   heardHouseTime(nodeId: number, time: HouseTime, errorMs: number): void {
     const isOfLeader = nodeId === this.#raft.basicStatus().lead
-    // Another has applied a shift that this has not, or the other way round.
+    // The times are not comparable if only one of the two replicas has applied a clock shift.
     if (time.shifts !== this.#applied.state.group.shifts) return
     if (this.#end || !(isOfLeader || (time.isCounted && !this.#stampClock.isCounted))) return
     this.#stampClock.heard(time, errorMs, this.#applied.state.group.lastAtMs)
   }
 
-  /** A lone voter that has time to take over from its own clock looks at it first. Throws ClockError. */
+  /** A sole voter checks that its wall clock is plausible before adopting it. Throws ClockError. */
   #checkClock(): void {
     if (this.#settings.acceptClock || this.#members.voters.length > 1 || this.#stampClock.isCounted) return
     checkStartClock(this.#applied.state.group.lastAtMs, this.#ports.timing.clock.nowMs())
   }
 
-  /** How far house time is from what the voters' wall clocks agree on (ms, positive: ahead), on its leader. */
+  /** Cluster time minus the voters' agreed wall time, in ms. Known only on the leader. */
   houseOffsetMs(): number | undefined {
     const agreed = this.#wallClocks.agreed(this.#members.voters)
     return agreed && this.#leading.isReady ? this.#stampClock.nowMs() - agreed.wallMs : undefined
   }
 
-  /** A leader whose own clock is off hands over to a node whose clock is not. */
+  /** If the leader's wall clock is wrong, transfers leadership to a node whose clock is right. */
   #leadByRightClock(): void {
     const { voters } = this.#members
     const isRight = (nodeId: number): boolean => {
@@ -551,19 +561,21 @@ export class Replica {
     if (ownMs !== undefined && !isRight(this.#nodeId)) this.#members.handOver(this.#tick, isRight)
   }
 
-  /** Calls the listener for each applied entry with events or outbox entries, in order; gives what ends that. */
+  /**
+   * Calls the listener for each applied entry with events or outbox entries. Returns an unsubscribe function.
+   */
   subscribe(listener: FeedListener): () => void {
     return this.#feed.subscribe(listener)
   }
 
   // ── Reads and status ────────────────────────────────────────────────────────────────────────────────
 
-  /** The state as far as it is applied, for status and tests; also when the replica has ended. */
+  /** The applied state, for status and tests. It stays available after the replica has stopped. */
   get applied(): AppliedState {
     return this.#applied
   }
 
-  /** Reads the applied state. Throws ClusterError when the replica has ended, as it does by a damaged value. */
+  /** Reads the applied state. Throws ClusterError if the replica has stopped; a damaged value stops it. */
   read<T>(work: (applied: AppliedState) => T): T {
     if (this.#end) throw this.#end
     if (this.#writer.isInstalling) {
@@ -578,7 +590,7 @@ export class Replica {
     }
   }
 
-  /** Resolves when commands are taken here. Rejects when the replica ends before. */
+  /** Resolves when this replica accepts commands. Rejects if it stops first. */
   whenReady(): Promise<void> {
     if (this.#end) return Promise.reject(this.#end)
     if (this.#leading.isReady) return Promise.resolve()
@@ -608,8 +620,8 @@ export class Replica {
   }
 
   /**
-   * Takes no more commands, makes a last checkpoint, and ends. Commands in flight get `unknown`. The store is the
-   * caller's to close, afterwards.
+   * Stops accepting commands and writes a final checkpoint. Commands in flight get `unknown`. The caller
+   * closes the store afterwards.
    */
   async stop(): Promise<void> {
     if (this.#end) return
@@ -626,7 +638,7 @@ export class Replica {
 
   // ── Turns ────────────────────────────────────────────────────────────────────────────────────────────
 
-  /** After the caller's turn, together with everything that comes in until then. */
+  /** Schedules an iteration after the current event-loop iteration, so that input is batched. */
   #deferTurn(): void {
     if (this.#turnIsDeferred || this.#end) return
     this.#turnIsDeferred = true
@@ -636,7 +648,7 @@ export class Replica {
     })
   }
 
-  /** As soon as this call is over: a write has ended, and callers wait for what follows. */
+  /** Schedules an iteration as a microtask, because a write has finished and callers are waiting. */
   #turnSoon(): void {
     if (this.#turnIsSoon || this.#end) return
     this.#turnIsSoon = true
@@ -649,7 +661,7 @@ export class Replica {
   #turn(): void {
     this.#leading.proposeQueued()
     this.#drain()
-    // Before applying, so that it hashes events of earlier turns, which are answered.
+    // Hash before applying, so that only events whose commands were already answered are hashed.
     this.#applied.ledger?.hashBatch()
     this.#stepHeldSnapshot()
     const batch = this.#applyQueue.shift()
@@ -684,7 +696,7 @@ export class Replica {
     })
   }
 
-  /** Hands out every Ready of Raft. */
+  /** Processes every pending Ready from Raft. */
   #drain(): void {
     while (this.#raft.hasReady()) {
       const { messages, softState, readStates } = this.#raft.ready()
@@ -751,21 +763,21 @@ export class Replica {
 
   // ── Installing a snapshot ───────────────────────────────────────────────────────────────────────────
 
-  /** The core takes on a snapshot's members at once, so everything older must have been applied. */
+  /** Raft adopts a snapshot's membership immediately, so all older entries must be applied first. */
   #stepHeldSnapshot(): void {
     const held = this.#heldSnapshot
     if (held === undefined) return
     this.#checkpointing.hurry()
     if (this.#applyQueue.length > 0 || this.#checkpointing.isBusy) return
     const { term, lead } = this.#raft.basicStatus()
-    // Who sent it leads no more. What it holds is committed in any term, so it is as good as from the present leader,
-    // whose own would be another whole transfer.
+    // The sender is no longer the leader, but a snapshot holds only committed state. Treating it as sent by
+    // the current leader saves a second full transfer.
     const isLate = held.term < term
     if (isLate && lead === NONE) return
     this.#heldSnapshot = undefined
     if (lead !== this.#nodeId) this.#raft.step(isLate ? { ...held, term, from: lead } : held)
     this.#drain()
-    // The core had no use for it: its log has the entries.
+    // Raft ignored the snapshot because its log already has those entries.
     if (!this.#writer.isInstalling) this.#arrival.done()
   }
 
@@ -784,8 +796,8 @@ export class Replica {
   // ── Applying ─────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * MsgStorageApply: its entries, then its responses, then what they brought is reported. Few bytes can be much work, so the
-   * entries after as many events as one entry may make wait for the next turn.
+   * Handles a MsgStorageApply: applies its entries, reports progress and delivers its responses. Small
+   * entries can cause much work, so after `workPerEntryMax` events the rest waits for the next iteration.
    */
   #applyBatch(message: Message): void {
     const { isReady: wasReady, knowsTime: knewTime } = this.#leading
@@ -835,7 +847,7 @@ export class Replica {
     this.#report(entry, applied)
   }
 
-  /** Gives the feed what came of an entry. */
+  /** Publishes the results of an entry to the feed. */
   #report({ index }: Entry, applied: Applied): void {
     const { events: all, firstPosition, outboxCount, gained, traces } = applied
     this.#stampClock.applied(this.#applied.state.group.lastAtMs)
@@ -860,9 +872,9 @@ export class Replica {
     })
   }
 
-  // ── The end ──────────────────────────────────────────────────────────────────────────────────────────
+  // ── Stopping ─────────────────────────────────────────────────────────────────────────────────────────
 
-  /** Work of a timer or a transfer, and the turn that follows from it. */
+  /** Runs the work of a timer or a transfer, then schedules an iteration. */
   #guardedTurn(work: () => void): void {
     this.#guard(() => {
       work()
@@ -870,7 +882,7 @@ export class Replica {
     })
   }
 
-  /** Everything that runs by itself runs in here: what it throws ends the replica. */
+  /** Wraps all background work. An exception stops the replica. */
   #guard(work: () => void): void {
     if (this.#end) return
     try {

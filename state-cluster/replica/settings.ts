@@ -1,8 +1,5 @@
 /**
- * The ports, settings and status of a replica.
- *
- * The behaviour is in replica.ts.
- * Invariant: every bound of a replica is here or beside the loop that it bounds, with its unit.
+ * The ports (injected dependencies), settings and status of a replica.
  */
 
 import type { Timing } from '../../lib/wire/timing.ts'
@@ -19,7 +16,7 @@ import type { RareEvent } from './rare-events.ts'
 
 export interface AppliedEntry {
   readonly index: number
-  /** Its stamp. */
+  /** The entry's timestamp. */
   readonly atMs: number
   readonly isLeader: boolean
   readonly traced: readonly TracedEvent[]
@@ -27,70 +24,72 @@ export interface AppliedEntry {
 
 export interface ReplicaPorts {
   readonly store: Store
-  /** What is left for after a turn by all groups of a process runs in one go, so that their writes share a sync. */
+  /** All groups of a process run their `afterTurn` work together, so that their writes share one fsync. */
   readonly timing: Timing
-  /** To the replicas of the same group on other nodes. */
+  /** Sends to the replicas of the same group on other nodes. */
   readonly transport: Pick<PeerTransport, 'send' | 'sendSnapshot'>
-  /** The replica has ended and cannot continue; called once. The process is to end. */
+  /** Called once when the replica has failed and cannot continue. The process should exit. */
   readonly onFatal: (error: Error) => void
-  /** Default the auction machine as it is. */
+  /** Default: the production state machine. */
   readonly machine?: Machine
-  /** The state's hash as of an index at which all replicas report theirs. */
+  /** Called with the state hash at each index where replicas compare hashes. */
   readonly onHash?: (index: number, hash: string) => void
-  /** For the other nodes, from a leader: members need the log after this index. */
+  /** Called on a leader to tell the other nodes that members need the log after this index. */
   readonly onNeeded?: (index: number) => void
-  /** Default this machine's alone. */
+  /** Default: only this machine's clock. */
   readonly wallClocks?: WallClocks
-  /** Which timeline the state must be in before commands are taken; default whichever it is in. */
+  /** The timeline that the state must be in before commands are accepted. Default: the current one. */
   readonly timeline?: () => string | undefined
-  /** Numbers of the features that a new group begins with: what all its members know. Default: what this build knows. */
+  /** The features that a new group starts with, which all members must know. Default: all in this build. */
   readonly features?: () => readonly number[]
-  /** What is rare, for counts and log lines. */
+  /** Receives infrequent events, for metrics and logs. */
   readonly onRare?: (event: RareEvent) => void
-  /** Requests that are followed are applied: their trace contexts. */
+  /** Called with the trace contexts of traced requests when they are applied. */
   readonly onTraces?: (traces: readonly string[], entry: AppliedEntry) => void
-  /** Where the members of this group are, after each change. */
+  /** Called with the members' addresses after each membership change. */
   readonly onMembers?: (members: Members) => void
 }
 
 export interface ReplicaSettings {
-  /** Raft's clock. Default 25 ms. */
+  /** The length of a Raft tick. Default 25 ms. */
   readonly tickMs: number
   /** Ticks between a leader's heartbeats. Default 2. */
   readonly heartbeatTicks: number
-  /** Ticks without a leader before an election, up to twice as many. Default 12. */
+  /** The election timeout in ticks, randomized up to twice this value. Default 12. */
   readonly electionTicks: number
-  /** Commands that may wait, queued and in flight together; beyond: `overloaded`. Default 20,000. */
+  /** The most commands queued and in flight together. Further ones get `overloaded`. Default 20,000. */
   readonly commandsMax: number
-  /** Bytes of the commands that wait, at the most that they can take in the log. Default 64 MiB. */
+  /** The most encoded bytes of commands queued and in flight together. Default 64 MiB. */
   readonly commandBytesMax: number
   /** How long a command waits for its reply. Default 5 s. */
   readonly proposalTimeoutMs: number
-  /** Entries that are proposed and not yet applied; while so many are, commands gather for the next. Default 4. */
+  /** The most entries proposed but not yet applied. At the limit, commands queue up. Default 4. */
   readonly entriesInFlightMax: number
-  /** Commands in one entry. Default 1,000. */
+  /** The most commands in one entry. Default 1,000. */
   readonly commandsPerEntryMax: number
-  /** Bytes of one entry, unless one command alone is bigger. Default 1 MiB. */
+  /** The largest size of an entry, unless a single command is bigger. Default 1 MiB. */
   readonly entryBytesMax: number
-  /** The end of the log that stays in memory, and on the disk after compaction. Default 16 MiB. */
+  /** Size of the log tail that is cached in memory and kept on disk after compaction. Default 16 MiB. */
   readonly logTailBytesMax: number
-  /** Of the log before that, what a leader keeps on the disk for members that lag. Default 1 GiB. */
+  /** The most additional log that is kept on disk for lagging members. Default 1 GiB. */
   readonly logKeptBytesMax: number
-  /** How long after the last sign of life of a member it does so. Default 5 minutes. */
+  /** How long the log is kept for a member after its last message. Default 5 minutes. */
   readonly memberSilenceMs: number
-  /** For how long a snapshot whose transfer broke may go on where it was. Default 30 s. */
+  /** How long an interrupted snapshot transfer can be resumed. Default 30 s. */
   readonly snapshotResumeMs: number
-  /** Unsaved rows and events at which a checkpoint begins. Default 75,000. */
+  /** Number of unsaved rows and events that triggers a checkpoint. Default 75,000. */
   readonly checkpointRows: number
-  /** Bytes of log at which one begins. Default 32 MiB. */
+  /** Bytes of applied log that trigger a checkpoint. Default 32 MiB. */
   readonly checkpointBytes: number
-  /** Age of the last one at which one begins, if anything changed. Default 30 s. */
+  /** Time since the last checkpoint that triggers another, if anything has changed. Default 30 s. */
   readonly checkpointMs: number
-  /** Rows with one commit of a checkpoint; events, bytes and rows gathered in a turn follow it. Default 128. */
+  /**
+   * Rows per checkpoint commit. The chunk sizes for events, bytes and gathering scale with it. Default 128.
+   */
   readonly checkpointPieceRows: number
-  /** A lone voter starts whatever its machine's clock shows. Default false. */
+  /** Lets a sole voter start even if its wall clock is implausible. Default false. */
   readonly acceptClock: boolean
-  /** As a leader it opens the ledger, once the feature is on. One that is open stays open. Default true. */
+  /** Whether a leader opens the ledger once the feature is on. An open ledger stays open. Default true. */
   readonly opensLedger: boolean
 }
 
@@ -117,14 +116,14 @@ export const defaultReplicaSettings: ReplicaSettings = {
 }
 
 /**
- * Bytes of entries that are applied in one turn, unless a single one is bigger: some ten milliseconds. A follower that
- * catches up on a busy machine must not miss its heartbeats over it.
+ * Bytes of entries applied per iteration, unless a single entry is bigger. This is roughly 10 ms of work, so
+ * a follower that is catching up on a busy machine does not miss heartbeats.
  */
 const applyBytesPerTurn = 32 * 1024
-/** Bytes of a leader's uncommitted entries; beyond, commands stay queued. */
+/** The most bytes of uncommitted entries on a leader. Further commands stay queued. */
 const uncommittedBytesMax = 64 * 2 ** 20
 
-/** How a replica runs Raft. */
+/** Derives the Raft configuration from the replica's settings. */
 export function raftSettingsOf(settings: ReplicaSettings): Omit<Config, 'id' | 'storage' | 'random'> {
   const { electionTicks, heartbeatTicks, entryBytesMax } = settings
   return {
@@ -151,14 +150,14 @@ export interface ReplicaStart {
   readonly nodeId: number
   readonly settings: ReplicaSettings
   readonly ports: ReplicaPorts
-  /** Progress of a start: rows of the checkpoint, then entries of the log after it. */
+  /** Reports startup progress: first the checkpoint's rows, then the log entries after it. */
   readonly onProgress?: (progress: ReplicaProgress) => void
 }
 
 export interface ReplicaProgress {
   readonly phase: 'rows' | 'entries'
   readonly done: number
-  /** Of entries; unknown for rows. */
+  /** Known only in the `entries` phase. */
   readonly total?: number
 }
 
@@ -166,7 +165,7 @@ export interface ReplicaStatus {
   readonly isLeader: boolean
   /** Raft id of the leader; 0: none known. */
   readonly leader: number
-  /** Whether commands are taken: it leads and has applied what was there before. */
+  /** Whether commands are accepted: the replica is the leader and has applied all earlier entries. */
   readonly ready: boolean
   readonly term: number
   readonly commitIndex: number
@@ -174,7 +173,7 @@ export interface ReplicaStatus {
   readonly firstIndex: number
   readonly lastIndex: number
   readonly checkpointIndex: number
-  /** A snapshot is being taken over: nothing is read here until it is. */
+  /** True while a snapshot is being installed. Reads fail meanwhile. */
   readonly isInstalling: boolean
   readonly queuedCommands: number
   readonly inFlightCommands: number

@@ -1,12 +1,14 @@
 /**
- * Takes in the rows of a snapshot from a leader, until they can be installed.
+ * Receives the rows of a leader's snapshot and stages them until they can be installed.
  *
  *   none ──receive──► arriving ──finish──► arrived ──done──► none
  *                        └──abort──► none, with the rows so far kept for the same snapshot
  *
- * Invariant: what comes touches nothing that is in use until the replica installs it; the rows of one snapshot are never
- * among those of another. Rows stay after a transfer that broke, and the next one of the same state goes on after them,
- * also in the middle of the history; blocks of history stay in any case. A restart forgets the rows. Source: docs/reference/spec.md SNAP2, SNAP6, SNAP7.
+ * Staged rows do not touch live data, and rows of different snapshots are never mixed. After an interrupted
+ * transfer the rows are kept, so the next transfer of the same state resumes after them, even in the middle
+ * of the history. A restart discards the staged rows. History blocks are kept in every case.
+ *
+ * Source: docs/reference/spec.md SNAP2, SNAP6, SNAP7.
  */
 
 import { TransportError } from '../../lib/wire/errors.ts'
@@ -23,19 +25,19 @@ import { decodeQuestion } from './snapshot-questions.ts'
 export interface SnapshotArrivalOptions {
   readonly store: Store
   readonly groupId: GroupId
-  /** Resolves when others have had their turns. */
+  /** Yields to the event loop. */
   readonly pause: () => Promise<void>
   /** The disk failed. */
   readonly failed: (error: StoreError) => void
 }
 
-/** What is in the incoming area. */
+/** Describes the contents of the staging area. */
 interface Partial {
-  /** The state that it is of. */
+  /** Identifies the snapshot by index, term and state hash. */
   readonly identity: string
-  /** The last stream whose history is here, as bytes of history-offer.ts. */
+  /** The last stream whose history is complete here, encoded as in history-offer.ts. */
   lastStream: Uint8Array | undefined
-  /** The last row of the state. */
+  /** The key of the last state row received. */
   lastKey: Uint8Array | undefined
 }
 
@@ -55,8 +57,8 @@ export class SnapshotArrival {
   }
 
   /**
-   * Takes the rows of this snapshot; `undefined` while those of an earlier one are here. Throws TransportError
-   * `malformed` where it does not say what it is.
+   * Returns a sink for this snapshot's rows, or `undefined` while an earlier snapshot is still being handled.
+   * Throws TransportError `malformed` if the snapshot's header is unreadable.
    */
   receive(snapshot: Snapshot): SnapshotSink | undefined {
     if (this.#stage !== 'none') return undefined
@@ -66,7 +68,7 @@ export class SnapshotArrival {
     let isOver = false
     /** The last stream of the latest offer: its blocks are on their way. */
     let offeredLast: Uint8Array | undefined
-    /** Empties the area, unless it has rows of this state. */
+    /** Clears the staging area unless it holds rows of this same snapshot. */
     const prepared = async (): Promise<Partial> => {
       if (this.#partial?.identity === identity) return this.#partial
       this.#partial = undefined
@@ -112,15 +114,15 @@ export class SnapshotArrival {
     }
   }
 
-  /** What had arrived is installed, or of no use: the next may come. */
+  /** Call this when the staged snapshot has been installed or discarded, so that another can be received. */
   done(): void {
     this.#stage = 'none'
     this.#partial = undefined
   }
 
   /**
-   * One piece of work on the incoming area at a time, also across transfers: what an aborted one has under way must
-   * not run after the next one has emptied the area. A failing disk is reported to the replica and to the sender.
+   * Serializes work on the staging area, across transfers too: pending work of an aborted transfer must not
+   * run after the next one has cleared the area. A disk failure is reported to the replica and the sender.
    */
   async #inTurn<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#lastWork.then(work)
@@ -131,14 +133,14 @@ export class SnapshotArrival {
     try {
       return await done
     } catch (error) {
-      // Rows that came damaged concern the sender alone.
+      // Rows that arrived damaged fail only the transfer, not this replica.
       if (error instanceof StoreError && error.code !== 'corrupt') this.#options.failed(error)
       throw error
     }
   }
 }
 
-/** What cannot be read came from a peer: nothing here is damaged. */
+/** An unreadable header came from a peer, so it is a transport error and not local corruption. */
 function identityOf(snapshot: Snapshot): string {
   try {
     const { index, term, stateHash } = headOf(snapshot).position
@@ -149,6 +151,6 @@ function identityOf(snapshot: Snapshot): string {
 }
 
 function lastStateKey(groupId: GroupId, rows: readonly StoreRow[]): Uint8Array | undefined {
-  // The rows are the transport's.
+  // Copy the key, because the transport owns the rows' memory.
   return rows.findLast(({ key }) => !isEventKey(groupId, key))?.key.slice()
 }

@@ -1,9 +1,9 @@
 /**
- * What travels in a snapshot beside its rows: its position and the members.
+ * Encodes the header of a snapshot: its log position, state hash and members. The rows are sent separately.
  *
  *   data  [state hash, members]     position and configuration are in Raft's own metadata
  *
- * Invariant: what cannot be read is StoreError `corrupt`. Source: docs/internals/raft.md, the caller's duty 9.
+ * Source: docs/internals/raft.md, the caller's duty 9.
  */
 import type { Snapshot } from '../raft/index.ts'
 import type { CheckpointPosition } from '../storage/checkpoint.ts'
@@ -11,7 +11,6 @@ import { corrupt } from '../storage/layout.ts'
 import { decodeMembers, encodeMembers, type Members } from '../storage/member-record.ts'
 import { pack, unpack } from '../storage/pack.ts'
 
-/** What travels in a snapshot beside its rows. */
 export interface SnapshotHead {
   readonly position: CheckpointPosition
   readonly members: Members

@@ -1,10 +1,10 @@
 /**
- * Installs a snapshot whose rows have arrived.
+ * Installs a snapshot whose rows have arrived: first the members, rows and history, then the loaded state.
  *
- * It installs members, rows and history, and then the state that they make.
- * Invariant: what `begin` gives is committed together with the new log, so that a crash is followed by a start from
- * before or, through `finishInstall`, from after; the state that `finish` gives is loaded from what is durable.
- * How rows arrive is up to snapshot-arrival.ts, the log to log-writer.ts.
+ * The writes from `begin` are committed together with the new log. After a crash the node therefore starts
+ * either from the old state or, through `finishInstall`, from the new one. `finish` loads the state from
+ * durable data.
+ *
  * Source: docs/internals/raft.md, the caller's duty 4; docs/reference/spec.md SNAP2 to SNAP4.
  */
 
@@ -27,7 +27,7 @@ export interface SnapshotInstallerOptions {
   readonly store: Store
   readonly groupId: GroupId
   readonly arrival: SnapshotArrival
-  /** The state before is read no more, and its memory is needed. */
+  /** Frees the old state, whose memory is needed for the new one. */
   readonly release: () => void
   readonly machine: Machine | undefined
   readonly pieceRows: number

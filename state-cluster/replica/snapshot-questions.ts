@@ -1,11 +1,13 @@
 /**
- * What the sender of a snapshot asks its receiver, as bytes.
+ * Encodes the questions that a snapshot's sender asks the receiver, to skip data it already has.
  *
  *   [0, offer]  which blocks of these streams do you lack?       (history-offer.ts)
  *   [1]         after which row of the state may I go on?        (empty: from the beginning)
  *   [2]         after which stream of the history may I go on?   (empty: from the beginning)
  *
- * Invariant: a question that is none of these is StoreError `corrupt`. Source: docs/reference/spec.md SNAP6, SNAP7.
+ * Decoding anything else throws StoreError `corrupt`.
+ *
+ * Source: docs/reference/spec.md SNAP6, SNAP7.
  */
 import { corrupt } from '../storage/layout.ts'
 import { pack, unpack } from '../storage/pack.ts'

@@ -1,10 +1,9 @@
 /**
- * Sends snapshots of one group from a leader to followers.
+ * Sends snapshots of one group from the leader to followers whose logs end before the leader's begins.
  *
- * A follower needs one when its log ends before the leader's begins. The replica decides when; the transport carries
- * the bytes; snapshot-arrival.ts takes them in.
- * Invariant: a transfer is one checkpoint, read from one view; one that broke off goes on with that view for as long as it
- * is kept, and the log after it is kept with it.
+ * A transfer sends one checkpoint, read from one store view. After an interruption, the view and the log
+ * after it are kept for a while so that the transfer can resume. snapshot-arrival.ts is the receiving side.
+ *
  * Source: docs/internals/raft.md, the caller's duties 5, 9 and 12; docs/reference/spec.md SNAP1 to SNAP7.
  */
 
@@ -28,39 +27,39 @@ export interface SnapshotTransferOptions {
   readonly groupId: GroupId
   readonly transport: Pick<PeerTransport, 'sendSnapshot'>
   readonly members: () => Members
-  /** Where the log begins now. */
+  /** The current first index of the log. */
   readonly firstIndex: () => number
-  /** For how long a transfer that broke off may go on. */
+  /** How long an interrupted transfer can be resumed. */
   readonly resumeTicks: number
-  /** When a member that takes none now is asked again. */
+  /** Delay before a member that refused a snapshot is offered one again. */
   readonly refusedTicks: number
-  /** Resolves when others have had their turns. */
+  /** Yields to the event loop. */
   readonly pause: () => Promise<void>
   /** Whether a member holds nothing yet. */
   readonly isNew: (nodeId: number) => boolean
   readonly note: (event: RareEvent) => void
-  /** How a transfer to a node ended. */
+  /** Reports the result of a transfer. */
   readonly sent: (nodeId: number, isStored: boolean) => void
-  /** What the disk holds is damaged, or it failed. */
+  /** Called when the local disk has failed or its data is damaged. */
   readonly failed: (error: StoreError) => void
 }
 
-/** A checkpoint that is being sent, or whose transfer broke and may go on. */
+/** A checkpoint that is being sent, or that is kept so that an interrupted transfer can resume. */
 interface Sending {
   readonly view: StoreView
   readonly position: CheckpointPosition
-  /** Transfers that read it now. */
+  /** Number of transfers that are reading the view. */
   readerCount: number
-  /** Its transfer broke: it is kept until this tick. */
+  /** After an interruption, the tick until which the view is kept. */
   untilTick: number | undefined
-  /** The receiver took it up. */
+  /** Whether the receiver has accepted the transfer. */
   isAccepted: boolean
 }
 
-/** How a transfer broke. */
+/** The cause of a failed transfer. */
 interface Break {
   readonly error: unknown
-  /** What the view holds is damaged. */
+  /** Set if the local data turned out to be damaged. */
   readonly damage: StoreError | undefined
 }
 
@@ -71,9 +70,9 @@ export class SnapshotTransfer {
   /** Members whose last transfer broke. */
   readonly #broken = new Set<number>()
   readonly #sendings = new Map<number, Sending>()
-  /** Members that took none, with the tick at which they are asked again. */
+  /** Members that refused a snapshot, with the tick at which to try again. */
   readonly #refusedUntil = new Map<number, number>()
-  /** Members that have stored one, with the tick until which they may be installing it. */
+  /** Members that have stored a snapshot, with the tick until which they may still be installing it. */
   readonly #installsUntil = new Map<number, number>()
   #tick = 0
   #isOver = false
@@ -82,12 +81,15 @@ export class SnapshotTransfer {
     this.#options = options
   }
 
-  /** The snapshot that a member takes, or has taken last; `undefined`: none, or it failed. */
+  /** The current or last snapshot sent to a member, or `undefined` if there was none or it failed. */
   sentTo(nodeId: number): SentSnapshot | undefined {
     return this.#sentTo.get(nodeId)
   }
 
-  /** Streams a checkpoint to `message.to`: the one that broke off, or the newest, perhaps newer than the message's. */
+  /**
+   * Streams a checkpoint to `message.to`. Resumes an interrupted transfer, or else sends the newest
+   * checkpoint, which may be newer than the one in the message.
+   */
   send(message: Message): void {
     const { groupId, transport, members, note } = this.#options
     const { to } = message
@@ -119,7 +121,7 @@ export class SnapshotTransfer {
     )
   }
 
-  /** This replica leads from now on: what members took in an earlier term says nothing of what they need. */
+  /** Call this on election. Snapshots sent in an earlier term say nothing about what members need now. */
   elected(): void {
     for (const [to, { isUnderWay }] of this.#sentTo) if (!isUnderWay) this.#sentTo.delete(to)
   }
@@ -132,7 +134,9 @@ export class SnapshotTransfer {
     return { view, position, readerCount: 0, untilTick: undefined, isAccepted: false }
   }
 
-  /** What broke off, if the log still has what follows it. */
+  /**
+   * Returns the interrupted transfer to this member, if the log still has the entries after its checkpoint.
+   */
   #keptFor(to: number): Sending | undefined {
     const kept = this.#sendings.get(to)
     if (kept === undefined || kept.position.index >= this.#options.firstIndex() - 1) return kept
@@ -140,7 +144,7 @@ export class SnapshotTransfer {
     return undefined
   }
 
-  /** History that the receiver lacks, then the rows of the state that it lacks. */
+  /** Produces the history that the receiver lacks, then the state rows that it lacks. */
   #source(
     { view }: Sending,
     answered: () => void,
@@ -181,7 +185,9 @@ export class SnapshotTransfer {
     this.#options.sent(to, true)
   }
 
-  /** A rejection from before the member stored a snapshot asks for another: its next answer shows whether it needs one. */
+  /**
+   * Postpones a snapshot that a stale rejection may have triggered. The next response shows if it is needed.
+   */
   #wait(to: number): void {
     const stored = this.#sentTo.get(to)
     this.#sentTo.set(to, { index: stored?.index ?? this.#options.firstIndex() - 1, isUnderWay: true })
@@ -189,8 +195,8 @@ export class SnapshotTransfer {
   }
 
   /**
-   * The member is busy with the snapshot of a former leader, or installs it. All of the log that is here stays for what
-   * follows that, and the member is asked again later: perhaps it needs no other.
+   * The member is receiving or installing another snapshot, such as a former leader's. Keep the whole log for
+   * it and try again later, when it may no longer need a snapshot.
    */
   #refused(to: number, sending: Sending): void {
     this.#readNoMore(to, sending, sending.isAccepted)
@@ -198,7 +204,7 @@ export class SnapshotTransfer {
     this.#refusedUntil.set(to, this.#tick + this.#options.refusedTicks)
   }
 
-  /** The checkpoint is kept for a while, with the log after it, so that the next transfer goes on with it. */
+  /** Keeps the checkpoint and the log after it for a while, so that the next transfer can resume. */
   #brokeOff(to: number, sending: Sending, { error, damage }: Break): void {
     const { note, sent, failed } = this.#options
     this.#readNoMore(to, sending, true)
@@ -208,7 +214,7 @@ export class SnapshotTransfer {
     else sent(to, false)
   }
 
-  /** Gives up what broke off too long ago, and lets members be asked again that took none. */
+  /** Abandons expired interrupted transfers, and lets Raft retry the members that refused a snapshot. */
   expire(tick: number): void {
     this.#tick = tick
     for (const [to, until] of this.#installsUntil) if (until <= tick) this.#installsUntil.delete(to)
@@ -226,13 +232,15 @@ export class SnapshotTransfer {
     }
   }
 
-  /** The replica ends: nothing goes on later. */
+  /** Drops all transfers because the replica is stopping. */
   end(): void {
     this.#isOver = true
     for (const [to, sending] of this.#sendings) this.#drop(to, sending)
   }
 
-  /** A transfer has ended. What may go on is kept for a while, unless another transfer of it has arrived meanwhile. */
+  /**
+   * Releases a transfer's hold on the view. A resumable view is kept, unless another transfer completed it.
+   */
   #readNoMore(to: number, sending: Sending, mayGoOn: boolean): void {
     sending.readerCount -= 1
     if (mayGoOn && !this.#isOver && this.#sendings.get(to) === sending) {

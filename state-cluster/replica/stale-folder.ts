@@ -1,21 +1,23 @@
 /**
- * Finds that a data folder is an older copy of itself.
+ * Detects that a data folder has been replaced by an older copy of itself.
  *
- * The evidence is what this node has acknowledged. Messages of peers may be late and out of order, so a message of an
- * earlier term proves nothing. One case cannot be found: the leader that knew more does not lead any more.
- * Invariant: a sound folder is never taken for a copy. Source: docs/reference/spec.md IDENT5; Raft dissertation §3.8.
+ * The evidence is a leader's heartbeat that refers to an entry this node acknowledged but no longer has.
+ * Messages can be late and reordered, so one from an earlier term proves nothing. An intact folder is never
+ * reported. An old copy goes undetected if the leader that received the acknowledgement no longer leads.
+ *
+ * Source: docs/reference/spec.md IDENT5; Raft dissertation §3.8.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import type { Message } from '../raft/index.ts'
 
-/** This node's folder is an older state of itself. */
+/** This node's data folder is an outdated copy. */
 export class OldCopyError extends Error {
   override readonly name = 'OldCopyError'
   readonly code = 'old_copy'
   readonly retryable = false
 }
 
-/** How far this node's own log and term are. */
+/** This node's current term and last log index. */
 export interface OwnLog {
   readonly nodeId: number
   readonly groupId: GroupId
@@ -23,9 +25,7 @@ export interface OwnLog {
   readonly lastIndex: number
 }
 
-/**
- * A leader's heartbeat names an entry that this node has acknowledged to it: it must be there. Throws OldCopyError.
- */
+/** A heartbeat's commit index was acknowledged by this node. Throws OldCopyError if that entry is missing. */
 export function checkStaleFolder({ type, from, term, commit }: Message, own: OwnLog): void {
   if (type !== 'MsgHeartbeat' || term < own.term || commit <= own.lastIndex) return
   throw new OldCopyError(

@@ -1,42 +1,45 @@
 /**
- * House time, by which a leader stamps entries, as one replica keeps it.
+ * A replica's view of cluster time ("house time" in the code), which the leader uses to timestamp entries.
  *
- *   house time = last stamp known + monotonic time since then, corrected towards the agreed wall time
+ *   cluster time = last known timestamp + monotonic time since, corrected towards the agreed wall time
  *
- * Wall clocks correct it slowly and never carry it: a leader whose clock jumps stamps on as if nothing had happened.
- * Only where nothing was counted (all nodes were down) is a gap taken over at once, forwards, and only from wall clocks
- * that a majority of the voters agrees on. Invariant: house time goes between 9/10 and 11/10 as fast as the monotonic
- * clock, but for such a gap and for the command that shifts it. Who agrees is decided by peer-clocks.ts, when to stamp
- * by leading.ts. Source: docs/reference/spec.md TIME1, TIME2, TIME6.
+ * Wall clocks only correct it slowly, so a jump of the leader's clock has no effect. Cluster time runs at 90%
+ * to 110% of the speed of the monotonic clock, with two exceptions. The `shift_clock` command moves it. And
+ * after all nodes were down it jumps forwards, to a wall time on which a majority of voters agree (see
+ * peer-clocks.ts).
+ *
+ * Source: docs/reference/spec.md TIME1, TIME2, TIME6.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { AgreedTime } from '../peers/peer-clocks.ts'
 import { behindMsMax } from './start-clock.ts'
 
-/** What a leader says of house time to the others. */
+/** The cluster time that a replica reports to its peers. */
 export interface HouseTime {
   readonly houseMs: number
   /** See `StampClock.isCounted`. */
   readonly isCounted: boolean
-  /** How often it was shifted. */
+  /** Number of clock shifts applied so far. */
   readonly shifts: number
 }
 
-/** House time is corrected by at most this part of the time that goes by. */
+/** The largest correction, as a fraction of the elapsed time. */
 const correctionPart = 1 / 10
-/** A single wall clock corrects only what it is this close to (ms): one that jumped has nobody to contradict it. */
+/** A lone wall clock is followed only within this distance, because no other clock would reveal a jump. */
 export const aloneBoundMs = 2_000
-/** A leader's word that is known this well (ms) replaces what was counted here; another only moves it forwards. */
+/**
+ * A leader's time with at most this error replaces the local time. A less exact one only moves it forwards.
+ */
 const exactErrorMs = 250
 
 export class StampClock {
   readonly #clock: Clock
-  /** House time as of `#atMs` of the monotonic clock. */
+  /** Cluster time at the monotonic time `#atMs`. */
   #houseMs = 0
   #atMs: number
   #lastStampMs = 0
   #isCounted = false
-  /** How far a single wall clock may be from house time and still correct it. */
+  /** How far a lone wall clock may be from cluster time and still correct it. */
   #aloneMs = aloneBoundMs
 
   constructor(clock: Clock) {
@@ -44,39 +47,45 @@ export class StampClock {
     this.#atMs = clock.monotonicMs()
   }
 
-  /** Epoch ms, with a fraction; 0 as long as nothing is known. */
+  /** Cluster time in fractional epoch ms, or 0 while it is unknown. */
   nowMs(): number {
     return this.#houseMs === 0 ? 0 : this.#houseMs + this.#clock.monotonicMs() - this.#atMs
   }
 
-  /** Whether no time is missing: it was counted on from agreed wall time, by this replica or by leaders before it. */
+  /**
+   * Whether the clock is synchronized: some leader set it from agreed wall time and it has run ever since.
+   */
   get isCounted(): boolean {
     return this.#isCounted
   }
 
-  /** House time was this after an entry that was applied. It falls by a command that shifts it, and then it is this. */
+  /**
+   * Advances to an applied entry's timestamp. A decreasing timestamp means a clock shift and is adopted too.
+   */
   applied(stampMs: number): void {
     if (stampMs > this.nowMs() || stampMs < this.#lastStampMs) this.#set(stampMs)
     this.#lastStampMs = stampMs
   }
 
-  /** Without agreement, on a leader that misses time: this time has come in any case. */
+  /** Advances an unsynchronized leader to a time that has certainly passed, when the clocks do not agree. */
   passed(wallMs: number | undefined): void {
     if (wallMs !== undefined && !this.#isCounted && wallMs > this.nowMs()) this.#set(wallMs)
   }
 
-  /** Without any stamp and without agreement: some time is better than none. */
+  /** Sets the initial time when there is neither an earlier timestamp nor agreement. */
   begin(wallMs: number): void {
     this.#set(wallMs)
   }
 
-  /** The leader says what house time is, give or take `errorMs`. Never below `lastStampMs`. */
+  /** Adopts a peer's cluster time, which is accurate to `errorMs`. Never goes below `lastStampMs`. */
   heard({ houseMs, isCounted }: Omit<HouseTime, 'shifts'>, errorMs: number, lastStampMs: number): void {
     if (errorMs <= exactErrorMs || houseMs - errorMs > this.nowMs()) this.#set(Math.max(houseMs, lastStampMs))
     this.#isCounted = isCounted
   }
 
-  /** On a leader, at every tick: takes over a gap, or corrects by the time since the last call. */
+  /**
+   * Called on the leader at every tick. Synchronizes once, and then corrects in proportion to elapsed time.
+   */
   correct(agreed: AgreedTime | undefined): void {
     const now = this.#clock.monotonicMs()
     const houseMs = this.nowMs()

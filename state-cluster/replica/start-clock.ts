@@ -1,24 +1,25 @@
 /**
- * Whether a lone voter may start with the clock of its machine.
+ * Checks at startup that a sole voter's wall clock is plausible.
  *
- * Several nodes compare their clocks; a lone one has only the last stamp to compare with. Invariant: house time is not
- * carried on from a clock that is earlier than the last stamp or months later, unless an operator accepts it.
+ * Several nodes can compare their clocks, but a single node has only its last timestamp. It refuses a clock
+ * that is over a minute earlier or over 30 days later, unless the operator accepts the clock.
+ *
  * Source: docs/reference/spec.md TIME5.
  */
 
-/** A clock this much before the last stamp is wrong, or the stamps are; less is corrected slowly. */
+/** A clock further behind the last timestamp is an error. Smaller differences are corrected gradually. */
 export const behindMsMax = 60_000
-/** A house that was down for longer is rare; a clock that is wrong by years is not. */
+/** A longer downtime is rare, whereas a clock that is wrong by years is common. */
 const aheadMsMax = 30 * 24 * 3_600_000
 
-/** The machine's clock cannot be right, or the stamps in the folder are not. */
+/** Either the machine's clock or the timestamps in the data folder are wrong. */
 export class ClockError extends Error {
   override readonly name = 'ClockError'
   readonly code = 'clock_impossible'
   readonly retryable = false
 }
 
-/** Throws ClockError. `lastStampMs` 0: there is none yet. */
+/** Throws ClockError if the clock is implausible. `lastStampMs` is 0 if there is no timestamp yet. */
 export function checkStartClock(lastStampMs: number, wallMs: number): void {
   const offMs = wallMs - lastStampMs
   if (lastStampMs === 0 || (offMs >= -behindMsMax && offMs <= aheadMsMax)) return
