@@ -93,7 +93,21 @@ export class SecrecyRun {
 
   /** Sends a request and records the response. */
   async observe(subject: Subject, method: string, path: string, body?: object): Promise<void> {
-    this.transcript.push(await this.#send(subject, method, path, body))
+    const received = await this.#send(subject, method, path, body)
+    const isExport = path.startsWith('/exports/') && received.status === 200
+    this.transcript.push(isExport ? await this.#joinPages(subject, path, received) : received)
+  }
+
+  /** Reads an export to its end. Its page size depends on how recently someone bid, which differs between runs. */
+  async #joinPages(subject: Subject, path: string, first: Received): Promise<Received> {
+    let page = JSON.parse(first.text)
+    const { columns, rows } = page
+    while (page.next !== undefined) {
+      const { text } = await this.#send(subject, 'GET', `${path}&after=${encodeURIComponent(page.next)}`)
+      page = JSON.parse(text)
+      rows.push(...page.rows)
+    }
+    return { ...first, text: JSON.stringify({ columns, rows }) }
   }
 
   async connect(subject: Subject): Promise<TestClient> {
@@ -110,7 +124,7 @@ export class SecrecyRun {
       method,
       headers: {
         // Ids are derived from this key, so they are the same in both runs.
-        'idempotency-key': `request-${++this.#requests}`,
+        ...(method !== 'GET' && { 'idempotency-key': `request-${++this.#requests}` }),
         ...(token !== undefined && { authorization: `Bearer ${token}` }),
         ...(body !== undefined && { 'content-type': 'application/json' }),
       },
