@@ -58,6 +58,22 @@ describe('features of a group', () => {
     await bench.close()
   })
 
+  it('HOUSE3: a founder that disconnects before the first election does not switch features off', async () => {
+    const bench = new NodeBench()
+    const members = await bench.membersOf(3)
+    let founded = 0
+    const note = (event: string): void => {
+      if (event === 'founded' && ++founded === 3) void opening[2]?.then((node) => node.close())
+    }
+    const opening = [...members.keys()].map((nodeId) => bench.open(nodeId, members, { note }))
+    const nodes = await Promise.all(opening)
+    await until(() => founded === 3 && nodes.slice(0, 2).every((node) => node.isReady()))
+    const link = await bench.link(members)
+    for (const groupId of link.groups)
+      expect((await link.read(reads.house, { groupId })).features).toEqual([4])
+    await bench.close()
+  })
+
   it('COMPAT8: a house whose exchange is off refuses it, here and over the link', async () => {
     const market: Command = { type: 'create_market', marketId: 'm', feesTo: 'house' as SubjectId }
     const order: Command = {

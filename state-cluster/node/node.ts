@@ -290,6 +290,8 @@ export class OpenNode implements StateNode {
   readonly backupSource: BackupSource
   /** Faults by who, code and refusal. */
   readonly #limit: NoteLimit
+  /** The features that each peer announced when it last connected. */
+  readonly #peerFeatures = new Map<number, readonly number[]>()
   #acceptor: Acceptor | undefined
   #closing: Promise<void> | undefined
   /** By a cluster that this one is not. */
@@ -455,6 +457,7 @@ export class OpenNode implements StateNode {
 
   up(nodeId: number, incarnation = ''): void {
     this.#options.note('peer_up', { nodeId })
+    this.#peerFeatures.set(nodeId, this.#network.helloOf(nodeId)?.features ?? [])
     this.#host.clocks.greet(nodeId)
     this.identities.met(nodeId, incarnation)
   }
@@ -475,10 +478,15 @@ export class OpenNode implements StateNode {
     }
   }
 
-  /** What the builds of all members know; of one that is not connected nothing is known. */
+  /**
+   * The features that every member's build knows. A disconnected member counts as it last announced itself, so that a
+   * dropped connection cannot make a new cluster start with every feature off. A member never seen counts as knowing none.
+   */
   get featuresOfAll(): readonly number[] {
     const others = [...this.#addresses().keys()].filter((nodeId) => nodeId !== this.nodeId)
-    const known = others.map((nodeId) => this.#network.helloOf(nodeId)?.features ?? [])
+    const known = others.map(
+      (nodeId) => this.#network.helloOf(nodeId)?.features ?? this.#peerFeatures.get(nodeId) ?? [],
+    )
     return knownFeatures.filter((feature) => known.every((theirs) => theirs.includes(feature)))
   }
 

@@ -83,14 +83,25 @@ async function joinBy(main: string, { nodes, stateNodes }: TestCluster): Promise
   return await collect(child).exit
 }
 
+/**
+ * Starts a cluster whose first node runs the older build. As the first leader, 0.3.0 switches no feature on if a founder
+ * happens to be disconnected, so such a start is repeated.
+ */
+async function openMixedCluster(older: string, newer: string, attempts = 3): Promise<TestCluster> {
+  const mainOf = (name: string): string => (name === 'node-1' ? older : newer)
+  const cluster = await TestCluster.open({ servers: 1, mainOf })
+  const [{ url }] = cluster.servers as [Station]
+  const { body } = await call(url, 'GET', '/house', { token: cluster.operatorToken() })
+  if (Object(body).features.length > 0 || attempts === 1) return cluster
+  await cluster.close()
+  return await openMixedCluster(older, newer, attempts - 1)
+}
+
 test('COMPAT8, COMPAT9, COMPAT10: two builds begin a cluster without what one does not know; once that is on, the older cannot join', async () => {
   const older = unpackRelease(lastRelease(), join(folder, 'older'))
   const build = withFeature(currentBuild(), 'test_feature', 65_000)
   const newer = unpackBuild(build, 'newer', join(folder, 'newer'))
-  const cluster = await TestCluster.open({
-    servers: 1,
-    mainOf: (name) => (name === 'node-1' ? older : newer),
-  })
+  const cluster = await openMixedCluster(older, newer)
   try {
     const [{ url }] = cluster.servers as [Station]
     const token = cluster.operatorToken()
