@@ -201,6 +201,9 @@ export const httpBodies = {
     bidderId: subjectId,
     status: z.enum(paddleStatuses, { error: `must be one of ${paddleStatuses.join(', ')}` }),
     limit: amount.exactOptional().describe("Default: the sale's limit"),
+    number: integer(1, limits.paddleNumberMax, '')
+      .exactOptional()
+      .describe('The number printed on the paddle. Default: its current number, or the next free one'),
     reason,
   }),
   /** POST /sales/:id/deposits */

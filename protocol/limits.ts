@@ -25,6 +25,8 @@ export const frameIdLengthMax = 128
 
 export const titleLengthMax = 200
 export const nameLengthMax = 200
+/** The highest paddle number that staff can choose. */
+export const paddleNumberMax = 999_999
 export const searchLengthMax = 100
 export const tagLengthMax = 64
 export const tagsPerAuctionMax = 16

@@ -58,10 +58,20 @@ export const lotsBody = z.strictObject({
 })
 export type LotsBody = z.infer<typeof lotsBody>
 
+const forStaff = 'Only for the staff of a sale that the person has joined'
+
+/** Who holds a paddle. A field is absent if the person has not given it, or has been erased. */
+const contact = {
+  name: z.string().exactOptional().describe(forStaff),
+  email: z.string().exactOptional().describe(forStaff),
+  phone: z.string().exactOptional().describe(forStaff),
+}
+
 /** A bidder's place in a sale, for itself and for those who hold the sale. */
 export const paddleBody = z.strictObject({
   saleId,
   bidderId: subjectId,
+  ...contact,
   paddle: count,
   status: z.enum(paddleStatuses),
   limit: amount.exactOptional().describe('Absent: no limit'),
@@ -97,6 +107,7 @@ export const depositsBody = z.strictObject({
     z.strictObject({
       number: count.describe('Sequence number within the sale, starting at 1'),
       bidderId: subjectId,
+      ...contact,
       paddle: count,
       kind: z.enum(depositKinds),
       amount,
@@ -114,7 +125,7 @@ export const blockBody = z.strictObject({ bidderId: subjectId, blocked: z.boolea
 /** 200 of GET /blocks: bidders that the house lets bid in no sale, by id. */
 export const blocksBody = z.strictObject({
   blocked: list(
-    z.strictObject({ bidderId: subjectId, since: instantMs, reason: z.string().exactOptional() }),
+    z.strictObject({ bidderId: subjectId, ...contact, since: instantMs, reason: z.string().exactOptional() }),
   ),
   next: subjectId
     .exactOptional()
@@ -127,6 +138,8 @@ const purchaseBody = z.strictObject({
   lot: z.string().describe('Its number'),
   paddle: count,
   bidderId: subjectId,
+  ...contact,
+  postalAddress: z.string().exactOptional().describe(forStaff),
   hammerPrice: amount,
   premium: amount,
   tax: amount,

@@ -99,12 +99,12 @@ export const saleOperations = {
   admitBidder: {
     method: 'POST',
     path: '/sales/:id/paddles',
-    summary: 'Approves or declines a bidder for a sale, and sets their limit',
+    summary: 'Approves or declines a bidder for a sale, and sets their limit and paddle number',
     allow: sellers,
     body: 'admitBidder',
     status: 200,
     answer: paddleBody,
-    refusals: [...decided, ...held, 'own_auction', 'not_admitted', 'bidder_blocked'],
+    refusals: [...decided, ...held, 'own_auction', 'not_admitted', 'bidder_blocked', 'paddle_taken'],
   },
   listPaddles: {
     method: 'GET',

@@ -6,6 +6,7 @@
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
+import { isAmount } from '../../protocol/money.ts'
 import {
   type Cluster,
   ClusterError,
@@ -146,7 +147,10 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
     not_the_seller: saleStaffOnly,
     own_auction: 'the seller of a sale cannot have a paddle in it',
     bidder_blocked: 'an operator must unblock the bidder before the paddle can be approved',
-    terms_invalid: 'the limit is not a valid amount',
+    terms_invalid: ({ limit }) =>
+      limit === undefined || isAmount(limit) ? refusedEarlier : 'the limit is not a valid amount',
+    paddle_taken: ({ number }) =>
+      `paddle ${number} belongs to another bidder: choose a free number, or leave it out to get the next one`,
     limit_exceeded: paddlesFull,
   },
   block_bidder: { limit_exceeded: `${limits.blockedBiddersMax} bidders are blocked: unblock some first` },
@@ -189,8 +193,8 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   place_floor_bid: {
     async not_admitted({ auctionId, paddle }, cluster) {
       const saleId = lotOfId(auctionId)?.saleId
-      const sale = saleId && (await cluster.read(reads.sale, { saleId }))
-      return sale && paddle <= sale.paddles
+      const found = saleId && (await cluster.read(reads.paddles, { saleId, after: paddle - 1, limit: 1 }))
+      return found?.[0]?.paddle === paddle
         ? `paddle ${paddle} is not approved: admit its bidder first`
         : `this sale has no paddle ${paddle}`
     },

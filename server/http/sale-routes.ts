@@ -202,7 +202,7 @@ function listDeposits(cluster: Cluster, call: Call<HttpQueryOf<'numbered'>>): Pr
     const page = await cluster.read(reads.deposits, { saleId: sale.id, after, limit })
     const found = page?.deposits ?? []
     const answer: DepositsBody = {
-      deposits: found.map(({ atMs: at, ...deposit }) => ({ ...deposit, at })),
+      deposits: found.map(({ atMs: at, disclosure: _, ...deposit }) => ({ ...deposit, at })),
       ...(found.length === limit && { next: after + limit }),
     }
     return jsonAnswer(200, answer)
@@ -255,7 +255,7 @@ function listPurchases(cluster: Cluster, call: Call<HttpQueryOf<'purchases'>>): 
       ...(after !== undefined && { after }),
     })
     if (page === undefined) return problemAnswer('sale_not_found')
-    const purchases = page.purchases.map(({ hammerPrice, lotFee, ...purchase }) => {
+    const purchases = page.purchases.map(({ disclosure: _, hammerPrice, lotFee, ...purchase }) => {
       // A bid whose total is no amount was refused (CHARGE2).
       const {
         fee = 0,

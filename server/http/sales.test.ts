@@ -103,6 +103,41 @@ describe('sales over HTTP', () => {
     expect(await house.ask(`/sales/${id}/deposits`, { token: bob })).toMatchObject({ status: 403 })
   })
 
+  test('PADDLE2 staff choose paddle numbers, and automatic numbers skip them', async () => {
+    const id = await newSale({ deposit: { least: 1, multiple: 1_000 } })
+    const paddles = `/sales/${id}/paddles`
+    const admit = (bidderId: string, number?: number) =>
+      post(paddles, seller, { bidderId, status: 'approved', number })
+    expect((await admit('cy', 112)).body).toMatchObject({ paddle: 112 })
+    await admit('di', 2)
+    expect((await post(`/sales/${id}/paddle`, ann)).body).toMatchObject({ paddle: 1 })
+    expect((await post(`/sales/${id}/paddle`, bob)).body).toMatchObject({ paddle: 3 })
+    expect(await admit('ed', 3)).toMatchObject({
+      status: 409,
+      body: { code: 'paddle_taken', detail: expect.stringContaining('paddle 3 ') },
+    })
+    for (const number of [0, 1.5, 1_000_000]) expect((await admit('ed', number)).status).toBe(400)
+    await post(`/sales/${id}/deposits`, seller, {
+      bidderId: 'bob',
+      kind: 'received',
+      amount: 50,
+      reference: 'a',
+    })
+    expect((await admit('bob', 40)).body).toMatchObject({ paddle: 40, deposit: 50 })
+    expect((await admit('bob')).body).toMatchObject({ paddle: 40 })
+    expect((await admit('ed')).body).toMatchObject({ paddle: 4 })
+    expect((await house.ask(`${paddles}?after=1&limit=3`, { token: seller })).body).toMatchObject({
+      paddles: [{ paddle: 2 }, { paddle: 4 }, { paddle: 40, bidderId: 'bob' }],
+      next: 40,
+    })
+    await post(`/sales/${id}/lots`, seller, { ...lotTerms, lot: '1' })
+    const floorBid = (paddle: number) =>
+      post(`/auctions/${id}:1/floor-bid`, seller, { paddle, amount: 10_000 })
+    expect((await floorBid(3)).body).toMatchObject({ detail: 'this sale has no paddle 3' })
+    expect((await floorBid(40)).status).toBeLessThan(300)
+    expect((await house.ask(`/sales/${id}/paddle`, { token: bob })).body).toMatchObject({ exposure: 10_000 })
+  })
+
   test('CHARGE4 the buyer of a lot with a fee of its own pays that one', async () => {
     const id = await newSale({ charges })
     await post(`/sales/${id}/paddle`, ann)

@@ -715,6 +715,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'The auction is scheduled.': 'La subasta está programada.',
   'The auction was cancelled.': 'La subasta se canceló.',
   'The bid is void and {0} is forfeited': 'La puja se anula y se pierden {0}',
+  'Another bidder in this sale has that paddle number.':
+    'Otro postor de esta venta ya tiene ese número de paleta.',
   'The bidder’s deposit is less than this amount.': 'El depósito del postor es inferior a este importe.',
   'The browser does not allow copying here.': 'El navegador no permite copiar aquí.',
   'The buy-now price cannot be lower than the opening bid or the reserve.':

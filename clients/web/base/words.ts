@@ -83,6 +83,7 @@ export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> =
   not_admitted: t`You need an approved paddle to bid in this sale. See the paddle section on this page.`,
   bidder_blocked: t`You are blocked from bidding in sales. Please contact the auction house.`,
   related_account: t`Your account is linked to this lot’s consignor, so you cannot bid on it.`,
+  paddle_taken: t`Another bidder in this sale has that paddle number.`,
   deposit_short: t`The bidder’s deposit is less than this amount.`,
   over_limit: t`This bid could take you over your limit for this sale. Bid less, or ask the seller for a higher limit.`,
   not_a_lot: t`This auction is not part of a sale.`,

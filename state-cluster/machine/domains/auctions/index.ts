@@ -32,6 +32,7 @@ import {
   withdrawBidRequest,
 } from './requests.ts'
 import { resumeAuction } from './resume-auction.ts'
+import { notingOwnBid } from './sales/joining.ts'
 import { violationsOfAuctions } from './violations.ts'
 import { withdrawBid } from './withdraw-bid.ts'
 
@@ -96,7 +97,7 @@ export const auctions: Domain = {
   commands: [
     {
       ...commands.placeBid,
-      run: placeBid,
+      run: notingOwnBid(placeBid),
       request: placeBidRequest,
       feature({ arrival, quantity }: commands.PlaceBid) {
         // A build that knows the ledger knows quantities too.
@@ -105,7 +106,7 @@ export const auctions: Domain = {
       },
     },
     create,
-    { ...commands.buyNow, run: buyNow, request: buyNowRequest },
+    { ...commands.buyNow, run: notingOwnBid(buyNow), request: buyNowRequest },
     { ...commands.closeAuction, run: closeAuction, request: managingRequest },
     { ...commands.cancelAuction, run: cancelAuction, request: managingRequest },
     { ...commands.pauseAuction, run: pauseAuction, request: managingRequest },

@@ -92,7 +92,7 @@ export function placeFloorBid(context: ApplyContext, command: PlaceFloorBid): Re
   const { amount, auctionId, paddle, requestId } = command
   let reply: Reply = refuse('not_admitted')
   const managed = manageLot(context, command, (auction) => {
-    const subject = context.state.sales.ofLot(auction)?.paddles[paddle - 1]?.bidderId
+    const subject = context.state.sales.ofLot(auction)?.paddleNumbered(paddle)?.bidderId
     const origin = context.state.group.has('first_run_fixes') ? 'floor' : 'bidder'
     if (subject !== undefined)
       reply = placeBid(

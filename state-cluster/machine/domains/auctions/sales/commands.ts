@@ -14,6 +14,7 @@ import {
   flag,
   id,
   list,
+  mark,
   number,
   optional,
   record,
@@ -88,6 +89,10 @@ export const admitBidder = variant('admit_bidder', 114, {
   limit: optional(number),
   ...resent,
   reason,
+  /** The number printed on the paddle. Absent: the paddle keeps its number, or gets the next free one. */
+  number: added(count),
+  /** The server has checked that the sender may see this person, so the staff of this sale may too. */
+  isKnown: added(mark),
 })
 
 /**

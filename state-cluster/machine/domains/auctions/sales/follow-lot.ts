@@ -11,6 +11,7 @@ import { addCapped } from '../../../../../protocol/money.ts'
 import type { ApplyContext } from '../../../domain.ts'
 import type { Auction } from '../auction.ts'
 import { dropClaim } from './admission.ts'
+import { join } from './joining.ts'
 import type { Sale } from './sales.ts'
 
 /** To all who follow the sale: how the lot is now. */
@@ -37,6 +38,7 @@ export function followLot(context: ApplyContext, auction: Auction): void {
     const paddle = sale.paddleOf(id)
     if (paddle === undefined) continue
     dropClaim(paddle, auction)
+    if (paddle.hasOwnBid) join(state, paddle)
     if (winner?.id !== id) continue
     paddle.won = addCapped(paddle.won, hammerPrice ?? 0)
     state.changes.touch(paddle)

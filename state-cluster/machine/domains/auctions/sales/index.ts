@@ -38,6 +38,7 @@ declare module '../../../domain.ts' {
     readonly related_account: true
     readonly deposit_short: true
     readonly sale_moved_on: true
+    readonly paddle_taken: true
   }
   interface OutboxKinds {
     readonly REOPENED_AUCTION: true
@@ -53,7 +54,13 @@ export const sales: Domain = {
   commands: [
     { ...commands.createSale, run: createSale, request: createSaleRequest, feature },
     { ...commands.enterSale, run: enterSale, request: enterSaleRequest, feature },
-    { ...commands.admitBidder, run: admitBidder, request: admitBidderRequest, feature },
+    {
+      ...commands.admitBidder,
+      run: admitBidder,
+      request: admitBidderRequest,
+      feature: ({ isKnown, number }: commands.AdmitBidder) =>
+        number === undefined && isKnown === undefined ? 'sales' : 'people',
+    },
     { ...commands.blockBidder, run: blockBidder, request: blockBidderRequest, feature },
     { ...commands.recordDeposit, run: recordDeposit, request: recordDepositRequest, feature },
     { ...commands.removeSale, run: removeSale, request: removeSaleRequest, feature },
@@ -95,6 +102,7 @@ export const sales: Domain = {
     related_account: { code: 120, mayTurn: false },
     sale_moved_on: { code: 121, mayTurn: true },
     deposit_short: { code: 122, mayTurn: true },
+    paddle_taken: { code: 123, mayTurn: true },
   },
   /** To all bidders of the lot, who learned that it was over. */
   outboxKinds: { REOPENED_AUCTION: { code: 112, isReplaceable: false, isDroppable: false } },

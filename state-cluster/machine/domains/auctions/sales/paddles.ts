@@ -2,19 +2,21 @@
  * enter_sale: a bidder asks for a paddle. admit_bidder: the seller, an auctioneer or an operator decides about one.
  *
  * Replies of both: paddle · sale_not_found · bidder_blocked (by the house) · own_auction (the seller itself) · limit_exceeded; of
- * admit_bidder also not_the_seller and terms_invalid. Checked in this order, those two after sale_not_found. Events: the decision is
+ * admit_bidder also not_the_seller, terms_invalid and paddle_taken. Checked in this order, those three after sale_not_found. Events: the decision is
  * an act. Leaves what a paddle may do to admission.ts.
  *
- * Invariant: a bidder has one paddle in a sale, and its number never changes.
+ * Invariant: a bidder has one paddle in a sale, and no two paddles of a sale have the same number.
  * Source: docs/reference/spec.md PADDLE1, PADDLE2, PADDLE5.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { paddleNumberMax } from '../../../../../protocol/limits.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../domain.ts'
 import { refuse } from '../../../refuse.ts'
 import { publishAct } from '../../house/acts.ts'
 import { refuseBlocked } from './admission.ts'
 import type { AdmitBidder, EnterSale, PaddleStatus, RecordDeposit } from './commands.ts'
+import { join } from './joining.ts'
 import { isLedBy, Paddle, type Sale } from './sales.ts'
 
 export function enterSale({ state }: ApplyContext, { saleId, subject }: EnterSale): Reply {
@@ -23,20 +25,31 @@ export function enterSale({ state }: ApplyContext, { saleId, subject }: EnterSal
   const refusal = refuseBlocked(state, subject)
   if (refusal !== undefined) return refusal
   const paddle = paddleFor(state, sale, subject, sale.terms.needsApproval ? 'waiting' : 'approved')
-  return paddle instanceof Paddle ? replyOf(paddle) : paddle
+  if (!(paddle instanceof Paddle)) return paddle
+  join(state, paddle)
+  return replyOf(paddle)
 }
 
 export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply {
   const { state } = context
-  const { bidderId, limit, operator, saleId, status, subject: actor } = command
+  const { bidderId, isKnown, limit, number, operator, saleId, status, subject: actor } = command
   const sale = state.sales.get(saleId)
   if (sale === undefined) return refuse('sale_not_found')
   if (!operator && !isLedBy(sale, actor)) return refuse('not_the_seller')
   if (limit !== undefined && !isAmount(limit)) return refuse('terms_invalid')
+  if (number !== undefined) {
+    if (number < 1 || number > paddleNumberMax) return refuse('terms_invalid')
+    if ((sale.paddleNumbered(number)?.bidderId ?? bidderId) !== bidderId) return refuse('paddle_taken')
+  }
   const refusal = status === 'approved' ? refuseBlocked(state, bidderId) : undefined
   if (refusal !== undefined) return refusal
-  const paddle = paddleFor(state, sale, bidderId, status)
+  const paddle = paddleFor(state, sale, bidderId, status, number)
   if (!(paddle instanceof Paddle)) return paddle
+  if (number !== undefined && number !== paddle.number) {
+    startCounting(state, sale)
+    sale.renumber(paddle, number)
+  }
+  if (operator || isKnown) join(state, paddle)
   paddle.status = status
   paddle.limit = limit
   state.changes.touch(paddle)
@@ -68,19 +81,39 @@ export const replyOf = ({ number: paddle, sale, status }: Paddle): Reply => ({
   status,
 })
 
-/** The bidder's paddle; a new one has this status. */
+/** The bidder's paddle; a new one has this status, and the chosen number or the next free one. */
 function paddleFor(
-  { limits, sales }: DomainState,
+  state: DomainState,
   sale: Sale,
   bidderId: SubjectId,
   status: PaddleStatus,
+  chosen?: number,
 ): Paddle | Rejected {
+  const { group, limits, sales } = state
   if (sale.sellerId === bidderId) return refuse('own_auction')
   const known = sale.paddleOf(bidderId)
   if (known !== undefined) return known
   if (sale.paddles.length >= limits.paddlesPerSaleMax || sales.rowCount >= limits.saleRowsMax)
     return refuse('limit_exceeded')
-  return sales.addPaddle(new Paddle(sale, sale.paddles.length + 1, { bidderId, status, won: 0 }))
+  if (chosen !== undefined) startCounting(state, sale)
+  const number = chosen ?? takeNextNumber(state, sale)
+  const fields = { bidderId, status, won: 0, number, ...(group.has('people') && { hasJoined: false }) }
+  return sales.addPaddle(new Paddle(sale, sale.paddles.length + 1, fields))
+}
+
+/** Call before a number is chosen: from then on, the count of paddles does not give the next automatic number. */
+function startCounting({ changes }: DomainState, sale: Sale): void {
+  sale.lastAutomatic ??= sale.paddles.length
+  changes.touch(sale)
+}
+
+/** Automatic numbers only rise, so a number that a bidder has given up is not handed to the next one. */
+function takeNextNumber({ changes }: DomainState, sale: Sale): number {
+  if (sale.lastAutomatic === undefined) return sale.paddles.length + 1
+  do sale.lastAutomatic += 1
+  while (sale.paddleNumbered(sale.lastAutomatic) !== undefined)
+  changes.touch(sale)
+  return sale.lastAutomatic
 }
 
 /** Asked again, a bidder has the same paddle, as long as the sale is there. */
@@ -94,7 +127,13 @@ export const enterSaleRequest: RequestRules<EnterSale> = {
 
 /** A decision of long ago must not undo a later one. */
 export const admitBidderRequest: RequestRules<AdmitBidder> = {
-  content: ({ bidderId, limit, saleId, status }) => [saleId, bidderId, status, limit ?? null],
+  content: ({ bidderId, limit, number, saleId, status }) => [
+    saleId,
+    bidderId,
+    status,
+    limit ?? null,
+    ...(number === undefined ? [] : [number]),
+  ],
   isOwnRow: false,
   lastReply: () => undefined,
   noteLast: () => undefined,

@@ -23,7 +23,8 @@ import { aliasOf } from '../auction.ts'
 import { alias } from '../events.ts'
 import { viewOf } from '../views.ts'
 import { isKnownToBid } from '../visibility.ts'
-import type { Block, Sale } from './sales.ts'
+import { disclosureOf } from './joining.ts'
+import { type Block, isLedBy, type Sale } from './sales.ts'
 import {
   blockCodec,
   blockPageCodec,
@@ -113,7 +114,7 @@ const paddles = readOfGroup({
   run: ({ state }, { after, limit, saleId }) =>
     state.sales
       .get(saleId)
-      ?.paddles.slice(after, after + Math.min(limit, 1_000))
+      ?.paddlesAfter(after, Math.min(limit, 1_000))
       .map((one) => paddleView(state.sales, one)),
 })
 
@@ -153,7 +154,7 @@ const deposits = readOfGroup({
       found && {
         deposits: found.map(({ amount, atMs, kind, number, paddle, reference }) => ({
           ...{ number, bidderId: paddle.bidderId, paddle: paddle.number },
-          ...{ kind, amount, reference, atMs },
+          ...{ kind, amount, reference, atMs, disclosure: disclosureOf(paddle) },
         })),
       }
     )
@@ -182,7 +183,16 @@ const purchases = readOfGroup({
         return []
       const lot = lotOfId(terms.id)?.number ?? ''
       const own = terms.lotTerms?.fee === undefined ? {} : { lotFee: terms.lotTerms.fee }
-      return [{ lot, paddle: paddle.number, bidderId: paddle.bidderId, hammerPrice, ...own }]
+      return [
+        {
+          lot,
+          paddle: paddle.number,
+          bidderId: paddle.bidderId,
+          hammerPrice,
+          ...own,
+          disclosure: disclosureOf(paddle),
+        },
+      ]
     })
     return { purchases, ...next }
   },
@@ -210,14 +220,59 @@ const block = readOfGroup({
   run: ({ state }, { bidderId }) => state.sales.blockOf(bidderId),
 })
 
+/** Which of these people have joined a sale of this group that a seller or auctioneer leads. */
+const joinedBidders = readOfGroup({
+  code: 122,
+  args: record('joined bidders', {
+    groupId: count as Codec<GroupId>,
+    staffId: id<SubjectId>(),
+    bidderIds: list(id<SubjectId>(), 1_000),
+  }),
+  answer: list(id<SubjectId>()),
+  scope: ({ groupId }) => ({ groupId }),
+  run({ state: { sales } }, { bidderIds, staffId }) {
+    const asked = new Set(bidderIds)
+    const joined = new Set<SubjectId>()
+    for (const sale of sales.after(undefined, sales.size)) {
+      if (!isLedBy(sale, staffId)) continue
+      const paddles =
+        sale.paddles.length < asked.size ? sale.paddles : bidderIds.map((one) => sale.paddleOf(one))
+      for (const paddle of paddles)
+        if (paddle !== undefined && disclosureOf(paddle) === 'contact') joined.add(paddle.bidderId)
+    }
+    return bidderIds.filter((one) => joined.has(one))
+  },
+})
+
+/** A bidder's paddles in the sales of one group, oldest sale first. `place` is the cursor. */
+const paddlesOfBidder = readOfGroup({
+  code: 123,
+  args: record('paddles of a bidder', {
+    groupId: count as Codec<GroupId>,
+    bidderId: id<SubjectId>(),
+    after: optional(text(160)),
+    limit: readLimit,
+  }),
+  answer: list(message('paddle in a sale', { place: text(), sale: saleViewCodec, paddle: paddleViewCodec })),
+  scope: ({ groupId }) => ({ groupId }),
+  run: ({ state: { sales } }, { after, bidderId, limit }) =>
+    sales
+      .after(after, sales.size)
+      .flatMap((sale) => sale.paddleOf(bidderId) ?? [])
+      .slice(0, Math.min(limit, 1_000))
+      .map((one) => ({ place: one.sale.place, sale: saleView(one.sale), paddle: paddleView(sales, one) })),
+})
+
 export const saleReads = {
   block,
   blockedBidders,
   deposits,
+  joinedBidders,
   lotPaddles,
   lots,
   paddle,
   paddles,
+  paddlesOfBidder,
   purchases,
   sale,
   sales,

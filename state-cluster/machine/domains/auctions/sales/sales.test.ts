@@ -555,7 +555,7 @@ describe('the auctioneer', () => {
     again.check()
     const read = (args: { readonly paddle?: number; readonly after?: string }, limit = 10) =>
       saleReads.purchases.run([again.group.source], { saleId, limit, ...args })
-    expect(read({})?.purchases).toEqual([
+    expect(read({})?.purchases).toMatchObject([
       { lot: '1', paddle: 1, bidderId: 'ann', hammerPrice: 100 },
       { lot: '3', paddle: 2, bidderId: 'bob', hammerPrice: 100 },
       { lot: '12A', paddle: 1, bidderId: 'ann', hammerPrice: 100 },

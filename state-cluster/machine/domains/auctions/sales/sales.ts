@@ -4,7 +4,7 @@
  * Each has what was agreed for all its lots, the lots in order, and the paddles of its bidders.
  * A lot is an auction as any other (protocol/lots.ts). Leaves who may bid to admission.ts, and the commands to their files.
  *
- * Invariant: a paddle's number is its place in `paddles` + 1, and `claims` has the lots that are not over and on which it has
+ * Invariant: a paddle's `place` is its index in `paddles` + 1, and `claims` has the lots that are not over and on which it has
  * bid; they follow from the auctions, and are in no row.
  * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
  */
@@ -14,7 +14,9 @@ import {
   type Codec,
   corrupt,
   count,
+  flag,
   id,
+  mark,
   optional,
   type Plain,
   record,
@@ -55,14 +57,19 @@ export const saleRow = record('sale', {
   terms: saleTerms,
   opened: added(count),
   lastOver: added(lotNumber),
+  lastAutomatic: added(count),
 })
 
-/** key: sale id/number */
+/** key: sale id/place */
 export const paddleRow = record('paddle', {
   bidderId: id<SubjectId>(),
   status: paddleStatus,
   limit: optional(count),
   won: count,
+  /** Absent: the same as its place. */
+  number: added(count),
+  hasJoined: added(flag),
+  hasOwnBid: added(mark),
 })
 
 /** key: lot id. Nothing but that it is one. */
@@ -70,7 +77,7 @@ export const lotRow = record('lot of a sale', {})
 
 /** key: sale id/number */
 export const depositRow = record('deposit', {
-  /** Its number. */
+  /** The paddle's place. */
   paddle: count,
   kind: depositWord,
   amount: count,
@@ -99,22 +106,29 @@ export class Sale extends Stored {
   opened: number | undefined
   /** The number of the lot that was open and ended last, as long as no other has opened since. */
   lastOver: string | undefined
+  /** The last paddle number that was given automatically. Absent until staff choose a number: then it is the count of paddles. */
+  lastAutomatic: number | undefined
   /** By their places (protocol/lots.ts). */
   readonly lots = new OrderedSet<string>()
+  /** In order of registration. */
   readonly paddles: Paddle[] = []
   /** What was paid and given back, in order. */
   readonly deposits: Deposit[] = []
   private readonly byReference = new Map<string, Deposit>()
   private readonly byBidder = new Map<SubjectId, Paddle>()
+  private readonly byNumber = new Map<number, Paddle>()
+  private readonly numbers = new OrderedSet<number>()
 
-  constructor(id: SaleId, { lastOver, madeMs, opened, sellerId, terms }: ValueOf<typeof saleRow>) {
+  constructor(id: SaleId, row: ValueOf<typeof saleRow>) {
     super()
+    const { lastAutomatic, lastOver, madeMs, opened, sellerId, terms } = row
     this.id = id
     this.sellerId = sellerId
     this.madeMs = madeMs
     this.terms = terms
     this.opened = opened
     this.lastOver = lastOver
+    this.lastAutomatic = lastAutomatic
   }
 
   get charges(): Charges {
@@ -136,9 +150,28 @@ export class Sale extends Stored {
     return this.byBidder.get(bidderId)
   }
 
+  paddleNumbered(number: number): Paddle | undefined {
+    return this.byNumber.get(number)
+  }
+
+  /** Paddles in order of their numbers, at most `limit`, after a number. */
+  paddlesAfter(number: number, limit: number): Paddle[] {
+    return mergeAfter([this.numbers], number, limit).map((one) => this.byNumber.get(one) as Paddle)
+  }
+
   addPaddle(paddle: Paddle): void {
-    this.paddles[paddle.number - 1] = paddle
+    this.paddles[paddle.place - 1] = paddle
     this.byBidder.set(paddle.bidderId, paddle)
+    this.byNumber.set(paddle.number, paddle)
+    this.numbers.add(paddle.number)
+  }
+
+  /** The new number must be free. The old one becomes free. */
+  renumber(paddle: Paddle, number: number): void {
+    this.byNumber.delete(paddle.number)
+    this.numbers.delete(paddle.number)
+    paddle.number = number
+    this.addPaddle(paddle)
   }
 
   depositOf(reference: string): Deposit | undefined {
@@ -161,13 +194,14 @@ export class Sale extends Stored {
   }
 
   rowValue(): readonly Plain[] {
-    const { lastOver, madeMs, opened, sellerId, terms } = this
+    const { lastAutomatic, lastOver, madeMs, opened, sellerId, terms } = this
     return saleRow.encode({
       sellerId,
       madeMs,
       terms,
       ...(opened !== undefined && { opened }),
       ...(lastOver !== undefined && { lastOver }),
+      ...(lastAutomatic !== undefined && { lastAutomatic }),
     })
   }
 }
@@ -177,9 +211,15 @@ type PaddleFields = ValueOf<typeof paddleRow>
 /** A bidder of a sale. */
 export class Paddle extends Stored {
   readonly sale: Sale
-  /** 1, 2, 3 … in order of registration. */
-  readonly number: number
+  /** 1, 2, 3 … in order of registration. It never changes, so rows refer to it. */
+  readonly place: number
+  /** The number that people see, unique in the sale. */
+  number: number
   readonly bidderId: SubjectId
+  /** Whether the staff may see who the bidder is (joining.ts). Absent: the paddle is older than the feature `people`. */
+  hasJoined: boolean | undefined
+  /** The bidder has bid in person, but has not joined yet, because the bid may still be hidden. */
+  hasOwnBid: true | undefined
   status: PaddleStatus
   /** The most that it may owe, as hammer prices; absent: what the sale has for all. */
   limit: Amount | undefined
@@ -192,10 +232,14 @@ export class Paddle extends Stored {
   /** Their sum, which a limit bounds: no bid has to add up all lots. */
   claimed = 0
 
-  constructor(sale: Sale, number: number, { bidderId, limit, status, won }: PaddleFields) {
+  constructor(sale: Sale, place: number, fields: PaddleFields) {
     super()
+    const { bidderId, hasJoined, hasOwnBid, limit, number = place, status, won } = fields
     this.sale = sale
+    this.place = place
     this.number = number
+    this.hasJoined = hasJoined
+    this.hasOwnBid = hasOwnBid
     this.bidderId = bidderId
     this.status = status
     this.limit = limit
@@ -207,12 +251,20 @@ export class Paddle extends Stored {
   }
 
   rowKey(): string {
-    return `${this.sale.id}/${this.number}`
+    return `${this.sale.id}/${this.place}`
   }
 
   rowValue(): readonly Plain[] {
-    const { bidderId, limit, status, won } = this
-    return paddleRow.encode({ bidderId, status, won, ...(limit !== undefined && { limit }) })
+    const { bidderId, hasJoined, hasOwnBid, limit, number, place, status, won } = this
+    return paddleRow.encode({
+      bidderId,
+      status,
+      won,
+      ...(limit !== undefined && { limit }),
+      ...(number !== place && { number }),
+      ...(hasJoined !== undefined && { hasJoined }),
+      ...(hasOwnBid && { hasOwnBid }),
+    })
   }
 }
 
@@ -248,7 +300,7 @@ export class Deposit extends Stored {
 
   rowValue(): readonly Plain[] {
     const { amount, atMs, kind, paddle, reference } = this
-    return depositRow.encode({ paddle: paddle.number, kind, amount, reference, atMs })
+    return depositRow.encode({ paddle: paddle.place, kind, amount, reference, atMs })
   }
 }
 

@@ -14,6 +14,7 @@ import {
   optional,
   text,
   type ValueOf,
+  word,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { Bidder } from '../auction.ts'
@@ -21,6 +22,7 @@ import { auctionViewCodec } from '../view.ts'
 import { isKnownToBid } from '../visibility.ts'
 import { exposureOf, limitOf, publicExposureOf } from './admission.ts'
 import { depositKind, paddleStatus, saleTerms } from './commands.ts'
+import { type Disclosure, disclosureOf } from './joining.ts'
 import type { Paddle, Sale, Sales } from './sales.ts'
 
 export const saleViewCodec = message('sale', {
@@ -36,6 +38,9 @@ export type SaleView = ValueOf<typeof saleViewCodec>
 export function saleView({ id, lots, madeMs, paddles, sellerId, terms }: Sale): SaleView {
   return { id, sellerId, madeMs, terms, lots: lots.size, paddles: paddles.length }
 }
+
+/** Absent if the state node runs release 0.3.0. */
+const disclosure = added(word<Disclosure>({ id: 1, name: 2, contact: 3 }))
 
 export const paddleViewCodec = message('paddle', {
   bidderId: id<SubjectId>(),
@@ -53,6 +58,7 @@ export const paddleViewCodec = message('paddle', {
   /** `exposure` and `openLots` as the staff may see them (PADDLE10). Absent if the state node runs release 0.3.0. */
   publicExposure: added(count),
   publicLots: added(list(id<AuctionId>())),
+  disclosure,
 })
 export type PaddleView = ValueOf<typeof paddleViewCodec>
 
@@ -76,6 +82,7 @@ export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
       .filter((lot) => isKnownToBid(lot.bidderOf(bidderId) as Bidder))
       .map(({ id }) => id)
       .sort(),
+    disclosure: disclosureOf(paddle),
   }
 }
 
@@ -89,6 +96,7 @@ export const depositPageCodec = message('page of deposits', {
       amount: count,
       reference: text(),
       atMs: count,
+      disclosure,
     }),
   ),
 })
@@ -108,6 +116,7 @@ export const purchasePageCodec = message('page of purchases', {
       hammerPrice: count,
       /** Where the lot has one of its own. */
       lotFee: added(count),
+      disclosure,
     }),
   ),
   /** The number of the last lot that was looked at; absent at the end. */

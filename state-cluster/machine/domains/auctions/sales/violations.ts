@@ -38,7 +38,8 @@ function violationsOf({ auctions }: DomainState, sale: Sale): string[] {
   for (const auction of open)
     if (auction.lot === undefined) say(`${auction.id} does not know that it is a lot`)
   sale.paddles.forEach((paddle, at) => {
-    if (paddle.number !== at + 1) say('paddles are in order')
+    if (paddle.place !== at + 1) say('paddles are in order')
+    if (sale.paddleNumbered(paddle.number) !== paddle) say('a paddle is found by its number')
     if (sale.paddleOf(paddle.bidderId) !== paddle) say('a paddle is found by its bidder')
     const bidsOn = open.filter((auction) => auction.bidderOf(paddle.bidderId) !== undefined)
     const { claimed, claims } = paddle
