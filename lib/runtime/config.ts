@@ -53,7 +53,7 @@ export type ConfigSections = Readonly<Record<string, ConfigSection>>
 export function configSection<const All extends Settings>(
   name: string,
   settings: All,
-  rules: readonly ConfigRule<All>[] = [],
+  rules: readonly ConfigRule<NoInfer<All>>[] = [],
 ): ConfigSection<All> {
   return { name, settings, rules }
 }
