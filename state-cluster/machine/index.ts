@@ -71,6 +71,7 @@ export {
   type OwnSince,
 } from './domains/auctions/view.ts'
 export { auctionView, biddersPage, epochOf, standingOf } from './domains/auctions/views.ts'
+export type { PersonView } from './domains/buyers/people.ts'
 export { type BuyerView, buyerView, buyerViewCodec, interestedBuyers } from './domains/buyers/view.ts'
 export type { PlaceOrder } from './domains/exchange/commands.ts'
 export type {

@@ -84,6 +84,17 @@ export interface Limits {
   readonly endpointLengthMax: number
   /** Of a buyer, beside the one of its registration. A further one is refused: `limit_exceeded`. */
   readonly endpointsMax: number
+  /** Lots on one watch list, and on all of them together. A further one is refused: `limit_exceeded`. */
+  readonly watchedLotsMax: number
+  readonly watchesMax: number
+  /** How long a sign-in code works, and how often it may be tried. */
+  readonly codeLifeMs: number
+  readonly codeAttemptsMax: number
+  /** Codes for one address since its last sign-in. A further one is refused: `limit_exceeded`. */
+  readonly codesPerHourMax: number
+  readonly codesPerDayMax: number
+  /** Addresses whose code requests are remembered. Beyond this, the oldest is forgotten. */
+  readonly codeAddressesMax: number
   readonly itemLengthMax: number
   readonly durationMsMax: number
   /** The last opening time (epoch ms). */
@@ -207,6 +218,13 @@ export const limits: Limits = {
   nameLengthMax: 512,
   endpointLengthMax: 2_048,
   endpointsMax: 8,
+  watchedLotsMax: 500,
+  watchesMax: 2_000_000,
+  codeLifeMs: 900_000,
+  codeAttemptsMax: 5,
+  codesPerHourMax: 5,
+  codesPerDayMax: 20,
+  codeAddressesMax: 200_000,
   itemLengthMax: 65_536,
   durationMsMax: 366 * dayMs,
   opensAtMsMax: 253_402_300_799_999,

@@ -1,19 +1,41 @@
 /**
- * Registered buyers, the index from tags to interested buyers, and who of them never bid.
+ * Registered buyers and their indexes. Every change to a record goes through `Buyers`, which keeps the indexes in step.
  *
  * Leaves the checks of a registration to register-buyer.ts, and pages to view.ts.
  *
- * Invariant: a buyer is in the set of each of its interests and in no other; one that never bid is among the idle ones.
- * Source: docs/reference/spec.md BUYER1, BUYER2, BUYER5 to BUYER7.
+ * Invariant: a buyer is in the set of each of its interests and in no other; it is idle exactly while it has not bid and is not kept.
+ * Source: docs/reference/spec.md BUYER1, BUYER2, BUYER5 to BUYER14.
  */
 
-import { added, count, flag, list, optional, type Plain, record, text } from '../../../../lib/wire/codec.ts'
-import type { SubjectId } from '../../../../protocol/ids.ts'
+import {
+  added,
+  count,
+  flag,
+  id,
+  list,
+  mark,
+  optional,
+  type Plain,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../lib/wire/codec.ts'
+import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { fail } from '../../assert.ts'
 import { type Changes, Stored } from '../../changes.ts'
 import { OrderedSet } from '../../ordered-set.ts'
 import { lane } from '../../plain.ts'
+import {
+  type Contact,
+  type ContactChange,
+  contactCodec,
+  dropEmpty,
+  type RetainedDetails,
+  retainedCodec,
+} from './contact.ts'
+import { AddressIndex, WatchIndex } from './directory.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
+import type { Mailboxes } from './mailboxes.ts'
 import type { Tags } from './tags.ts'
 
 export const buyerKind = 32
@@ -30,6 +52,13 @@ const row = record('buyer', {
   hasBid: flag,
   madeMs: count,
   endpoints: added(list(endpointCodec)),
+  contact: added(contactCodec),
+  isKept: added(mark),
+  tokensValidAfterMs: added(count),
+  watching: added(list(id<AuctionId>())),
+  addedBy: added(id<SubjectId>()),
+  staffRole: added(text()),
+  retained: added(retainedCodec),
 })
 
 export class Buyer extends Stored {
@@ -48,6 +77,17 @@ export class Buyer extends Stored {
   seenMs = 0
   /** Whether a bid of it was accepted in this group. */
   hasBid = false
+  contact: Contact | undefined = undefined
+  /** Never displaced or forgotten, even without a bid. */
+  isKept: true | undefined = undefined
+  /** Tokens issued at or before this time are invalid. */
+  tokensValidAfterMs: number | undefined = undefined
+  /** Watched lots, the oldest entry first. Never empty. */
+  watching: readonly AuctionId[] | undefined = undefined
+  /** The staff member who added this person. */
+  addedBy: SubjectId | undefined = undefined
+  staffRole: string | undefined = undefined
+  retained: RetainedDetails | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()
@@ -65,9 +105,14 @@ export class Buyer extends Stored {
     return this.id
   }
 
-  /** Removed, but its id stays taken: it has bid. */
+  /** Removed, but its id stays taken: it has bid or is kept. */
   get isRemoved(): boolean {
     return this.name === ''
+  }
+
+  /** Whether it may be displaced or forgotten. */
+  get isIdle(): boolean {
+    return !this.hasBid && this.isKept === undefined
   }
 
   /** Its place among the idle ones: by age, then by id. */
@@ -76,7 +121,7 @@ export class Buyer extends Stored {
   }
 
   rowValue(): readonly Plain[] {
-    return row.encode(this as Omit<Buyer, 'endpoint' | 'endpoints'>) as readonly Plain[]
+    return row.encode(this as ValueOf<typeof row>)
   }
 }
 
@@ -89,16 +134,24 @@ export function buyerOf(id: SubjectId, value: readonly unknown[]): Buyer {
 type Facts = Pick<Buyer, 'name' | 'interests' | 'endpoint'>
 
 export class Buyers {
+  readonly ids = new OrderedSet<SubjectId>()
+  readonly addresses = new AddressIndex()
+  readonly watches = new WatchIndex()
+  readonly staff = new OrderedSet<SubjectId>()
+  /** Buyers with retained details. */
+  readonly retained = new OrderedSet<SubjectId>()
   private readonly byId = new Map<SubjectId, Buyer>()
-  /** Those that never bid, by `idleKey`. */
+  /** Idle buyers, by `idleKey`. */
   private readonly idle = new OrderedSet<string>()
   /** Removed ones whose removal may still wait to be saved. */
   private readonly gone = new Map<SubjectId, Buyer>()
   private goneMax = 64
   private readonly changes: Changes
   private readonly tags: Tags
+  private readonly mailboxes: Mailboxes
 
-  constructor(changes: Changes, tags: Tags) {
+  constructor(changes: Changes, tags: Tags, mailboxes: Mailboxes) {
+    this.mailboxes = mailboxes
     this.changes = changes
     this.tags = tags
   }
@@ -109,6 +162,12 @@ export class Buyers {
 
   get(id: SubjectId): Buyer | undefined {
     return this.byId.get(id)
+  }
+
+  /** Like `get`, but a removed buyer is not found. */
+  getPresent(id: SubjectId): Buyer | undefined {
+    const buyer = this.byId.get(id)
+    return buyer?.isRemoved === true ? undefined : buyer
   }
 
   /** A new buyer. Its row may be that of a removed one of the same id, whose removal is not saved yet. */
@@ -136,7 +195,7 @@ export class Buyers {
     for (const tag of interests) this.tags.addBuyer(tag, buyer.id)
     this.idle.delete(buyer.idleKey)
     buyer.seenMs = atMs
-    if (!buyer.hasBid) this.idle.add(buyer.idleKey)
+    if (buyer.isIdle) this.idle.add(buyer.idleKey)
     this.changes.touch(buyer)
   }
 
@@ -144,6 +203,102 @@ export class Buyers {
   setEndpoints(buyer: Buyer, endpoints: readonly Endpoint[]): void {
     buyer.endpoints = endpoints.length === 0 ? undefined : endpoints
     this.changes.touch(buyer)
+  }
+
+  rename(buyer: Buyer, name: string): void {
+    buyer.name = name
+    this.changes.touch(buyer)
+  }
+
+  /** A different address starts unverified, and no pending code reaches it. */
+  changeContact(buyer: Buyer, { email, language, phone, postalAddress }: ContactChange): void {
+    const before = buyer.contact ?? {}
+    this.updateContact(buyer, {
+      phone: phone ?? before.phone,
+      postalAddress: postalAddress ?? before.postalAddress,
+      language: language ?? before.language,
+    })
+    if (email === undefined || email === (before.email ?? '')) return
+    this.releaseAddress(buyer)
+    if (email === '') return
+    this.updateContact(buyer, {
+      email,
+      emailStatus: 'unverified',
+      claim: this.addresses.lastClaim(email) + 1,
+    })
+    this.addresses.add(buyer)
+  }
+
+  setEmailStatus(buyer: Buyer, emailStatus: 'vouched' | 'verified'): void {
+    this.updateContact(buyer, { emailStatus })
+  }
+
+  /** Staff know this person. A verified address stays verified. */
+  vouch(buyer: Buyer): void {
+    if (buyer.contact?.emailStatus === 'unverified') this.setEmailStatus(buyer, 'vouched')
+    this.keep(buyer)
+  }
+
+  setMailOptOut(buyer: Buyer, isOptedOut: boolean): void {
+    this.updateContact(buyer, { mailOptOut: isOptedOut || undefined })
+  }
+
+  keep(buyer: Buyer): void {
+    this.idle.delete(buyer.idleKey)
+    buyer.isKept = true
+    this.changes.touch(buyer)
+  }
+
+  /** Also keeps the buyer, because the ended tokens would work again if the record were forgotten. */
+  endTokens(buyer: Buyer, untilMs: number): void {
+    buyer.tokensValidAfterMs = Math.max(buyer.tokensValidAfterMs ?? 0, untilMs)
+    this.keep(buyer)
+  }
+
+  setStaffRole(buyer: Buyer, role: string | undefined): void {
+    buyer.staffRole = role
+    if (role === undefined) this.staff.delete(buyer.id)
+    else {
+      this.staff.add(buyer.id)
+      this.keep(buyer)
+    }
+    this.changes.touch(buyer)
+  }
+
+  retain(buyer: Buyer, details: RetainedDetails | undefined): void {
+    if (details === buyer.retained) return
+    buyer.retained = details
+    if (details === undefined) this.retained.delete(buyer.id)
+    else this.retained.add(buyer.id)
+    this.keep(buyer)
+  }
+
+  watch(buyer: Buyer, auctionId: AuctionId): void {
+    if (this.watches.has(auctionId, buyer.id)) return
+    this.watches.add(auctionId, buyer.id)
+    buyer.watching = [...(buyer.watching ?? []), auctionId]
+    this.changes.touch(buyer)
+  }
+
+  unwatch(buyer: Buyer, auctionId: AuctionId): void {
+    this.watches.delete(auctionId, buyer.id)
+    const rest = buyer.watching?.filter((one) => one !== auctionId)
+    buyer.watching = rest?.length === 0 ? undefined : rest
+    this.changes.touch(buyer)
+  }
+
+  private updateContact(buyer: Buyer, fields: { [Name in keyof Contact]: Contact[Name] | undefined }): void {
+    const contact = dropEmpty<Contact>({ ...buyer.contact, ...fields })
+    buyer.contact = Object.keys(contact).length === 0 ? undefined : contact
+    this.changes.touch(buyer)
+  }
+
+  private releaseAddress(buyer: Buyer): void {
+    const email = buyer.contact?.email
+    if (email === undefined) return
+    this.addresses.delete(buyer)
+    this.mailboxes.limitClaims(email, this.addresses.lastClaim(email))
+    this.updateContact(buyer, { email: undefined, emailStatus: undefined, claim: undefined })
   }
 
   /** A bid of this subject was accepted. */
@@ -155,9 +310,18 @@ export class Buyers {
     this.changes.touch(buyer)
   }
 
-  /** Forgets all that was known of it. Its id stays taken if it has bid, so that nobody else can get it. */
+  /** Forgets all that was known of it. Its id stays taken unless it is idle, so that nobody else can get it. */
   remove(buyer: Buyer): void {
-    if (buyer.hasBid) {
+    this.releaseAddress(buyer)
+    for (const auctionId of buyer.watching ?? []) this.watches.delete(auctionId, buyer.id)
+    this.staff.delete(buyer.id)
+    Object.assign(buyer, {
+      contact: undefined,
+      watching: undefined,
+      addedBy: undefined,
+      staffRole: undefined,
+    })
+    if (!buyer.isIdle) {
       this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)
       buyer.endpoints = undefined
       buyer.requestA = 0
@@ -167,6 +331,7 @@ export class Buyers {
     for (const tag of buyer.interests) this.tags.removeBuyer(tag, buyer.id)
     this.idle.delete(buyer.idleKey)
     this.byId.delete(buyer.id)
+    this.ids.delete(buyer.id)
     buyer.requestA = 0
     buyer.requestB = 0
     this.changes.drop(buyer)
@@ -181,7 +346,7 @@ export class Buyers {
     this.goneMax = Math.max(64, 2 * this.gone.size)
   }
 
-  /** Those that never bid and were not seen since `untilMs`, the longest unseen first. None may be removed meanwhile. */
+  /** Idle buyers that were not seen since `untilMs`, the longest unseen first. None may be removed meanwhile. */
   *idleSince(untilMs: number): Generator<Buyer> {
     for (let key = this.idle.firstAfter(undefined); key !== undefined; key = this.idle.firstAfter(key)) {
       const buyer = this.byId.get(key.slice(16) as SubjectId) ?? fail('an idle buyer is registered', { key })
@@ -195,11 +360,14 @@ export class Buyers {
     for (const buyer of this.byId.values()) {
       this.idle.delete(buyer.idleKey)
       buyer.seenMs = Math.max(0, toMs - Math.max(0, fromMs - buyer.seenMs))
-      if (!buyer.hasBid) this.idle.add(buyer.idleKey)
+      if (buyer.isIdle) this.idle.add(buyer.idleKey)
       buyer.endpoints = buyer.endpoints?.map((one) => ({
         ...one,
         formerUntilMs: Math.max(0, toMs + one.formerUntilMs - fromMs),
       }))
+      // A time ahead of the clock would end tokens that are yet to be issued.
+      if (buyer.tokensValidAfterMs !== undefined)
+        buyer.tokensValidAfterMs = Math.min(buyer.tokensValidAfterMs, toMs)
       this.changes.touch(buyer)
       if (buyer.madeMs === 0) continue
       const ageMs = Math.max(0, fromMs - buyer.madeMs)
@@ -214,6 +382,11 @@ export class Buyers {
   private index(buyer: Buyer): void {
     this.byId.set(buyer.id, buyer)
     for (const tag of buyer.interests) this.tags.addBuyer(tag, buyer.id)
-    if (!buyer.hasBid) this.idle.add(buyer.idleKey)
+    if (buyer.isIdle) this.idle.add(buyer.idleKey)
+    this.ids.add(buyer.id)
+    this.addresses.add(buyer)
+    for (const auctionId of buyer.watching ?? []) this.watches.add(auctionId, buyer.id)
+    if (buyer.staffRole !== undefined) this.staff.add(buyer.id)
+    if (buyer.retained !== undefined) this.retained.add(buyer.id)
   }
 }

@@ -19,9 +19,10 @@ import {
   type VariantOf,
   variant,
 } from '../../../../lib/wire/codec.ts'
-import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { accepted } from '../../domain.ts'
 import { requested, resent } from '../../requested.ts'
+import { contactChange } from './contact.ts'
 
 export const registerBuyer = variant('register_buyer', 32, {
   ...requested,
@@ -36,10 +37,17 @@ export const registerBuyer = variant('register_buyer', 32, {
   ...resent,
   /** An operator registers it: what is kept free of strangers may be used. */
   mayUseReserve: added(mark),
+  ...contactChange,
+  /** `subject` is a staff member who adds this person: the address is vouched for, and the record is kept. */
+  byStaff: added(mark),
 })
 
 /** Forgets a buyer. Repeated, it has the same effect. */
-export const removeBuyer = variant('remove_buyer', 33, { buyerId: id<SubjectId>() })
+export const removeBuyer = variant('remove_buyer', 33, {
+  buyerId: id<SubjectId>(),
+  /** Retains the name and contact details, for collecting an unpaid purchase only, until `finish_erasure`. */
+  retainsDetails: added(mark),
+})
 
 /** To the first group: a bid of the buyer was accepted in another one. Repeated, it has the same effect. */
 export const noteBidder = variant('note_bidder', 34, { buyerId: id<SubjectId>() })
@@ -63,6 +71,64 @@ export const removeEndpoint = variant('remove_endpoint', 36, {
   endpointId: text(),
 })
 
+/** Changes the fields that are present. Idempotent. */
+export const changeBuyer = variant('change_buyer', 37, {
+  buyerId: id<SubjectId>(),
+  name: added(text()),
+  ...contactChange,
+  mailOptOut: added(flag),
+  /** Staff vouch for this address. `state_changed` if the buyer has a different one after the change. */
+  vouchFor: added(text()),
+  /** `state_changed` unless this staff member added the buyer, and the buyer has never signed in with a code. */
+  onlyIfAddedBy: added(id<SubjectId>()),
+  /** Makes the buyer a staff member, who is kept. Empty: no longer staff. */
+  staffRole: added(text(32)),
+  /** The server's time. Ends the tokens issued until then, or until the entry's timestamp if that is later. */
+  endTokensAtMs: added(count),
+})
+
+/** The buyer is never displaced or forgotten from now on. Idempotent. */
+export const keepBuyer = variant('keep_buyer', 38, { buyerId: id<SubjectId>() })
+
+const signInCode = {
+  /** Normalised by `normaliseEmail`. */
+  email: text(),
+  /** A keyed hash of the address and the code. The code itself never reaches the log. */
+  codeHash: text(128),
+}
+
+/** Replaces the pending code of an address. A retry with the same hash counts once. */
+export const setSignInCode = variant('set_sign_in_code', 39, signInCode)
+
+export const trySignInCode = variant('try_sign_in_code', 40, {
+  ...signInCode,
+  /** Picked at random by the server, never by the client: a retry of this command counts once and gets the same reply. */
+  attemptId: id(),
+  /** The server's time, for `tokensValidAfterMs`. */
+  nowMs: count,
+  /** The subject of a valid token that came with the code. */
+  callerId: optional(id<SubjectId>()),
+})
+
+/** Adds a lot to a buyer's watch list, or removes it. Idempotent. */
+export const watchLot = variant('watch_lot', 41, {
+  buyerId: id<SubjectId>(),
+  auctionId: id<AuctionId>(),
+  isWatching: flag,
+})
+
+/** Forgets the details that `remove_buyer` retained. A buyer who has registered again stays. Idempotent. */
+export const finishErasure = variant('finish_erasure', 42, { buyerId: id<SubjectId>() })
+
+/** `buyerId` is absent if nobody has the address. The server then sends no mail, but responds the same. */
+export const codeSet = accepted('code_set', 33, { buyerId: optional(id<SubjectId>()) })
+
+/** Both fields are absent if the code is wrong, expired or used. The new token must be dated after `tokensValidAfterMs`. */
+export const codeTried = accepted('code_tried', 34, {
+  buyerId: optional(id<SubjectId>()),
+  tokensValidAfterMs: optional(count),
+})
+
 export const buyerRegistered = accepted('buyer', 32, { buyerId: id<SubjectId>() })
 
 export type RegisterBuyer = VariantOf<typeof registerBuyer>
@@ -70,6 +136,12 @@ export type RemoveBuyer = VariantOf<typeof removeBuyer>
 export type NoteBidder = VariantOf<typeof noteBidder>
 export type SetEndpoint = VariantOf<typeof setEndpoint>
 export type RemoveEndpoint = VariantOf<typeof removeEndpoint>
+export type ChangeBuyer = VariantOf<typeof changeBuyer>
+export type KeepBuyer = VariantOf<typeof keepBuyer>
+export type SetSignInCode = VariantOf<typeof setSignInCode>
+export type TrySignInCode = VariantOf<typeof trySignInCode>
+export type WatchLot = VariantOf<typeof watchLot>
+export type FinishErasure = VariantOf<typeof finishErasure>
 
 declare module '../../domain.ts' {
   interface CommandTypes {
@@ -78,9 +150,17 @@ declare module '../../domain.ts' {
     readonly note_bidder: NoteBidder
     readonly set_endpoint: SetEndpoint
     readonly remove_endpoint: RemoveEndpoint
+    readonly change_buyer: ChangeBuyer
+    readonly keep_buyer: KeepBuyer
+    readonly set_sign_in_code: SetSignInCode
+    readonly try_sign_in_code: TrySignInCode
+    readonly watch_lot: WatchLot
+    readonly finish_erasure: FinishErasure
   }
   interface ReplyTypes {
     readonly buyer: VariantOf<typeof buyerRegistered>
+    readonly code_set: VariantOf<typeof codeSet>
+    readonly code_tried: VariantOf<typeof codeTried>
   }
   interface OutboxKinds {
     readonly MATCHING_AUCTIONS: true

@@ -7,11 +7,14 @@
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Domain } from '../../domain.ts'
 import { Buyers, buyerKind, buyerOf } from './buyers.ts'
+import { changeBuyer, keepBuyer, watchLot } from './change-buyer.ts'
 import * as commands from './commands.ts'
+import { Mailboxes, mailboxKind } from './mailboxes.ts'
 import { noteBidder } from './note-bidder.ts'
-import { registerBuyer, registerBuyerRequest } from './register-buyer.ts'
-import { removeBuyer } from './remove-buyer.ts'
+import { hasPeopleFields, registerBuyer, registerBuyerRequest } from './register-buyer.ts'
+import { finishErasure, removeBuyer } from './remove-buyer.ts'
 import { removeEndpoint, setEndpoint } from './set-endpoint.ts'
+import { setSignInCode, trySignInCode } from './sign-in-codes.ts'
 import { Tags } from './tags.ts'
 import { violationsOfBuyers } from './violations.ts'
 
@@ -22,40 +25,64 @@ declare module '../../domain.ts' {
   }
   interface StateParts {
     readonly buyers: Buyers
+    readonly mailboxes: Mailboxes
     readonly tags: Tags
   }
 }
 
 const ofEndpoints = { mayRepeat: true as const, feature: () => 'webhook_endpoints' as const }
+const ofPeople = { mayRepeat: true as const, feature: () => 'people' as const }
 
 export const buyers: Domain = {
   name: 'buyers',
   firstCode: 32,
   commands: [
-    { ...commands.registerBuyer, run: registerBuyer, request: registerBuyerRequest },
-    { ...commands.removeBuyer, run: removeBuyer, mayRepeat: true },
+    {
+      ...commands.registerBuyer,
+      run: registerBuyer,
+      request: registerBuyerRequest,
+      feature: (command: commands.RegisterBuyer) => (hasPeopleFields(command) ? 'people' : undefined),
+    },
+    {
+      ...commands.removeBuyer,
+      run: removeBuyer,
+      mayRepeat: true,
+      feature: ({ retainsDetails }: commands.RemoveBuyer) => (retainsDetails ? 'people' : undefined),
+    },
     { ...commands.noteBidder, run: noteBidder, mayRepeat: true },
     { ...commands.setEndpoint, ...ofEndpoints, run: setEndpoint },
     { ...commands.removeEndpoint, ...ofEndpoints, run: removeEndpoint },
+    { ...commands.changeBuyer, ...ofPeople, run: changeBuyer },
+    { ...commands.keepBuyer, ...ofPeople, run: keepBuyer },
+    { ...commands.setSignInCode, ...ofPeople, run: setSignInCode },
+    { ...commands.trySignInCode, ...ofPeople, run: trySignInCode },
+    { ...commands.watchLot, ...ofPeople, run: watchLot },
+    { ...commands.finishErasure, ...ofPeople, run: finishErasure },
   ],
-  replies: [commands.buyerRegistered],
+  replies: [commands.buyerRegistered, commands.codeSet, commands.codeTried],
   streams: { account: { code: 32, key: 'bidderId', audience: 'subject' } },
   outboxKinds: { MATCHING_AUCTIONS: { code: 32, isReplaceable: true, isDroppable: false } },
   parts({ changes }) {
     const tags = new Tags()
-    return { tags, buyers: new Buyers(changes, tags) }
+    const mailboxes = new Mailboxes(changes)
+    return { tags, mailboxes, buyers: new Buyers(changes, tags, mailboxes) }
   },
-  rowKinds: [buyerKind],
-  rows: ({ buyers }) => buyers.sorted(),
-  loader: ({ buyers }) => ({
-    load({ key, value }) {
-      buyers.load(buyerOf(key as SubjectId, value))
+  rowKinds: [buyerKind, mailboxKind],
+  rows: ({ buyers, mailboxes }) => [...buyers.sorted(), ...mailboxes.sorted()],
+  loader: ({ buyers, mailboxes }) => ({
+    load({ key, kind, value }) {
+      if (kind === mailboxKind) mailboxes.load(key, value)
+      else buyers.load(buyerOf(key as SubjectId, value))
       return true
     },
     finish: () => [],
   }),
   shiftClock({ atMs, state }, fromMs) {
     state.buyers.shift(fromMs, atMs, state.limits.requestWindowMs)
+    state.mailboxes.shift(fromMs, atMs)
+  },
+  beginTimeline({ state }) {
+    state.mailboxes.voidCodes()
   },
   violations: violationsOfBuyers,
 }

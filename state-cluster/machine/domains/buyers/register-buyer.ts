@@ -16,6 +16,7 @@ import { areTags } from '../auctions/terms.ts'
 import { isWanted } from '../owners/wanted.ts'
 import type { Buyer } from './buyers.ts'
 import type { RegisterBuyer } from './commands.ts'
+import { hasContactChange, isValidContact } from './contact.ts'
 
 /** A registration removes at most this many buyers whose time is over. */
 const expiredPerCommand = 2
@@ -27,6 +28,7 @@ export function registerBuyer(context: ApplyContext, command: RegisterBuyer): Re
   if (name.length === 0 || name.length > limits.nameLengthMax) return refuse('terms_invalid')
   if (!areTags(interests, limits.interestsMax, limits)) return refuse('terms_invalid')
   if (endpoint !== undefined && endpoint.length > limits.endpointLengthMax) return refuse('terms_invalid')
+  if (!isValidContact(command)) return refuse('terms_invalid')
 
   const known = buyers.get(buyerId)
   const isItself = command.subject === buyerId
@@ -37,13 +39,21 @@ export function registerBuyer(context: ApplyContext, command: RegisterBuyer): Re
   if (server === undefined) return refuse('limit_exceeded')
 
   for (const buyer of displaced) buyers.remove(buyer)
-  if (known === undefined) {
-    const buyer = buyers.add(buyerId, { name, interests, endpoint }, atMs)
-    if (!isItself) buyer.madeMs = atMs
-  } else buyers.replace(known, { name, interests, endpoint }, atMs)
+  const buyer = known ?? buyers.add(buyerId, { name, interests, endpoint }, atMs)
+  if (known !== undefined) buyers.replace(known, { name, interests, endpoint }, atMs)
+  else if (!isItself) buyer.madeMs = atMs
+  if (hasContactChange(command)) buyers.changeContact(buyer, command)
+  if (command.byStaff === true && !isItself) {
+    buyer.addedBy = command.subject
+    buyers.vouch(buyer)
+  }
   expire(context)
   if (interests.length > 0) notifyBuyer(context, server.id, buyerId)
   return { ok: true, type: 'buyer', buyerId }
+}
+
+export function hasPeopleFields(command: RegisterBuyer): boolean {
+  return hasContactChange(command) || command.byStaff === true
 }
 
 /**
@@ -103,7 +113,11 @@ function notifyBuyer(context: ApplyContext, through: ServerId, recipient: Subjec
 
 /** The buyer's row remembers the request that registered it last. */
 export const registerBuyerRequest: RequestRules<RegisterBuyer> = {
-  content: ({ buyerId, endpoint, interests, name }) => [buyerId, name, interests, endpoint ?? null],
+  content(command) {
+    const { buyerId, byStaff, email, endpoint, interests, language, name, phone, postalAddress } = command
+    const people = hasPeopleFields(command) ? [email, phone, postalAddress, language, byStaff] : []
+    return [buyerId, name, interests, endpoint ?? null, ...people.map((value) => value ?? null)]
+  },
   isOwnRow: false,
   lastReply({ atMs, state }, { buyerId, subject }, key) {
     const buyer = state.buyers.get(buyerId)

@@ -1,17 +1,30 @@
 /**
- * remove_buyer: forgets name, interests and webhook of a buyer.
+ * remove_buyer and finish_erasure: forget a buyer's name, contact details, interests, watch list and webhooks.
  *
- * Input: a buyer. Replies: done, also where there is none. Events and outbox entries: none. Leaves to the server who may
- * ask: the buyer itself and operators.
+ * Replies: done, also for an unknown buyer. Events and outbox entries: none. The server decides who may ask.
  *
- * Invariant: bids stay as they are; the id of a buyer that has bid is never given to another.
- * Source: docs/reference/spec.md BUYER7.
+ * Invariant: bids stay as they are; the id of a buyer that has bid or is kept is never given to another.
+ * Source: docs/reference/spec.md BUYER7, BUYER14.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
-import type { RemoveBuyer } from './commands.ts'
+import type { FinishErasure, RemoveBuyer } from './commands.ts'
+import { dropEmpty, type RetainedDetails } from './contact.ts'
 
-export function removeBuyer({ state }: ApplyContext, { buyerId }: RemoveBuyer): Reply {
-  const buyer = state.buyers.get(buyerId)
-  if (buyer !== undefined && !buyer.isRemoved) state.buyers.remove(buyer)
+export function removeBuyer({ state: { buyers } }: ApplyContext, command: RemoveBuyer): Reply {
+  const buyer = buyers.get(command.buyerId)
+  if (buyer === undefined) return { ok: true, type: 'done' }
+  if (command.retainsDetails === undefined) buyers.retain(buyer, undefined)
+  else if (!buyer.isRemoved && buyer.retained === undefined) {
+    // Details retained earlier stay, so a debtor cannot replace them by registering again.
+    const { email, phone, postalAddress } = buyer.contact ?? {}
+    buyers.retain(buyer, dropEmpty<RetainedDetails>({ name: buyer.name, email, phone, postalAddress }))
+  }
+  if (!buyer.isRemoved) buyers.remove(buyer)
+  return { ok: true, type: 'done' }
+}
+
+export function finishErasure({ state: { buyers } }: ApplyContext, { buyerId }: FinishErasure): Reply {
+  const buyer = buyers.get(buyerId)
+  if (buyer !== undefined) buyers.retain(buyer, undefined)
   return { ok: true, type: 'done' }
 }

@@ -7,7 +7,6 @@
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
-import type { Buyer } from './buyers.ts'
 import type { RemoveEndpoint, SetEndpoint } from './commands.ts'
 import type { Endpoint } from './endpoint.ts'
 
@@ -16,15 +15,10 @@ const kindsMax = 32
 const kindLengthMax = 64
 const formerForMsMax = 30 * 24 * 60 * 60 * 1_000
 
-function buyerOf({ state }: ApplyContext, { buyerId }: Pick<SetEndpoint, 'buyerId'>): Buyer | undefined {
-  const buyer = state.buyers.get(buyerId)
-  return buyer?.isRemoved === true ? undefined : buyer
-}
-
 export function setEndpoint(context: ApplyContext, command: SetEndpoint): Reply {
   const { atMs, state } = context
   const { endpointId: id, formerForMs, isPaused, kinds, secret, url } = command
-  const buyer = buyerOf(context, command)
+  const buyer = state.buyers.getPresent(command.buyerId)
   const areKinds = kinds.length <= kindsMax && kinds.every((kind) => kind.length <= kindLengthMax)
   const isUrl = url.length > 0 && url.length <= state.limits.endpointLengthMax
   if (buyer === undefined || !idShape.test(id) || !areKinds || !isUrl || formerForMs > formerForMsMax)
@@ -45,7 +39,7 @@ export function setEndpoint(context: ApplyContext, command: SetEndpoint): Reply 
 }
 
 export function removeEndpoint(context: ApplyContext, command: RemoveEndpoint): Reply {
-  const buyer = buyerOf(context, command)
+  const buyer = context.state.buyers.getPresent(command.buyerId)
   const { endpoints } = buyer ?? {}
   if (buyer !== undefined && endpoints?.some(({ id }) => id === command.endpointId) === true)
     context.state.buyers.setEndpoints(

@@ -11,8 +11,8 @@ export function violationsOfBuyers({ buyers, limits, tags }: DomainState): strin
   if (buyers.size > limits.buyersMax) violations.push('too many buyers')
   if (tags.size > limits.distinctTagsMax) violations.push('too many tags')
   const idle = [...buyers.idleSince(Number.MAX_SAFE_INTEGER)].map(({ id }) => id)
-  const never = buyers.sorted().filter(({ hasBid }) => !hasBid)
+  const never = buyers.sorted().filter(({ isIdle }) => isIdle)
   if (String(idle.sort()) !== String(never.map(({ id }) => id)))
-    violations.push('the idle buyers are those that never bid')
+    violations.push('the idle buyers are those that never bid and are not kept')
   return violations
 }

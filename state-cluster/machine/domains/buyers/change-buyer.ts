@@ -1,0 +1,52 @@
+/**
+ * change_buyer, keep_buyer and watch_lot: changes to an existing buyer's record.
+ *
+ * change_buyer replies: done · terms_invalid (also for an unknown buyer) · state_changed. keep_buyer replies: done.
+ * watch_lot replies: done · terms_invalid · limit_exceeded. Events and outbox entries: none. The server decides who may ask.
+ * Source: docs/reference/spec.md BUYER8, BUYER12, BUYER13.
+ */
+import type { ApplyContext, Reply } from '../../domain.ts'
+import { refuse } from '../../refuse.ts'
+import type { ChangeBuyer, KeepBuyer, WatchLot } from './commands.ts'
+import { isValidContact } from './contact.ts'
+
+const done: Reply = { ok: true, type: 'done' }
+
+export function changeBuyer({ atMs, state }: ApplyContext, command: ChangeBuyer): Reply {
+  const { buyers, limits } = state
+  const { endTokensAtMs, mailOptOut, name, onlyIfAddedBy, staffRole, vouchFor } = command
+  const buyer = buyers.getPresent(command.buyerId)
+  const isName = name === undefined || (name.length > 0 && name.length <= limits.nameLengthMax)
+  if (buyer === undefined || !isName || !isValidContact(command)) return refuse('terms_invalid')
+  const isManaged = buyer.addedBy === onlyIfAddedBy && buyer.tokensValidAfterMs === undefined
+  if (onlyIfAddedBy !== undefined && !isManaged) return refuse('state_changed')
+  if (vouchFor !== undefined && (vouchFor === '' || vouchFor !== (command.email ?? buyer.contact?.email)))
+    return refuse('state_changed')
+
+  if (name !== undefined) buyers.rename(buyer, name)
+  buyers.changeContact(buyer, command)
+  if (mailOptOut !== undefined) buyers.setMailOptOut(buyer, mailOptOut)
+  if (vouchFor !== undefined) buyers.vouch(buyer)
+  if (staffRole !== undefined) buyers.setStaffRole(buyer, staffRole === '' ? undefined : staffRole)
+  if (endTokensAtMs !== undefined) buyers.endTokens(buyer, Math.max(atMs, endTokensAtMs))
+  return done
+}
+
+export function keepBuyer({ state }: ApplyContext, { buyerId }: KeepBuyer): Reply {
+  const buyer = state.buyers.get(buyerId)
+  if (buyer !== undefined) state.buyers.keep(buyer)
+  return done
+}
+
+export function watchLot({ state }: ApplyContext, { auctionId, buyerId, isWatching }: WatchLot): Reply {
+  const { buyers, limits } = state
+  const buyer = buyers.getPresent(buyerId)
+  if (buyer === undefined) return refuse('terms_invalid')
+  if (!isWatching) buyers.unwatch(buyer, auctionId)
+  else if (!buyers.watches.has(auctionId, buyerId)) {
+    if ((buyer.watching?.length ?? 0) >= limits.watchedLotsMax || buyers.watches.size >= limits.watchesMax)
+      return refuse('limit_exceeded')
+    buyers.watch(buyer, auctionId)
+  }
+  return done
+}

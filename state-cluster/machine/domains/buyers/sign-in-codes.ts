@@ -1,0 +1,124 @@
+/**
+ * set_sign_in_code and try_sign_in_code: sign-in with a code that a server mails to an address.
+ *
+ * set_sign_in_code replies: code_set · terms_invalid · limit_exceeded, whose `closesAt` is when the next code may be
+ * requested. try_sign_in_code replies: code_tried, with a buyer only if the code was right. Events and outbox entries: none.
+ * Source: docs/reference/spec.md BUYER9 to BUYER11.
+ */
+import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
+import { refuse } from '../../refuse.ts'
+import type { Buyer } from './buyers.ts'
+import type { SetSignInCode, TrySignInCode } from './commands.ts'
+import { dropEmpty, isValidContact } from './contact.ts'
+import { claimOf } from './directory.ts'
+
+const hourMs = 3_600_000
+const dayMs = 24 * hourMs
+/** A request drops this many rows that no limit needs any more. */
+const sweptPerCommand = 2
+
+export function setSignInCode({ atMs, state }: ApplyContext, { codeHash, email }: SetSignInCode): Reply {
+  const { buyers, limits, mailboxes } = state
+  if (email === '' || !isValidContact({ email })) return refuse('terms_invalid')
+  const mailbox = mailboxes.get(email)
+  if (mailbox?.codeHash !== codeHash) {
+    const earlier = (mailbox?.requestedMs ?? []).filter((ms) => ms > atMs - dayMs)
+    const freeAtMs = Math.max(
+      (earlier.at(-limits.codesPerHourMax) ?? -hourMs) + hourMs,
+      (earlier.at(-limits.codesPerDayMax) ?? -dayMs) + dayMs,
+    )
+    if (freeAtMs > atMs) return { ...refuse('limit_exceeded'), closesAt: freeAtMs }
+    const lastClaim = buyers.addresses.lastClaim(email)
+    mailboxes.setCode(email, { codeHash, setAtMs: atMs, lastClaim, requestedMs: [...earlier, atMs] })
+    sweep(state, atMs)
+  }
+  const buyer = chooseAccount(buyers.addresses.claimants(email), undefined)
+  return { ok: true, type: 'code_set', ...(buyer !== undefined && { buyerId: buyer.id }) }
+}
+
+function sweep({ limits, mailboxes }: DomainState, atMs: number): void {
+  for (let swept = 0; swept < sweptPerCommand; swept++) {
+    const oldest = mailboxes.oldest()
+    if (oldest === undefined) return
+    if (oldest.setAtMs > atMs - dayMs && mailboxes.size <= limits.codeAddressesMax) return
+    mailboxes.drop(oldest)
+  }
+}
+
+export function trySignInCode(context: ApplyContext, command: TrySignInCode): Reply {
+  const { atMs, state } = context
+  const { buyers, changes, limits, mailboxes } = state
+  const { attemptId, callerId, codeHash, email } = command
+  const mailbox = isValidContact({ email }) ? mailboxes.get(email) : undefined
+  if (mailbox === undefined || atMs >= mailbox.setAtMs + limits.codeLifeMs) return reportAttempt(undefined)
+  const isRight = mailbox.codeHash === codeHash
+  const reachable = (): Buyer[] =>
+    buyers.addresses.claimants(email).filter((buyer) => claimOf(buyer) <= mailbox.lastClaim)
+  if (mailbox.lastAttemptId === attemptId)
+    return reportAttempt(isRight ? reachable().find(({ id }) => id === mailbox.usedBy) : undefined)
+  if (mailbox.usedBy !== undefined || mailbox.attempts >= limits.codeAttemptsMax)
+    return reportAttempt(undefined)
+
+  mailbox.attempts++
+  mailbox.lastAttemptId = attemptId
+  changes.touch(mailbox)
+  if (!isRight) return reportAttempt(undefined)
+  const claimants = reachable()
+  const caller = claimants.find(({ id }) => id === callerId)
+  const buyer = chooseAccount(claimants, caller)
+  if (buyer === undefined) return reportAttempt(undefined)
+  mailbox.usedBy = buyer.id
+  mailbox.requestedMs = []
+  if (caller !== undefined && caller !== buyer) absorbDuplicate(state, buyer, caller)
+  if (buyer.contact?.emailStatus !== 'verified') verify(context, buyer, command)
+  return reportAttempt(buyer)
+}
+
+function reportAttempt(buyer: Buyer | undefined): Reply {
+  if (buyer === undefined) return { ok: true, type: 'code_tried' }
+  return {
+    ok: true,
+    type: 'code_tried',
+    buyerId: buyer.id,
+    tokensValidAfterMs: buyer.tokensValidAfterMs ?? 0,
+  }
+}
+
+/**
+ * The account that an address signs in to. `claimants` are ordered by age; `caller` is the one whose token came with the code.
+ * A claim made after the caller's cannot be the caller's earlier account, so it never draws the caller away.
+ */
+export function chooseAccount(claimants: readonly Buyer[], caller: Buyer | undefined): Buyer | undefined {
+  const confirmed =
+    claimants.find(({ contact }) => contact?.emailStatus === 'verified') ??
+    claimants.find(({ contact }) => contact?.emailStatus === 'vouched')
+  if (confirmed !== undefined) return confirmed
+  if (caller?.hasBid === true) return caller
+  const candidates = caller === undefined ? claimants : claimants.slice(0, claimants.indexOf(caller) + 1)
+  return candidates.find(({ hasBid }) => hasBid) ?? candidates.find(({ isKept }) => isKept) ?? candidates[0]
+}
+
+/** Whoever held the account until now had not proved that they own the address, so their tokens and webhooks end. */
+function verify({ atMs, state }: ApplyContext, buyer: Buyer, { callerId, nowMs }: TrySignInCode): void {
+  const { buyers } = state
+  buyers.setEmailStatus(buyer, 'verified')
+  buyers.endTokens(buyer, Math.max(atMs, nowMs))
+  if (callerId === buyer.id) return
+  buyers.replace(buyer, { name: buyer.name, interests: buyer.interests, endpoint: undefined }, atMs)
+  buyers.setEndpoints(buyer, [])
+}
+
+/** The owner of the address registered a second time, and now moves to the earlier account. */
+function absorbDuplicate({ buyers, limits }: DomainState, buyer: Buyer, duplicate: Buyer): void {
+  if (buyer.contact?.emailStatus === 'unverified') {
+    // Anyone could have entered the earlier details. These come from the owner of the address.
+    const { language, phone, postalAddress } = duplicate.contact ?? {}
+    buyers.rename(buyer, duplicate.name)
+    buyers.changeContact(buyer, dropEmpty({ language, phone, postalAddress }))
+  }
+  if (duplicate.hasBid || duplicate.isKept) return
+  const watching = duplicate.watching ?? []
+  buyers.remove(duplicate)
+  for (const auctionId of watching)
+    if ((buyer.watching?.length ?? 0) < limits.watchedLotsMax) buyers.watch(buyer, auctionId)
+}
