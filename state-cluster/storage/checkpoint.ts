@@ -1,13 +1,12 @@
 /**
- * Checkpoints: the machine's rows at one applied index, written in small transactions.
+ * Writes and loads checkpoints: the state machine's rows at one applied index, saved in small transactions.
  *
  *   gather ──► events ──► staged pieces ──► record {applied, pieces n} ──► rows ──► record {applied, pieces 0}
- *              (bounded commits)            └─ here it counts, atomically (bounded)  pieces removed
+ *              (small commits)              └─ the atomic commit point     (small)  pieces removed
  *
- * The staged pieces are explained at `PieceBounds`. The replica decides when a checkpoint begins, and what rows are.
- * Invariant: the record's applied index and what `loadRows` gives belong together at every moment, also when a
- * crash comes between any two commits. Events may be on the disk ahead of the record; the log gives the same
- * again.
+ * The record's applied index always matches the rows that `loadRows` returns, even after a crash between any
+ * two commits. Events on disk may be ahead of the record, which is safe because replaying the log produces
+ * the same events. Staged pieces are explained above `PieceBounds`.
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -34,7 +33,7 @@ import { pagesOf } from './pages.ts'
 import { inOrder } from './staged-order.ts'
 import type { Store, StoreReader, StoreRow, StoreWrite } from './store.ts'
 
-/** What the state machine had applied, and what it was then. */
+/** The log position and state hash of a checkpoint. */
 export interface CheckpointPosition {
   readonly index: number
   readonly term: number
@@ -43,10 +42,10 @@ export interface CheckpointPosition {
   readonly stateHash: string
 }
 
-/** What a checkpoint brings to the history. */
+/** The events that a checkpoint adds to the history. */
 export interface PendingEvents {
   readonly count: number
-  /** Made as they are taken, which is what takes time. */
+  /** Produced lazily, because encoding is the expensive part. */
   readonly writes: Iterable<EventsWrite>
 }
 
@@ -55,43 +54,45 @@ export interface EventsWrite extends StoreWrite {
 }
 
 interface CheckpointRecord extends CheckpointPosition {
-  /** Pieces 0 … pieceCount − 1 win over the rows. */
+  /** Rows in the staged pieces 0 … pieceCount − 1 override the rows in the table. */
   readonly pieceCount: number
 }
 
 const recordVersion = 1
 /**
- * One staged piece: written in order, it costs about its bytes.
+ * Why checkpoints are staged in pieces.
  *
- * Rows are scattered over the file, and a scattered row costs a page: thousands of them in one transaction would
- * keep every log append waiting. So a checkpoint is first written in order, in pieces of bounded size. One small
- * record makes it count. Only then the rows move to their places, a few with each commit. Until the last has moved,
- * a load reads the pieces as well as the rows, and a piece wins over a row. A small checkpoint needs no pieces: it
- * writes rows and record at once.
+ * Rows are scattered over the file and each one costs a page write, so thousands in one transaction would
+ * make a very slow commit. A checkpoint is therefore first written sequentially, in pieces of limited size,
+ * and one small record commits it. The rows are then moved into the table, a few per commit. Until the last
+ * has moved, a load reads both, and a piece overrides the table. A small checkpoint skips the pieces and
+ * writes its rows and record in one commit.
  */
-/** What goes with one commit. */
+/** Limits on one commit of a checkpoint. */
 interface PieceBounds {
-  /** Scattered rows, and rows of a checkpoint that is one commit: 128 take about a millisecond of the disk. */
+  /** Rows written to the table. 128 rows take about 1 ms of disk time. */
   readonly rows: number
-  /** Events, in as many blocks or fewer. */
+  /** Events, which fill at most as many blocks. */
   readonly events: number
   readonly bytes: number
   /**
-   * So many rows and events share these bounds; with more, pieces grow in proportion. A checkpoint then takes a
-   * bounded number of commits, whatever has come together, and what comes meanwhile is bounded with it.
+   * These limits hold for a checkpoint of up to this many rows and events. Beyond that they grow in
+   * proportion, which limits the number of commits and so the changes that can pile up meanwhile.
    */
   readonly changes: number
 }
 
-/** Rows with one commit of a checkpoint, unless a test has more to see with fewer. */
+/** Rows per checkpoint commit. Tests use fewer to exercise more cases. */
 export const pieceRowsDefault = 128
-/** Rows and blocks that are packed in one turn, where nothing else sets the pace. */
+/** Rows and blocks encoded per event-loop iteration when no pacer is given. */
 const packedPerTurn = 64
 
-/** Lets other work of the process go on. */
+/** Yields to the event loop. */
 type Pause = () => Promise<void>
 
-/** Called after each block of events and each row, with how many events and rows it had. A promise means: wait for it. */
+/**
+ * Called after each event block and each row, with the number of events or rows. Await any promise returned.
+ */
 export type Pace = (count: number) => Promise<void> | undefined
 
 function steadily(pause: Pause): Pace {
@@ -117,7 +118,7 @@ function encodeRecord(groupId: GroupId, record: CheckpointRecord): StoreWrite {
   }
 }
 
-/** The record on the disk for a group, or `undefined` where there is no such group. */
+/** Reads a group's checkpoint record. Returns `undefined` if the group does not exist. */
 function readRecord(reader: StoreReader, groupId: GroupId): CheckpointRecord | undefined {
   const key = checkpointKey(groupId)
   const value = reader.get(key)
@@ -144,17 +145,19 @@ function readRecord(reader: StoreReader, groupId: GroupId): CheckpointRecord | u
   }
 }
 
-/** The checkpoint of a group that counts, or `undefined` where there is no such group. Throws `corrupt`. */
+/**
+ * Reads the committed checkpoint's position, or `undefined` if the group does not exist. Throws `corrupt`.
+ */
 export function readCheckpoint(reader: StoreReader, groupId: GroupId): CheckpointPosition | undefined {
   return readRecord(reader, groupId)
 }
 
-/** What makes a checkpoint count whose rows are all in their places. */
+/** The write that commits a checkpoint whose rows are all in the table. */
 export function writeOfCheckpoint(groupId: GroupId, position: CheckpointPosition): StoreWrite {
   return encodeRecord(groupId, { ...position, pieceCount: 0 })
 }
 
-/** The write that gives the checkpoint other members; all else stays. */
+/** The write that changes only the checkpoint's membership configuration. */
 export function writeOfConfState(reader: StoreReader, groupId: GroupId, confState: ConfState): StoreWrite {
   const record = readRecord(reader, groupId)
   if (record === undefined) throw corrupt('checkpoint', 'it is not there')
@@ -162,9 +165,8 @@ export function writeOfConfState(reader: StoreReader, groupId: GroupId, confStat
 }
 
 /**
- * The rows of the checkpoint, in order of kind and key: those in their places, with the staged ones before
- * them. Taken page by page: while nothing writes rows, or from a view, this is consistent however long it takes.
- * Throws StoreError `corrupt`.
+ * Yields the checkpoint's rows, ordered by kind and key, with staged rows overriding the table. It reads page
+ * by page, so it is consistent only on a view or while nothing writes rows. Throws StoreError `corrupt`.
  */
 export function* loadRows(
   reader: StoreReader,
@@ -194,7 +196,7 @@ function* rowsOf(reader: StoreReader, groupId: GroupId): Generator<StoreRow> {
   for (const page of pagesOf(reader, rowRange(groupId))) yield* page
 }
 
-/** The staged rows, which win over the rows in their places, piece by piece, in no order. */
+/** Yields the staged rows piece by piece, unsorted. */
 export function* stagedPieces(reader: StoreReader, groupId: GroupId): Generator<readonly NamedRow[]> {
   const pieceCount = readRecord(reader, groupId)?.pieceCount ?? 0
   for (let number = 0; number < pieceCount; number++) {
@@ -220,7 +222,7 @@ export class Checkpointer {
   readonly #bounds: PieceBounds
   readonly #pause: Pause
   #record: CheckpointRecord
-  /** By kind, then by key: a key of both would be made, and hashed, for every change. */
+  /** Nested by kind and key, which avoids building and hashing a combined key for every change. */
   #gathered = new Map<number, Map<string, NamedRow[1]>>()
   #gatheredCount = 0
   #isRunning = false
@@ -251,7 +253,9 @@ export class Checkpointer {
     return this.#gatheredCount
   }
 
-  /** Takes over a row that has changed; a later change of the same row takes the place of the earlier. */
+  /**
+   * Records a changed row for the next checkpoint. A later change to the same row replaces the earlier one.
+   */
   gather(kind: number, key: string, bytes: NamedRow[1]): void {
     let rows = this.#gathered.get(kind)
     if (rows === undefined) {
@@ -264,8 +268,8 @@ export class Checkpointer {
   }
 
   /**
-   * Removes the pieces of an unfinished checkpoint, and moves the rows of one that counted but had not moved
-   * them all. To be called once, before the first `run`.
+   * Cleans up after a crash: deletes the pieces of an uncommitted checkpoint and finishes moving the rows of
+   * a committed one. Call it once, before the first `run`.
    */
   resume(): Promise<void> {
     const strays = [...this.#store.range(stagedRange(this.#groupId, this.#record.pieceCount))]
@@ -279,9 +283,9 @@ export class Checkpointer {
   }
 
   /**
-   * Makes a checkpoint of all that was gathered, which must be the whole of what changed up to `position`, with
-   * the events up to there. `onHeld` is called when it counts; the promise resolves when its rows are in their
-   * places. Rejects with StoreError. Not to be called while one runs.
+   * Writes a checkpoint of the gathered rows, which must include every change up to `position`, and of the
+   * events up to there. Calls `onHeld` at the commit point and resolves once the rows are in the table.
+   * Rejects with StoreError. Only one may run at a time.
    */
   run(
     position: CheckpointPosition,
@@ -320,8 +324,8 @@ export class Checkpointer {
   }
 
   /**
-   * A checkpoint that was hurried has left rows in its pieces. Those move first: the record of the next one does not
-   * name them, so it would lose them.
+   * Moves the rows that a hurried checkpoint left in its pieces. The next record will not refer to those
+   * pieces, so their rows would otherwise be lost.
    */
   async #moveRest(): Promise<void> {
     if (this.#record.pieceCount === 0) return
@@ -329,7 +333,7 @@ export class Checkpointer {
     await this.#moveRows(rows, Math.ceil(rows.length / this.#bounds.changes), { mayStop: false })
   }
 
-  /** The process is stopping: what holds is enough, rows may move to their places after the next start. */
+  /** Call this at shutdown. Staged rows are already safe and can be moved after the next start. */
   hurry(): void {
     this.#isHurried = true
   }
@@ -344,13 +348,13 @@ export class Checkpointer {
     }
   }
 
-  /** The rows under the names that they have on the disk. */
+  /** Converts the gathered rows to their on-disk names. */
   async #named(gathered: ReadonlyMap<number, ReadonlyMap<string, NamedRow[1]>>): Promise<NamedRow[]> {
     const rows: NamedRow[] = []
     for (const [kind, ofKind] of gathered)
       for (const [key, bytes] of ofKind) {
         rows.push([rowName(kind, key), bytes])
-        // A name is made in a fraction of the time that a packed row takes.
+        // Building a name is much cheaper than encoding a row.
         if (rows.length % (16 * packedPerTurn) === 0) await this.#pause()
       }
     return rows
@@ -403,7 +407,7 @@ export class Checkpointer {
   }
 }
 
-/** Writes of events in order, by pieces. */
+/** Splits a checkpoint's event writes into commit-sized pieces, in order. */
 class Pieces {
   readonly #writes: Iterator<EventsWrite>
   readonly #bounds: PieceBounds

@@ -1,12 +1,11 @@
 /**
- * Tuples stored by column, so that they pack well.
+ * Converts tuples to a columnar layout, which compresses better.
  *
  *   columns  [[length …], column 0, column 1 …]      a tuple too short for a column has no place in it
  *
- * The first fields of all tuples come first, then the second fields, and so on; a number is stored as its difference
- * from the last number of its column. Neighbouring tuples differ little, so columns pack into a fraction.
- * Invariant: `fromColumns(toColumns(tuples))` equals the tuples, whatever their lengths, for integers whose
- * differences are safe, texts, booleans and null.
+ * The first fields of all tuples come first, then the second fields, and so on. Numbers are delta-encoded
+ * within their column, because neighbouring tuples differ little. The conversion is lossless for tuples of
+ * any length that hold text, booleans, null and integers whose differences are safe integers.
  */
 type Cell = number | string | boolean | null
 
@@ -31,7 +30,7 @@ export function toColumns(tuples: readonly Tuple[]): readonly (readonly unknown[
   return [lengths, ...columns]
 }
 
-/** Throws where the columns do not fit their lengths. */
+/** Throws if the columns do not match the recorded lengths. */
 export function fromColumns(value: unknown): Tuple[] {
   if (!Array.isArray(value) || !value.every(Array.isArray)) throw new Error('columns are lists')
   const [lengths = [], ...columns] = value as Cell[][]

@@ -1,18 +1,21 @@
 /**
- * Commits that wait for a disk, and what is known of it.
+ * Group commit: queues a store's commits and writes all that are waiting in one transaction.
  *
  *   commit ─► waiting ─► one transaction of all that waits ─► durable: resolved, in order
  *
- * What a transaction is, is up to the store. Invariant: at most one is in flight; commits resolve in the order of the calls,
- * before the next transaction begins; after a failure nothing is tried again, and every later commit is rejected with it.
+ * At most one transaction is in flight. Commits resolve in call order, before the next transaction starts. A
+ * failed transaction is never retried, and every later commit is rejected with the same error.
+ *
  * Source: docs/reference/spec.md STORE1 to STORE3.
  */
 import { StoreError, type StoreWrite } from './store.ts'
 
-/** A transaction takes what waits up to this; a bigger single commit goes alone. */
+/** Limits on one transaction. A single commit that exceeds them is written alone. */
 const transactionWritesMax = 4_096
 export const transactionBytesMax = 8 * 2 ** 20
-/** Seconds of running (a stopped process does not count) after which a transaction counts as stalled. */
+/**
+ * A transaction counts as stalled after this many seconds. Time while the process is suspended is excluded.
+ */
 const stallSecondsMax = 30
 
 interface Waiting {
@@ -23,7 +26,7 @@ interface Waiting {
 }
 
 export interface CommitQueueOptions {
-  /** In errors. */
+  /** Used in error messages. */
   readonly folder: string
   /** Makes these writes durable, all or none. Rejects with StoreError. */
   readonly transact: (writes: readonly StoreWrite[], byteCount: number) => Promise<void>
@@ -47,12 +50,12 @@ export class CommitQueue {
     this.#stallTimer = setInterval(() => this.#watchForStall(), 1_000).unref()
   }
 
-  /** Why nothing can be read or written any more, if so. */
+  /** The error to throw for reads and writes, if the store has failed or is closed. */
   get refusal(): StoreError | undefined {
     return this.#failure ?? (this.#closing && closedError())
   }
 
-  /** What ended the store, if something did. */
+  /** The error that made the store fail, if any. */
   get failure(): StoreError | undefined {
     return this.#failure
   }
@@ -76,14 +79,14 @@ export class CommitQueue {
     })
   }
 
-  /** Takes no more commits; resolves when those before have ended, however. */
+  /** Stops accepting commits. Resolves when the earlier ones have succeeded or failed. */
   close(): Promise<void> {
     this.#closing ??= this.#close()
     return this.#closing
   }
 
   async #close(): Promise<void> {
-    // The last commit that was accepted ends after all others; its caller gets the failure, not this one.
+    // An empty commit settles after all others. Failures go to their own callers, not to `close`.
     await new Promise<void>((resolve) => {
       const end = (): void => resolve()
       if (this.#waiting.length === 0 && this.#inFlight.length === 0) end()
@@ -95,7 +98,7 @@ export class CommitQueue {
   #scheduleStart(): void {
     if (this.#startScheduled || this.#inFlight.length > 0) return
     this.#startScheduled = true
-    // After the caller's synchronous work, so that all groups that write in one turn share the transaction.
+    // A microtask lets all groups that write in the same iteration share the transaction.
     queueMicrotask(() => {
       this.#startScheduled = false
       this.#start()
@@ -118,7 +121,7 @@ export class CommitQueue {
     )
   }
 
-  /** The commits that go next: all that wait, within the bounds of one transaction. */
+  /** Takes as many waiting commits as fit into one transaction. */
   #takeBatch(): readonly Waiting[] {
     let writeCount = 0
     let byteCount = 0
@@ -133,14 +136,14 @@ export class CommitQueue {
   }
 
   #succeed(): void {
-    // It came too late: the callers have their answer.
+    // The transaction had stalled, and its callers were already rejected.
     if (this.#failure) return
     const done = this.#inFlight
     this.#inFlight = []
     this.#transactions += 1
     this.#commits += done.length
-    // Before the next batch begins: one without writes succeeds at once, and must not be reported first. The
-    // callers run in microtasks, after the next batch was handed to the disk.
+    // Resolve before starting the next batch, because an empty batch succeeds immediately and must not be
+    // reported first. The callers run in microtasks, after the next batch has been handed to the disk.
     for (const commit of done) commit.resolve()
     this.#start()
   }
@@ -155,7 +158,7 @@ export class CommitQueue {
     for (const commit of lost) commit.reject(error)
   }
 
-  /** A transaction that could not even begin may not be reported, and a dying disk may simply hang. */
+  /** A transaction that fails to start may never report back, and a dying disk may simply hang. */
   #watchForStall(): void {
     if (this.#inFlight.length === 0) return
     this.#secondsInFlight += 1

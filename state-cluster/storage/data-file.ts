@@ -1,15 +1,18 @@
 /**
- * Looks at a data file before LMDB maps it. One that is cut short or damaged would end the process by a signal.
+ * Validates an LMDB data file before it is memory-mapped, because a truncated or damaged file would kill the
+ * process with a signal.
  *
- *     <data>/state/data.mdb   the file        <data>/state.made   there once a commit was durable
+ *     <data>/state/data.mdb   the file        <data>/state.made   marker, written after the first commit
  *
  *     page      | number 8 | txn 8 | 2 | flags 2 | lower 2 | upper 2 | offsets of nodes …  free  … nodes |
  *     meta page | header 24 | magic 4 | version 4 | 16 | free tree 48 | main tree 48 | last page 8 | txn 8 |
  *     tree      | page size or 2 × 2 | flags 2 | depth 2 | 32 | root 8 |
  *     node      | low 2 | high 2 | flags 2 | key length 2 | key | value, or page 8, txn 8, count 8 |
  *
- * Left to others: what the values mean, and their checksums (layout.ts). Invariant: nothing is written to the file;
- * every page that a tree names lies within it, or the file is refused. Source: liblmdb mdb.c; docs/reference/spec.md STORE19.
+ * The check only reads. It refuses the file unless every page that a tree refers to lies within it. Values
+ * have their own checksums (layout.ts).
+ *
+ * Source: liblmdb mdb.c; docs/reference/spec.md STORE19.
  */
 import { closeSync, existsSync, fstatSync, fsyncSync, openSync, readSync, rmSync, writeSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
@@ -27,7 +30,7 @@ const pageFlags = { branch: 1, leaf: 2, meta: 8 } as const
 const kindMask = 0x0f
 const bigValue = 1
 const depthMax = 32
-/** Leaf pages that are read, 1 GiB of them; of the others, only that they lie within the file. */
+/** The most leaf pages to read (1 GiB). Further leaves are only checked to lie within the file. */
 const leavesReadMax = 262_144
 
 interface Tree {
@@ -43,7 +46,7 @@ interface Meta {
   readonly trees: readonly [free: Tree, main: Tree]
 }
 
-/** Why a file is refused; caught here. */
+/** Internal error that carries the reason why a file is refused. */
 class Damage extends Error {}
 
 const markerOf = (folder: string): string => `${folder}.made`
@@ -53,7 +56,7 @@ export function isMade(folder: string): boolean {
   return existsSync(markerOf(folder))
 }
 
-/** From now on the folder must have its data. Durable when it returns; throws the system's error. */
+/** Durably writes the marker, after which missing data counts as lost. Throws the system's error. */
 export function markMade(folder: string): void {
   const file = openSync(markerOf(folder), 'w', 0o600)
   try {
@@ -66,14 +69,14 @@ export function markMade(folder: string): void {
   syncFolder(dirname(folder))
 }
 
-/** The folder may be made anew. */
+/** Removes the marker, so that the folder can be created afresh. */
 export function forgetMade(folder: string): void {
   rmSync(markerOf(folder), { force: true })
 }
 
 /**
- * Throws StoreError `data_lost` where the data of a folder that had some is gone, `data_damaged` where its file
- * cannot be mapped without danger, or the system's error. The answer is whether there is data.
+ * Returns whether the folder has data. Throws StoreError `data_lost` if its data has disappeared,
+ * `data_damaged` if the file is unsafe to map, or the system's error.
  */
 export function checkDataFile(folder: string): boolean {
   const path = join(folder, 'data.mdb')
@@ -105,7 +108,7 @@ function openIfThere(path: string): number | undefined {
   }
 }
 
-/** What to do about a file that is lost or damaged. `folder`: the one that has all the data. */
+/** Builds the error for a lost or damaged file, with recovery advice. `folder` contains all the data. */
 export function fileFault(
   code: StoreErrorCode,
   path: string,
@@ -115,7 +118,7 @@ export function fileFault(
   return new StoreError(code, `${path} ${how}: put the file back, or ${wayOut(folder)}`)
 }
 
-/** The same where what is stored cannot be true, and no file is known to be at fault. Other errors stay as they are. */
+/** Adds recovery advice to a `corrupt` error. Returns other errors unchanged. */
 export function withWayOut(error: unknown, folder: string): unknown {
   if (!(error instanceof StoreError) || error.code !== 'corrupt') return error
   return new StoreError(error.code, `${folder} cannot be read: ${error.message}: ${wayOut(folder)}`, {
@@ -147,7 +150,7 @@ class Pages {
     return meta.trees[1].root !== undefined
   }
 
-  /** The newer of the two, as LMDB takes it. */
+  /** Returns the newer of the two meta pages, which is the one that LMDB uses. */
   #meta(): Meta {
     const first = this.#metaAt(0)
     const second = this.#metaAt(first.pageBytes)
@@ -186,7 +189,7 @@ class Pages {
     }
   }
 
-  /** Into the one buffer: good until the next read. */
+  /** Reads into a shared buffer, which is valid until the next read. */
   #read(offset: number, length: number): Buffer {
     if (this.#buffer.length !== length) this.#buffer = Buffer.alloc(length)
     if (readSync(this.#file, this.#buffer, 0, length, offset) !== length) throw new Damage('is cut short')
@@ -215,7 +218,7 @@ class Pages {
     }
   }
 
-  /** So many pages from this one on are of the tree: they lie within the file. */
+  /** Checks that `count` pages starting at `page` lie within the file. */
   #hold({ lastPage, pageBytes }: Meta, page: number, count: number): void {
     this.#visited += count
     if (page < 2 || count < 1 || page + count - 1 > lastPage || this.#visited > lastPage) {
@@ -240,7 +243,7 @@ class Pages {
   }
 }
 
-/** Where the nodes of a page begin: none before. */
+/** Checks a page header and returns the lowest offset at which a node may start. */
 function checkHead(bytes: Buffer, page: number): number {
   const lower = bytes.readUInt16LE(20)
   const upper = bytes.readUInt16LE(22)
@@ -251,12 +254,12 @@ function checkHead(bytes: Buffer, page: number): number {
 
 interface Place {
   readonly page: number
-  /** Of the node's offset, among those of its page. */
+  /** Position in the page's table of node offsets. */
   readonly offset: number
   readonly upper: number
 }
 
-/** Where a node begins; it has its key within the page. */
+/** Returns a node's offset after checking that its key lies within the page. */
 function nodeAt(bytes: Buffer, { page, offset, upper }: Place): number {
   const node = bytes.readUInt16LE(headerBytes + offset)
   const at = headerBytes + node

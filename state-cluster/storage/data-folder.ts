@@ -1,11 +1,12 @@
 /**
- * The folder in which a node keeps its data, as a port.
+ * The interface to a node's data folder. `dataFolder` is the real implementation; the simulator has its own.
  *
  *   lock ─► open ─► the store of this folder        setAside ─► the next `open` makes an empty one
  *
- * `dataFolder` is the real one; the simulator has its own. Left to others: what the rows mean (layout.ts).
- * Invariant: a folder that had data is not taken for a new one: `open` then throws StoreError `data_lost`, until its
- * data were set aside. Source: docs/reference/spec.md STORE19, REBUILD1.
+ * A folder that once had data is never mistaken for a new one: `open` throws StoreError `data_lost` until
+ * `setAside` is called.
+ *
+ * Source: docs/reference/spec.md STORE19, REBUILD1.
  */
 
 import { existsSync, renameSync } from 'node:fs'
@@ -30,17 +31,17 @@ export class UnmigratedError extends StoreError {
 }
 
 export interface DataFolder {
-  /** Takes the folder for this process. Rejects with StoreError `folder_in_use`, `disk_read_only`, `disk_full`. */
+  /** Locks the folder. Rejects with StoreError `folder_in_use`, `disk_read_only` or `disk_full`. */
   lock(nowMs: number): Promise<FolderLock>
-  /** Opens what is there, or makes it. Rejects with StoreError. */
+  /** Opens the store, creating it if needed. Rejects with StoreError. */
   open(): Promise<Store>
   /** The seed of this node's Ed25519 key. Throws StoreError. Absent: the node signs nothing. */
   signingKey?(): Uint8Array
-  /** Whether there are data, readable or not. */
+  /** Whether the folder has data, readable or not. */
   readonly hasData: boolean
-  /** Names the data something else; gives where they are now, if there were any. */
+  /** Renames the existing data. Returns its new path, or `undefined` if there was none. */
   setAside(nowMs: number): string | undefined
-  /** An error at what is there, with what the operator can do. */
+  /** Adds advice for the operator to an error about the stored data. */
   explained(error: unknown): unknown
 }
 
@@ -65,11 +66,11 @@ export function dataFolder(dataDir: string): DataFolder {
 }
 
 /**
- * Opens log and state of a folder that this process has locked:
+ * Opens the log and state in a folder that this process has locked:
  *
  *   <dataDir>/state/data.mdb        state and history        <dataDir>/state/log/…        the log
  *
- * Rejects with StoreError; `data_lost` where the log of a state is gone.
+ * Rejects with StoreError, with `data_lost` if the state exists but its log is gone.
  */
 export async function openData(dataDir: string): Promise<Store> {
   const folder = join(dataDir, 'state')

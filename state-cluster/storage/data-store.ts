@@ -1,13 +1,15 @@
 /**
- * One store of two: a journal for the log, LMDB for all else.
+ * Combines two stores into one: a journal for the Raft log, and LMDB for everything else.
  *
  *   commit ─┬─ rows of the log ──► journal          an entry never waits behind a checkpoint
  *           ├─ other rows ───────► LMDB
  *           └─ both ─► LMDB, with the rows of the log beside the others and a number ─► journal, with that number
  *
- * Invariant: a commit of both kinds is there whole or not at all. It counts once LMDB has it; a start that finds another
- * number in the journal brings it there (`unfinished`). While one is under way all later commits wait. Source: docs/reference/spec.md
- * STORE21.
+ * A joint commit, which writes to both, is still atomic. It takes effect once LMDB has it. If the journal's
+ * number is behind at startup, `unfinished` supplies the missing log writes. All later commits wait while a
+ * joint commit is in flight.
+ *
+ * Source: docs/reference/spec.md STORE21.
  */
 import { corrupt, decodeBytes, encodeBytes, isLogKey, jointDoneKey, jointKey } from './layout.ts'
 import { pack, unpack } from './pack.ts'
@@ -23,7 +25,7 @@ import type {
   StoreWrite,
 } from './store.ts'
 
-/** A commit of both kinds: its number, and its rows of the log. */
+/** A joint commit's sequence number and log writes. */
 interface Joint {
   readonly number: number
   readonly writes: readonly StoreWrite[]
@@ -50,7 +52,7 @@ const writeOfJoint = ({ number, writes }: Joint): StoreWrite => ({
   value: encodeBytes(jointKey, pack([number, writes.map(({ key, value }) => [key, value ?? null])])),
 })
 
-/** What the log gets of a commit of both kinds. */
+/** The journal's part of a joint commit. */
 const logWritesOf = ({ number, writes }: Joint): StoreWrite[] => [
   ...writes,
   { key: jointDoneKey, value: encodeBytes(jointDoneKey, pack(number)) },
@@ -62,8 +64,8 @@ function numberIn(log: StoreReader): number {
 }
 
 /**
- * What the log lacks of a commit that a crash has cut off: to be committed to it before the two are used as one. Throws
- * StoreError `corrupt` where the log is not that of this state.
+ * Returns the log writes of a joint commit that a crash interrupted. Commit them before using the two stores
+ * together. Throws StoreError `corrupt` if the log does not belong to this state.
  */
 export function unfinished(state: StoreReader, log: StoreReader): readonly StoreWrite[] | undefined {
   const joint = jointIn(state)
@@ -80,7 +82,7 @@ export class DataStore implements Store {
   readonly #log: LogStore
   #jointNumber: number
   #isJoining = false
-  /** Commits that came meanwhile, in order. */
+  /** Commits held back during a joint commit, in order. */
   #held: (() => void)[] = []
   #failure: StoreError | undefined
 
@@ -116,7 +118,7 @@ export class DataStore implements Store {
   }
 
   commit(writes: readonly StoreWrite[]): Promise<void> {
-    // One that waited and one that did not may end in one transaction: as many promises for either keep them in order.
+    // Held and direct commits may share a transaction. The same promise depth for both keeps them in order.
     return new Promise((resolve, reject) => {
       const begin = (writes: readonly StoreWrite[]): void => {
         if (this.#failure) reject(this.#failure)
@@ -152,7 +154,7 @@ export class DataStore implements Store {
     const joint: Joint = { number: this.#jointNumber, writes: copiesOf(ofLog) }
     const writes = [...copiesOf(others), writeOfJoint(joint)]
     try {
-      // Nothing earlier may be missing once this one counts.
+      // All earlier log writes must be durable before this commit takes effect.
       await this.#log.commit([])
       await this.#state.commit(writes)
       await this.#log.commit(logWritesOf(joint))
@@ -173,7 +175,7 @@ export class DataStore implements Store {
     }
   }
 
-  /** What ends one of the two ends both. */
+  /** A failure of either store fails both. */
   #watched(commit: Promise<void>): Promise<void> {
     commit.catch((error: StoreError) => {
       this.#failure ??= error

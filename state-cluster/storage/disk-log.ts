@@ -1,12 +1,12 @@
 /**
- * The Raft log of one group on disk, with its recent tail in memory.
+ * The Raft log of one group on disk, with its recent tail cached in memory. Implements Raft's `Storage`.
  *
- * It is the core's `Storage` port over a store. Invariant: entries are consecutive from the log's start to
- * `lastIndex`, and what the core reads here is durable: `writesOf` returns what to commit, and `settle`, called in
- * the same order once that commit has resolved, makes it readable. A hole or a damaged entry is StoreError `corrupt`,
- * never a shorter log. The commit index is the highest of three: that of the hard state, that beside the last entry,
- * and the checkpoint's. The replica decides when to compact. Source: raft/storage.ts; docs/internals/raft.md, the caller's
- * duties; docs/reference/spec.md STORE5.
+ * Raft reads only durable entries: `writesOf` returns the writes to commit, and `settle`, called in the same
+ * order after each commit, makes them readable. Entries are consecutive, and a gap or a damaged entry throws
+ * StoreError `corrupt` instead of shortening the log. The commit index is the highest of those in the hard
+ * state, the last entry and the checkpoint.
+ *
+ * Source: raft/storage.ts; docs/internals/raft.md, the caller's duties; docs/reference/spec.md STORE5.
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -44,7 +44,7 @@ import type { StoreReader, StoreWrite } from './store.ts'
 /** What one MsgStorageAppend asks to be written. */
 export interface LogAppend {
   readonly entries: readonly Entry[]
-  /** The commit index that is known with them, and kept beside each of them: they need no row for it. */
+  /** The current commit index. It is stored with each entry, which saves a separate write. */
   readonly commit: number
   /** `undefined`: term and vote are unchanged. */
   readonly hardState?: HardState | undefined
@@ -57,7 +57,7 @@ export interface LogPosition {
   readonly confState: ConfState
 }
 
-/** Of the marks by which kept entries are cut. */
+/** The largest spacing of the marks at which retained entries can be cut (see log-bytes.ts). */
 const markBytesMax = 2 ** 20
 const marksMin = 16
 /** The last possible index, in the layout's 48 bits. */
@@ -66,15 +66,15 @@ const indexEnd = 2 ** 48 - 1
 export interface DiskLogOptions {
   readonly reader: StoreReader
   readonly groupId: GroupId
-  /** The checkpoint in place. Its index is not less than that of the log's start. */
+  /** The current checkpoint. Its index is at least that of the log's start. */
   readonly checkpoint: LogPosition
-  /** How much of the log's end stays in memory, and on the disk when the log is compacted. */
+  /** Size of the log tail that is cached in memory and kept on disk after compaction. */
   readonly tailBytesMax: number
-  /** How much of the log before that compaction may leave on the disk for others. */
+  /** The most log before the tail that compaction may keep for other members or the backup. */
   readonly keptBytesMax: number
 }
 
-/** The writes of a new group's empty log, which begins after the position that all its members start from. */
+/** The writes that create a new group's empty log, which starts after `position`. */
 export function writesOfNewLog(groupId: GroupId, position: LogPosition): StoreWrite[] {
   const { index, term } = position
   return writesOfStart(groupId, position, { term, vote: 0, commit: index })
@@ -94,7 +94,7 @@ interface StoredLog {
   readonly startIndex: number
   readonly startTerm: number
   readonly hardState: HardState
-  /** The index of the last entry; that of the start where there is none. */
+  /** The index of the last entry, or `startIndex` if the log is empty. */
   readonly last: number
   /** The latest entries, as many as may stay in memory. */
   readonly tail: readonly Entry[]
@@ -107,18 +107,18 @@ export class DiskLog implements Storage {
   readonly #keptBytesMax: number
   #hardState: HardState
   #checkpoint: LogPosition
-  /** A snapshot must have this index or a later one: an older one does not name all members. */
+  /** The lowest usable snapshot index. An older snapshot would not list all members. */
   #snapshotFrom = 0
-  /** The entry before the first one. */
+  /** Index of the entry just before the first one. */
   #startIndex: number
   #startTerm: number
   readonly #tail: EntryRing
   #tailBytes = 0
-  /** Of the entries before the tail. */
+  /** Tracks the size of the entries before the tail. */
   readonly #kept: LogBytes
-  /** Appends whose writes were returned and that are not settled, oldest first. */
+  /** Appends passed to `writesOf` but not yet to `settle`, oldest first. */
   readonly #unsettled: LogAppend[] = []
-  /** The last index of all appends so far; greater than `lastIndex` while a write is under way. */
+  /** The last index of all appends so far. It exceeds `lastIndex` while a write is in flight. */
   #writtenLast: number
 
   private constructor(options: DiskLogOptions, stored: StoredLog) {
@@ -137,7 +137,10 @@ export class DiskLog implements Storage {
     for (const entry of stored.tail) this.#remember(entry)
   }
 
-  /** Reads hard state, start and tail. Throws StoreError `corrupt` where they are damaged or do not fit. */
+  /**
+   * Reads the hard state, log start and tail. Throws StoreError `corrupt` if they are damaged or
+   * inconsistent.
+   */
   static open(options: DiskLogOptions): DiskLog {
     const { reader, groupId, checkpoint } = options
     const [startIndex, startTerm] = readNumbersOfStart(reader, groupId)
@@ -153,7 +156,7 @@ export class DiskLog implements Storage {
     return new DiskLog(options, { startIndex, startTerm, hardState, last, tail: entries })
   }
 
-  // ── What the core reads ──────────────────────────────────────────────────────────────────────────────
+  // ── Reads by Raft ────────────────────────────────────────────────────────────────────────────────────
 
   initialState(): InitialState {
     return { hardState: this.#hardState, confState: this.#checkpoint.confState }
@@ -199,14 +202,14 @@ export class DiskLog implements Storage {
     return this.#tail.first + this.#tail.length - 1
   }
 
-  /** Names the checkpoint; its rows travel beside the message, read from a view of the store. */
+  /** Returns only the checkpoint's metadata. Its rows are sent separately, from a view of the store. */
   snapshot(): Snapshot {
     const { index, term, confState } = this.#checkpoint
     if (index < this.#snapshotFrom) throw new StorageError('snapshot_temporarily_unavailable')
     return { data: EMPTY_BYTES, metadata: { index, term, confState } }
   }
 
-  // ── What the replica writes ──────────────────────────────────────────────────────────────────────────
+  // ── Writes by the replica ────────────────────────────────────────────────────────────────────────────
 
   /** The writes of an append. They replace every entry from the first one's index on. */
   writesOf(append: LogAppend): StoreWrite[] {
@@ -233,7 +236,7 @@ export class DiskLog implements Storage {
     return writes
   }
 
-  /** The append is durable: the core may read it. To be called in the order of `writesOf`. */
+  /** Makes a durable append readable by Raft. Call it in the same order as `writesOf`. */
   settle(append: LogAppend): void {
     assert(this.#unsettled.shift() === append, 'appends become durable in their order')
     const { entries: all, commit, hardState } = append
@@ -258,21 +261,21 @@ export class DiskLog implements Storage {
     this.#trim()
   }
 
-  /** The members changed at this index. */
+  /** Records a membership change at this index, so that older checkpoints are not offered as snapshots. */
   membersChanged(index: number): void {
     this.#snapshotFrom = index
   }
 
-  /** A checkpoint is durable. */
+  /** Records that a checkpoint is durable. */
   checkpointed(checkpoint: LogPosition): void {
     this.#checkpoint = checkpoint
   }
 
   /**
-   * The next piece of compaction, at most `entriesMax` entries: everything that neither the checkpoint nor the
-   * tail in memory needs. Entries after `keepAfter` stay for others, within the bound. `undefined`: there is nothing
-   * to do. To be committed: the core reads them no more from now on, because they are gone for readers of the disk a
-   * moment before the commit is reported.
+   * Returns the writes that delete up to `entriesMax` entries that neither the checkpoint nor the cached tail
+   * needs, or `undefined` if there are none. Entries after `keepAfter` are kept, within `keptBytesMax`. The
+   * caller must commit the writes. Raft stops reading those entries immediately, because they vanish from the
+   * disk just before the commit is reported.
    */
   compaction(entriesMax: number, keepAfter = Number.POSITIVE_INFINITY): readonly StoreWrite[] | undefined {
     const wanted = Math.max(keepAfter, this.#kept.cutFor(this.#keptBytesMax))
@@ -293,8 +296,8 @@ export class DiskLog implements Storage {
   }
 
   /**
-   * The writes of a log that begins again after a snapshot's position: none of its entries counts any more. Those that
-   * would follow the snapshot go at once; the others, which may be a million, are for `finishInstall`.
+   * Returns the writes that restart the log after a snapshot's position. Entries after that position are
+   * deleted here. The earlier ones, of which there may be a million, are left to `finishInstall`.
    */
   writesOfReplacement(position: LogPosition, hardState: HardState): StoreWrite[] {
     const writes = writesOfStart(this.#groupId, position, hardState)
@@ -305,7 +308,7 @@ export class DiskLog implements Storage {
     return writes
   }
 
-  /** The replacement, and the checkpoint that belongs to it, are durable. */
+  /** Call this once the writes of `writesOfReplacement` and the snapshot's checkpoint are durable. */
   replaced(position: LogPosition, hardState: HardState): void {
     const { index, term } = position
     this.#hardState = hardState
@@ -316,7 +319,7 @@ export class DiskLog implements Storage {
     this.#forgetTail(index + 1)
   }
 
-  // ── Inside ───────────────────────────────────────────────────────────────────────────────────────────
+  // ── Internals ────────────────────────────────────────────────────────────────────────────────────────
 
   #remember(entry: Entry): void {
     this.#tail.push(entry)
@@ -370,7 +373,7 @@ function readHardState(reader: StoreReader, groupId: GroupId): HardState {
   return decodeHardState(key, value)
 }
 
-/** The last index, the commit index beside the last entry, and the last entries within the bound, in order. */
+/** Reads the last index, the commit index stored with it, and the last `tailBytesMax` of entries in order. */
 function readTail(
   { reader, groupId, tailBytesMax }: DiskLogOptions,
   startIndex: number,

@@ -1,10 +1,8 @@
 /**
- * What the bytes of a folder are: log, state, history.
+ * Measures how many bytes of a data folder belong to the log, the state, the history and the ledger.
  *
- * Every row is read and counted. That takes a second for a few hundred thousand rows, so it is for a person who
- * asks, not for every tick. Pages that LMDB keeps around the rows, and free ones, are in no part.
- * Invariant: state and history are read from one view, so their numbers are right whatever is written meanwhile; the log is
- * read as it goes on.
+ * It reads every row, about a second per few hundred thousand, so it is meant for on-demand use. LMDB's page
+ * overhead and free pages are not counted. Everything except the log is read from one consistent view.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -17,7 +15,7 @@ import type { Store, StoreRange, StoreReader } from './store.ts'
 export interface DiskParts {
   /** Entries of the log. */
   readonly logBytes: number
-  /** Rows of the state, those that wait in a checkpoint or a snapshot for their places included. */
+  /** Rows of the state, including those staged by a checkpoint or an incoming snapshot. */
   readonly stateBytes: number
   /** Events of all auctions. */
   readonly historyBytes: number
@@ -25,7 +23,7 @@ export interface DiskParts {
   readonly ledgerBytes: number
 }
 
-/** Keys and values of all groups, in bytes. Other turns come in between. */
+/** Sums the sizes of the keys and values of all groups, yielding to the event loop between pages. */
 export async function partsOf(store: Store, groups: readonly GroupId[]): Promise<DiskParts> {
   const sum = async (
     reader: StoreReader,

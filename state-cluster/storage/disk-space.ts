@@ -1,23 +1,25 @@
 /**
- * Stops short of a full disk.
+ * Refuses writes before the disk is completely full.
  *
- * LMDB's own handling of a failed write overruns a buffer, and a store that was never full can be opened again at once when
- * there is space. So some is never used up. Invariant: no transaction begins that may fill the disk; the refusal is a
- * StoreError `disk_full` that leaves the store intact. Source: docs/reference/spec.md STORE4.
+ * LMDB overruns a buffer when it handles a failed write, so a reserve of free space is always kept. A
+ * transaction that might use it fails with StoreError `disk_full`. The store stays intact and can be reopened
+ * as soon as there is space.
+ *
+ * Source: docs/reference/spec.md STORE4.
  */
 import { statfsSync } from 'node:fs'
 import { transactionBytesMax } from './commit-queue.ts'
 import { StoreError } from './store.ts'
 
-/** Free space that is never used up, or a twentieth of a smaller disk. */
+/** The reserve of free space. On a small disk it is 5% of the disk instead. */
 const reserveBytesMax = 16 * 2 ** 20
-/** A transaction may write more than its values: pages on the way to them, and lists of free ones. */
+/** A transaction also writes branch pages and free lists, so its size is multiplied by this factor. */
 const writeAmplification = 4
-/** With so much to spare the file system is not asked again for a while: no disk takes this much in that time. */
+/** With this much free space, checks are skipped for `ampleForMs`. No disk can write that much so fast. */
 const ampleBytes = 2 ** 30
 const ampleForMs = 10
 
-/** Bytes of a disk: what is left for this user, and all. */
+/** The bytes available to this user, and the size of the disk. */
 export interface DiskSpace {
   readonly freeBytes: number
   readonly totalBytes: number
@@ -32,7 +34,7 @@ export const askDiskSpace: AskDiskSpace = (folder) => {
 
 const reserveOf = ({ totalBytes }: DiskSpace): number => Math.min(reserveBytesMax, totalBytes / 20)
 
-/** Whether there is so much space that a store which stepped aside for lack of it may be opened again. */
+/** Whether enough space is free to reopen a store that was closed for lack of it. */
 export function hasRoom(folder: string, ask: AskDiskSpace = askDiskSpace): boolean {
   const space = ask(folder)
   return space.freeBytes >= 2 * reserveOf(space)
@@ -49,7 +51,7 @@ export class SpaceWatch {
     this.#ask = ask
   }
 
-  /** Throws StoreError `disk_full` where a transaction of so many bytes must not begin. */
+  /** Throws StoreError `disk_full` if there is too little space for a transaction of this size. */
   check(byteCount: number): void {
     const nowMs = performance.now()
     if (nowMs < this.#isAmpleUntilMs && byteCount <= transactionBytesMax) return

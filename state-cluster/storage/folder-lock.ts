@@ -1,14 +1,16 @@
 /**
- * One process at a time on a data folder.
+ * An exclusive lock that allows only one process at a time to use a data folder.
  *
- *   lock.1 … lock.n   who took the folder, in turn; the last one counts, the earlier are removed
- *   lock-….sock       the socket on which the holder listens for as long as it lives
+ *   lock.1 … lock.n   one file per successive holder; the highest counts, and earlier ones are removed
+ *   lock-….sock       the socket on which the holder listens for as long as it runs
  *
- * Invariant: the holder is the living process of the highest number. A number is taken by linking a finished
- * file to its name, which only one process can do; the highest file is never removed, so that numbers only rise,
- * and a process whose number is not the highest any more gives it up. A process is alive as long as the kernel
- * accepts connections for it: a `kill -9` ends that at once, a pause does not, other containers see the same.
- * Where the file system holds no sockets, process id and start time stand in.
+ * The lock belongs to the live process with the highest number. A process takes a number by hard-linking a
+ * complete file to that name, which only one process can do. The highest file is never removed, so numbers
+ * only rise, and a process that finds a higher number gives up its own.
+ *
+ * A holder counts as alive while the kernel accepts connections on its socket. That ends immediately with
+ * `kill -9`, survives a pause, and works across containers. If the file system does not support sockets, the
+ * process id and start time are used instead.
  */
 import { randomBytes } from 'node:crypto'
 import { closeSync, constants, openSync, readFileSync, statSync } from 'node:fs'
@@ -23,16 +25,15 @@ interface Holder {
   readonly pid: number
   readonly host: string
   readonly sinceMs: number
-  /** Name of the socket in the folder; absent where the file system holds none. */
+  /** Name of the socket in the folder. Absent if the file system does not support sockets. */
   readonly socket?: string
-  /** What distinguishes this run of the process id from a later one; empty where the system does not say. */
+  /** Distinguishes this process from a later one with the same pid. Empty if the system cannot tell. */
   readonly run: string | undefined
   /** The folder's device and inode, which a copy of the folder does not share. Absent in release 0.3.0. */
   readonly folder?: string
 }
 
 export interface FolderLock {
-  /** Lets the next process in. */
   release(): Promise<void>
 }
 
@@ -41,7 +42,7 @@ export interface FolderLockOptions {
   readonly nowMs: number
   /** For file systems without sockets, and for tests of that case. Default true. */
   readonly useSocket?: boolean
-  /** For tests of races: awaited when the last holder was found dead and the next number is about to be taken. */
+  /** Test hook for races. It is awaited just before the next number is taken. */
   readonly beforeTaking?: () => Promise<void>
 }
 
@@ -50,8 +51,8 @@ const socketPathLengthMax = 100
 const attemptsMax = 1_000
 
 /**
- * Takes the folder, making it where needed. Throws StoreError `folder_in_use`, which says who holds it and what
- * to do; `disk_read_only` or `disk_full` where it cannot be written.
+ * Locks the folder, creating it if needed. Throws StoreError `folder_in_use`, which names the holder, or
+ * `disk_read_only` or `disk_full` if the folder cannot be written.
  */
 export async function lockFolder(folder: string, options: FolderLockOptions): Promise<FolderLock> {
   const name = `lock-${process.pid}-${randomBytes(6).toString('hex')}`
@@ -73,7 +74,7 @@ export async function lockFolder(folder: string, options: FolderLockOptions): Pr
     const held = server
     let released: Promise<void> | undefined
     const release = async (): Promise<void> => {
-      // An empty file says that its holder is gone, also where no socket does.
+      // An empty file marks the lock as released, even without a socket.
       await truncate(join(folder, `lock.${number}`))
       await held?.close()
     }
@@ -91,7 +92,7 @@ export async function lockFolder(folder: string, options: FolderLockOptions): Pr
   }
 }
 
-/** Links the draft as the next number and gives it, or throws `folder_in_use`. */
+/** Links the draft file under the next number and returns that number. Throws `folder_in_use`. */
 async function takeNumber(
   folder: string,
   draft: string,
@@ -127,7 +128,9 @@ async function numbersIn(folder: string): Promise<number[]> {
   })
 }
 
-/** Throws `folder_in_use` when the holder lives; true when the file is gone already: look again. */
+/**
+ * Throws `folder_in_use` if the holder is alive. Returns true if the file vanished, so the caller must retry.
+ */
 async function isHeld(folder: string, number: number): Promise<boolean> {
   let holder: Holder | undefined
   try {
@@ -140,7 +143,7 @@ async function isHeld(folder: string, number: number): Promise<boolean> {
   return false
 }
 
-/** `undefined` where it was released, or where a power cut left no whole file. */
+/** Returns `undefined` if the lock was released or a power cut left the file incomplete. */
 async function readHolder(folder: string, number: number): Promise<Holder | undefined> {
   const text = await readFile(join(folder, `lock.${number}`), 'utf8')
   try {
@@ -174,7 +177,7 @@ function isAlive(folder: string, holder: Holder): Promise<boolean> | boolean {
       resolve(alive)
     }
     socket.once('connect', () => end(true))
-    // Nobody listens, or the file is gone; anything else (not permitted, too many waiting) is somebody.
+    // Only these two errors prove that the holder is gone. Others, such as a full backlog, do not.
     socket.once('error', (error) => end(!['ECONNREFUSED', 'ENOENT'].includes(codeOf(error) ?? '')))
   })
 }
@@ -188,7 +191,7 @@ interface ListeningServer {
   close(): Promise<void>
 }
 
-/** Listens on a socket in the folder; `undefined` where the file system holds none. */
+/** Listens on a socket in the folder. Returns `undefined` if the file system does not support sockets. */
 async function listen(folder: string, name: string): Promise<ListeningServer | undefined> {
   const address = addressOf(folder, name)
   const server: Server = createServer((socket) => socket.destroy())
@@ -215,7 +218,7 @@ async function listen(folder: string, name: string): Promise<ListeningServer | u
   }
 }
 
-/** The path of a socket; a long one goes by way of a handle on its folder. */
+/** Returns a socket's path. On Linux, a path that is too long is shortened through a handle on the folder. */
 function addressOf(folder: string, name: string): { path: string; close(): void } {
   const path = join(folder, name)
   if (Buffer.byteLength(path) <= socketPathLengthMax || process.platform !== 'linux') {
@@ -225,7 +228,7 @@ function addressOf(folder: string, name: string): { path: string; close(): void 
   return { path: `/proc/self/fd/${handle}/${name}`, close: () => closeSync(handle) }
 }
 
-/** What distinguishes a run of a process id from others: boot and start time. `undefined`: there is no such process. */
+/** Identifies a process by boot id and start time. Returns `undefined` if there is no such process. */
 function runOf(pid: number): string | undefined {
   try {
     process.kill(pid, 0)

@@ -1,13 +1,13 @@
 /**
- * Makes folders for data, with the folders above them, and makes their names durable.
+ * Creates data folders, including their parents, and syncs them.
  *
- * It replaces `mkdir` with `recursive`, which never returns where a file system answers ENOENT for a folder that it
- * will not make (`/proc/x`; Node 20 to 24). Invariant: it ends with a folder that exists, or with an error.
+ * This replaces recursive `mkdir`, which in Node 20 to 24 never returns if a file system responds with ENOENT
+ * for a folder that it refuses to create, such as `/proc/x`.
  */
 import { closeSync, fsyncSync, mkdirSync, openSync, statSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 
-/** Throws the system's error, `ENOTDIR` where a file is in the way. New folders are for this user alone. */
+/** New folders are private to this user. Throws the system's error, or `ENOTDIR` if a file is in the way. */
 export function makeFolder(folder: string): void {
   const path = resolve(folder)
   if (tryMake(path)) return
@@ -16,7 +16,7 @@ export function makeFolder(folder: string): void {
   mkdirSync(path, { mode: 0o700 })
 }
 
-/** Whether the folder is there now; false where the one above it is missing. */
+/** Returns true if the folder now exists, and false if its parent is missing. */
 function tryMake(path: string): boolean {
   try {
     mkdirSync(path, { mode: 0o700 })
@@ -24,14 +24,14 @@ function tryMake(path: string): boolean {
   } catch (error) {
     const { code } = error as { code?: string }
     if (code === 'ENOENT') return false
-    // A parent that may not be written (EACCES, EROFS) is no hindrance where the folder is there already.
+    // An unwritable parent (EACCES, EROFS) does not matter if the folder already exists.
     if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return true
     if (code !== 'EEXIST') throw error
     throw Object.assign(new Error(`${path} is not a folder`), { code: 'ENOTDIR' })
   }
 }
 
-/** Makes durable which files a folder has. Throws the system's error. */
+/** Makes the folder's list of files durable. Throws the system's error. */
 export function syncFolder(folder: string): void {
   const handle = openSync(folder, 'r')
   try {

@@ -1,11 +1,13 @@
 /**
- * One level of a ledger's Merkle tree: a list of hashes that only grows.
+ * One level of the ledger's Merkle tree, stored as an append-only list of hashes.
  *
  *   key    that of a block of history: kind 0, the level as its stream      value   base:u48 hash…
  *
- * Its blocks are among those of the history, so checkpoints, snapshots and backups carry them. Hash `i` of level `l` covers
- * the events up to position `base + (i + 1) × 256^l`.
- * Invariant: as with events, the disk may be ahead of the list, and a write never shortens a block. Source: docs/reference/spec.md LEDGER2.
+ * The hashes are stored as history blocks, so checkpoints, snapshots and backups include them. Hash `i` of
+ * level `l` covers the events up to position `base + (i + 1) × 256^l`. As with events, the disk may be ahead
+ * of the list, and a write never shortens a block.
+ *
+ * Source: docs/reference/spec.md LEDGER2.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { hashBytes, tileWidth } from '../../protocol/ledger/merkle.ts'
@@ -20,10 +22,12 @@ import {
 } from './layout.ts'
 import type { StoreRange, StoreReader } from './store.ts'
 
-/** No domain has this code for a kind of stream. */
+/** A stream kind that no domain uses. */
 const hashKind = 0
 const baseBytes = 6
-/** So many fill a page of 4 KiB. A whole tile would take three pages for the hashes of two. */
+/**
+ * This many hashes fill a 4 KiB page. A whole tile per block would take three pages for two pages of hashes.
+ */
 const hashesPerBlock = 126
 
 const offsetOf = (count: number): number => baseBytes + count * hashBytes
@@ -32,19 +36,19 @@ const blockOf = (index: number): number => Math.floor(index / hashesPerBlock)
 export interface HashListPlace {
   readonly reader: StoreReader
   readonly groupId: GroupId
-  /** The position before that of the first leaf. */
+  /** The position just before the first leaf. */
   readonly base: number
 }
 
 export class HashList {
   readonly #place: HashListPlace
   readonly #level: number
-  /** Blocks by number that are not durable, or not full. */
+  /** Blocks that are not yet durable or not yet full, by number. */
   readonly #open = new Map<number, Buffer>()
   #length: number
   #frozenLength: number
 
-  /** The disk has at least `length` hashes. */
+  /** The disk must already hold at least `length` hashes. */
   constructor(place: HashListPlace, level: number, length: number) {
     this.#place = place
     this.#level = level
@@ -82,14 +86,14 @@ export class HashList {
     return Buffer.concat(parts)
   }
 
-  /** Begins a checkpoint: the writes of all hashes so far, made as they are taken. */
+  /** Starts a checkpoint. Returns the writes for the hashes added since the last one, produced lazily. */
   freeze(): Iterable<EventsWrite> {
     const from = this.#frozenLength
     this.#frozenLength = this.#length
     return from === this.#length ? [] : this.#writes(from, this.#length)
   }
 
-  /** All that was frozen is durable. */
+  /** Call this once the frozen hashes are durable, to free their memory. */
   thaw(): void {
     for (const number of this.#open.keys())
       if (number < blockOf(this.#frozenLength)) this.#open.delete(number)
@@ -135,10 +139,10 @@ export const hashesRange = (groupId: GroupId): StoreRange => ({
   to: eventBlockKey(groupId, { kind: hashKind + 1, key: '' }, 0),
 })
 
-/** Whether a key of the history is that of a block of hashes. */
+/** Whether a history key belongs to a block of hashes. */
 export const isHashBlock = (key: Uint8Array): boolean => streamOfBlockKey(key).kind === hashKind
 
-/** `bytes`: a block without its checksum. */
+/** Counts the hashes in a block, given its bytes without the checksum. */
 export const hashesInBlock = (bytes: Uint8Array): number => (bytes.length - baseBytes) / hashBytes
 
 /** As `blockUpTo` in history.ts, for a block of hashes. */

@@ -1,11 +1,10 @@
 /**
- * Ends the history of a group at a position.
+ * Truncates a group's history at a position, for a restored state that continues without its log.
  *
- * For a restored state, which goes on without its log. Events get to the disk before the checkpoint that names them
- * counts, and a backup has both as they were at one moment. A log would give the same events again; without one others
- * follow, so these must go. Leaves the position to the caller, who knows the state.
+ * Events reach the disk before their checkpoint commits, so a backup can contain events that are ahead of its
+ * state. Replaying the log would produce the same events again. Without the log, different events will
+ * follow, so the extra ones must be deleted. Only the last blocks of each stream are read.
  *
- * Invariant: all events up to the position stay. It reads the last blocks of each stream alone.
  * Source: docs/reference/spec.md BACKUP2.
  */
 import type { GroupId } from '../../protocol/ids.ts'

@@ -1,14 +1,15 @@
 /**
- * Compares the history of a follower with the leader's, stream by stream.
+ * Compares a follower's history with the leader's, so that a snapshot sends only the missing blocks.
  *
  *   leader ──offer: stream, first and last block, checksum of that (512 streams)──► follower
  *   leader ◄──wants: for each, the first block to send, or none────────────────────── follower, which notes its strays
  *
- * A stream grows at its end, may lose its beginning, and is the same on every replica between the two. So a follower that
- * has the same last block has all of it; otherwise its own last block is the first that may differ. Strays are blocks that
- * the leader has removed.
- * Invariant: both sides hold one page of streams at a time, however many there are; a follower that has nothing wants
- * everything. Sending the blocks is up to the caller, and so is the removal of strays. Source: docs/reference/spec.md SNAP6.
+ * A stream grows at its end, may lose its beginning, and is identical on every replica in between. A follower
+ * with the same last block therefore has the whole stream. Otherwise its own last block is the first that may
+ * differ. "Strays" are blocks that the follower has and the leader has removed. Both sides hold only one page
+ * of streams in memory at a time.
+ *
+ * Source: docs/reference/spec.md SNAP6.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import {
@@ -31,7 +32,7 @@ import { pack, unpack } from './pack.ts'
 import { pageRows, pagesOf } from './pages.ts'
 import type { StoreRange, StoreReader, StoreRow } from './store.ts'
 
-/** The last block of a stream, and the checksum that stands in it. */
+/** The number and stored checksum of a stream's last block. */
 interface LastBlock {
   readonly stream: StreamId
   readonly number: number
@@ -43,18 +44,17 @@ interface Offered extends LastBlock {
   readonly first: number
 }
 
-/** Streams of one offer. */
+/** Streams per offer. */
 const offerStreams = 512
-/** Streams that are looked up in one turn: a millisecond or so. */
+/** Streams looked up per event-loop iteration, which takes about 1 ms. */
 const streamsPerTurn = 64
 
-/** Lets other work of the process go on. */
+/** Yields to the event loop. */
 type Pause = () => Promise<void>
 
 /**
- * The streams of a group in pages, each with its first and its last block. With `after`, an answer of `lastOfferedIn`,
- * those that follow that stream. Others have their turns in `pause`. Rejects with StoreError `corrupt` where `after` is
- * none.
+ * Yields a group's streams in pages, each with its first and last block. `after`, a result of
+ * `lastOfferedIn`, resumes after that stream. Rejects with StoreError `corrupt` if `after` is malformed.
  */
 export async function* offersOf(
   reader: StoreReader,
@@ -85,8 +85,8 @@ export function encodeOffer(offer: readonly Offered[]): Uint8Array {
 }
 
 /**
- * Ranges of blocks that are on this disk, or wait to be installed, and not on the sender's: in the streams of an offer and
- * before each of them, back to the stream `after`. Without an offer, all that follow. Others have their turns in `pause`.
+ * Finds the ranges of blocks, stored or staged here, that the sender does not have. It searches from the
+ * stream `after` to the offer's last stream, or to the end of the history if there is no offer.
  */
 export async function straysIn(
   reader: StoreReader,
@@ -115,7 +115,7 @@ export async function straysIn(
   return strays
 }
 
-/** The last stream of an offer, as bytes. Throws StoreError `corrupt` where the offer is none. */
+/** Encodes the last stream of an offer. Throws StoreError `corrupt` if the offer is malformed. */
 export function lastOfferedIn(offer: Uint8Array): Uint8Array {
   const last = decodeOffer(offer).at(-1)
   if (last === undefined) throw unreadable('offer of history')
@@ -123,8 +123,8 @@ export function lastOfferedIn(offer: Uint8Array): Uint8Array {
 }
 
 /**
- * The answer to an offer, from what this disk has. Others have their turns in `pause`. Rejects with StoreError `corrupt`
- * where the offer is none.
+ * Computes the response to an offer: for each stream, the first block that this disk needs. Rejects with
+ * StoreError `corrupt` if the offer is malformed.
  */
 export async function wantsOf(
   reader: StoreReader,
@@ -139,7 +139,7 @@ export async function wantsOf(
   return pack(wants)
 }
 
-/** The first block to send of a stream, or `none`. */
+/** Returns the first block of a stream that must be sent, or `none`. */
 function firstLacking(reader: StoreReader, groupId: GroupId, offered: LastBlock): number {
   const { stream, number, checksum } = offered
   const has = [lastRowOf(reader, groupId, stream), lastIncoming(reader, groupId, stream)]
@@ -150,20 +150,20 @@ function firstLacking(reader: StoreReader, groupId: GroupId, offered: LastBlock)
   return last > number ? none : last
 }
 
-/** The last block that waits to be installed, as it will be then. */
+/** Returns a stream's last staged block, under the key that it will have once installed. */
 function lastIncoming(reader: StoreReader, groupId: GroupId, stream: StreamId): StoreRow | undefined {
   const range = incomingOf(groupId, streamRange(groupId, stream))
   const [last] = [...reader.range({ ...range, reverse: true, limit: 1 })]
   return last && { key: keyOfIncoming(last.key), value: last.value }
 }
 
-/** Where blocks of a range wait to be installed. */
+/** Maps a range of blocks to its range in the staging area. */
 function incomingOf(groupId: GroupId, { from, to }: StoreRange): StoreRange {
   const all = incomingEventRange(groupId)
   return { from: incomingKeyOf(groupId, from) ?? all.from, to: incomingKeyOf(groupId, to) ?? all.to }
 }
 
-/** The blocks that the answer to an offer names, in pages. Throws StoreError `corrupt` for another answer. */
+/** Yields the blocks requested in `wants`, in pages. Throws StoreError `corrupt` if `wants` is malformed. */
 export function* wantedPages(
   reader: StoreReader,
   groupId: GroupId,
@@ -187,10 +187,10 @@ export function* wantedPages(
   if (waiting.length > 0) yield waiting
 }
 
-/** In the place of a first block: there is nothing to send. */
+/** The response for a stream of which nothing has to be sent. */
 const none = -1
 
-/** The history of a group, or what of it follows this stream. */
+/** The key range of a group's history, or of the part after this stream. */
 function eventsAfter(groupId: GroupId, stream: Uint8Array | undefined): StoreRange {
   const all = eventsRange(groupId)
   return stream === undefined ? all : { ...all, from: streamRange(groupId, decodeStream(stream)).to }

@@ -1,10 +1,9 @@
 /**
- * Takes streams out of the history, whole or from their beginning on.
+ * Builds the writes that delete a stream from the history, either entirely or up to a position.
  *
- * Leaves to the caller what is to go. Each write removes one block, so that what is gone half way stays gone.
+ * Each write deletes one block, so an interrupted deletion keeps its progress. A block with any event after
+ * the position is kept whole. Readers are not shown the removed events in it.
  *
- * Invariant: an event after the given position stays. A block that has such an event stays whole, until that one goes too:
- * readers are not shown what is before it.
  * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { GroupId } from '../../protocol/ids.ts'
@@ -22,7 +21,7 @@ export function* removalOfStream(
     for (const { key } of page) yield { key, value: undefined }
 }
 
-/** Of a stream whose events do not know their places. Throws StoreError `corrupt`. */
+/** Only for streams without sequence numbers (see `hasPlaces`). Throws StoreError `corrupt`. */
 export function* removalUpTo(
   reader: StoreReader,
   groupId: GroupId,

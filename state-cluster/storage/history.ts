@@ -1,5 +1,5 @@
 /**
- * The history of a group: the events of every stream, in order.
+ * The event history of a group: the events of every stream, in order.
  *
  *   block  number: (place − 1) / 64 where events know their places, else the position of its first event
  *          value: chunks, in order
@@ -7,10 +7,11 @@
  *          count, length (u32), deflated columns       so many events
  *   event  [position, …the tuple of its codec]
  *
- * An event has a place in its stream (1, 2, 3 …) and a position among all events of the group. The disk keeps them until
- * they are removed by age (history-removal.ts); memory keeps the latest until a checkpoint has written them.
- * Invariant: per stream, memory holds consecutive events that begin where the disk's end, so a read that joins both has no
- * gap and no repeat. Which events share a block follows from events and removals alone, never from when they were written.
+ * An event has a "place", its sequence number in its stream (1, 2, 3 …), and a "position" among all events of
+ * the group. Events stay in memory until a checkpoint has written them, and on disk until retention removes
+ * them (history-removal.ts). In each stream the events in memory continue those on disk, so a read across
+ * both has no gap or duplicate. Block boundaries depend only on the events and removals, never on when they
+ * were written, so they are the same on every replica.
  */
 
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib'
@@ -36,18 +37,18 @@ import { allocate } from './slab.ts'
 import type { StoreReader, StoreRow, StoreWrite } from './store.ts'
 
 export interface HistoryCodec<Event> {
-  /** The stream of an event: its kind … */
+  /** The kind of the event's stream. */
   kindOf(event: Event): number
-  /** … and its key. */
+  /** The key of the event's stream. */
   keyOf(event: Event): string
-  /** Whether the events of a kind of stream know their places. Such a stream is removed whole or not at all. */
+  /** Whether events of this kind of stream carry their place. Such a stream is only removed as a whole. */
   hasPlaces(kind: number): boolean
-  /** The place of such an event. */
+  /** The place of an event that carries one. */
   placeOf(event: Event): number
-  /** Whether others hardly ever follow it in its stream. */
+  /** Whether the event is almost always the last of its stream. */
   isLast(event: Event): boolean
   encode(event: Event): Tuple
-  /** Throws when the tuple is no event of the stream. */
+  /** Throws if the tuple is not a valid event of the stream. */
   decode(tuple: unknown, stream: StreamId): Event
 }
 
@@ -61,33 +62,35 @@ export interface Placed<Event> {
 interface Run<Event> {
   readonly events: Event[]
   readonly positions: number[]
-  /** What had been removed when the first of them came. */
+  /** The removed position at the time when the first event was added. */
   readonly removedTo: number
-  /** Indexes of those that came when all before them in the stream had been removed. */
+  /** Indexes of events that start a new block, because all earlier events of the stream had been removed. */
   readonly begins: number[]
 }
 
 /** Where an event goes. */
 interface Slot {
-  /** Of the block. */
+  /** The block number. */
   readonly number: number
   /** Events before it in the block. */
   readonly at: number
 }
 
-/** Streams by kind, then by key: one key of both would be made, and hashed, for every event. */
+/** Nested by kind and key, which avoids building and hashing a combined key for every event. */
 type Pending<Event> = Map<number, Map<string, Run<Event>>>
 
 /** Reading one event inflates all of its block. */
 const eventsPerBlock = 64
-/** So many events are deflated before their block is full: it is written again with every checkpoint until then. */
+/**
+ * An unfinished block is rewritten at each checkpoint, so its events are compressed in chunks of this size.
+ */
 const eventsPerChunk = 32
 const headLength = 5
-/** Some 10 MB. All watchers of an auction resume from the same few blocks. Any reader can fill it; the oldest then goes. */
+/** Size of the LRU cache, about 10 MB. All watchers of an auction resume from the same few blocks. */
 const decodedBlocksMax = 512
-/** What would inflate to more is not deflated. */
+/** Chunks that are larger than this are stored uncompressed. */
 const inflatedBytesMax = 2 ** 20
-/** A window of 4 KiB holds a block; the default's memory would be taken and given back for each. */
+/** A 4 KiB window covers a block. The default window would be allocated and freed for every block. */
 const deflation = { level: constants.Z_BEST_SPEED, windowBits: 12, memLevel: 5 }
 
 const blockOf = (place: number): number => Math.floor((place - 1) / eventsPerBlock)
@@ -110,14 +113,14 @@ export class History<Event> {
     this.#codec = codec
   }
 
-  /** Events that no checkpoint has begun to write. */
+  /** Number of events that no checkpoint has started to write. */
   get freshCount(): number {
     return this.#freshCount
   }
 
   /**
-   * The next event of its stream. Positions rise. Events up to `removedTo` are removed, or will be, from streams whose
-   * events do not know their places: there an event shares no block with them, whether they are still on the disk or not.
+   * Appends an event to its stream. Positions must increase. In streams without places, the event never
+   * shares a block with events up to `removedTo`, whether or not those have been deleted from disk yet.
    */
   add(event: Event, position: number, removedTo = 0): void {
     const kind = this.#codec.kindOf(event)
@@ -137,7 +140,7 @@ export class History<Event> {
     this.#freshCount += 1
   }
 
-  /** The write of an event that no checkpoint brings: alone in its block, in a stream that gets no others. */
+  /** Builds the write for a single event outside a checkpoint. Its stream must get no further events. */
   writeOf({ event, position }: Placed<Event>): StoreWrite {
     const stream = { kind: this.#codec.kindOf(event), key: this.#codec.keyOf(event) }
     const key = eventBlockKey(this.#groupId, stream, position)
@@ -145,7 +148,7 @@ export class History<Event> {
     return { key, value: encodeBytes(key, blockOfChunks(deflated([tuple]))) }
   }
 
-  /** Begins a checkpoint: gives the writes of all events so far, made one by one as they are taken. */
+  /** Starts a checkpoint. Returns the writes for all unsaved events, produced lazily. */
   freeze(): PendingEvents {
     const count = this.#freshCount
     this.#frozen = this.#fresh
@@ -154,14 +157,14 @@ export class History<Event> {
     return { count, writes: this.#writes(this.#frozen) }
   }
 
-  /** All that was frozen is durable. */
+  /** Call this once the frozen events are durable, to free their memory. */
   thaw(): void {
     this.#frozen = new Map()
   }
 
   /**
-   * Events at the places from ≤ place < to, in order, of a stream whose events know their places. Throws StoreError
-   * `corrupt` where one is damaged or missing.
+   * Reads the events with from ≤ place < to, in order, from a stream with places. Throws StoreError `corrupt`
+   * if one is damaged or missing.
    */
   read(stream: StreamId, from: number, to: number): Placed<Event>[] {
     if (from >= to) return []
@@ -241,7 +244,7 @@ export class History<Event> {
     return out
   }
 
-  /** None where the block is missing. A decoded block is used again only while the disk has the same bytes. */
+  /** Returns no tuples if the block is missing. A cached block is reused only if its bytes are unchanged. */
   #tuplesOf(stream: StreamId, number: number): readonly unknown[] {
     const key = eventBlockKey(this.#groupId, stream, number)
     const value = this.#reader.get(key)
@@ -285,7 +288,7 @@ export class History<Event> {
     }
   }
 
-  /** How many events of a stream the disk has up to a position. Usually its last block says it. */
+  /** Counts a stream's stored events up to a position, by a binary search that starts at the last block. */
   #countUpTo(stream: StreamId, position: number): number {
     const last = this.#lastRow(stream, blocksEnd)
     if (last === undefined) return 0
@@ -315,7 +318,7 @@ export class History<Event> {
     return [...this.#reader.range({ ...range, reverse: true, limit: 1 })][0]
   }
 
-  /** `place`: where it stands, in a stream whose events know that. */
+  /** Decodes an event and checks that it has the expected `place`, if one is given. */
   #eventOf(stream: StreamId, place: number | undefined, tuple: unknown): Placed<Event> {
     const position = positionOf(stream, tuple)
     const event = attempt(stream, () => this.#codec.decode((tuple as unknown[]).slice(1), stream))
@@ -344,7 +347,7 @@ export class History<Event> {
       }
   }
 
-  /** Where the first event of a run goes: after the last one on the disk, if that block has room. */
+  /** Finds the slot for a run's first event: after the last event on disk, if that block has space. */
   #slotFor(stream: StreamId, { positions, removedTo }: Run<Event>): Slot {
     const number = positions[0] as number
     const row = this.#lastRow(stream, number)
@@ -357,8 +360,9 @@ export class History<Event> {
   }
 
   /**
-   * A block with the events from ≤ index < to of a run after those that it has already. One that has these too stays as it
-   * is: a snapshot that was not installed has brought it, or a crash came between, and what it has beyond them must stay.
+   * Builds the write that appends a run's events with from ≤ index < to to a block. A block that already has
+   * these events, from an uninstalled snapshot or from before a crash, is left unchanged, because any later
+   * events in it must be kept.
    */
   #blockWrite(
     stream: StreamId,
@@ -411,7 +415,7 @@ function placedAt<Event>({ events, positions }: Run<Event>, at: number): Placed<
   return { position: positions[at] as number, event: events[at] as Event }
 }
 
-/** Where the positions above `after` begin. */
+/** Returns the index of the first position greater than `after`. */
 function firstAfter(positions: readonly number[], after: number): number {
   let low = 0
   for (let high = positions.length; low < high; ) {
@@ -429,7 +433,7 @@ function positionOf(stream: StreamId, tuple: unknown): number {
   return position
 }
 
-/** Whether chunks have these events at their places. */
+/** Whether the chunks contain exactly these events, starting at index `from`. */
 function has(stream: StreamId, chunks: readonly Chunk[], from: number, tuples: readonly Tuple[]): boolean {
   if (countOf(chunks) < from + tuples.length) return false
   const there = tuplesIn(stream, chunks)
@@ -455,8 +459,8 @@ export function endsBy(row: StoreRow, position: number): boolean {
 }
 
 /**
- * A stored block without its events after a position, as a stored value; `undefined` where none is left, and the value
- * itself where it has no such event. Throws StoreError `corrupt`.
+ * Truncates a stored block after a position. Returns `undefined` if no event remains, and `value` itself if
+ * nothing is removed. Throws StoreError `corrupt`.
  */
 export function blockUpTo(key: Uint8Array, value: Uint8Array, position: number): Uint8Array | undefined {
   if (isHashBlock(key)) return hashesUpTo(key, value, position)
@@ -481,14 +485,14 @@ interface Chunk {
 const single = (tuple: Tuple): Chunk => ({ count: 1, isDeflated: false, bytes: packTogether(tuple) })
 const countOf = (chunks: readonly Chunk[]): number => chunks.reduce((sum, { count }) => sum + count, 0)
 
-/** As few bytes as there can be for events that stay together. */
+/** Compresses events into one chunk, unless they exceed `inflatedBytesMax`. */
 function deflated(tuples: readonly Tuple[]): readonly Chunk[] {
   const plain = packTogether(toColumns(tuples))
   if (plain.length > inflatedBytesMax) return tuples.map(single)
   return [{ count: tuples.length, isDeflated: true, bytes: deflateRawSync(plain, deflation) }]
 }
 
-/** Chunks of a block that gets more events: those that came one by one are deflated when there are enough of them. */
+/** Compresses the single events of an unfinished block into a chunk once there are enough of them. */
 function gathered(chunks: readonly Chunk[]): readonly Chunk[] {
   const firstSingle = chunks.findIndex(({ isDeflated }) => !isDeflated)
   if (firstSingle === -1 || chunks.length - firstSingle < eventsPerChunk) return chunks
@@ -520,7 +524,7 @@ function blockOfChunks(chunks: readonly Chunk[]): Uint8Array {
   return bytes
 }
 
-/** The chunks of a block. Its checksum held, so its lengths do. */
+/** Splits a block into chunks. The lengths can be trusted because the checksum has been verified. */
 function chunksOf(bytes: Uint8Array): readonly Chunk[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   const chunks: Chunk[] = []

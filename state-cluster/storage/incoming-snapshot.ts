@@ -1,14 +1,17 @@
 /**
- * A snapshot that is being received, from its first row to the installed state.
+ * Stages the rows of an incoming snapshot on disk and installs them.
  *
  *   rows ──► incoming area ──► one commit: log replaced, "installing" ──► rows that differ copied or removed
- *   (bounded commits)          └─ from here it counts               ──► one commit: checkpoint, "installing" removed
+ *   (small commits)            └─ the commit point                  ──► one commit: checkpoint, "installing" removed
  *
- * Blocks of events replace none that has more; those that came of a transfer that broke serve the next. Those that the
- * sender has removed go in the end. What remains of the old log goes first, in as many commits as it takes.
- * Invariant: until the commit that says "installing", the old state is untouched; from then on the new one is
- * whole in the incoming area until its checkpoint counts, so that a crash at any point is followed by a start from
- * before or, through `finishInstall`, from after. The replica decides when. Source: docs/internals/raft.md, duty 4.
+ * The old state is untouched until the "installing" marker is committed. From then on the whole new state
+ * stays in the incoming area until its checkpoint commits. After a crash the node therefore starts either
+ * from the old state or, through `finishInstall`, from the new one.
+ *
+ * Installation deletes the old log first and the blocks that the sender has removed last. An event block
+ * never replaces one with more events, and blocks from an interrupted transfer are reused by the next.
+ *
+ * Source: docs/internals/raft.md, duty 4.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { newConfState } from '../raft/index.ts'
@@ -39,21 +42,21 @@ import type { Store, StoreRange, StoreReader, StoreRow, StoreWrite } from './sto
 
 const installingVersion = 1
 
-/** Lets other work of the process go on. At a start there is none. */
+/** Yields to the event loop. No pause is needed at startup. */
 type Pause = () => Promise<void>
 const noPause: Pause = () => Promise.resolve()
 
-/** Removes the rows that came of an earlier snapshot that was not installed. Its events may serve the next. */
+/** Deletes the staged state rows of an earlier snapshot. Its event blocks are kept for reuse. */
 export function clearIncomingRows(store: Store, groupId: GroupId): Promise<void> {
   return clear(store, incomingRowRange(groupId))
 }
 
-/** Removes whatever came of an earlier snapshot that was not installed. */
+/** Deletes everything staged by an earlier snapshot. */
 export function clearIncoming(store: Store, groupId: GroupId): Promise<void> {
   return clear(store, incomingRange(groupId))
 }
 
-/** Stores some rows of a snapshot. Throws StoreError `corrupt` where one is damaged or belongs elsewhere. */
+/** Stages rows of a snapshot. Throws StoreError `corrupt` if one is damaged or has a foreign key. */
 export async function storeIncoming(
   store: Store,
   groupId: GroupId,
@@ -73,7 +76,7 @@ export function clearStrays(store: Store, groupId: GroupId): Promise<void> {
   return clear(store, straysRange(groupId))
 }
 
-/** Notes ranges of blocks that the snapshot removes once it is installed. */
+/** Records ranges of blocks to delete when the snapshot is installed. */
 export async function noteStrays(
   store: Store,
   groupId: GroupId,
@@ -88,7 +91,7 @@ export async function noteStrays(
   )
 }
 
-/** What makes the incoming rows count, together with a log that begins after `position`. */
+/** The "installing" marker. Commit it together with a log that starts after `position`. */
 export function writeOfInstalling(groupId: GroupId, position: CheckpointPosition): StoreWrite {
   const key = installingKey(groupId)
   const { index, term, confState, stateHash } = position
@@ -97,11 +100,11 @@ export function writeOfInstalling(groupId: GroupId, position: CheckpointPosition
   return { key, value: encodeBytes(key, pack([installingVersion, index, term, conf, stateHash])) }
 }
 
-/** Brings an installation to its end, also one that a crash has cut off; does nothing where there is none. */
+/** Completes an installation, including one interrupted by a crash. Does nothing if none is pending. */
 export async function finishInstall(store: Store, groupId: GroupId, pause = noPause): Promise<void> {
   const position = readInstalling(store, groupId)
   if (position === undefined) return
-  // The log begins after the snapshot: what was before is read no more.
+  // The log now starts after the snapshot, so the earlier entries are never read again.
   await clear(store, entryRange(groupId, 0, position.index + 1), pause)
   await commitAll(store, changedRows(store, groupId), pause)
   await clear(store, stagedRange(groupId, 0), pause)
@@ -117,7 +120,7 @@ export async function finishInstall(store: Store, groupId: GroupId, pause = noPa
   await clear(store, incomingRange(groupId), pause)
 }
 
-/** What makes the rows of the state those that came. A follower has most of them already: those stay. */
+/** Yields the writes that turn the state's rows into the received ones. Unchanged rows are not rewritten. */
 function* changedRows(store: StoreReader, groupId: GroupId): Generator<readonly StoreWrite[]> {
   const own = rowRange(groupId)
   let { from } = own
@@ -130,7 +133,7 @@ function* changedRows(store: StoreReader, groupId: GroupId): Generator<readonly 
   yield* changesBetween(store, { from, to: own.to }, [])
 }
 
-/** The writes after which a range has exactly these rows. Both are in order of key. */
+/** Yields the writes that leave a range with exactly `rows`, which must be sorted by key. */
 function* changesBetween(
   store: StoreReader,
   range: StoreRange,
@@ -157,7 +160,7 @@ function* arrivedEvents(store: StoreReader, groupId: GroupId): Generator<readonl
   }
 }
 
-/** Whether a block of events has fewer than the one in its place: it came of a transfer that broke long ago. */
+/** Whether a staged block has fewer events than the stored one, as a leftover of an old transfer can. */
 function isBehind(reader: StoreReader, groupId: GroupId, { key, value }: StoreRow): boolean {
   if (!isEventKey(groupId, key)) return false
   const own = reader.get(key)
@@ -192,20 +195,17 @@ function* removals(store: StoreReader, range: StoreRange): Generator<readonly St
   for (const page of pagesOf(store, range)) yield page.map(({ key }) => ({ key, value: undefined }))
 }
 
-/** Pages whose commits are under way at a time: a store makes one transaction or two of them. */
+/** Page commits in flight at a time. The store combines them into one or two transactions. */
 const pagesAtOnce = 8
 
-/**
- * Commits each page of writes, in order, and pauses after each: some milliseconds. Rejects with what the first commit
- * rejects with that fails.
- */
+/** Commits the pages in order, yielding after each. Rejects with the error of the first commit that fails. */
 async function commitAll(store: Store, pages: Iterable<readonly StoreWrite[]>, pause: Pause): Promise<void> {
   let underWay: Promise<void>[] = []
   let count = 0
   for (const page of pages) {
     if (page.length > 0) {
       const commit = store.commit(page)
-      // It is awaited below, which may be after it has failed.
+      // Avoids an unhandled rejection. The commit is awaited below, possibly after it has failed.
       commit.catch(() => undefined)
       underWay.push(commit)
     }

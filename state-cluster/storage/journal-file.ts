@@ -1,15 +1,17 @@
 /**
- * The bytes of one file of the journal.
+ * The format of one journal file.
  *
  *   file    | "MARTLOG1" | salt 8 | size 8 | record | record | …   records begin at multiples of 8
  *   record  | crc 4 | length 4 | count 4 | writes: | key length 2 | key | value length 4 | value | …
  *
- * `count` is the record's place in its file. A value length of ffffffff removes the key. Checksums begin with the salt, which
- * is drawn for each file: what was in a file before it was used again is no record, and nobody can write text that looks
- * like one. A file has its size from the beginning, with zeros or old records at the end: one that is shorter was cut.
+ * `count` is the record's sequence number in its file. A value length of ffffffff deletes the key. Checksums
+ * are seeded with a random salt per file, so neither old contents of a reused file nor user text can pass as
+ * a record. Files are preallocated and end in zeros or old records, so a shorter file has been truncated.
  *
- * Invariant: a record is read whole or not at all. A last record that was cut off is the end of the journal; one that is
- * damaged before others is StoreError `data_damaged`. Source: docs/reference/spec.md STORE22.
+ * A record is read whole or not at all. An incomplete last record marks the end of the journal. A damaged
+ * record that is followed by others throws StoreError `data_damaged`.
+ *
+ * Source: docs/reference/spec.md STORE22.
  */
 import { dirname } from 'node:path'
 import { crc32 } from '../../lib/runtime/checksum.ts'
@@ -21,11 +23,11 @@ export const saltBytes = 8
 export const headBytes = magic.length + saltBytes + 8
 const recordHeadBytes = 12
 const removed = 0xffff_ffff
-/** A record that follows a damaged one is at most so many further on. */
+/** When searching past a damaged record, sequence numbers up to this far ahead are plausible. */
 const countsAheadMax = 2 ** 20
 const zeros = Buffer.alloc(4_096)
 
-/** `size`: the least that the file ever has. */
+/** Builds a file header. `size` is the preallocated size, below which the file never shrinks. */
 export function headOf(salt: Uint8Array, size: number): Buffer {
   const head = Buffer.alloc(headBytes)
   head.write(magic, 'latin1')
@@ -34,7 +36,7 @@ export function headOf(salt: Uint8Array, size: number): Buffer {
   return head
 }
 
-/** The data folder has the log in a folder of its own. */
+/** The journal is a subfolder, so the recovery advice refers to its parent. */
 const damaged = (path: string, how: string): StoreError =>
   fileFault('data_damaged', path, how, dirname(dirname(path)))
 
@@ -48,13 +50,13 @@ export function saltOf(file: Buffer, path: string): Uint8Array {
 
 interface EncodedRecord {
   readonly bytes: Buffer
-  /** Where the values lie in it, in the order of the writes; those of removed keys are at −1. */
+  /** The offset of each write's value in the record, or −1 for a deletion. */
   readonly valuesAt: readonly number[]
 }
 
 const aligned = (length: number): number => (length + 7) & ~7
 
-/** What a record of these writes takes. */
+/** The size of a record with these writes, before alignment. */
 export function recordBytes(writes: readonly StoreWrite[]): number {
   let length = recordHeadBytes
   for (const { key, value } of writes) length += 6 + key.length + (value?.length ?? 0)
@@ -89,7 +91,7 @@ interface FoundRecord {
   readonly length: number
 }
 
-/** The record with this place in its file, if there is a whole one at `at`. */
+/** Returns the record at offset `at` if it is intact and has sequence number `count`. */
 function recordAt(file: Buffer, at: number, salt: Uint8Array, count: number): FoundRecord | undefined {
   if (at + recordHeadBytes > file.length || file.readUInt32BE(at + 8) !== count) return undefined
   const length = file.readUInt32BE(at + 4)
@@ -98,7 +100,7 @@ function recordAt(file: Buffer, at: number, salt: Uint8Array, count: number): Fo
   return isWhole ? { at, length } : undefined
 }
 
-/** A write, and where its value lies in the file. Its bytes are the file's: copy them. */
+/** A write and the file offset of its value. Its bytes point into the file's buffer, so copy them. */
 export interface PlacedWrite extends StoreWrite {
   readonly valueAt: number
 }
@@ -116,15 +118,15 @@ function* writesIn(file: Buffer, { at: begin, length }: FoundRecord): Generator<
 }
 
 export interface FileContent {
-  /** After the last record. */
+  /** The offset after the last record. */
   readonly end: number
-  /** Records. */
+  /** Number of records. */
   readonly count: number
 }
 
 /**
- * Gives each write of a file, in order. `end`: where its records end; `undefined` for the last file, where that is found
- * out. Throws StoreError `data_damaged`, which names the file.
+ * Calls `take` for each write in a file, in order. `end` is the offset at which the records must end, or
+ * `undefined` for the last file, whose end is not known. Throws StoreError `data_damaged`.
  */
 export function readRecords(
   file: Buffer,
@@ -141,20 +143,20 @@ export function readRecords(
     at += aligned(record.length)
   }
   const isCutOff = end !== undefined && at !== end
-  // Each file begins with a record that is written before the file has its name.
+  // A file always has a first record, because that is written before the file is renamed into place.
   if (isCutOff || count === 0 || (end === undefined && hasRecordAfter(file, { at, salt, count })))
     throw damaged(path, `is damaged at byte ${at}`)
   return { end: at, count }
 }
 
-/** Whether something was written after the place where the records seem to end: then the disk has lost what was there. */
+/** Whether a valid record follows the apparent end, which means that the disk has lost the data between. */
 function hasRecordAfter(
   file: Buffer,
   { at, salt, count }: { readonly at: number; readonly salt: Uint8Array; readonly count: number },
 ): boolean {
   for (let next = at + 8; next + recordHeadBytes <= file.length; next += 8) {
     const later = file.readUInt32BE(next + 8)
-    // No record begins among zeros, because it has a length. Most of a file was never written.
+    // Skip zeros, which fill most of a file. No record starts there, because its length is never zero.
     if (later === 0 && file.subarray(next, next + zeros.length).equals(zeros)) {
       next += zeros.length - 8
       continue

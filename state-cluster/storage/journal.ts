@@ -1,15 +1,18 @@
 /**
- * The store of the Raft log: files that are only written at their end.
+ * The store for the Raft log: a sequence of append-only files.
  *
  *   <folder>/000000000007.log … 000000000009.log ◄─ one write, which is its own sync, for all commits that wait
  *
- * An entry is written once and goes when all before it have gone, so no place has to be found for it, as in a tree of pages.
- * Memory knows where each entry lies, and has the few other rows. Each file begins with a record that says what is needed of
- * those before it, and has these rows: files of no use go. Writing over blocks costs less than getting new ones, so one of
- * them becomes the next. What a quiet group keeps in many files moves to a new one.
+ * Entries are written once and deleted oldest first, so they need no B-tree. An in-memory index holds the
+ * location of each entry and the few other rows. Each file starts with a base record that lists what is still
+ * needed from earlier files and repeats those other rows. Files that are no longer needed are deleted, except
+ * for one that is reused, because overwriting blocks is cheaper than allocating them. Entries of a quiet
+ * group that keep old files alive are copied to a new file.
  *
- * Invariant: that of `Store`, for keys of the log. A failed write ends the journal; the next start reads it up to the last
- * whole record. Bytes are in journal-file.ts. Source: docs/reference/spec.md STORE22.
+ * The guarantees are those of `Store`. A failed write stops the journal, and the next start reads it up to
+ * the last complete record. The file format is in journal-file.ts.
+ *
+ * Source: docs/reference/spec.md STORE22.
  */
 import { randomBytes } from 'node:crypto'
 import {
@@ -54,23 +57,25 @@ import {
 } from './store.ts'
 import { storeError } from './store-error.ts'
 
-/** A file has this size, and gets no record that would go beyond it. */
+/** The preallocated size of a file. A record that does not fit starts a new file. */
 const fileBytesDefault = 16 * 2 ** 20
-/** More bytes than these in files that are not needed, beside three times those that are, and the lightest file is emptied. */
+/**
+ * The emptiest file is compacted when the journal exceeds three times its live bytes plus this many files.
+ */
 const idleFilesMax = 4
 const openFlags = constants.O_RDWR | constants.O_CREAT | (constants.O_DSYNC ?? 0)
-/** Elsewhere a write with O_DSYNC may stay in the disk's own memory, or there is no such flag. */
+/** On other systems O_DSYNC is missing, or a write may stay in the drive's cache. */
 const isSyncedByWrite = process.platform === 'linux'
 
-/** What a file begins with: which others are needed, and which entries. */
+/** Key of a file's base record, which lists the earlier files and the entries that are still needed. */
 const baseKey = Uint8Array.of(0)
-/** The last record of a file that is not the last. */
+/** Key of a file's final record, which says that another file follows. */
 const continuedKey = Uint8Array.of(1)
 
 type Base = readonly [
   /** Where the records of each file end. */
   files: readonly (readonly [number: number, end: number])[],
-  /** Which entries there are; their keys begin with `name`. */
+  /** The range of live entries of each group. `name` is the prefix of their keys. */
   entries: readonly (readonly [name: string, first: number, last: number])[],
 ]
 
@@ -80,12 +85,12 @@ interface JournalFile extends ValueFile {
   readonly salt: Uint8Array
   /** Where the next record goes. */
   end: number
-  /** Records. */
+  /** Number of records. */
   count: number
 }
 
 export interface JournalOptions {
-  /** How much space there is; for tests. Default: what the file system says. */
+  /** Lets tests fake the free space. Default: ask the file system. */
   readonly diskSpace?: AskDiskSpace
   readonly fileBytes?: number
 }
@@ -105,7 +110,7 @@ const textOf = (key: Uint8Array): string =>
   Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1')
 const bytesOf = (text: string): Uint8Array => Uint8Array.from(text, (character) => character.charCodeAt(0))
 
-/** Reads the journal in the folder, which is made where needed. Rejects with StoreError. */
+/** Opens the journal in the folder, creating the folder if needed. Rejects with StoreError. */
 export async function openJournal(folder: string, options: JournalOptions = {}): Promise<Journal> {
   const journal = new Journal(folder, options)
   try {
@@ -123,11 +128,11 @@ export class Journal implements LogStore {
   readonly #fileBytes: number
   readonly #space: SpaceWatch
   readonly #queue: CommitQueue
-  /** Rows that are no entries, by the bytes of their keys. */
+  /** Rows other than log entries, by key. */
   readonly #rows = new Map<string, Uint8Array>()
-  /** By what the keys of a group's entries begin with. */
+  /** The locations of each group's entries, by key prefix. */
   readonly #entries = new Map<string, Places<JournalFile>>()
-  /** Those that are needed, in order. Records go to the last one. */
+  /** The live files, oldest first. Records are appended to the last one. */
   #files: readonly JournalFile[] = []
   #closing: Promise<void> | undefined
 
@@ -176,12 +181,12 @@ export class Journal implements LogStore {
   async #close(): Promise<void> {
     await this.#queue.close()
     const { failure } = this.#queue
-    // A write that never ended may still be under way: its number must not become that of another file.
+    // A stalled write may still be in flight, so its file descriptor must not be freed for reuse.
     if (failure !== undefined && !failure.isStoreIntact) return
     for (const { handle } of this.#files) await files.close(handle)
   }
 
-  /** To be called once, before all else. Rejects with StoreError `data_lost` or `data_damaged`, or the system's error. */
+  /** Call this once, first. Rejects with StoreError `data_lost` or `data_damaged`, or the system's error. */
   async load(): Promise<void> {
     this.#space.check(0)
     const present = readdirSync(this.#folder)
@@ -237,7 +242,7 @@ export class Journal implements LogStore {
     try {
       this.#space.check(byteCount)
       const last = this.#files.at(-1)
-      // A record that is longer than a file is one alone.
+      // A record that is larger than a file gets a file of its own.
       const isFull = last !== undefined && last.count > 1 && last.end + recordBytes(writes) > this.#fileBytes
       await this.#append(last === undefined || isFull ? await this.#begin(last) : last, writes)
     } catch (error) {
@@ -256,7 +261,7 @@ export class Journal implements LogStore {
     file.count += 1
   }
 
-  /** What a record says of one key. */
+  /** Applies one write to the in-memory index. */
   #take(file: JournalFile, { key, value }: StoreWrite, valueAt: number): void {
     if (!isEntryKey(key)) {
       const name = textOf(key)
@@ -272,7 +277,10 @@ export class Journal implements LogStore {
     else places.set(numberOfKey(key), { file, at: valueAt, length: value.length })
   }
 
-  /** The records that removed something from earlier files may be gone with their own files. The other rows follow. */
+  /**
+   * Applies a base record, which stands in for deletions recorded in files that are now gone. The other rows
+   * follow it in the same record.
+   */
   #restrict([, entries]: Base): void {
     this.#rows.clear()
     const kept = new Map(entries.map(([name, first, last]) => [name, { first, last }]))
@@ -282,7 +290,9 @@ export class Journal implements LogStore {
     }
   }
 
-  /** Begins the next file. It has its name once it is whole, and files that it does not need go afterwards. */
+  /**
+   * Starts the next file. It is renamed into place once complete, and unneeded files are removed after that.
+   */
   async #begin(before: JournalFile | undefined): Promise<JournalFile> {
     const emptied = this.#lightest()
     const moved = emptied === undefined ? [] : this.#entriesIn(emptied)
@@ -312,7 +322,7 @@ export class Journal implements LogStore {
     moved.forEach((one, at) => {
       this.#take(file, one, headBytes + (valuesAt[movedFrom + at] as number))
     })
-    // So that files that are lost are missed, all or the last one.
+    // These markers let the next start detect the loss of all files or of the last file.
     if (before === undefined) markMade(this.#folder)
     if (before !== undefined && needed.includes(before))
       await this.#append(before, [{ key: continuedKey, value: undefined }])
@@ -326,7 +336,7 @@ export class Journal implements LogStore {
     return file
   }
 
-  /** The file with the fewest bytes of use, where too many are of none. */
+  /** Returns the file with the fewest live bytes, if the journal has too much dead space. */
   #lightest(): JournalFile | undefined {
     const usedBytes = sumOf(this.#files, ({ liveBytes }) => liveBytes)
     const bytes = sumOf(this.#files, ({ end }) => end)
@@ -355,7 +365,7 @@ export class Journal implements LogStore {
   *#scan({ from, to, reverse = false, limit = Number.POSITIVE_INFINITY }: StoreRange): Generator<StoreRow> {
     const [low, high] = [textOf(from), textOf(to)]
     let left = limit
-    // Nothing sorts between the entries of a group.
+    // No other key sorts between the entries of one group.
     const names = [...this.#rows.keys(), ...this.#entries.keys()].sort()
     for (const name of reverse ? names.reverse() : names) {
       const places = this.#entries.get(name)
@@ -379,7 +389,7 @@ export class Journal implements LogStore {
   }
 }
 
-/** Of an entry's number, at the end of its key. */
+/** Size of the index at the end of an entry's key. */
 const numberBytes = 6
 
 /** The least number whose key is not below `bound`. */

@@ -1,9 +1,9 @@
 /**
- * The keys and values on the disk.
+ * The on-disk format of keys and values. The table of keys is above `tags`.
  *
- * The table of keys is at `tags`. Numbers are big-endian, so that bytes sort as numbers do.
- * Invariant: every key begins with the group that it belongs to, every value with a checksum over its own key and the
- * rest. So a value that was changed, or that is under another key, is found when it is read: StoreError `corrupt`.
+ * Numbers are big-endian, so that byte order is numeric order. Every key starts with its group. Every value
+ * starts with a checksum of its key and contents, so reading a damaged or misplaced value throws StoreError
+ * `corrupt`.
  */
 
 import { crc32 } from '../../lib/runtime/checksum.ts'
@@ -12,7 +12,7 @@ import type { Entry, EntryType, HardState } from '../raft/index.ts'
 import { allocate } from './slab.ts'
 import { StoreError, type StoreRange } from './store.ts'
 
-/** Reserved for the environment itself: no group has this number. */
+/** Prefix of the keys that belong to the whole store. No group has this number. */
 const environmentPrefix = 0xffff
 
 /**
@@ -147,7 +147,7 @@ export const isEntryKey = (key: Uint8Array): boolean =>
 
 const logTags: readonly (number | undefined)[] = [tags.hardState, tags.logStart, tags.entry]
 
-/** Whether the row of a key is in the journal. */
+/** Whether a key is stored in the journal instead of LMDB. */
 export function isLogKey(key: Uint8Array): boolean {
   return logTags.includes(key[headLength - 1]) || Buffer.compare(key, jointDoneKey) === 0
 }
@@ -181,16 +181,18 @@ export const rowRange = (groupId: GroupId): StoreRange => ({
 
 export const nameOfRowKey = (key: Uint8Array): Uint8Array => key.subarray(headLength)
 
-/** An ordered list of events. `kind` is a code of the machine's, `key` says whose it is: ASCII without a zero byte. */
+/**
+ * Identifies an event stream. `kind` is a code of the state machine, and `key` is ASCII without zero bytes.
+ */
 export interface StreamId {
   readonly kind: number
   readonly key: string
 }
 
-/** In errors. */
+/** Formats a stream's name for error messages. */
 export const nameOfStream = ({ key, kind }: StreamId): string => `stream ${kind} ${key}`.trimEnd()
 
-/** The blocks of one stream are together and in order. */
+/** The key of an event block. The blocks of one stream sort together and in order. */
 export function eventBlockKey(groupId: GroupId, { key: name, kind }: StreamId, number: number): Uint8Array {
   const key = prefixed(groupId, tags.events, 1 + name.length + 1 + u48Length)
   key[headLength] = kind
@@ -219,7 +221,7 @@ export const eventBlockRange = (
   to: eventBlockKey(groupId, stream, to),
 })
 
-/** Above the number of every block. */
+/** Greater than every block number. */
 export const blocksEnd: number = 2 ** 48 - 1
 
 /** All blocks of a stream. */
@@ -254,7 +256,7 @@ function wholeTag(groupId: GroupId, tag: number): StoreRange {
   return { from: prefixed(groupId, tag, 0), to: prefixed(groupId, tag + 1, 0) }
 }
 
-/** Where the value of a row's or an event's key waits to be installed; `undefined` for any other key. */
+/** Maps the key of a state row or event block to its staging key. Returns `undefined` for any other key. */
 export function incomingKeyOf(groupId: GroupId, key: Uint8Array): Uint8Array | undefined {
   const tag = key[headLength - 1]
   const isOwn = key[0] === groupId >>> 8 && key[1] === (groupId & 0xff)
@@ -264,12 +266,12 @@ export function incomingKeyOf(groupId: GroupId, key: Uint8Array): Uint8Array | u
   return incoming
 }
 
-/** Whether a key is that of a block of events of a group. */
+/** Whether a key belongs to an event block of this group. */
 export function isEventKey(groupId: GroupId, key: Uint8Array): boolean {
   return key[0] === groupId >>> 8 && key[1] === (groupId & 0xff) && key[headLength - 1] === tags.events
 }
 
-/** The key that the value of an incoming key is for. */
+/** Maps a staging key back to the original key. */
 export function keyOfIncoming(incoming: Uint8Array): Uint8Array {
   const key = new Uint8Array(incoming.length - 1)
   key.set(incoming.subarray(0, headLength - 1))
@@ -277,14 +279,14 @@ export function keyOfIncoming(incoming: Uint8Array): Uint8Array {
   return key
 }
 
-/** Where a range of blocks is noted that are to go: it begins at `from`. */
+/** The key of the record that marks a range of blocks, starting at `from`, for deletion. */
 export function straysKey(groupId: GroupId, from: Uint8Array): Uint8Array {
   const key = prefixed(groupId, tags.strays, from.length)
   key.set(from, headLength)
   return key
 }
 
-/** The key at which a noted range begins. */
+/** The first key of the range that such a record marks. */
 export const beginOfStrays = (key: Uint8Array): Uint8Array => key.subarray(headLength)
 
 export const straysRange = (groupId: GroupId): StoreRange => wholeTag(groupId, tags.strays)
@@ -298,7 +300,7 @@ export function keyAfter(key: Uint8Array): Uint8Array {
 
 // ── Values ─────────────────────────────────────────────────────────────────────────────────────────────
 
-/** A value with room for its checksum in front; `seal` fills that in. */
+/** Allocates a value with space for the checksum, which `seal` fills in. */
 function unsealed(restLength: number): Uint8Array {
   return allocate(checksumLength + restLength)
 }
@@ -308,19 +310,19 @@ function seal(key: Uint8Array, value: Uint8Array): Uint8Array {
   return value
 }
 
-/** Any bytes, sealed for their key. */
+/** Prefixes bytes with the checksum for this key. */
 export function encodeBytes(key: Uint8Array, bytes: Uint8Array): Uint8Array {
   const value = unsealed(bytes.length)
   value.set(bytes, checksumLength)
   return seal(key, value)
 }
 
-/** The checksum that stands in a value; whether it matches is not checked. */
+/** Returns a value's stored checksum without verifying it. */
 export function checksumOf(value: Uint8Array): number {
   return value.length < checksumLength ? 0 : readU32(value, 0)
 }
 
-/** The bytes after a checksum that matches; else StoreError `corrupt`, which names `what`. */
+/** Verifies the checksum and returns the bytes after it. Throws StoreError `corrupt`, naming `what`. */
 export function decodeBytes(key: Uint8Array, value: Uint8Array, what: string): Uint8Array {
   const holds =
     value.length >= checksumLength && readU32(value, 0) === crc32(value.subarray(checksumLength), crc32(key))
@@ -379,12 +381,12 @@ export function decodeEntry(key: Uint8Array, value: Uint8Array): Entry {
   return { type, term: readU48(bytes, 1), index, data: bytes.subarray(entryHeadLength) }
 }
 
-/** The commit index beside an entry. The value is one that `decodeEntry` has taken. */
+/** Reads the commit index stored with an entry. The value must already have passed `decodeEntry`. */
 export function commitBeside(value: Uint8Array): number {
   return readU48(value, commitAt)
 }
 
-/** A row by its name; `undefined` where it is gone. The bytes are those of a row's value, not yet sealed. */
+/** A row's name and its value without the checksum. The value is `undefined` for a deleted row. */
 export type NamedRow = readonly [name: Uint8Array, bytes: Uint8Array | undefined]
 
 const goneLength = 0xffff_ffff

@@ -1,12 +1,13 @@
 /**
- * `Store` on LMDB, and the only file that names lmdb.
+ * Implements `Store` on LMDB. No other file imports lmdb.
  *
- * Invariant: commits resolve when LMDB has synced data and meta page. `overlappingSync` is off, because with it lmdb-js
- * resolves at commit, before the sync. Writes run on a worker thread: the event loop never waits for the disk. After a
- * failed write nothing of the library is called any more, because its own handling of one overruns a buffer; it stops short
- * of a full disk (disk-space.ts). folder-lock.ts locks the folder against a second process, data-file.ts looks at the file
- * before it is mapped. Source: lmdb-js 3.5 write.js, writer.cpp (txn_begin … txn_commit), liblmdb mdb.c (mdb_env_write_meta
- * goes through an O_DSYNC handle; mdb_page_flush reports a failed write).
+ * A commit resolves when LMDB has synced the data and the meta page. `overlappingSync` is off, because
+ * lmdb-js would otherwise resolve before the sync. Writes run on a worker thread, so the event loop never
+ * waits for them. After a failed write the library is not called again, because its error handling overruns a
+ * buffer. For the same reason disk-space.ts refuses writes before the disk is full.
+ *
+ * Source: lmdb-js 3.5 write.js, writer.cpp (txn_begin … txn_commit), liblmdb mdb.c (mdb_env_write_meta goes
+ * through an O_DSYNC handle; mdb_page_flush reports a failed write).
  */
 import { statSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
@@ -19,27 +20,27 @@ import { allocate } from './slab.ts'
 import type { Store, StoreRange, StoreReader, StoreRow, StoreStats, StoreView, StoreWrite } from './store.ts'
 import { storeError } from './store-error.ts'
 
-/** Address space that is set aside, not disk: the file grows as needed. The bound on one data folder. */
+/** Reserved address space, which limits the size of a data folder. The file itself grows as needed. */
 const mapBytesMax = 256 * 2 ** 30
 
 type Database = RootDatabase<Uint8Array, Uint8Array>
 type ReadTransaction = ReturnType<Database['useReadTransaction']>
 
 export interface LmdbStoreOptions {
-  /** How much space there is; for tests. Default: what the file system says. */
+  /** Lets tests fake the free space. Default: ask the file system. */
   readonly diskSpace?: AskDiskSpace
 }
 
 /**
- * Opens (or makes) the environment in `folder`. Throws StoreError: `disk_read_only` where the folder cannot be
- * made or written, `disk_full`, `disk_failed`; `data_lost`, `data_damaged` before anything is mapped or written.
+ * Opens or creates the LMDB environment in `folder`. Throws StoreError `disk_read_only`, `disk_full` or
+ * `disk_failed`. Throws `data_lost` or `data_damaged` before anything is mapped or written.
  */
 export function openLmdbStore(folder: string, { diskSpace = askDiskSpace }: LmdbStoreOptions = {}): Store {
   try {
     makeFolder(folder)
     const space = new SpaceWatch(folder, diskSpace)
     space.check(0)
-    // Also where the marker was left behind when the folder was moved.
+    // Restore the marker if the folder was moved without it.
     if (checkDataFile(folder) && !isMade(folder)) markMade(folder)
     const database: Database = open({
       path: folder,
@@ -52,7 +53,7 @@ export function openLmdbStore(folder: string, { diskSpace = askDiskSpace }: Lmdb
       overlappingSync: false,
       eventTurnBatching: false,
     })
-    // LMDB syncs the file but not its name: without this a power cut may take the whole new file away.
+    // LMDB syncs the file but not its directory entry, so a power cut could otherwise lose a new file.
     syncFolder(folder)
     syncFolder(dirname(resolve(folder)))
     return new LmdbStore(folder, database, space)
@@ -66,7 +67,7 @@ class LmdbStore implements Store {
   readonly #database: Database
   readonly #space: SpaceWatch
   readonly #queue: CommitQueue
-  /** The folder says that it has data. */
+  /** Whether the marker file exists (see data-file.ts). */
   #isMade: boolean
   #isClosed = false
   #closing: Promise<void> | undefined
@@ -95,7 +96,7 @@ class LmdbStore implements Store {
   view(): StoreView {
     this.#assertOpen()
     const database = this.#database
-    // Taken after a reset, so that it sees every commit that has resolved and shares no earlier moment.
+    // Reset first, so that the view gets a fresh transaction that sees every resolved commit.
     database.resetReadTxn()
     const transaction = database.useReadTransaction()
     let isOpen = true
@@ -112,7 +113,7 @@ class LmdbStore implements Store {
     return {
       ...reader,
       close: () => {
-        // With the environment its readers are gone; to touch one then would end the process.
+        // Closing the environment frees its readers, and touching one afterwards would crash the process.
         if (isOpen && !this.#isClosed) transaction.done()
         isOpen = false
       },
@@ -155,7 +156,7 @@ class LmdbStore implements Store {
     await this.#database.close()
   }
 
-  /** The first commit ever is answered when the folder says that it has data. */
+  /** The very first commit resolves only after the marker file has been written. */
   async #transact(writes: readonly StoreWrite[], byteCount: number): Promise<void> {
     try {
       this.#space.check(byteCount)
@@ -193,7 +194,7 @@ class LmdbStore implements Store {
 /** V8 keeps arrays up to this length on its heap, and moves them off it when they are asked for their `buffer`. */
 const onHeapBytes = 64
 
-/** lmdb-js gives copies, but as Buffers, whose `slice` is no copy. */
+/** Converts lmdb-js's Buffers to plain arrays, because `Buffer.slice` does not copy. */
 function plain(bytes: Uint8Array): Uint8Array {
   if (bytes.length > onHeapBytes) return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length)
   const copy = allocate(bytes.length)
@@ -221,7 +222,7 @@ function* scan(
     start: reverse ? to : from,
     end: reverse ? from : to,
     reverse,
-    // lmdb-js takes the start in and leaves the end out, whichever way it goes.
+    // By default lmdb-js includes the start and excludes the end, in either direction.
     ...(reverse ? { exclusiveStart: true, inclusiveEnd: true } : {}),
     ...(limit === undefined ? {} : { limit }),
     ...(transaction ? { transaction } : {}),

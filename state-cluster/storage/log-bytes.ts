@@ -1,11 +1,11 @@
 /**
- * Counts the bytes of log that are on the disk alone.
+ * Tracks the size of the log entries that are on disk but no longer cached, to find where to compact.
  *
- * It finds where to cut them. Sizes are kept as marks, one for each `markBytes` of log, so that a log of any length
- * costs a few kilobytes.
- * Invariant: `cutFor` errs by less than one mark, and never towards keeping more than the bound allows. Entries that
- * were on the disk before `added` was first called count as nothing: nothing is known of them. The decision to cut is
- * that of disk-log.ts. Source: docs/reference/spec.md SNAP5.
+ * It keeps one mark per `markBytes` of log, so a log of any length costs a few kilobytes. `cutFor` is off by
+ * less than one mark and never keeps more than the limit. Entries that were on disk before the first `added`
+ * call have an unknown size and count as zero.
+ *
+ * Source: docs/reference/spec.md SNAP5.
  */
 
 interface Mark {
@@ -24,21 +24,21 @@ export class LogBytes {
     this.#markBytes = markBytes
   }
 
-  /** The next entry has left memory. */
+  /** Records that the next entry was evicted from the cache. */
   added(index: number, bytes: number): void {
     this.#total += bytes
     const last = this.#marks.at(-1)?.total ?? 0
     if (this.#total - last >= this.#markBytes) this.#marks.push({ index, total: this.#total })
   }
 
-  /** The least marked index after which at most `bytesMax` follow; 0: nothing has to go. */
+  /** Returns the lowest marked index followed by at most `bytesMax`, or 0 if nothing has to be cut. */
   cutFor(bytesMax: number): number {
     if (this.#total <= bytesMax) return 0
     const fits = this.#marks.find(({ total }) => this.#total - total <= bytesMax)
     return fits?.index ?? Number.POSITIVE_INFINITY
   }
 
-  /** Entries up to here have left the disk. */
+  /** Records that the entries up to this index were deleted from disk. */
   removedUpTo(index: number): void {
     const kept = this.#marks.findIndex((mark) => mark.index > index)
     const gone = kept === -1 ? this.#marks.length : kept

@@ -1,9 +1,8 @@
 /**
- * The record of a group's members: addresses and data folders.
+ * The stored list of a group's members, with their addresses and data folder ids.
  *
- * It is one row beside the checkpoint, written when a membership change is applied.
- * Invariant: after a start and the replay of the log after the checkpoint, it names what the last applied
- * change named. It may be ahead of the checkpoint, because the replay gives the same again.
+ * It is a single row, written whenever a membership change is applied. It may be ahead of the checkpoint,
+ * which is safe because replaying the log produces the same list.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { corrupt, decodeBytes, encodeBytes, membersKey } from './layout.ts'
@@ -13,9 +12,9 @@ import type { StoreReader, StoreWrite } from './store.ts'
 export interface MemberAddress {
   readonly host: string
   readonly port: number
-  /** Of the data folder that is meant; absent while nobody has said which. */
+  /** The id of the member's data folder. Absent until it is known. */
   readonly incarnation?: string
-  /** Of a learner: the voter that leaves when it becomes one. */
+  /** For a learner, the voter to remove when the learner is promoted. */
   readonly replaces?: number
 }
 
@@ -34,7 +33,7 @@ export function encodeMembers(members: Members): Uint8Array {
   )
 }
 
-/** Throws where the bytes are no list of members. */
+/** Throws if the bytes are not a list of members. */
 export function decodeMembers(bytes: Uint8Array): Map<number, MemberAddress> {
   const list = unpack(bytes)
   if (!Array.isArray(list)) throw corrupt('list of members', 'it is not a list')
@@ -58,7 +57,7 @@ export function writeOfMembers(groupId: GroupId, members: Members): StoreWrite {
   return { key, value: encodeBytes(key, encodeMembers(members)) }
 }
 
-/** Empty where none were ever named: a replica that is alone. */
+/** Returns an empty map if no members were ever recorded, as for a standalone replica. */
 export function readMembers(reader: StoreReader, groupId: GroupId): Map<number, MemberAddress> {
   const key = membersKey(groupId)
   const value = reader.get(key)

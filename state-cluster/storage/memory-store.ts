@@ -1,10 +1,10 @@
 /**
- * A disk in memory for tests and the simulator, with the faults that disks have. `MemoryDisk` is the platter and
- * survives a crash; a `Store` opened on it does not.
+ * An in-memory disk with fault injection, for tests and the simulator.
  *
- * Invariant: as on a real disk, one transaction of the log and one of the rest are in flight at a time, and become durable
- * whole or not at all; writes that are not durable when the disk crashes are gone, and its commits never settle. When a sync ends is the caller's
- * choice (`sync`), so that a simulator gives it a virtual latency.
+ * `MemoryDisk` is the durable medium and survives a crash; a `Store` opened on it does not. As on a real
+ * disk, one log transaction and one state transaction can be in flight, and each is atomic. A crash loses the
+ * writes that are not durable, and their commits never settle. The caller decides when a sync completes, so
+ * the simulator can give it a virtual latency.
  */
 import { DataStore, unfinished } from './data-store.ts'
 import { isLogKey } from './layout.ts'
@@ -19,10 +19,10 @@ import {
   type StoreWrite,
 } from './store.ts'
 
-/** Calls `done` when a transaction of so many bytes has reached the platter. `isOfLog`: it is of the log, not of the rest. */
+/** Calls `done` when a transaction of this size is durable. `isOfLog` is true for a log transaction. */
 export type Sync = (byteCount: number, done: () => void, isOfLog: boolean) => void
 
-/** How many of the commits that wait go into the next transaction: 1 or more, from the first on. */
+/** Chooses how many of the waiting commits, oldest first, go into the next transaction. At least 1. */
 export type Gather = (waiting: number) => number
 
 interface Waiting {
@@ -31,10 +31,10 @@ interface Waiting {
   readonly reject: (error: StoreError) => void
 }
 
-/** What a crash leaves of the two transactions that may be in flight: that of the log, and the other. */
+/** Whether the in-flight log and state transactions survive a crash. */
 export type Surviving = boolean | { readonly log: boolean; readonly state: boolean }
 
-/** With more keys that came or went, sorting all of them again is faster than moving each. */
+/** With more added or deleted keys than this, a full sort is faster than inserting each. */
 const movedKeysMax = 64
 
 export class MemoryDisk {
@@ -42,7 +42,7 @@ export class MemoryDisk {
   #state = new Platter()
   #open: readonly MemoryStore[] = []
 
-  /** What is on the platters now, on another disk. */
+  /** Returns a new disk with a copy of the durable data. */
   copy(): MemoryDisk {
     const copy = new MemoryDisk()
     copy.#log = this.#log.copy()
@@ -51,8 +51,8 @@ export class MemoryDisk {
   }
 
   /**
-   * Opens the disk; it must not be open. The log and the rest have a transaction in flight each, so `sync` may have two to
-   * end. The default sync ends in a microtask; a transaction takes all that waits.
+   * Opens the disk, which must not be open already. `sync` may be handling two transactions at a time. By
+   * default a sync completes in a microtask and a transaction takes all waiting commits.
    */
   open(
     sync: Sync = (_byteCount, done) => queueMicrotask(done),
@@ -77,8 +77,7 @@ export class MemoryDisk {
   }
 
   /**
-   * Cuts the power: the open store is dead. Each transaction in flight reached the platter or did not; what had not
-   * begun is lost.
+   * Simulates a power cut. `survives` decides the fate of in-flight transactions; waiting commits are lost.
    */
   crash(survives: Surviving): void {
     const { log, state } = typeof survives === 'boolean' ? { log: survives, state: survives } : survives
@@ -89,24 +88,24 @@ export class MemoryDisk {
   }
 
   /**
-   * From now on every transaction fails so; `undefined` ends it (for the next store that is opened). `isWritten`:
-   * what fails is on the platter all the same, as after a failed sync nobody knows.
+   * Makes every transaction fail with this code. `undefined` clears the fault for the next store opened. With
+   * `isWritten`, the failed writes are stored anyway, as can happen after a failed fsync.
    */
   failWith(code: StoreErrorCode | undefined, isWritten = false): void {
     for (const platter of [this.#log, this.#state]) platter.failWith(code, isWritten)
   }
 
-  /** Flips one bit of the value at the key, below the checksums. Returns whether there was one to flip. */
+  /** Flips one bit of a stored value without updating its checksum. Returns false if there is no value. */
   flipBit(key: Uint8Array, bit: number): boolean {
     return this.#of(key).flipBit(key, bit)
   }
 
-  /** What is on the platter at a key: what a crash leaves. */
+  /** Returns the durable value at a key, which is what a crash would leave. */
   read(key: Uint8Array): Uint8Array | undefined {
     return this.#of(key).rows.get(textOf(key))
   }
 
-  /** Of all that is on it, in order. */
+  /** All durable keys, in order. */
   sortedKeys(): readonly string[] {
     return [...this.#log.sortedKeys(), ...this.#state.sortedKeys()].sort()
   }
@@ -123,9 +122,9 @@ export class MemoryDisk {
 class Platter {
   /** By the key's bytes as Latin-1 text, which sorts as the bytes do. */
   #rows = new Map<string, Uint8Array>()
-  /** As of the last range that was read, and never changed in place: views keep it. */
+  /** Sorted at the last range read. The array is never changed in place, because views share it. */
   #sortedKeys: readonly string[] = []
-  /** Keys that may have come or gone since. */
+  /** Keys that may have been added or deleted since the last sort. */
   readonly #movedKeys = new Set<string>()
   #byteCount = 0
   #failure: StoreErrorCode | undefined
@@ -154,9 +153,9 @@ class Platter {
     return true
   }
 
-  /** Writes a whole transaction, or says why it cannot. */
+  /** Writes a whole transaction. Returns an error code if it fails. */
   apply(writes: readonly StoreWrite[]): StoreErrorCode | undefined {
-    // As in LMDB: what writes nothing does not touch the disk.
+    // As in LMDB, an empty transaction does not touch the disk.
     if (writes.length === 0) return undefined
     if (this.#failure && !this.#failedIsWritten) return this.#failure
     for (const { key, value } of writes) {
@@ -278,7 +277,7 @@ class MemoryStore implements Store {
     this.#options.onClosed()
   }
 
-  /** The power is gone: nothing settles any more. */
+  /** Simulates a power cut. No pending commit ever settles. */
   die(inFlightSurvives: boolean): void {
     this.#isDead = true
     if (inFlightSurvives) this.#disk.apply(this.#inFlight.flatMap((commit) => commit.writes))

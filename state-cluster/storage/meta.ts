@@ -1,32 +1,33 @@
 /**
- * The record that says which node of which cluster a data folder belongs to.
+ * The record that identifies the cluster and node to which a data folder belongs.
  *
- * There is one for the whole environment, written with its first groups in one commit. Invariant: a folder is only
- * ever used by the node of the cluster that made it, in a format that this version knows; anything else is StoreError
- * `foreign_data`, before anything is written. The incarnation is drawn when the folder is made and never changes, so
- * that another folder under the same number can be distinguished from this one. Source: docs/reference/spec.md IDENT1.
+ * It is written in the same commit as the folder's first groups. A folder of another node or cluster, or in
+ * an unknown format, is refused with StoreError `foreign_data` before anything is written. The incarnation is
+ * a random id that never changes, and distinguishes folders that use the same node id.
+ *
+ * Source: docs/reference/spec.md IDENT1.
  */
 import { randomBytes } from 'node:crypto'
 import { corrupt, decodeBytes, encodeBytes, metaKey } from './layout.ts'
 import { pack, unpack } from './pack.ts'
 import { StoreError, type StoreReader, type StoreWrite } from './store.ts'
 
-/** The layout of layout.ts, checkpoint.ts, history.ts, journal-file.ts and this file. */
+/** The version of the formats in layout.ts, checkpoint.ts, history.ts, journal-file.ts and this file. */
 const formatVersion = 2
 
 export interface StoreMeta {
   readonly clusterId: string
   /** Raft id of this node in every group, > 0. */
   readonly nodeId: number
-  /** Groups of the cluster, fixed at its creation. */
+  /** Number of groups, which is fixed when the cluster is created. */
   readonly groupCount: number
-  /** Of this folder, drawn at random when it is made. */
+  /** A random id for this folder, chosen when it is created. */
   readonly incarnation: string
-  /** A founder of a new cluster that does not know yet that all others know it: it takes no part. */
+  /** True until a founding member knows that all other founders know it. It does not take part until then. */
   readonly isFounding: boolean
 }
 
-/** `draw`: gives so many bytes that nobody has drawn before. */
+/** `draw` returns the given number of random bytes. */
 export function newIncarnation(draw: (length: number) => Uint8Array = randomBytes): string {
   return Buffer.from(draw(8)).toString('hex')
 }
@@ -37,7 +38,9 @@ export function writeOfMeta(meta: StoreMeta): StoreWrite {
   return { key: metaKey, value: encodeBytes(metaKey, pack(fields)) }
 }
 
-/** `undefined` where the folder is new. Throws StoreError `foreign_data` for another version, or `corrupt`. */
+/**
+ * Returns `undefined` for a new folder. Throws StoreError `foreign_data` for another format, or `corrupt`.
+ */
 export function readMeta(reader: StoreReader): StoreMeta | undefined {
   const value = reader.get(metaKey)
   if (value === undefined) return undefined

@@ -1,9 +1,8 @@
 /**
- * Plain tuples to bytes and back, by MessagePack.
+ * Encodes and decodes plain tuples with MessagePack.
  *
- * Tuples hold arrays, strings, integers, booleans and null, nothing else. A checksum has covered the bytes that come
- * back; the caller checks what they mean. The bytes that are returned are the caller's own.
- * Invariant: `unpack(pack(x))` equals x.
+ * Tuples hold only arrays, strings, integers, booleans and null. Decoding does not validate their shape, so
+ * the caller must. `pack` returns a copy that the caller owns.
  */
 import { Packr } from 'msgpackr'
 
@@ -15,15 +14,12 @@ export function pack(value: unknown): Uint8Array {
   return new Uint8Array(packr.pack(value))
 }
 
-/**
- * The same without a copy, for what is made in large numbers and dropped together: the bytes share memory with those of
- * the calls before and after.
- */
+/** Like `pack`, but the result shares a buffer with other calls. Use it for many short-lived values. */
 export function packTogether(value: unknown): Uint8Array {
   return packrTogether.pack(value)
 }
 
-/** Throws where the bytes are no msgpack. */
+/** Throws if the bytes are not MessagePack. */
 export function unpack(bytes: Uint8Array): unknown {
   return packr.unpack(bytes)
 }

@@ -1,11 +1,11 @@
 /**
- * Ranges of a store in pages, so that other work fits between them. Invariant: a page is read whole in one go, and is
- * the store's as it is then; from a view, all pages are of one moment.
+ * Reads a key range in pages, so that other work can run between them. Each page is read atomically. Pages
+ * are consistent with each other only when they are read from a view.
  */
 import { keyAfter } from './layout.ts'
 import type { StoreRange, StoreReader, StoreRow } from './store.ts'
 
-/** Rows of a page. */
+/** Rows per page. */
 export const pageRows = 512
 
 export function* pagesOf(reader: StoreReader, range: StoreRange): Generator<readonly StoreRow[]> {

@@ -1,13 +1,14 @@
 /**
- * Where numbered values lie in files: the entries of one log.
+ * The journal's in-memory index for one log: the file, offset and length of each numbered entry.
  *
- * Entries come at the end, are replaced there, and go from either end. Invariant: `first` and `last` are there, if anything
- * is; a file knows how many bytes in it are still of use. Source: journal.ts.
+ * Entries are added and replaced at the end, and removed from either end. The index also keeps each file's
+ * count of live bytes up to date.
+ *
+ * Source: journal.ts.
  */
 
-/** A file as far as its values are concerned. */
 export interface ValueFile {
-  /** Of values in it that are not replaced or removed, with their keys. */
+  /** Size of the file's values, with their keys, that have not been replaced or deleted. */
   liveBytes: number
 }
 
@@ -17,9 +18,9 @@ export interface Place<File extends ValueFile> {
   readonly length: number
 }
 
-/** Beside each value: its key, and what is around both. */
+/** Overhead per value: its key and the two length fields. */
 const besideValueBytes = 15
-/** Numbers whose places lie in one chunk: an object for each of a million entries would keep the garbage collector busy. */
+/** Entries per chunk. An object for each of a million entries would keep the garbage collector busy. */
 const chunkSize = 256
 
 interface Chunk<File> {
@@ -40,7 +41,7 @@ export class Places<File extends ValueFile> {
     return this.#count
   }
 
-  /** The least number that is there; greater than `last` where there is none. */
+  /** The lowest number present. It is greater than `last` if the index is empty. */
   get first(): number {
     return this.#first
   }
@@ -83,13 +84,13 @@ export class Places<File extends ValueFile> {
     if (number === this.#last) this.#last = this.#outermost(number, -1)
   }
 
-  /** Removes all outside of these bounds. */
+  /** Removes all entries outside this inclusive range. */
   keep(first: number, last: number): void {
     while (this.count > 0 && this.#first < first) this.delete(this.#first)
     while (this.count > 0 && this.#last > last) this.delete(this.#last)
   }
 
-  /** The numbers from `from` to `to` that are there, in order. Where a log began again far ahead, the gap costs nothing. */
+  /** Yields the numbers present from `from` to `to`, in order. Large gaps are skipped at no cost. */
   *between(from: number, to: number, isReverse = false): Generator<number> {
     const [low, high] = [Math.floor(from / chunkSize), Math.floor(to / chunkSize)]
     const isFew = high - low < this.#chunks.size
@@ -111,7 +112,7 @@ export class Places<File extends ValueFile> {
       if (this.get(number)?.file === file) yield number
   }
 
-  /** The first number that is there, with `step` 1, or the last one, with −1. `removed`: it was that. */
+  /** Finds the new first (`step` 1) or last (`step` −1) number, after the old one, `removed`, was deleted. */
   #outermost(removed: number, step: 1 | -1): number {
     let number = removed
     if (this.#chunkOf(removed) === undefined) {
@@ -142,7 +143,7 @@ export class Places<File extends ValueFile> {
     return this.#chunkOf(number)?.files[number % chunkSize] !== undefined
   }
 
-  /** Whether there was something. */
+  /** Clears an entry's slot. Returns false if it was empty. */
   #leave(number: number): boolean {
     const chunk = this.#chunkOf(number)
     const slot = number % chunkSize

@@ -1,8 +1,10 @@
 /**
- * The key with which a node signs checkpoints of the ledger.
+ * The key with which a node signs ledger checkpoints.
  *
- * It is a file beside the state, so that a rebuild keeps it, and no snapshot for another node carries it.
- * Invariant: a key is durable before it signs, and a damaged one is never silently replaced. Source: docs/reference/spec.md LEDGER5.
+ * It is a separate file next to the state, so a rebuild keeps it and snapshots never contain it. A new key is
+ * durable before it is used, and a damaged key is never silently replaced.
+ *
+ * Source: docs/reference/spec.md LEDGER5.
  */
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
@@ -11,7 +13,7 @@ import { syncFolder } from './folder.ts'
 import { StoreError } from './store.ts'
 import { storeError } from './store-error.ts'
 
-/** The Ed25519 seed of a locked folder, made at first use. Throws StoreError. */
+/** Returns the Ed25519 seed in a locked folder, creating it on first use. Throws StoreError. */
 export function signingKeyIn(dataDir: string): Uint8Array {
   const file = join(dataDir, 'ledger.key')
   let text: string

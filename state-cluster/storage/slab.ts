@@ -1,9 +1,9 @@
 /**
- * Small byte arrays, cut from shared slabs.
+ * Allocates small, zero-filled byte arrays from shared slabs.
  *
- * An array of its own costs a `malloc` as soon as native code or `subarray` sees it, and a `free` by the garbage collector.
- * A checkpoint or a start makes several for each row. Invariant: no two arrays overlap, and each begins as zeros. One that is
- * kept holds its whole slab, and its `buffer` has the bytes of others.
+ * A standalone array costs a `malloc` and a `free` once native code or `subarray` touches it, and a
+ * checkpoint or a load creates several per row. Keeping one of these arrays retains its whole slab, and its
+ * `buffer` includes the bytes of other arrays.
  */
 const slabBytes = 8_192
 /** Longer arrays have memory of their own. */

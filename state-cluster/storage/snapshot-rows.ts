@@ -1,11 +1,9 @@
 /**
- * A group's checkpoint as rows, for a follower that lags or a backup.
+ * Reads a group's checkpoint as pages of rows, for a lagging follower or a backup.
  *
- * The machine's rows come first, then the history. They are read from a view in pages, so that no turn of the event
- * loop reads more than one page.
- * Invariant: the rows are those of the view's checkpoint, whatever is written meanwhile; each value was checked
- * against its checksum and still carries it, for its own key, so that the receiver can check again. Events may be
- * ahead of the checkpoint; the log gives the same again.
+ * The state's rows come first, then the history. They are read from a view, so concurrent writes do not
+ * affect them. Each value is verified and keeps its checksum, so that the receiver can verify it again.
+ * Events may be ahead of the checkpoint, which is safe because replaying the log produces the same events.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import { compareNames, stagedPieces } from './checkpoint.ts'
@@ -37,8 +35,8 @@ export async function* snapshotPages(
 }
 
 /**
- * The machine's rows, in order of their keys, from the first one after `after` on; all where it is absent. Others have
- * their turns in `pause`. Rejects with StoreError `corrupt`.
+ * Yields the state's rows in key order, starting after the key `after` if it is given. Rejects with
+ * StoreError `corrupt`.
  */
 export async function* statePages(
   reader: StoreReader,

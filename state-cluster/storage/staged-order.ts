@@ -1,13 +1,14 @@
 /**
- * Puts rows in the order of their names, in many turns where others wait.
+ * Sorts staged rows by name, in the store's byte order, without blocking the event loop.
  *
- * A checkpoint under full load stages some hundred thousand rows. Sorted in one go, they would keep a leader from its
- * heartbeats for seconds while it begins to send a snapshot, and another would be elected.
- * Invariant: the order is that of the bytes, as in the store. Source: docs/reference/spec.md SNAP9.
+ * A checkpoint under full load stages several hundred thousand rows. Sorting them synchronously at the start
+ * of a snapshot would block a leader's heartbeats for seconds and trigger an election.
+ *
+ * Source: docs/reference/spec.md SNAP9.
  */
 import type { NamedRow } from './layout.ts'
 
-/** Rows that are sorted, or merged, between two pauses: some milliseconds. */
+/** Rows sorted or merged between two pauses, which takes a few milliseconds. */
 const rowsAtOnce = 4_096
 
 /** Strings compare faster than bytes. */
@@ -20,7 +21,7 @@ export function inOrder(rows: readonly NamedRow[]): readonly NamedRow[] {
   return sorted(rows).map(({ row }) => row)
 }
 
-/** Takes the rows piece by piece, with a pause after each. */
+/** A merge sort that pauses after every `rowsAtOnce` rows. */
 export async function inOrderByTurns(
   pieces: Iterable<readonly NamedRow[]>,
   pause: () => Promise<void>,

@@ -1,8 +1,7 @@
 /**
- * The contract suite of `Store`; the test of each implementation runs it.
+ * The contract tests that every implementation of `Store` runs.
  *
- * Invariant: a case uses the port alone, so that it holds for every implementation. Faults and crashes are the
- * implementations' own tests.
+ * They use only the interface. Each implementation tests faults and crashes on its own.
  */
 import { describe, expect, it } from 'vitest'
 import type { GroupId } from '../../protocol/ids.ts'

@@ -1,8 +1,6 @@
 /**
- * What a disk did, by the error of the system or of LMDB.
- *
- * Invariant: whatever a disk throws becomes a StoreError whose text names the folder. Source: errno(3); lmdb.h, "Return
- * Codes".
+ * Converts errors from the operating system and LMDB into a StoreError that names the folder.
+ * Source: errno(3); lmdb.h, "Return Codes".
  */
 import { StoreError, type StoreErrorCode } from './store.ts'
 

@@ -1,27 +1,27 @@
 /**
- * The port to a disk: an ordered map of bytes with durable commits.
+ * The storage interface: an ordered map of bytes with durable commits. One store serves all groups of a
+ * process, and layout.ts defines its keys and values.
  *
- * One store serves all groups of a process; the meaning of keys and values is in layout.ts.
- * Invariant: when `commit` resolves, its writes and all earlier ones survive a power cut; a crash before that
- * leaves all of a commit's writes or none, and never a later commit without the earlier. Bytes are copied both
- * ways. A failed commit ends the store: nothing is tried again, nothing later is written or answered.
- * store-contract.ts checks an implementation.
+ * When `commit` resolves, its writes and all earlier ones survive a power cut. A crash before that leaves all
+ * of a commit's writes or none, and never a later commit without the earlier ones. Bytes are copied in both
+ * directions. A failed commit is not retried, and the store refuses all further reads and writes.
+ * store-contract.ts tests an implementation.
  */
 
 export type StoreErrorCode =
-  /** No space, quota or map left. */
+  /** The disk, the quota or LMDB's memory map is full. */
   | 'disk_full'
   /** The folder cannot be written, or not by this user. */
   | 'disk_read_only'
   /** A write or a sync failed: the state of the disk is no longer known. */
   | 'disk_failed'
-  /** A commit has not ended for far too long. */
+  /** A commit has taken far too long. */
   | 'disk_stalled'
   /** A value does not match its checksum or its layout. */
   | 'corrupt'
   /** The folder had data, and its file is missing or empty. */
   | 'data_lost'
-  /** The file is cut short, or its pages do not fit together: it may not be read. */
+  /** The file is truncated or its pages are inconsistent, so it is unsafe to read. */
   | 'data_damaged'
   /** The folder belongs to another cluster or node, or to a version that this one cannot read. */
   | 'foreign_data'
@@ -29,12 +29,12 @@ export type StoreErrorCode =
   | 'folder_in_use'
   | 'closed'
 
-/** What a disk did. Never retryable: a caller that gets one stops serving from this store. */
+/** A storage failure. It is never retryable: the caller must stop serving from this store. */
 export class StoreError extends Error {
   override readonly name = 'StoreError'
   readonly code: StoreErrorCode
   readonly retryable = false
-  /** Nothing was tried that could have failed half way: the store may be closed, and opened again later. */
+  /** True if no write was attempted, so the store can be closed and reopened later. */
   readonly isStoreIntact: boolean
 
   constructor(
@@ -53,7 +53,7 @@ export interface StoreRow {
   readonly value: Uint8Array
 }
 
-/** One change; `value: undefined` removes the key, and may name a key that is not there. */
+/** One change. `value: undefined` deletes the key, which need not exist. */
 export interface StoreWrite {
   readonly key: Uint8Array
   readonly value: Uint8Array | undefined
@@ -70,11 +70,13 @@ export interface StoreRange {
 /** Reads see every commit that has resolved. Keys are 1 to 511 bytes. */
 export interface StoreReader {
   get(key: Uint8Array): Uint8Array | undefined
-  /** Read it to its end, or break out of the loop, before the turn ends. */
+  /** Finish the iteration, or break out of it, before yielding to the event loop. */
   range(range: StoreRange): Iterable<StoreRow>
 }
 
-/** The store as it was at one moment, for as long as it is open. Pages that it sees are not reused: close it. */
+/**
+ * A point-in-time view of the store. Close it promptly, because its pages cannot be reused while it is open.
+ */
 export interface StoreView extends StoreReader {
   close(): void
 }
@@ -92,12 +94,12 @@ export interface StoreStats {
   readonly commits: number
 }
 
-/** A store without views: that of the log. */
+/** A store without views, as used for the Raft log. */
 export interface LogStore extends StoreReader {
   /**
-   * Applies the writes in order, atomically; resolves when they are durable, in order of the calls. Commits that
-   * wait at the same time share one transaction and one sync. No writes: resolves when the earlier are durable.
-   * Rejects with StoreError, then and for ever.
+   * Applies the writes atomically and resolves, in call order, when they are durable. Waiting commits share
+   * one transaction and one fsync. An empty commit resolves when the earlier ones are durable. Rejects with
+   * StoreError, as does every later commit.
    */
   commit(writes: readonly StoreWrite[]): Promise<void>
   stats(): StoreStats
@@ -106,16 +108,16 @@ export interface LogStore extends StoreReader {
 }
 
 /**
- * One store for all, or two that are one (data-store.ts): the log has a disk to itself then, as it were. Order holds for
- * commits of the log (and those without writes), and for the others: neither waits for the other kind. A commit of both kinds
- * is still atomic, and ordered with all.
+ * A store that may keep the log separately (data-store.ts). Log commits and empty commits are ordered among
+ * themselves, as are all other commits, and neither kind waits for the other. A commit that writes both kinds
+ * is still atomic, and is ordered with all commits.
  */
 export interface Store extends LogStore {
-  /** Of all but the log. */
+  /** The view does not include the log. */
   view(): StoreView
 }
 
-/** The same store with another `commit`, which is given the true one: simulator and tests watch or fail writes so. */
+/** Wraps a store's `commit`, so that the simulator and tests can observe writes or make them fail. */
 export function withCommit(
   store: Store,
   commit: (writes: readonly StoreWrite[], commit: Store['commit']) => Promise<void>,
