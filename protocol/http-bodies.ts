@@ -39,6 +39,7 @@ import { organisationChanges } from './organisation.ts'
 import type { ProblemCode } from './problems.ts'
 import { reportRun } from './reports.ts'
 import { depositKinds, roles } from './server-frames.ts'
+import { signInBodies } from './sign-in.ts'
 import { isVisibleText, withoutLayout } from './visible-text.ts'
 
 const endpointError = `must be an http or https address of up to ${limits.endpointLengthMax} characters`
@@ -296,6 +297,7 @@ export const httpBodies = {
     ttlSeconds: integer(1, limits.tokenTtlSecondsMax, 'seconds').exactOptional(),
     reason,
   }),
+  ...signInBodies,
   createSignInCode: z.object({}),
   redeemSignInCode: z.object({ code: randomCode }),
   settleDeadLetter: z.object({

@@ -6,6 +6,7 @@
  */
 import { z } from 'zod'
 import { count, instantMs, list, subjectId } from './fields.ts'
+import { contactFields } from './organisation.ts'
 
 export const pictureStored = z.strictObject({
   url: z.string().describe('A path on this server, for `item.images`'),
@@ -17,6 +18,9 @@ export type PictureStoredBody = z.infer<typeof pictureStored>
 export const signInMethods = z.strictObject({
   registration: z.boolean().describe('Whether anyone may register as a buyer'),
   oidc: z.boolean().describe('Whether an OpenID Connect provider is configured'),
+  email: z.boolean().describe('Whether people can sign in with a code sent by e-mail'),
+  required: list(z.enum(contactFields)).describe('Contact details that registration requires'),
+  organisation: z.strictObject({ name: z.string().exactOptional(), timeZone: z.string() }),
 })
 export type SignInMethodsBody = z.infer<typeof signInMethods>
 
@@ -25,7 +29,7 @@ export type SignInCodeBody = z.infer<typeof signInCode>
 
 export const signedIn = z.strictObject({
   token: z.string(),
-  name: z.string().exactOptional().describe('Display name from the identity provider'),
+  name: z.string().exactOptional().describe('Display name, if one is known'),
 })
 export type SignedInBody = z.infer<typeof signedIn>
 

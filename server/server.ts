@@ -11,6 +11,7 @@
  */
 
 import { join } from 'node:path'
+import { createMailer, type Mailer } from '../lib/mail/mailer.ts'
 import { type CancelTimer, sleep } from '../lib/runtime/clock.ts'
 import { passingTraces } from '../lib/runtime/traces.ts'
 import type { FrameId } from '../protocol/client-frames.ts'
@@ -79,6 +80,7 @@ class Server {
   readonly #options: ServerOptions
   readonly #tokens: Tokens
   readonly #admission: Admission
+  readonly #mailer: Mailer | undefined
   readonly #metrics: ServerMetrics
   readonly #faults: Faults
   readonly #fanOut: FanOut
@@ -124,6 +126,7 @@ class Server {
     this.#tokens = opened.tokens
     this.#followTokenKeys = () => opened.follow(() => this.#gateway.tend())
     this.#admission = new Admission(config)
+    this.#mailer = createMailer(config)
     this.#bids = new Tally(clock)
     this.#backlog = new Backlog(clock)
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
@@ -351,6 +354,7 @@ class Server {
         registry,
         notifications: this.#options.notifications,
         logger: this.#options.logger,
+        mailer: this.#mailer,
         arrivals: this.#arrivals,
         exportPace: this.#exportPace,
         watchersOf: (auctionId) => this.#watchers.of(auctionId),
@@ -447,6 +451,7 @@ class Server {
     this.#watchers.stop()
     this.#endTokenKeys()
     this.#revocations.close()
+    this.#mailer?.close()
     this.#listener?.close()
     this.#options.logger.info('server_closed', { url })
   }

@@ -69,6 +69,13 @@ import type {
   SalesBody,
 } from '../../protocol/sale-answers.ts'
 import type { ServerFrameOf, StreamEventBody } from '../../protocol/server-frames.ts'
+import type {
+  EmailSignedInBody,
+  EmailSignInStartedBody,
+  SignInLinkBody,
+  StaffInvitedBody,
+  StaffListBody,
+} from '../../protocol/sign-in.ts'
 import { Backoff, defaultBackoff } from './backoff.ts'
 import { ClientError, ProblemError } from './errors.ts'
 import type { Clock, Fetch, HttpRequest, HttpResponse, NewId, Random } from './ports.ts'
@@ -310,6 +317,39 @@ export class HouseHttp {
 
   redeemSignInCode(code: string): Promise<SignedInBody> {
     return this.#make('/sign-in/redeem', { code })
+  }
+
+  /** Mails a code if the address is known. The response does not say whether it is. */
+  startEmailSignIn(email: string): Promise<EmailSignInStartedBody> {
+    return this.#make('/sign-in/email/start', { email })
+  }
+
+  finishEmailSignIn(email: string, code: string): Promise<EmailSignedInBody> {
+    return this.#make('/sign-in/email/finish', { email, code })
+  }
+
+  createBuyerSignInLink(buyerId: SubjectId): Promise<SignInLinkBody> {
+    return this.#make(`/buyers/${encodeURIComponent(buyerId)}/sign-in-link`, {})
+  }
+
+  createOwnSignInLink(): Promise<SignInLinkBody> {
+    return this.#make('/sign-in/links', {})
+  }
+
+  inviteStaff(member: HttpRequestOf<'inviteStaff'>): Promise<StaffInvitedBody> {
+    return this.#make('/staff', member)
+  }
+
+  staff(): Promise<StaffListBody> {
+    return this.get('/staff')
+  }
+
+  createStaffSignInLink(id: SubjectId): Promise<SignInLinkBody> {
+    return this.#make(`/staff/${encodeURIComponent(id)}/sign-in-link`, {})
+  }
+
+  async removeStaff(id: SubjectId): Promise<void> {
+    await this.#call('DELETE', `/staff/${encodeURIComponent(id)}`)
   }
 
   startOidc(): Promise<OidcStartedBody> {

@@ -14,12 +14,14 @@ import { ledgerOperations } from './ledger.ts'
 import { pageOperations } from './pages.ts'
 import { reportOperations } from './reports.ts'
 import { saleOperations } from './sales.ts'
+import { signInOperations } from './sign-in.ts'
 
 /** By the part of the house that they are about. */
 export const operationGroups = {
   auctions: auctionOperations,
   sales: saleOperations,
   pages: pageOperations,
+  'sign-in': signInOperations,
   'after-sale': afterSaleOperations,
   reports: reportOperations,
   exchange: exchangeOperations,
@@ -31,6 +33,7 @@ export const operations = {
   ...auctionOperations,
   ...saleOperations,
   ...pageOperations,
+  ...signInOperations,
   ...afterSaleOperations,
   ...reportOperations,
   ...exchangeOperations,

@@ -83,7 +83,7 @@ export const pageOperations = {
   redeemSignInCode: {
     method: 'POST',
     path: '/sign-in/redeem',
-    summary: 'Exchanges a one-time code for its token, over loopback only',
+    summary: 'Exchanges a one-time code for a token; a code from /sign-in/codes works over loopback only',
     body: 'redeemSignInCode',
     status: 200,
     answer: signedIn,

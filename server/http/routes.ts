@@ -6,6 +6,7 @@
  * gets the same thing. Source: docs/reference/protocol.md, "HTTP".
  */
 
+import type { Mailer } from '../../lib/mail/mailer.ts'
 import { assert } from '../../lib/runtime/assert.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
@@ -65,6 +66,7 @@ import { type ReportContext, reportHandlers } from './report-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
 import { saleHandlers } from './sale-routes.ts'
 import { signInHandlers } from './sign-in-routes.ts'
+import { staffHandlers } from './staff-routes.ts'
 import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
 import { tokenHandlers } from './token-routes.ts'
 
@@ -73,6 +75,8 @@ export interface RouteContext extends ReportContext, BackupContext {
   readonly cluster: Cluster
   readonly clock: Clock
   readonly logger: Logger
+  /** Undefined if no mail server is configured. */
+  readonly mailer: Mailer | undefined
   readonly notifications: Notifications | undefined
   readonly tokens: Tokens
   readonly admission: Admission
@@ -107,6 +111,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...pageHandlers(context),
     ...pictureHandlers(context),
     ...signInHandlers(context),
+    ...staffHandlers(context),
     ...endpointHandlers(context),
     ...ledgerHandlers(context),
     ...reportHandlers(context),

@@ -1,7 +1,8 @@
 /**
  * Handlers that sign a browser in: one-time codes and OpenID Connect.
  *
- * Codes live in the memory of one server, because they work only on its machine.
+ * The code that `martillo start` prints lives in the memory of one server, because it works only on that machine. For
+ * links that work anywhere, see sign-in-links.ts.
  * Invariant: a code gives its token at most once; roles of a single sign-on come only from `tokenRoles`.
  * Source: docs/reference/spec.md SIGNIN1, SIGNIN2.
  */
@@ -9,7 +10,8 @@ import { randomBytes } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import { nameLengthMax } from '../../protocol/limits.ts'
-import type { Cluster } from '../../state-cluster/index.ts'
+import type { SignInMethodsBody } from '../../protocol/page-answers.ts'
+import { type Cluster, reads } from '../../state-cluster/index.ts'
 import { type Admission, isLocal } from '../auth/admission.ts'
 import { bearerToken, type Tokens } from '../auth/auth.ts'
 import type { Provider } from '../auth/oidc.ts'
@@ -17,10 +19,10 @@ import { outsideRoles, outsideSubject, roleMapping } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer } from './answers.ts'
-import { awaitRevoked, isRevoked } from './revoked.ts'
+import { awaitRevoked, firstGroup, isRevoked } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
+import { linkHandlers, redeemLink, signInCodeMsMax } from './sign-in-links.ts'
 
-const signInCodeMsMax = 600_000
 const signInCodesMax = 100
 
 interface SignInContext {
@@ -34,15 +36,29 @@ interface SignInContext {
 
 export function signInHandlers(context: SignInContext) {
   const { oidcClientId, registrationOpen } = context.config
+  const noMail = () => problemAnswer('not_found', { detail: 'sign-in by e-mail is off' })
   return {
-    showSignInMethods: () =>
-      jsonAnswer(200, { registration: registrationOpen, oidc: oidcClientId !== undefined }),
+    showSignInMethods: async ({ cluster }) => {
+      const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+      const { organisationName: name, timeZone = 'UTC', requiredContact: required = [] } = settings
+      return jsonAnswer(200, {
+        registration: registrationOpen,
+        oidc: oidcClientId !== undefined,
+        email: false,
+        required,
+        organisation: { ...(name !== undefined && { name }), timeZone },
+      } satisfies SignInMethodsBody)
+    },
+    startEmailSignIn: noMail,
+    finishEmailSignIn: noMail,
+    ...linkHandlers(context),
     ...codeHandlers(context),
     ...oidcHandlers(context),
   } satisfies Partial<Handlers>
 }
 
-function codeHandlers({ clock, tokens }: SignInContext) {
+function codeHandlers(context: SignInContext) {
+  const { admission, clock, tokens } = context
   const codes = new Map<string, { readonly token: string | undefined; readonly expiresAt: number }>()
   return {
     createSignInCode: ({ request }) => {
@@ -53,18 +69,25 @@ function codeHandlers({ clock, tokens }: SignInContext) {
       codes.set(code, { token: bearerToken(request.header('authorization')), expiresAt })
       return jsonAnswer(201, { code, expiresAt })
     },
-    redeemSignInCode: async ({ request }, { code }) => {
+    redeemSignInCode: async ({ address, request }, { code }) => {
+      if (!codes.has(code)) {
+        // Each attempt costs a command.
+        const waitMs = admission.registration(undefined, address, clock.monotonicMs())
+        if (waitMs > 0) return rateAnswer(waitMs)
+        const signedIn = await redeemLink(context, code)
+        if (signedIn !== undefined) return jsonAnswer(200, signedIn)
+      }
       const found = isLocal(request) ? codes.get(code) : undefined
       if (found === undefined || clock.nowMs() >= found.expiresAt)
         return problemAnswer('token_invalid', {
           detail:
-            'this sign-in link was already used, has expired, or was opened on another machine: get a new one with `martillo token`',
+            'this sign-in link was already used, has expired, or was opened on another machine: ask the staff for a new one, or run `martillo sign-in`',
         })
       codes.delete(code)
       const check = await tokens.verify(found.token ?? '')
       if (!check.ok)
         return problemAnswer('token_invalid', {
-          detail: `the link no longer works, because ${check.message}: get a new one with \`martillo token\``,
+          detail: `the link no longer works, because ${check.message}: get a new one with \`martillo sign-in\``,
         })
       return jsonAnswer(200, { token: found.token })
     },

@@ -276,6 +276,8 @@ describe('the link on the wire', () => {
       paddles: { saleId: 'spring' as SaleId, after: 7, limit: 10 },
       joinedBidders: { groupId: group(2), staffId: 'sam' as SubjectId, bidderIds: ['bob' as SubjectId] },
       paddlesOfBidder: { groupId: group(2), bidderId: 'bob' as SubjectId, limit: 10 },
+      invitedStaff: {},
+      isInOtherSales: { personId: 'bob' as SubjectId, sellerId: 'sam' as SubjectId },
       lotPaddles: { auctionId: 'spring:12A' as AuctionId, after: 7, limit: 10 },
       purchases: { saleId: 'spring' as SaleId, paddle: 2, after: '12', limit: 5 },
       ownSince: { auctionId: 'a1' as AuctionId, bidderId: 'bob' as SubjectId, fromSeq: 4, limit: 100 },

@@ -14,6 +14,7 @@ import { serverKind } from './domains/owners/servers.ts'
 import { decodeEvent, decodeHistory, encodeEvent, encodeHistory, keyOfEvent } from './events.ts'
 import { emptyState, rows } from './state.ts'
 import { commandCodes, rejectionCodes, replyCodec, streamCodes, streamKindOf } from './tables.ts'
+import { accessCommands } from './testing/access.ts'
 import { restored } from './testing/restored.ts'
 import { Sale, startMs } from './testing/sale.ts'
 import { Stream } from './testing/streams.ts'
@@ -47,10 +48,7 @@ function entries(count = 1_500, seed = 1) {
   const marked: MachineEntry = {
     version: 1,
     atMs: startMs,
-    commands: [
-      { type: 'mark_trace', trace },
-      { type: 'open_ledger', seed: 'seed' },
-    ],
+    commands: [{ type: 'mark_trace', trace }, { type: 'open_ledger', seed: 'seed' }, ...accessCommands],
   }
   return [shift, note, timeline, refusals, marked, ...Array.from({ length: count }, () => stream.next())]
 }
@@ -268,6 +266,10 @@ describe('entries', () => {
       reveal_bid: 129,
       mark_trace: 160,
       open_ledger: 176,
+      add_staff: 208,
+      remove_staff: 209,
+      add_sign_in_link: 210,
+      use_sign_in_link: 211,
     })
     const bid = { subject: 'bob', requestId: 'r1', auctionId: 'a1', amount: 500, kind: 'exact' }
     expect(encodeCommand({ type: 'place_bid', ...bid } as Command)).toEqual([65, 'bob', 'r1', 'a1', 500, 1])

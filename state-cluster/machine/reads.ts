@@ -20,6 +20,7 @@ import {
   word,
 } from '../../lib/wire/codec.ts'
 import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
+import { accessReads } from './domains/access/reads.ts'
 import { commitmentReads } from './domains/auctions/commitments/reads.ts'
 import { rankReads } from './domains/auctions/ranks/reads.ts'
 import { auctionReads } from './domains/auctions/reads.ts'
@@ -103,6 +104,7 @@ export const reads = {
   ...saleReads,
   ...exchangeReads,
   ...ledgerReads,
+  ...accessReads,
 }
 
 const byCode = new Map<number, Read<unknown, unknown>>(

@@ -8,6 +8,7 @@
  */
 
 import type { Domain } from '../domain.ts'
+import { access } from './access/index.ts'
 import { commitments } from './auctions/commitments/index.ts'
 import { auctions } from './auctions/index.ts'
 import { ranks } from './auctions/ranks/index.ts'
@@ -32,4 +33,5 @@ export const domains: readonly Domain[] = [
   ranks,
   traces,
   ledger,
+  access,
 ]

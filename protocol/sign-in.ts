@@ -1,0 +1,69 @@
+/** Request and response bodies for e-mail sign-in, sign-in links and staff. */
+import { z } from 'zod'
+import { instantMs, line, list, subjectId } from './fields.ts'
+import { nameLengthMax } from './limits.ts'
+
+const email = z.string({ error: 'must be an e-mail address' }).max(320)
+
+const codeError = 'must be the digits from the e-mail'
+/** People paste codes with spaces and hyphens, and some keyboards type full-width digits. */
+const typedCode = z
+  .string({ error: codeError })
+  .max(64, { error: codeError })
+  .transform((text) => text.normalize('NFKC').replace(/[\s\p{Pd}\p{Cf}]/gu, ''))
+  .refine((code) => /^\d{6,8}$/.test(code), { error: codeError })
+
+const staffRole = z
+  .enum(['operator', 'seller'], { error: 'must be operator or seller' })
+  .describe(
+    'An operator works on every sale. A seller works on their own sales and those that name them as auctioneer',
+  )
+export type StaffRole = z.infer<typeof staffRole>
+
+export const signInBodies = {
+  startEmailSignIn: z.object({ email }),
+  finishEmailSignIn: z.object({ email, code: typedCode }),
+  createSignInLink: z.object({}),
+  inviteStaff: z.object({
+    name: line(nameLengthMax),
+    email: email.exactOptional(),
+    role: staffRole.default('operator'),
+  }),
+}
+
+export const emailSignInStarted = z.strictObject({
+  digits: z
+    .int()
+    .describe('The length of a code. The response is the same whether or not the address is known'),
+})
+export type EmailSignInStartedBody = z.infer<typeof emailSignInStarted>
+
+export const emailSignedIn = z.strictObject({ token: z.string(), id: subjectId, name: z.string() })
+export type EmailSignedInBody = z.infer<typeof emailSignedIn>
+
+export const signInLink = z.strictObject({
+  url: z
+    .string()
+    .describe('Signs one browser in. Based on MARTILLO_PUBLIC_URL, or else on the address of this request'),
+  code: z.string().describe('The last part of the URL, for POST /sign-in/redeem'),
+  expiresAt: instantMs,
+})
+export type SignInLinkBody = z.infer<typeof signInLink>
+
+const staffMember = z.strictObject({
+  id: subjectId,
+  name: z.string(),
+  email: z.string().exactOptional(),
+  role: staffRole,
+  invitedAt: instantMs,
+})
+export type StaffMemberBody = z.infer<typeof staffMember>
+
+export const staffList = z.strictObject({ staff: list(staffMember) })
+export type StaffListBody = z.infer<typeof staffList>
+
+export const staffInvited = signInLink.extend({
+  id: subjectId,
+  mailed: z.boolean().describe('Whether the mail server accepted a message with the link'),
+})
+export type StaffInvitedBody = z.infer<typeof staffInvited>

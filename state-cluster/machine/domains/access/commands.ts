@@ -1,0 +1,98 @@
+/**
+ * Commands on staff and one-time sign-in links. The server decides who may send them.
+ *
+ * | command | replies | events |
+ * |---|---|---|
+ * | add_staff | done · limit_exceeded | act_done |
+ * | remove_staff | done | act_done |
+ * | add_sign_in_link | done · limit_exceeded | act_done |
+ * | use_sign_in_link | sign_in_link · state_changed (unknown, used or expired) | act_done |
+ */
+import { id, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import { type ApplyContext, accepted, type Reply } from '../../domain.ts'
+import { refuse } from '../../refuse.ts'
+import { publishAct, publishOperatorAct, sender } from '../house/acts.ts'
+import { linkFields, signInLink, staffFields } from './access.ts'
+
+const staffMax = 200
+const signInLinksMax = 1_000
+/** Keeps one seller from using up the links of everyone else. */
+const signInLinksPerIssuerMax = 200
+
+export const addStaff = variant('add_staff', 208, { ...staffFields, by: sender })
+export const removeStaff = variant('remove_staff', 209, { id: id<SubjectId>(), by: sender })
+export const addSignInLink = variant('add_sign_in_link', 210, linkFields)
+export const useSignInLink = variant('use_sign_in_link', 211, { hash: text(64) })
+export const signInLinkUsed = accepted('sign_in_link', 208, { link: signInLink })
+
+declare module '../../domain.ts' {
+  interface CommandTypes {
+    readonly add_staff: VariantOf<typeof addStaff>
+    readonly remove_staff: VariantOf<typeof removeStaff>
+    readonly add_sign_in_link: VariantOf<typeof addSignInLink>
+    readonly use_sign_in_link: VariantOf<typeof useSignInLink>
+  }
+  interface ReplyTypes {
+    readonly sign_in_link: VariantOf<typeof signInLinkUsed>
+  }
+}
+
+const done = { ok: true, type: 'done' } as const
+
+export function runAddStaff(
+  context: ApplyContext,
+  { type: act, by, ...member }: VariantOf<typeof addStaff>,
+): Reply {
+  const { access, changes } = context.state
+  if (access.staff.some((other) => other.id === member.id)) return done
+  if (access.staff.length >= staffMax) return refuse('limit_exceeded')
+  access.staff = [...access.staff, { ...member, invitedAtMs: context.atMs }]
+  changes.touch(access)
+  publishOperatorAct(context, { act, object: member.id }, by)
+  return done
+}
+
+export function runRemoveStaff(
+  context: ApplyContext,
+  { type: act, by, id }: VariantOf<typeof removeStaff>,
+): Reply {
+  const { access, changes } = context.state
+  if (!access.staff.some((member) => member.id === id)) return done
+  access.staff = access.staff.filter((member) => member.id !== id)
+  access.links = access.links.filter(({ holder }) => holder !== id)
+  changes.touch(access)
+  publishOperatorAct(context, { act, object: id }, by)
+  return done
+}
+
+/** A new link replaces the holder's previous one. */
+export function runAddSignInLink(
+  context: ApplyContext,
+  { type: act, ...link }: VariantOf<typeof addSignInLink>,
+): Reply {
+  const { access, changes } = context.state
+  const others = access.links.filter(
+    ({ holder, expiresAtMs }) => holder !== link.holder && expiresAtMs > context.atMs,
+  )
+  const ofIssuer = others.filter(({ issuer }) => issuer === link.issuer)
+  if (others.length >= signInLinksMax || ofIssuer.length >= signInLinksPerIssuerMax)
+    return refuse('limit_exceeded')
+  access.links = [...others, link]
+  changes.touch(access)
+  publishAct(context, { act, object: link.holder, actor: link.issuer, role: link.issuerRole })
+  return done
+}
+
+export function runUseSignInLink(
+  context: ApplyContext,
+  { type: act, hash }: VariantOf<typeof useSignInLink>,
+): Reply {
+  const { access, changes } = context.state
+  const link = access.links.find((other) => other.hash === hash)
+  if (link === undefined || link.expiresAtMs <= context.atMs) return refuse('state_changed')
+  access.links = access.links.filter((other) => other !== link)
+  changes.touch(access)
+  publishAct(context, { act, object: link.holder, role: 'house' })
+  return { ok: true, type: 'sign_in_link', link }
+}

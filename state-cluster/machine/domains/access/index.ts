@@ -1,0 +1,46 @@
+/** The domain of access: invited staff and one-time sign-in links. Servers use it in the first group only. */
+import type { ApplyContext, Domain } from '../../domain.ts'
+import { Access, accessKind } from './access.ts'
+import * as commands from './commands.ts'
+
+declare module '../../domain.ts' {
+  interface StateParts {
+    readonly access: Access
+  }
+}
+
+const feature = () => 'people' as const
+
+/** A restore could bring back a link that was used, and a clock that is set back could extend one. */
+function forgetLinks({ state: { access, changes } }: ApplyContext): void {
+  if (access.links.length === 0) return
+  access.links = []
+  changes.touch(access)
+}
+
+export const access: Domain = {
+  name: 'access',
+  firstCode: 208,
+  commands: [
+    { ...commands.addStaff, run: commands.runAddStaff, feature, mayRepeat: true },
+    { ...commands.removeStaff, run: commands.runRemoveStaff, feature, mayRepeat: true },
+    { ...commands.addSignInLink, run: commands.runAddSignInLink, feature },
+    { ...commands.useSignInLink, run: commands.runUseSignInLink, feature },
+  ],
+  replies: [commands.signInLinkUsed],
+  parts: () => ({ access: new Access() }),
+  rowKinds: [accessKind],
+  *rows(state) {
+    if (state.access.flags !== 0) yield state.access
+  },
+  loader: (state) => ({
+    load({ value }) {
+      state.access.load(value)
+      state.changes.load(state.access)
+      return true
+    },
+    finish: () => [],
+  }),
+  shiftClock: forgetLinks,
+  beginTimeline: forgetLinks,
+}
