@@ -35,6 +35,7 @@ import {
 import * as reports from '../../protocol/reports.ts'
 import * as saleAnswers from '../../protocol/sale-answers.ts'
 import { streamEvent } from '../../protocol/server-frames.ts'
+import * as signInAnswers from '../../protocol/sign-in.ts'
 import { exampleOfAnswer, exampleOfBody } from './examples.ts'
 import { componentsOf, exportedSchemas, type Json, nameOf, type Openness, schemaOf } from './schemas.ts'
 
@@ -44,6 +45,7 @@ const answers = {
   ...exportedSchemas(httpAnswers),
   ...exportedSchemas(saleAnswers),
   ...exportedSchemas(pageAnswers),
+  ...exportedSchemas(signInAnswers),
   ...exportedSchemas(afterSale),
   ...exportedSchemas(ledgerAnswers),
   ...exportedSchemas(reports),

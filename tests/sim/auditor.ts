@@ -338,6 +338,11 @@ export class Auditor {
       case 'shift_clock':
       case 'begin_timeline':
         throw new Error('no run shifts house time, or restores or recovers a house')
+      case 'add_staff':
+      case 'remove_staff':
+      case 'add_sign_in_link':
+      case 'use_sign_in_link':
+        throw new Error('no run invites staff or uses sign-in links')
       case 'block_bidder':
       case 'record_deposit':
       case 'create_sale':
