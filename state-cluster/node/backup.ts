@@ -1,14 +1,15 @@
 /**
- * A node's backup: a stream of bytes, and a new folder made from it.
+ * Writes a node's backup as a byte stream, and restores a new data folder from one.
  *
  *   | "martillo backup 1\n" | record … |      record: | length u32 | crc32 u32 | MessagePack tuple |
  *   ["head", cluster id, groups, taken at ms]
  *   for each group:  ["group", group, index, term, state hash]  ["rows", [key, value, key, value …]] …
  *   ["end", rows]
  *
- * Invariant: a backup is one checkpoint of each group with everything that was applied when it was requested; what
- * is restored has the state hash that the backup names, or is not restored. A restored cluster has another name than
- * the one that was copied, and a timeline of its own, so that nobody who knew the old one takes the new one for it.
+ * A backup holds one checkpoint of each group, which includes everything applied when the backup was
+ * requested. A restore fails unless the state has the hash recorded in the backup. The restored cluster must
+ * have a new name and gets its own timeline, so that no process mistakes it for the original.
+ *
  * Source: docs/reference/spec.md BACKUP1, BACKUP2, TIMELINE4.
  */
 
@@ -77,10 +78,10 @@ function record(fields: readonly unknown[]): Uint8Array {
 }
 
 export interface RestoreOptions {
-  /** Must be empty, or not there. */
+  /** Must be empty or not exist. */
   readonly dataDir: string
   readonly nodeId: number
-  /** What follows from the name of the new cluster, not the one that was copied. */
+  /** The id derived from the new cluster's name. It must differ from the original cluster's. */
   readonly clusterId: string
   /** All members of the new cluster; each is restored from the same backup. Empty: a single node. */
   readonly members: Members
@@ -105,7 +106,7 @@ export interface Restored {
   }[]
 }
 
-/** Makes a folder from a backup. Rejects with StoreError; a folder that was begun is then of no use. */
+/** Creates a data folder from a backup. Rejects with StoreError, and a partly written folder is unusable. */
 export async function restoreBackup(
   source: AsyncIterable<Uint8Array>,
   options: RestoreOptions,
@@ -176,7 +177,7 @@ interface GroupOfBackup {
   readonly position: CheckpointPosition
 }
 
-/** What makes a folder of the rows: logs that begin after the checkpoints, members, and whose folder it is. */
+/** The writes that complete a restored folder: empty logs, checkpoint records, members and identity. */
 function writesOfFolder(
   groups: readonly GroupOfBackup[],
   groupCount: number,
@@ -184,7 +185,7 @@ function writesOfFolder(
 ): StoreWrite[] {
   const isFounding = members.size > 1
   const incarnation = newIncarnation()
-  // Of several, each draws its incarnation, and what they draw together decides the timeline (TIMELINE4).
+  // With several members, the timeline is derived later from all their incarnations (TIMELINE4).
   const ofTimeline = isFounding ? undecided(clusterId) : inTimeline(clusterId, incarnation)
   return [
     ...groups.flatMap(({ groupId, position }) => [
@@ -202,7 +203,7 @@ interface StoredRows {
   readonly rowCount: number
 }
 
-/** Stores every row of a backup, and reads what it says of itself. Throws StoreError where it is not whole. */
+/** Stores every row of a backup and returns its metadata. Throws StoreError if the backup is incomplete. */
 async function storeRows(
   store: Store,
   source: AsyncIterable<Uint8Array>,
@@ -255,7 +256,7 @@ function headOf(fields: readonly unknown[], clusterId: string): StoredRows['head
   return { groupCount, takenAtMs }
 }
 
-/** Rows of a group whose checksums hold. */
+/** Decodes a record's rows and verifies their group and checksums. */
 function checkedRows(groupId: GroupId, fields: readonly unknown[]): StoreRow[] {
   const [flat] = fields as [Uint8Array[]]
   const rows = Array.from({ length: flat.length / 2 }, (_, at) => ({
@@ -269,7 +270,7 @@ function checkedRows(groupId: GroupId, fields: readonly unknown[]): StoreRow[] {
   return rows
 }
 
-/** Throws StoreError: `corrupt` where this is no backup, `foreign_data` where it is one in another format. */
+/** Throws StoreError `corrupt` if this is not a backup, or `foreign_data` if its format is unknown. */
 function checkMagic(bytes: Buffer): void {
   if (bytes.equals(magic) || bytes.equals(oldMagic)) return
   const text = bytes.toString('latin1')
@@ -293,7 +294,9 @@ async function* readCurrentRecords(
   }
 }
 
-/** The records of a stream, each with a checksum that holds. A backup of 0.1.0 begins with the marker `['old format']`. */
+/**
+ * Yields a stream's records after verifying their checksums. A 0.1.0 backup yields `['old format']` first.
+ */
 async function* recordsOf(source: AsyncIterable<Uint8Array>): AsyncGenerator<readonly unknown[]> {
   let buffered = Buffer.alloc(0)
   let isBegun = false

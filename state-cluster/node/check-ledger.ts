@@ -1,9 +1,11 @@
 /**
- * Checks the stored history against the stored ledger, and both against signed checkpoints.
+ * Verifies the stored history against the stored ledger, and both against signed checkpoints.
  *
- * Checksums find accidents. This also finds a change whose checksum was made anew, and, with a checkpoint that was kept
- * elsewhere, one for which the whole tree was.
- * Invariant: every stored event and every hash up to the last checkpoint of the state is read. Source: docs/reference/spec.md LEDGER11.
+ * Checksums only detect accidental damage. This check also detects a changed event with a recomputed
+ * checksum. Given a checkpoint that was kept elsewhere, it even detects one for which the whole Merkle tree
+ * was recomputed. It reads every event and hash up to the state's last checkpoint.
+ *
+ * Source: docs/reference/spec.md LEDGER11.
  */
 
 import { systemTiming } from '../../lib/wire/timing.ts'
@@ -24,14 +26,14 @@ import { StoreError, type StoreReader, type StoreRow } from '../storage/store.ts
 
 export interface CheckedLedger extends Checkpoint {
   readonly groupId: GroupId
-  /** Leaves whose events are gone, in a house that removes history by age. */
+  /** Number of leaves whose events were deleted by the retention policy. */
   readonly removed: number
-  /** Leaves that a given checkpoint covers. */
+  /** Number of leaves covered by the largest of the given checkpoints. */
   readonly signedSize: number
 }
 
 export interface CheckOptions {
-  /** Verified by the caller. */
+  /** Signed checkpoints. The caller must have verified their signatures. */
   readonly checkpoints: readonly Checkpoint[]
   readonly onProgress?: (done: number, total: number) => void
 }
@@ -60,7 +62,7 @@ export async function checkFolder(dataDir: string, options: CheckOptions): Promi
   }
 }
 
-/** `applied`: with nothing applied since its last checkpoint. Throws `ProofError` or StoreError `corrupt`. */
+/** `applied` must be exactly at its last checkpoint. Throws `ProofError` or StoreError `corrupt`. */
 export function checkLedger(
   reader: StoreReader,
   groupId: GroupId,
@@ -81,7 +83,7 @@ export function checkLedger(
       return isHashBlock(row.key) ? [] : history.eventsIn(row)
     } catch (error) {
       if (!(error instanceof StoreError)) throw error
-      // Which positions the block had shows at the end, as those that no other has.
+      // Continue: the damaged block's positions can be identified at the end, as the ones never seen.
       damage ??= error
       return []
     }

@@ -1,8 +1,9 @@
 /**
- * Says when this machine's wall clock, or house time, is off.
+ * Warns when this machine's wall clock or the cluster time is wrong.
  *
- * It compares after each round of peer-clocks.ts; the figures also become metrics. Who leads is decided by the replicas.
- * Invariant: an event is reported when it begins and once a minute while it lasts, never at every round.
+ * It runs after each comparison round of peer-clocks.ts. A problem is reported when it starts and then once
+ * per minute while it lasts.
+ *
  * Source: docs/reference/spec.md TIME4.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -12,9 +13,9 @@ import type { Replica } from '../replica/replica.ts'
 export type ClockEvent =
   /** This machine's wall clock differs from what a majority agrees on. Beyond `boundMs` this node does not lead. */
   | 'clock_off'
-  /** No majority of the wall clocks agrees: house time goes on uncorrected. */
+  /** No majority of the wall clocks agrees, so cluster time runs uncorrected. */
   | 'clocks_disagree'
-  /** House time differs from what a majority of the wall clocks agrees on. */
+  /** Cluster time differs from the time on which a majority of the wall clocks agrees. */
   | 'house_time_off'
 
 export type ClockNote = (event: ClockEvent, facts: Readonly<Record<string, unknown>>) => void
@@ -24,11 +25,14 @@ export interface ClockOffsets {
   readonly houseOffsetMs?: number
 }
 
-/** A wall clock that is off by more is reported, although the node may lead with it. */
+/** A larger wall clock offset is reported, even though the node may still lead. */
 export const clockWarnMs = 500
 const againMs = 60_000
 
-/** Of this machine's wall clock in the group that it fits least, and of the house time of the groups that it leads. */
+/**
+ * Returns the largest offset of this machine's wall clock in any group, and the largest offset of cluster
+ * time in the groups that this node leads.
+ */
 export function offsetsOf(replicas: readonly Replica[], clocks: PeerClocks): ClockOffsets {
   const clockOffsetMs = largest(replicas.map((replica) => clocks.offsetOf(clocks.nodeId, replica.voters)))
   const houseOffsetMs = largest(replicas.map((replica) => replica.houseOffsetMs()))

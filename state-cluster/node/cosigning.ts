@@ -1,8 +1,10 @@
 /**
- * Runs the cosigners of a node, one for each group.
+ * Runs a node's ledger cosigners, one for each group.
  *
- * Invariant: a replica that has ended or is installing a snapshot signs nothing, and neither does a leader whose
- * timeline has not begun. Source: docs/reference/spec.md LEDGER5.
+ * A replica signs nothing after it has stopped or while it installs a snapshot. A leader starts signing only
+ * once its timeline has begun.
+ *
+ * Source: docs/reference/spec.md LEDGER5.
  */
 
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
@@ -13,7 +15,9 @@ import { Cosigner, type LedgerAlarm, type SignedGroup } from '../ledger/cosigner
 import type { Cosignature } from '../peers/cosignature.ts'
 import type { Replica } from '../replica/replica.ts'
 
-/** A receipt waits for about so long at most. A ledger that has not grown is not signed again. */
+/**
+ * The signing interval, and so roughly the longest wait for a receipt. An unchanged ledger is not re-signed.
+ */
 const signEveryMs = 500
 
 export interface CosigningOptions {

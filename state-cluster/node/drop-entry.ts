@@ -1,9 +1,10 @@
 /**
- * Replaces one entry of a stopped node's log by an empty one.
+ * Replaces one entry in a stopped node's log with an empty entry.
  *
- * It is for an entry that ends every replica that applies it. Invariant: index and term stay, so that the logs of the
- * group still match once the same entry was dropped on every node; an entry that a checkpoint covers, or another
- * entry than the one named, is refused and nothing changes. The operator runs it on all nodes.
+ * This is the remedy for an entry that crashes every replica that applies it. The operator runs it on all
+ * nodes. The index and term are kept, so the logs still match afterwards. An entry that a checkpoint covers,
+ * or that has a different term, is refused.
+ *
  * Source: docs/reference/spec.md STORE18.
  */
 import type { GroupId } from '../../protocol/ids.ts'
@@ -20,7 +21,7 @@ export interface DropEntryOptions {
   readonly dataDir: string
   readonly groupId: GroupId
   readonly index: number
-  /** Of the entry to drop: another node may hold another entry at this index. */
+  /** The entry's term, as a safeguard: another node may have a different entry at this index. */
   readonly term: number
   readonly nowMs: number
 }
@@ -29,7 +30,7 @@ export interface DroppedEntry {
   readonly nodeId: number
   readonly index: number
   readonly term: number
-  /** Bytes of the entry that was replaced; 0 where it was empty already. */
+  /** Size of the replaced entry, or 0 if it was already empty. */
   readonly bytes: number
 }
 

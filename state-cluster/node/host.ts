@@ -1,13 +1,12 @@
 /**
- * The replicas of this process, one of each group, over one store.
+ * Hosts the replicas of this process, one per group, on one shared store.
  *
- * They are opened, read, proposed to, and closed together. A single node and a node of a cluster are both this; they
- * differ in whom their replicas send messages to.
+ * Both a single node and a cluster node use this class. They differ only in the transport of their replicas.
  *
  *   <data>/lock.n   one process at a time   <data>/state/data.mdb   state and history   <data>/state/log/   the log
  *
- * Invariant: whatever throws or fails while opening leaves nothing open and nothing locked; after a fatal error
- * nothing is answered any more, and `onFatal` was called once.
+ * If opening fails, nothing is left open or locked. After a fatal error `onFatal` is called once and nothing
+ * more is served.
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -57,7 +56,7 @@ import { ReadTurns } from './read-turns.ts'
 import { type StallKind, StallWatch } from './stall-watch.ts'
 import { gatherTurns } from './turns.ts'
 
-/** What is rare in a replica, or in its process. */
+/** An infrequent event in a replica or its process that is worth a metric and a log line. */
 export type NodeRareEvent =
   | RareEvent
   | LedgerAlarm
@@ -65,24 +64,24 @@ export type NodeRareEvent =
   | { readonly type: 'link_fault'; readonly code: string }
 
 export interface HostOptions {
-  /** Made where needed. */
+  /** Created if it does not exist. */
   readonly dataDir: string
-  /** What is there. Default: the folder of that name. */
+  /** Default: the real folder at `dataDir`. */
   readonly folder?: DataFolder
-  /** Default the machine's. */
+  /** Default: the system clock. */
   readonly clock?: Clock
-  /** Default the machine's. */
+  /** Default: the system's timing. */
   readonly timing?: Timing
   readonly settings?: Partial<ReplicaSettings>
-  /** What is rare, for counts and log lines. */
+  /** Receives infrequent events, for metrics and logs. */
   readonly onRare?: (event: NodeRareEvent, groupId?: GroupId) => void
-  /** Requests that are followed are applied: their trace contexts. */
+  /** Called with the trace contexts of traced requests when they are applied. */
   readonly onTraces?: (traces: readonly string[], entry: AppliedEntry, groupId: GroupId) => void
-  /** How far the start is, while a large state loads. */
+  /** Reports startup progress while a large state loads. */
   readonly onProgress?: (progress: StartProgress) => void
-  /** What an operator wants to know of clocks. */
+  /** Receives clock warnings for the operator. */
   readonly onClock?: ClockNote
-  /** The disk failed, data is damaged, or an invariant broke: nothing is answered any more. End the process. */
+  /** Called after a disk failure, data damage or a broken invariant. The process must exit. */
   readonly onFatal: (error: Error) => void
 }
 
@@ -90,11 +89,11 @@ export interface StartProgress extends ReplicaProgress {
   readonly groupId: GroupId
 }
 
-/** How one kind of host differs from another. */
+/** The parts that differ between a single node and a cluster node. */
 export interface HostKind {
-  /** What to make of a new folder. */
+  /** Returns the initial contents of a new folder. */
   readonly birth: (timing: Timing) => Birth
-  /** Throws StoreError `foreign_data` where an existing folder is not this host's. */
+  /** Throws StoreError `foreign_data` if an existing folder does not belong to this host. */
   readonly check: (meta: StoreMeta) => void
   readonly transport: (meta: StoreMeta, timing: Timing) => HostTransport
   readonly onMembers?: (groupId: GroupId, members: Members) => void
@@ -103,32 +102,32 @@ export interface HostKind {
   readonly onCosignature?: (groupId: GroupId, cosignature: Cosignature) => void
   /** See `ReplicaPorts`. */
   readonly features?: () => readonly number[]
-  /** Of a group. Default the auction machine as it is. */
+  /** Returns a group's state machine. Default: the production state machine. */
   readonly machine?: (groupId: GroupId) => Machine
-  /** Where the members are, for a folder that does not say it yet: one that was alone. */
+  /** Member addresses for a folder that has none recorded, such as one that ran as a single node. */
   readonly members?: Members
 }
 
-/** What the replicas of a host send by. */
+/** The transport through which a host's replicas send. */
 export type HostTransport = Pick<PeerTransport, 'send' | 'sendSnapshot' | 'sendClocks'>
 
-/** What a new folder begins with. */
+/** The initial contents of a new data folder. */
 export interface Birth {
   readonly meta: StoreMeta
-  /** Every group's log begins after this; indexes and terms of entries are greater. */
+  /** Every group's log starts after this position. */
   readonly position: LogPosition
   readonly members: Members
 }
 
-/** How much is under way, for metrics. */
+/** Queue sizes and other load figures, for metrics. */
 export interface HostLoad {
   readonly queuedCommands: number
   readonly inFlightCommands: number
   readonly unappliedEntries: number
   readonly disk: StoreStats
-  /** How far this machine's wall clock is from what a majority agrees on (positive: ahead); absent: not known. */
+  /** This machine's wall clock minus the majority's agreed time. Absent if unknown. */
   readonly clockOffsetMs?: number
-  /** How far house time is from that, in the group that it leads where that is most; absent: it leads none. */
+  /** Cluster time minus the agreed time, for the led group where it is largest. Absent if none is led. */
   readonly houseOffsetMs?: number
 }
 
@@ -167,12 +166,12 @@ export async function openHost(options: HostOptions, kind: HostKind): Promise<Re
   }
 }
 
-/** Not those of a node that is to join. */
+/** False for a node that is still waiting to join. */
 function hasVoters(store: Store, groupId: GroupId): boolean {
   return (readCheckpoint(store, groupId)?.confState.voters.length ?? 0) > 0
 }
 
-/** Makes a new folder of an empty one. */
+/** Initializes an empty store. */
 export async function makeBirth(store: Store, { meta, position, members }: Birth): Promise<StoreMeta> {
   const { groupCount } = meta
   assert(
@@ -190,11 +189,11 @@ export async function makeBirth(store: Store, { meta, position, members }: Birth
 
 interface FatalHandler {
   (error: Error): void
-  /** Until then the opening call rejects instead; what did not end that is reported now. */
+  /** Starts reporting errors, including one that occurred while opening without failing the opening call. */
   readonly open: () => void
 }
 
-/** Calls the handler for the first error of all groups, once the host is open. */
+/** Reports only the first error of any group, and only once the host is open. */
 function onceOpen(onFatal: (error: Error) => void): FatalHandler {
   let first: Error | undefined
   let isOpen = false
@@ -257,7 +256,7 @@ function openReplica(
   })
 }
 
-/** Whose folder it is: what is still to be learned comes later. */
+/** A mutable holder of the folder's metadata, because the full cluster id may be learned later. */
 interface FolderOwner {
   meta: StoreMeta
 }
@@ -349,12 +348,12 @@ export class ReplicaHost implements Cluster {
     return this.#store.view()
   }
 
-  /** What the bytes on the disk are. Reads all of them. */
+  /** Measures the disk usage of the log, state, history and ledger. Reads every row. */
   diskParts(): Promise<DiskParts> {
     return partsOf(this.#store, this.groups)
   }
 
-  /** Whose folder it is, as far as that is known by now. */
+  /** The folder's identity, as far as it is known so far. */
   get meta(): StoreMeta {
     return this.#owner.meta
   }
@@ -364,8 +363,7 @@ export class ReplicaHost implements Cluster {
   }
 
   /**
-   * What a folder is to learn of its cluster. Everything that is written afterwards counts as of this cluster; resolves
-   * when it is durable.
+   * Updates the folder's cluster id or founding flag, effective immediately. Resolves when that is durable.
    */
   async learn(known: Partial<Pick<StoreMeta, 'clusterId' | 'isFounding'>>): Promise<void> {
     this.#owner.meta = { ...this.meta, ...known }
@@ -377,7 +375,7 @@ export class ReplicaHost implements Cluster {
     this.#onFatal.open()
   }
 
-  /** Lets the replicas take part. `isTold`: see `tellFatal`. */
+  /** Starts the replicas. If `isTold` is true, calls `tellFatal` first. */
   start(isTold: boolean): void {
     if (isTold) this.tellFatal()
     this.clocks.start()
@@ -386,7 +384,7 @@ export class ReplicaHost implements Cluster {
     this.cosigning?.start()
   }
 
-  /** Resolves when every group takes commands here: for a host that is alone. */
+  /** Resolves when every group accepts commands here. Meant for a single node. */
   async whenLeading(): Promise<void> {
     await Promise.all(this.replicas.map((replica) => replica.whenReady()))
     this.tellFatal()
@@ -446,7 +444,7 @@ export class ReplicaHost implements Cluster {
     }
   }
 
-  /** This node: as a `Cluster` of its own it has no others. */
+  /** Lists only this node, because a local `Cluster` knows no other processes. */
   async processes(): Promise<readonly ClusterProcess[]> {
     return [{ name: `state:${this.meta.nodeId}`, features: knownFeatures }]
   }
@@ -491,7 +489,7 @@ export class ReplicaHost implements Cluster {
 function groupStatus(replica: Replica): GroupStatus {
   const status = replica.status()
   const { term, commitIndex, appliedIndex, firstIndex, checkpointIndex, isInstalling } = status
-  // A follower cannot know whether the leader is ready: it is, moments after it is known.
+  // A follower cannot tell whether the leader is ready, but a leader is ready moments after its election.
   const ready = status.isLeader ? status.ready : status.leader !== 0 && !isInstalling
   const { state } = replica.applied
   const { openAuctions, auctions, buyers, outboxLength } = stats(state)

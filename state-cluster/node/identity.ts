@@ -1,15 +1,16 @@
 /**
- * Which data folder each node has, and what follows from another one.
+ * Checks that each node still has the data folder that its peers know, identified by its incarnation.
  *
- * A node with another folder could vote twice in a term, or not know what it has acknowledged.
+ * A node with a different folder could vote twice in one term, or forget entries that it has acknowledged.
  *
  *   founding:  each founder notes every other's incarnation ─► reports it (`acquainted`) ─► all have: takes part
  *   joining:   the membership change that adds a node names its incarnation
  *   later:     a hello with another incarnation is refused; a node that is refused ends
  *
- * Invariant: nobody takes part in a vote or an acknowledgement before every node that counts it has noted its
- * incarnation durably, in the record that makes it a member. So a folder in the place of a lost one is known as
- * another to all who relied on the lost one. Older states of one folder are for own-promise.ts and the replica.
+ * A node may vote or acknowledge only after every node that counts on it has durably recorded its
+ * incarnation. A replacement for a lost folder is therefore always recognized. An outdated copy of the same
+ * folder is detected by replica/stale-folder.ts.
+ *
  * Source: docs/reference/spec.md IDENT1 to IDENT5; docs/internals/raft.md, duty 11.
  */
 
@@ -19,7 +20,7 @@ import type { Members } from '../storage/member-record.ts'
 /** The members of one group. */
 interface GroupOfMembers {
   readonly addresses: Members
-  /** The entry as of which they are the members. */
+  /** The log index up to which this membership is current. */
   readonly applied: { readonly appliedIndex: number }
   noteIncarnation(nodeId: number, incarnation: string): Promise<void>
 }
@@ -29,15 +30,15 @@ export interface IdentitiesOptions {
   readonly incarnation: string
   readonly isFounding: boolean
   readonly groups: readonly GroupOfMembers[]
-  /** This node has noted a node's incarnation durably. */
+  /** Called when this node has durably recorded another node's incarnation. */
   readonly noted: (nodeId: number, incarnation: string) => void
-  /** Every founder knows every other: this node may take part. Called once, in a founding. */
+  /** Called once, in a new cluster, when all founders know each other and this node may take part. */
   readonly founded: () => void
   /** A write has failed. */
   readonly failed: (error: unknown) => void
 }
 
-/** This node's folder is not what the others rely on: nothing may be served from it. */
+/** This node's folder is not the one that its peers rely on, so nothing may be served from it. */
 export class LostDataError extends Error {
   override readonly name = 'LostDataError'
   readonly code = 'data_lost'
@@ -72,7 +73,9 @@ export class Identities {
     return this.#options.groups.some(({ addresses }) => addresses.has(nodeId))
   }
 
-  /** By group: the entry as of which this folder is a member, as far as its own record says; otherwise 0. */
+  /**
+   * For each group, the applied index if this node's own record lists this folder as a member, otherwise 0.
+   */
   get memberAsOf(): readonly number[] {
     const { groups, incarnation, nodeId } = this.#options
     return groups.map(({ addresses, applied }) =>
@@ -81,11 +84,12 @@ export class Identities {
   }
 
   /**
-   * Why a node is not the one that the members' record names, if so. A node whose own record is newer has been rebuilt
-   * while this one was away: if it leads, this one learns of that from nobody else.
+   * Returns a refusal if a node's incarnation differs from the recorded one. A node with a newer membership
+   * record is accepted: it was rebuilt while this node was away, and if it is the leader, nobody else would
+   * bring the news.
    *
-   * `isReplayed`: the record names all that this node's log had named at its start; until then it may name a folder
-   * that was lost and replaced.
+   * `isReplayed` is false while the log is still being replayed, when the record may name a folder that has
+   * since been replaced.
    */
   judge({ nodeId, incarnation = '', memberAsOf = [] }: Hello, isReplayed = true): Refusal | undefined {
     for (const [at, { addresses, applied }] of this.#options.groups.entries()) {
@@ -99,15 +103,15 @@ export class Identities {
     return undefined
   }
 
-  /** Whether what a node says may count: not before its incarnation is noted, where the log has not named it. */
+  /** Whether to accept a node's messages. A member's are accepted only once its incarnation is recorded. */
   isTaken(nodeId: number): boolean {
     return !this.#isFounding && (!this.isMember(nodeId) || this.#isNoted(nodeId))
   }
 
-  /** A node is connected, with this folder; also after the members have changed. */
+  /** Records a connected node's incarnation. It is also called after membership changes. */
   met(nodeId: number, incarnation: string): void {
     if (this.#underWay.has(nodeId)) return
-    // What is noted stays noted: a message that is dropped may be a snapshot's, whose rows would wait for it for ever.
+    // Never block a recorded node again: a dropped MsgSnap would leave its rows waiting forever.
     if (!this.#isNoted(nodeId)) this.#underWay.add(nodeId)
     const { groups, noted, failed } = this.#options
     Promise.all(groups.map((group) => group.noteIncarnation(nodeId, incarnation))).then(() => {
@@ -117,7 +121,7 @@ export class Identities {
     }, failed)
   }
 
-  /** A node has noted this one durably. */
+  /** Handles a node's report that it has durably recorded this node's incarnation. */
   acquainted(nodeId: number): void {
     if (!this.isMember(nodeId)) return
     this.#knownTo.add(nodeId)
@@ -125,11 +129,12 @@ export class Identities {
     this.#look()
   }
 
-  /** A node refuses this one because of its folder. Gives the end of this one, where that is certain. */
+  /** Handles a node's refusal of this node's folder. Returns a fatal error once the data loss is certain. */
   refusedBy(nodeId: number): LostDataError | undefined {
     const others = this.#others()
-    // A node that joins and is no member yet has promised nothing: it waits until the old one has left. A founder can
-    // be known to members alone of a cluster that has begun, and those of its own list may have left it long ago.
+    // A joining node has promised nothing yet, so it waits until its predecessor is removed. For a founder
+    // any one refusal is proof: only members of a running cluster can know it, and they need not be on its
+    // list.
     if (!this.#isFounding && !others.includes(nodeId)) return undefined
     this.#refusing.add(nodeId)
     const needed = this.#isFounding ? 1 : Math.floor(others.length / 2) + 1
@@ -145,8 +150,8 @@ export class Identities {
   }
 
   /**
-   * A node of another cluster of this name has dialled this one as one of its members. Gives the end of this one where
-   * it is alone: it began anew in the place of a folder that is lost.
+   * Handles a connection from a same-named but different cluster that counts this node as a member. Returns a
+   * fatal error if this node is alone, which means that it started afresh after losing its folder.
    */
   countedBy(nodeId: number): LostDataError | undefined {
     if (this.#others().length > 0) return undefined

@@ -1,7 +1,9 @@
 /**
- * The replicas of this process as the cluster link sees them. Invariant: reads come from the applied state at one
- * moment; a command is proposed here or not at all; a reply is given only when it is applied here.
- * The bytes are in link/, and the replicas decide everything. Source: link/backend.ts.
+ * Adapts this process's replicas to the cluster link's `LinkBackend`.
+ *
+ * Commands are never forwarded to another node, and a reply is returned only after it is applied here.
+ *
+ * Source: link/backend.ts.
  */
 import type { LinkBackend, Member } from '../link/backend.ts'
 import type { ReplicaHost } from './host.ts'

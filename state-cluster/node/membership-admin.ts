@@ -1,8 +1,9 @@
 /**
- * What a node says of a group's members, and which changes it takes.
+ * Serves requests to list and change the members of a group.
  *
- * Invariant: only a leader answers that has applied everything committed before it led. So no answer is older than a
- * change that was acknowledged, also where another node led meanwhile.
+ * Only a leader that has applied all earlier entries responds, so a response is never older than an
+ * acknowledged change.
+ *
  * Source: docs/reference/spec.md MEMBER1, MEMBER4.
  */
 
@@ -17,7 +18,7 @@ const unknownAddress: Address = { host: '', port: 0 }
 export interface MembershipAdminOptions {
   readonly nodeId: number
   readonly replicaOf: (groupId: GroupId) => Pick<Replica, 'status' | 'members' | 'addresses' | 'change'>
-  /** The folder of a node that is connected to this one. */
+  /** Returns the data folder id of a node that is connected to this one. */
   readonly incarnationOf: (nodeId: number) => string | undefined
 }
 

@@ -1,13 +1,15 @@
 /**
  * Changes the members of a running cluster, group by group.
  *
- * It asks the leader of each group again until the members are as requested: leaders change, and answers are lost.
+ * It retries each group's leader until the membership is as requested, because leaders change and responses
+ * get lost.
  *
- *   join      the node is added and votes          leave     it is a member no more
- *   replace   one joint change does both           rebuild   leave ─► empty folder ─► added with that one
+ *   join      add the node and wait until it votes     leave     remove the node
+ *   replace   do both in one joint change              rebuild   leave ─► empty folder ─► add with that folder
  *
- * Invariant: what may pass by itself ends nothing before its time is up; a refusal that stays ends with the leader's
- * reason, and the changes before it stay. Every call may be repeated, and continues where the last one ended.
+ * Temporary failures are retried until the timeout. A permanent refusal fails with the leader's reason, and
+ * earlier changes stay in effect. Every call is safe to repeat and continues where the last one stopped.
+ *
  * Source: docs/reference/spec.md MEMBER1 to MEMBER6, REBUILD1.
  */
 
@@ -35,27 +37,27 @@ export type MembersByGroup = readonly { readonly groupId: GroupId; readonly memb
 export interface NewMember {
   readonly nodeId: number
   readonly address: Address
-  /** Of the folder that joins; absent: of the node that runs there. */
+  /** The id of the joining data folder. Default: that of the node connected under `nodeId`. */
   readonly incarnation?: string
-  /** The voter that leaves when this node becomes one. */
+  /** The voter to remove when this node is promoted. */
   readonly replaces?: number
 }
 
 export interface LostMember {
   readonly nodeId: number
-  /** Where it is; absent: where it was. */
+  /** Default: the node's previous address. */
   readonly address?: Address
   readonly dataDir: string
-  /** What is there. Default: the folder of that name. */
+  /** Default: the real folder at `dataDir`. */
   readonly folder?: DataFolder
 }
 
 const pollMs = 200
-/** For a change: a new member may have much to learn. */
+/** The default timeout of a change. A new member may have a lot to catch up on. */
 const changeMsMaxDefault = 120_000
-/** For a look at the members: some elections. */
+/** The timeout for listing the members, long enough for several elections. */
 const lookMsMax = 20_000
-/** A voter counts as silent after a fraction of a second, which a busy machine takes; one that is gone stays so. */
+/** How long to retry when voters are unreachable. A busy machine can look silent for a moment. */
 const silenceMsMax = 3_000
 
 type AskedCluster = Pick<RemoteCluster, 'clusterId' | 'groups' | 'members' | 'changeMembers'>
@@ -64,9 +66,9 @@ export interface MembershipClientOptions {
   readonly cluster: AskedCluster
   readonly timing: Pick<Timing, 'clock' | 'randomBytes'>
   readonly say: (text: string) => void
-  /** Who asks, for the stream of the house. Default: the principal of the link. */
+  /** The requester, for the audit log. Default: the principal of the link. */
   readonly by?: Sender | undefined
-  /** How long it waits for each change. */
+  /** The timeout of each change. */
   readonly patienceMs?: number
 }
 
@@ -76,7 +78,7 @@ export class MembershipClient {
   readonly #say: (text: string) => void
   readonly #by: Sender | undefined
   readonly #changeMsMax: number
-  /** Why the last request did not bring what was asked for. */
+  /** Why the last request failed. */
   #lastReason = ''
   /** Since when every change was refused because voters are silent. */
   #silentSinceMs: number | undefined
@@ -89,7 +91,9 @@ export class MembershipClient {
     this.#changeMsMax = patienceMs
   }
 
-  /** The members of every group, as its leader knows them. Rejects with MembershipError where none answers. */
+  /**
+   * Lists each group's members as its leader knows them. Rejects with MembershipError if no leader responds.
+   */
   async members(): Promise<MembersByGroup> {
     return await Promise.all(
       this.#cluster.groups.map(async (groupId) => {
@@ -121,7 +125,7 @@ export class MembershipClient {
     }
   }
 
-  /** Resolves when the node is a member of every group, if only as one that learns. */
+  /** Resolves when the node is a member of every group, at least as a learner. */
   async add(member: NewMember): Promise<void> {
     for (const groupId of this.#cluster.groups) {
       await this.#until(
@@ -145,7 +149,7 @@ export class MembershipClient {
   }
 
   /**
-   * The node gets an empty folder and its former membership. Gives where the old folder is now, if there was one.
+   * Gives the node an empty folder and adds it again. Returns the old folder's new path, if there was one.
    * Rejects with MembershipError, StoreError or ClusterError.
    */
   async rebuild({ nodeId, address, dataDir, folder }: LostMember): Promise<string | undefined> {
@@ -176,7 +180,7 @@ export class MembershipClient {
     return (await this.#cluster.members(groupId)).some((member) => member.nodeId === nodeId)
   }
 
-  /** What the node is in the group; where it is nothing, asks for it to be added. */
+  /** Returns the node's role in the group. If it is not a member, requests that it be added. */
   async #roleOrAdd(groupId: GroupId, member: NewMember): Promise<MemberRow['role'] | undefined> {
     const found = (await this.#cluster.members(groupId)).find(({ nodeId }) => nodeId === member.nodeId)
     if (found !== undefined) return found.role
@@ -185,12 +189,12 @@ export class MembershipClient {
     return undefined
   }
 
-  /** Asks for a change; a refusal that may pass is left to the next attempt. */
+  /** Requests a change. Temporary refusals are left to the next attempt. */
   async #change(groupId: GroupId, change: MemberChange): Promise<void> {
     const asked = this.#by === undefined ? change : { ...change, by: this.#by }
     const outcome = await this.#cluster.changeMembers(groupId, asked)
     this.#lastReason = outcome.ok ? '' : outcome.reason
-    // What is no member has left by an earlier change, which was completed since the last look.
+    // The node was removed by an earlier request that completed since the last check.
     const hasLeft = !outcome.ok && outcome.code === 'not_member' && change.type === 'remove'
     if (outcome.ok || hasLeft || isRetryable(outcome.code)) {
       this.#silentSinceMs = undefined
@@ -215,7 +219,7 @@ export class MembershipClient {
     }
   }
 
-  /** False also where no leader answered: there will be another. */
+  /** Runs the check. A retryable error, such as a missing leader, counts as false. */
   async #asked(isSo: () => Promise<boolean>): Promise<boolean> {
     try {
       return await isSo()

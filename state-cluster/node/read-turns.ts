@@ -1,23 +1,31 @@
 /**
- * Gives reads a share of each turn of the event loop.
+ * Limits the time that reads may take in each event-loop iteration.
  *
- * A page of history takes a millisecond or more. A few hundred in one turn would hold up Raft until followers elect another
- * leader. A read of archived auctions may take fifty, so those wait in a queue of their own and get half of the time.
- * Invariant: reads of one queue run in the order in which they came, and at least one runs in each turn. Callers bound how
- * many wait in the first. Source: docs/reference/spec.md LOAD5, LOAD8.
+ * A page of history takes a millisecond or more, so a few hundred in one iteration would delay Raft until the
+ * followers elect another leader. A read of archived auctions can take 50 ms, so those have their own queue
+ * and get at most half of the time. Each queue is first in, first out, and at least one waiting read runs per
+ * iteration. Callers must limit the length of the main queue.
+ *
+ * Source: docs/reference/spec.md LOAD5, LOAD8.
  */
 import { DutyCycle } from '../../lib/runtime/duty-cycle.ts'
 import type { Timing } from '../../lib/wire/timing.ts'
 import { ClusterError } from '../cluster.ts'
 import { archiveNeeded } from '../replica/applied-state.ts'
 
-/** After so long since the first read of a turn, the others wait for the next. */
+/** The time budget for reads in one iteration. */
 const turnMs = 2
-/** Well below what a link has in progress, so that they never keep its commands out. Anybody can fill it. */
+/**
+ * The longest archive queue. Anyone can fill it, so it is well below a link's in-flight limit and never
+ * blocks commands.
+ */
 const archiveReadsMax = 256
-/** One that would have to wait for half as long is refused at once: it would hold a slot of its server meanwhile. */
+/**
+ * The longest wait of an archive read. One expected to wait over half of this is refused immediately, because
+ * it would hold a slot on its server meanwhile.
+ */
 const archiveWaitMsMax = 2_000
-/** The weight of the latest read in the average time of one. */
+/** The weight of the latest read in the moving average of read times. */
 const latestWeight = 1 / 4
 
 const tooBusy = (): ClusterError =>
@@ -26,7 +34,7 @@ const tooBusy = (): ClusterError =>
 export class ReadTurns {
   readonly #timing: Pick<Timing, 'afterTurn' | 'clock'>
   readonly #waiting: (() => void)[] = []
-  /** Monotonic ms; `undefined` until this turn has a read. */
+  /** The monotonic time at which this iteration's budget ends. `undefined` until its first read. */
   #untilMs: number | undefined
   #archiveReads = 0
   readonly #archive: DutyCycle
@@ -38,8 +46,8 @@ export class ReadTurns {
   }
 
   /**
-   * Runs `read` within this call if the turn has time left. Where it throws `archiveNeeded`, it runs again later with the
-   * archive open. Rejects with whatever else it throws, or with ClusterError `overloaded`.
+   * Runs `read` synchronously if this iteration has time left. If it throws `archiveNeeded`, it is run again
+   * later with the archive open. Rejects with any other error it throws, or with ClusterError `overloaded`.
    */
   run<Answer>(read: (isArchiveOpen: boolean) => Answer): Promise<Answer> {
     return this.#inTurn(() => {
@@ -54,7 +62,7 @@ export class ReadTurns {
 
   #ofArchive<Answer>(read: () => Answer): Promise<Answer> {
     const { clock } = this.#timing
-    // Each is followed by a pause.
+    // Each read is followed by a pause of the same length.
     const waitMs = this.#archiveReads * 2 * this.#averageMs
     if (this.#archiveReads >= archiveReadsMax || waitMs > archiveWaitMsMax / 2) throw tooBusy()
     this.#archiveReads += 1

@@ -1,12 +1,13 @@
 /**
- * Rebuilds a node whose folder is lost, damaged or too old, from the other nodes.
+ * Rebuilds a node whose folder is lost, damaged or outdated from the other nodes.
  *
- * It keeps its number: it leaves the cluster, gets an empty folder with another incarnation, and joins again with that.
+ * The node keeps its id. It leaves the cluster, gets an empty folder with a new incarnation, and joins again.
  *
  *   lock ─► leave ─► old folder set aside ─► empty one made ─► join (names its incarnation) ─► start: a snapshot comes
  *
- * Invariant: the old folder is touched only when nobody counts on it any more, and is set aside, not removed; broken
- * off anywhere, the command may be given again. The caller talks to the cluster.
+ * The old folder is touched only after the node has left, and it is renamed, not deleted. An interrupted
+ * rebuild can be run again.
+ *
  * Source: docs/reference/spec.md REBUILD1; Raft dissertation §4.2.
  */
 import { nameIdOf } from '../../lib/wire/cluster-id.ts'
@@ -17,16 +18,16 @@ import { type Store, StoreError, type StoreErrorCode } from '../storage/store.ts
 import { makeBirth } from './host.ts'
 
 export interface RebuildOptions {
-  /** Of the node, which must not run. */
+  /** The node's data folder. The node must be stopped. */
   readonly dataDir: string
-  /** What is there. Default: the folder of that name. */
+  /** Default: the real folder at `dataDir`. */
   readonly folder?: DataFolder
   readonly nodeId: number
-  /** Of the cluster that it comes back to. */
+  /** The id of the cluster to rejoin. */
   readonly clusterId: string
   readonly groupCount: number
   readonly nowMs: number
-  /** Of the new folder. Default: drawn. */
+  /** The id of the new folder. Default: random. */
   readonly incarnation?: string
   /** Resolves when the node is a member of no group any more. */
   readonly leave: () => Promise<void>
@@ -34,7 +35,9 @@ export interface RebuildOptions {
   readonly join: (incarnation: string) => Promise<void>
 }
 
-/** Resolves with where the old folder is now, if there was one. Rejects with StoreError, or as `leave` and `join` do. */
+/**
+ * Resolves with the old folder's new path, if any. Rejects with StoreError or an error of `leave` or `join`.
+ */
 export async function rebuildFolder(options: RebuildOptions): Promise<string | undefined> {
   const { dataDir, folder = dataFolder(dataDir), nowMs, incarnation = newIncarnation() } = options
   const lock = await folder.lock(nowMs)
@@ -58,10 +61,10 @@ export async function rebuildFolder(options: RebuildOptions): Promise<string | u
   }
 }
 
-/** A folder that is somebody else's stays; one that cannot be read is what this is for. */
+/** Refuses another node's folder. An unreadable folder is accepted, since that is what a rebuild is for. */
 async function checkOwner(folder: DataFolder, { dataDir, clusterId, nodeId }: RebuildOptions): Promise<void> {
   const meta = await readOwner(folder)
-  // One that began anew in the place of a lost one is of the same name (IDENT6); it is set aside like any other.
+  // Compare only names: a folder that started afresh in place of a lost one (IDENT6) is set aside too.
   if (meta === undefined || (nameIdOf(meta.clusterId) === nameIdOf(clusterId) && meta.nodeId === nodeId))
     return
   const owner = `node ${meta.nodeId} of cluster ${meta.clusterId}`

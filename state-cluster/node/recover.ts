@@ -1,8 +1,10 @@
 /**
- * The last resort when a majority is permanently lost: one folder continues alone.
- * Invariant: what this folder held stays, also what was never acknowledged; what others alone had is lost. The
- * cluster gets another name and a timeline of its own, so that no old node, and no server that remembers the lost part,
- * takes it for the one it knew, and two folders that are recovered under one name are strangers.
+ * The last resort when a majority is permanently lost: turns one folder into a single-node cluster.
+ *
+ * Everything in this folder is kept, even entries that were never acknowledged. Entries that only other nodes
+ * had are lost. The cluster gets a new name and its own timeline, so that old nodes and servers do not
+ * mistake it for the original. Two folders recovered under the same name also refuse each other.
+ *
  * Source: docs/reference/spec.md MEMBER5, TIMELINE4.
  */
 
@@ -22,7 +24,7 @@ import { type Store, StoreError, type StoreWrite } from '../storage/store.ts'
 
 export interface RecoverOptions {
   readonly dataDir: string
-  /** Of the cluster from now on: what follows from its name. */
+  /** The id derived from the cluster's new name. */
   readonly clusterId: string
   readonly nowMs: number
 }
@@ -31,7 +33,7 @@ export interface Recovered {
   readonly nodeId: number
   readonly groups: readonly {
     readonly groupId: GroupId
-    /** Everything up to here is there; what was acknowledged after it is lost. */
+    /** The last entry in this folder. Anything acknowledged after it is lost. */
     readonly lastIndex: number
     readonly lastTerm: number
   }[]
@@ -53,7 +55,7 @@ export async function recoverFolder({ dataDir, clusterId, nowMs }: RecoverOption
     const { nodeId, groupCount } = meta
     const incarnation = newIncarnation()
     const ofTimeline = inTimeline(clusterId, incarnation)
-    // Alone, it founds nothing with anybody.
+    // A single node has no other founders to wait for.
     const writes: StoreWrite[] = [
       writeOfMeta({ clusterId: ofTimeline, nodeId, groupCount, incarnation, isFounding: false }),
     ]
@@ -68,7 +70,7 @@ export async function recoverFolder({ dataDir, clusterId, nowMs }: RecoverOption
           const entry = decodeEntry(key, value)
           lastIndex = Math.max(lastIndex, entry.index)
           lastTerm = Math.max(lastTerm, entry.term)
-          // Changes of the membership say nothing any more; their places in the log stay.
+          // Old membership changes no longer apply, so they become empty entries.
           if (entry.type === 'EntryNormal') continue
           const empty: Entry = { ...entry, type: 'EntryNormal', data: EMPTY_BYTES }
           writes.push({ key, value: encodeEntry(key, empty, commitBeside(value)) })

@@ -1,10 +1,10 @@
 /**
- * Data folders of a new cluster that has a long past already.
+ * Creates the data folders of a new cluster that already has a large state and a long history.
  *
- * For drills that need a big state and a long history and cannot wait for them: the entries are applied here, without a
- * log, and written by the checkpoints of production; each node gets a copy. The nodes find the members in the list that
- * they are started with, as after a restore.
- * Invariant: a replica that had applied the same entries would have written the same.
+ * Chaos tests use it to avoid building that state through the API. Entries are applied directly, without a
+ * log, and saved by the production checkpoint code, so the result equals that of a real replica. Each node
+ * gets a copy and takes its members from its startup list, as after a restore.
+ *
  * Source: docs/reference/spec.md BACKUP2, STORE7.
  */
 import { cpSync } from 'node:fs'
@@ -22,14 +22,14 @@ import { makeBirth } from './host.ts'
 import { clusterIdOf } from './node.ts'
 
 const groupId = 0 as GroupId
-/** Owns all auctions, and is no process: nothing closes them. */
+/** The owner of all seeded auctions. No such server runs, so nothing closes them. */
 const serverId = 'seed' as ServerId
-/** Of each auction: the sales of the trade have about as many, with ten bids each at the longest history that drills make. */
+/** Bidders per auction. Real sales have about as many; each bids ten times in the longest test history. */
 const bidderCount = 10
 const commandsPerEntry = 1_000
 /** Events between two checkpoints, so that memory stays bounded. */
 const eventsPerCheckpoint = 100_000
-/** The first entry is at 2, after the position that all begin with. */
+/** The initial position of every new log. The first entry has index 2. */
 const position = { index: 1, term: 1 }
 const pastMs = 60_000
 
@@ -39,9 +39,9 @@ export interface SeedOptions {
   /** The name of the cluster. */
   readonly cluster: string
   readonly auctions: number
-  /** Public events, at least. */
+  /** The minimum number of public events. */
   readonly events: number
-  /** Entries with their own stamps, applied first. */
+  /** Entries with their own timestamps, which are applied first. */
   readonly history?: Iterable<{ readonly atMs: number; readonly commands: readonly Command[] }>
   readonly note: (text: string) => void
 }
@@ -52,7 +52,9 @@ export interface Seeded {
   readonly bids: number
 }
 
-/** Bid number `number`: they go round over all auctions, and each is accepted if all before it were. */
+/**
+ * Builds the nth bid. Bids go round-robin over all auctions, and each is accepted if all earlier ones were.
+ */
 export function seededBid(number: number, auctions: number): Command {
   const round = Math.floor(number / auctions)
   return {
@@ -150,8 +152,8 @@ async function fill(
 }
 
 /**
- * The numbers of all bids of so many rounds, those of one auction together: a checkpoint then writes each row and each
- * block of history once. By rounds it would write every row of the state again for each round or two.
+ * Yields all bid numbers grouped by auction, so that each row and history block is written once. In round
+ * order, every checkpoint would rewrite every row.
  */
 function* bidsByAuction(auctions: number, rounds: number): Generator<number> {
   for (let place = 0; place < auctions; place++)

@@ -1,7 +1,8 @@
 /**
- * The cluster in this process: every group has one replica, here, and its only voter. What it stores is what any
- * other cluster stores, so that a folder made by `martillo start` can grow into more nodes.
- * Invariant: resolved means that commands are taken: the state is loaded and the log after it replayed.
+ * A cluster inside this process, in which each group has one replica that is its only voter.
+ *
+ * It uses the same storage format as any other cluster, so a folder made by `martillo start` can later grow
+ * to more nodes.
  */
 import { randomBytes } from 'node:crypto'
 import { assert } from '../../lib/runtime/assert.ts'
@@ -15,7 +16,7 @@ import { BackupSource } from './backup-source.ts'
 import { type HostKind, type HostLoad, type HostOptions, type HostTransport, openHost } from './host.ts'
 
 export interface SingleNodeOptions extends HostOptions {
-  /** Of a new cluster, 1 to 1024; default 1. An existing one keeps the number that it was made with. */
+  /** Number of groups for a new cluster, from 1 to 1024. Default 1. An existing cluster keeps its number. */
   readonly groupCount?: number
   /** Called when the data of an older version has been migrated. */
   readonly onMigrated?: (facts: Migrated) => void

@@ -1,10 +1,10 @@
 /**
- * Notices when the disk or the event loop of a process stands still.
+ * Detects stalls of the disk and of the event loop.
  *
- *   every 100 ms: was this timer late? has the empty commit of a while ago ended?
+ * Every 100 ms it checks how late its timer fired and times an empty commit, which writes nothing. A stall is
+ * reported once, with its duration, when it is over.
  *
- * Invariant: a stall is reported once, when it is over, with its length; the watch writes nothing and keeps one commit
- * in flight at most. What the process does about it is not its business. Source: docs/reference/spec.md RARE1.
+ * Source: docs/reference/spec.md RARE1.
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 
@@ -19,7 +19,7 @@ export interface StallWatchOptions {
 }
 
 const everyMs = 100
-/** From here on it is a stall. A commit takes a few milliseconds, a turn of the loop less. */
+/** The shortest delay that counts as a stall. A normal commit takes a few milliseconds. */
 export const stallMs = 500
 
 export class StallWatch {

@@ -1,13 +1,14 @@
 /**
- * Runs all work that was deferred to the end of a turn, together.
+ * Batches the work that is deferred to the end of an event-loop iteration.
  *
- * So the groups of a process give their writes to the store together, and share one transaction and one sync.
- * Invariant: work deferred in one turn runs in order, without anything in between; work that is deferred meanwhile
- * runs after the next turn.
+ * All groups of a process then hand their writes to the store together and share one transaction and fsync.
+ * The callbacks run in order, with nothing in between. Work that they defer runs after the next iteration.
  */
 import type { Timing } from '../../lib/wire/timing.ts'
 
-/** The timing with an `afterTurn` that gathers. What throws in it ends the process, as in any timer. */
+/**
+ * Returns `timing` with a batching `afterTurn`. An exception in a callback ends the process, as in a timer.
+ */
 export function gatherTurns(timing: Timing): Timing {
   let waiting: (() => void)[] = []
   const runAll = (): void => {
