@@ -1,9 +1,9 @@
 /**
- * The port between `LinkService` and the replicas of its process.
+ * The interface between `LinkService` and the replicas of its process.
  *
- * Leadership and commitment are left to the replicas. Invariant: a read answers from the local applied state at one
- * moment; a watcher gets an entry before any read shows it. Source: docs/internals/design.md, "Life of a bid"; docs/reference/spec.md
- * LINK9.
+ * A read sees the local applied state at one moment. A watcher receives an entry before any read reflects it.
+ *
+ * Source: docs/internals/design.md, "Life of a bid"; docs/reference/spec.md LINK9.
  */
 
 import type { Address } from '../../lib/wire/stream.ts'
@@ -29,15 +29,15 @@ export interface Member {
 export interface LinkBackend extends Pick<Cluster, 'read'> {
   readonly groups: readonly GroupId[]
   /**
-   * Whether a command may enter the log of the group that this node leads; its refusal takes its place otherwise. Throws
-   * ClusterError (`unavailable`) while that is not known yet.
+   * Whether a command may enter the log of a group that this node leads. If not, its refusal is logged
+   * instead. Throws ClusterError `unavailable` while that cannot be decided yet.
    */
   admits(groupId: GroupId, command: Command): boolean
   /** Proposes the batches, in order. A rejection by the machine is a reply. */
   propose(groupId: GroupId, batches: readonly CommandBatch[]): Promise<ProposeOutcome>
   /**
-   * The index that a linearizable read waits for, once a majority has confirmed that this node leads. `undefined`: it
-   * does not lead, or was not confirmed.
+   * Returns the index that a linearizable read must wait for, once a majority has confirmed this node as
+   * leader. Returns `undefined` if it is not the leader or was not confirmed.
    */
   readIndex(groupId: GroupId): Promise<number | undefined>
   appliedIndex(groupId: GroupId): number

@@ -1,8 +1,9 @@
 /**
- * Members of a group on the link: changes, their outcome, and the list.
+ * Codecs for the link's membership messages: changes, their outcomes and the member list.
  *
- * Which change is allowed is left to the leader. Invariant: a decoder returns a whole, checked value or throws
- * `CodecError`. Source: docs/reference/spec.md MEMBER1 to MEMBER5.
+ * Decoders throw `CodecError` for invalid input.
+ *
+ * Source: docs/reference/spec.md MEMBER1 to MEMBER5.
  */
 import {
   type Codec,

@@ -1,10 +1,11 @@
 /**
- * The frames of the cluster link.
+ * The frames of the cluster link between clients and state nodes.
  *
- * Connections and handshakes are in `lib/wire/`, the arguments and answers of reads in the machine, members in
- * member-wire.ts. Replies and feed frames of a group are sent in the order of the node's state: a node sends the
- * events that an answer shows before it sends the answer. Invariant: a decoder returns a whole, checked value or
- * throws `malformed`; codes never change their meaning. Source: docs/reference/spec.md LINK1 to LINK4, COMPAT6, COMPAT7.
+ * Connections and handshakes are in `lib/wire/`, and membership messages in member-wire.ts. A node sends the
+ * events that a response reflects before it sends the response. Decoders throw `malformed` for invalid input.
+ * Codes never change their meaning.
+ *
+ * Source: docs/reference/spec.md LINK1 to LINK4, COMPAT6, COMPAT7.
  */
 
 import {
@@ -74,10 +75,10 @@ const ofGroup = { id: count, groupId }
 const propose = variant('propose', 1, { ...ofGroup, batches: list(batch, batchCommandsMax) })
 const read = variant('read', 2, {
   id: count,
-  /** The answer must not be older. */
+  /** The response must reflect at least these indexes. */
   minIndexes: list(groupIndex, groupsMax),
   code: count,
-  /** For the codec of the read. */
+  /** Decoded by the read's own codec. */
   args: any,
 })
 const subscribe = variant('subscribe', 3, { ...ofGroup, after: optional(count) })
@@ -124,7 +125,9 @@ export function encodeRequest(request: Request): Uint8Array {
   return packed(requests, request)
 }
 
-/** A request that only a newer version knows. Each has its id in the second place, so that it can be answered. */
+/**
+ * A request that only a newer version knows. Every request has its id second, so it can still be answered.
+ */
 export interface StrangeRequest {
   readonly type: 'strange'
   readonly id: number
@@ -155,7 +158,7 @@ const failureCodes = {
   refused: 8,
 } as const
 
-/** The reasons for no answer. */
+/** The reasons why a request can fail. */
 export type Failure = keyof typeof failureCodes
 
 const failure = word<Failure>(failureCodes)
@@ -164,12 +167,12 @@ const leaderView: Codec<LeaderView> = message('leader', { leaderId: count, term:
 const done = variant('done', 0, { id: count, answer: any })
 const failed = variant('failed', 1, { id: count, failure, leader: optional(leaderView) })
 
-/** `answer` is for the codec of what was requested. */
+/** `answer` is decoded by the codec that belongs to the request. */
 export type ReplyBody = VariantOf<typeof done> | VariantOf<typeof failed>
 
 const replies: UnionCodec<ReplyBody> = union<ReplyBody>('link reply', [done, failed])
 
-/** The answer to a request, by its codec. */
+/** Encodes a successful reply. */
 export function encodeDone<T>(id: number, codec: Codec<T>, answer: T): Uint8Array {
   return packed(replies, { type: 'done', id, answer: codec.encode(answer) })
 }
@@ -188,7 +191,7 @@ export function failureOf(code: ClusterErrorCode): Failure {
 }
 
 const batchReplies = list(replyCodec, batchCommandsMax)
-/** What became of each batch: the replies to its commands, or why there are none. */
+/** The outcome of a batch: the replies to its commands, or a failure code. */
 const outcome: Codec<BatchOutcome | Failure> = {
   encode: (value) => (typeof value === 'string' ? failure.encode(value) : batchReplies.encode(value)),
   decode: (value) => (typeof value === 'number' ? failure.decode(value) : batchReplies.decode(value)),
@@ -203,7 +206,7 @@ export function encodeProposeDone(
   return encodeDone(id, proposeAnswer, proposed)
 }
 
-/** `answer` is for the codec of the read. */
+/** `answer` is decoded by the read's own codec. */
 export const readAnswer = message('read', { applied: list(groupIndex, groupsMax), answer: any })
 
 const statusCodec: Codec<ClusterStatus> = message('status', {
@@ -228,7 +231,7 @@ const statusCodec: Codec<ClusterStatus> = message('status', {
 
 export const statusAnswer = message('status', { status: statusCodec, members: list(member, membersMax) })
 
-/** Who is connected to the node, by name, and the numbers of the features that its build knows. */
+/** The node's connected clients, each with the features that its version knows. */
 export const clientsAnswer = list(message('client', { name: text(160), features: list(count) }))
 
 // ── Pushed frames: state node → client ───────────────────────────────────────────────────────────────────

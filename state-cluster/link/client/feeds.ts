@@ -1,9 +1,10 @@
 /**
- * The feeds that this process follows, from the preferred node.
+ * Manages this process's feed subscriptions, which all use the preferred node (chosen in remote.ts).
  *
- * Which node is preferred is decided in remote.ts. Invariant: every listener of a group gets each batch after its
- * beginning exactly once and in order of index, across nodes and reconnects. Where a node no longer has the missed
- * batches, every listener gets the gap before the feed continues. Source: docs/reference/spec.md LINK8.
+ * Every listener receives each batch exactly once and in index order, across reconnects and node changes. If
+ * the new node no longer has the missed batches, listeners are told of the gap before the feed continues.
+ *
+ * Source: docs/reference/spec.md LINK8.
  */
 
 import { count } from '../../../lib/wire/codec.ts'
@@ -31,13 +32,13 @@ interface Feed {
 interface Subscription {
   readonly node: NodeLink
   /**
-   * The node has answered. What it sends before that belongs to an earlier subscription, which it did not yet know
-   * to be over: it lacks what was ignored in between.
+   * Whether the node has confirmed this subscription. Earlier frames belong to a previous subscription and
+   * may follow ignored batches, so they are dropped.
    */
   hasBegun: boolean
 }
 
-/** Whether what the node sends belongs to the present subscription. */
+/** Whether frames from this node belong to the current subscription. */
 function isFrom({ on }: Feed, node: NodeLink): boolean {
   return on?.node === node && on.hasBegun
 }
@@ -147,7 +148,7 @@ export class Feeds {
     if (feed.on !== undefined) this.#leave(feed, feed.on.node)
   }
 
-  /** A node without room for this request keeps sending the feed, which is then ignored. */
+  /** Unsubscribes. If the connection is too full for the request, the node's further batches are ignored. */
   #leave(feed: Feed, node: NodeLink): void {
     node.request(
       (id) => encodeRequest({ type: 'unsubscribe', id, groupId: feed.groupId }),

@@ -1,8 +1,10 @@
 /**
- * Finds the leader of each group in the reports of the connected nodes.
+ * Determines each group's leader from the reports of the connected nodes.
  *
- * Invariant: a node is returned only while it is connected and has not itself denied, for that term or a later one,
- * that it leads. So a refused request does not return to the same node at once. Source: docs/reference/spec.md LINK5.
+ * A node is returned only while it is connected and has not denied being the leader in that term or a later
+ * one. A refused request is therefore not sent straight back to the same node.
+ *
+ * Source: docs/reference/spec.md LINK5.
  */
 import type { GroupId } from '../../../protocol/ids.ts'
 import type { LeaderView } from '../../replica/feed.ts'

@@ -1,9 +1,11 @@
 /**
- * The connection of a link client to one state node.
+ * A link client's connection to one state node. It sends requests, receives replies and pushed frames, and
+ * reconnects automatically.
  *
- * It sends requests, receives replies and pushed frames, and reconnects after an end. The requests are left to its
- * users. Invariant: each request that was taken ends once, with the node's reply or with the cause of its loss. The
- * owner is informed of the end of a connection before the requests that it ends. Source: docs/reference/spec.md LINK1 to LINK4.
+ * Every accepted request settles once, with a reply or a connection error. The owner learns of a closed
+ * connection before its requests fail.
+ *
+ * Source: docs/reference/spec.md LINK1 to LINK4.
  */
 
 import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'
@@ -37,7 +39,7 @@ export interface NodeLinkOwner {
   leader(node: NodeLink, groupId: GroupId, view: LeaderView): void
   feed(node: NodeLink, batch: FeedBatch): void
   gap(node: NodeLink, gap: GroupIndex): void
-  /** There is room again for requests. */
+  /** The connection can accept requests again. */
   writable(node: NodeLink): void
   closed(node: NodeLink): void
   fault(node: NodeLink, cause: TransportError): void
@@ -49,7 +51,7 @@ export interface NodeLinkOptions {
   readonly limits: ConnectionLimits
   readonly backoff: BackoffLimits
   readonly connectTimeoutMs: number
-  /** Of this client process, for the node's log. */
+  /** Identifies this client process in the node's log. */
   readonly instance: string
   /** `server:NAME`, `monitor:NAME` or `tool:NAME`. */
   readonly principal: string
@@ -61,7 +63,7 @@ export class NodeLink {
   readonly address: Address
   /** 0 until the handshake. */
   nodeId = 0
-  /** Numbers of the features that its build knows. */
+  /** Numbers of the features that the node's version knows. */
   features: readonly number[] = []
   readonly #owner: NodeLinkOwner
   readonly #awaited = new Map<number, OnReply>()
@@ -101,7 +103,7 @@ export class NodeLink {
     return this.#isWelcome
   }
 
-  /** Sends a request. False: the node is not connected or has no room, and `onReply` will not be called. */
+  /** Sends a request. Returns false, and never calls `onReply`, if the connection is closed or full. */
   request(encode: (id: number) => Uint8Array, onReply: OnReply): boolean {
     if (!this.#isWelcome || this.#connection === undefined) return false
     const id = this.#lastId + 1
@@ -161,7 +163,7 @@ export class NodeLink {
     try {
       onReply(reply)
     } catch (thrown) {
-      // A reply that cannot be decoded is none: the connection ends, and so does the request.
+      // An undecodable reply closes the connection. Put the request back so that it fails with the others.
       if (thrown instanceof TransportError) this.#awaited.set(reply.id, onReply)
       throw thrown
     }

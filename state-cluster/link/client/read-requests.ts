@@ -1,10 +1,10 @@
 /**
- * Sends requests that may go to another node when one fails.
+ * Sends the requests that are safe to retry on another node, which are all except proposals.
  *
- * These are all requests but proposals: reads, read indexes, status, members and membership changes, which may be
- * repeated safely. Each is sent until it is answered or its time is up. Invariant: every request ends once; the open
- * requests are bounded; no request but the first of a link ends more than two connections. Source: docs/reference/spec.md LINK9,
- * LINK10, LINK12, LINK13, MEMBER4.
+ * Each is retried until it is answered or times out, and the number of open requests is limited. By default a
+ * request is abandoned after two lost connections, in case it is what makes nodes close them.
+ *
+ * Source: docs/reference/spec.md LINK9, LINK10, LINK12, LINK13, MEMBER4.
  */
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'
@@ -22,7 +22,7 @@ export interface ReadRequest<Answer> {
   encode(id: number): Uint8Array
   /** Throws `CodecError`. */
   decode(answer: unknown): Answer
-  /** The node could not answer. */
+  /** Called when a node reports that it cannot answer. */
   failed?(node: NodeLink, failure: Failure): void
 }
 
@@ -39,14 +39,14 @@ interface Open {
   readonly resolve: (answer: unknown) => void
   readonly reject: (error: ClusterError | ReadRefusedError) => void
   isSent: boolean
-  /** Connections that ended instead of an answer, perhaps because of this request. */
+  /** Connections that closed while this request was in flight, possibly because of it. */
   connectionsLost: number
-  /** Nodes of versions that do not know it. */
+  /** Nodes whose version does not support this request. */
   readonly strangeTo: Set<NodeLink>
 }
 
 const sweepMs = 50
-/** Before requests that a node could not answer are sent again. */
+/** The backoff before failed requests are retried. */
 const pauses = { baseMs: 20, maxMs: 500 }
 const defaultConnectionsLostMax = 2
 

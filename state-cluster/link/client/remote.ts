@@ -1,11 +1,12 @@
 /**
- * `Cluster` over the network, for a process without a replica.
+ * Implements `Cluster` over the network, for processes that have no replica.
  *
- * It keeps a connection to every state node that it knows. Proposals go to each group's leader. Reads and feeds come
- * from one preferred node, while that is connected and knows the leaders. Invariants: no answer is older than an
- * earlier answer or feed batch of this link. A feed continues across nodes without repeats, or reports a gap. Every
- * call has one outcome. Listeners are called before the promises of later replies. Source: docs/reference/spec.md LINK1 to
- * LINK14; `Cluster` in cluster.ts.
+ * It connects to every known state node. Proposals go to each group's leader. Reads and feeds use one
+ * preferred node for as long as it is connected and knows the leaders. Reads are monotonic: no response is
+ * older than an earlier response or feed batch. A feed continues across nodes without duplicates, or reports
+ * a gap. Listeners are called before the promises of later replies resolve.
+ *
+ * Source: docs/reference/spec.md LINK1 to LINK14; `Cluster` in cluster.ts.
  */
 
 import type { BackoffLimits } from '../../../lib/runtime/backoff.ts'
@@ -55,14 +56,14 @@ export interface RemoteClusterOptions {
   readonly nodes: readonly Address[]
   readonly dial: Dial
   readonly timing: Timing
-  /** Names this start of the process in the nodes' logs. */
+  /** Identifies this run of the process in the nodes' logs. */
   readonly instance: string
   /** Who this process is, as its certificate says: `server:NAME`, `monitor:NAME` or `tool:NAME`. */
   readonly principal: string
   /** Nodes of another cluster are refused. Absent: the cluster of the first node that answers. */
   readonly clusterId?: string
   readonly limits?: Partial<RemoteLimits>
-  /** Logs refusals, corrupt frames and silent nodes; not an address where nobody answers. */
+  /** Logs refusals, corrupt frames and silent nodes. It is not called for failed connection attempts. */
   readonly fault?: (node: Address, cause: TransportError) => void
   /** For metrics. */
   readonly count?: CountLink
@@ -76,8 +77,8 @@ export interface RemoteLimits extends ProposalLimits, ReadRequestLimits {
   /** Time for `connectCluster` to find any node. */
   readonly startTimeoutMs: number
   /**
-   * `connectCluster` ends when every node of the options has refused this process for this long. Default: never, since
-   * an operator may change what they refuse while a server waits.
+   * `connectCluster` fails once every configured node has refused this process for this long. Default: never,
+   * because an operator may fix the cause while a server waits.
    */
   readonly refusedMsMax: number
   /** How often the status is read and the preferred node is checked. */
@@ -100,7 +101,9 @@ const remoteLimits: RemoteLimits = {
   statusMs: 1_000,
 }
 
-/** The node is there, and does not take this process: another secret, certificate or cluster, or it stops. */
+/**
+ * Errors from a reachable node that refuses this process: wrong secret, certificate or cluster, or shutdown.
+ */
 const refusals: ReadonlySet<TransportErrorCode> = new Set(['refused', 'untrusted', 'not_greeted'])
 
 export interface RemoteCluster extends Cluster {
@@ -109,7 +112,7 @@ export interface RemoteCluster extends Cluster {
   readBarrier(groupId: GroupId): Promise<void>
   /** The members of a group, as its leader knows them. */
   members(groupId: GroupId): Promise<readonly MemberRow[]>
-  /** Asks a group's leader to change its members; it takes that from tools alone (`tool:NAME`). */
+  /** Asks a group's leader to change its members. Only `tool:NAME` principals are allowed to. */
   changeMembers(groupId: GroupId, change: MemberChange): Promise<ChangeOutcome>
 }
 
@@ -134,7 +137,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   readonly #options: RemoteClusterOptions
   readonly #limits: RemoteLimits
   readonly #nodes: NodeLink[] = []
-  /** The nodes of the options. The others come from the nodes' lists of members. */
+  /** The nodes given in the options. The others are discovered from member lists. */
   readonly #configured = new Set<NodeLink>()
   readonly #leaders = new Leaders()
   readonly #proposals: RetryQueue
@@ -146,7 +149,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   /** The last follower that could not answer a bulk read. */
   #lagging: NodeLink | undefined
   #status: ClusterStatus = { ready: false, groups: [] }
-  /** As a node named them last. */
+  /** The member list most recently reported by a node. */
   #members: readonly Member[] = []
   #cancelCheck: CancelTimer | undefined
   #lastFault: TransportError | undefined
@@ -178,7 +181,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     const requests = new ReadRequests(this.#options.timing, {
       readTimeoutMs: startTimeoutMs,
       readsMax: 1,
-      // Nodes that are starting end connections too, so only the time bounds this request.
+      // Starting nodes also close connections, so only the timeout limits this request.
       connectionsLostMax: Number.POSITIVE_INFINITY,
     })
     this.#startRequests = requests
@@ -207,7 +210,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
 
   /** The first request, which may wait longer than others. */
   #startRequests: ReadRequests | undefined
-  /** Ends the start. */
+  /** Fails `start`. */
   #refusedByAll: (() => void) | undefined
   /** Since when each node has refused every attempt. */
   readonly #refusedSince = new Map<NodeLink, number>()
@@ -246,7 +249,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     return this.#read(read, args, groups)
   }
 
-  /** Members that no connection reaches are among them: they may be of any version. */
+  /** Includes unreachable members, without features, because their version is unknown. */
   async processes(): Promise<readonly ClusterProcess[]> {
     const open = this.#nodes.filter((node) => node.isOpen)
     if (open.length === 0) throw new ClusterError('unavailable', 'no state node is connected')
@@ -330,7 +333,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     for (const node of [...this.#nodes]) node.close()
   }
 
-  // ── Calls of the nodes' connections ──────────────────────────────────────────────────────────────────
+  // ── Callbacks from the node connections ──────────────────────────────────────────────────────────────
 
   opened(node: NodeLink, welcome: Welcome, theirs: Hello): void {
     if (this.#closed) return
@@ -377,7 +380,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
 
   #noteRefusal(node: NodeLink, { code, theirRefusal }: TransportError): void {
     if (this.#refusedByAll === undefined) return
-    // A feature that is on stays on: they take a newer version of this process, and no other.
+    // A feature cannot be turned off again, so only an upgrade of this process can help.
     if (theirRefusal === 'feature_unknown') this.#refusedByAll()
     const nowMs = this.#options.timing.clock.monotonicMs()
     if (!refusals.has(code)) this.#refusedSince.delete(node)
@@ -419,7 +422,7 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     })
   }
 
-  /** A node that follows the leaders of these groups; if possible one that keeps up and does not carry the feed. */
+  /** Picks a follower of all these groups, preferably one that is not lagging and does not carry the feed. */
   #followerOf(groups: readonly GroupId[]): NodeLink | undefined {
     const followers = this.#nodes.filter(
       (node) =>
@@ -446,8 +449,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   // ── Preferred node, and the others ────────────────────────────────────────────────────────────────────
 
   /**
-   * The preferred node stays while it is connected and itself reports as many leaders as any other node. One that lost
-   * its leader is left as soon as another node reports one.
+   * Prefers the connected node that knows the most leaders, and keeps the current one in a tie. A node that
+   * has lost its leader is therefore dropped as soon as another node reports one.
    */
   #choosePreferred(avoid?: NodeLink): void {
     let best: NodeLink | undefined
@@ -467,13 +470,13 @@ class Remote implements RemoteCluster, NodeLinkOwner {
     this.#sendWaiting()
   }
 
-  /** A leader that is disconnected, or denies that it leads, counts for no node. */
+  /** Counts the groups whose leader this node knows. Groups without a usable leader count for no node. */
   #leadersKnownBy(node: NodeLink): number {
     const led = this.groups.filter((groupId) => this.#leaders.of(groupId) !== undefined)
     return led.filter((groupId) => this.#leaders.viewOf(node, groupId).leaderId !== 0).length
   }
 
-  /** The node could not answer: it lags, or stops. */
+  /** Moves away from a node that could not respond because it is lagging or stopping. */
   #leavePreferred(node: NodeLink): void {
     if (node === this.#preferred) this.#choosePreferred(node)
   }
@@ -506,8 +509,8 @@ class Remote implements RemoteCluster, NodeLinkOwner {
   }
 
   /**
-   * Closes the links to nodes that left, unless they were configured. A node that was away names the members of before:
-   * only one that follows the leader of every group is believed, or all others could be forgotten for it.
+   * Closes the links to removed nodes, except configured ones. The list is trusted only from a node that
+   * knows every group's leader, because an outdated list could drop all current members.
    */
   #forget(members: readonly Member[]): void {
     const preferred = this.#preferred

@@ -1,12 +1,13 @@
 /**
- * Decides when commands may be sent again to a leader in trouble.
+ * A circuit breaker that paces retries to a struggling leader. "Open" here means that traffic flows freely.
  *
  *   open ──trouble──► closed for a pause ──pause over──► one attempt ──answered──► the next one at once
  *                            ▲                                └──trouble──┘ (a longer pause)
  *
- * While it is open, everything may be sent; sending is left to retry-queue.ts. Invariant: while it is closed, at most
- * one attempt is in progress, and the pauses after failed attempts grow, with jitter, until the leader or its term
- * changes or nothing is left to repeat. Source: docs/reference/spec.md LINK13.
+ * While it is closed, at most one retry is in flight, with growing, jittered pauses after failures. It opens
+ * again when the leader or term changes, or when nothing is left to retry.
+ *
+ * Source: docs/reference/spec.md LINK13.
  */
 import { Backoff } from '../../../lib/runtime/backoff.ts'
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'
@@ -33,17 +34,17 @@ export class RepeatPace<Attempt> {
     return this.#isOpen
   }
 
-  /** Closed, but one attempt may be made now. */
+  /** Whether one attempt may be made now, while the breaker is closed. */
   get mayTry(): boolean {
     return this.#attempt === undefined && this.#cancelPause === undefined
   }
 
-  /** Registers the one attempt while it is closed. */
+  /** Registers the single attempt that is allowed while the breaker is closed. */
   tries(attempt: Attempt): void {
     this.#attempt = attempt
   }
 
-  /** An attempt failed. Attempts from before it closed are ignored. */
+  /** Reports a failed attempt. Attempts that were sent before the breaker closed are ignored. */
   trouble(attempt: Attempt): void {
     if (!this.#isOpen && attempt !== this.#attempt) return
     this.#isOpen = false
@@ -60,7 +61,7 @@ export class RepeatPace<Attempt> {
     if (attempt === this.#attempt) this.#attempt = undefined
   }
 
-  /** Another leader, another term, or nothing left to repeat. */
+  /** Resets the breaker: the leader or term has changed, or nothing is left to retry. */
   open(): void {
     this.#isOpen = true
     this.#attempt = undefined

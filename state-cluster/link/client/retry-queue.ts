@@ -1,5 +1,5 @@
 /**
- * Sends commands to the leaders of their groups, in batches, and repeats those.
+ * Sends commands in batches to the leaders of their groups, and retries them.
  *
  *   add ──end of the turn──► fresh ──leader known──► sent ──replies──► settled
  *                                                    │  ▲
@@ -7,10 +7,10 @@
  *                                                   repeats   (nothing was proposed, or it may be repeated; otherwise
  *                                                              settled as `unknown`)
  *
- * A batch is written once: a repeat is the same bytes, with the batch's age beside them. It counts once, because each of
- * its commands does. Invariant: every batch settles once, at the latest at its deadline; it is `unavailable`,
- * `overloaded` or `unsupported` only if it was certainly not proposed; the waiting commands are bounded. Source:
- * docs/reference/spec.md LINK5 to LINK7, LINK12, LINK13, LINK15, LINK17.
+ * A retry sends the same bytes together with the batch's age, and takes effect only once because commands are
+ * deduplicated. Every batch settles once, by its deadline at the latest. It fails as `unavailable`,
+ * `overloaded` or `unsupported` only if it was certainly not proposed. The number and size of waiting
+ * commands are limited.
  */
 
 import type { CancelTimer } from '../../../lib/runtime/clock.ts'
@@ -30,11 +30,13 @@ import { heldUpMsMin, PauseWatch } from './pause-watch.ts'
 import { RepeatPace } from './repeat-pace.ts'
 
 export interface ProposalLimits {
-  /** From `propose` to the deadline of its outcome. */
+  /** The time from `propose` until the command must have an outcome. */
   readonly proposalTimeoutMs: number
   /** A repeatable command without a reply is sent again after this time. */
   readonly attemptTimeoutMs: number
-  /** So long without a leader, and what was certainly not proposed waits no more: an election takes less. */
+  /**
+   * After this long without a leader, commands that were certainly not proposed fail. An election is faster.
+   */
   readonly leaderlessMs: number
   readonly commandsMax: number
   readonly commandBytesMax: number
@@ -49,11 +51,11 @@ export interface RetryQueueOptions {
   readonly count: CountLink
 }
 
-/** Commands that have to be sent again, or whose outcome nobody knows. */
+/** Counts commands that are retried or whose outcome is unknown. */
 export type CountLink = (what: 'repeat' | 'unknown', count: number) => void
 
 interface Pending extends CommandBatch {
-  /** The number of the batch in this queue, rising. */
+  /** The batch's sequence number in this queue. */
   readonly order: number
   /** The earliest time at which its commands may have reached this process. */
   readonly arrivedMs: number
@@ -61,9 +63,9 @@ interface Pending extends CommandBatch {
   readonly settle: (outcome: BatchOutcome) => void
   /** The last attempt, while it is open. */
   attempt: Attempt | undefined
-  /** The node whose connection ended instead of an answer. */
+  /** The node whose connection closed before it responded. */
   lostOn: NodeLink | undefined
-  /** An attempt ended, and the commands may have been proposed. */
+  /** Set when an attempt failed in such a way that the commands may have been proposed. */
   isUncertain: boolean
   isSettled: boolean
 }
@@ -71,7 +73,7 @@ interface Pending extends CommandBatch {
 /** The batches of one group. */
 interface GroupQueue {
   readonly groupId: GroupId
-  /** The commands of this turn. */
+  /** Collects the commands of the current event-loop iteration. */
   readonly writer: BatchWriter
   /** Never sent. */
   fresh: Pending[]
@@ -109,7 +111,7 @@ export class RetryQueue {
   /** In order of sending. */
   readonly #attempts = new Set<Attempt>()
   #lastOrder = 0
-  /** Commands without an outcome, and their bytes; without those of this turn. */
+  /** Number of unsettled commands, excluding the current iteration's. `#bytes` is their size. */
   #commands = 0
   #bytes = 0
   #flushAwaited = false
@@ -137,7 +139,7 @@ export class RetryQueue {
     if (this.#closed) return 'stopped'
     const queue = this.#queueOf(groupId)
     const { writer } = queue
-    // Once a turn is often enough.
+    // Checking once per iteration is enough.
     if (writer.count === 0 && this.#isLeaderless(queue)) return 'unavailable'
     const { commandsMax, commandBytesMax } = this.#limits
     this.flushSoon()
@@ -155,11 +157,11 @@ export class RetryQueue {
     })
   }
 
-  /** Open attempts at another node are repeated at the new leader, if there is one and they may be repeated. */
+  /** Retries the attempts in flight at another node on the new leader, if they are safe to retry. */
   leaderChanged(groupId: GroupId): void {
     const leader = this.#leaders.of(groupId)
     const queue = this.#queueOf(groupId)
-    // Notes since when there is none, too.
+    // Called for its side effect: it records since when there has been no leader.
     this.#isLeaderless(queue)
     if (leader === undefined) return
     const term = this.#leaders.termOf(groupId)
@@ -204,7 +206,9 @@ export class RetryQueue {
     return queue
   }
 
-  /** Whether a group has had no leader for longer than an election takes: its majority is away. */
+  /**
+   * Whether a group has had no leader for longer than an election takes, so that its majority must be down.
+   */
   #isLeaderless(queue: GroupQueue): boolean {
     if (this.#leaders.of(queue.groupId) !== undefined) {
       queue.leaderlessSinceMs = undefined
@@ -215,13 +219,13 @@ export class RetryQueue {
     return nowMs - queue.leaderlessSinceMs >= this.#limits.leaderlessMs
   }
 
-  /** The turn is over: what was added in it waits to be sent. */
+  /** Closes the batches of the current iteration and queues them. */
   #endBatches(queue: GroupQueue): void {
     for (const written of queue.writer.take()) {
       const proposedMs = this.#timing.clock.monotonicMs()
       const batch = written.written()
       const pending: Pending = {
-        // Spelled out: a spread gives each batch a shape of its own, and slows all code that reads it.
+        // The fields are listed because a spread gives each batch its own V8 shape and slows all readers.
         count: batch.count,
         bytes: batch.bytes,
         ageMs: batch.ageMs,
@@ -264,7 +268,7 @@ export class RetryQueue {
     }
   }
 
-  /** Sends one request to a leader in trouble, if the pace allows it. */
+  /** Sends one retry to a struggling leader, if the circuit breaker allows it. */
   #repeat(queue: GroupQueue, node: NodeLink): void {
     if (!queue.pace.mayTry) return
     const [taken, batches] = nextRequest(queue.repeats)
@@ -276,7 +280,7 @@ export class RetryQueue {
     queue.repeats.splice(0, taken)
   }
 
-  /** `undefined`: the node has no room. */
+  /** Returns `undefined` if the connection cannot take the request. */
   #send(queue: GroupQueue, node: NodeLink, batches: readonly Pending[]): Attempt | undefined {
     const { groupId, term } = queue
     const sentMs = this.#timing.clock.monotonicMs()
@@ -318,7 +322,7 @@ export class RetryQueue {
     if (queue.repeats.length > 0) this.flushSoon()
   }
 
-  /** The connection ended, perhaps because of these commands, so none of them is sent to a third node. */
+  /** These commands may have caused the connection to close, so they are never sent to a third node. */
   #lost(attempt: Attempt): void {
     for (const pending of attempt.batches) {
       if (pending.lostOn !== undefined && pending.lostOn !== attempt.node) this.#settle(pending, 'unknown')
@@ -378,7 +382,7 @@ export class RetryQueue {
     }
   }
 
-  /** Refuses what waits and was certainly not proposed; the rest may still be committed, and waits. */
+  /** Fails the waiting batches that were certainly not proposed. The others may still be committed. */
   #refuseWaiting(queue: GroupQueue): void {
     for (const pending of [...queue.fresh, ...queue.repeats])
       if (!pending.isUncertain && pending.attempt === undefined) this.#settle(pending, 'unavailable')
@@ -403,13 +407,13 @@ export class RetryQueue {
   }
 }
 
-/** A repeat carries its age, and so does a batch that was held up: another copy of its commands may be in the log. */
+/** Retried and delayed batches carry their age, because another copy of their commands may be in the log. */
 function ageOf({ isUncertain, arrivedMs }: Pending, nowMs: number): number {
   const ageMs = Math.max(1, Math.ceil(nowMs - arrivedMs))
   return isUncertain || ageMs >= heldUpMsMin ? ageMs : 0
 }
 
-/** Throws CodecError where the answer does not belong to these batches. */
+/** Decodes a proposal's response. Throws CodecError if it does not match these batches. */
 function outcomesOf(
   batches: readonly Pending[],
   answer: unknown,
@@ -425,7 +429,10 @@ function commandsIn(batches: readonly Pending[]): number {
   return batches.reduce((sum, { count }) => sum + count, 0)
 }
 
-/** How many of the first batches fit one request, and which of them are not settled. It has one answer, so it has one lane. */
+/**
+ * Picks the unsettled batches for the next request, and counts the queue items consumed. A request has a
+ * single response, so it contains only one lane.
+ */
 function nextRequest(queue: readonly Pending[]): [taken: number, batches: Pending[]] {
   const batches: Pending[] = []
   let commands = 0

@@ -1,7 +1,8 @@
 /**
- * Waits until a group has applied an index, for a limited time.
+ * Waits, with a timeout, until a group has applied an index.
  *
- * Invariant: each wait ends once, with whether the index was reached; the requests in flight bound their number.
+ * Each wait resolves with whether the index was reached. The limit on requests in flight limits their number.
+ *
  * Source: docs/reference/spec.md LINK9.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'

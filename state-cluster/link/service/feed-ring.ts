@@ -1,8 +1,10 @@
 /**
- * The recent feed of one group, encoded once for all clients.
+ * A size-limited buffer of one group's recent feed batches, encoded once for all clients.
  *
- * Clients keep their own positions. Invariant: every batch with an index above `floor` is here, in order, and their
- * bytes are bounded; a client below the floor has missed batches and needs a gap. Source: docs/reference/spec.md LINK8.
+ * It holds every batch with an index above `floor`. Clients track their own positions, and a client below the
+ * floor has missed batches and must be sent a gap.
+ *
+ * Source: docs/reference/spec.md LINK8.
  */
 
 interface Kept {

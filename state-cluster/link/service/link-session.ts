@@ -1,9 +1,11 @@
 /**
- * One client of a state node: its requests, feeds and unsent replies.
+ * One client connection of a state node: its requests, feed positions and unsent replies.
  *
- * Answering is left to service.ts. Invariant: a reply is sent only after the feeds that this client follows have sent
- * everything that it shows. The waiting bytes are bounded: a client that does not read is not read from, and its
- * position in a feed costs nothing. A client that is too far behind gets a gap. Source: docs/reference/spec.md LINK4 to LINK10.
+ * A reply is sent only after the client's feeds have delivered everything that the reply reflects. Buffering
+ * is limited: the node stops reading from a client that does not read, a feed position costs no memory, and a
+ * client that falls too far behind gets a gap.
+ *
+ * Source: docs/reference/spec.md LINK4 to LINK10.
  */
 
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'
@@ -19,19 +21,19 @@ import type { FeedRing } from './feed-ring.ts'
 export interface LinkSessionOwner {
   readonly clock: Clock
   ring(groupId: GroupId): FeedRing | undefined
-  /** Answers by `session.reply`, once, now or later. */
+  /** Must call `session.reply` exactly once, now or later. */
   request(session: LinkSession, request: Request | StrangeRequest): void
   ended(session: LinkSession, cause: TransportError): void
 }
 
-/** Requests of one client in progress; at this bound, reading from it is paused. */
+/** The most requests in flight per client. At this limit the node stops reading from the client. */
 export const requestsInFlightMax = 1_024
-/** A client that makes no room for this long is disconnected. */
+/** A client whose connection stays full for this long is disconnected. */
 export const stalledMsMax = 10_000
 
 /**
- * The cause with which a session ends after an error of its request. Only that client is concerned: a replica that
- * failed reports that itself.
+ * Converts a request's error into the reason for closing its session. Other clients are unaffected, and a
+ * failed replica reports its own error.
  */
 export function faultOf(thrown: unknown): TransportError {
   if (thrown instanceof TransportError) return thrown
@@ -47,18 +49,18 @@ interface Waiting {
 export class LinkSession implements ConnectionHandlers {
   readonly #connection: Connection
   readonly #owner: LinkSessionOwner
-  /** Who asks, as the handshake found. */
+  /** The client's principal, as established by the handshake. */
   readonly name: string
-  /** Numbers of the features that its build knows. */
+  /** Numbers of the features that the client's version knows. */
   readonly features: readonly number[]
-  /** Its last report of `Presence`, and when that came (monotonic ms). */
+  /** The client's last `Presence` report and its monotonic arrival time. */
   watchers = { atMs: 0, counts: new Map<AuctionId, number>() }
   /** The last index sent, for each feed that this client follows. */
   readonly #positions = new Map<GroupId, number>()
-  /** Replies that wait for room, or for earlier batches of the feeds. */
+  /** Replies that are waiting for buffer space or for earlier feed batches. */
   readonly #replies: Waiting[] = []
   #inFlight = 0
-  /** Set while the client makes no room. */
+  /** Set while the connection is full. */
   #cancelStall: CancelTimer | undefined
 
   constructor(connection: Connection, theirs: Hello, owner: LinkSessionOwner) {
@@ -123,7 +125,7 @@ export class LinkSession implements ConnectionHandlers {
     this.#pump()
   }
 
-  /** Sends a frame that is neither feed nor reply. False: there is no room. */
+  /** Sends a welcome or leader frame. Returns false if the connection is full. */
   push(kind: typeof frameKinds.linkWelcome | typeof frameKinds.linkLeader, body: Uint8Array): boolean {
     return this.#connection.send(kind, [body])
   }
@@ -143,8 +145,8 @@ export class LinkSession implements ConnectionHandlers {
   }
 
   /**
-   * Sends first the feeds, then the replies, as far as there is room. While there is room, no feed is behind, because
-   * every batch is sent as it is applied.
+   * Sends the feeds and then the replies until the connection is full. While it has space no feed is behind,
+   * because every batch is sent as soon as it is applied.
    */
   #pump(): void {
     if (!this.#hasRoom() || !this.#pumpFeeds()) return

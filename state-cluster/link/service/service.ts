@@ -1,11 +1,11 @@
 /**
- * The side of the cluster link in a state node.
+ * The state node's side of the cluster link.
  *
- * It serves the connections of role `link` from a `LinkBackend`, keeps the recent feed of each group, and sends every
- * client the leader of each group. The queues of one client are in link-session.ts. Invariant: one request proposes
- * its commands once, and none of them where a batch is malformed; every request is answered once, unless its connection
- * ends; a read is never older than the index that it asks for. Source: docs/reference/spec.md LINK1 to LINK12, LINK15, COMPAT6 to
- * COMPAT9.
+ * It serves `link` connections from a `LinkBackend`, buffers each group's recent feed and tells clients who
+ * the leaders are. A request's commands are proposed once, or not at all if any batch is malformed. Every
+ * request gets one response unless its connection closes. A read is never older than the index it asks for.
+ *
+ * Source: docs/reference/spec.md LINK1 to LINK12, LINK15, COMPAT6 to COMPAT9.
  */
 
 import type { Clock } from '../../../lib/runtime/clock.ts'
@@ -70,7 +70,7 @@ export interface MembershipAdmin {
 
 const defaults = { feedBytesMax: 16 * 1024 * 1024, freshWaitMs: 1_000, sessionsMax: 256 }
 
-/** Room in a frame besides the answer of a read. */
+/** Space in a frame that is reserved for everything other than a read's result. */
 const answerMarginBytes = 64 * 1024
 
 interface Group {
@@ -110,7 +110,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
     return sumOf(this.#sessions, (session) => session.waitingBytes)
   }
 
-  /** Ends every connection: clients connect again, and learn what this node says of its cluster now. */
+  /** Closes every connection, so that clients reconnect and learn this node's current cluster id. */
   greetAgain(): void {
     for (const session of [...this.#sessions]) session.close()
   }
@@ -127,7 +127,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
 
   // ── Connections ──────────────────────────────────────────────────────────────────────────────────────
 
-  /** A client of a version that cannot read what a feature brings is refused once it is on. */
+  /** Refuses a client whose version does not know a feature that is on, or that exceeds `sessionsMax`. */
   admit(theirs: Hello): Refusal | undefined {
     if (this.#closed) return { code: 'stopping', reason: 'this node is stopping' }
     const { features = [] } = theirs
@@ -194,7 +194,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
       leader: (view) => {
         const body = encodeLeader(groupId, view)
         for (const session of [...this.#sessions]) {
-          // A client without room is closed: it gets the leaders again when it reconnects.
+          // If the connection is full, close it. The client gets the leaders again when it reconnects.
           if (!session.push(frameKinds.linkLeader, body)) session.close()
         }
       },
@@ -272,7 +272,7 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
       .catch((thrown) => session.fail(faultOf(thrown)))
   }
 
-  /** Of commands that may not enter the log the refusals are proposed, with the others of their batches. */
+  /** Commands that may not enter the log are replaced by their refusals within their batches. */
   async #propose(request: Extract<Request, { type: 'propose' }>): Promise<Uint8Array> {
     const { groupId } = request
     const admits = (command: Command): boolean => this.#backend.admits(groupId, command)
@@ -333,7 +333,8 @@ export class LinkService implements RoleOwner, LinkSessionOwner {
   }
 
   /**
-   * The handshake has proved who asks; members are changed by an operator's command alone. Who runs it, it says itself.
+   * Only command-line tools, as verified by the handshake, may change members. The operator's name is
+   * self-reported.
    */
   async #change(request: Extract<Request, { type: 'change' }>, principal: string): Promise<Uint8Array> {
     const { id, groupId, change } = request
