@@ -65,7 +65,7 @@ export function serverMetrics(
     rateLimited: metrics.counter({
       name: 'martillo_server_rate_limited_total',
       help: 'Requests refused by a rate limit, by kind',
-      labels: { what: ['request', 'registration', 'frame', 'bid'] },
+      labels: { what: ['request', 'registration', 'frame', 'bid', 'sign_in'] },
     }),
     closes: metrics.counter({
       name: 'martillo_server_closes_total',

@@ -26,6 +26,7 @@ import { type OpenedTokens, openTokens } from './auth/tokens.ts'
 import { Faults } from './faults.ts'
 import { Following } from './following.ts'
 import { clusterFault } from './http/answers.ts'
+import { EmailSignIn } from './http/email-sign-in.ts'
 import { ExportPace } from './http/export-pace.ts'
 import { Http } from './http/http.ts'
 import { loadPages, type Pages } from './http/pages.ts'
@@ -92,6 +93,7 @@ class Server {
   readonly #clusterOfClients: Cluster
   readonly #gateway: Gateway
   readonly #http: Http
+  readonly #emailSignIn: EmailSignIn
   readonly #groups: readonly GroupDuties[]
   /** For what clients hear of the time. */
   readonly #houseTime: HouseTime
@@ -178,6 +180,15 @@ class Server {
     this.#gateway = this.#newGateway()
     this.#groups = cluster.groups.map((groupId) => this.#newDuties(groupId))
     this.#revocations = this.#newRevocations()
+    this.#emailSignIn = new EmailSignIn({
+      ...options,
+      cluster: this.#clusterOfClients,
+      admission: this.#admission,
+      mailer: this.#mailer,
+      metrics: this.#metrics,
+      tokens: this.#tokens,
+      revoked: () => this.#revocations.look(),
+    })
     this.#http = this.#newHttp(page)
   }
 
@@ -355,6 +366,7 @@ class Server {
         notifications: this.#options.notifications,
         logger: this.#options.logger,
         mailer: this.#mailer,
+        emailSignIn: this.#emailSignIn,
         arrivals: this.#arrivals,
         exportPace: this.#exportPace,
         watchersOf: (auctionId) => this.#watchers.of(auctionId),
@@ -451,6 +463,7 @@ class Server {
     this.#watchers.stop()
     this.#endTokenKeys()
     this.#revocations.close()
+    this.#emailSignIn.close()
     this.#mailer?.close()
     this.#listener?.close()
     this.#options.logger.info('server_closed', { url })

@@ -138,6 +138,8 @@ interface Content {
   readonly body: NonNullable<HttpRequest['body']>
   readonly type?: string
   readonly key: RequestId
+  /** A 429 is reported instead of retried. */
+  readonly reportsLimit?: true
 }
 
 interface Heard {
@@ -321,11 +323,11 @@ export class HouseHttp {
 
   /** Mails a code if the address is known. The response does not say whether it is. */
   startEmailSignIn(email: string): Promise<EmailSignInStartedBody> {
-    return this.#make('/sign-in/email/start', { email })
+    return this.#makeWithoutWaiting('/sign-in/email/start', { email })
   }
 
   finishEmailSignIn(email: string, code: string): Promise<EmailSignedInBody> {
-    return this.#make('/sign-in/email/finish', { email, code })
+    return this.#makeWithoutWaiting('/sign-in/email/finish', { email, code })
   }
 
   createBuyerSignInLink(buyerId: SubjectId): Promise<SignInLinkBody> {
@@ -561,6 +563,12 @@ export class HouseHttp {
     return this.#call('POST', path, { body: JSON.stringify(body), key })
   }
 
+  /** For a rate limit that lasts minutes, which the user must be told about. */
+  #makeWithoutWaiting<Answer>(path: string, body: unknown): Promise<Answer> {
+    const key = this.#options.newId() as RequestId
+    return this.#call('POST', path, { body: JSON.stringify(body), key, reportsLimit: true })
+  }
+
   async #call<Answer>(method: string, path: string, content?: Content): Promise<Answer> {
     const { response, text } = await this.#hear(method, path, content)
     return answerOf<Answer>(response, text)
@@ -582,7 +590,8 @@ export class HouseHttp {
       const ignored = response.headers.get(ignoredFieldsHeader)
       if (ignored) this.#options.onIgnoredFields?.(readIgnoredFields(ignored))
       if (response.status >= 200 && response.status < 300) return { response, text }
-      const isRepeatable = response.status === 429 || response.status === 503
+      const isRepeatable =
+        (response.status === 429 && content?.reportsLimit !== true) || response.status === 503
       if (!isRepeatable || repeats >= repeatsMax) throw failureOf(response, text)
       await this.#pause(response.headers.get('retry-after'))
     }

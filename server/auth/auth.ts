@@ -9,7 +9,7 @@
  * (bounded, least recently used first), and their expiry is checked at every use. Source: RFC 7519; RFC 8725 §3.1;
  * docs/reference/protocol.md, "HTTP" and "WebSocket".
  */
-import { webcrypto } from 'node:crypto'
+import { createHmac, webcrypto } from 'node:crypto'
 import {
   createLocalJWKSet,
   createRemoteJWKSet,
@@ -29,7 +29,7 @@ import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { tokenLengthMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/server-frames.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
-import { outsideRoles, outsideSubject, type RoleMapping } from './outside.ts'
+import { isOutside, outsideRoles, outsideSubject, type RoleMapping } from './outside.ts'
 
 /** The subject and the roles of a verified token. */
 export interface Identity {
@@ -131,6 +131,8 @@ export class Tokens {
   #authorityFailed: () => void = () => undefined
   #revokedAllMs = 0
   #revoked: ReadonlyMap<SubjectId, number> = new Map()
+  /** A copy of `tokensValidAfterMs` in the buyers' records. */
+  readonly #ended = new Map<SubjectId, number>()
 
   constructor(options: TokenOptions) {
     const { authority, clock, logger } = options
@@ -211,12 +213,28 @@ export class Tokens {
     this.#revoked = new Map(subjects)
   }
 
+  /** Refuses this buyer's sessions that were issued until `untilMs`. Returns whether that is a change. */
+  endBuyerTokens(buyerId: SubjectId, untilMs: number): boolean {
+    const isNew = this.#ended.get(buyerId) !== untilMs
+    this.#ended.set(buyerId, untilMs)
+    return isNew
+  }
+
+  /** A hash that every server of the deployment computes alike, and nobody can compute without the signing key. */
+  hashWithKey(text: string): string {
+    const key = createHmac('sha256', (this.#keys[0] as HouseKey).secret)
+      .update('keyed hashes')
+      .digest()
+    return createHmac('sha256', key).update(text).digest('base64url')
+  }
+
   /** Why it counts no more, if so. */
   #endOf(identity: Identity): string | undefined {
     const { clock, toleranceSeconds } = this.#options
     const { subject, issuedAtMs, expiresAtMs } = identity
     const untilMs = Math.min(expiresAtMs, this.#keyOf.get(identity)?.untilMs ?? expiresAtMs)
     if (clock.nowMs() >= untilMs + toleranceSeconds * 1000) return 'the token has expired'
+    if (isEndedSession(identity, this.#ended.get(subject) ?? 0)) return endedSessionMessage
     const revokedMs = Math.max(this.#revokedAllMs, this.#revoked.get(subject) ?? 0)
     return revokedMs > 0 && issuedAtMs <= revokedMs ? 'the token was revoked' : undefined
   }
@@ -432,6 +450,18 @@ function describeWrongClaim(claim: string): string {
 /** The token of an `Authorization` header, or `undefined` when it holds none. */
 export function bearerToken(header: string): string | undefined {
   return /^bearer +(\S+) *$/i.exec(header)?.[1]
+}
+
+/** Whether this is the kind of token that registration gives, and not one of staff or of an identity provider. */
+export function isBuyerSession({ isOwn, roles: granted, subject }: Identity): boolean {
+  return isOwn && !isOutside(subject) && granted.every((role) => role === 'bidder')
+}
+
+export const endedSessionMessage =
+  "the token ended when the account's e-mail address was verified: sign in with a code"
+
+export function isEndedSession(identity: Identity, validAfterMs: number): boolean {
+  return validAfterMs > 0 && identity.issuedAtMs <= validAfterMs && isBuyerSession(identity)
 }
 
 /** Whether an identity has a role. A client without a token has none. */

@@ -23,7 +23,7 @@ function scene() {
       groups: [0 as never],
       read: async () => {
         if (answer instanceof Error) throw answer
-        return { revoked: answer } as never
+        return { revoked: answer, features: [] } as never
       },
     },
     clock,

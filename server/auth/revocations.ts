@@ -9,6 +9,7 @@
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 import { type Cluster, ClusterError, type RevokedTokens, reads } from '../../state-cluster/index.ts'
 import type { Tokens } from './auth.ts'
+import { EndedTokens } from './ended-tokens.ts'
 
 export interface RevocationsOptions {
   readonly cluster: Pick<Cluster, 'groups' | 'read'>
@@ -26,6 +27,7 @@ const lookEveryMs = 300
 
 export class Revocations {
   readonly #options: RevocationsOptions
+  readonly #ended: EndedTokens
   #known = ''
   /** The operator's token is to be looked at. */
   #isTokenDue = false
@@ -34,16 +36,18 @@ export class Revocations {
 
   constructor(options: RevocationsOptions) {
     this.#options = options
+    this.#ended = new EndedTokens(options.cluster, options.tokens)
   }
 
   /** Reads once; resolves when what was read is in force, or when nothing could be read. */
   async look(): Promise<void> {
-    const { cluster, fault } = this.#options
+    const { changed, cluster, fault } = this.#options
     const [groupId] = cluster.groups
     if (groupId === undefined) return
     try {
-      const { revoked } = await cluster.read(reads.house, { groupId })
-      await this.#apply(revoked)
+      const house = await cluster.read(reads.house, { groupId })
+      await this.#apply(house.revoked)
+      if (await this.#ended.catchUp(house)) changed()
     } catch (error) {
       if (!(error instanceof ClusterError)) fault(error, 'revocations')
     }

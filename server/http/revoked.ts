@@ -7,7 +7,8 @@
  * read or later than the new token.
  */
 import type { GroupId, SubjectId } from '../../protocol/ids.ts'
-import { type Cluster, type RevokedTokens, reads } from '../../state-cluster/index.ts'
+import { type Cluster, featureNameOf, type RevokedTokens, reads } from '../../state-cluster/index.ts'
+import { endedSessionMessage, type Identity, isEndedSession } from '../auth/auth.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { problemAnswer } from './answers.ts'
 
@@ -36,3 +37,20 @@ export function isRevoked(
 
 export const revokedAnswer = (): HttpAnswer =>
   problemAnswer('token_invalid', { detail: 'the token was revoked' })
+
+/** The time until which a buyer's sessions are ended, or 0. It is as fresh as `readRevoked`. */
+export async function readTokensValidAfter(cluster: Cluster, buyerId: SubjectId): Promise<number> {
+  const { features } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+  const isKept = features.some((feature) => featureNameOf(feature) === 'people')
+  return isKept ? await cluster.read(reads.tokensValidAfter, { buyerId }) : 0
+}
+
+/** Refuses a token that the first verification of its buyer's address has ended. */
+export async function refuseEndedSession(
+  cluster: Cluster,
+  identity: Identity,
+): Promise<HttpAnswer | undefined> {
+  return isEndedSession(identity, await readTokensValidAfter(cluster, identity.subject))
+    ? problemAnswer('token_invalid', { detail: endedSessionMessage })
+    : undefined
+}

@@ -54,6 +54,7 @@ import {
   requestOf,
   senderOf,
 } from './call-parts.ts'
+import type { EmailSignIn } from './email-sign-in.ts'
 import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
@@ -74,6 +75,7 @@ export interface RouteContext extends ReportContext, BackupContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly clock: Clock
+  readonly emailSignIn: EmailSignIn
   readonly logger: Logger
   /** Undefined if no mail server is configured. */
   readonly mailer: Mailer | undefined

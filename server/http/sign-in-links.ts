@@ -18,7 +18,7 @@ import { jsonAnswer, problemAnswer } from './answers.ts'
 import { identityOf } from './call-parts.ts'
 import { isPeopleOn, peopleOffAnswer } from './people-feature.ts'
 import { maySeePerson } from './person-access.ts'
-import { firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
+import { firstGroup, isRevoked, readRevoked, readTokensValidAfter, revokedAnswer } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 
 /** For a link that is opened on the spot, from a screen or a terminal. */
@@ -152,7 +152,8 @@ export async function redeemLink(
   const person = isGuest
     ? await cluster.read(reads.buyer, { buyerId: holder })
     : (await cluster.read(reads.invitedStaff, {})).find(({ id }) => id === holder)
-  if (isGuest && person === undefined) return undefined
+  if (isGuest && (person === undefined || issuedAtMs <= (await readTokensValidAfter(cluster, holder))))
+    return undefined
   if (issuerRole === 'seller' && (await isUsedElsewhere(cluster, issuer, holder))) return undefined
   const ttlSeconds = isGuest ? config.tokenTtlSeconds : staffSessionSeconds
   const { token } = await tokens.issue(holder, roles, ttlSeconds, startedMs)

@@ -19,6 +19,8 @@ import { outsideRoles, outsideSubject, roleMapping } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer } from './answers.ts'
+import type { EmailSignIn } from './email-sign-in.ts'
+import { isPeopleOn } from './people-feature.ts'
 import { awaitRevoked, firstGroup, isRevoked } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 import { linkHandlers, redeemLink, signInCodeMsMax } from './sign-in-links.ts'
@@ -30,13 +32,13 @@ interface SignInContext {
   readonly admission: Admission
   readonly clock: Clock
   readonly cluster: Cluster
+  readonly emailSignIn: EmailSignIn
   readonly logger: Logger
   readonly tokens: Tokens
 }
 
 export function signInHandlers(context: SignInContext) {
   const { oidcClientId, registrationOpen } = context.config
-  const noMail = () => problemAnswer('not_found', { detail: 'sign-in by e-mail is off' })
   return {
     showSignInMethods: async ({ cluster }) => {
       const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
@@ -44,13 +46,13 @@ export function signInHandlers(context: SignInContext) {
       return jsonAnswer(200, {
         registration: registrationOpen,
         oidc: oidcClientId !== undefined,
-        email: false,
+        email: context.config.smtpUrl !== undefined && (await isPeopleOn(cluster)),
         required,
         organisation: { ...(name !== undefined && { name }), timeZone },
       } satisfies SignInMethodsBody)
     },
-    startEmailSignIn: noMail,
-    finishEmailSignIn: noMail,
+    startEmailSignIn: (call, body) => context.emailSignIn.start(call, body),
+    finishEmailSignIn: (call, body) => context.emailSignIn.finish(call, body),
     ...linkHandlers(context),
     ...codeHandlers(context),
     ...oidcHandlers(context),

@@ -10,7 +10,14 @@ import type { ServerConfig } from '../config.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import { identityOf, invalid, propose, senderOf } from './call-parts.ts'
-import { awaitRevoked, firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
+import {
+  awaitRevoked,
+  firstGroup,
+  isRevoked,
+  readRevoked,
+  refuseEndedSession,
+  revokedAnswer,
+} from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 
 interface TokenContext {
@@ -65,6 +72,8 @@ async function renewToken({ clock, cluster, tokens, config }: TokenContext, call
     })
   const startedMs = clock.nowMs()
   if (isRevoked(await awaitRevoked(cluster), { subject, issuedAtMs })) return revokedAnswer()
+  const ended = await refuseEndedSession(cluster, identityOf(call))
+  if (ended !== undefined) return ended
   const lifeSeconds = Math.max(1, Math.floor((expiresAtMs - issuedAtMs) / 1000))
   const ttlSeconds = roles.includes('operator') ? lifeSeconds : Math.min(lifeSeconds, config.tokenTtlSeconds)
   const { token, expiresAtMs: until } = await tokens.issue(subject, roles, ttlSeconds, startedMs)

@@ -276,6 +276,7 @@ describe('the link on the wire', () => {
       paddles: { saleId: 'spring' as SaleId, after: 7, limit: 10 },
       joinedBidders: { groupId: group(2), staffId: 'sam' as SubjectId, bidderIds: ['bob' as SubjectId] },
       paddlesOfBidder: { groupId: group(2), bidderId: 'bob' as SubjectId, limit: 10 },
+      endedTokens: { fromMs: 5, after: 'key' },
       invitedStaff: {},
       isInOtherSales: { personId: 'bob' as SubjectId, sellerId: 'sam' as SubjectId },
       lotPaddles: { auctionId: 'spring:12A' as AuctionId, after: 7, limit: 10 },

@@ -34,6 +34,7 @@ import {
   retainedCodec,
 } from './contact.ts'
 import { AddressIndex, WatchIndex } from './directory.ts'
+import { formatEndedKey } from './ended-tokens.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
 import type { Mailboxes } from './mailboxes.ts'
 import type { Tags } from './tags.ts'
@@ -57,7 +58,6 @@ const row = record('buyer', {
   tokensValidAfterMs: added(count),
   watching: added(list(id<AuctionId>())),
   addedBy: added(id<SubjectId>()),
-  staffRole: added(text()),
   retained: added(retainedCodec),
 })
 
@@ -86,7 +86,6 @@ export class Buyer extends Stored {
   watching: readonly AuctionId[] | undefined = undefined
   /** The staff member who added this person. */
   addedBy: SubjectId | undefined = undefined
-  staffRole: string | undefined = undefined
   retained: RetainedDetails | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
@@ -137,7 +136,8 @@ export class Buyers {
   readonly ids = new OrderedSet<SubjectId>()
   readonly addresses = new AddressIndex()
   readonly watches = new WatchIndex()
-  readonly staff = new OrderedSet<SubjectId>()
+  /** Buyers with `tokensValidAfterMs`, by `formatEndedKey`. */
+  readonly ended = new OrderedSet<string>()
   /** Buyers with retained details. */
   readonly retained = new OrderedSet<SubjectId>()
   private readonly byId = new Map<SubjectId, Buyer>()
@@ -251,18 +251,14 @@ export class Buyers {
 
   /** Also keeps the buyer, because the ended tokens would work again if the record were forgotten. */
   endTokens(buyer: Buyer, untilMs: number): void {
-    buyer.tokensValidAfterMs = Math.max(buyer.tokensValidAfterMs ?? 0, untilMs)
+    this.setTokensValidAfter(buyer, Math.max(buyer.tokensValidAfterMs ?? 0, untilMs))
     this.keep(buyer)
   }
 
-  setStaffRole(buyer: Buyer, role: string | undefined): void {
-    buyer.staffRole = role
-    if (role === undefined) this.staff.delete(buyer.id)
-    else {
-      this.staff.add(buyer.id)
-      this.keep(buyer)
-    }
-    this.changes.touch(buyer)
+  private setTokensValidAfter(buyer: Buyer, untilMs: number): void {
+    this.ended.delete(formatEndedKey(buyer.tokensValidAfterMs ?? 0, buyer.id))
+    buyer.tokensValidAfterMs = untilMs
+    this.ended.add(formatEndedKey(untilMs, buyer.id))
   }
 
   retain(buyer: Buyer, details: RetainedDetails | undefined): void {
@@ -314,12 +310,10 @@ export class Buyers {
   remove(buyer: Buyer): void {
     this.releaseAddress(buyer)
     for (const auctionId of buyer.watching ?? []) this.watches.delete(auctionId, buyer.id)
-    this.staff.delete(buyer.id)
     Object.assign(buyer, {
       contact: undefined,
       watching: undefined,
       addedBy: undefined,
-      staffRole: undefined,
     })
     if (!buyer.isIdle) {
       this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)
@@ -367,7 +361,7 @@ export class Buyers {
       }))
       // A time ahead of the clock would end tokens that are yet to be issued.
       if (buyer.tokensValidAfterMs !== undefined)
-        buyer.tokensValidAfterMs = Math.min(buyer.tokensValidAfterMs, toMs)
+        this.setTokensValidAfter(buyer, Math.min(buyer.tokensValidAfterMs, toMs))
       this.changes.touch(buyer)
       if (buyer.madeMs === 0) continue
       const ageMs = Math.max(0, fromMs - buyer.madeMs)
@@ -386,7 +380,8 @@ export class Buyers {
     this.ids.add(buyer.id)
     this.addresses.add(buyer)
     for (const auctionId of buyer.watching ?? []) this.watches.add(auctionId, buyer.id)
-    if (buyer.staffRole !== undefined) this.staff.add(buyer.id)
+    if (buyer.tokensValidAfterMs !== undefined)
+      this.ended.add(formatEndedKey(buyer.tokensValidAfterMs, buyer.id))
     if (buyer.retained !== undefined) this.retained.add(buyer.id)
   }
 }

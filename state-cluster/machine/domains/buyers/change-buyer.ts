@@ -12,9 +12,9 @@ import { isValidContact } from './contact.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 
-export function changeBuyer({ atMs, state }: ApplyContext, command: ChangeBuyer): Reply {
+export function changeBuyer({ state }: ApplyContext, command: ChangeBuyer): Reply {
   const { buyers, limits } = state
-  const { endTokensAtMs, mailOptOut, name, onlyIfAddedBy, staffRole, vouchFor } = command
+  const { mailOptOut, name, onlyIfAddedBy, vouchFor } = command
   const buyer = buyers.getPresent(command.buyerId)
   const isName = name === undefined || (name.length > 0 && name.length <= limits.nameLengthMax)
   if (buyer === undefined || !isName || !isValidContact(command)) return refuse('terms_invalid')
@@ -27,8 +27,6 @@ export function changeBuyer({ atMs, state }: ApplyContext, command: ChangeBuyer)
   buyers.changeContact(buyer, command)
   if (mailOptOut !== undefined) buyers.setMailOptOut(buyer, mailOptOut)
   if (vouchFor !== undefined) buyers.vouch(buyer)
-  if (staffRole !== undefined) buyers.setStaffRole(buyer, staffRole === '' ? undefined : staffRole)
-  if (endTokensAtMs !== undefined) buyers.endTokens(buyer, Math.max(atMs, endTokensAtMs))
   return done
 }
 

@@ -81,10 +81,6 @@ export const changeBuyer = variant('change_buyer', 37, {
   vouchFor: added(text()),
   /** `state_changed` unless this staff member added the buyer, and the buyer has never signed in with a code. */
   onlyIfAddedBy: added(id<SubjectId>()),
-  /** Makes the buyer a staff member, who is kept. Empty: no longer staff. */
-  staffRole: added(text(32)),
-  /** The server's time. Ends the tokens issued until then, or until the entry's timestamp if that is later. */
-  endTokensAtMs: added(count),
 })
 
 /** The buyer is never displaced or forgotten from now on. Idempotent. */
@@ -97,7 +93,7 @@ const signInCode = {
   codeHash: text(128),
 }
 
-/** Replaces the pending code of an address. A retry with the same hash counts once. */
+/** Adds a code for an address; previous ones work until they expire. A retry with the same hash counts once. */
 export const setSignInCode = variant('set_sign_in_code', 39, signInCode)
 
 export const trySignInCode = variant('try_sign_in_code', 40, {

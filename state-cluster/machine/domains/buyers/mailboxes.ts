@@ -5,7 +5,7 @@
  * Unknown addresses get a row too, so the limits do not show which addresses are known. The key is the address's SHA-256.
  * Source: docs/reference/spec.md BUYER9, BUYER10.
  */
-import { count, id, list, optional, type Plain, record, text } from '../../../../lib/wire/codec.ts'
+import { count, id, list, optional, type Plain, pair, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { sha256 } from '../../../../protocol/sha256.ts'
 import { type Changes, Stored } from '../../changes.ts'
@@ -22,6 +22,7 @@ const row = record('mailbox', {
   lastAttemptId: text(),
   usedBy: optional(id<SubjectId>()),
   requestedMs: list(count),
+  earlier: list(pair(text(), count)),
 })
 
 export class Mailbox extends Stored {
@@ -38,6 +39,8 @@ export class Mailbox extends Stored {
   usedBy: SubjectId | undefined = undefined
   /** When codes were requested in the last day, since the last sign-in. */
   requestedMs: readonly number[] = []
+  /** Hashes and times of previous codes that still work, so that nobody can cancel a code by requesting another. */
+  earlier: readonly (readonly [string, number])[] = []
 
   constructor(key: string) {
     super()
@@ -96,8 +99,11 @@ export class Mailboxes {
     this.changes.load(mailbox)
   }
 
-  /** Replaces the pending code. */
-  setCode(email: string, code: Pick<Mailbox, 'codeHash' | 'setAtMs' | 'lastClaim' | 'requestedMs'>): void {
+  /** Sets the latest code, with a new allowance of attempts. */
+  setCode(
+    email: string,
+    code: Pick<Mailbox, 'codeHash' | 'setAtMs' | 'lastClaim' | 'requestedMs' | 'earlier'>,
+  ): void {
     const key = computeKey(email)
     const mailbox = this.byKey.get(key) ?? this.gone.get(key) ?? new Mailbox(key)
     this.gone.delete(key)
@@ -138,6 +144,7 @@ export class Mailboxes {
       this.byAge.delete(mailbox.ageKey)
       mailbox.setAtMs = move(mailbox.setAtMs)
       mailbox.requestedMs = mailbox.requestedMs.map(move)
+      mailbox.earlier = mailbox.earlier.map(([hash, ms]) => [hash, move(ms)])
       this.byAge.add(mailbox.ageKey)
       this.changes.touch(mailbox)
     }

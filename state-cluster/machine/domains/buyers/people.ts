@@ -23,6 +23,7 @@ import { mergeAfter } from '../../ordered-set.ts'
 import { readLimit, readOfGroup } from '../../read.ts'
 import type { Buyer } from './buyers.ts'
 import { dropEmpty, emailStatusCodec, languageCodec } from './contact.ts'
+import { endedTokens } from './ended-tokens.ts'
 import { chooseAccount } from './sign-in-codes.ts'
 
 /** A search looks at this many records and then returns, so that it does not delay bids. */
@@ -45,18 +46,17 @@ const personCodec = message('person', {
   tokensValidAfterMs: count,
   /** The staff member who added this person. */
   addedBy: optional(id<SubjectId>()),
-  staffRole: optional(text()),
   /** The buyer was removed, and these details remain only to collect an unpaid purchase. Do not contact them. */
   isRetained: optional(mark),
 })
 export type PersonView = ValueOf<typeof personCodec>
 
 function viewPerson(buyer: Buyer): PersonView {
-  const { addedBy, contact, hasBid, id, isKept = false, name, staffRole, tokensValidAfterMs = 0 } = buyer
+  const { addedBy, contact, hasBid, id, isKept = false, name, tokensValidAfterMs = 0 } = buyer
   const { claim: _, mailOptOut = false, ...details } = contact ?? {}
   const account = { id, hasBid, isKept, tokensValidAfterMs }
   if (buyer.isRemoved) return { ...account, name, ...buyer.retained, mailOptOut: true, isRetained: true }
-  return dropEmpty<PersonView>({ ...account, name, ...details, mailOptOut, addedBy, staffRole })
+  return dropEmpty<PersonView>({ ...account, name, ...details, mailOptOut, addedBy })
 }
 
 function viewPeople({ buyers }: DomainState, ids: readonly SubjectId[], withRetained = false): PersonView[] {
@@ -127,15 +127,6 @@ const searchPeople = readOfGroup({
   },
 })
 
-/** People with a staff role, by id. */
-const staff = readOfGroup({
-  code: 38,
-  args: record('staff', pageArgs),
-  answer: list(personCodec),
-  scope,
-  run: ({ state }, { after, limit }) => viewPeople(state, mergeAfter([state.buyers.staff], after, limit)),
-})
-
 /** Buyers whose erasure is not finished, by id. */
 const retainedBuyers = readOfGroup({
   code: 39,
@@ -190,7 +181,7 @@ export const peopleReads = {
   people,
   peopleByEmail,
   searchPeople,
-  staff,
+  endedTokens,
   retainedBuyers,
   tokensValidAfter,
   watchList,

@@ -11,6 +11,7 @@ import type { Buyer } from './buyers.ts'
 import type { SetSignInCode, TrySignInCode } from './commands.ts'
 import { dropEmpty, isValidContact } from './contact.ts'
 import { claimOf } from './directory.ts'
+import type { Mailbox } from './mailboxes.ts'
 
 const hourMs = 3_600_000
 const dayMs = 24 * hourMs
@@ -29,11 +30,23 @@ export function setSignInCode({ atMs, state }: ApplyContext, { codeHash, email }
     )
     if (freeAtMs > atMs) return { ...refuse('limit_exceeded'), closesAt: freeAtMs }
     const lastClaim = buyers.addresses.lastClaim(email)
-    mailboxes.setCode(email, { codeHash, setAtMs: atMs, lastClaim, requestedMs: [...earlier, atMs] })
+    const requestedMs = [...earlier, atMs]
+    // A used code ends the others. With no claim, the previous codes were never mailed, or a restore made them void.
+    const isPending = mailbox !== undefined && mailbox.usedBy === undefined && mailbox.lastClaim > 0
+    const stillValid =
+      isPending && mailbox.attempts < limits.codeAttemptsMax
+        ? listCodes(mailbox, atMs - limits.codeLifeMs)
+        : []
+    mailboxes.setCode(email, { codeHash, setAtMs: atMs, lastClaim, requestedMs, earlier: stillValid })
     sweep(state, atMs)
   }
   const buyer = chooseAccount(buyers.addresses.claimants(email), undefined)
   return { ok: true, type: 'code_set', ...(buyer !== undefined && { buyerId: buyer.id }) }
+}
+
+/** The hashes and times of the codes that were set after `sinceMs`. */
+function listCodes({ codeHash, earlier, setAtMs }: Mailbox, sinceMs: number): Mailbox['earlier'] {
+  return [...earlier, [codeHash, setAtMs] as const].filter(([, ms]) => ms > sinceMs)
 }
 
 function sweep({ limits, mailboxes }: DomainState, atMs: number): void {
@@ -51,7 +64,7 @@ export function trySignInCode(context: ApplyContext, command: TrySignInCode): Re
   const { attemptId, callerId, codeHash, email } = command
   const mailbox = isValidContact({ email }) ? mailboxes.get(email) : undefined
   if (mailbox === undefined || atMs >= mailbox.setAtMs + limits.codeLifeMs) return reportAttempt(undefined)
-  const isRight = mailbox.codeHash === codeHash
+  const isRight = listCodes(mailbox, atMs - limits.codeLifeMs).some(([hash]) => hash === codeHash)
   const reachable = (): Buyer[] =>
     buyers.addresses.claimants(email).filter((buyer) => claimOf(buyer) <= mailbox.lastClaim)
   if (mailbox.lastAttemptId === attemptId)

@@ -1,0 +1,89 @@
+/** Mails sign-in codes in the background, a few at a time, and retries temporary failures. No code is stored or logged. */
+import { setMaxListeners } from 'node:events'
+import { layOutMail, type MailLanguage } from '../../lib/mail/layout.ts'
+import { type Mail, MailError, type Mailer } from '../../lib/mail/mailer.ts'
+import { type Clock, sleep } from '../../lib/runtime/clock.ts'
+import type { Logger } from '../../lib/runtime/logger.ts'
+import { Semaphore } from '../../lib/runtime/semaphore.ts'
+
+/** Mail providers limit the connections of one sender. */
+const connections = 8
+const codeMailsWaitingMax = 2_000
+const retryDelaysMs = [2_000, 15_000, 60_000]
+
+export interface CodeMessage {
+  readonly to: string
+  readonly code: string
+  readonly lifeMs: number
+  readonly language: MailLanguage
+  readonly organisation: string | undefined
+}
+
+/** There is no greeting, because anyone can register someone else's address under any name. */
+const texts = {
+  en: (minutes: number) => ({
+    subject: 'Your sign-in code',
+    before: `Enter this code to confirm your address and sign in. It works once, within ${minutes} minutes.`,
+    after: 'Do not share the code with anyone. If you did not ask for it, you can ignore this message.',
+  }),
+  es: (minutes: number) => ({
+    subject: 'Tu código de acceso',
+    before: `Introduce este código para confirmar tu dirección e iniciar sesión. Sirve una vez, durante ${minutes} minutos.`,
+    after: 'No compartas el código con nadie. Si no lo has pedido, puedes ignorar este mensaje.',
+  }),
+}
+
+function composeMail({ code, language, lifeMs, organisation, to }: CodeMessage): Mail {
+  const { subject, before, after } = texts[language](Math.round(lifeMs / 60_000))
+  const blocks = [before, { code }, after]
+  return { ...layOutMail({ language, organisation, subject, blocks }), to, fromName: organisation }
+}
+
+export class CodeMail {
+  readonly #mailer: Mailer
+  readonly #clock: Clock
+  readonly #logger: Logger
+  readonly #slots = new Semaphore(connections)
+  readonly #stop = new AbortController()
+
+  constructor(mailer: Mailer, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
+    this.#mailer = mailer
+    this.#clock = clock
+    this.#logger = logger
+    setMaxListeners(0, this.#stop.signal)
+  }
+
+  /** Never rejects: a message that is given up is logged. */
+  async send(message: CodeMessage): Promise<void> {
+    const { signal } = this.#stop
+    const expiresMs = this.#clock.monotonicMs() + message.lifeMs
+    for (let attempt = 0; ; attempt++) {
+      try {
+        return await this.#sendOnce(message, expiresMs)
+      } catch (error) {
+        const delayMs = retryDelaysMs[attempt]
+        if (signal.aborted) return
+        if (delayMs === undefined || !(error instanceof MailError && error.retryable))
+          return this.#logger.warn('sign_in_code_not_sent', { reason: (error as Error).message })
+        await sleep(this.#clock, delayMs, signal)
+      }
+    }
+  }
+
+  close(): void {
+    this.#stop.abort()
+  }
+
+  async #sendOnce(message: CodeMessage, expiresMs: number): Promise<void> {
+    const { signal } = this.#stop
+    if (this.#slots.waiting >= codeMailsWaitingMax) throw new MailError('Too many codes are waiting.', false)
+    if (!(await this.#slots.take(signal))) return
+    try {
+      if (this.#clock.monotonicMs() >= expiresMs)
+        throw new MailError('The code expired while waiting.', false)
+      await this.#mailer.send(composeMail(message), signal)
+    } finally {
+      this.#slots.give()
+    }
+  }
+}
