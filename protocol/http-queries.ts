@@ -97,7 +97,14 @@ export const httpQueries = {
     after: afterNumber,
     limit,
   }),
-  sales: z.object({ after: after(/^\d{1,5}\.[\w.@-]{0,160}$/), limit }),
+  sales: z.object({
+    staffed: z
+      .literal('true', { error: 'must be true' })
+      .exactOptional()
+      .describe('Only sales on which the caller may work, as their seller or auctioneer or as an operator'),
+    after: after(/^\d{1,5}\.[\w.@-]{0,160}$/),
+    limit,
+  }),
   lots: z.object({ after: after(lotNumberShape, 'must be the number of a lot'), limit }),
   purchases: z.object({
     paddle: numeral(0, Number.MAX_SAFE_INTEGER).exactOptional().describe('Only lots bought by this paddle'),

@@ -113,8 +113,10 @@ async function createSale(
 }
 
 /** Sales of all groups, one group after the other: `GROUP.PLACE` is the cursor. */
-async function listSales(cluster: Cluster, { query }: Call<HttpQueryOf<'sales'>>): Promise<HttpAnswer> {
-  const { after: cursor = '0.', limit } = query
+async function listSales(cluster: Cluster, call: Call<HttpQueryOf<'sales'>>): Promise<HttpAnswer> {
+  const { after: cursor = '0.', limit, staffed } = call.query
+  const isWanted = (sale: SaleView): boolean =>
+    staffed === undefined || (call.identity !== undefined && holds(call, sale))
   const dot = cursor.indexOf('.')
   const group = cursor.slice(0, dot)
   const sales: SaleBody[] = []
@@ -123,7 +125,7 @@ async function listSales(cluster: Cluster, { query }: Call<HttpQueryOf<'sales'>>
     const left = limit - sales.length
     if (left === 0) return jsonAnswer(200, { sales, next: `${groupId}.` } satisfies SalesBody)
     const page = await cluster.read(reads.sales, { groupId, limit: left, ...(after !== '' && { after }) })
-    sales.push(...page.sales.map(saleBody))
+    sales.push(...page.sales.filter(isWanted).map(saleBody))
     if (page.next !== undefined)
       return jsonAnswer(200, { sales, next: `${groupId}.${page.next}` } satisfies SalesBody)
     after = ''

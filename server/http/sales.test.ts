@@ -23,6 +23,18 @@ async function newSale(terms: object = {}): Promise<string> {
 const lotTerms = { title: 'A clock', openingBid: 10_000, durationMs: 600_000 }
 
 describe('sales over HTTP', () => {
+  test('staffed=true lists a sale only for its seller, its auctioneers and operators', async () => {
+    const id = await newSale({ auctioneers: ['clara'] })
+    const isListed = async (token?: string) => {
+      const { body } = await house.ask('/sales?staffed=true', token === undefined ? {} : { token })
+      return (body['sales'] as { id: string }[]).some((sale) => sale.id === id)
+    }
+    for (const token of [seller, await house.tokenFor('clara', 'seller'), house.operatorToken])
+      expect(await isListed(token)).toBe(true)
+    for (const token of [await house.tokenFor('otto', 'seller'), ann, undefined])
+      expect(await isListed(token)).toBe(false)
+  })
+
   test('a lot with revealForMs is refused with a message that names the field', async () => {
     const lot = { ...lotTerms, lot: '1', format: 'vickrey', formatTerms: { revealForMs: 60_000 } }
     expect(await post(`/sales/${await newSale()}/lots`, seller, lot)).toMatchObject({
