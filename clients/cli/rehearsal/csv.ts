@@ -2,7 +2,7 @@
  * Reads CSV for verbs that stop at the first fault.
  * Invariant: a fault names its file and line. Source: RFC 4180.
  */
-import { type CsvRecord, csvLines } from '../../core/catalogue/csv.ts'
+import { type CsvRecord, csvLines } from '../../core/tables/csv.ts'
 import { usageFailure } from '../failure.ts'
 
 export type { CsvRecord }

@@ -16,7 +16,7 @@ import {
   requiredColumns,
   termColumns,
 } from './columns.ts'
-import { type CsvRecord, csvLines } from './csv.ts'
+import { type CsvRecord, csvLines } from '../tables/csv.ts'
 import { type Cell, itemOf } from './lot-cells.ts'
 
 /** The file is not a catalogue at all. */

@@ -23,10 +23,22 @@ const tooLong = `the line is longer than ${recordLengthMax} characters`
 /** Reads records one by one. After a fault it continues with the next line. */
 export function* csvLines(text: string): Generator<CsvRecord | CsvFault> {
   const { separator, start } = separatorOf(text)
+  for (const read of readRecords(text, start, { separator, allowsBareQuotes: false }))
+    if ('fault' in read || read.fields.length > 1 || read.fields[0] !== '') yield read
+}
+
+interface Dialect {
+  readonly separator: string
+  /** Accepts what people type by hand: a quote inside an unquoted field (`12" vase`), and spaces around a quoted field. */
+  readonly allowsBareQuotes: boolean
+}
+
+/** Reads every record from offset `start`, empty lines included. A `start` above 0 skips exactly one line. */
+export function* readRecords(text: string, start: number, dialect: Dialect): Generator<CsvRecord | CsvFault> {
   let at = start
   let line = start === 0 ? 1 : 2
   while (at < text.length) {
-    const read = recordAt(text, at, line, separator)
+    const read = recordAt(text, at, line, dialect)
     if ('fault' in read) {
       yield read
       const end = text.indexOf('\n', at)
@@ -34,8 +46,7 @@ export function* csvLines(text: string): Generator<CsvRecord | CsvFault> {
       line += 1
       continue
     }
-    const { fields } = read
-    if (fields.length > 1 || fields[0] !== '') yield { line, fields }
+    yield { line, fields: read.fields }
     at = read.nextAt
     line = read.nextLine
   }
@@ -48,12 +59,14 @@ interface ReadRecord {
 }
 
 /** A fault is named by the line on which the record began: a quote that was never closed makes it end far below. */
-function recordAt(text: string, from: number, line: number, separator: string): ReadRecord | CsvFault {
+function recordAt(text: string, from: number, line: number, dialect: Dialect): ReadRecord | CsvFault {
+  const { separator, allowsBareQuotes } = dialect
   const fields: string[] = []
   let at = from
   let nextLine = line + 1
   const limit = from + recordLengthMax
   for (;;) {
+    while (allowsBareQuotes && text[at] === ' ') at += 1
     if (text[at] === '"') {
       const end = quotedEnd(text, at)
       if (end === undefined) return { line, fault: 'a quoted field is not closed' }
@@ -62,12 +75,13 @@ function recordAt(text: string, from: number, line: number, separator: string): 
       fields.push(field)
       nextLine += field.split('\n').length - 1
       at = end + 1
+      while (allowsBareQuotes && text[at] === ' ') at += 1
     } else {
       let end = at
       while (end < text.length && end <= limit && text[end] !== separator && text[end] !== '\n') end += 1
       if (end > limit) return { line, fault: tooLong }
       const field = text.slice(at, end).replace(/\r$/, '')
-      if (field.includes('"')) return { line, fault: 'a quote in a field that is not quoted' }
+      if (!allowsBareQuotes && field.includes('"')) return { line, fault: 'a quote in a field that is not quoted' }
       fields.push(field)
       at = end
     }

@@ -1,0 +1,90 @@
+/**
+ * Reads a table from the bytes of an .xlsx or CSV file, in Node and in browsers.
+ *
+ * The content decides the format, because file names often lie. Import this module on demand; it loads the workbook
+ * libraries only when it is given a workbook.
+ */
+import { readCsvSheet } from './csv-sheet.ts'
+import { decodeTable } from './decode.ts'
+import { buildTable, findHeader, type IsHeading } from './header.ts'
+import {
+  type Notice,
+  quote,
+  type Sheet,
+  SizeLimit,
+  type Table,
+  TableError,
+  tableBytesMax,
+  tooManyRows,
+} from './table.ts'
+
+/** What the user can say about a file. */
+export interface FileOptions {
+  /** The encoding of a CSV file, as a WHATWG label. A byte-order mark overrides it. Default: detected. */
+  readonly encoding?: string | undefined
+  /** The sheet of a workbook. Default: the first visible one with the most known headings. */
+  readonly sheet?: string | undefined
+}
+
+interface TableOptions extends FileOptions {
+  /** Whether the caller knows this heading. It is used to find the header, the separator and the sheet. */
+  readonly isHeading: IsHeading
+  /** Filled rows below the header. */
+  readonly rowsMax: number
+}
+
+const signatures: readonly (readonly [start: string, message: string])[] = [
+  [
+    '\xD0\xCF\x11\xE0',
+    'this is an old Excel workbook (.xls), or one with a password: save it as .xlsx without a password, or as CSV',
+  ],
+  ['%PDF-', 'this is a PDF file: use the spreadsheet that it was made from, saved as .xlsx or CSV'],
+  ['{\\rtf', 'this is a formatted document: copy its table into a spreadsheet, and save that as .xlsx or CSV'],
+  ['\x1F\x8B', 'this is a compressed file: unpack it first'],
+]
+
+/** Rejects with `TableError`. */
+export async function readTable(bytes: Uint8Array, options: TableOptions): Promise<Table> {
+  const { isHeading, rowsMax } = options
+  const { sheets, notices } = await readSheets(bytes, options)
+  const filled = sheets.flatMap((sheet) => {
+    const header = findHeader(sheet.rows, isHeading)
+    return header === undefined ? [] : [{ sheet, header }]
+  })
+  const [best, ...others] = filled.sort(
+    (a, b) => Number(a.sheet.isHidden) - Number(b.sheet.isHidden) || b.header.known - a.header.known,
+  )
+  if (best === undefined) throw new TableError('empty', `the ${options.sheet === undefined ? 'file' : 'sheet'} is empty`)
+  const table = buildTable(best.sheet, best.header)
+  if (table.rows.length > rowsMax) throw tooManyRows(rowsMax)
+  const otherSheets = others.map(({ sheet }) => sheet.name ?? '')
+  const skipped = otherSheets.map((value): Notice => {
+    const message = `only sheet ${quote(table.sheet ?? '')} was read, but sheet ${quote(value)} also has data`
+    return { code: 'sheet_skipped', message, value }
+  })
+  return { ...table, otherSheets, notices: [...notices, ...skipped, ...table.notices] }
+}
+
+async function readSheets(
+  bytes: Uint8Array,
+  { encoding, isHeading, rowsMax, sheet }: TableOptions,
+): Promise<{ sheets: readonly Sheet[]; notices: readonly Notice[] }> {
+  if (bytes.length > tableBytesMax)
+    throw new TableError('too_large', `the file is larger than ${tableBytesMax / 2 ** 20} MB: save only the table that you need`)
+  const limit = new SizeLimit(rowsMax)
+  const start = String.fromCharCode(...bytes.subarray(0, 8))
+  if (start.startsWith('PK\x03\x04')) {
+    const { readWorkbook } = await import('./workbook.ts')
+    return { sheets: readWorkbook(bytes, limit, sheet), notices: [] }
+  }
+  for (const [signature, message] of signatures)
+    if (start.startsWith(signature)) throw new TableError('unsupported_format', message)
+  const { text, notices } = decodeTable(bytes, encoding)
+  if (/^\s*<(\?xml|!doctype|html|table|meta)\b/i.test(text.slice(0, 1024)))
+    throw new TableError(
+      'unsupported_format',
+      'this is a web page or an XML file: open it in your spreadsheet program and save it as .xlsx or CSV',
+    )
+  if (sheet !== undefined) throw new TableError('sheet_not_found', 'this is a CSV file, which has no sheets')
+  return { sheets: [readCsvSheet(text, isHeading, limit)], notices }
+}

@@ -1,0 +1,115 @@
+/**
+ * Streams the XML parts of a workbook's ZIP container.
+ *
+ * A part is inflated and parsed in small steps and never held whole, so a file that expands to gigabytes is refused early.
+ */
+import { Inflate, Unzip, UnzipPassThrough } from 'fflate'
+import { Parser } from 'saxen'
+import { createDecoder } from './decode.ts'
+import { TableError } from './table.ts'
+
+/** All parts that are read, together. A catalogue of 10,000 lots in 30 columns needs about a quarter of this. */
+const expandedBytesMax = 64 * 1024 * 1024
+/** Deflate expands at most about 1,000 times, so one step yields at most 4 MB. */
+const stepBytes = 4096
+const deflate = 8
+
+/** Names have no namespace prefix. */
+export interface XmlVisitor {
+  open(name: string, attribute: (name: string) => string | undefined): void
+  close?(name: string): void
+  text?(text: string): void
+}
+
+interface Part {
+  readonly isDeflated: boolean
+  /** What the file claims, if anything. */
+  readonly size: number | undefined
+  readonly chunks: Uint8Array[]
+}
+
+/** Hands over deflated data as it is, so that only the parts that are needed get inflated. */
+class KeepDeflated extends UnzipPassThrough {
+  static override compression = deflate
+}
+
+const localName = (name: string): string => name.slice(name.indexOf(':') + 1)
+
+const tooLarge = (): TableError =>
+  new TableError(
+    'too_large',
+    `the workbook expands to more than ${expandedBytesMax / 2 ** 20} MB: copy only the table that you need into a new file`,
+  )
+
+export class WorkbookParts {
+  readonly #parts = new Map<string, Part>()
+  #expandedBytes = 0
+
+  constructor(bytes: Uint8Array) {
+    const archive = new Unzip((file) => {
+      const part: Part = { isDeflated: file.compression === deflate, size: file.originalSize, chunks: [] }
+      this.#parts.set(file.name.replaceAll('\\', '/').toLowerCase(), part)
+      file.ondata = (error, chunk) => {
+        if (error) throw error
+        part.chunks.push(chunk)
+      }
+      file.start()
+    })
+    archive.register(KeepDeflated)
+    archive.push(bytes, true)
+  }
+
+  get paths(): readonly string[] {
+    return [...this.#parts.keys()]
+  }
+
+  /** Returns false if there is no such part. */
+  visit(path: string, visitor: XmlVisitor): boolean {
+    const part = this.#parts.get(path.toLowerCase())
+    if (part === undefined) return false
+    if (this.#expandedBytes + (part.size ?? 0) > expandedBytesMax) throw tooLarge()
+    const parser = createParser(visitor)
+    const decoder = createDecoder('utf-8')
+    const parse = (bytes: Uint8Array): void => {
+      this.#expandedBytes += bytes.length
+      if (this.#expandedBytes > expandedBytesMax) throw tooLarge()
+      parser.write(decoder.decode(bytes, { stream: true }))
+    }
+    const inflate = new Inflate(parse)
+    for (const chunk of part.chunks)
+      for (let at = 0; at < chunk.length; at += stepBytes) {
+        const step = chunk.subarray(at, at + stepBytes)
+        if (part.isDeflated) inflate.push(step)
+        else parse(step)
+      }
+    parser.end()
+    return true
+  }
+}
+
+/** The parser's own decoder cuts character references to 16 bits, which breaks emoji and rare Han characters. */
+const decodeWith = (decode: (text: string) => string, text: string): string =>
+  decode(
+    text.replace(/&#(x[\da-f]{5,6}|\d{5,7});/gi, (whole, code: string) =>
+      Number(`0${code}`) > 0xffff ? String.fromCodePoint(Number(`0${code}`)) : whole,
+    ),
+  )
+
+function createParser(visitor: XmlVisitor): Parser {
+  const parser = new Parser()
+  parser.on('error', (error) => {
+    throw error
+  })
+  parser.on('openTag', (name, readAttributes, decode) =>
+    visitor.open(localName(name), (wanted) => {
+      const attributes = readAttributes()
+      const key = wanted in attributes ? wanted : Object.keys(attributes).find((one) => localName(one) === wanted)
+      const value = key === undefined ? undefined : attributes[key]
+      return value === undefined ? undefined : decodeWith(decode, value)
+    }),
+  )
+  parser.on('closeTag', (name) => visitor.close?.(localName(name)))
+  parser.on('text', (text, decode) => visitor.text?.(decodeWith(decode, text)))
+  parser.on('cdata', (text) => visitor.text?.(text))
+  return parser
+}

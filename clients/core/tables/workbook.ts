@@ -1,0 +1,231 @@
+/**
+ * Reads the sheets of an .xlsx workbook. Formulas give the results that were saved with them.
+ *
+ * Source: ECMA-376 part 1, section 18.
+ */
+import { type Cell, quote, type Row, type Sheet, type SizeLimit, TableError } from './table.ts'
+import { type NumberReader, readNumberStyles, readPlainNumber } from './workbook-numbers.ts'
+import { WorkbookParts, type XmlVisitor } from './workbook-parts.ts'
+
+const saveAgain = 'open it in your spreadsheet program and save it as .xlsx or CSV'
+
+interface SheetEntry {
+  readonly name: string
+  readonly isHidden: boolean
+  readonly path: string
+}
+
+/** Reads every sheet, or only the one named `wanted`. */
+export function readWorkbook(bytes: Uint8Array, limit: SizeLimit, wanted?: string): readonly Sheet[] {
+  try {
+    const parts = new WorkbookParts(bytes)
+    const { entries, is1904, pathOf } = readIndex(parts)
+    const styles = readNumberStyles(parts, pathOf('styles'), is1904)
+    // The sheets come first, so that one with too many rows is refused before all its texts are in memory.
+    const sheets = chooseEntries(entries, wanted).map((entry) => {
+      const reader = new SheetReader(styles, limit)
+      if (!parts.visit(entry.path, reader)) throw new Error('a sheet is missing')
+      return { entry, reader }
+    })
+    const used = new Set(sheets.flatMap(({ reader }) => reader.sharedIndexes))
+    const strings = readSharedStrings(parts, pathOf('sharedStrings'), used)
+    return sheets.map(({ entry: { name, isHidden }, reader }) => ({ name, isHidden, rows: reader.finish(strings) }))
+  } catch (error) {
+    if (error instanceof TableError) throw error
+    throw new TableError('damaged', `the workbook is damaged or incomplete: ${saveAgain}`)
+  }
+}
+
+function chooseEntries(entries: readonly SheetEntry[], wanted: string | undefined): readonly SheetEntry[] {
+  if (wanted === undefined) return entries
+  const found = entries.find(({ name }) => name.trim().toLowerCase() === wanted.trim().toLowerCase())
+  if (found !== undefined) return [found]
+  const names = entries.map(({ name }) => quote(name)).join(', ')
+  throw new TableError('sheet_not_found', `there is no sheet ${quote(wanted)}; the workbook has ${names}`)
+}
+
+function refuseOtherArchive(paths: readonly string[]): never {
+  const refuse = (message: string): never => {
+    throw new TableError('unsupported_format', message)
+  }
+  if (paths.includes('content.xml')) refuse(`this is an OpenDocument file (.ods): ${saveAgain}`)
+  if (paths.some((path) => path.endsWith('.iwa') || path.endsWith('index.zip')))
+    refuse('this is a Numbers file: in Numbers, choose File > Export To > Excel')
+  if (paths.includes('xl/workbook.bin')) refuse(`this is a binary workbook (.xlsb): ${saveAgain}`)
+  if (paths.includes('word/document.xml')) refuse('this is a Word document: copy its table into a spreadsheet')
+  return refuse('this is a ZIP archive and not a workbook: unpack it, and choose the .xlsx or CSV file in it')
+}
+
+function readIndex(parts: WorkbookParts): {
+  entries: readonly SheetEntry[]
+  is1904: boolean
+  pathOf: (type: string) => string
+} {
+  const main = parts.paths.find((path) => /^xl\/workbook\d*\.xml$/.test(path)) ?? refuseOtherArchive(parts.paths)
+  const byId = new Map<string | undefined, string>()
+  const byType = new Map<string | undefined, string>()
+  parts.visit(`xl/_rels/${main.slice('xl/'.length)}.rels`, {
+    open(name, attribute) {
+      if (name !== 'Relationship') return
+      const target = attribute('Target') ?? ''
+      const path = target.startsWith('/') ? target.slice(1) : `xl/${target}`
+      byId.set(attribute('Id'), path)
+      byType.set(attribute('Type')?.split('/').at(-1), path)
+    },
+  })
+  const entries: SheetEntry[] = []
+  let is1904 = false
+  parts.visit(main, {
+    open(name, attribute) {
+      if (name === 'workbookPr') is1904 ||= isTrue(attribute('date1904'))
+      if (name !== 'sheet') return
+      const isHidden = (attribute('state') ?? 'visible') !== 'visible'
+      entries.push({ name: attribute('name') ?? '', isHidden, path: byId.get(attribute('id')) ?? '' })
+    },
+  })
+  return { entries, is1904, pathOf: (type) => byType.get(type) ?? `xl/${type}.xml` }
+}
+
+const isTrue = (value: string | undefined): boolean => value === '1' || value === 'true'
+
+/** Collects the text of a value or of a string's runs, without phonetic guides. */
+class TextCollector {
+  #text = ''
+  #isInText = false
+  #isInGuide = false
+
+  toggle(name: string, isOpen: boolean): void {
+    if (name === 'rPh') this.#isInGuide = isOpen
+    else if (name === 't' || name === 'v') this.#isInText = isOpen
+  }
+
+  add(text: string): void {
+    if (this.#isInText && !this.#isInGuide) this.#text += text
+  }
+
+  /** Returns the text so far, and starts again. */
+  take(): string {
+    const text = this.#text
+    this.#text = ''
+    return text
+      .replace(/_x([\dA-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
+      .replace(/\r+\n?/g, '\n')
+      .trim()
+  }
+}
+
+function readSharedStrings(parts: WorkbookParts, path: string, used: ReadonlySet<number>): Map<number, string> {
+  const strings = new Map<number, string>()
+  const collector = new TextCollector()
+  let index = 0
+  parts.visit(path, {
+    open: (name) => collector.toggle(name, true),
+    text: (text) => collector.add(text),
+    close(name) {
+      collector.toggle(name, false)
+      if (name !== 'si') return
+      const text = collector.take()
+      if (used.has(index)) strings.set(index, text)
+      index += 1
+    },
+  })
+  return strings
+}
+
+/** `B7` is column 1 and row 7. */
+function parseReference(reference: string | undefined): { column: number; row: number } | undefined {
+  const [, letters, digits] = /^([A-Z]{1,3})(\d{1,7})$/.exec(reference ?? '') ?? []
+  if (letters === undefined) return undefined
+  const column = [...letters].reduce((sum, letter) => sum * 26 + letter.charCodeAt(0) - 64, 0) - 1
+  return { column, row: Number(digits) }
+}
+
+interface RawRow {
+  readonly number: number
+  readonly isHidden: boolean
+  /** A number is an index into the shared strings. */
+  readonly cells: (Cell | number | undefined)[]
+}
+
+class SheetReader implements XmlVisitor {
+  readonly sharedIndexes: number[] = []
+  readonly #styles: readonly NumberReader[]
+  readonly #limit: SizeLimit
+  readonly #collector = new TextCollector()
+  readonly #rows: RawRow[] = []
+  readonly #merges: { column: number; top: number; bottom: number }[] = []
+  #row: RawRow = { number: 0, isHidden: false, cells: [] }
+  #cell = { column: -1, type: 'n', style: 0, hasFormula: false }
+
+  constructor(styles: readonly NumberReader[], limit: SizeLimit) {
+    this.#styles = styles
+    this.#limit = limit
+  }
+
+  open(name: string, attribute: (name: string) => string | undefined): void {
+    if (name === 'c') {
+      const column = parseReference(attribute('r'))?.column ?? this.#cell.column + 1
+      this.#cell = { column, type: attribute('t') ?? 'n', style: Number(attribute('s') ?? 0), hasFormula: false }
+    } else if (name === 'row') {
+      const number = Number(attribute('r') ?? this.#row.number + 1)
+      this.#row = { number, isHidden: isTrue(attribute('hidden')), cells: [] }
+      this.#cell.column = -1
+    } else if (name === 'f') this.#cell.hasFormula = true
+    else if (name === 'mergeCell') {
+      const [from, to] = (attribute('ref') ?? '').split(':').map(parseReference)
+      if (from === undefined || to === undefined || to.row <= from.row) return
+      this.#limit.countCells(to.row - from.row)
+      this.#merges.push({ column: from.column, top: from.row, bottom: to.row })
+    } else this.#collector.toggle(name, true)
+  }
+
+  text(text: string): void {
+    this.#collector.add(text)
+  }
+
+  close(name: string): void {
+    const { cells, number } = this.#row
+    if (name === 'c') {
+      const cell = this.#readCell(this.#collector.take())
+      if (cell === undefined) return
+      this.#limit.checkColumn(this.#cell.column, number)
+      if (typeof cell === 'number') this.sharedIndexes.push(cell)
+      cells[this.#cell.column] = cell
+    } else if (name === 'row' && cells.length > 0) this.#limit.countRow(this.#rows.push(this.#row), cells.length)
+    else this.#collector.toggle(name, false)
+  }
+
+  #readCell(text: string): Cell | number | undefined {
+    const { hasFormula, style, type } = this.#cell
+    // Programs that write a formula without calculating it leave its result empty. A result of "" has the type `str`.
+    if (text === '') return hasFormula && type !== 'str' ? { text: '#NOT-CALCULATED', kind: 'error' } : undefined
+    if (type === 's') return Number(text)
+    if (type === 'e') return { text, kind: 'error' }
+    if (type === 'b') return { text: isTrue(text) ? 'TRUE' : 'FALSE', kind: 'boolean' }
+    if (type === 'd') return { text: text.replace(/T00:00:00(\.0+)?Z?$|(\.\d+)?Z?$/, '').replace('T', ' '), kind: 'date' }
+    const isNumber = type === 'n' && Number.isFinite(Number(text))
+    return isNumber ? (this.#styles[style] ?? readPlainNumber)(Number(text)) : { text }
+  }
+
+  finish(strings: ReadonlyMap<number, string>): readonly Row[] {
+    const resolve = (cell: Cell | number | undefined): Cell | undefined => {
+      if (typeof cell !== 'number') return cell
+      const text = strings.get(cell)
+      if (text === undefined) throw new Error('a shared string is missing')
+      return text === '' ? undefined : { text }
+    }
+    const rows = this.#rows
+      .map(({ cells, isHidden, number }) => ({ number, cells: Array.from(cells, resolve), ...(isHidden && { isHidden }) }))
+      .filter(({ cells }) => cells.some((cell) => cell !== undefined))
+    // A cell that is merged across rows applies to each of them, but only the top one has the value.
+    const byNumber = new Map(rows.map(({ number, cells }) => [number, cells]))
+    for (const { bottom, column, top } of this.#merges) {
+      const cell = byNumber.get(top)?.[column]
+      for (let number = top + 1; cell !== undefined && number <= bottom; number += 1) {
+        const cells = byNumber.get(number)
+        if (cells !== undefined) cells[column] ??= cell
+      }
+    }
+    return rows
+  }
+}
