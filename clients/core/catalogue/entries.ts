@@ -7,6 +7,7 @@
 import { isTooDeep } from '../../../protocol/json.ts'
 import { depthMax, lotsPerSaleMax } from '../../../protocol/limits.ts'
 import { amountFault, parseAmount } from '../amounts.ts'
+import { type CsvRecord, csvLines } from '../tables/csv.ts'
 import {
   type Column,
   type ColumnChoices,
@@ -16,7 +17,6 @@ import {
   requiredColumns,
   termColumns,
 } from './columns.ts'
-import { type CsvRecord, csvLines } from '../tables/csv.ts'
 import { type Cell, itemOf } from './lot-cells.ts'
 
 /** The file is not a catalogue at all. */

@@ -81,7 +81,8 @@ function recordAt(text: string, from: number, line: number, dialect: Dialect): R
       while (end < text.length && end <= limit && text[end] !== separator && text[end] !== '\n') end += 1
       if (end > limit) return { line, fault: tooLong }
       const field = text.slice(at, end).replace(/\r$/, '')
-      if (!allowsBareQuotes && field.includes('"')) return { line, fault: 'a quote in a field that is not quoted' }
+      if (!allowsBareQuotes && field.includes('"'))
+        return { line, fault: 'a quote in a field that is not quoted' }
       fields.push(field)
       at = end
     }

@@ -21,7 +21,9 @@ export function createDecoder(label: string): Decoder {
   return {
     encoding: decoder.encoding,
     decode: (bytes) =>
-      decoder.decode(bytes).replace(/[\u0080-\u009F]/g, (one) => windows1252.charAt(one.charCodeAt(0) - 0x80)),
+      decoder
+        .decode(bytes)
+        .replace(/[\u0080-\u009F]/g, (one) => windows1252.charAt(one.charCodeAt(0) - 0x80)),
   }
 }
 
@@ -34,7 +36,8 @@ export function markedEncoding([first, second, third]: Uint8Array): string | und
 /** UTF-16 without a mark shows in the zero bytes of its ASCII characters, which are all on one side. */
 function unmarkedUtf16(bytes: Uint8Array): string | undefined {
   const start = bytes.subarray(0, 1024)
-  const countZeros = (side: number): number => start.filter((byte, at) => byte === 0 && at % 2 === side).length
+  const countZeros = (side: number): number =>
+    start.filter((byte, at) => byte === 0 && at % 2 === side).length
   const [even, odd] = [countZeros(0), countZeros(1)]
   if (Math.max(even, odd) < Math.max(1, start.length / 16)) return undefined
   if (odd > 8 * even) return 'utf-16le'
@@ -95,7 +98,11 @@ export function decodeTable(bytes: Uint8Array, named?: string): { text: string; 
   const place = locate(text, odd === -1 ? text.search(/[\u0080-\uFFFF]/) : odd)
   const example = `line ${place.row} reads ${quote(place.value)}`
   if (odd !== -1)
-    throw new TableError('encoding', `the encoding is not UTF-8 or windows-1252 (${example}): ${saveAsUtf8}`, place)
+    throw new TableError(
+      'encoding',
+      `the encoding is not UTF-8 or windows-1252 (${example}): ${saveAsUtf8}`,
+      place,
+    )
   const message = `the file was read as windows-1252, so ${example}. If that is wrong, ${saveAsUtf8}`
   return { text, notices: [{ code: 'encoding_guessed', message, ...place }] }
 }

@@ -21,16 +21,8 @@ export interface Header {
   readonly width: number
 }
 
-/** A heading as lower-case words without accents or punctuation: `E-mail Address:` becomes `e mail address`. */
-export const foldHeading = (text: string): string =>
-  text
-    .normalize('NFKD')
-    .replace(/[\p{M}\p{Default_Ignorable_Code_Point}]/gu, '')
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N}]+/gu, ' ')
-    .trim()
-
-const filledTexts = ({ cells }: Row): string[] => cells.flatMap((cell) => (cell === undefined ? [] : cell.text))
+const filledTexts = ({ cells }: Row): string[] =>
+  cells.flatMap((cell) => (cell === undefined ? [] : cell.text))
 
 /** The first row with the most known headings. Without any, the first row that is not much narrower than the widest. */
 export function findHeader(rows: readonly Row[], isHeading: IsHeading): Header | undefined {
@@ -67,7 +59,11 @@ export function buildTable({ name, rows: all }: Sheet, { at }: Header): Omit<Tab
     })
   }
   const columns: Column[] = []
-  for (let index = 0, end = Math.max(header.cells.length - 1, ...firstRows.keys()); index <= end; index += 1) {
+  for (
+    let index = 0, end = Math.max(header.cells.length - 1, ...firstRows.keys());
+    index <= end;
+    index += 1
+  ) {
     const heading = header.cells[index]?.text.replace(/\s+/g, ' ') ?? ''
     if (heading !== '' || firstRows.has(index)) columns.push({ index, letter: columnLetter(index), heading })
   }

@@ -39,7 +39,10 @@ const signatures: readonly (readonly [start: string, message: string])[] = [
     'this is an old Excel workbook (.xls), or one with a password: save it as .xlsx without a password, or as CSV',
   ],
   ['%PDF-', 'this is a PDF file: use the spreadsheet that it was made from, saved as .xlsx or CSV'],
-  ['{\\rtf', 'this is a formatted document: copy its table into a spreadsheet, and save that as .xlsx or CSV'],
+  [
+    '{\\rtf',
+    'this is a formatted document: copy its table into a spreadsheet, and save that as .xlsx or CSV',
+  ],
   ['\x1F\x8B', 'this is a compressed file: unpack it first'],
 ]
 
@@ -54,7 +57,8 @@ export async function readTable(bytes: Uint8Array, options: TableOptions): Promi
   const [best, ...others] = filled.sort(
     (a, b) => Number(a.sheet.isHidden) - Number(b.sheet.isHidden) || b.header.known - a.header.known,
   )
-  if (best === undefined) throw new TableError('empty', `the ${options.sheet === undefined ? 'file' : 'sheet'} is empty`)
+  if (best === undefined)
+    throw new TableError('empty', `the ${options.sheet === undefined ? 'file' : 'sheet'} is empty`)
   const table = buildTable(best.sheet, best.header)
   if (table.rows.length > rowsMax) throw tooManyRows(rowsMax)
   const otherSheets = others.map(({ sheet }) => sheet.name ?? '')
@@ -70,7 +74,10 @@ async function readSheets(
   { encoding, isHeading, rowsMax, sheet }: TableOptions,
 ): Promise<{ sheets: readonly Sheet[]; notices: readonly Notice[] }> {
   if (bytes.length > tableBytesMax)
-    throw new TableError('too_large', `the file is larger than ${tableBytesMax / 2 ** 20} MB: save only the table that you need`)
+    throw new TableError(
+      'too_large',
+      `the file is larger than ${tableBytesMax / 2 ** 20} MB: save only the table that you need`,
+    )
   const limit = new SizeLimit(rowsMax)
   const start = String.fromCharCode(...bytes.subarray(0, 8))
   if (start.startsWith('PK\x03\x04')) {

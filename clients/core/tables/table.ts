@@ -139,7 +139,10 @@ export class SizeLimit {
   countCells(count: number): void {
     this.#cells += count
     if (this.#cells > cellsMax)
-      throw new TableError('too_large', `there are more than ${cellsMax} cells: save only the table that you need`)
+      throw new TableError(
+        'too_large',
+        `there are more than ${cellsMax} cells: save only the table that you need`,
+      )
   }
 
   /** Call for each filled cell. */

@@ -12,13 +12,19 @@ const daysFrom1900To1904 = 1462
 function plain(value: number): string {
   const rounded = Number.isInteger(value) ? value : Number(value.toPrecision(15))
   const text = String(rounded)
-  return text.includes('e') ? rounded.toLocaleString('en-US', { useGrouping: false, maximumFractionDigits: 20 }) : text
+  return text.includes('e')
+    ? rounded.toLocaleString('en-US', { useGrouping: false, maximumFractionDigits: 20 })
+    : text
 }
 
 export const readPlainNumber: NumberReader = (value) => ({ text: plain(value), kind: 'number' })
 
 /** The reader for each cell style, by its index. */
-export function readNumberStyles(parts: WorkbookParts, path: string, is1904: boolean): readonly NumberReader[] {
+export function readNumberStyles(
+  parts: WorkbookParts,
+  path: string,
+  is1904: boolean,
+): readonly NumberReader[] {
   const patterns = new Map<number, string>()
   const ids: number[] = []
   let section = ''
@@ -33,7 +39,9 @@ export function readNumberStyles(parts: WorkbookParts, path: string, is1904: boo
       if (name === section) section = ''
     },
   })
-  const readers = new Map([...new Set(ids)].map((id) => [id, readerFor(patterns.get(id) ?? builtIn(id), is1904)]))
+  const readers = new Map(
+    [...new Set(ids)].map((id) => [id, readerFor(patterns.get(id) ?? builtIn(id), is1904)]),
+  )
   return ids.map((id) => readers.get(id) ?? readPlainNumber)
 }
 

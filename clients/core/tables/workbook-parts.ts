@@ -1,3 +1,4 @@
+/// <reference path="./saxen.d.ts" />
 /**
  * Streams the XML parts of a workbook's ZIP container.
  *
@@ -103,7 +104,8 @@ function createParser(visitor: XmlVisitor): Parser {
   parser.on('openTag', (name, readAttributes, decode) =>
     visitor.open(localName(name), (wanted) => {
       const attributes = readAttributes()
-      const key = wanted in attributes ? wanted : Object.keys(attributes).find((one) => localName(one) === wanted)
+      const key =
+        wanted in attributes ? wanted : Object.keys(attributes).find((one) => localName(one) === wanted)
       const value = key === undefined ? undefined : attributes[key]
       return value === undefined ? undefined : decodeWith(decode, value)
     }),

@@ -29,7 +29,11 @@ export function readWorkbook(bytes: Uint8Array, limit: SizeLimit, wanted?: strin
     })
     const used = new Set(sheets.flatMap(({ reader }) => reader.sharedIndexes))
     const strings = readSharedStrings(parts, pathOf('sharedStrings'), used)
-    return sheets.map(({ entry: { name, isHidden }, reader }) => ({ name, isHidden, rows: reader.finish(strings) }))
+    return sheets.map(({ entry: { name, isHidden }, reader }) => ({
+      name,
+      isHidden,
+      rows: reader.finish(strings),
+    }))
   } catch (error) {
     if (error instanceof TableError) throw error
     throw new TableError('damaged', `the workbook is damaged or incomplete: ${saveAgain}`)
@@ -52,7 +56,8 @@ function refuseOtherArchive(paths: readonly string[]): never {
   if (paths.some((path) => path.endsWith('.iwa') || path.endsWith('index.zip')))
     refuse('this is a Numbers file: in Numbers, choose File > Export To > Excel')
   if (paths.includes('xl/workbook.bin')) refuse(`this is a binary workbook (.xlsb): ${saveAgain}`)
-  if (paths.includes('word/document.xml')) refuse('this is a Word document: copy its table into a spreadsheet')
+  if (paths.includes('word/document.xml'))
+    refuse('this is a Word document: copy its table into a spreadsheet')
   return refuse('this is a ZIP archive and not a workbook: unpack it, and choose the .xlsx or CSV file in it')
 }
 
@@ -61,7 +66,8 @@ function readIndex(parts: WorkbookParts): {
   is1904: boolean
   pathOf: (type: string) => string
 } {
-  const main = parts.paths.find((path) => /^xl\/workbook\d*\.xml$/.test(path)) ?? refuseOtherArchive(parts.paths)
+  const main =
+    parts.paths.find((path) => /^xl\/workbook\d*\.xml$/.test(path)) ?? refuseOtherArchive(parts.paths)
   const byId = new Map<string | undefined, string>()
   const byType = new Map<string | undefined, string>()
   parts.visit(`xl/_rels/${main.slice('xl/'.length)}.rels`, {
@@ -114,7 +120,11 @@ class TextCollector {
   }
 }
 
-function readSharedStrings(parts: WorkbookParts, path: string, used: ReadonlySet<number>): Map<number, string> {
+function readSharedStrings(
+  parts: WorkbookParts,
+  path: string,
+  used: ReadonlySet<number>,
+): Map<number, string> {
   const strings = new Map<number, string>()
   const collector = new TextCollector()
   let index = 0
@@ -165,7 +175,12 @@ class SheetReader implements XmlVisitor {
   open(name: string, attribute: (name: string) => string | undefined): void {
     if (name === 'c') {
       const column = parseReference(attribute('r'))?.column ?? this.#cell.column + 1
-      this.#cell = { column, type: attribute('t') ?? 'n', style: Number(attribute('s') ?? 0), hasFormula: false }
+      this.#cell = {
+        column,
+        type: attribute('t') ?? 'n',
+        style: Number(attribute('s') ?? 0),
+        hasFormula: false,
+      }
     } else if (name === 'row') {
       const number = Number(attribute('r') ?? this.#row.number + 1)
       this.#row = { number, isHidden: isTrue(attribute('hidden')), cells: [] }
@@ -191,18 +206,21 @@ class SheetReader implements XmlVisitor {
       this.#limit.checkColumn(this.#cell.column, number)
       if (typeof cell === 'number') this.sharedIndexes.push(cell)
       cells[this.#cell.column] = cell
-    } else if (name === 'row' && cells.length > 0) this.#limit.countRow(this.#rows.push(this.#row), cells.length)
+    } else if (name === 'row' && cells.length > 0)
+      this.#limit.countRow(this.#rows.push(this.#row), cells.length)
     else this.#collector.toggle(name, false)
   }
 
   #readCell(text: string): Cell | number | undefined {
     const { hasFormula, style, type } = this.#cell
     // Programs that write a formula without calculating it leave its result empty. A result of "" has the type `str`.
-    if (text === '') return hasFormula && type !== 'str' ? { text: '#NOT-CALCULATED', kind: 'error' } : undefined
+    if (text === '')
+      return hasFormula && type !== 'str' ? { text: '#NOT-CALCULATED', kind: 'error' } : undefined
     if (type === 's') return Number(text)
     if (type === 'e') return { text, kind: 'error' }
     if (type === 'b') return { text: isTrue(text) ? 'TRUE' : 'FALSE', kind: 'boolean' }
-    if (type === 'd') return { text: text.replace(/T00:00:00(\.0+)?Z?$|(\.\d+)?Z?$/, '').replace('T', ' '), kind: 'date' }
+    if (type === 'd')
+      return { text: text.replace(/T00:00:00(\.0+)?Z?$|(\.\d+)?Z?$/, '').replace('T', ' '), kind: 'date' }
     const isNumber = type === 'n' && Number.isFinite(Number(text))
     return isNumber ? (this.#styles[style] ?? readPlainNumber)(Number(text)) : { text }
   }
@@ -215,7 +233,11 @@ class SheetReader implements XmlVisitor {
       return text === '' ? undefined : { text }
     }
     const rows = this.#rows
-      .map(({ cells, isHidden, number }) => ({ number, cells: Array.from(cells, resolve), ...(isHidden && { isHidden }) }))
+      .map(({ cells, isHidden, number }) => ({
+        number,
+        cells: Array.from(cells, resolve),
+        ...(isHidden && { isHidden }),
+      }))
       .filter(({ cells }) => cells.some((cell) => cell !== undefined))
     // A cell that is merged across rows applies to each of them, but only the top one has the value.
     const byNumber = new Map(rows.map(({ number, cells }) => [number, cells]))

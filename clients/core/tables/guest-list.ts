@@ -1,0 +1,279 @@
+/**
+ * Reads a guest list from an .xlsx or CSV file, for the office and the command line. Import this module on demand.
+ *
+ * Every filled row becomes a guest, a fault, or a notice that it repeats an earlier row.
+ */
+import type { Guest } from '../../../protocol/guests.ts'
+import { areNamesakesOnePerson, checkGuest, nameKey } from '../../../protocol/same-guest.ts'
+import { type GuestColumn, type GuestField, isGuestHeading, mapGuestColumns } from './guest-columns.ts'
+import { type FileOptions, readTable } from './read-table.ts'
+import {
+  type Column,
+  cellAt,
+  type Notice,
+  quote,
+  type Row,
+  TableError,
+  type TableNoticeCode,
+} from './table.ts'
+
+/** As many as a sale has paddles. */
+const guestsMax = 10_000
+
+export interface GuestRow {
+  /** The row number that a spreadsheet program shows. */
+  readonly row: number
+  readonly guest: Guest
+}
+
+type GuestNotice = Notice<TableNoticeCode | 'column_unused' | 'value_unused' | 'duplicate' | 'address_shared'>
+type GuestFault = Notice<'value_invalid' | 'paddle_repeated'>
+
+export interface GuestList {
+  /** The sheet that was read, and the workbook's other sheets with data. */
+  readonly sheet?: string
+  readonly otherSheets: readonly string[]
+  readonly columns: readonly GuestColumn[]
+  /** Valid, normalised and without duplicates. Pass them to `importGuests`. */
+  readonly guests: readonly GuestRow[]
+  /** Rows that cannot be imported until they are corrected. */
+  readonly faults: readonly GuestFault[]
+  /** What was skipped or assumed. */
+  readonly notices: readonly GuestNotice[]
+}
+
+/** Rejects with `TableError` if the file as a whole cannot be read. */
+export async function readGuestList(bytes: Uint8Array, options: FileOptions = {}): Promise<GuestList> {
+  const table = await readTable(bytes, { ...options, isHeading: isGuestHeading, rowsMax: guestsMax })
+  const { byField, columns } = mapGuestColumns(table.columns)
+  if (!(['name', 'firstName', 'lastName', 'email'] as const).some((field) => byField.has(field))) {
+    const found = columns.slice(0, 8).map(({ heading }) => quote(heading))
+    const message = `no column is called "Name", or "First name" and "Last name": add a row of headings, or rename a column (row ${table.headerRow} has ${found.join(', ')})`
+    throw new TableError('column_missing', message, { row: table.headerRow })
+  }
+  if (table.rows.length === 0)
+    throw new TableError('empty', `there are no guests below the headings in row ${table.headerRow}`)
+  const notices: GuestNotice[] = [...table.notices]
+  for (const column of columns) {
+    const { field, heading: value, letter } = column
+    if (field !== undefined || table.rows.every((row) => cellAt(row, column).text === '')) continue
+    const message = `column ${letter}${value === '' ? '' : ` (${value})`} is not imported`
+    notices.push({ code: 'column_unused', message, column: letter, value })
+  }
+  const list = new Guests(notices)
+  for (const row of table.rows) {
+    const read = readGuest(new RowReader(row, byField, notices))
+    if ('code' in read) list.faults.push(read)
+    else list.add(row.number, read)
+  }
+  const { otherSheets, sheet } = table
+  return {
+    ...(sheet !== undefined && { sheet }),
+    otherSheets,
+    columns,
+    guests: list.rows,
+    faults: list.faults,
+    notices,
+  }
+}
+
+/** What people type for "none". Not applied to names, because Na is one. */
+const placeholder = /^([-–—?.]+|n\/a|n\.a\.|none|null|unknown|tb[ad]|no (e-?mail|phone)|ninguno|no tiene)$/i
+
+/** Reads the fields of one row, and remembers where each came from. */
+class RowReader {
+  readonly #row: Row
+  readonly #byField: ReadonlyMap<GuestField, readonly Column[]>
+  readonly #notices: GuestNotice[]
+  readonly #sources = new Map<GuestField, Column>()
+  /** The first field that was read whose cell is a spreadsheet error, such as #REF!. */
+  broken: GuestField | undefined
+
+  constructor(row: Row, byField: ReadonlyMap<GuestField, readonly Column[]>, notices: GuestNotice[]) {
+    this.#row = row
+    this.#byField = byField
+    this.#notices = notices
+  }
+
+  /** The first filled column of a field. Different values in its other columns are reported. */
+  read(field: GuestField): string {
+    let value = ''
+    for (const column of this.#byField.get(field) ?? []) {
+      const { kind, text } = cellAt(this.#row, column)
+      if (text === '' || text === value || (!/name/i.test(field) && placeholder.test(text))) continue
+      if (value !== '') {
+        this.noteUnused(column, text)
+        continue
+      }
+      value = text
+      this.#sources.set(field, column)
+      if (kind === 'error' || /^#(REF!|N\/A|NAME\?|VALUE!|DIV\/0!|¡\w+!)$/.test(text)) this.broken ??= field
+    }
+    return value
+  }
+
+  noteUnused(column: Column, value: string): void {
+    const row = this.#row.number
+    const message = `row ${row}, column ${column.letter} (${column.heading}): ${quote(value)} is not imported, because a guest can have only one`
+    this.#notices.push({ code: 'value_unused', message, row, column: column.letter, value })
+  }
+
+  /** Takes the first of several values in one cell, and reports the others. */
+  keepFirst(field: GuestField, [first = '', ...others]: readonly string[]): string {
+    const column = this.#sources.get(field)
+    if (column !== undefined) for (const other of others) this.noteUnused(column, other)
+    return first
+  }
+
+  /** A fault in the first of these fields that has a value, or else a column. */
+  refuse(fields: readonly GuestField[], fault: string): GuestFault {
+    const row = this.#row.number
+    const [column] = [
+      ...fields.flatMap((field) => this.#sources.get(field) ?? []),
+      ...fields.flatMap((field) => this.#byField.get(field) ?? []),
+    ]
+    if (column === undefined) return { code: 'value_invalid', message: `row ${row}: ${fault}`, row }
+    const value = cellAt(this.#row, column).text
+    const message = `row ${row}, column ${column.letter} (${column.heading}): ${value === '' ? '' : `${quote(value)} `}${fault}`
+    return { code: 'value_invalid', message, row, column: column.letter, value }
+  }
+}
+
+const sourcesOf: Readonly<Record<keyof Guest, readonly GuestField[]>> = {
+  name: ['name', 'firstName', 'lastName'],
+  email: ['email'],
+  phone: ['phone'],
+  postalAddress: ['street', 'street2', 'city', 'region', 'postcode', 'country'],
+  paddle: ['paddle'],
+}
+
+const join = (parts: readonly string[], separator: string): string =>
+  parts.filter((part) => part !== '').join(separator)
+
+function readGuest(reader: RowReader): Guest | GuestFault {
+  const mailbox = parseMailbox(reader.keepFirst('email', splitAddresses(reader.read('email'))))
+  const name = (readName(reader) || mailbox.name).replace(/\s+/g, ' ')
+  const phone = reader.keepFirst('phone', splitPhones(reader.read('phone').replace(/^('|tel:)/i, '')))
+  const postalAddress = readPostalAddress(reader)
+  const paddle = reader.read('paddle')
+  if (reader.broken !== undefined)
+    return reader.refuse(
+      [reader.broken],
+      'is a formula without a result: correct it in the spreadsheet and save again',
+    )
+  if (name === '') return reader.refuse(sourcesOf.name, 'the name is missing')
+  if (/^\d([.,]\d+)?E\+\d+$/i.test(phone))
+    return reader.refuse(
+      ['phone'],
+      'lost digits when the spreadsheet saved it: import the .xlsx file, or format the column as text',
+    )
+  const checked = checkGuest({
+    name,
+    email: mailbox.address,
+    phone: phone.replace(/^(\d+)\.0$/, '$1'),
+    postalAddress,
+    // 1.000 may be one or a thousand, so it is refused.
+    ...(paddle !== '' && { paddle: Number(/^#?\s*(\d+)([.,]00?)?$/.exec(paddle.normalize('NFKC'))?.[1]) }),
+  })
+  return checked.ok ? checked.guest : reader.refuse(sourcesOf[checked.field], checked.fault)
+}
+
+function readName(reader: RowReader): string {
+  const whole = reader.read('name')
+  const given = join([reader.read('firstName'), reader.read('middleName')], ' ')
+  const family = join([reader.read('lastName'), reader.read('secondLastName')], ' ')
+  const contains = (text: string, part: string): boolean =>
+    part === '' ||
+    nameKey(part)
+      .split(' ')
+      .every((word) => nameKey(text).split(' ').includes(word))
+  // A column called "Name" can hold the whole name even beside one of last names.
+  const parts = given.endsWith(` ${family}`) ? given : join([given, family], ' ')
+  if (whole === '' || parts === '' || contains(whole, parts)) return whole || parts
+  if (given === '' || family === '') return join([given, whole, family], ' ')
+  if (!contains(parts, whole)) reader.keepFirst('name', ['', whole])
+  return parts
+}
+
+function readPostalAddress(reader: RowReader): string {
+  const [street, street2, city, region, postcode, country] = sourcesOf.postalAddress.map((field) =>
+    reader.read(field),
+  )
+  const place = join([join([city ?? '', region ?? ''], ', '), postcode ?? ''], ' ')
+  return join([street ?? '', street2 ?? '', place, country ?? ''], '\n')
+}
+
+/** Splits `a@example.com; b@example.com`, but not `"Smith, Ann" <a@example.com>`. */
+function splitAddresses(text: string): readonly string[] {
+  const parts = text
+    .slice(0, 2_000)
+    .split(/\s*[;,\n]\s*|\s+(?:\/|or|and|&|y|o)\s+/)
+    .filter((part) => part !== '')
+  return parts.length > 0 && parts.every((part) => part.includes('@')) ? parts : [text]
+}
+
+function splitPhones(text: string): readonly string[] {
+  const parts = text.slice(0, 2_000).split(/\s*[;,\n/]\s*|\s+(?:or|o)\s+/)
+  return parts.every((part) => part.replace(/\D/g, '').length >= 7) ? parts : [text]
+}
+
+/** Understands what mail programs copy: `Ann Lee <ann@example.com>` and `mailto:ann@example.com?subject=Hello`. */
+function parseMailbox(text: string): { name: string; address: string } {
+  const [, name = '', address = text] = /^([^<>]*)<([^<>]*)>[;,]?$/.exec(text) ?? []
+  return {
+    name: name.includes('@') ? '' : name.trim().replace(/^["'](.*)["']$/, '$1'),
+    address: address.trim().replace(/^mailto:\s*([^?]*).*$/i, (_, rest: string) => rest.replace('%40', '@')),
+  }
+}
+
+/** Collects guests, merging the rows that describe one person. */
+class Guests {
+  readonly rows: GuestRow[] = []
+  readonly faults: GuestFault[] = []
+  readonly #notices: GuestNotice[]
+  readonly #byName = new Map<string, GuestRow[]>()
+  readonly #byEmail = new Map<string | undefined, GuestRow>()
+  readonly #byPaddle = new Map<number | undefined, GuestRow>()
+
+  constructor(notices: GuestNotice[]) {
+    this.#notices = notices
+  }
+
+  add(row: number, given: Guest): void {
+    const namesakes = this.#byName.get(nameKey(given.name)) ?? []
+    const same = namesakes.find(({ guest }) => areNamesakesOnePerson(guest, given))
+    const holder = this.#byPaddle.get(given.paddle)
+    if (holder !== undefined && holder !== same) {
+      const message = `row ${row}: paddle ${given.paddle} already belongs to ${quote(holder.guest.name)} in row ${holder.row}: give each guest their own number, or put a couple in one row`
+      this.faults.push({ code: 'paddle_repeated', message, row, value: String(given.paddle) })
+      return
+    }
+    const guest = { ...given }
+    const owner = this.#byEmail.get(guest.email)
+    if (owner !== undefined && owner !== same) {
+      const message = `row ${row}: ${quote(guest.name)} shares ${guest.email} with row ${owner.row}, and is imported without it, because an address signs in to one account`
+      this.#notices.push({ code: 'address_shared', message, row, value: guest.email ?? '' })
+      delete guest.email
+    }
+    const entry = same ?? { row, guest }
+    if (same === undefined) {
+      this.rows.push(entry)
+      namesakes.push(entry)
+      this.#byName.set(nameKey(guest.name), namesakes)
+    } else this.#merge(same, row, guest)
+    const { email, paddle } = entry.guest
+    if (email !== undefined) this.#byEmail.set(email, entry)
+    if (paddle !== undefined) this.#byPaddle.set(paddle, entry)
+  }
+
+  /** The earlier row wins, and the later one fills its gaps. */
+  #merge(earlier: GuestRow, row: number, later: Guest): void {
+    Object.assign(earlier.guest, { ...later, ...earlier.guest })
+    const unused = (['email', 'phone', 'postalAddress', 'paddle'] as const)
+      .filter((field) => later[field] !== undefined && later[field] !== earlier.guest[field])
+      .map((field) => quote(String(later[field])))
+    const rest = unused.length === 0 ? '' : `, without ${unused.join(' and ')}`
+    const message = `row ${row} repeats ${quote(earlier.guest.name)} from row ${earlier.row}, who is imported once${rest}`
+    this.#notices.push({ code: 'duplicate', message, row, value: later.name })
+  }
+}

@@ -1,0 +1,54 @@
+/** Sends a guest list to the server in batches. It is safe to repeat after an interruption. */
+import { type GuestResult, guestsPerImportMax } from '../../../protocol/guests.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import { bodyBytesMax } from '../../../protocol/limits.ts'
+import { utf8Length } from '../../../protocol/utf8.ts'
+import type { HouseHttp } from '../http.ts'
+import type { GuestRow } from './guest-list.ts'
+
+export type ImportedGuest = GuestRow & GuestResult
+
+interface ImportOptions {
+  readonly saleId?: SaleId | undefined
+  readonly dryRun?: boolean
+  readonly onProgress?: (done: number, total: number) => void
+}
+
+/** Leaves room for the other fields of a request. */
+const batchBytes = bodyBytesMax - 1_024
+
+/** Returns one result for each guest, in the order of the rows. */
+export async function importGuests(
+  http: Pick<HouseHttp, 'importPeople'>,
+  guests: readonly GuestRow[],
+  { dryRun = false, onProgress, saleId }: ImportOptions = {},
+): Promise<readonly ImportedGuest[]> {
+  // Printed numbers go first, so that no automatic number takes one of them.
+  const ordered = guests.toSorted(
+    (a, b) => Number(a.guest.paddle === undefined) - Number(b.guest.paddle === undefined),
+  )
+  const imported: ImportedGuest[] = []
+  for (const batch of splitIntoBatches(ordered)) {
+    const people = batch.map(({ guest }) => guest)
+    const { results } = await http.importPeople({ people, dryRun, ...(saleId !== undefined && { saleId }) })
+    imported.push(...batch.map((row, at) => ({ ...row, ...(results[at] as GuestResult) })))
+    onProgress?.(imported.length, guests.length)
+  }
+  return imported.sort((a, b) => a.row - b.row)
+}
+
+function* splitIntoBatches(guests: readonly GuestRow[]): Generator<readonly GuestRow[]> {
+  let batch: GuestRow[] = []
+  let bytes = 0
+  for (const row of guests) {
+    const size = utf8Length(JSON.stringify(row.guest)) + 1
+    if (batch.length === guestsPerImportMax || bytes + size > batchBytes) {
+      yield batch
+      batch = []
+      bytes = 0
+    }
+    batch.push(row)
+    bytes += size
+  }
+  if (batch.length > 0) yield batch
+}

@@ -1,0 +1,83 @@
+/** Checks a guest's details, and decides whether two sets of details describe one person. Servers and clients agree on both. */
+import { normaliseEmail, normalisePhone, normalisePostalAddress } from './contact.ts'
+import type { Guest } from './guests.ts'
+import { nameLengthMax, paddleNumberMax } from './limits.ts'
+import { visibleTextFault } from './visible-text.ts'
+
+/** `fault` continues a sentence that begins with the field's name. */
+type CheckedGuest =
+  | { readonly ok: true; readonly guest: Guest }
+  | { readonly ok: false; readonly field: keyof Guest; readonly fault: string }
+
+const normalisers = [
+  ['email', normaliseEmail],
+  ['phone', normalisePhone],
+  ['postalAddress', normalisePostalAddress],
+] as const
+
+/** Normalises the details, and leaves out blank ones. */
+export function checkGuest(given: Guest): CheckedGuest {
+  const name = given.name.trim().replace(/[^\S\n\r]+/g, ' ')
+  if (name === '' || name.length > nameLengthMax)
+    return { ok: false, field: 'name', fault: `must be text of 1 to ${nameLengthMax} characters` }
+  const hidden = visibleTextFault(name)
+  if (hidden !== undefined)
+    return { ok: false, field: 'name', fault: `must be text that can be read, but it ${hidden}` }
+  const guest: Guest = { name }
+  for (const [field, normalise] of normalisers) {
+    const text = given[field] ?? ''
+    if (text.trim() === '') continue
+    const result = normalise(text)
+    if (!result.ok) return { ok: false, field, fault: result.fault }
+    guest[field] = result.value
+  }
+  const { paddle } = given
+  if (paddle === undefined) return { ok: true, guest }
+  return Number.isInteger(paddle) && paddle >= 1 && paddle <= paddleNumberMax
+    ? { ok: true, guest: { ...guest, paddle } }
+    : { ok: false, field: 'paddle', fault: `must be a whole number from 1 to ${paddleNumberMax}` }
+}
+
+/** Lower-case words without accents or punctuation. The marks of other scripts stay, because they change the word. */
+export const foldWords = (text: string): string =>
+  text
+    .normalize('NFKD')
+    .replace(/[\u0300-\u036F]|\p{Default_Ignorable_Code_Point}/gu, '')
+    .toLowerCase()
+    .replace(/[^\p{L}\p{M}\p{N}]+/gu, ' ')
+    .trim()
+
+/** Equal for `José García` and `GARCIA, Jose`. */
+export const nameKey = (name: string): string => foldWords(name).split(' ').sort().join(' ') || name
+
+export const phoneDigits = (phone: string): string => phone.replace(/\P{Nd}/gu, '').replace(/^0+/, '')
+
+/** Fewer digits than these are not enough to recognise a number without its prefix. */
+export const localPhoneDigits = 7
+
+/** Ignores punctuation, and a country or area code that only one of the numbers has. */
+export function isSamePhone(one: string, other: string): boolean {
+  const [short = '', long = ''] = [phoneDigits(one), phoneDigits(other)].sort((a, b) => a.length - b.length)
+  return short === long || (short.length >= localPhoneDigits && long.endsWith(short))
+}
+
+/**
+ * Whether two guests with the same `nameKey` are one person: they share an address or a paddle, or nothing tells them apart.
+ */
+export function areNamesakesOnePerson(one: Guest, other: Guest): boolean {
+  const compare = <Value>(
+    a: Value | undefined,
+    b: Value | undefined,
+    isSame = (x: Value, y: Value) => x === y,
+  ) => (a === undefined || b === undefined ? undefined : isSame(a, b))
+  const email = compare(one.email, other.email)
+  const paddle = compare(one.paddle, other.paddle)
+  if (email === true || paddle === true) return true
+  if (email === false) return false
+  const postalAddress = compare(
+    one.postalAddress,
+    other.postalAddress,
+    (a, b) => foldWords(a) === foldWords(b),
+  )
+  return compare(one.phone, other.phone, isSamePhone) ?? (paddle !== false && postalAddress !== false)
+}
