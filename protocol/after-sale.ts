@@ -14,6 +14,8 @@ export const saleOrderBody = z.strictObject({
   auctionId: z.string(),
   sellerId: z.string(),
   buyerId: z.string(),
+  buyerName: z.string().exactOptional().describe('For the buyer, and for staff who may see the buyer'),
+  buyerAddress: z.string().exactOptional().describe('The postal address, for the same readers'),
   currency: z.string(),
   hammerPrice: count,
   premium: count,

@@ -134,7 +134,7 @@ export const blocksBody = z.strictObject({
 export type BlocksBody = z.infer<typeof blocksBody>
 
 /** A lot that was sold, and what it costs its buyer. */
-const purchaseBody = z.strictObject({
+export const purchaseBody = z.strictObject({
   lot: z.string().describe('Its number'),
   paddle: count,
   bidderId: subjectId,

@@ -40,6 +40,7 @@ import { ReadQueue } from './limits/read-queue.ts'
 import { Tally } from './limits/tally.ts'
 import { type Listener, listen } from './listener.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
+import { ErasureSweeper } from './people/erasure.ts'
 import type { RunningServer, ServerLoad, ServerOptions } from './server-options.ts'
 import { warmUp } from './warm-up.ts'
 import { Books } from './ws/books.ts'
@@ -105,6 +106,7 @@ class Server {
   readonly #backlog: Backlog
   readonly #following: Following
   readonly #exportPace: ExportPace
+  readonly #erasures: ErasureSweeper
   #endFeeds: readonly (() => void)[] = []
   #listener: Listener | undefined
   #cancelTending: CancelTimer = () => undefined
@@ -189,6 +191,7 @@ class Server {
       tokens: this.#tokens,
       revoked: () => this.#revocations.look(),
     })
+    this.#erasures = new ErasureSweeper({ ...options, fault: this.#faults.report })
     this.#http = this.#newHttp(page)
   }
 
@@ -217,6 +220,7 @@ class Server {
     this.#tend()
     this.#revocations.start()
     this.#watchers.start()
+    this.#erasures.start()
     this.#endTokenKeys = this.#followTokenKeys()
     logger.info('server_listening', {
       url: this.url,
@@ -461,6 +465,7 @@ class Server {
     for (const end of this.#endFeeds) end()
     this.#cancelTending()
     this.#watchers.stop()
+    this.#erasures.stop()
     this.#endTokenKeys()
     this.#revocations.close()
     this.#emailSignIn.close()

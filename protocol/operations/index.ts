@@ -12,6 +12,7 @@ import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
 import { ledgerOperations } from './ledger.ts'
 import { pageOperations } from './pages.ts'
+import { personalDataOperations } from './personal-data.ts'
 import { reportOperations } from './reports.ts'
 import { saleOperations } from './sales.ts'
 import { signInOperations } from './sign-in.ts'
@@ -22,6 +23,7 @@ export const operationGroups = {
   sales: saleOperations,
   pages: pageOperations,
   'sign-in': signInOperations,
+  'personal-data': personalDataOperations,
   'after-sale': afterSaleOperations,
   reports: reportOperations,
   exchange: exchangeOperations,
@@ -34,6 +36,7 @@ export const operations = {
   ...saleOperations,
   ...pageOperations,
   ...signInOperations,
+  ...personalDataOperations,
   ...afterSaleOperations,
   ...reportOperations,
   ...exchangeOperations,

@@ -19,6 +19,7 @@ import { hasRole } from '../auth/auth.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import { identityOf } from './call-parts.ts'
+import { nameBuyers } from './order-names.ts'
 import type { Handlers } from './route.ts'
 
 /** Absent: of all. */
@@ -76,7 +77,9 @@ export function afterSaleHandlers(
       const isAllowed = hasRole(reader, 'operator') || call.query.seller === reader.subject
       const wanted = isAllowed ? call.query : { ...call.query, buyer: reader.subject }
       return asked(async (found) =>
-        jsonAnswer(200, { orders: await found.orders(wanted) } satisfies SaleOrdersBody),
+        jsonAnswer(200, {
+          orders: await nameBuyers(call, await found.orders(wanted)),
+        } satisfies SaleOrdersBody),
       )
     },
     showSaleOrder: (call) =>
@@ -84,7 +87,8 @@ export function afterSaleHandlers(
         const order = await found.order(id)
         const reader = identityOf(call)
         const isParty = order?.buyerId === reader.subject || order?.sellerId === reader.subject
-        return isParty || hasRole(reader, 'operator') ? order : undefined
+        if (order === undefined || !(isParty || hasRole(reader, 'operator'))) return undefined
+        return (await nameBuyers(call, [order]))[0]
       }),
     listParkedOrders: ({ query }) =>
       asked(async (found) =>

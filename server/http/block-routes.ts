@@ -11,6 +11,7 @@ import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import type { RequestId, SubjectId } from '../../protocol/ids.ts'
 import type { BlocksBody } from '../../protocol/sale-answers.ts'
 import { type Cluster, type Rejected, reads } from '../../state-cluster/index.ts'
+import { pickContact, readPeople } from '../people/contacts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
@@ -89,8 +90,14 @@ async function listBlocked(
     ...(after !== undefined && { after: after as SubjectId }),
   })
   const last = page.blocked.length === limit ? page.blocked.at(-1) : undefined
+  const ids = page.blocked.map(({ bidderId }) => bidderId)
+  const people = new Map((await readPeople(cluster, ids)).map((person) => [person.id, person]))
   const answer: BlocksBody = {
-    blocked: page.blocked.map(({ sinceMs: since, ...block }) => ({ ...block, since })),
+    blocked: page.blocked.map(({ sinceMs: since, ...block }) => ({
+      ...block,
+      ...pickContact(people.get(block.bidderId)),
+      since,
+    })),
     ...(last !== undefined && { next: last.bidderId }),
   }
   return jsonAnswer(200, answer)

@@ -15,6 +15,8 @@ import { isOutside } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
 import { buyerIdOf, strangerOf } from '../derived-ids.ts'
 import type { ServerMetrics } from '../metrics.ts'
+import type { DebtSources } from '../people/debts.ts'
+import { erasePerson } from '../people/erasure.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
@@ -22,7 +24,7 @@ import { type Notifications, refuseUnlistedPush } from './notification-routes.ts
 import { firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 
-interface BuyerContext {
+interface BuyerContext extends DebtSources {
   readonly admission: Admission
   readonly clock: Clock
   readonly cluster: Cluster
@@ -110,14 +112,15 @@ async function registerBuyer(
 }
 
 /** Erases a buyer's personal data. Bids and tokens stay. The response is the same if there is no such buyer. */
-async function removeBuyer({ cluster, notifications }: BuyerContext, call: Call): Promise<HttpAnswer> {
+async function removeBuyer(context: BuyerContext, call: Call): Promise<HttpAnswer> {
+  const { cluster, notifications, orderDesk } = context
   const identity = identityOf(call)
   const id = call.params['id'] as SubjectId
   if (!hasRole(identity, 'operator') && identity.subject !== id)
     return problemAnswer('role_missing', { detail: 'only the buyer or an operator can remove a buyer' })
   if (isId(id)) {
     const groupId = firstGroup(cluster)
-    const reply = await cluster.propose(groupId, { type: 'remove_buyer', buyerId: id })
+    const reply = await erasePerson({ cluster: call.cluster, orderDesk }, id)
     if (!reply.ok) return problemAnswer(reply.code)
     if (identity.subject !== id) {
       const by = { actor: identity.subject, role: 'operator', request: call.requestId } as const

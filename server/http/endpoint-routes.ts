@@ -108,7 +108,7 @@ async function rotate(
   return jsonAnswer(200, withSecret(context, buyerId, endpoint, endpointBody(endpoint)))
 }
 
-function endpointBody({ formerUntilMs, id, isPaused, kinds, url }: Endpoint): EndpointBody {
+export function endpointBody({ formerUntilMs, id, isPaused, kinds, url }: Endpoint): EndpointBody {
   return {
     ...{ id, url, kinds: kinds as NotificationKind[], paused: isPaused },
     ...(formerUntilMs === 0 ? {} : { formerSecretUntil: formerUntilMs }),

@@ -62,6 +62,7 @@ import { ledgerHandlers } from './ledger-routes.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
 import { type Notifications, notificationHandlers } from './notification-routes.ts'
 import { pageHandlers } from './page-routes.ts'
+import { personalDataHandlers } from './personal-data-routes.ts'
 import { pictureHandlers } from './picture-routes.ts'
 import { type ReportContext, reportHandlers } from './report-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
@@ -118,6 +119,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...ledgerHandlers(context),
     ...reportHandlers(context),
     ...backupHandlers(context),
+    ...personalDataHandlers(context),
     ...blockHandlers(context.cluster),
     ...exchangeHandlers(context),
     ...afterSaleHandlers(context.orderDesk),

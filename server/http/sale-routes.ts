@@ -6,14 +6,13 @@
  * Invariant: only the bidder sees an exposure that includes its hidden amounts; the staff get `staffPaddleBody`.
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
-import { billOf, chargesOn, noCharges } from '../../protocol/charges.ts'
+import { noCharges } from '../../protocol/charges.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, isId, type SaleId, type SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import type {
   DepositsBody,
-  PaddleBody,
   PaddlesBody,
   PurchasesBody,
   SaleBody,
@@ -24,7 +23,6 @@ import {
   isLedBy,
   type LotTerms,
   lotFault,
-  type PaddleView,
   reads,
   type SaleView,
   saleFault,
@@ -32,13 +30,17 @@ import {
 import { hasRole } from '../auth/auth.ts'
 import { saleIdOf } from '../derived-ids.ts'
 import { wireView } from '../frames.ts'
+import { pickContact, readPaddleHolders, readPeople } from '../people/contacts.ts'
+import type { DebtSources } from '../people/debts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
+import { maySeePerson } from './person-access.ts'
+import { firstGroup } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
+import { ownPaddleBody, purchaseBody, staffPaddleBody } from './sale-bodies.ts'
 
-interface SaleContext {
-  readonly cluster: Cluster
+interface SaleContext extends DebtSources {
   readonly config: { readonly defaultCurrency: string }
 }
 
@@ -53,6 +55,7 @@ type CreateAuction = (
 const lotsPerPage = 100
 
 export function saleHandlers(context: SaleContext, createAuction: CreateAuction) {
+  const sourcesOf = ({ cluster }: Call): DebtSources => ({ cluster, orderDesk: context.orderDesk })
   return {
     createSale: (call, body) => createSale(context, call, body),
     listSales: (call) => listSales(call.cluster, call),
@@ -72,15 +75,12 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
       }),
     listLots: (call) => withSale(call.cluster, call, ({ id }) => listLots(call.cluster, call, id)),
     enterSale: (call) => enterSale(call.cluster, call),
-    showPaddle: (call) =>
-      withSale(call.cluster, call, ({ id }) =>
-        showPaddle(call.cluster, id, identityOf(call).subject, ownPaddleBody),
-      ),
-    admitBidder: (call, body) => admitBidder(call.cluster, call, body),
-    listPaddles: (call) => listPaddles(call.cluster, call),
-    recordDeposit: (call, body) => recordDeposit(call.cluster, call, body),
-    listDeposits: (call) => listDeposits(call.cluster, call),
-    listPurchases: (call) => listPurchases(call.cluster, call),
+    showPaddle: (call) => withSale(call.cluster, call, ({ id }) => showOwnPaddle(call, id)),
+    admitBidder: (call, body) => admitBidder(sourcesOf(call), call, body),
+    listPaddles: (call) => listPaddles(sourcesOf(call), call),
+    recordDeposit: (call, body) => recordDeposit(sourcesOf(call), call, body),
+    listDeposits: (call) => listDeposits(sourcesOf(call), call),
+    listPurchases: (call) => listPurchases(sourcesOf(call), call),
   } satisfies Partial<Handlers>
 }
 
@@ -165,46 +165,66 @@ async function enterSale(cluster: Cluster, call: Call): Promise<HttpAnswer> {
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   const command = { type: 'enter_sale', subject, ...requestOf(call), saleId } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
-  return reply.ok ? showPaddle(cluster, saleId, subject, ownPaddleBody, 201) : rejectionAnswer(reply)
+  if (!reply.ok) return rejectionAnswer(reply)
+  await keepPerson(cluster, subject)
+  return showOwnPaddle(call, saleId, 201)
+}
+
+/** A person with a paddle is never displaced or forgotten. The command is refused, and harmless, until `people` is on. */
+async function keepPerson(cluster: Cluster, buyerId: SubjectId): Promise<void> {
+  const [person] = await readPeople(cluster, [buyerId])
+  if (person?.isKept === false) await cluster.propose(firstGroup(cluster), { type: 'keep_buyer', buyerId })
 }
 
 async function admitBidder(
-  cluster: Cluster,
+  sources: DebtSources,
   call: Call,
   body: HttpBodyOf<'admitBidder'>,
 ): Promise<HttpAnswer> {
   const saleId = call.params['id'] as SaleId
   if (!isId(saleId)) return problemAnswer('sale_not_found')
-  const command = { type: 'admit_bidder', ...holderOf(call), saleId, ...body } as const
+  const { cluster } = sources
+  const holder = holderOf(call)
+  const isKnown = !holder.operator && (await maySeePerson(cluster, identityOf(call), body.bidderId))
+  const command = { type: 'admit_bidder', ...holder, saleId, ...body, ...(isKnown && { isKnown }) } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
-  return reply.ok ? showPaddle(cluster, saleId, body.bidderId, staffPaddleBody) : rejectionAnswer(reply)
+  if (!reply.ok) return rejectionAnswer(reply)
+  await keepPerson(cluster, body.bidderId)
+  return showPaddleToStaff(sources, call, saleId, body.bidderId)
 }
 
 async function recordDeposit(
-  cluster: Cluster,
+  sources: DebtSources,
   call: Call,
   body: HttpBodyOf<'recordDeposit'>,
 ): Promise<HttpAnswer> {
   const saleId = call.params['id'] as SaleId
   if (!isId(saleId)) return problemAnswer('sale_not_found')
+  const { cluster } = sources
   const command = { type: 'record_deposit', ...holderOf(call), saleId, ...body } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   return reply.ok
-    ? showPaddle(cluster, saleId, body.bidderId, staffPaddleBody)
+    ? showPaddleToStaff(sources, call, saleId, body.bidderId)
     : rejectionAnswer(reply, { details: { over_limit: depositInUse } })
 }
 
 const depositInUse =
   "the deposit covers the bidder's open bids: wait until those lots are over, or first give the bidder a limit of its own"
 
-function listDeposits(cluster: Cluster, call: Call<HttpQueryOf<'numbered'>>): Promise<HttpAnswer> {
+function listDeposits(sources: DebtSources, call: Call<HttpQueryOf<'numbered'>>): Promise<HttpAnswer> {
+  const { cluster } = sources
   return withSale(cluster, call, async (sale) => {
     if (!holds(call, sale)) return problemAnswer('not_the_seller')
     const { after, limit } = call.query
     const page = await cluster.read(reads.deposits, { saleId: sale.id, after, limit })
     const found = page?.deposits ?? []
+    const holders = await readPaddleHolders(sources, identityOf(call), sale.id, found)
     const answer: DepositsBody = {
-      deposits: found.map(({ atMs: at, disclosure: _, ...deposit }) => ({ ...deposit, at })),
+      deposits: found.map(({ atMs: at, disclosure: _, ...deposit }) => ({
+        ...deposit,
+        ...pickContact(holders.get(deposit.bidderId)),
+        at,
+      })),
       ...(found.length === limit && { next: after + limit }),
     }
     return jsonAnswer(200, answer)
@@ -217,19 +237,25 @@ function holds(call: Call, sale: SaleView): boolean {
   return operator || isLedBy(sale, subject)
 }
 
-function listPaddles(cluster: Cluster, call: Call<HttpQueryOf<'paddles'>>): Promise<HttpAnswer> {
+function listPaddles(sources: DebtSources, call: Call<HttpQueryOf<'paddles'>>): Promise<HttpAnswer> {
+  const { cluster } = sources
   return withSale(cluster, call, async (sale) => {
     if (!holds(call, sale)) return problemAnswer('not_the_seller')
     const { id } = sale
     const { after, limit, lot } = call.query
-    const paddles =
+    const found =
       lot === undefined
-        ? ((await cluster.read(reads.paddles, { saleId: id, after, limit })) ?? []).map((paddle) =>
-            staffPaddleBody(id, paddle),
-          )
-        : (await cluster.read(reads.lotPaddles, { auctionId: lotIdOf(id, lot), after, limit })).map(
-            ({ bidder, paddle }) => ({ ...staffPaddleBody(id, paddle), bidder }),
-          )
+        ? ((await cluster.read(reads.paddles, { saleId: id, after, limit })) ?? []).map((paddle) => ({
+            paddle,
+          }))
+        : await cluster.read(reads.lotPaddles, { auctionId: lotIdOf(id, lot), after, limit })
+    const views = found.map(({ paddle }) => paddle)
+    const holders = await readPaddleHolders(sources, identityOf(call), id, views)
+    const paddles = found.map(({ paddle, ...alias }) => ({
+      ...staffPaddleBody(id, paddle),
+      ...pickContact(holders.get(paddle.bidderId)),
+      ...alias,
+    }))
     const last = paddles.at(-1)
     const answer: PaddlesBody = {
       paddles,
@@ -240,7 +266,8 @@ function listPaddles(cluster: Cluster, call: Call<HttpQueryOf<'paddles'>>): Prom
 }
 
 /** All for those who hold the sale; a bidder gets what it has bought itself. */
-function listPurchases(cluster: Cluster, call: Call<HttpQueryOf<'purchases'>>): Promise<HttpAnswer> {
+function listPurchases(sources: DebtSources, call: Call<HttpQueryOf<'purchases'>>): Promise<HttpAnswer> {
+  const { cluster } = sources
   return withSale(cluster, call, async (sale) => {
     const { after, limit, paddle: asked } = call.query
     const isHolder = holds(call, sale)
@@ -257,32 +284,39 @@ function listPurchases(cluster: Cluster, call: Call<HttpQueryOf<'purchases'>>): 
       ...(after !== undefined && { after }),
     })
     if (page === undefined) return problemAnswer('sale_not_found')
-    const purchases = page.purchases.map(({ disclosure: _, hammerPrice, lotFee, ...purchase }) => {
-      // A bid whose total is no amount was refused (CHARGE2).
-      const {
-        fee = 0,
-        premium = 0,
-        tax = 0,
-        total = 0,
-      } = billOf(chargesOn(sale.terms.charges, lotFee), hammerPrice) ?? {}
-      return { ...purchase, hammerPrice, premium, tax, fee, total }
-    })
+    const holders = await readPaddleHolders(
+      sources,
+      identityOf(call),
+      sale.id,
+      isHolder ? page.purchases : [],
+    )
+    const purchases = page.purchases.map((one) => ({
+      ...purchaseBody(sale, one),
+      ...holders.get(one.bidderId),
+    }))
     const answer: PurchasesBody = { purchases, ...(page.next !== undefined && { next: page.next }) }
     return jsonAnswer(200, answer)
   })
 }
 
-async function showPaddle(
-  cluster: Cluster,
-  saleId: SaleId,
-  bidderId: PaddleView['bidderId'],
-  format: typeof ownPaddleBody,
-  status = 200,
-): Promise<HttpAnswer> {
-  const paddle = await cluster.read(reads.paddle, { saleId, bidderId })
+async function showOwnPaddle(call: Call, saleId: SaleId, status = 200): Promise<HttpAnswer> {
+  const paddle = await call.cluster.read(reads.paddle, { saleId, bidderId: identityOf(call).subject })
   return paddle === undefined
     ? problemAnswer('not_admitted', { detail: 'you have no paddle: request one with POST /sales/:id/paddle' })
-    : jsonAnswer(status, format(saleId, paddle))
+    : jsonAnswer(status, ownPaddleBody(saleId, paddle))
+}
+
+async function showPaddleToStaff(
+  sources: DebtSources,
+  call: Call,
+  saleId: SaleId,
+  bidderId: SubjectId,
+): Promise<HttpAnswer> {
+  const paddle = await sources.cluster.read(reads.paddle, { saleId, bidderId })
+  // A paddle disappears only with its sale.
+  if (paddle === undefined) return problemAnswer('sale_not_found')
+  const holders = await readPaddleHolders(sources, identityOf(call), saleId, [paddle])
+  return jsonAnswer(200, { ...staffPaddleBody(saleId, paddle), ...pickContact(holders.get(bidderId)) })
 }
 
 async function withSale(
@@ -320,26 +354,5 @@ function saleBody({ id, lots, paddles, sellerId, terms }: SaleView): SaleBody {
     ...(deposit !== undefined && { deposit }),
     lots,
     paddles,
-  }
-}
-
-/** For sellers, auctioneers and operators: at public prices. An older state node reports none, so only what was won counts. */
-function staffPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
-  const { publicExposure: exposure = paddle.won, publicLots: openLots = [] } = paddle
-  return { ...ownPaddleBody(saleId, paddle), exposure, openLots }
-}
-
-function ownPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
-  const { bidderId, deposit, exposure, limit, openLots, paddle: number, status, won } = paddle
-  return {
-    saleId,
-    bidderId,
-    paddle: number,
-    status,
-    ...(limit !== undefined && { limit }),
-    exposure,
-    won,
-    ...(deposit !== undefined && { deposit }),
-    openLots,
   }
 }

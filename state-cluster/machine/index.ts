@@ -59,7 +59,7 @@ export { removalOf } from './domains/auctions/retention/removal.ts'
 export { saleFault } from './domains/auctions/sales/create-sale.ts'
 export { lotFault } from './domains/auctions/sales/lots.ts'
 export { isLedBy } from './domains/auctions/sales/sales.ts'
-export type { PaddleView, SaleView } from './domains/auctions/sales/view.ts'
+export type { PaddleView, PurchasePage, SaleView } from './domains/auctions/sales/view.ts'
 export { termsFault } from './domains/auctions/terms.ts'
 export {
   type AuctionPage,

@@ -25,14 +25,14 @@ export function billSheet(): BillSheet {
   return {
     element: h('section', { class: 'bill-sheet' }, h('h1', {}, t`Invoice`), parties, lot, amounts, payment),
     update(order, title) {
-      const { buyerId, id, path, sellerId } = order
+      const { buyerAddress, buyerId, buyerName, id, path, sellerId } = order
       const sold = path.find(({ event }) => event === 'SaleMade')
       parties.replaceChildren(
         ...termRows([
           [t`Number`, id],
           ...(sold === undefined ? [] : [[t`Sold`, momentInWords(sold.at)] as const]),
           [t`Seller`, sellerId],
-          [t`Buyer`, buyerId],
+          [t`Buyer`, [buyerName ?? buyerId, ...(buyerAddress?.split('\n') ?? [])].join(', ')],
         ]),
       )
       setText(lot, title)

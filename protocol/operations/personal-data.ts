@@ -1,0 +1,32 @@
+/** Operations that export a person's data, and that finish an erasure which waits for a payment. */
+import { buyerExportBody, erasuresBody } from '../personal-data.ts'
+import { decided, type Operation } from './operation.ts'
+
+export const personalDataOperations = {
+  exportBuyer: {
+    method: 'GET',
+    path: '/buyers/:id/export',
+    summary: 'Returns everything that is stored about a person, to that person or an operator',
+    allow: ['bidder', 'operator'],
+    status: 200,
+    answer: buyerExportBody,
+    refusals: ['not_found'],
+  },
+  listErasures: {
+    method: 'GET',
+    path: '/erasures',
+    summary: 'Lists erased people whose details remain because a purchase is unpaid',
+    allow: ['operator'],
+    query: 'blocks',
+    status: 200,
+    answer: erasuresBody,
+  },
+  finishErasure: {
+    method: 'DELETE',
+    path: '/buyers/:id/retained-details',
+    summary: 'Erases the details that were kept to collect an unpaid purchase',
+    allow: ['operator'],
+    status: 204,
+    refusals: decided,
+  },
+} as const satisfies Readonly<Record<string, Operation>>

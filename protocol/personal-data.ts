@@ -1,0 +1,48 @@
+/** Responses about a person's own data: the export, and erasures that wait for a payment. */
+import { z } from 'zod'
+import { saleOrderBody } from './after-sale.ts'
+import { standing } from './auction-view.ts'
+import { auctionId, instantMs, list, saleId, subjectId } from './fields.ts'
+import { endpointBody } from './http-answers.ts'
+import { paddleBody, purchaseBody } from './sale-answers.ts'
+
+const text = z.string().exactOptional()
+const details = { name: text, email: text, phone: text, postalAddress: text }
+
+const unpaid = z.strictObject({
+  sales: list(saleId).describe('Sales in which the person has an unpaid purchase'),
+  orders: list(z.string()).describe('Unpaid after-sale orders'),
+})
+
+/** 200 of GET /buyers/:id/export. */
+export const buyerExportBody = z.strictObject({
+  id: subjectId,
+  ...details,
+  emailStatus: z.enum(['unverified', 'vouched', 'verified']).exactOptional(),
+  language: text,
+  mailOptOut: z.boolean().exactOptional(),
+  addedBy: subjectId.exactOptional().describe('The member of staff who added the person'),
+  erasureWaitsFor: unpaid
+    .exactOptional()
+    .describe('Present if the person was erased, and the details remain only to collect these purchases'),
+  blocked: z.strictObject({ since: instantMs, reason: text }).exactOptional(),
+  interests: list(z.string()),
+  webhooks: list(z.string()).describe('The addresses of the first webhook and of all `endpoints`'),
+  endpoints: list(endpointBody),
+  watching: list(auctionId),
+  paddles: list(paddleBody.extend({ saleTitle: z.string() })),
+  bids: list(standing.extend({ auctionId, title: z.string(), currency: z.string() })).describe(
+    "One entry per auction. Each single bid is in the person's account stream",
+  ),
+  purchases: list(purchaseBody.extend({ saleId, currency: z.string() })),
+  orders: list(saleOrderBody),
+  isComplete: z.boolean().describe('`false` if a list was cut short because it is too long'),
+})
+export type BuyerExportBody = z.infer<typeof buyerExportBody>
+
+/** 200 of GET /erasures. */
+export const erasuresBody = z.strictObject({
+  erasures: list(z.strictObject({ id: subjectId, ...details, unpaid })),
+  next: subjectId.exactOptional().describe('Pass as `after` to get the next page; absent on the last page'),
+})
+export type ErasuresBody = z.infer<typeof erasuresBody>

@@ -1,0 +1,34 @@
+/** Turns the views of paddles and purchases into response bodies. Names are added separately (people/contacts.ts). */
+import { billOf, chargesOn } from '../../protocol/charges.ts'
+import type { SaleId } from '../../protocol/ids.ts'
+import type { PaddleBody, PurchaseBody } from '../../protocol/sale-answers.ts'
+import type { PaddleView, PurchasePage, SaleView } from '../../state-cluster/index.ts'
+
+/** For sellers, auctioneers and operators: at public prices. An older state node reports none, so only what was won counts. */
+export function staffPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
+  const { publicExposure: exposure = paddle.won, publicLots: openLots = [] } = paddle
+  return { ...ownPaddleBody(saleId, paddle), exposure, openLots }
+}
+
+export function ownPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
+  const { bidderId, deposit, exposure, limit, openLots, paddle: number, status, won } = paddle
+  return {
+    saleId,
+    bidderId,
+    paddle: number,
+    status,
+    ...(limit !== undefined && { limit }),
+    exposure,
+    won,
+    ...(deposit !== undefined && { deposit }),
+    openLots,
+  }
+}
+
+export function purchaseBody(sale: SaleView, purchase: PurchasePage['purchases'][number]): PurchaseBody {
+  const { bidderId, hammerPrice, lot, lotFee, paddle } = purchase
+  // A bid whose total is no amount was refused (CHARGE2).
+  const bill = billOf(chargesOn(sale.terms.charges, lotFee), hammerPrice)
+  const { fee = 0, premium = 0, tax = 0, total = 0 } = bill ?? {}
+  return { lot, paddle, bidderId, hammerPrice, premium, tax, fee, total }
+}

@@ -1,0 +1,75 @@
+/**
+ * Looks up names and contact details for responses to staff.
+ *
+ * Sales know people only by id, and people live in the first Raft group, so the server joins the two with one read per page.
+ * The details of an erased person appear only where that person has an unpaid purchase.
+ */
+import type { SaleId, SubjectId } from '../../protocol/ids.ts'
+import {
+  type Cluster,
+  ClusterError,
+  type PaddleView,
+  type PersonView,
+  reads,
+} from '../../state-cluster/index.ts'
+import { hasRole, type Identity } from '../auth/auth.ts'
+import { type DebtSources, findDebts } from './debts.ts'
+
+export type Contact = Partial<Pick<PersonView, 'name' | 'email' | 'phone'>>
+export type Details = Contact & Pick<PersonView, 'postalAddress'>
+
+/** Leaves out the postal address, which only bills need. */
+export function pickContact({ email, name, phone }: Contact = {}): Contact {
+  return {
+    ...(name !== undefined && { name }),
+    ...(email !== undefined && { email }),
+    ...(phone !== undefined && { phone }),
+  }
+}
+
+export function pickDetails(person: Details = {}): Details {
+  const { postalAddress } = person
+  return { ...pickContact(person), ...(postalAddress !== undefined && { postalAddress }) }
+}
+
+/** A state node of an earlier release does not know the reads of people. Requests must still work then, without names. */
+export async function readUnlessUnsupported<T>(read: Promise<readonly T[]>): Promise<readonly T[]> {
+  try {
+    return await read
+  } catch (error) {
+    if (error instanceof ClusterError && error.code === 'unsupported') return []
+    throw error
+  }
+}
+
+/** Unknown and erased people are left out. `withRetained` adds those whose erasure is not finished. */
+export async function readPeople(
+  cluster: Cluster,
+  ids: readonly SubjectId[],
+  withRetained = false,
+): Promise<readonly PersonView[]> {
+  if (ids.length === 0) return []
+  return await readUnlessUnsupported(cluster.read(reads.people, { ids: [...new Set(ids)], withRetained }))
+}
+
+/** What a member of a sale's staff may see of the holders of these paddles. The caller has checked that they lead the sale. */
+export async function readPaddleHolders(
+  sources: DebtSources,
+  staff: Identity,
+  saleId: SaleId,
+  paddles: readonly Pick<PaddleView, 'bidderId' | 'disclosure'>[],
+): Promise<Map<SubjectId, Details>> {
+  const isOperator = hasRole(staff, 'operator')
+  const shown = new Map(
+    paddles
+      .map(({ bidderId, disclosure = 'id' }) => [bidderId, isOperator ? 'contact' : disclosure] as const)
+      .filter(([, disclosure]) => disclosure !== 'id'),
+  )
+  const holders = new Map<SubjectId, Details>()
+  for (const person of await readPeople(sources.cluster, [...shown.keys()], true)) {
+    const { id, isRetained, name } = person
+    if (isRetained && !(await findDebts(sources, id)).unpaid.sales.includes(saleId)) continue
+    holders.set(id, shown.get(id) === 'contact' ? pickDetails(person) : { name })
+  }
+  return holders
+}
