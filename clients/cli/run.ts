@@ -29,6 +29,7 @@ import { registerRecordVerb } from './record.ts'
 import { registerRehearseVerb } from './rehearse.ts'
 import { registerReportVerbs } from './reports.ts'
 import { registerSaleVerbs } from './sale.ts'
+import { registerSignInVerb } from './sign-in-link.ts'
 import { registerStreamVerb } from './stream.ts'
 import { waitUntilReady } from './target.ts'
 import { registerWatchVerb } from './watch.ts'
@@ -44,6 +45,7 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerStreamVerb(program, io)
   registerListenVerb(program, io)
   registerBuyerVerbs(program, io)
+  registerSignInVerb(program, io)
   registerEndpointVerbs(program, io)
   registerMarketVerbs(program, io)
   registerOrderVerbs(program, io)

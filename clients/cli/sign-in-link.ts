@@ -1,29 +1,61 @@
-/**
- * Links that sign a browser in.
- *
- * Invariant: the token is in the fragment, which browsers send to no server, and the page takes it out of the address at once.
- * Source: docs/reference/spec.md CLIENT32.
- */
-import { type Io, note } from './io.ts'
-import { Target } from './target.ts'
+/** Links that sign a browser in. The secret is in the fragment, which browsers do not send to servers. */
+import type { Command } from 'commander'
+import type { SubjectId } from '../../protocol/ids.ts'
+import { type HouseHttp, ProblemError } from '../core/index.ts'
+import { type Io, note, printJson, printLine } from './io.ts'
+import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 
-/** Somebody who starts a house looks at it today. */
-const operatorSeconds = 12 * 60 * 60
+/** The same as for invited staff: long enough for a timed sale of two weeks and its checkout. */
+const operatorSeconds = 30 * 24 * 60 * 60
 
 export const signInLink = (houseUrl: string, token: string): string =>
   `${houseUrl.replace(/\/+$/, '')}/#/sign-in/${token}`
 
-/** One for the operator of a house on this machine; `undefined`, and said so, where the house gives none. */
+export function registerSignInVerb(program: Command, io: Io): void {
+  withTargetOptions(
+    program
+      .command('sign-in')
+      .description('print a one-time link that signs you in to the back office as the operator'),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo sign-in --data data')
+    .action((options: TargetOptions) => printOperatorLink(new Target(options, io), io))
+}
+
+/** The operator's token in the data folder lacks the seller role, which the back office needs. */
+async function connectAsOperator(target: Target): Promise<HouseHttp> {
+  const { token } = await target.http(await target.requireManagingToken()).issueToken({
+    subject: 'operator' as SubjectId,
+    roles: ['operator', 'seller'],
+    ttlSeconds: operatorSeconds,
+  })
+  return target.http(token)
+}
+
+async function printOperatorLink(target: Target, io: Io): Promise<void> {
+  const http = await connectAsOperator(target)
+  const created = await http.createOwnSignInLink().catch((error: unknown) => {
+    // An older server, or an upgraded one whose new features are still off.
+    if (error instanceof ProblemError && error.problem.code === 'not_found') return undefined
+    throw error
+  })
+  const { code, expiresAt } = created ?? (await http.createSignInCode())
+  // Without a public URL the server names the host that we called, and cannot know a proxy's path prefix.
+  const isPublic = created !== undefined && new URL(created.url).host !== new URL(target.url).host
+  const link = isPublic ? created.url : signInLink(target.url, code)
+  if (target.isJson) return printJson(io, { link, expiresAt })
+  printLine(io, link)
+  note(
+    io,
+    `The link works once, within 10 minutes${created === undefined ? ", on the server's machine" : ''}.`,
+  )
+}
+
+/** The link that `martillo start` prints, which works on this machine only. On failure, prints why and returns undefined. */
 export async function operatorLink(url: string, dataDir: string, io: Io): Promise<string | undefined> {
-  const target = new Target({ url, data: dataDir }, io)
   try {
-    const { token } = await target.http(await target.requireManagingToken()).issueToken({
-      subject: 'operator' as never,
-      roles: ['operator', 'seller'],
-      ttlSeconds: operatorSeconds,
-    })
+    const http = await connectAsOperator(new Target({ url, data: dataDir }, io))
     // Terminals are logged and shared, so the link carries a one-time code instead of the token.
-    return signInLink(url, (await target.http(token).createSignInCode()).code)
+    return signInLink(url, (await http.createSignInCode()).code)
   } catch (error) {
     note(io, `martillo: could not create a sign-in link: ${(error as Error).message}`)
     return undefined

@@ -18,7 +18,8 @@ export function formatBanner({ dataDir, signIn, url }: RoleFacts): string {
       ? ''
       : `
   run it  ${signIn}
-          opens the back office; works once, on this machine, within 10 minutes`
+          opens the back office; works once, on this machine, within 10 minutes
+          for a new link, run npx martillo sign-in${target}`
   return `
 Martillo is open at ${url}
 

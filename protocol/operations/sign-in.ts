@@ -39,7 +39,7 @@ export const signInOperations = {
     body: 'createSignInLink',
     status: 201,
     answer: signInLink,
-    refusals: ['limit_exceeded'],
+    refusals: ['not_found', 'limit_exceeded'],
   },
   inviteStaff: {
     method: 'POST',
@@ -49,7 +49,7 @@ export const signInOperations = {
     body: 'inviteStaff',
     status: 201,
     answer: staffInvited,
-    refusals: ['limit_exceeded'],
+    refusals: ['not_found', 'limit_exceeded'],
   },
   listStaff: {
     method: 'GET',
