@@ -1,12 +1,12 @@
 /**
- * A state node: its replicas, the peer network and the cluster link.
+ * A state node: its replicas, the peer network and the cluster link, all served on one address.
  *
  *   peers ──► Acceptor ──role peer──► PeerNetwork ──► replicas of all groups
  *   servers ─►          ──role link──► LinkService ──► linkBackend ──► the same replicas
  *
- * All share one address. main.ts has settings, signals and exits.
- * Invariant: a node takes part only in the cluster, and under the number, that its folder was made for; whom it
- * connects to follows from the members in the log, and until then from the list that it was started with.
+ * A node takes part only in the cluster, and under the id, for which its folder was created. It connects to
+ * the members named in its log, or to those it was started with until the log names any.
+ *
  * Source: docs/reference/spec.md NODE1 to NODE3, IDENT1 to IDENT5, MEMBER1 to MEMBER4.
  */
 
@@ -57,30 +57,33 @@ import { linkBackend } from './link-backend.ts'
 import { membershipAdmin } from './membership-admin.ts'
 
 export interface StateNodeOptions extends HostOptions {
-  /** 1 to 2^31 − 1; no two nodes of a cluster ever have the same. */
+  /** From 1 to 2^31 − 1, and unique within the cluster. */
   readonly nodeId: number
   readonly listen: Address
-  /** Where the members are, this one included: those of a new cluster, or, to join, those that are there. */
+  /** The addresses of all members, including this node: the founders of a new cluster, or those to join. */
   readonly members: Members
-  /** Enters a cluster that exists: begins empty, and takes part when the members let it in. */
+  /** Joins an existing cluster. The node starts empty and takes part once the members have added it. */
   readonly isJoining?: boolean
   /**
-   * How long a node that would begin a cluster alone listens first: nodes of an earlier one, which count it, dial it
-   * meanwhile, and it ends (IDENT6). Default: it begins at once.
+   * How long a node waits before it starts a new cluster alone. If members of an earlier cluster connect to
+   * it in that time, it exits (IDENT6). Default: no wait.
    */
   readonly birthWaitMs?: number
-  /** Names the cluster: nodes with other names do not talk to each other. 32 hex digits, and what follows a point after them, are taken as its id. */
+  /**
+   * The cluster's name. Nodes with different names do not talk to each other. A name of 32 hex digits,
+   * optionally followed by a dot and a suffix, is taken as a cluster id.
+   */
   readonly cluster: string
-  /** Of a new cluster, the same on all nodes; 1 to 1024. */
+  /** Number of groups, from 1 to 1024. It must be the same on all nodes. */
   readonly groupCount: number
   readonly tcp?: TcpOptions
-  /** Default: this machine. */
+  /** Default: the real clock, disk and network. */
   readonly ports?: NodePorts
-  /** For the log: what an operator wants to know. */
+  /** Logs events for the operator. */
   readonly note: (event: NodeNote, facts: Readonly<Record<string, unknown>>) => void
 }
 
-/** What is below a node: the simulator gives its own. */
+/** A node's injected dependencies, which the simulator replaces. */
 export interface NodePorts {
   readonly timing: Timing
   readonly folder: DataFolder
@@ -88,13 +91,13 @@ export interface NodePorts {
   readonly listen: Listen
   readonly machine: (groupId: GroupId) => Machine
   readonly snapshots: SnapshotLimits
-  /** Stands between the replicas and the network. */
+  /** Wraps the transport between the replicas and the network. */
   readonly around: (network: HostTransport) => HostTransport
-  /** Stands between the replicas and the link. */
+  /** Wraps the backend between the replicas and the link. */
   readonly backend: (backend: LinkBackend) => LinkBackend
-  /** From where on the other members keep their logs. */
+  /** Overrides the index after which the other members are told to keep their logs. */
   readonly needed: (index: number) => number
-  /** With which features a group begins, of those that all its founders know. */
+  /** Chooses a new group's features from those that all its founders know. */
   readonly features: (known: readonly number[]) => readonly number[]
 }
 
@@ -119,7 +122,7 @@ export interface NodeGroupStatus extends ReplicaStatus {
 export interface StateNode {
   readonly clusterId: string
   readonly nodeId: number
-  /** Where it really listens. */
+  /** The address actually bound. */
   readonly address: Address
   status(): ClusterStatus
   groups(): readonly NodeGroupStatus[]
@@ -130,21 +133,23 @@ export interface StateNode {
   /** All state and history as of now, as a stream of bytes for `restoreBackup`. */
   backup(): AsyncIterable<Uint8Array>
   readonly backupSource: BackupSource
-  /** Hands over what it leads, then stops. */
+  /** Transfers leadership of its groups, then stops. */
   close(): Promise<void>
 }
 
-/** How long a node that stops waits for others to lead in its place. */
+/** How long a stopping node waits for other nodes to take over leadership. */
 const handOverMsMax = 2_000
 const handOverPollMs = 10
 const connectionsMax = 1_024
-/** A fault of the same kind, of the same node, is noted once in so long. */
+/** Faults of the same kind from the same node are logged at most once per interval. */
 const faultNoteEveryMs = 5_000
 const faultKindsMax = 1_000
-/** As many as an incarnation has. */
+/** Hex digits in the suffix of a cluster id, the same number as in an incarnation. */
 const drawnDigits = 16
 
-/** What a cluster's name gives to its id; a name that is an id stands for the name that it was made of. */
+/**
+ * Derives the first part of a cluster id from the name. A name that is already an id yields its first part.
+ */
 export function clusterIdOf(name: string): string {
   if (/^[0-9a-f]{32}$/.test(nameIdOf(name))) return nameIdOf(name)
   return createHash('sha256').update(`martillo cluster ${name}`).digest('hex').slice(0, 32)
@@ -158,7 +163,7 @@ export async function openStateNode(options: StateNodeOptions): Promise<StateNod
   return await openNode(options)
 }
 
-/** The same, with its replicas for whom they concern. */
+/** Like `openStateNode`, but the result also exposes the replicas. */
 export async function openNode(options: StateNodeOptions): Promise<OpenNode> {
   const { ports } = options
   let network: PeerNetwork | undefined
@@ -246,7 +251,7 @@ function birthOf(
   const meta = { clusterId, nodeId, groupCount, incarnation, isFounding: false }
   const voters = [...members.keys()].sort((a, b) => a - b)
   const isFounding = voters.length > 1
-  // A joining node has nothing, not even members: its first snapshot brings all.
+  // A joining node has nothing, not even a member list. Its first snapshot brings everything.
   return isJoining
     ? {
         meta: { ...meta, clusterId: undecided(clusterId) },
@@ -254,7 +259,7 @@ function birthOf(
         members: new Map(),
       }
     : {
-        // Several draw their birth together, when they have met.
+        // Several founders derive the cluster instance id together, once they have met.
         meta: {
           ...meta,
           isFounding,
@@ -288,13 +293,13 @@ export class OpenNode implements StateNode {
   readonly #link: LinkService
   readonly identities: Identities
   readonly backupSource: BackupSource
-  /** Faults by who, code and refusal. */
+  /** Limits fault logging by source, code and refusal. */
   readonly #limit: NoteLimit
   /** The features that each peer announced when it last connected. */
   readonly #peerFeatures = new Map<number, readonly number[]>()
   #acceptor: Acceptor | undefined
   #closing: Promise<void> | undefined
-  /** By a cluster that this one is not. */
+  /** Set when an earlier cluster of the same name has claimed this node as a member. */
   #wasCounted = false
 
   constructor(host: ReplicaHost, network: PeerNetwork, options: StateNodeOptions) {
@@ -378,20 +383,20 @@ export class OpenNode implements StateNode {
     } else this.#host.start(true)
   }
 
-  /** Alone, with a folder in which nothing has happened yet. */
+  /** Whether this node is the only member and its log is still empty. */
   get #isNewborn(): boolean {
     const isAlone = this.#addresses().size === 1 && this.#addresses().has(this.nodeId)
     return isAlone && this.#host.replicas.every((replica) => replica.status().lastIndex <= 1)
   }
 
-  /** Nodes of an earlier cluster that count this one dial it meanwhile, and end it. */
+  /** Waits before starting. If nodes of an earlier cluster connect meanwhile, this node fails instead. */
   async #startNewborn(waitMs: number): Promise<void> {
     this.#options.note('beginning', { waitMs })
     await sleep(this.#host.timing.clock, waitMs)
     if (!this.#wasCounted && this.#closing === undefined) this.#host.start(true)
   }
 
-  /** All founders know each other. */
+  /** Called when all founders know each other. */
   #founded(): void {
     const { note, onFatal } = this.#options
     this.#host.learn({ isFounding: false, clusterId: this.#foundedId() }).then(() => {
@@ -401,7 +406,9 @@ export class OpenNode implements StateNode {
     }, onFatal)
   }
 
-  /** Founders have drawn a birth, or a timeline, together: every one of them knows what all have drawn. */
+  /**
+   * Derives the cluster's instance id or timeline from all founders' incarnations, so that all agree on it.
+   */
   #foundedId(): string {
     if (isDecided(this.clusterId)) return this.clusterId
     const drawn = this.#host.replica(0 as GroupId).addresses
@@ -411,7 +418,7 @@ export class OpenNode implements StateNode {
     return decided(this.clusterId, hash.digest('hex').slice(0, drawnDigits))
   }
 
-  // ── What peers say ───────────────────────────────────────────────────────────────────────────────────
+  // ── Messages from peers ──────────────────────────────────────────────────────────────────────────────
 
   judge(theirs: Hello): Refusal | undefined {
     const refusal = this.identities.judge(theirs, this.#isReplayed)
@@ -419,7 +426,7 @@ export class OpenNode implements StateNode {
     return refusal
   }
 
-  /** A node that joins is of the timeline of the first member that it meets, for good. */
+  /** A joining node permanently adopts the full cluster id of the first member that it meets. */
   #learnCluster({ clusterId }: Hello): void {
     if (isDecided(this.clusterId) || this.identities.isFounding || !isDecided(clusterId)) return
     this.#host.learn({ clusterId }).catch(this.#options.onFatal)
@@ -490,12 +497,12 @@ export class OpenNode implements StateNode {
     return knownFeatures.filter((feature) => known.every((theirs) => theirs.includes(feature)))
   }
 
-  /** Whether the record of the members names all that the log had named when this node started. */
+  /** Whether the log has been replayed, so that the membership records are as current as at the last stop. */
   get #isReplayed(): boolean {
     return this.#host.replicas.every((replica) => replica.hasReplayed)
   }
 
-  /** This node has refused a process that connected. */
+  /** Called after this node has refused an incoming connection. */
   #refused({ role, nodeId, clusterId }: Hello): void {
     if (role !== 'peer' || this.#closing !== undefined) return
     if (!isOfBirth(this.clusterId) || !areNamesakes(clusterId, this.clusterId)) return
@@ -505,14 +512,14 @@ export class OpenNode implements StateNode {
     this.#options.onFatal(end)
   }
 
-  /** Repeated attempts are reported at intervals only. `nodeId` 0: the other side did not say who it is. */
+  /** Logs a peer fault, with a rate limit. `nodeId` is 0 if the other side did not identify itself. */
   #noteFault(nodeId: number, { code, theirRefusal, message }: TransportError): void {
     const omitted = this.#limit.pass(`peer ${nodeId} ${code} ${theirRefusal ?? ''}`)
     if (omitted === undefined) return
     this.#options.note('peer_fault', { nodeId, code, reason: message, ...(omitted > 0 && { omitted }) })
   }
 
-  /** A client can cause these as often as it connects: all are counted, one of a code in a while is noted. */
+  /** A client can cause these faults at will, so all are counted but logging is rate-limited per code. */
   #noteLinkFault(remote: string, { code, message, cause }: TransportError): void {
     const { note, onRare } = this.#options
     onRare?.({ type: 'link_fault', code })
@@ -555,7 +562,7 @@ export class OpenNode implements StateNode {
     return this.#closing === undefined && !this.identities.isFounding && this.#host.status().ready
   }
 
-  /** Talks to whom the logs name, and to the list of the start while one of them names nobody. */
+  /** Updates the peer connections to match the current members (see `#addresses`). */
   keepPeers(): void {
     const wanted = this.#addresses()
     for (const { nodeId } of this.#network.stats()) {
@@ -594,8 +601,8 @@ export class OpenNode implements StateNode {
   }
 
   /**
-   * The members of all groups. A group that names nobody yet may have others than those that do: a node that joins
-   * must answer the leader of each.
+   * The members of all groups. While a group has no members yet, the startup list is included too, because a
+   * joining node must respond to the leader of every group.
    */
   #addresses(): Members {
     const groups = this.#host.replicas.map((replica) => replica.addresses)
