@@ -1,8 +1,9 @@
 /**
- * The port to the replicated state, for servers, the monitor and tools.
+ * The interface to the replicated state, for servers, the monitor and tools.
  *
- * It is the same whether the replicas are in this process (node/) or in others (link/). Invariant: a reply means that
- * the command is durable on a quorum and applied once. `index.ts` exports it, with the functions that open one.
+ * It is the same whether the replicas are in this process (node/) or in others (link/). A reply means that
+ * the command is durable on a quorum and has been applied exactly once.
+ *
  * Source: docs/internals/design.md.
  */
 
@@ -16,7 +17,7 @@ export type ClusterErrorCode =
   | 'unknown'
   /** Queues are full: nothing was proposed. Retry later. */
   | 'overloaded'
-  /** The state nodes are of a version that does not know this: nothing was done. Retry when they are upgraded. */
+  /** The state nodes are too old to support this, and nothing was done. Retry after they are upgraded. */
   | 'unsupported'
   /** This process is stopping. */
   | 'stopped'
@@ -41,19 +42,19 @@ export class ClusterError extends Error {
   }
 }
 
-/** What one applied entry brought, in order. Delivered to every subscriber exactly once, in index order. */
+/** The results of one applied entry. Every subscriber receives each batch exactly once, in index order. */
 export interface FeedBatch {
   readonly groupId: GroupId
   readonly index: number
   readonly atMs: number
   readonly events: readonly StreamEvent[]
-  /** Of the first event; those of the others follow. A position names an event of the group. */
+  /** The position of the first event in the group's history. The others follow consecutively. */
   readonly firstPosition: number
   /** The outbox grew: the publisher has something to fetch. */
   readonly hasOutboxEntries: boolean
-  /** Servers that own more than before; absent: none. */
+  /** Servers that gained auctions. Absent if there are none. */
   readonly gained?: readonly ServerId[]
-  /** Servers whose auctions close at a new time, each with the earliest; absent: none. */
+  /** Servers whose auctions have a new closing time, each with its earliest. Absent if there are none. */
   readonly deadlines?: readonly Deadline[]
 }
 
@@ -64,11 +65,11 @@ export interface FeedGap {
   readonly toIndex: number
 }
 
-/** A process of the cluster, and what its build knows. */
+/** A process of the cluster and the features that its version knows. */
 export interface ClusterProcess {
   /** `state:1`, `server:NAME`, `monitor:NAME` or `tool:NAME`. */
   readonly name: string
-  /** Numbers of features. Absent: a state node that cannot be reached. */
+  /** Feature numbers. Absent for a state node that cannot be reached. */
   readonly features?: readonly number[]
 }
 
@@ -81,15 +82,18 @@ export interface Position {
 /** The replies to all commands of a batch, in order, or why there are none. */
 export type BatchOutcome = readonly Reply[] | ClusterErrorCode
 
-/** Commands that travel together, from the turn in which they were added to the log. */
+/** Commands that were added in the same event-loop iteration and go into the log together. */
 export interface Batch {
-  /** Commands in it: the one that was added last has the index `count - 1`. */
+  /** Number of commands so far. The one added last has the index `count - 1`. */
   readonly count: number
-  /** Resolves when all are durable on a quorum and applied, or when they are not; never rejects. */
+  /**
+   * Resolves with the replies once all commands are durable and applied, or with an error code. Never
+   * rejects.
+   */
   readonly outcome: Promise<BatchOutcome>
 }
 
-/** The batch that has the command, or its outcome where that is known at once. */
+/** The batch that contains the command, or the command's outcome if that is known immediately. */
 export type Added = Batch | Reply | ClusterErrorCode
 
 export function isBatch(added: Added): added is Batch {
@@ -104,7 +108,7 @@ export async function replyOf(added: Added): Promise<Reply> {
   return outcome
 }
 
-/** What became of the command at a place in its batch. One that the machine had no time for is to be sent again. */
+/** The outcome of the command at index `at`. A "busy" reply becomes `unknown`, so that the caller retries. */
 export function outcomeAt(outcome: BatchOutcome | Reply, at: number): Reply | ClusterErrorCode {
   if (typeof outcome === 'string') return outcome
   const reply = 'ok' in outcome ? outcome : (outcome[at] as Reply)
@@ -127,25 +131,25 @@ export interface Presence {
   elsewhere(auctionId: AuctionId): Promise<number>
 }
 
-/** `this: object`: a method that is taken out of its cluster does not compile, as it would not find its state. */
+/** The methods declare `this: object`, so that calling one detached from its cluster is a compile error. */
 export interface Cluster {
   /** Groups of this cluster, fixed at its creation. Buyers live in the first. */
   readonly groups: readonly GroupId[]
   groupOf(this: object, auctionId: AuctionId): GroupId
 
   /**
-   * Proposes a command with the others of this turn of the event loop: they travel as one batch, and have one promise.
-   * For those who propose much; `propose` does the same for a single command. The next `followers` commands of this turn
-   * are in the same batch. A batch has one lane: `lane` is given for a command that belongs to those that follow it.
+   * Adds a command to the batch of this event-loop iteration. The batch shares one promise, which makes this
+   * cheaper than `propose` at high rates. The next `followers` commands are guaranteed a place in the same
+   * batch. A batch has one lane, so pass `lane` if the command must share the lane of those followers.
    */
   add(this: object, groupId: GroupId, command: Command, followers?: number, lane?: Lane): Added
   /** Resolves when the command is durable on a quorum and applied. Rejects with `ClusterError`. */
   propose(this: object, groupId: GroupId, command: Command): Promise<Reply>
 
   /**
-   * Calls the listener for every applied entry that has events or outbox entries or moved auctions, from now on, in order. Returns an end.
-   * Where the feed lost its place (a replica that no longer has what was missed), `onGap` is called instead of the
-   * batches that are lost, before the next one: read again what is watched, by `reads.eventsSince`.
+   * Calls the listener, in order, for every applied entry that has events or outbox entries or that moved
+   * auctions. Returns an unsubscribe function. If batches were missed and are no longer available, `onGap` is
+   * called before the next batch, and the caller should catch up with `reads.eventsSince`.
    */
   subscribe(
     this: object,
@@ -155,9 +159,9 @@ export interface Cluster {
   ): () => void
 
   /**
-   * Reads from the local applied state (never older than a reply this link has given); `reads` lists what there is. An
-   * answer of `undefined` is as fresh as what was committed before. Rejects with `ClusterError`, or with
-   * `ReadRefusedError` if an argument is out of range.
+   * Runs one of the `reads` on a replica's applied state, which is never older than a reply already returned.
+   * A result of `undefined` reflects everything committed before the call. Rejects with `ClusterError`, or
+   * with `ReadRefusedError` if an argument is out of range.
    */
   read<Args, Answer>(this: object, read: Read<Args, Answer>, args: Args): Promise<Answer>
   /** Makes later reads of a group show all that is committed now. Absent where they always do. */

@@ -1,16 +1,18 @@
 /**
- * Which Raft group holds an auction.
+ * Maps auctions to Raft groups.
  *
- * Invariant: the same id and number of groups give the same group in every version, because the auction's history is
- * stored there: the function never changes, and the number is fixed when the cluster is made. The hash is the CRC-32
- * of lib/runtime/checksum.ts, the same on every platform. Source: docs/reference/spec.md STORE15.
+ * An auction's history is stored in its group, so this mapping must never change between versions, and the
+ * number of groups is fixed when the cluster is created. The hash is CRC-32, which is the same on every
+ * platform.
+ *
+ * Source: docs/reference/spec.md STORE15.
  */
 
 import { crc32 } from '../lib/runtime/checksum.ts'
 import type { AuctionId, GroupId } from '../protocol/ids.ts'
 import type { Read } from './machine/index.ts'
 
-/** Every group costs a log, ticks and a state; keys leave room for more. */
+/** Every group costs a log, ticks and a state. The key format would allow more. */
 export const groupCountMax = 1_024
 
 const ascii = new Uint8Array(256)
@@ -20,7 +22,7 @@ export function groupsOf(groupCount: number): GroupId[] {
   return Array.from({ length: groupCount }, (_, number) => number as GroupId)
 }
 
-/** What stands before the first `:` of an id decides, so that lots of a sale live together. */
+/** Only the part of the id before the first `:` is hashed, so that the lots of a sale share a group. */
 export function groupOf(auctionId: AuctionId, groupCount: number): GroupId {
   if (groupCount === 1) return 0 as GroupId
   const colon = auctionId.indexOf(':')
@@ -29,7 +31,7 @@ export function groupOf(auctionId: AuctionId, groupCount: number): GroupId {
   return (crc32(ascii.subarray(0, length)) % groupCount) as GroupId
 }
 
-/** The groups whose state a read depends on; `undefined` where it names one that is not there. */
+/** The groups whose state a read depends on, or `undefined` if it names a group that does not exist. */
 export function groupsOfRead<Args>(
   read: Read<Args, unknown>,
   args: Args,

@@ -1,8 +1,10 @@
 /**
- * The door of the state cluster for servers, the monitor, roles and tools.
+ * The entry point of the state cluster for servers, the monitor and tools.
  *
- * Invariant: production code outside this folder imports nothing else of it. The simulator, benches and tests, which
- * run the parts one by one, may import the modules directly. Source: docs/internals/style.md.
+ * Production code outside this folder imports only this file. The simulator, benchmarks and tests may import
+ * the modules directly.
+ *
+ * Source: docs/internals/style.md.
  */
 
 export * from './cluster.ts'

@@ -1,9 +1,11 @@
 /**
- * Signs checkpoints of one group's ledger together with the other nodes, and watches them.
+ * Signs checkpoints of one group's ledger together with the other nodes, and cross-checks their signatures.
  *
- * The leader signs the size that it has reached. A node that hears of a size signs its own root for that size as soon as it
- * has applied so far. A root that differs is passed on, so that two signatures of one key for one size meet somewhere.
- * Invariant: a node signs only roots that it has computed itself, and publishes only what a majority of the voters signed.
+ * The leader signs its current ledger size. A node that receives a signature signs its own root for that size
+ * once it has applied that far. A differing root is forwarded, so that conflicting signatures by one key end
+ * up on the same node. A node signs only roots that it computed itself, and publishes only checkpoints that a
+ * majority of voters signed.
+ *
  * Source: c2sp.org/tlog-cosignature; docs/reference/spec.md LEDGER5, LEDGER6.
  */
 
@@ -21,18 +23,20 @@ import type { LedgerHead } from '../machine/index.ts'
 import type { Cosignature } from '../peers/cosignature.ts'
 import type { Ledger } from './ledger.ts'
 
-/** Sizes that are remembered for each signer, so that no node can push out what others said. */
+/**
+ * Sizes remembered per signer. The limit is per signer so that one node cannot evict the others' signatures.
+ */
 const sizesPerNodeMax = 64
-/** The own signatures are sent again every so many ticks, for nodes that were away. */
+/** The latest own signature is resent at this interval, for nodes that were offline. */
 const repeatTicks = 4
 
 export type LedgerAlarm =
-  /** That node's ledger is not this one's. Either of them may be wrong. */
+  /** That node's ledger differs from this node's. Either of them may be wrong. */
   | { readonly type: 'ledger_mismatch'; readonly nodeId: number; readonly checkpoint: string }
   /** That node signed two roots for one size; the two notes prove it. */
   | ({ readonly type: 'ledger_fork' } & LedgerHead['forks'][number])
 
-/** The replica as it is now. */
+/** The current state of the replica. */
 export interface SignedGroup {
   readonly ledger: Pick<Ledger, 'head' | 'rootAt' | 'size'>
   readonly origin: string
@@ -44,13 +48,13 @@ export interface CosignerOptions {
   readonly nodeId: number
   readonly signer: Signer
   readonly nowMs: () => number
-  /** To every connected node. It may get lost. */
+  /** Sends to every connected node. Delivery is not guaranteed. */
   readonly broadcast: (cosignature: Cosignature) => void
   readonly alarm: (alarm: LedgerAlarm) => void
 }
 
 interface Witness {
-  /** As the node itself has named it, on its authenticated connection. */
+  /** The key that the node itself announced on its authenticated connection. */
   readonly publicKey: Uint8Array
   /** Oldest first. */
   readonly bySize: Map<number, Cosignature>
@@ -70,9 +74,9 @@ const noteOf = (one: Cosignature): string => `${checkpointText(one)}\n${lineOf(o
 export class Cosigner {
   readonly #options: CosignerOptions
   readonly #witnesses = new Map<number, Witness>()
-  /** The first of each node. */
+  /** The first fork detected for each node. */
   readonly #forks = new Map<number, LedgerHead['forks'][number]>()
-  /** Nodes of which a differing root was passed on in this tick: one is enough, and bounds the traffic. */
+  /** Nodes whose differing root was forwarded in this tick. One per node is enough and limits the traffic. */
   readonly #passedOn = new Set<number>()
   #origin = ''
   #signed: LedgerHead['signed']
@@ -94,7 +98,7 @@ export class Cosigner {
     this.#compare(group)
   }
 
-  /** `from` sent this: its own signature, or another node's that it passes on. */
+  /** Handles a signature sent by node `from`, which is its own or a forwarded one. */
   receive(group: SignedGroup, from: number, theirs: Cosignature): void {
     const { nodeId, origin, publicKey, root, seconds, signature, size } = theirs
     this.#enter(group.origin)
@@ -158,7 +162,8 @@ export class Cosigner {
         if (size > ledger.size) continue
         unchecked.delete(size)
         const theirs = bySize.get(size) as Cosignature
-        // Old sizes are only compared: answers to answers would never end once they are forgotten.
+        // Old sizes are compared but not signed. Nodes that had forgotten them would otherwise respond
+        // forever.
         const isCurrent = size >= (this.#signed?.size ?? 0)
         if (isCurrent) this.#count(group, this.#own(group, size))
         if (areEqual(ledger.rootAt(size), theirs.root)) continue

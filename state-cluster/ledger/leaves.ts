@@ -1,9 +1,10 @@
 /**
  * Turns events into the leaves of a ledger.
  *
- * Hashes of leaves are public and events are easy to guess, so each leaf and each secret has a salt of its own. Salts are
- * not stored: they are the AES-CTR key stream of the ledger's seed, 48 bytes for each position.
- * Invariant: a leaf depends on seed, position and event alone, and never changes once released, names of fields included.
+ * Leaf hashes are public and events are easy to guess, so each leaf and each secret has its own salt. Salts
+ * are not stored: they are the AES-CTR key stream of the ledger's seed, 48 bytes per position. A leaf depends
+ * only on the seed, position and event. Its format, including field names, must never change once released.
+ *
  * Source: RFC 8785; protocol/ledger/entry.ts; docs/reference/spec.md LEDGER3.
  */
 import { createCipheriv, hash } from 'node:crypto'
@@ -11,12 +12,12 @@ import { type BidPlaced, type Leaf, type StreamEvent, splitSecrets } from '../ma
 
 const blocksPerPosition = 3
 const bytesPerPosition = 16 * blocksPerPosition
-/** In base64. */
+/** Length of one position's salts in base64 characters. */
 const saltsLength = 64
 /** 126 bits. */
 const saltLength = 21
 
-/** The salts of `count` positions in a row; the function takes one of these positions. */
+/** Generates the salts of `count` consecutive positions. Returns a function that looks up one position. */
 export function saltsFrom(seed: string, first: number, count: number): (position: number) => string {
   const counter = Buffer.alloc(16)
   counter.writeBigUInt64BE(BigInt(first * blocksPerPosition), 8)
@@ -48,7 +49,9 @@ interface Parts {
   readonly amount?: string | undefined
 }
 
-/** The definition. The two events of every bid are spelled out below for speed, and a test holds them to it. */
+/**
+ * The reference encoding. The two events of every bid have fast paths below, which a test compares with it.
+ */
 export function partsOf(event: StreamEvent): Parts {
   const { amount, open, party } = splitSecrets(event)
   return { open: canonical(open), party: party && canonical(party), amount: amount && canonical(amount) }
@@ -67,13 +70,13 @@ function partsOfBid(bid: BidPlaced): Parts {
   }
 }
 
-/** How the latest event of a type is written: its field names as they came, and sorted, each with its text. */
+/** The cached field layout of an event type: the names in original order, and the sorted, quoted labels. */
 interface Layout {
   readonly names: readonly string[]
   readonly fields: readonly { readonly at: number; readonly label: string }[]
 }
 
-/** By the type of event. Sorting and quoting the names of each order's events cost more than hashing them. */
+/** By event type. Sorting and quoting field names for every event would cost more than hashing it. */
 const layouts = new Map<string, Layout>()
 
 function layoutOf(type: string, names: readonly string[]): Layout {
@@ -85,7 +88,7 @@ function layoutOf(type: string, names: readonly string[]): Layout {
   return { names, fields }
 }
 
-/** `canonical`, for an event. */
+/** A faster equivalent of `canonical` for events. */
 function canonicalEvent(event: StreamEvent): string {
   const values: readonly unknown[] = Object.values(event)
   let text = ''
@@ -106,7 +109,7 @@ export function quickPartsOf(event: StreamEvent): Parts {
   }
 }
 
-/** `salts`: those of this position. */
+/** Builds an event's leaf. `salts` are the salts of this position. */
 export function leafOf(event: StreamEvent, position: number, salts: string): Leaf {
   const parts = quickPartsOf(event)
   const begun = `{"event":${parts.open},"position":${position},"salt":"${salts.slice(0, saltLength)}"`

@@ -1,8 +1,9 @@
 /**
- * The ledger of one replica: every event of its journal as a leaf.
+ * One replica's ledger: a Merkle tree with a leaf for every event.
  *
- * Events wait here and are hashed in batches, after the replies to their commands have left. Signing is left to cosigner.ts.
- * Invariant: leaf `i` is the event at position `base + i + 1`, and whatever is read or frozen includes all events added.
+ * Events are buffered and hashed in batches, after the replies to their commands have been sent. Leaf `i` is
+ * the event at position `base + i + 1`. Reads and checkpoints always include the buffered events.
+ *
  * Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER2.
  */
 import { hash } from 'node:crypto'
@@ -39,7 +40,9 @@ export class Ledger implements LedgerReader {
     return this.#tree.size + this.#waiting.length
   }
 
-  /** A restored or recovered house goes on from an older tree, so each timeline has a name of its own. */
+  /**
+   * The ledger's name. A restored cluster continues from an older tree, so each timeline has its own name.
+   */
   originIn(timeline: string | undefined): string {
     const { groupId, seed } = this.#options
     return `martillo/${hash('sha256', `origin ${seed} ${timeline ?? ''}`).slice(0, 24)}/${groupId}`
@@ -50,7 +53,7 @@ export class Ledger implements LedgerReader {
     for (const event of events) this.#waiting.push(event)
   }
 
-  /** Hashes the waiting events, if they make a batch. */
+  /** Hashes the buffered events if there are enough for a batch. */
   hashBatch(): void {
     if (this.#waiting.length >= batchEvents) this.current()
   }

@@ -1,8 +1,10 @@
 /**
  * The Merkle tree of a ledger, stored as tiles.
  *
- * Level 0 has the hash of each leaf, and each level above the root of 256 hashes below. Nodes between levels are computed.
- * Invariant: the tree keeps no state beside its levels, so a start, a snapshot and a restore need nothing else.
+ * Level 0 holds the hash of each leaf, and each higher level holds the root of every 256 hashes below it. The
+ * nodes between levels are computed on demand. The levels are the only stored state, so a restart, a snapshot
+ * or a restore needs nothing else.
+ *
  * Source: RFC 6962 §2.1; c2sp.org/tlog-tiles; docs/reference/spec.md LEDGER2.
  */
 import { hash } from 'node:crypto'
@@ -13,14 +15,14 @@ import { HashList, type HashListPlace } from '../storage/hash-list.ts'
 
 /** Positions have 48 bits. */
 const levelCount = 6
-/** Subtrees of so many stored hashes or fewer are computed in one go; the others are remembered. */
+/** Subtrees of up to this many stored hashes are computed directly. Larger ones are cached. */
 const foldedMax = 8
-/** Anybody who asks for proofs can fill this; then it begins anew. */
+/** The cache size. Anyone who requests proofs can fill the cache, which is then cleared. */
 const rememberedMax = 8_192
 
 const node = Buffer.alloc(1 + 2 * hashBytes, 1)
 
-/** The root of a power of two of hashes, as Latin-1 text. Overwrites them. */
+/** Returns the root, as Latin-1 text, of a power-of-two number of hashes. Overwrites the buffer. */
 export function fold(hashes: Buffer): string {
   for (let end = hashes.length; end > hashBytes; end /= 2)
     for (let at = 0; at < end; at += 2 * hashBytes) {

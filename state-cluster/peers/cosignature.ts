@@ -1,7 +1,9 @@
 /**
- * A node's signature of a ledger checkpoint, as it travels between peers.
+ * The wire format of a node's signature on a ledger checkpoint.
  *
- * Invariant: it holds all that is needed to check it, so any node may pass it on. Source: docs/reference/spec.md LEDGER6.
+ * It contains everything needed to verify it, so any node may forward it.
+ *
+ * Source: docs/reference/spec.md LEDGER6.
  */
 import { bytes, count, message, text, type ValueOf } from '../../lib/wire/codec.ts'
 
@@ -12,7 +14,7 @@ export const cosignature = message('cosignature', {
   /** The signer. */
   nodeId: count,
   publicKey: bytes(32),
-  /** When it was signed, since the epoch. */
+  /** The signing time, in seconds since the epoch. */
   seconds: count,
   signature: bytes(64),
 })

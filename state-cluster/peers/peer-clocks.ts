@@ -1,11 +1,13 @@
 /**
- * The wall clocks of the nodes, compared over the network.
+ * Compares the nodes' wall clocks over the network, to find the time on which a majority agrees.
  *
- * Once a second each node sends every other one its clocks, and the reading that it received last; from the round trip
- * follows how far apart two clocks are, give or take half of it. What a majority agrees on counts as the time.
- * Invariant: offsets are kept against the own monotonic clock, so that a jump of the own wall clock changes no other
- * node's; a reading that is old or came slowly does not count. What follows from it is the replica's and the node's.
- * Source: docs/reference/spec.md TIME3; K. Marzullo, "Maintaining the time in a distributed system" (1984); RFC 5905, §8.
+ * Once per second each node sends its clocks to every peer and echoes the last reading it received. As in
+ * NTP, the round trip gives the offset between two clocks, accurate to half of the round trip. Offsets are
+ * stored relative to the local monotonic clock, so a jump of the local wall clock does not affect them. Old
+ * readings and those with a slow round trip are ignored.
+ *
+ * Source: docs/reference/spec.md TIME3; K. Marzullo, "Maintaining the time in a distributed system" (1984);
+ * RFC 5905, §8.
  */
 
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
@@ -24,7 +26,7 @@ import { packed, unpacked } from '../../lib/wire/tuples.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { groupIdMax } from './raft-codec.ts'
 
-/** What a node says of house time in a group. */
+/** A node's view of cluster time in one group. */
 const houseReading = message('house time', {
   groupId: integer(0, groupIdMax) as Codec<GroupId>,
   isCounted: flag,
@@ -36,9 +38,9 @@ export type HouseReading = ValueOf<typeof houseReading>
 const clockFrame = message('clocks', {
   wallMs: integer(Number.MIN_SAFE_INTEGER),
   monotonicMs: count,
-  /** The monotonic reading that came last from the other node, if any did … */
+  /** The last monotonic reading received from the other node, if any. */
   echoMs: optional(count),
-  /** … and how long ago. */
+  /** How long ago that reading was received. */
   heldMs: count,
   readings: list(houseReading, groupIdMax + 1),
 })
@@ -51,38 +53,38 @@ export interface AgreedTime {
   readonly clockCount: number
 }
 
-/** What a replica asks of the clocks. */
+/** The clock queries that a replica needs. */
 export interface WallClocks {
   /** The time on which a majority of these nodes' wall clocks agrees; `undefined` where there is none. */
   agreed(voters: readonly number[]): AgreedTime | undefined
   /**
-   * A time (epoch ms) that has come, if no more clocks are wrong at a moment than a minority of these nodes has: at
-   * least one clock that was right showed as much. `undefined` where too few clocks are known.
+   * A time (epoch ms) that has certainly passed, provided that at most a minority of these nodes' clocks is
+   * wrong at any moment. `undefined` if too few clocks are known.
    */
   passed(voters: readonly number[]): number | undefined
-  /** How far a node's wall clock is from that (ms, positive: ahead); `undefined` where that is not known. */
+  /** A node's wall clock minus the agreed time, in ms. `undefined` if either is unknown. */
   offsetOf(nodeId: number, voters: readonly number[]): number | undefined
 }
 
 export interface PeerClocksOptions {
   readonly nodeId: number
   readonly timing: Timing
-  /** To a node, if it is connected; a frame may be lost. */
+  /** Sends a frame to a node if it is connected. The frame may be lost. */
   readonly send: (nodeId: number, body: Uint8Array) => void
-  /** The nodes to compare with, this one or not. */
+  /** The nodes to compare with. The list may include this node. */
   readonly peers: () => Iterable<number>
-  /** Of the groups in which this node knows it. */
+  /** This node's cluster time for each group in which it is known. */
   readonly readings: () => readonly HouseReading[]
-  /** A node says that house time in a group is this now, give or take `errorMs`. */
+  /** Called with a peer's current cluster time in a group, accurate to `errorMs`. */
   readonly heard: (nodeId: number, reading: HouseReading, errorMs: number) => void
   /** Called after each round. */
   readonly compared: () => void
 }
 
 interface Sample {
-  /** The wall clock of the node less the own monotonic clock. */
+  /** The peer's wall clock minus the local monotonic clock. */
   readonly offsetMs: number
-  /** The least that the own wall clock was ahead of the own monotonic clock around that moment. */
+  /** The smallest recent value of the local wall clock minus the local monotonic clock. */
   readonly ownMs: number
   readonly atMs: number
 }
@@ -92,15 +94,15 @@ interface Received {
   readonly atMs: number
 }
 
-/** Between two rounds. */
+/** The interval between two rounds. */
 export const roundMs = 1_000
-/** Wall clocks no further apart than this agree; one that is further from those that agree is off. */
+/** Wall clocks within this distance agree. A clock further from the agreed time counts as wrong. */
 export const clockBoundMs = 2_000
-/** Half a round trip beyond which a reading says too little. */
+/** Readings with a larger error (half the round trip) are ignored. */
 const errorMsMax = 250
-/** How long a reading counts: monotonic clocks part by some milliseconds in that time. */
+/** How long a reading stays valid. Monotonic clocks drift apart by a few milliseconds in that time. */
 const sampleMsMax = 60_000
-/** Times travel in whole milliseconds; a frame that answers an earlier process of this node is off by more. */
+/** The tolerance for rounding to whole milliseconds. An echo meant for an earlier process is off by more. */
 const roundingMsMax = 2
 
 export class PeerClocks implements WallClocks {
@@ -108,7 +110,7 @@ export class PeerClocks implements WallClocks {
   readonly #options: PeerClocksOptions
   readonly #samples = new Map<number, Sample>()
   readonly #received = new Map<number, Received>()
-  /** The own wall clock less the own monotonic clock at the last two rounds. */
+  /** The local wall clock minus the local monotonic clock at the last two rounds. */
   #ownOffsets: readonly number[] = []
   #cancelRound: CancelTimer | undefined
   #isClosed = false
@@ -131,12 +133,12 @@ export class PeerClocks implements WallClocks {
     this.#cancelRound?.()
   }
 
-  /** A node is connected from now on: it need not wait for the next round. */
+  /** Sends the clocks to a newly connected node without waiting for the next round. */
   greet(nodeId: number): void {
     if (!this.#isClosed) this.#send(nodeId)
   }
 
-  /** A frame of a node. Throws TransportError `malformed`. */
+  /** Handles a peer's clock frame. Throws TransportError `malformed`. */
   received(nodeId: number, body: Uint8Array): void {
     if (this.#isClosed) return
     const { timing } = this.#options
@@ -144,7 +146,7 @@ export class PeerClocks implements WallClocks {
     const nowMs = timing.clock.monotonicMs()
     const isFirst = !this.#received.has(nodeId)
     this.#received.set(nodeId, { theirMonotonicMs: frame.monotonicMs, atMs: nowMs })
-    // What answers nothing of this process took an unknown time.
+    // The round trip is unknown unless the frame echoes a reading from this process.
     const roundTripMs = frame.echoMs === undefined ? -roundingMsMax : nowMs - frame.echoMs - frame.heldMs
     const isAnswer = roundTripMs > -roundingMsMax
     const errorMs = Math.max(0, roundTripMs / 2)
@@ -168,7 +170,7 @@ export class PeerClocks implements WallClocks {
   passed(voters: readonly number[]): number | undefined {
     const wrongMax = voters.length - majorityOf(voters)
     if (wrongMax === 0) return this.#atOffset(this.#offsets(voters).at(-1))
-    // Each reading with the own clock as it was then: a clock that was wrong may be right by now, and the own wrong.
+    // Pair each reading with the local clock of that moment, since which clock is wrong can change over time.
     const together = voters
       .map((nodeId) => this.#sample(nodeId))
       .filter((sample) => sample !== undefined)
@@ -188,7 +190,7 @@ export class PeerClocks implements WallClocks {
     return offset + this.#options.timing.clock.monotonicMs() - agreed.wallMs
   }
 
-  /** Whether enough clocks are known for a majority, and none agrees. */
+  /** Whether a majority of the clocks is known but no majority agrees. */
   isSplit(voters: readonly number[]): boolean {
     return this.#offsets(voters).length >= majorityOf(voters) && this.agreed(voters) === undefined
   }
@@ -200,7 +202,7 @@ export class PeerClocks implements WallClocks {
       .sort((a, b) => a - b)
   }
 
-  /** A node's wall clock less the own monotonic clock. */
+  /** A node's wall clock minus the local monotonic clock. */
   #offset(nodeId: number): number | undefined {
     return nodeId === this.#options.nodeId ? this.#ownOffset() : this.#sample(nodeId)?.offsetMs
   }
@@ -210,7 +212,7 @@ export class PeerClocks implements WallClocks {
     return clock.nowMs() - clock.monotonicMs()
   }
 
-  /** The last reading of another node's clock, while it counts. */
+  /** The last reading of a peer's clock, unless it has expired. */
   #sample(nodeId: number): Sample | undefined {
     const sample = this.#samples.get(nodeId)
     const isOld = sample === undefined || this.#options.timing.clock.monotonicMs() - sample.atMs > sampleMsMax
@@ -239,7 +241,7 @@ export class PeerClocks implements WallClocks {
   }
 }
 
-/** The clock of this machine alone, for a replica whose node compares none. */
+/** Uses only this machine's clock, for a replica without peers to compare with. */
 export function ownWallClock({ clock }: Timing): WallClocks {
   return {
     agreed: () => ({ wallMs: clock.nowMs(), clockCount: 1 }),
@@ -250,7 +252,9 @@ export function ownWallClock({ clock }: Timing): WallClocks {
 
 const majorityOf = (voters: readonly number[]): number => Math.floor(voters.length / 2) + 1
 
-/** Of sorted offsets the longest run that is no wider than the bound; of two equally long, the narrower. */
+/**
+ * Returns the longest run of sorted offsets that spans at most `clockBoundMs`. The narrower run wins a tie.
+ */
 function largestAgreement(offsets: readonly number[]): readonly number[] {
   let most: readonly number[] = []
   const widthOf = (run: readonly number[]): number => (run.at(-1) ?? 0) - (run[0] ?? 0)

@@ -1,15 +1,19 @@
 /**
- * Raft peers over byte streams.
+ * Implements `PeerTransport` over byte streams.
  *
- * Each node dials every other one. It sends its own messages only on the connection that it dialled; on the one it
- * accepted it receives, and answers for snapshots. So two nodes never have to choose between two connections. One
- * exception: a node that does not know the address of a peer answers on the connection that the peer dialled (PEER17).
+ * Every node dials every other node, and sends its messages only on the connection that it dialled. On
+ * accepted connections it receives messages and acknowledges snapshots. Two nodes therefore never have to
+ * choose between two connections. The one exception: a node that does not know a peer's address responds on
+ * the connection that the peer dialled (PEER17).
  *
  *     node 1 ──dials──► node 2    messages and snapshots of 1 →    ← credit, done, abort; messages of 2 to an unknown 1
  *     node 1 ◄──dials── node 2    credit, done, abort →            ← messages and snapshots of 2
  *
- * Invariants: all messages of one turn travel in one write; a peer that is away or does not read costs a bounded
- * queue and no waiting; a second process with a node id is refused while the first lives. Source: PEER1 to PEER17.
+ * All messages of one event-loop iteration are sent in one write. A peer that is down or not reading costs
+ * only a limited queue and never blocks the sender. A second process with the same node id is refused while
+ * the first is alive.
+ *
+ * Source: PEER1 to PEER17.
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -40,12 +44,12 @@ import { SnapshotSenders } from './snapshot-sender.ts'
 import { UnreachableNotes } from './unreachable-notes.ts'
 
 export interface PeerNetworkOptions {
-  /** With role `peer`. */
+  /** This node's handshake message, with role `peer`. */
   readonly hello: Hello
   readonly dial: Dial
   readonly timing: Timing
   readonly handlers: PeerHandlers
-  /** Why a node is not talked to, beyond what its hello says by itself. */
+  /** An additional check of a peer's hello. Returns a refusal to reject the peer. */
   readonly judge?: (theirs: Hello) => Refusal | undefined
   readonly limits?: ConnectionLimits
   readonly backoff?: BackoffLimits
@@ -66,9 +70,9 @@ interface Peer {
   readonly nodeId: number
   readonly address: Address
   readonly dialer: Dialer
-  /** What it said when it was dialled last. */
+  /** The peer's hello on the last dialled connection. */
   theirs: Hello | undefined
-  /** While the dialled connection is open. */
+  /** Set while the dialled connection is open. */
   senders: SnapshotSenders | undefined
   sentMessages: number
   receivedMessages: number
@@ -82,7 +86,7 @@ interface Accepted {
   readonly receivers: SnapshotReceivers
 }
 
-/** Takes the accepted connections of role `peer` as an `Acceptor`'s owner. */
+/** Also acts as the `Acceptor`'s owner for incoming connections of role `peer`. */
 export class PeerNetwork implements PeerTransport, RoleOwner {
   readonly nodeId: number
   readonly #options: PeerNetworkOptions
@@ -166,26 +170,26 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
   }
 
   /**
-   * To a node that dialled this one, which does not know where it is. Also to one that has left: it may have come back
-   * since, and lead, or need this one's vote.
+   * The accepted connection, for responding to a node with an unknown address. This includes removed nodes,
+   * which may have rejoined and now be the leader or need this node's vote.
    */
   #wayBack(nodeId: number): Connection | undefined {
     return this.#accepted.get(nodeId)?.connection
   }
 
-  /** Sends the hash of this node's state to every connected node. A lost one is not sent again. */
+  /** Sends this node's state hash to every connected node. Lost frames are not resent. */
   tellHash(groupId: GroupId, index: number, hash: string): void {
     const body = packed(stateHash, { groupId, index, hash })
     for (const { dialer } of this.#peers.values()) dialer.connection?.send(frameKinds.stateHash, [body])
   }
 
-  /** Tells every connected node which part of the log members need. A lost one is followed by the next. */
+  /** Tells every connected node which part of the log members need. This is repeated, so loss is harmless. */
   tellNeeded(groupId: GroupId, index: number): void {
     const body = packed(neededLog, { groupId, index })
     for (const { dialer } of this.#peers.values()) dialer.connection?.send(frameKinds.logNeeded, [body])
   }
 
-  /** To every connected node. */
+  /** Sends a cosignature to every connected node. */
   tellCosignature(groupId: GroupId, signed: Cosignature): void {
     const body = packed(cosigned, { groupId, cosignature: signed })
     for (const { dialer } of this.#peers.values()) dialer.connection?.send(frameKinds.cosignature, [body])
@@ -204,7 +208,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     peer.dialer.connection?.send(frameKinds.acquainted, [packed(acquaintance, { incarnation })])
   }
 
-  /** What a node says of itself that is connected. */
+  /** The hello of a connected node. */
   helloOf(nodeId: number): Hello | undefined {
     const peer = this.#peers.get(nodeId)
     return this.#accepted.get(nodeId)?.theirs ?? (peer?.dialer.connection && peer.theirs)
@@ -253,7 +257,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     return { code: 'duplicate_node_id', reason }
   }
 
-  /** The connection on which a peer sends. */
+  /** Handles an accepted connection, on which the peer sends. */
   opened(connection: Connection, theirs: Hello): ConnectionHandlers {
     const from = theirs.nodeId
     const { handlers, timing } = this.#options
@@ -291,7 +295,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     }
   }
 
-  /** The connection on which this node sends. */
+  /** Handles a dialled connection, on which this node sends. */
   #dialled(peer: Peer, connection: Connection, theirs: Hello): ConnectionHandlers {
     const { handlers, timing } = this.#options
     peer.theirs = theirs
@@ -322,7 +326,9 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     }
   }
 
-  /** A snapshot travels from or to this node: looking for its rows and storing them keep both sides busy. */
+  /**
+   * Whether a snapshot is in flight to or from that node, which keeps both sides busy and slow to respond.
+   */
   #isCarrying(nodeId: number): boolean {
     const isSending = this.#peers.get(nodeId)?.senders?.isBusy === true
     return isSending || this.#accepted.get(nodeId)?.receivers.isBusy === true
@@ -364,7 +370,7 @@ export class PeerNetwork implements PeerTransport, RoleOwner {
     }
   }
 
-  /** Ends that say more than that the other side is gone. */
+  /** Reports a closed connection as a fault, unless the other side simply went away. */
   #report(nodeId: number, cause: TransportError): void {
     if (cause.code === 'stopped' || cause.code === 'closed') return
     this.#options.handlers.fault(nodeId, cause)

@@ -1,8 +1,8 @@
 /**
- * The contract suite of `PeerTransport`.
+ * The contract tests that every implementation of `PeerTransport` must pass, over sockets and in memory.
  *
- * It runs on the transport over sockets and on the one in memory. A harness opens nodes that know each other and
- * record what they receive. Invariant: every implementation passes the same tests, unchanged.
+ * A harness opens nodes that know each other and that record what they receive.
+ *
  * Source: docs/reference/spec.md PEER8 to PEER14.
  */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -14,7 +14,7 @@ import { group, rowsOf, snapshotMessage, textMessage, type Witness } from './tes
 export interface PeerHarness {
   /** Opens node `nodeId` and connects it with all that were opened, in both directions unless it `isUnknown` to them. */
   open(nodeId: number, isUnknown?: boolean): Promise<{ transport: PeerTransport; witness: Witness }>
-  /** Ends the process of a node as kill -9 does: no farewell. */
+  /** Stops a node abruptly, like `kill -9`. */
   kill(nodeId: number): Promise<void>
   close(): Promise<void>
 }

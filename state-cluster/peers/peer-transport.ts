@@ -1,10 +1,11 @@
 /**
- * The port between a replica and its peers.
+ * The interface between a replica and its peers, implemented by peer-network.ts.
  *
- * It carries raft messages of all groups and snapshots, and reports which peers are connected. `peer-network.ts`
- * implements it over byte streams. Invariants: `send` never waits and never throws because of a peer; a message arrives
- * whole or not at all, at most once and in order on one connection; handlers are never called from within a call of
- * this port. Raft copes with lost messages.
+ * It carries the Raft messages and snapshots of all groups, and reports which peers are connected. `send`
+ * never blocks and never throws because of a peer. Messages may be lost, which Raft tolerates, but they
+ * arrive whole, at most once, and in order on one connection. Handlers are never called synchronously from a
+ * method of this interface.
+ *
  * Source: docs/reference/spec.md PEER1 to PEER14; docs/internals/design.md.
  */
 
@@ -17,14 +18,14 @@ import type { SnapshotRow } from './snapshot-codec.ts'
 
 export type { SnapshotRow } from './snapshot-codec.ts'
 
-/** What the source of a snapshot wants to know of the receiver before it goes on. */
+/** A question that a snapshot's source asks the receiver before it continues. */
 export interface SnapshotQuestion {
   readonly question: Uint8Array
   /** Called before the source is asked for more. */
   readonly answered: (answer: Uint8Array) => void
 }
 
-/** The rows of a snapshot, in batches as they are read, and questions; a throw aborts the transfer on both sides. */
+/** Yields a snapshot's rows in batches, and questions. An exception aborts the transfer on both sides. */
 export type SnapshotSource = AsyncIterable<readonly SnapshotRow[] | SnapshotQuestion>
 
 /** Where the rows of an incoming snapshot go. Calls come one at a time; rows are valid during the call only. */
@@ -34,22 +35,22 @@ export interface SnapshotSink {
   answer(question: Uint8Array): Promise<Uint8Array>
   /** All rows have come and every checksum matched. Once this resolves, the MsgSnap is delivered. */
   finish(): Promise<void>
-  /** The transfer ended before `finish` was called; what was written is worthless. Called at most once. */
+  /** The transfer ended before `finish`, so the rows are incomplete. Called at most once. */
   abort(cause: TransportError): void
 }
 
 export interface PeerHandlers {
-  /** A message of a peer to this node, safe to keep. Never a MsgSnap before its rows are stored. */
+  /** A message from a peer, which the handler may keep. A MsgSnap arrives only after its rows are stored. */
   message(groupId: GroupId, message: Message): void
-  /** What was sent to this node and group in a past turn was dropped: for `reportUnreachable`. */
+  /** Messages to this node and group were dropped in an earlier iteration. Used for `reportUnreachable`. */
   unreachable(nodeId: number, groupId: GroupId): void
-  /** Messages reach this node from now on; which data folder it has, where the transport knows it. */
+  /** The node is now reachable. `incarnation` is its data folder id, if the transport knows it. */
   up(nodeId: number, incarnation?: string): void
-  /** The connection ended: at once when the process died, after some heartbeats when it hangs. */
+  /** The connection closed: immediately if the process died, or after several heartbeats if it hangs. */
   down(nodeId: number, cause: TransportError): void
-  /** A peer begins to send the state behind `message` (a MsgSnap). `undefined`: not now. */
+  /** A peer starts to send the snapshot for `message`, a MsgSnap. Return `undefined` to refuse it for now. */
   snapshot(groupId: GroupId, message: Message): SnapshotSink | undefined
-  /** What a node's state of a group hashes to as of an index. */
+  /** A node reports its state hash for a group at an index. */
   hash?(nodeId: number, groupId: GroupId, index: number, hash: string): void
   /** A node says that members need the log of a group after this index. */
   needed?(nodeId: number, groupId: GroupId, index: number): void
@@ -57,9 +58,11 @@ export interface PeerHandlers {
   cosigned?(nodeId: number, groupId: GroupId, cosignature: Cosignature): void
   /** A frame of a node's clocks; for `PeerClocks`. Throws TransportError `malformed`. */
   clocks?(nodeId: number, body: Uint8Array): void
-  /** A node says that it has noted this one's incarnation permanently. */
+  /** A node reports that it has durably recorded this node's incarnation. */
   acquainted?(nodeId: number): void
-  /** Something that an operator wants to know: refusals, corrupt frames. `nodeId` 0: not known. */
+  /**
+   * A problem for the operator, such as a refusal or a corrupt frame. `nodeId` is 0 if the node is unknown.
+   */
   fault(nodeId: number, cause: TransportError): void
 }
 
@@ -75,19 +78,19 @@ export interface PeerStats {
 
 export interface PeerTransport {
   readonly nodeId: number
-  /** Begins to talk to a node; with another address, connects again. A node's own id is ignored. */
+  /** Connects to a node, or reconnects if its address has changed. This node's own id is ignored. */
   addPeer(nodeId: number, address: Address): void
   removePeer(nodeId: number): void
   /**
-   * Sends to `message.to`, in any group; to a node that was never added nor removed on the connection that it
-   * dialled, if there is one. Where the peer is not connected or its queue is full, the message is dropped and
-   * `unreachable` follows in a later turn. A MsgSnap goes with `sendSnapshot` instead.
+   * Sends a message to `message.to`. A node that is not a current peer is reached on the connection that it
+   * dialled, if there is one. If the peer is disconnected or its queue is full, the message is dropped and
+   * `unreachable` is called later. Use `sendSnapshot` for a MsgSnap.
    */
   send(groupId: GroupId, message: Message): void
   /**
-   * Streams the rows to `message.to`, then delivers `message` (a MsgSnap) there. Resolves when the peer has stored
-   * all and been given the message; rejects with a TransportError otherwise (`snapshot_refused`: the peer takes none
-   * now; `snapshot_aborted`, `closed`, …).
+   * Streams the rows to `message.to`, then delivers `message`, a MsgSnap. Resolves when the peer has stored
+   * everything and received the message. Otherwise rejects with a TransportError, such as `snapshot_refused`
+   * (the peer is not accepting one now), `snapshot_aborted` or `closed`.
    */
   sendSnapshot(
     groupId: GroupId,
@@ -95,7 +98,7 @@ export interface PeerTransport {
     source: SnapshotSource,
     signal?: AbortSignal,
   ): Promise<void>
-  /** A frame of this node's clocks, to a node that is connected; otherwise nothing is sent. */
+  /** Sends a clock frame if the node is connected. */
   sendClocks(nodeId: number, body: Uint8Array): void
   isUp(nodeId: number): boolean
   stats(): readonly PeerStats[]

@@ -1,13 +1,13 @@
 /**
- * Raft messages as bytes. Payloads of entries and snapshots stand behind the header, so that sending copies
- * none of them, and receiving copies them once, out of the buffer that the network owns.
+ * Encodes and decodes Raft messages.
  *
  *     | version u8 | header length u32 | header: MessagePack tuple | payload of each entry … | snapshot data |
  *
- * The header is described below.
+ * The payloads of entries and snapshots follow the header (`headerCodec`), so sending copies none of them and
+ * receiving copies them once, out of the network's buffer. Invalid input throws `malformed`. Messages to the
+ * node itself or its storage threads are never sent.
  *
- * Invariant: a decoded message equals the encoded one, field by field; anything else throws `malformed`. Messages
- * of a node to itself and to its storage threads never leave. Source: raftpb of etcd-io/raft 3.6.
+ * Source: raftpb of etcd-io/raft 3.6.
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -36,7 +36,7 @@ const entriesMax = 1_000_000
 const membersMax = 1_000
 export const groupIdMax = 65_535
 
-/** What may travel, with stable codes. Never reuse a number. */
+/** The message types that may be sent, with their stable codes. Never reuse a number. */
 export const messageCodes: Readonly<Partial<Record<MessageType, number>>> = {
   MsgProp: 1,
   MsgApp: 2,
@@ -57,7 +57,7 @@ export const messageCodes: Readonly<Partial<Record<MessageType, number>>> = {
 const nodeId = integer(1)
 const nodeIds = list(nodeId, membersMax)
 
-/** What stands before the payloads; `length` is that of one of them, in bytes. */
+/** The header. Each `length` is the size of one payload in bytes. */
 const headerCodec = record('raft message', {
   groupId: integer(0, groupIdMax) as Codec<GroupId>,
   type: word(messageCodes as Readonly<Record<MessageType, number>>),
@@ -110,7 +110,7 @@ export function encodeRaftMessage(groupId: GroupId, message: Message): Uint8Arra
   )
   const { entries, snapshot } = message
   const payloads = entries.map(({ data }) => data)
-  // Field by field: copying all but some of an object's fields costs more than the rest of this together.
+  // The fields are listed because copying with a rest pattern costs more than all the other work here.
   const known = {
     groupId,
     type: message.type,
@@ -149,7 +149,7 @@ export function decodeRaftMessage(body: Uint8Array): GroupMessage {
   const payloads = new Payloads(body.subarray(headerEnd))
   const entries = entriesOf(header, payloads)
   const { snapshot } = header
-  // In the order of the core's own messages, so that its code meets one shape of object.
+  // Use the same field order as `newMessage`, so that V8 sees a single object shape.
   const message: Message = {
     type: header.type,
     to: header.to,
@@ -179,7 +179,7 @@ function snapshotOf({ length, ...metadata }: NonNullable<Header['snapshot']>, pa
   return { data: payloads.next(length), metadata }
 }
 
-/** Copies the bytes behind the header once and hands them out piece by piece; all of them must be used. */
+/** Copies the bytes after the header once and slices them into payloads. All bytes must be consumed. */
 class Payloads {
   readonly #bytes: Uint8Array
   #at = 0

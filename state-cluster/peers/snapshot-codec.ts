@@ -1,6 +1,6 @@
 /**
- * The frames of a snapshot in flight, and rows as bytes. All tuples begin with the stream's id, chosen by the
- * sender, unique on its connection.
+ * Encodes the frames and rows of a snapshot transfer. Every tuple starts with a stream id, which the sender
+ * chooses and which is unique on its connection.
  *
  *     begin  [stream, raft message MsgSnap]      credit [stream, chunks stored]
  *     chunk  [stream, sequence, crc32] + rows    done   [stream]
@@ -9,8 +9,8 @@
  *
  *     rows:  | key length u32 | key | value length u32 | value | …
  *
- * The crc32 of a chunk continues that of the chunk before it, so it covers all rows so far and their order;
- * that of the end is the last one. Invariant: decoded rows are views of the frame they came in, never more.
+ * Each chunk's crc32 continues from the previous chunk's, so it covers all rows so far and their order. The
+ * end frame repeats the last one. Decoded rows are views into their frame, not copies.
  */
 import { type Codec, count, flag, integer, record, text, type ValueOf } from '../../lib/wire/codec.ts'
 import { malformed, packed, unpacked } from '../../lib/wire/tuples.ts'
@@ -20,7 +20,7 @@ export interface SnapshotRow {
   readonly value: Uint8Array
 }
 
-/** The reason of a receiver that takes no snapshot now. All others are for people. */
+/** The abort reason of a receiver that is not accepting snapshots now. All other reasons are free text. */
 export const notNow = 'not now'
 
 /** Bytes of a row beyond key and value. */
@@ -44,7 +44,7 @@ export function rowBytes(row: SnapshotRow): number {
   return rowOverheadBytes + row.key.length + row.value.length
 }
 
-/** Copies the row to `at`, where `rowBytes(row)` must fit, and gives the position behind it. */
+/** Writes the row at offset `at`, where `rowBytes(row)` must fit, and returns the offset after it. */
 export function writeRow(buffer: Buffer, at: number, row: SnapshotRow): number {
   let end = buffer.writeUInt32BE(row.key.length, at)
   buffer.set(row.key, end)

@@ -1,19 +1,20 @@
 /**
- * The bounds of snapshot transfers, shared by both halves. Invariant: memory per transfer stays below
- * `windowChunks` × (`chunkBytes` + `rowBytesMax`) on either side. Source: docs/reference/spec.md PEER12.
+ * The limits of snapshot transfers, shared by sender and receiver. On either side, a transfer uses less
+ * memory than `windowChunks` × (`chunkBytes` + `rowBytesMax`).
+ * Source: docs/reference/spec.md PEER12.
  */
 import type { FrameKind } from '../../lib/wire/kinds.ts'
 
 export interface SnapshotLimits {
   /** A chunk is sent once it has this many bytes; its last row may go beyond. */
   readonly chunkBytes: number
-  /** Chunks that were sent and are not stored yet. */
+  /** The most chunks that may be sent but not yet stored. */
   readonly windowChunks: number
   /** A longer row (key, value and 8 bytes) aborts the transfer. */
   readonly rowBytesMax: number
   /** A transfer without progress for this long is aborted. */
   readonly stallMs: number
-  /** Transfers that one node receives at a time, from one peer. */
+  /** The most concurrent incoming transfers from one peer. */
   readonly incomingMax: number
 }
 
@@ -25,7 +26,7 @@ export const snapshotLimits: SnapshotLimits = {
   incomingMax: 16,
 }
 
-/** Where frames of a transfer go. `false`: not taken now. */
+/** Sends the frames of a transfer. `send` returns false if it cannot take the frame now. */
 export interface FrameChannel {
   send(kind: FrameKind, parts: readonly Uint8Array[]): boolean
 }

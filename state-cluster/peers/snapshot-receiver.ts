@@ -1,9 +1,11 @@
 /**
- * The receiving half of the snapshot transfers of one connection.
+ * Receives the snapshot transfers of one connection.
  *
- * It checks order and checksums, hands rows to the sink one chunk at a time, grants credit as they are stored, and
- * delivers the raft message at the end. Invariant: a sink gets `finish` only after every row arrived whole and in
- * order; otherwise it gets `abort`, once. Source: docs/reference/spec.md PEER12 to PEER14.
+ * It verifies order and checksums, passes the rows to the sink, grants flow-control credit as they are
+ * stored, and delivers the Raft message at the end. The sink gets `finish` only if every row arrived intact
+ * and in order. Otherwise it gets one `abort`.
+ *
+ * Source: docs/reference/spec.md PEER12 to PEER14.
  */
 import { crc32 } from '../../lib/runtime/checksum.ts'
 import type { CancelTimer } from '../../lib/runtime/clock.ts'
@@ -30,12 +32,12 @@ import {
 import type { FrameChannel, SnapshotLimits } from './snapshot-limits.ts'
 
 export interface SnapshotOwner {
-  /** Whether to take it: `undefined` is a no. Throws TransportError for a message that cannot be. */
+  /** Returns a sink, or `undefined` to refuse the snapshot. Throws TransportError for an invalid message. */
   begin(incoming: GroupMessage): SnapshotSink | undefined
   deliver(incoming: GroupMessage): void
 }
 
-/** With so many rows no further chunk is stored in the same go. */
+/** Queued chunks are merged into one write until it has this many rows. */
 const rowsAtOnce = 2_048
 
 interface Question {
@@ -76,7 +78,7 @@ export class SnapshotReceivers {
     return this.#arrivals.size > 0
   }
 
-  /** What the sender says. Chunks of transfers that are over are late, not wrong. Throws `malformed`. */
+  /** Handles a frame from the sender. Late frames of finished transfers are ignored. Throws `malformed`. */
   frame(kind: number, body: Uint8Array): void {
     if (kind === frameKinds.snapshotBegin) this.#begin(body)
     else if (kind === frameKinds.snapshotChunk) this.#chunk(body)
@@ -150,7 +152,7 @@ export class SnapshotReceivers {
       this.#refuse(arrival, aborted('a question where none is open to be asked'))
       return
     }
-    // The frame is the connection's.
+    // Copy the bytes, because the connection owns the frame.
     arrival.queue.push({ question: bytes.slice() })
     this.#watch(arrival)
     this.#store(arrival)
@@ -194,7 +196,7 @@ export class SnapshotReceivers {
       if (!(next instanceof Uint8Array)) return await this.#finish(arrival, next)
       const rows = decodeRows(next)
       let chunks = 1
-      // What has come since the last write goes in one, as far as that takes some ten milliseconds.
+      // Merge the chunks that arrived since the last write, up to roughly 10 ms of work.
       for (; rows.length < rowsAtOnce && arrival.queue[0] instanceof Uint8Array; chunks++)
         rows.push(...decodeRows(arrival.queue.shift() as Uint8Array))
       arrival.rowCount += rows.length

@@ -1,9 +1,10 @@
 /**
- * The sending half of the snapshot transfers of one connection.
+ * Sends the snapshot transfers of one connection.
  *
- * It gathers rows into chunks and has a few chunks in flight at a time; each transfer ends exactly once, done or
- * aborted. Invariant: never more than `windowChunks` beyond what the receiver has stored, so neither side's memory
- * depends on the size of the state. Source: docs/reference/spec.md PEER12 to PEER14.
+ * It packs rows into chunks and keeps at most `windowChunks` of them unacknowledged, so memory use on either
+ * side does not depend on the size of the state. Each transfer ends exactly once, done or aborted.
+ *
+ * Source: docs/reference/spec.md PEER12 to PEER14.
  */
 
 import { crc32 } from '../../lib/runtime/checksum.ts'
@@ -31,7 +32,7 @@ import {
 } from './snapshot-codec.ts'
 import type { FrameChannel, SnapshotLimits } from './snapshot-limits.ts'
 
-/** One transfer: how far it is, and who waits for it to go on. */
+/** The progress of one transfer. */
 interface Transfer {
   readonly stream: number
   sentChunks: number
@@ -55,7 +56,7 @@ export class SnapshotSenders {
     this.#channel = channel
     this.#timing = timing
     this.#limits = limits
-    // Answers to an earlier life of this node are not taken for answers to this one.
+    // A random start keeps responses meant for an earlier process from matching this one's streams.
     this.#lastStream = Math.floor(timing.random() * 2 ** 40)
   }
 
@@ -100,7 +101,7 @@ export class SnapshotSenders {
     }
   }
 
-  /** What the receiver says. Answers about transfers that are over are late, not wrong. Throws `malformed`. */
+  /** Handles a frame from the receiver. Late frames of finished transfers are ignored. Throws `malformed`. */
   frame(kind: number, body: Uint8Array): void {
     if (kind === frameKinds.snapshotCredit) {
       const { stream, chunks } = decodeCredit(body)
@@ -116,7 +117,7 @@ export class SnapshotSenders {
       const { stream, bytes } = decodeAsked(body)
       const transfer = this.#transfers.get(stream)
       if (transfer === undefined) return
-      // The frame is the connection's.
+      // Copy the bytes, because the connection owns the frame.
       transfer.answer = bytes.slice()
       this.#watch(transfer)
       transfer.wake()
@@ -176,7 +177,7 @@ export class SnapshotSenders {
         const bytes = rowBytes(row)
         if (bytes > rowBytesMax) throw aborted(`a row of ${bytes} bytes, at most ${rowBytesMax} may be`)
         if (used > 0 && used + bytes > chunkBytes) await flush()
-        // What was sent belongs to the network.
+        // Use a new buffer, because the network still owns the one that was sent.
         if (used === 0) buffer = Buffer.allocUnsafeSlow(Math.max(chunkBytes, bytes))
         used = writeRow(buffer, used, row)
         rowCount++
@@ -204,7 +205,7 @@ export class SnapshotSenders {
     await this.#until(transfer, () => this.#channel.send(kind, parts))
   }
 
-  /** Waits until `ready` says so at one of the wakes, or the transfer is done. Throws why it was aborted. */
+  /** Waits until `ready` returns true or the transfer is done. Throws the cause if it was aborted. */
   async #until(transfer: Transfer, ready: () => boolean): Promise<void> {
     for (;;) {
       if (transfer.outcome === 'done') return

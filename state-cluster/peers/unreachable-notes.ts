@@ -1,8 +1,10 @@
 /**
- * Remembers which peers lost messages in this turn, and reports each once after it.
+ * Collects the peers whose messages were dropped, and reports each peer and group once after the current
+ * event-loop iteration.
  *
- * Raft is still handing out messages when one of them is dropped, so the report has to wait.
- * Invariant: at most one note per peer, group and turn. Source: docs/reference/spec.md PEER10.
+ * The report must be deferred because Raft is still emitting messages when one is dropped.
+ *
+ * Source: docs/reference/spec.md PEER10.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 
