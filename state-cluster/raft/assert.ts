@@ -1,8 +1,8 @@
 /**
- * Assertions of the Raft core: always on, with the facts that a post-mortem needs.
+ * The Raft core's assertions. They are always on and carry the facts needed for a post-mortem.
  *
- * Invariant: a broken rule throws an `AssertionError` before the state changes any further. It means that the log or
- * the caller can no longer be trusted, so the caller may report the error and must not use the node again.
+ * An `AssertionError` means that the log or the caller can no longer be trusted. The caller may report it,
+ * and must not use the node again.
  */
 
 export type Facts = Readonly<Record<string, unknown>>
@@ -21,7 +21,7 @@ export class AssertionError extends Error {
   }
 }
 
-/** Ends the work with an AssertionError. Hot paths test first and call this, so that facts cost nothing. */
+/** Throws an AssertionError. Hot paths test the condition themselves, to avoid building `facts`. */
 export function fail(rule: string, facts?: Facts): never {
   throw new AssertionError(rule, facts)
 }

@@ -1,8 +1,9 @@
 /**
- * Starts an election: a pre-vote, a vote, or a vote that a leader requested.
+ * Starts an election: a pre-vote, a vote, or a vote that the leader requested for a transfer.
  *
- * Invariant: a node asks for votes only if it is a voter that has applied every configuration change it
- * knows to be committed, and its vote for itself is counted only when that vote is durable.
+ * A node campaigns only if it is a voter and has applied every configuration change that it knows to be
+ * committed. Its vote for itself counts only once that vote is durable.
+ *
  * Source: Raft dissertation §3.4, §3.10, §9.6.
  */
 import type { Raft } from './raft.ts'
@@ -18,7 +19,7 @@ import {
 
 export type CampaignType = 'CampaignPreElection' | 'CampaignElection' | 'CampaignTransfer'
 
-/** The context of a MsgVote that a leader asked for: it is granted although that leader has just sent something. */
+/** The context of a MsgVote for a leadership transfer. Voters grant it even during the leader's lease. */
 export const TRANSFER_CONTEXT: Uint8Array = Uint8Array.from('CampaignTransfer', (char) => char.charCodeAt(0))
 
 export function isTransferContext(context: Uint8Array): boolean {
@@ -62,17 +63,19 @@ export function voteRespType(request: MessageType): MessageType {
   return request === 'MsgPreVote' ? 'MsgPreVoteResp' : 'MsgVoteResp'
 }
 
-/** The `entries` of a request for a vote, or of its answer: the last committed entry, without its data. */
+/** The `entries` of a vote request or response: the last committed entry, without its data. */
 export function lastCommitted({ log, settings }: Raft): readonly Entry[] {
   if (!settings.commitInVotes) return EMPTY_ENTRIES
   return [{ type: 'EntryNormal', term: log.term(log.committed), index: log.committed, data: EMPTY_BYTES }]
 }
 
 /**
- * Commits the entry that a request for a vote, or an answer, names, if the log has it. A commit holds in every term.
+ * Commits the entry named in a vote request or response, if the log has it. A commit is valid in every term.
  *
- * A configuration is in force when applied. Without a leader, this is the only way to learn that a change is
- * committed: that a node which refuses its vote has left, or that the learner with the longest log may campaign.
+ * A configuration takes effect when it is applied. Without a leader, this is the only way to learn that a
+ * change was committed, for example that a node which refuses its vote has been removed, or that the learner
+ * with the longest log has been promoted.
+ *
  * Source: tikv/raft-rs, "fast-forward commit by vote".
  */
 export function commitByVote(r: Raft, { entries: [last] }: Message): void {

@@ -1,8 +1,9 @@
 /**
- * What candidates and pre-candidates do with messages of their term.
+ * Message handling for candidates and pre-candidates.
  *
- * They count votes, and become followers when a leader of their term appears.
- * Invariant: only answers to the current request for votes count, each node's first one.
+ * They count votes, and become followers when a leader of their term appears. Only each node's first response
+ * to the current vote request counts.
+ *
  * Source: Raft dissertation §3.4, §9.6.
  */
 import { campaign } from './campaign.ts'
@@ -42,7 +43,7 @@ function countVote(r: Raft, m: Message): void {
   r.trk.recordVote(m.from, !m.reject)
   const { result } = r.trk.tallyVotes()
   if (result === 'VoteLost') {
-    // A granted pre-vote carries the term that was asked for: the own term is the one to keep.
+    // A granted pre-vote carries a future term, so keep this node's own term.
     r.becomeFollower(r.term, NONE)
   } else if (result === 'VoteWon' && r.state === 'StatePreCandidate') {
     campaign(r, 'CampaignElection')

@@ -1,5 +1,5 @@
 /**
- * The bytes of a configuration change in the log.
+ * The encoding of configuration changes in the log.
  *
  * ```
  *   EntryConfChange     version(1) type nodeId:varint context…
@@ -7,8 +7,8 @@
  *                       or nothing at all: the empty change, which leaves a joint configuration
  * ```
  *
- * Invariant: one change has one encoding, and what cannot be decoded is a broken rule, because it was
- * committed. Codes are stable: they only ever get added to. `context` is handed out as a view, not a copy.
+ * Each change has exactly one encoding. A decoding failure is an assertion, because the entry was committed.
+ * Codes may be added but never changed. The decoded `context` is a view, not a copy.
  */
 import { fail } from './assert.ts'
 import {
@@ -37,7 +37,7 @@ const TRANSITIONS: readonly ConfChangeTransition[] = [
   'ConfChangeTransitionJointExplicit',
 ]
 
-/** The second form of a change in the first form. */
+/** Converts a ConfChange to the equivalent ConfChangeV2. */
 export function asV2(change: AnyConfChange): ConfChangeV2 {
   if ('changes' in change) return change
   return {
@@ -124,7 +124,7 @@ function withContext(head: readonly number[], context: Uint8Array): Uint8Array {
   return data
 }
 
-/** Reads from the front; running out of bytes is a broken rule. */
+/** Reads bytes sequentially. Running out of bytes is an assertion. */
 class Reader {
   readonly #data: Uint8Array
   #at = 0

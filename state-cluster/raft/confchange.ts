@@ -1,14 +1,16 @@
 /**
- * Turns a configuration and changes into the next configuration, or refuses.
+ * Applies configuration changes to a configuration, or refuses them.
  *
  * ```
  *   (1 2 3)  --enterJoint: v4 r1-->  (2 3 4)&&(1 2 3)  --leaveJoint-->  (2 3 4)
  *   (1 2 3)  --simple: v4-->  (1 2 3 4)
  * ```
  *
- * Invariant: whatever goes in or comes out is consistent (see `checkInvariants`), and two successive
- * configurations share a quorum: a simple step changes at most one voter. Works on copies; the caller swaps
- * the result in. Source: Raft dissertation §4.3; etcd-io/raft confchange/.
+ * Both the input and the result are checked by `checkInvariants`. Successive configurations have overlapping
+ * quorums, because a simple step changes at most one voter. The code works on copies, and the caller swaps
+ * the result in.
+ *
+ * Source: Raft dissertation §4.3; etcd-io/raft confchange/.
  */
 import { ConfChangeError } from './errors.ts'
 import type { Progress } from './progress.ts'
@@ -106,7 +108,7 @@ export class Changer {
 
   #apply(draft: Draft, changes: readonly ConfChangeSingle[]): void {
     for (const { type, nodeId } of changes) {
-      // Node 0 is how a caller takes back a change that is in the log already.
+      // A caller cancels a change that is already in the log by setting its node id to 0.
       if (nodeId === 0) continue
       switch (type) {
         case 'ConfChangeAddNode':
@@ -158,7 +160,7 @@ export class Changer {
     }
   }
 
-  /** A new node counts as active, or the next check of the quorum might depose the leader over it. */
+  /** A new node counts as active, because the next quorum check might otherwise depose the leader. */
   #addProgress(draft: Draft, id: number, isLearner: boolean): void {
     draft.progress.set(id, this.#tracker.newProgress(id, Math.max(this.#lastIndex, 1), isLearner, true))
   }

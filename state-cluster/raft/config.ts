@@ -1,8 +1,10 @@
 /**
- * What a node is started with, and the checks on it.
+ * A node's configuration, with its defaults and validation.
  *
- * Invariant: a `Settings` has every field and has passed every check; nothing else in the core looks at
- * defaults. Sizes are bytes, times are ticks (calls of `tick`). Source: etcd-io/raft Config.
+ * A `Settings` object is complete and validated, so no other code applies defaults. Sizes are in bytes, and
+ * times are in ticks (calls of `tick`).
+ *
+ * Source: etcd-io/raft Config.
  */
 import { assert } from './assert.ts'
 import type { Storage } from './storage.ts'
@@ -23,14 +25,14 @@ export interface Config {
   /** This node. An integer > 0. */
   id: number
   /**
-   * Ticks without a word of the leader after which an election may start; the actual timeout is drawn again
-   * from [electionTick, 2 × electionTick). Must be greater than `heartbeatTick`; ten times is usual.
+   * Ticks without a message from the leader before an election may start. The actual timeout is picked at
+   * random from [electionTick, 2 × electionTick). Must exceed `heartbeatTick`; ten times is usual.
    */
   electionTick: number
   /** Ticks between heartbeats of a leader. ≥ 1. */
   heartbeatTick: number
   storage: Storage
-  /** The only source of chance: an integer drawn evenly from [0, bound). */
+  /** The only source of randomness. Returns a uniformly distributed integer in [0, bound). */
   random: (bound: number) => number
   /** The last index that the state machine has applied, when it keeps its state over a restart. Default 0. */
   applied?: number
@@ -67,13 +69,14 @@ export interface Config {
   /** A leader that is removed, or becomes a learner, steps down when it applies that change. Default false. */
   stepDownOnRemoval?: boolean
   /**
-   * Requests for votes, and their answers, name the sender's last committed entry, and the receiver commits it too.
-   * Without this, a leader that dies during a change of members can leave a majority that elects nobody. Default false.
+   * Vote requests and responses name the sender's last committed entry, and the receiver commits it too.
+   * Without this, a leader that dies during a membership change can leave a majority unable to elect anyone.
+   * Default false.
    */
   commitInVotes?: boolean
   /**
-   * An append that only brings the commit index is not acknowledged. That saves a quarter of the messages of an entry
-   * that travels alone. Default false.
+   * Appends that carry only a new commit index are not acknowledged. This saves a quarter of the messages for
+   * an entry that is replicated on its own. Default false.
    */
   unansweredCommits?: boolean
 }
@@ -88,7 +91,7 @@ export function settingsOf(config: Config): Settings {
     applied: config.applied ?? 0,
     asyncStorageWrites: config.asyncStorageWrites ?? false,
     maxSizePerMsg,
-    // A bound of 0 would be reached before anything is handed out, and nothing ever applied.
+    // With a limit of 0, nothing would ever be applied.
     maxCommittedSizePerReady: Math.max(config.maxCommittedSizePerReady || maxSizePerMsg, 1),
     maxUncommittedEntriesSize: config.maxUncommittedEntriesSize || NO_LIMIT,
     maxInflightBytes: config.maxInflightBytes || NO_LIMIT,

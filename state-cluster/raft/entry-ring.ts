@@ -1,21 +1,20 @@
 /**
- * Consecutive log entries in memory, in a ring.
+ * A ring buffer of consecutive log entries. Entries are appended and truncated at the end, and dropped at the
+ * front.
  *
  * ```
  *   index   first … first+length-1        slot = index mod capacity (a power of two)
  * ```
  *
- * Entries are appended and truncated at the end, and dropped at the front.
- * Invariant: the entry at a slot has the index that maps to it, and free slots hold nothing, so that payloads can
- * be collected. Every operation costs the entries it touches, never those it keeps. Slices are fresh arrays of the
- * same entries: a slice that was handed out does not change.
+ * Free slots are cleared so that payloads can be garbage-collected. An operation's cost depends only on the
+ * entries that it touches. Slices are new arrays, so later changes do not affect them.
  */
 import { fail } from './assert.ts'
 import { entrySize } from './sizes.ts'
 import { type Entry, NO_LIMIT } from './types.ts'
 
 const MIN_CAPACITY = 16
-/** Above this an empty ring gives its slots back. */
+/** A ring with a larger capacity shrinks when it becomes empty. */
 const MAX_IDLE_CAPACITY = 4096
 
 export class EntryRing {

@@ -1,9 +1,8 @@
 /**
- * The errors of the Raft core that are not broken rules.
+ * The Raft core's recoverable errors. None of them means that the node's state is damaged.
  *
- * A step that is refused returns one of the frozen `StepError`s: a lawful refusal, cheap enough for thousands a
- * second. Storage throws `StorageError`. Broken rules are in assert.ts.
- * Invariant: none of these errors means that the node's state is damaged; the caller may continue.
+ * A refused step returns a preallocated `StepError`, which is cheap enough to happen thousands of times per
+ * second. Storage throws `StorageError`. Broken invariants are in assert.ts.
  */
 
 /** Why a proposal was dropped. */
@@ -61,7 +60,7 @@ const STORAGE_ERROR_TEXT: Readonly<Record<StorageErrorCode, string>> = {
   snapshot_temporarily_unavailable: 'the snapshot is not ready yet',
 }
 
-/** Thrown by implementations of `Storage`. Anything else that they throw ends the caller's turn as it is. */
+/** Thrown by implementations of `Storage`. Any other error that they throw propagates to the caller. */
 export class StorageError extends Error {
   override readonly name = 'StorageError'
   readonly code: StorageErrorCode
@@ -75,8 +74,8 @@ export class StorageError extends Error {
 }
 
 /**
- * A configuration change that cannot be applied to the configuration at hand; `message` says why. Thrown by
- * `Changer`, so that a caller may try a change before proposing it. Once committed it is a broken rule.
+ * A configuration change that does not fit the current configuration. `Changer` throws it, so a caller can
+ * test a change before proposing it. For a committed change it becomes an assertion.
  */
 export class ConfChangeError extends Error {
   override readonly name = 'ConfChangeError'

@@ -1,9 +1,10 @@
 /**
- * What a follower does with messages of its term.
+ * Message handling for followers, which accept appends, heartbeats and snapshots, and forward requests.
  *
- * It accepts appends, heartbeats and snapshots, and forwards the rest.
- * Invariant: an append is accepted only if the entry before it is in the log, and then the log up to the
- * append's end equals the leader's (log matching). Source: Raft dissertation §3.5, §7; etcd-io/raft.
+ * An append is accepted only if the preceding entry is in the log. The log then equals the leader's up to the
+ * end of the append (log matching).
+ *
+ * Source: Raft dissertation §3.5, §7; etcd-io/raft.
  */
 import { hup } from './campaign.ts'
 import { DROPPED_FORWARDING_DISABLED, DROPPED_NO_LEADER, type StepError } from './errors.ts'
@@ -41,11 +42,11 @@ export function stepFollower(r: Raft, m: Message): StepError | null {
       }
       return null
     case 'MsgForgetLeader':
-      // A lease holds only as long as its voters remember whom they gave it to.
+      // A lease is safe only while the voters remember which leader holds it.
       if (r.settings.readOnlyOption !== 'ReadOnlyLeaseBased') r.lead = NONE
       return null
     case 'MsgTimeoutNow':
-      // The leader itself requests it, so there is no need to find out whether it is gone.
+      // The leader requested this election, so no pre-vote is needed.
       hup(r, 'CampaignTransfer')
       return null
     default:
@@ -97,7 +98,7 @@ function hearLeader(r: Raft, lead: number): void {
   r.lead = lead
 }
 
-/** Passes a request on as it is, from whom it came. The original stays the sender's. */
+/** Forwards a copy of a request to the leader, keeping its original sender. */
 function forward(r: Raft, m: Message): void {
   r.send({ ...m, to: r.lead, term: 0 })
 }

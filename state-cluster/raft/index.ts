@@ -1,8 +1,7 @@
 /**
  * The public interface of the Raft core.
  *
- * It exports what the replica and the transport need, and nothing else.
- * Invariant: the core is pure: no clock, no I/O, no randomness but what `Config.random` gives, no dependency.
+ * The core is pure: it has no clock, I/O or dependencies, and no randomness other than `Config.random`.
  */
 export { AssertionError } from './assert.ts'
 export { asV2, changesOf, decodeConfChange } from './confchange-codec.ts'

@@ -1,14 +1,13 @@
 /**
- * The append messages in flight to one follower: a ring of (last index, bytes).
+ * The flow-control window for one follower: a ring of (last index, bytes) for the appends in flight.
  *
- * Invariant: indexes ascend from `head`, and `bytes` is the sum of the sizes in the ring. The ring grows
- * by doubling up to `capacity`, because most followers never have many messages in flight. At the bound the
- * window is full and the leader sends no entries until an acknowledgement frees some of it.
+ * When the window is full, the leader sends no entries until an acknowledgement frees space. The ring starts
+ * small and doubles up to `capacity`, because most followers never have many messages in flight.
  */
 import { fail } from './assert.ts'
 
 export class Inflights {
-  /** Most messages at once. */
+  /** The most messages in flight. */
   readonly capacity: number
   /** Bytes at or above which the window is full; `NO_LIMIT` for none. May be exceeded by one message. */
   readonly maxBytes: number

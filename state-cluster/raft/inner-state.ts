@@ -1,6 +1,6 @@
 /**
- * The inner state of a `RawNode`, for tests, the fuzzer and the scenario runner.
- * Invariant: production code does not import this file, and index.ts does not export it; it uses the methods of `RawNode` and its status.
+ * Exposes the internal state of a `RawNode` to tests, the fuzzer and the scenario runner. Production code
+ * must not import this file.
  */
 import type { Raft } from './raft.ts'
 import { innerState, type RawNode } from './rawnode.ts'

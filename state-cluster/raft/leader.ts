@@ -1,8 +1,9 @@
 /**
- * What a leader does with messages of its term: proposals, acknowledgements, reads, transfers.
+ * Message handling for leaders: proposals, acknowledgements, reads and leadership transfers.
  *
- * Invariant: there is one leader a term, and it only ever appends to its log. What an acknowledgement
- * commits is sent to everyone at once; what it frees in the in-flight window is filled again.
+ * There is at most one leader per term, and it only appends to its log. After an acknowledgement it
+ * immediately broadcasts any new commit index and refills the follower's in-flight window.
+ *
  * Source: Raft dissertation §3.5, §3.6, §3.10, §6.4; etcd-io/raft.
  */
 import { fail } from './assert.ts'
@@ -25,7 +26,7 @@ export function stepLeader(r: Raft, m: Message): StepError | null {
     case 'MsgProp':
       return propose(r, m)
     case 'MsgBeat':
-      // A quorum that has shrunk meanwhile may be content with what it has, and no answer may ever come.
+      // If the quorum has shrunk, the existing acknowledgements may suffice and no further one may come.
       answerConfirmedReads(r)
       r.bcastHeartbeat()
       return null
@@ -45,7 +46,7 @@ export function stepLeader(r: Raft, m: Message): StepError | null {
   }
 }
 
-/** Messages about, or from, one member. Those of strangers are ignored. */
+/** Handles a message from or about one member. Messages from non-members are ignored. */
 function stepLeaderAbout(r: Raft, m: Message): void {
   const pr = r.trk.get(m.from)
   if (pr === undefined) return
@@ -62,7 +63,7 @@ function stepLeaderAbout(r: Raft, m: Message): void {
       handleSnapshotStatus(pr)
       break
     case 'MsgUnreachable':
-      // An append that was sent ahead is most likely lost.
+      // A pipelined append has most likely been lost.
       if (pr.state === 'StateReplicate') pr.becomeProbe()
       break
     case 'MsgTransferLeader':
@@ -89,7 +90,9 @@ function propose(r: Raft, m: Message): StepError | null {
   return null
 }
 
-/** A configuration change that may not be made now is replaced by an empty entry, so that indexes stay. */
+/**
+ * Replaces configuration changes that are not allowed now with empty entries, which preserves the indexes.
+ */
 function withoutRefusedChanges(r: Raft, entries: readonly Entry[]): readonly Entry[] {
   let kept = entries
   for (let i = 0; i < entries.length; i++) {
@@ -117,9 +120,9 @@ function mayChangeConfig(r: Raft, entry: Entry): boolean {
 // ── Acknowledgements ─────────────────────────────────────────────────────────────────────────────────
 
 /**
- * The follower's log does not have the entry before an append. Its hint is the highest (index, term) of its
- * log that may agree. All entries here with a higher term than the hint's, at or below the hinted index,
- * cannot agree either: had the follower one of them, its term at the hint would be as high. So
+ * Handles a rejected append, whose preceding entry the follower does not have. The hint is the follower's
+ * highest (index, term) that may match. Leader entries at or below that index with a higher term cannot match
+ * either, because the follower's term at the hint would then be at least as high:
  *
  * ```
  *   index      1 2 3 4 5 6 7 8 9
@@ -127,7 +130,7 @@ function mayChangeConfig(r: Raft, entry: Entry): boolean {
  *   follower   1 1 1 1 2 2           next probe after 1, not after 6
  * ```
  *
- * and one probe per term is enough. The follower skips in the same way on its side.
+ * One probe per term is therefore enough. The follower skips entries in the same way.
  */
 function handleRejection(r: Raft, m: Message, pr: Progress): void {
   const nextProbe = m.logTerm > 0 ? r.log.findConflictByTerm(m.rejectHint, m.logTerm) : m.rejectHint
@@ -138,8 +141,8 @@ function handleRejection(r: Raft, m: Message, pr: Progress): void {
 
 function handleAcceptance(r: Raft, m: Message, pr: Progress): void {
   const isNews = pr.maybeUpdate(m.index)
-  // An acknowledgement that is no news still says that a probe got through. One of less than what is probed for answers
-  // an earlier message, or one of an old term: to go back to it could cost a snapshot.
+  // A duplicate acknowledgement still shows that a probe got through. One below the probed index responds to
+  // an earlier message or term, and going back to it could cost a snapshot.
   const isOfProbe = pr.state === 'StateProbe' && m.index >= pr.next - 1
   if (!isNews && !isOfProbe) return
   if (pr.state === 'StateReplicate') {
@@ -147,8 +150,8 @@ function handleAcceptance(r: Raft, m: Message, pr: Progress): void {
   } else if (pr.state === 'StateProbe') {
     if (isOfProbe) pr.becomeReplicate()
   } else if (pr.match + 1 >= r.log.firstIndex()) {
-    // Whatever snapshot it was that the follower got, the log reaches from there on. By way of probing, which
-    // takes the snapshot into account.
+    // The follower has caught up to the start of the log. Passing through the probe state takes the pending
+    // snapshot into account.
     pr.becomeProbe()
     pr.becomeReplicate()
   }
@@ -180,7 +183,7 @@ function handleHeartbeatResponse(r: Raft, m: Message, pr: Progress): void {
 
 function handleSnapshotStatus(pr: Progress): void {
   if (pr.state !== 'StateSnapshot') return
-  // Also after a failure: all of it may have arrived, and only the answer was lost.
+  // Do this after a failure too: the snapshot may have arrived and only the response been lost.
   pr.becomeProbe()
   // The follower's acknowledgement, or the next heartbeat's, resumes the flow.
   pr.msgAppFlowPaused = true
@@ -197,7 +200,7 @@ function transferLeader(r: Raft, pr: Progress): void {
   if (pr.isLearner || r.leadTransferee === pr.id) return
   r.leadTransferee = NONE
   if (pr.id === r.id) return
-  // It has one election timeout, counted from here.
+  // The transfer has one election timeout to complete.
   r.electionElapsed = 0
   r.leadTransferee = pr.id
   if (pr.match === r.log.lastIndex()) sendTimeoutNow(r, pr.id)

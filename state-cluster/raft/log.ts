@@ -1,13 +1,14 @@
 /**
- * The replicated log as one node sees it: stable storage, then the unstable tail.
+ * The replicated log as one node sees it: stable storage followed by the unstable tail.
  *
  * ```
  *   firstIndex … applied … applying … committed … lastIndex
  * ```
  *
- * Invariant: applied ≤ applying ≤ committed ≤ lastIndex, and committed entries never change. Breaking it
- * is an assertion. Applying is bounded: once `maxApplyingEntsSize` bytes are out, no more are handed out
- * until some are acknowledged. Source: Raft dissertation §3.5; etcd-io/raft log.go.
+ * It asserts that applied ≤ applying ≤ committed ≤ lastIndex and that committed entries never change. Once
+ * `maxApplyingEntsSize` bytes are waiting to be applied, no more are handed out until some are acknowledged.
+ *
+ * Source: Raft dissertation §3.5; etcd-io/raft log.go.
  */
 import { fail } from './assert.ts'
 import { isStorageError, StorageError } from './errors.ts'
@@ -81,7 +82,7 @@ export class RaftLog {
     this.unstable.append(entry)
   }
 
-  /** The position of the first entry that the log does not have like this; entries.length if it has all. */
+  /** The array position of the first entry that is missing or conflicts, or `entries.length` if all match. */
   findConflict(entries: readonly Entry[]): number {
     for (let i = 0; i < entries.length; i++) {
       const entry = entries[i] as Entry
@@ -253,7 +254,7 @@ export class RaftLog {
     return true
   }
 
-  /** The log becomes what `snapshot` says. */
+  /** Replaces the log with the snapshot. */
   restore(snapshot: Snapshot): void {
     this.committed = snapshot.metadata.index
     this.unstable.restore(snapshot)

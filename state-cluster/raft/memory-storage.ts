@@ -1,10 +1,10 @@
 /**
- * A Storage in memory.
+ * An in-memory `Storage`, for tests and for callers that keep their log in memory anyway.
  *
- * It is for tests, and for callers that keep the tail of their log in memory anyway.
- * Invariant: entries are consecutive after (`#compactedIndex`, `#compactedTerm`), the place of the last
- * snapshot or compaction. Nothing is copied but arrays of references. The caller bounds it: what is not
- * compacted stays. Source: etcd-io/raft storage.go.
+ * Entries are consecutive after the last snapshot or compaction, and are stored by reference. The log grows
+ * until the caller compacts it.
+ *
+ * Source: etcd-io/raft storage.go.
  */
 import { fail } from './assert.ts'
 import { EntryRing } from './entry-ring.ts'
@@ -61,10 +61,7 @@ export class MemoryStorage implements Storage {
     return this.#snapshot
   }
 
-  /**
-   * Replaces everything by `snapshot`. Throws StorageError `snapshot_out_of_date` when the one in place is
-   * as new.
-   */
+  /** Replaces everything with `snapshot`. Throws StorageError `snapshot_out_of_date` unless it is newer. */
   applySnapshot(snapshot: Snapshot): void {
     const { index, term } = snapshot.metadata
     if (this.#snapshot.metadata.index >= index) throw new StorageError('snapshot_out_of_date')
@@ -75,8 +72,8 @@ export class MemoryStorage implements Storage {
   }
 
   /**
-   * Takes a snapshot of the state machine as of `index`, and returns it. `confState` null: as in the last.
-   * Throws StorageError `snapshot_out_of_date` when the one in place is as new.
+   * Records and returns a snapshot at `index`. A null `confState` keeps the previous one. Throws StorageError
+   * `snapshot_out_of_date` unless it is newer than the current snapshot.
    */
   createSnapshot(index: number, confState: ConfState | null, data: Uint8Array): Snapshot {
     if (index <= this.#snapshot.metadata.index) throw new StorageError('snapshot_out_of_date')

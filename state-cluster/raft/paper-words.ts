@@ -1,8 +1,6 @@
 /**
- * Helpers for the tests of the paper's rules.
- *
- * They build a message to node 1, its answer, a node in a role, and the terms of a log. For tests only.
- * Invariant: all of them work on a `TestGroup`, whose logs begin after a snapshot at (index 1, term 1).
+ * Helpers for the tests of the Raft paper's rules. They work on a `TestGroup`, whose logs start after a
+ * snapshot at (index 1, term 1).
  */
 import { assert } from './assert.ts'
 import type { Config } from './config.ts'

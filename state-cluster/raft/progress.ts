@@ -1,5 +1,5 @@
 /**
- * What the leader knows of one follower, and how it may send to it.
+ * The leader's view of one follower's progress, which decides how entries are sent to it.
  *
  * ```
  *   Probe      one append at a time, until the follower says where its log agrees
@@ -7,7 +7,9 @@
  *   Snapshot   nothing is sent until the snapshot was installed or failed
  * ```
  *
- * Invariant: match < next, and [match + 1, next) is in flight. Source: etcd-io/raft tracker/progress.go.
+ * `match` is always less than `next`, and the entries in [match + 1, next) are in flight.
+ *
+ * Source: etcd-io/raft tracker/progress.go.
  */
 import type { Inflights } from './inflights.ts'
 
@@ -31,9 +33,9 @@ export class Progress {
   /** The highest commit index that was sent and may have arrived. */
   sentCommit = 0
   state: ProgressStateType = 'StateProbe'
-  /** The index of the snapshot under way, in StateSnapshot; else 0. */
+  /** The index of the snapshot in flight in StateSnapshot, otherwise 0. */
   pendingSnapshot = 0
-  /** Heard of since the last check of the quorum. Always true of the leader itself. */
+  /** Whether the follower has responded since the last quorum check. Always true for the leader itself. */
   recentActive: boolean
   /** No append until the next heartbeat response: a probe is out, or the window is full. */
   msgAppFlowPaused = false
@@ -101,12 +103,12 @@ export class Progress {
     }
   }
 
-  /** Whether telling `commit` can move the follower's commit index, given what was sent already. */
+  /** Whether sending `commit` could advance the follower's commit index, given what was already sent. */
   canBumpCommit(commit: number): boolean {
     return commit > this.sentCommit && this.sentCommit < this.next - 1
   }
 
-  /** The follower acknowledged `index`. False when that is old news. */
+  /** Records that the follower acknowledged `index`. Returns false if that was already known. */
   maybeUpdate(index: number): boolean {
     if (index <= this.match) return false
     this.match = index
@@ -120,7 +122,7 @@ export class Progress {
    * back and returns true, or returns false when the rejection is older than what is known.
    */
   maybeDecrTo(rejected: number, matchHint: number): boolean {
-    // Late, or of an old copy of the log. The same append again would be rejected again, without end.
+    // The rejection is late or comes from an old copy of the log. Resending would be rejected forever.
     if (rejected <= this.match) return false
     if (this.state === 'StateReplicate') {
       this.next = this.match + 1

@@ -1,9 +1,11 @@
 /**
- * Quorums: what a majority, or two majorities at once, have agreed on.
+ * Majority and joint quorums: computes commit indexes and vote results.
  *
- * Invariant: in a joint configuration both halves decide; an empty half agrees with everything, so a
- * plain configuration is a joint one whose outgoing half is empty. Pure, and free of allocation in
- * `committedIndex` up to seven voters. Source: Raft dissertation §4.3; etcd-io/raft quorum/.
+ * In a joint configuration both halves must agree. An empty half agrees with everything, so a plain
+ * configuration is a joint one with an empty outgoing half. `committedIndex` does not allocate for up to
+ * seven voters.
+ *
+ * Source: Raft dissertation §4.3; etcd-io/raft quorum/.
  */
 
 export type VoteResult = 'VotePending' | 'VoteLost' | 'VoteWon'
@@ -11,7 +13,7 @@ export type VoteResult = 'VotePending' | 'VoteLost' | 'VoteWon'
 /** What an empty configuration has committed: everything. */
 export const COMMITTED_ALL = Number.POSITIVE_INFINITY
 
-/** Who has acknowledged how far. */
+/** Looks up the index that each voter has acknowledged. */
 export interface AckedIndexer {
   /** The highest index that the voter acknowledged; -1 when it has not answered. */
   ackedIndex(id: number): number
@@ -51,7 +53,7 @@ export class MajorityConfig {
     return sorted[(n - 1) >> 1] as number
   }
 
-  /** `votes` may hold votes of others; a voter that is not in it has not voted yet. */
+  /** `votes` may include non-voters, which are ignored. A voter that is missing has not voted yet. */
   voteResult(votes: ReadonlyMap<number, boolean>): VoteResult {
     const n = this.ids.length
     if (n === 0) return 'VoteWon'

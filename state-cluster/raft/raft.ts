@@ -1,11 +1,10 @@
 /**
- * One node's state, and the steps that change it.
+ * One node's Raft state and the operations on it: changing role, appending, sending, committing and switching
+ * configuration. step.ts, leader.ts, follower.ts, candidate.ts and campaign.ts decide when to call them.
  *
- * The steps are: change role, append, send, commit, switch configuration. When to take one is decided elsewhere, by
- * role: step.ts (terms, votes, ticks), leader.ts, follower.ts, candidate.ts, campaign.ts.
+ * The term and commit index never decrease. A message that promises something, such as a vote or an accepted
+ * append, waits in `msgsAfterAppend` until that is durable. Other messages go to `msgs`.
  *
- * Invariant: term and commit never go back, and every message that promises something (a vote, an accepted append)
- * waits in `msgsAfterAppend` until what it promises is durable; the rest waits in `msgs`.
  * Source: Raft dissertation §3; etcd-io/raft raft.go.
  */
 import { fail } from './assert.ts'
@@ -44,25 +43,29 @@ export class Raft {
   state: StateType = 'StateFollower'
   lead = NONE
   isLearner = false
-  /** To whom leadership is being transferred (§3.10). */
+  /** The target of the leadership transfer in progress (§3.10). */
   leadTransferee = NONE
   /** No configuration change may be proposed until this index is applied. */
   pendingConfIndex = 0
-  /** Bytes of payload in the leader's uncommitted tail; may be too small, never too big. */
+  /**
+   * Payload bytes in the leader's uncommitted tail. This may be an underestimate, but never an overestimate.
+   */
   uncommittedSize = 0
   readOnly: ReadOnly
   /** Read requests that came before this leader had committed an entry of its term. */
   pendingReadIndexMessages: Message[] = []
   readStates: ReadState[] = []
-  /** May leave at once. Addressed to other nodes only. */
+  /** Messages to other nodes that may be sent immediately. */
   msgs: Message[] = []
-  /** Leave when all that is unstable now has become stable. May be addressed to this node. */
+  /** Messages to send once the current unstable state is durable. They may be addressed to this node. */
   msgsAfterAppend: Message[] = []
-  /** Ticks since the last election timeout (leader, candidate) or word of the leader (follower). */
+  /**
+   * Ticks since the last election timeout (leader, candidate) or the last message from the leader (follower).
+   */
   electionElapsed = 0
   /** Ticks since the leader's last heartbeat. */
   heartbeatElapsed = 0
-  /** Drawn from [electionTick, 2 × electionTick) at each change of role. */
+  /** Picked at random from [electionTick, 2 × electionTick) at each change of role. */
   randomizedElectionTimeout = 0
 
   constructor(settings: Settings) {
@@ -117,7 +120,7 @@ export class Raft {
     }
   }
 
-  /** What every change of role or term begins with. */
+  /** Resets the volatile state at every change of role or term. */
   reset(term: number): void {
     if (term < this.term) fail('a term never goes back', { ...this.facts(), offered: term })
     if (this.term !== term) {
@@ -164,8 +167,8 @@ export class Raft {
   // ── Sending ────────────────────────────────────────────────────────────────────────────────────────
 
   /**
-   * Queues a message. Votes, and answers to votes and appends, are promises: they wait for the storage. So do
-   * refusals, which may rest on a vote or an entry that is not durable yet.
+   * Queues a message. Responses to votes and appends are promises, so they wait until storage is durable.
+   * That includes rejections, which may depend on a vote or an entry that is not durable yet.
    */
   send(m: Message): void {
     if (m.from === NONE) m.from = this.id
@@ -204,7 +207,7 @@ export class Raft {
   }
 
   #sendAfterAppend(m: Message): void {
-    // Mostly there is one: an array made for it saves growing one.
+    // There is usually only one message, and an array literal is cheaper than growing an empty array.
     if (this.msgsAfterAppend.length === 0) this.msgsAfterAppend = [m]
     else this.msgsAfterAppend.push(m)
   }
@@ -236,7 +239,7 @@ export class Raft {
     if (!sendIfEmpty && next > log.lastIndex()) return false
     const prevTerm = log.term(next - 1)
     if (prevTerm < 0) {
-      // Compacted, or else a member would be known to hold more than this log: that is a fault, not a snapshot.
+      // The entry must be compacted. A member that is ahead of this log is a bug, not a case for a snapshot.
       if (next > log.lastIndex() + 1) this.#failBeyondLog(pr)
       if (next > log.firstIndex()) this.#failUnknownTerm(next - 1)
       return this.maybeSendSnapshot(pr)
@@ -307,8 +310,8 @@ export class Raft {
   // ── Appending and committing, as leader ────────────────────────────────────────────────────────────
 
   /**
-   * Appends proposed entries at this term, as new objects. False, and nothing is appended, when the
-   * uncommitted tail would grow too big. The leader's own acknowledgement waits for its storage like any.
+   * Appends copies of the proposed entries in this term. Returns false, and appends nothing, if the
+   * uncommitted tail would grow too big. The leader's own acknowledgement also waits for storage.
    */
   appendEntries(proposed: readonly Entry[]): boolean {
     if (!this.increaseUncommittedSize(payloadsSize(proposed))) return false
@@ -353,14 +356,14 @@ export class Raft {
 
   // ── Configuration ──────────────────────────────────────────────────────────────────────────────────
 
-  /** Applies a committed change. One that does not fit is a broken rule: every replica would differ. */
+  /** Applies a committed change. An invalid change is an assertion. */
   applyConfChange(change: ConfChangeV2): ConfState {
     return this.switchToConfig(
       this.#orFail(() => new Changer(this.trk, this.log.lastIndex()).change(change), { change }),
     )
   }
 
-  /** Takes on a configuration, with what follows from it for a leader. */
+  /** Adopts a configuration. A leader may then step down, commit entries or probe new members. */
   switchToConfig({ config, progress }: Configuration): ConfState {
     const { trk } = this
     trk.use(config, progress)
@@ -384,8 +387,8 @@ export class Raft {
   }
 
   /**
-   * Makes log and configuration what `snapshot` says. False if that was not done: it is old, or not for this
-   * node, or its entries are all here (then its commit is taken over).
+   * Replaces the log and configuration with the snapshot's. Returns false if the snapshot is outdated or does
+   * not include this node, or if the log already has its entries, which are then committed.
    */
   restore(snapshot: Snapshot): boolean {
     const { index, term, confState } = snapshot.metadata

@@ -1,15 +1,17 @@
 /**
- * The interface between the pure core and its caller, which does the I/O.
+ * The interface between the pure Raft core and its caller, which does the I/O.
  *
- * Messages, ticks and requests go in; what there is to write, send and apply comes out as a `Ready`.
+ * Messages, ticks and requests go in. The work to write, send and apply comes out as a `Ready`.
  *
  * ```
  *   step / tick / propose … ──► hasReady? ──► ready() ──► write, send, apply ──► advance()
  *          (asyncStorageWrites: MsgStorageAppend/Apply ──► step(response))
  * ```
  *
- * Invariant: nothing is handed out twice, and nothing counts as durable or applied before the caller has reported
- * it. Calls must not nest. Tests and the fuzzer reach the inner state through inner-state.ts. Source: etcd-io/raft.
+ * Nothing is handed out twice, and nothing counts as durable or applied until the caller reports it. Calls
+ * must not be nested.
+ *
+ * Source: etcd-io/raft.
  */
 import { fail } from './assert.ts'
 import { asV2, encodeConfChange } from './confchange-codec.ts'
@@ -43,7 +45,7 @@ export type { Config } from './config.ts'
 
 export type SnapshotStatus = 'SnapshotFinish' | 'SnapshotFailure'
 
-/** What is true once the caller has done all that the last Ready contains. */
+/** The effects to record when the caller has finished the last Ready. */
 interface PendingAdvance {
   isSet: boolean
   /** The node's own votes and acknowledgements. */
@@ -149,7 +151,7 @@ export class RawNode {
     )
   }
 
-  /** Hands out what there is to do. All of it must be done, see `Ready`. */
+  /** Returns the pending work. The caller must do all of it; see `Ready`. */
   ready(): Ready {
     const ready = this.readyWithoutAccept()
     this.acceptReady(ready)
@@ -215,7 +217,7 @@ export class RawNode {
     return this.#raft.state === 'StateLeader'
   }
 
-  /** Of the last entry in the log, durable or not. */
+  /** The index of the last entry in the log, durable or not. */
   get lastIndex(): number {
     return this.#raft.log.lastIndex()
   }
@@ -299,7 +301,7 @@ export class RawNode {
     return others.length === 0 ? msgs : msgs.concat(others)
   }
 
-  /** Those of `messages` that go to this node, or those that go to others. */
+  /** Filters the messages addressed to this node (`toSelf`) or those addressed to others. */
   #addressed(messages: readonly Message[], toSelf: boolean): readonly Message[] {
     const { id } = this.#raft
     let count = 0
@@ -362,10 +364,10 @@ export class RawNode {
   }
 
   /**
-   * The response that reports that everything up to here is durable. It names the end of the whole unstable log, not
-   * only of the entries in this Ready, and the term it was written in. A response of an older term is not
-   * believed, because its entries may have been overwritten, and overwritten back, by writes still under way;
-   * but then a write of the newer term is under way as well, and its response covers all that is left.
+   * Builds the response that reports the unstable log as durable. It names the end of the whole unstable log,
+   * not just this Ready's entries, and the current term. A response from an older term is ignored, because
+   * writes still in flight may have overwritten its entries and then restored them (the ABA problem). In that
+   * case a write of the newer term is also in flight, and its response covers the rest.
    */
   #storageAppendResp(ready: Ready): Message {
     const raft = this.#raft
@@ -404,8 +406,8 @@ export function innerState(node: RawNode): Raft {
 }
 
 /**
- * Who may send a message: any node, a member (answers mean nothing from others), or this node and its storage
- * threads alone. The common ones come first.
+ * Classifies who may send a message type: any node, only members (responses), or only this node and its
+ * storage threads. The most common types come first.
  */
 function originOf(type: MessageType): 'node' | 'member' | 'local' {
   switch (type) {

@@ -1,11 +1,12 @@
 /**
- * Read requests that wait for a quorum to confirm that this node still leads.
+ * Read requests that are waiting for a quorum to confirm that this node is still the leader.
  *
- * Requests are numbered from 1 within a term, in the order of arrival. A heartbeat carries the number of the
- * newest request; the answer acknowledges that request and all before it. Invariant: request n is
- * confirmed once a quorum has answered a heartbeat that was sent after n came in. So the state is one number
- * per node, whatever the number of requests. What waits is bounded by what callers request within a round trip, or
- * within an election timeout when the quorum is gone. Source: Raft dissertation §6.4.
+ * Requests are numbered from 1 within a term. A heartbeat carries the newest number, and its response
+ * acknowledges that request and all earlier ones, so one number per node is enough. A request is confirmed
+ * once a quorum has responded to a heartbeat sent after it arrived. Requests wait for one round trip, or for
+ * an election timeout if the quorum is lost.
+ *
+ * Source: Raft dissertation §6.4.
  */
 import { fail } from './assert.ts'
 import type { ReadOnlyOption } from './config.ts'

@@ -1,9 +1,9 @@
 /**
- * How big entries are, for every limit in bytes.
+ * Computes the sizes of entries for all byte limits.
  *
- * `entrySize` is the size of the reference's protobuf encoding (raftpb.Entry), whatever encoding the transport uses.
- * `payloadSize` counts the data alone: it is what an application can foresee, and an empty payload is free.
- * Invariant: a limit given in bytes cuts at the same entry as in etcd-io/raft.
+ * `entrySize` is the size of etcd's protobuf encoding (raftpb.Entry), whatever the transport uses, so that a
+ * limit cuts at the same entry as in etcd-io/raft. `payloadsSize` counts only the data, which an application
+ * can predict.
  */
 import type { Entry } from './types.ts'
 

@@ -1,14 +1,12 @@
 /**
- * What a node reports about itself, for operators, tests and metrics.
- *
- * Invariant: a status is a copy; it does not change with the node, and changing it changes nothing.
+ * A node's status, for operators, tests and metrics. A status is a copy and does not change with the node.
  */
 import type { Progress } from './progress.ts'
 import type { Raft } from './raft.ts'
 import type { TrackerConfig } from './tracker.ts'
 import type { StateType } from './types.ts'
 
-/** Costs no more than its fields. */
+/** The part of the status that is cheap to compute. */
 export interface BasicStatus {
   id: number
   term: number
@@ -22,7 +20,7 @@ export interface BasicStatus {
 
 export interface Status extends BasicStatus {
   config: TrackerConfig
-  /** Of each member by ascending id, on a leader; else empty. */
+  /** Each member's progress, by ascending id. Empty unless this node is the leader. */
   progress: ReadonlyMap<number, Progress>
 }
 

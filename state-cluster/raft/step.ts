@@ -1,9 +1,10 @@
 /**
- * The one way into a node: a message or a tick. Sorts out terms and votes, then leaves it to the role.
+ * The entry point for messages and ticks. It handles terms and votes, then dispatches by role.
  *
- * Invariant: a message of an older term changes nothing but an applied snapshot and the commit index; a newer term makes
- * this node a follower of that term before anything else, except for pre-votes, which commit nobody to
- * anything. A node votes once a term, and only for a log that is at least as complete as its own.
+ * A message from an older term can only confirm a stored snapshot or advance the commit index. A newer term
+ * first makes this node a follower, except in pre-votes, which promise nothing. A node votes once per term,
+ * and only for a log that is at least as up to date as its own.
+ *
  * Source: Raft dissertation §3.3, §3.4, §3.6.1, §4.2.3, §9.6; etcd-io/raft.
  */
 import { commitByVote, hup, isTransferContext, lastCommitted, voteRespType } from './campaign.ts'
@@ -16,7 +17,7 @@ import type { Raft } from './raft.ts'
 import { entriesSize, payloadsSize } from './sizes.ts'
 import { EMPTY_BYTES, type Entry, type Message, NONE, newMessage, type Snapshot } from './types.ts'
 
-/** Handles a message. Answers null, or why it was refused. */
+/** Handles a message. Returns null, or the reason why it was refused. */
 export function step(r: Raft, m: Message): StepError | null {
   if (isOfElection(m)) commitByVote(r, m)
   if (m.term > r.term) {
@@ -49,7 +50,7 @@ export function step(r: Raft, m: Message): StepError | null {
   }
 }
 
-/** Time goes by. */
+/** Advances the node's logical clock by one tick. */
 export function tick(r: Raft): void {
   if (r.state === 'StateLeader') {
     tickHeartbeat(r)
@@ -98,7 +99,7 @@ function stepRole(r: Raft, m: Message): StepError | null {
 
 // ── Terms and votes ──────────────────────────────────────────────────────────────────────────────────
 
-/** A node that a leader has just sent something does not help to depose it, unless the leader requested that. */
+/** A node that has recently heard from its leader ignores vote requests, except for a leadership transfer. */
 function isRefusedByLease(r: Raft, m: Message): boolean {
   if (m.type !== 'MsgVote' && m.type !== 'MsgPreVote') return false
   const { checkQuorum, electionTick } = r.settings
@@ -106,7 +107,7 @@ function isRefusedByLease(r: Raft, m: Message): boolean {
   return isInLease && !isTransferContext(m.context)
 }
 
-/** A pre-vote, and a granted one, is about a term that nobody is in yet. */
+/** A pre-vote request and a granted pre-vote carry a future term, so they do not change this node's term. */
 function changesTerm(m: Message): boolean {
   return m.type !== 'MsgPreVote' && !(m.type === 'MsgPreVoteResp' && !m.reject)
 }
@@ -122,8 +123,8 @@ function isFromLeader(m: Message): boolean {
 function stepOldTerm(r: Raft, m: Message): void {
   const { checkQuorum, preVote } = r.settings
   if ((checkQuorum || preVote) && (m.type === 'MsgHeartbeat' || m.type === 'MsgApp')) {
-    // A leader that is behind may never learn this term: votes that would carry it are ignored for its lease,
-    // or not asked for. This answer carries it.
+    // A stale leader might never learn this term, because vote requests that carry it are ignored during its
+    // lease or never sent. This response tells it.
     r.send(newMessage('MsgAppResp', m.from))
   } else if (m.type === 'MsgPreVote') {
     // Silence could leave a group without a leader where some candidates have higher terms but shorter logs.
@@ -142,7 +143,7 @@ function answerVote(r: Raft, m: Message): void {
   // A learner votes as well: it may be a voter by now and not know it yet.
   const isGranted = mayVote && r.log.isUpToDate(m.index, m.logTerm)
   const answer = newMessage(voteRespType(m.type), m.from)
-  // A granted pre-vote repeats the term that was asked for: the own one would look outdated to the candidate.
+  // A granted pre-vote repeats the requested term. This node's own term would look outdated to the candidate.
   answer.term = isGranted ? m.term : r.term
   answer.reject = !isGranted
   answer.entries = lastCommitted(r)
@@ -156,9 +157,9 @@ function answerVote(r: Raft, m: Message): void {
 // ── Stored and applied ───────────────────────────────────────────────────────────────────────────────
 
 /**
- * The log up to (index, logTerm), as it was in `term`, is durable, and so is `snapshot`; 0 and null stand for
- * nothing. In a later term the entries may have been overwritten, and overwritten back, by writes that are
- * still under way: they do not count as durable. A snapshot holds what is committed in any term.
+ * Records that the log up to (index, logTerm), as of `term`, is durable, and so is `snapshot`. 0 and null
+ * mean none. If the term has changed, writes still in flight may be overwriting the entries, so they do not
+ * count as durable. A snapshot holds committed state and counts in any term.
  */
 export function stored(
   r: Raft,
@@ -180,7 +181,7 @@ export function applied(r: Raft, entries: readonly Entry[]): void {
   r.reduceUncommittedSize(payloadsSize(entries))
 }
 
-/** The state machine is at `index`, by way of entries of `size` encoded bytes. */
+/** Records that the state machine has reached `index` by applying `size` encoded bytes of entries. */
 function appliedTo(r: Raft, index: number, size: number): void {
   const newApplied = Math.max(index, r.log.applied)
   r.log.appliedTo(newApplied, size)

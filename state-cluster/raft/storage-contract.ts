@@ -1,12 +1,12 @@
 /**
- * The contract suite of `Storage`, for any test runner.
+ * The contract tests of `Storage`, for any test runner.
  *
  * ```ts
  *   for (const { name, run } of storageContract(make)) it(name, run)
  * ```
  *
- * Invariant: a case builds what it needs by itself, from a fresh storage, and ends in an AssertionError if
- * the storage breaks a rule. Crashes, and what is durable when, are the implementations' own tests.
+ * Each case starts from a fresh storage and throws an AssertionError if the storage breaks a rule. Each
+ * implementation tests crashes and durability on its own.
  */
 import { assert } from './assert.ts'
 import { StorageError, type StorageErrorCode } from './errors.ts'

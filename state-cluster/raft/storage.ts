@@ -1,10 +1,12 @@
 /**
- * The port through which the core reads log, hard state and snapshot.
+ * The interface through which the core reads the log, hard state and snapshot. The core never writes.
  *
- * The core never writes. It reads synchronously, and only what was reported to it as stable (by `advance` or a
- * MsgStorageAppendResp), so an implementation keeps the recent tail of its log in memory.
- * Invariant: entries are consecutive from `firstIndex()` to `lastIndex()`, and the term of
- * `firstIndex() - 1` is known. storage-contract.ts checks an implementation. Source: etcd-io/raft storage.go.
+ * Reads are synchronous, so an implementation should cache the recent tail of its log. They cover only what
+ * was reported as stable, by `advance` or a MsgStorageAppendResp. Entries must be consecutive from
+ * `firstIndex()` to `lastIndex()`, and the term of `firstIndex() - 1` must be known. storage-contract.ts
+ * tests an implementation.
+ *
+ * Source: etcd-io/raft storage.go.
  */
 import type { ConfState, Entry, HardState, Snapshot } from './types.ts'
 

@@ -1,9 +1,9 @@
 /**
- * A group of nodes for tests.
+ * A deterministic Raft group for tests, with memory storages, a network that can be partitioned, and a state
+ * machine that records its entries.
  *
- * It has memory storages, a network that can be cut, and a state machine that keeps what it was given.
- * Invariant: nothing happens by itself; the same calls have the same effects. All logs begin after a snapshot at
- * (index 1, term 1) that holds the configuration, so the first entry has index 2.
+ * All logs start after a snapshot at (index 1, term 1) that holds the configuration, so the first entry has
+ * index 2.
  */
 import { decodeConfChange } from './confchange-codec.ts'
 import type { Config } from './config.ts'
@@ -36,7 +36,7 @@ export interface Member {
   confState: ConfState
 }
 
-/** Never draws high, so that a node times out after exactly `electionTick`. */
+/** Always returns 0, so that a node times out after exactly `electionTick`. */
 const drawLow = (): number => 0
 
 export function nodeConfig(id: number, storage: MemoryStorage, config: Partial<Config> = {}): Config {
@@ -84,7 +84,7 @@ export class TestGroup {
     this.settle()
   }
 
-  /** Cuts nodes off from everyone else, in both directions; none heals everything. */
+  /** Cuts nodes off from all others, in both directions. Call it without arguments to heal the network. */
   isolate(...ids: number[]): void {
     this.isLost = ({ from, to }) => ids.includes(from) || ids.includes(to)
   }

@@ -1,16 +1,17 @@
 /**
- * The active configuration, its members' progress, and the votes of a running election.
+ * Tracks the active configuration, its members' progress and the votes of a running election.
  *
- * Invariant: there is a Progress for each voter (of either half) and each learner, and for no one else;
- * nobody is voter and learner at once (a voter of the outgoing half that is to become a learner waits in
- * `learnersNext`). Configurations are immutable; a change swaps them. Source: etcd-io/raft tracker/.
+ * Exactly the voters (of either half) and the learners have a Progress. No node is both voter and learner, so
+ * an outgoing voter that is to become a learner waits in `learnersNext`. Configurations are immutable.
+ *
+ * Source: etcd-io/raft tracker/.
  */
 import { Inflights } from './inflights.ts'
 import { Progress } from './progress.ts'
 import { type AckedIndexer, JointConfig, MajorityConfig, type VoteResult } from './quorum.ts'
 import type { ConfState } from './types.ts'
 
-/** A configuration. Lists ascend. */
+/** A configuration. The lists are in ascending order. */
 export interface TrackerConfig {
   readonly voters: JointConfig
   readonly learners: readonly number[]
@@ -38,7 +39,7 @@ export class ProgressTracker implements AckedIndexer {
   readonly maxInflightBytes: number
   config: TrackerConfig = EMPTY_TRACKER_CONFIG
   progress: ProgressMap = new Map()
-  /** The same progresses by ascending id: what hot paths walk. */
+  /** The values of `progress` by ascending id, for fast iteration. */
   peers: readonly Progress[] = []
   votes = new Map<number, boolean>()
 
@@ -54,7 +55,7 @@ export class ProgressTracker implements AckedIndexer {
     this.peers = [...progress.values()].sort((a, b) => a.id - b.id)
   }
 
-  /** The progress of a member. Groups are small: looking through them beats a map. */
+  /** Returns a member's progress. Groups are small, so a linear search is faster than a map. */
   get(id: number): Progress | undefined {
     const { peers } = this
     for (let i = 0; i < peers.length; i++) {

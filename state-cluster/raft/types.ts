@@ -1,12 +1,11 @@
 /**
- * The types of the Raft core: entries, messages, states, configuration changes, Ready.
+ * The types of the Raft core: entries, messages, states, configuration changes and Ready.
  *
- * Names follow etcd-io/raft 3.6 (raftpb and node.go), camelCased. Ids are integers > 0. Terms and indexes are safe
- * integers ≥ 0. Sizes are bytes. Payloads are opaque `Uint8Array`s that are handed through by reference: a caller
- * that gave bytes to the core must not change them.
+ * Names follow etcd-io/raft 3.6 (raftpb and node.go), in camel case. Ids are integers > 0. Terms and indexes
+ * are safe integers ≥ 0. Sizes are in bytes. Payloads are passed by reference, so a caller must not change
+ * bytes that it has given to the core.
  *
- * Invariant: every object that travels has all of its fields, always, in one order. Build messages with
- * `newMessage`, so that the engine sees one shape.
+ * Build messages with `newMessage`, which sets every field in a fixed order so that V8 sees one object shape.
  */
 
 /** No node: the value of `lead`, `vote` and `leadTransferee` when there is none. */
@@ -15,7 +14,7 @@ export const NONE = 0
 export const LOCAL_APPEND_THREAD = -1
 /** Target of `MsgStorageApply`: the thread that applies committed entries. Negative, so never a node. */
 export const LOCAL_APPLY_THREAD = -2
-/** No bound, for every limit in bytes. */
+/** The value that disables a byte limit. */
 export const NO_LIMIT = Number.POSITIVE_INFINITY
 
 export type EntryType = 'EntryNormal' | 'EntryConfChange' | 'EntryConfChangeV2'
@@ -114,7 +113,7 @@ export interface Message {
 
 export type StateType = 'StateFollower' | 'StateCandidate' | 'StateLeader' | 'StatePreCandidate'
 
-/** What is worth telling but need not be kept. */
+/** Volatile state that is useful to the caller but need not be persisted. */
 export interface SoftState {
   lead: number
   raftState: StateType
@@ -128,10 +127,12 @@ export interface ReadState {
 }
 
 /**
- * What the caller has to do before it calls `advance()`. Without asynchronous storage writes, in this order:
- * persist `entries`, `hardState` and `snapshot` (durably when `mustSync`, and always when there is a snapshot),
- * then send `messages`, then apply `snapshot` and `committedEntries`; docs/internals/raft.md has the details. With them, `messages` carries MsgStorageAppend and MsgStorageApply,
- * which repeat the other fields and say what to answer; the fields themselves are then only for reading.
+ * The work that the caller must do before it calls `advance()`. docs/internals/raft.md has the details.
+ *
+ * With synchronous storage writes, first persist `entries`, `hardState` and `snapshot` (durably if `mustSync`
+ * is set or there is a snapshot), then send `messages`, then apply `snapshot` and `committedEntries`. With
+ * asynchronous writes, `messages` includes MsgStorageAppend and MsgStorageApply, which carry that work and
+ * its responses, and the other fields are only informational.
  */
 export interface Ready {
   /** Set when leader or role changed. */

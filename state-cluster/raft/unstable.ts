@@ -1,5 +1,5 @@
 /**
- * The end of the log that is not known to be stable yet.
+ * The tail of the log, and any snapshot, that is not yet known to be durable.
  *
  * ```
  *   storage:   … offset-1 | (what storage holds from offset on is about to be overwritten)
@@ -7,9 +7,10 @@
  *                          being written                 not handed out yet
  * ```
  *
- * A snapshot that is not stable yet is kept here too.
- * Invariant: offset ≤ offsetInProgress ≤ lastIndex + 1, and what is kept here wins over storage.
- * Nothing leaves before `stableTo` reports that it is durable. Source: etcd-io/raft log_unstable.go.
+ * offset ≤ offsetInProgress ≤ lastIndex + 1 always holds. Entries here take precedence over storage, and stay
+ * until `stableTo` reports them durable.
+ *
+ * Source: etcd-io/raft log_unstable.go.
  */
 import { fail } from './assert.ts'
 import { EntryRing } from './entry-ring.ts'
@@ -82,8 +83,8 @@ export class Unstable {
   }
 
   /**
-   * The entries up to `index` are durable and no write under way will overwrite them. Ignored when the entry
-   * at `index` has another term by now, or is not in here any more. Returns whether it was believed.
+   * Drops the entries up to `index`, which are now durable. Returns false, and does nothing, if the entry at
+   * `index` has a different term by now or is no longer here.
    */
   stableTo(index: number, term: number): boolean {
     if (index < this.offset || this.maybeTerm(index) !== term) return false
@@ -99,7 +100,7 @@ export class Unstable {
     this.snapshotInProgress = false
   }
 
-  /** The log becomes what `snapshot` says, and nothing else. */
+  /** Replaces the contents with the snapshot. */
   restore(snapshot: Snapshot): void {
     this.#entries.reset(snapshot.metadata.index + 1)
     this.offsetInProgress = this.#entries.first
