@@ -25,6 +25,7 @@ import {
 import { operationGroups, operations } from '../../protocol/operations/index.ts'
 import { type Operation, problemsOf } from '../../protocol/operations/operation.ts'
 import * as pageAnswers from '../../protocol/page-answers.ts'
+import * as personalData from '../../protocol/personal-data.ts'
 import {
   type ProblemCode,
   problemBody,
@@ -45,6 +46,7 @@ const answers = {
   ...exportedSchemas(httpAnswers),
   ...exportedSchemas(saleAnswers),
   ...exportedSchemas(pageAnswers),
+  ...exportedSchemas(personalData),
   ...exportedSchemas(signInAnswers),
   ...exportedSchemas(afterSale),
   ...exportedSchemas(ledgerAnswers),
