@@ -19,7 +19,7 @@ export const email = normalised(normaliseEmail, false)
 export const language = z.enum(['en', 'es'], { error: 'must be "en" or "es"' })
 export const emailStatus = z.enum(['unverified', 'vouched', 'verified'])
 
-/** Optional fields of a request body. An absent field stays as it is, and `''` or `null` clears it. */
+/** Optional fields of a request body. An absent field stays as it is, and `''` clears it (so does `null` in a PATCH). */
 export const contactFields = {
   email: normalised(normaliseEmail, true).exactOptional(),
   phone: normalised(normalisePhone, true).exactOptional(),

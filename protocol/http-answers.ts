@@ -7,6 +7,7 @@
  */
 import { z } from 'zod'
 import { auctionView, reserveStatus } from './auction-view.ts'
+import { contactDetails } from './buyers.ts'
 import { amount, bidKind, count, increments, instantMs, list, requestId, subjectId } from './fields.ts'
 import { forEver } from './http-bodies.ts'
 import { notificationKind } from './notifications.ts'
@@ -28,6 +29,7 @@ export const buyerRegistered = z.strictObject({
   name: z.string(),
   interests: list(z.string()),
   endpoint: z.string().exactOptional(),
+  ...contactDetails,
   token: z.string().describe('Has the bidder role'),
   webhookSecret: z
     .string()

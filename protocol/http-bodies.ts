@@ -6,6 +6,8 @@
  */
 
 import { z } from 'zod'
+import { buyerChanges } from './buyers.ts'
+import { contactFields } from './contact-fields.ts'
 import { marketBodies, orderRequests } from './exchange.ts'
 import {
   amount,
@@ -125,7 +127,10 @@ export const httpBodies = {
     name: line(limits.nameLengthMax),
     interests: tags(limits.interestsMax).default([]),
     endpoint: endpoint.exactOptional().describe('Webhook for notifications'),
+    ...contactFields,
   }),
+  /** PATCH /buyers/ID */
+  changeBuyer: buyerChanges,
   /** POST /buyers/ID/endpoints/ID */
   setEndpoint: z.object({
     url: endpoint,
@@ -361,12 +366,15 @@ const aliasesOf: {
 
 /** Fields whose null is a value; of all others it says that there is none, as many a client's library writes it. */
 const nullable: readonly string[] = ['item']
+/** In a PATCH, as in a JSON merge patch, null clears these. */
+const clearable: readonly string[] = ['email', 'phone', 'postalAddress']
 
 type Fields = Readonly<Record<string, unknown>>
 
-function withoutNulls(fields: Fields): Fields {
+function withoutNulls(body: HttpBodyName, fields: Fields): Fields {
+  const kept = body === 'changeBuyer' ? clearable : nullable
   return Object.fromEntries(
-    Object.entries(fields).filter(([name, value]) => value !== null || nullable.includes(name)),
+    Object.entries(fields).filter(([name, value]) => value !== null || kept.includes(name)),
   )
 }
 
@@ -402,7 +410,7 @@ export function readHttpBody<Name extends HttpBodyName>(name: Name, text: string
   const { value } = parsed
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return { ok: false, code: 'not_an_object', message: 'the body must be an object' }
-  const { fields, clash } = withoutAliases(name, withoutNulls(value as Fields))
+  const { fields, clash } = withoutAliases(name, withoutNulls(name, value as Fields))
   if (clash !== undefined) return { ok: false, code: 'field_invalid', message: clash }
   const schema = httpBodies[name] as unknown as z.ZodType<HttpBodyOf<Name>>
   const read = schema.safeParse(fields)

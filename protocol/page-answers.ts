@@ -5,6 +5,7 @@
  * Source: docs/guides/web.md; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
+import { contactDetails } from './buyers.ts'
 import { count, instantMs, list, subjectId } from './fields.ts'
 import { contactFields } from './organisation.ts'
 
@@ -43,6 +44,7 @@ export const buyerProfile = z.strictObject({
   name: z.string(),
   interests: list(z.string()),
   endpoint: z.string().exactOptional(),
+  ...contactDetails,
 })
 export type BuyerProfileBody = z.infer<typeof buyerProfile>
 

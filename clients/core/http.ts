@@ -16,6 +16,7 @@ import type {
   SaleOrdersBody,
 } from '../../protocol/after-sale.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { WatchListBody } from '../../protocol/buyers.ts'
 import type {
   AccountBody,
   BatchBody,
@@ -158,6 +159,22 @@ export class HouseHttp {
 
   registerBuyer(buyer: HttpRequestOf<'registerBuyer'>, key?: RequestId): Promise<BuyerRegisteredBody> {
     return this.#make('/buyers', buyer, key)
+  }
+
+  /** Changes the given fields. An empty text clears a contact detail. */
+  changeBuyer(buyerId: SubjectId, changes: HttpRequestOf<'changeBuyer'>): Promise<BuyerProfileBody> {
+    const content = { body: JSON.stringify(changes), key: this.#options.newId() as RequestId }
+    return this.#call('PATCH', `/buyers/${encodeURIComponent(buyerId)}`, content)
+  }
+
+  watchList(buyerId: SubjectId): Promise<WatchListBody> {
+    return this.get(`/buyers/${encodeURIComponent(buyerId)}/watching`)
+  }
+
+  /** Adds an auction to a buyer's watch list, or removes it. */
+  async setWatching(buyerId: SubjectId, auctionId: AuctionId, isWatching: boolean): Promise<void> {
+    const path = `/buyers/${encodeURIComponent(buyerId)}/watching/${encodeURIComponent(auctionId)}`
+    await this.#call(isWatching ? 'PUT' : 'DELETE', path)
   }
 
   /** Forgets a buyer; also where there is none. */

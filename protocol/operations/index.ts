@@ -8,6 +8,7 @@
 
 import { afterSaleOperations } from './after-sale.ts'
 import { auctionOperations } from './auctions.ts'
+import { buyerOperations } from './buyers.ts'
 import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
 import { ledgerOperations } from './ledger.ts'
@@ -21,6 +22,7 @@ import { signInOperations } from './sign-in.ts'
 export const operationGroups = {
   auctions: auctionOperations,
   sales: saleOperations,
+  buyers: buyerOperations,
   pages: pageOperations,
   'sign-in': signInOperations,
   'personal-data': personalDataOperations,
@@ -34,6 +36,7 @@ export const operationGroups = {
 export const operations = {
   ...auctionOperations,
   ...saleOperations,
+  ...buyerOperations,
   ...pageOperations,
   ...signInOperations,
   ...personalDataOperations,

@@ -12,7 +12,7 @@ import type { ProblemCode } from '../problems.ts'
 import type { Role } from '../server-frames.ts'
 
 export interface Operation {
-  readonly method: 'GET' | 'POST' | 'DELETE'
+  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
   /** As `/auctions/:id/bids`. A last part `:rest` takes slashes too. */
   readonly path: string
   /** One sentence for people, without a full stop. */

@@ -110,8 +110,8 @@ export const pageOperations = {
   showBuyer: {
     method: 'GET',
     path: '/buyers/:id',
-    summary: 'Name, interests and webhook of a buyer',
-    allow: ['bidder', 'operator'],
+    summary: "Shows a buyer's record; sellers see only the name and contact details of people in their sales",
+    allow: ['bidder', 'seller', 'operator'],
     status: 200,
     answer: buyerProfile,
   },

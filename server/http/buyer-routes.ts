@@ -10,7 +10,7 @@ import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
 import { type Cluster, type RevokedTokens, reads } from '../../state-cluster/index.ts'
 import type { Admission } from '../auth/admission.ts'
-import { hasRole, type Identity, type Tokens } from '../auth/auth.ts'
+import { hasRole, type Identity, isEndedSession, type Tokens } from '../auth/auth.ts'
 import { isOutside } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
 import { buyerIdOf, strangerOf } from '../derived-ids.ts'
@@ -19,8 +19,10 @@ import type { DebtSources } from '../people/debts.ts'
 import { erasePerson } from '../people/erasure.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from './answers.ts'
+import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
 import { type Notifications, refuseUnlistedPush } from './notification-routes.ts'
+import { isPeopleOn } from './people-feature.ts'
 import { firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 
@@ -70,10 +72,17 @@ async function registerBuyer(
   const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
   const isOwn = hasRole(identity, 'bidder') && !isOperator
   const interests = body.interests.toSorted()
+  const { name, endpoint } = body
+  const account = { name, interests: body.interests, ...(endpoint !== undefined && { endpoint }) }
+  const contact = await pickContact(cluster, body)
+  const known = isOwn ? await readPerson(cluster, subject) : undefined
+  const incomplete = isOperator ? undefined : await refuseMissingContact(cluster, contact, known)
+  if (incomplete !== undefined) return incomplete
   const before = await readRevoked(cluster)
   // After all tokens are revoked, an old key derives a different id, so it cannot reach the old buyer.
   const generation = before.allUntilMs === 0 ? [] : [before.allUntilMs]
-  const content = JSON.stringify([body.name, interests, body.endpoint, ...generation])
+  const details = Object.keys(contact).length === 0 ? [] : [contact]
+  const content = JSON.stringify([name, interests, endpoint, ...generation, ...details])
   const buyerId = isOwn ? subject : buyerIdOf(subject, requestId, content)
   const refusalBy = (revoked: RevokedTokens): HttpAnswer | undefined => {
     if (identity !== undefined && isRevoked(revoked, identity)) return revokedAnswer()
@@ -91,18 +100,32 @@ async function registerBuyer(
     ...requestOf(call),
     buyerId,
     serverId: config.serverId as ServerId,
-    ...body,
+    ...account,
     interests,
+    ...contact,
+    ...guardByToken(identity, known),
+    ...(isOperator && (contact.email ?? '') !== '' && { byStaff: true as const }),
     ...(isOperator ? { mayUseReserve: true as const } : {}),
   })
+  if (!reply.ok && reply.code === 'state_changed') return revokedAnswer()
   if (!reply.ok) return rejectionAnswer(reply, { details: { duplicate_request_differs: keyUsed } })
-  const [after, buyer] = await Promise.all([readRevoked(cluster), cluster.read(reads.buyer, { buyerId })])
+  const [after, buyer, person] = await Promise.all([
+    readRevoked(cluster),
+    cluster.read(reads.buyer, { buyerId }),
+    readPerson(cluster, buyerId),
+  ])
   const refusal = refusalBy(after) ?? (buyer === undefined ? keyRefused(keyRemoved) : undefined)
   if (refusal !== undefined) return refusal
-  const { token } = await tokens.issue(buyerId, ['bidder'], ttlOf(context, identity), startedMs)
+  // Verifying the address ends the key and the tokens from before.
+  const endedMs = person?.tokensValidAfterMs ?? 0
+  if (endedMs > 0 && !isOwn) return keyRefused(keyUsed)
+  if (identity !== undefined && isEndedSession(identity, endedMs)) return revokedAnswer()
+  const issuedAtMs = Math.max(startedMs, endedMs + 1)
+  const { token } = await tokens.issue(buyerId, ['bidder'], ttlOf(context, identity), issuedAtMs)
   const answer: BuyerRegisteredBody = {
     id: buyerId,
-    ...body,
+    ...account,
+    ...describeContact(person),
     token,
     ...(body.endpoint === undefined || webhookSecretOf === undefined
       ? {}
@@ -129,6 +152,15 @@ async function removeBuyer(context: BuyerContext, call: Call): Promise<HttpAnswe
     await notifications?.eraseRemoved?.()
   }
   return { status: 204, headers: {}, body: '' }
+}
+
+type Contact = Omit<HttpBodyOf<'registerBuyer'>, 'name' | 'interests' | 'endpoint'>
+
+/** Until the feature is on, a language or an empty field is no reason to refuse a registration: pages always send them. */
+async function pickContact(cluster: Cluster, body: HttpBodyOf<'registerBuyer'>): Promise<Contact> {
+  const { name: _name, interests: _interests, endpoint: _endpoint, ...contact } = body
+  const hasDetails = [contact.email, contact.phone, contact.postalAddress].some((text = '') => text !== '')
+  return hasDetails || (await isPeopleOn(cluster)) ? contact : {}
 }
 
 /** How long the token of a registered buyer lives: no longer than the one that an outside authority gave. */

@@ -12,6 +12,7 @@ import { type BuyerView, type Cluster, type Command, reads } from '../../state-c
 import { hasRole } from '../auth/auth.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
+import { guardByToken, readPerson } from './buyer-contact.ts'
 import { identityOf, propose } from './call-parts.ts'
 import { type Notifications, refuseUnlistedPush } from './notification-routes.ts'
 import type { Call, Handlers } from './route.ts'
@@ -61,6 +62,10 @@ async function withBuyer(
     : await answer(buyer)
 }
 
+async function guard(call: Call, buyerId: SubjectId): Promise<ReturnType<typeof guardByToken>> {
+  return guardByToken(call.identity, await readPerson(call.cluster, buyerId))
+}
+
 /** The answer to a refusal; `undefined`: it is done. */
 async function decide({ cluster }: EndpointContext, command: Command): Promise<HttpAnswer | undefined> {
   const reply = await propose(cluster, cluster.groups[0] ?? 0, command)
@@ -85,6 +90,7 @@ async function setEndpoint(
     endpointId,
     ...terms,
     formerForMs: 0,
+    ...(await guard(call, buyerId)),
   })
   if (refused !== undefined) return refused
   const body = endpointBody({ formerUntilMs: 0, ...known, ...endpoint })
@@ -101,7 +107,14 @@ async function rotate(
   if (known === undefined) return problemAnswer('not_found', { detail: 'there is no such webhook' })
   const { formerUntilMs: _, id: endpointId, ...terms } = known
   const next = { ...terms, secret: known.secret + 1 }
-  const refused = await decide(context, { type: 'set_endpoint', buyerId, endpointId, ...next, formerForMs })
+  const refused = await decide(context, {
+    type: 'set_endpoint',
+    buyerId,
+    endpointId,
+    ...next,
+    formerForMs,
+    ...(await guard(call, buyerId)),
+  })
   if (refused !== undefined) return refused
   const now = await call.cluster.read(reads.buyer, { buyerId })
   const endpoint = now?.endpoints?.find(({ id }) => id === endpointId) ?? { ...known, ...next }

@@ -902,7 +902,7 @@ describe('registration', () => {
     expect((await remove(id, own.operatorToken)).status).toBe(204)
     expect(await own.cluster.read(reads.buyer, { buyerId: id as SubjectId })).toBeUndefined()
     expect((await own.ask('/buyers/x', { method: 'OPTIONS' })).headers.get('allow')).toBe(
-      'GET, DELETE, HEAD, OPTIONS',
+      'PATCH, GET, DELETE, HEAD, OPTIONS',
     )
     await own.close()
   })

@@ -1,17 +1,16 @@
 /**
- * Read-only handlers for the web pages: link previews, a buyer's profile, servers.
+ * Read-only handlers for the web pages: link previews, servers.
  *
- * Invariant: a seller's text is escaped before it enters HTML; a profile is for its buyer and for operators.
+ * Invariant: a seller's text is escaped before it enters HTML.
  * Source: The Open Graph protocol; docs/reference/spec.md PAGE1, PAGE2.
  */
 
 import type { AuctionView } from '../../protocol/auction-view.ts'
-import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
+import { type AuctionId, isId } from '../../protocol/ids.ts'
 import { detailsOf } from '../../protocol/lot-details.ts'
 import type { ServersBody, WatchersBody } from '../../protocol/page-answers.ts'
 import { reads } from '../../state-cluster/index.ts'
 import type { Admission } from '../auth/admission.ts'
-import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import { wireView } from '../frames.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
@@ -49,16 +48,6 @@ export function pageHandlers({ admission, config, watchersOf }: PageContext) {
       // In sealed, Dutch and reverse auctions the number of rivals changes what one should bid.
       if (view.format !== 'english') return jsonAnswer(200, {} satisfies WatchersBody)
       return jsonAnswer(200, { watchers: await watchersOf(auctionId) } satisfies WatchersBody)
-    },
-    showBuyer: async ({ cluster, identity, params }) => {
-      const buyerId = params['id'] as SubjectId
-      if (!hasRole(identity, 'operator') && identity?.subject !== buyerId)
-        return problemAnswer('role_missing', { detail: 'only the buyer or an operator may read a profile' })
-      const buyer = isId(buyerId) ? await cluster.read(reads.buyer, { buyerId }) : undefined
-      if (buyer === undefined)
-        return problemAnswer('not_found', { detail: 'there is no such buyer: register it first' })
-      const { endpoint, id, interests, name } = buyer
-      return jsonAnswer(200, { id, name, interests, endpoint })
     },
     listServers: async ({ cluster }) => {
       const groups = cluster.status().groups.map(async ({ groupId, ready }) => {

@@ -97,6 +97,14 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
     terms_invalid: 'the name, an interest or the endpoint is empty or too long, or an interest is repeated',
     limit_exceeded: `there is no capacity for another buyer or interest (${limits.buyersMax} buyers, ${limits.distinctTagsMax} different tags): contact the operator`,
   },
+  change_buyer: {
+    terms_invalid: 'the buyer was removed',
+    state_changed: 'the address was changed or verified in the meantime: read the record and try again',
+  },
+  watch_lot: {
+    terms_invalid: 'the buyer was removed',
+    limit_exceeded: `a watch list holds ${limits.watchedLotsMax} auctions, and all lists together ${limits.watchesMax}: remove one first`,
+  },
   set_endpoint: {
     terms_invalid: ({ endpointId }) =>
       /^[\w-]{1,32}$/.test(endpointId)

@@ -64,6 +64,7 @@ import { type Notifications, notificationHandlers } from './notification-routes.
 import { pageHandlers } from './page-routes.ts'
 import { personalDataHandlers } from './personal-data-routes.ts'
 import { pictureHandlers } from './picture-routes.ts'
+import { profileHandlers } from './profile-routes.ts'
 import { type ReportContext, reportHandlers } from './report-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
 import { saleHandlers } from './sale-routes.ts'
@@ -71,6 +72,7 @@ import { signInHandlers } from './sign-in-routes.ts'
 import { staffHandlers } from './staff-routes.ts'
 import { cursorUnknown, missingStream, placesFrom, placesOf, readPage, streamOf } from './stream-pages.ts'
 import { tokenHandlers } from './token-routes.ts'
+import { watchHandlers } from './watch-routes.ts'
 
 export interface RouteContext extends ReportContext, BackupContext {
   readonly config: ServerConfig
@@ -116,6 +118,8 @@ export function routes(context: RouteContext): readonly Route[] {
     ...signInHandlers(context),
     ...staffHandlers(context),
     ...endpointHandlers(context),
+    ...profileHandlers(context),
+    ...watchHandlers(context),
     ...ledgerHandlers(context),
     ...reportHandlers(context),
     ...backupHandlers(context),

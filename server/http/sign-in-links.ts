@@ -75,7 +75,11 @@ async function refuseBuyerLink(call: Call, buyerId: SubjectId): Promise<HttpAnsw
 }
 
 /** Whoever sees a link can open it, so a seller gets one only for an account that is used nowhere else. */
-async function isUsedElsewhere(cluster: Cluster, sellerId: SubjectId, personId: SubjectId): Promise<boolean> {
+export async function isUsedElsewhere(
+  cluster: Cluster,
+  sellerId: SubjectId,
+  personId: SubjectId,
+): Promise<boolean> {
   // Registration derives ids of this form. An operator chose any other id, which may have other roles.
   if (!/^[a-z2-7]{20}$/.test(personId)) return true
   if (await cluster.read(reads.isInOtherSales, { personId, sellerId })) return true

@@ -343,6 +343,13 @@ export class Auditor {
       case 'add_sign_in_link':
       case 'use_sign_in_link':
         throw new Error('no run invites staff or uses sign-in links')
+      case 'change_buyer':
+      case 'keep_buyer':
+      case 'set_sign_in_code':
+      case 'try_sign_in_code':
+      case 'watch_lot':
+      case 'finish_erasure':
+        throw new Error('no run changes contact details or watch lists')
       case 'block_bidder':
       case 'record_deposit':
       case 'create_sale':

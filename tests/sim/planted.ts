@@ -919,7 +919,7 @@ function inMemory({ auctions }: State, auctionId: string): ReturnType<State['auc
 
 /** The rows of the command's auction lose their last requests. */
 function forgetLast(state: State, command: Command): void {
-  if (!('auctionId' in command)) return
+  if (!('auctionId' in command && 'subject' in command)) return
   const auction = inMemory(state, command.auctionId)
   if (auction === undefined) return
   auction.managedA = 0

@@ -114,6 +114,11 @@ export class Buyer extends Stored {
     return !this.hasBid && this.isKept === undefined
   }
 
+  /** `undefined` stands for a command that names no token. */
+  hasEndedToken(issuedAtMs: number | undefined): boolean {
+    return issuedAtMs !== undefined && issuedAtMs <= (this.tokensValidAfterMs ?? -1)
+  }
+
   /** Its place among the idle ones: by age, then by id. */
   get idleKey(): string {
     return `${String(this.seenMs).padStart(16, '0')}${this.id}`

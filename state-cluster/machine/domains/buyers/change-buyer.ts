@@ -18,6 +18,7 @@ export function changeBuyer({ state }: ApplyContext, command: ChangeBuyer): Repl
   const buyer = buyers.getPresent(command.buyerId)
   const isName = name === undefined || (name.length > 0 && name.length <= limits.nameLengthMax)
   if (buyer === undefined || !isName || !isValidContact(command)) return refuse('terms_invalid')
+  if (buyer.hasEndedToken(command.tokenIssuedAtMs)) return refuse('state_changed')
   const isManaged = buyer.addedBy === onlyIfAddedBy && buyer.tokensValidAfterMs === undefined
   if (onlyIfAddedBy !== undefined && !isManaged) return refuse('state_changed')
   if (vouchFor !== undefined && (vouchFor === '' || vouchFor !== (command.email ?? buyer.contact?.email)))

@@ -24,6 +24,9 @@ import { accepted } from '../../domain.ts'
 import { requested, resent } from '../../requested.ts'
 import { contactChange } from './contact.ts'
 
+/** When the buyer's own token was issued. `state_changed` if that token has been ended (BUYER11). */
+const ownToken = { tokenIssuedAtMs: added(count) }
+
 export const registerBuyer = variant('register_buyer', 32, {
   ...requested,
   /** The server that will publish MATCHING_AUCTIONS to it. */
@@ -40,6 +43,7 @@ export const registerBuyer = variant('register_buyer', 32, {
   ...contactChange,
   /** `subject` is a staff member who adds this person: the address is vouched for, and the record is kept. */
   byStaff: added(mark),
+  ...ownToken,
 })
 
 /** Forgets a buyer. Repeated, it has the same effect. */
@@ -63,6 +67,7 @@ export const setEndpoint = variant('set_endpoint', 35, {
   secret: count,
   /** For how long the former secret signs too, where this is the next one. */
   formerForMs: count,
+  ...ownToken,
 })
 
 /** Repeated, it has the same effect. */
@@ -81,6 +86,7 @@ export const changeBuyer = variant('change_buyer', 37, {
   vouchFor: added(text()),
   /** `state_changed` unless this staff member added the buyer, and the buyer has never signed in with a code. */
   onlyIfAddedBy: added(id<SubjectId>()),
+  ...ownToken,
 })
 
 /** The buyer is never displaced or forgotten from now on. Idempotent. */

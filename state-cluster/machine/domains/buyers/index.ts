@@ -30,7 +30,6 @@ declare module '../../domain.ts' {
   }
 }
 
-const ofEndpoints = { mayRepeat: true as const, feature: () => 'webhook_endpoints' as const }
 const ofPeople = { mayRepeat: true as const, feature: () => 'people' as const }
 
 export const buyers: Domain = {
@@ -41,7 +40,8 @@ export const buyers: Domain = {
       ...commands.registerBuyer,
       run: registerBuyer,
       request: registerBuyerRequest,
-      feature: (command: commands.RegisterBuyer) => (hasPeopleFields(command) ? 'people' : undefined),
+      feature: (command: commands.RegisterBuyer) =>
+        hasPeopleFields(command) || command.tokenIssuedAtMs !== undefined ? 'people' : undefined,
     },
     {
       ...commands.removeBuyer,
@@ -50,8 +50,14 @@ export const buyers: Domain = {
       feature: ({ retainsDetails }: commands.RemoveBuyer) => (retainsDetails ? 'people' : undefined),
     },
     { ...commands.noteBidder, run: noteBidder, mayRepeat: true },
-    { ...commands.setEndpoint, ...ofEndpoints, run: setEndpoint },
-    { ...commands.removeEndpoint, ...ofEndpoints, run: removeEndpoint },
+    {
+      ...commands.setEndpoint,
+      mayRepeat: true,
+      run: setEndpoint,
+      feature: ({ tokenIssuedAtMs }: commands.SetEndpoint) =>
+        tokenIssuedAtMs === undefined ? 'webhook_endpoints' : 'people',
+    },
+    { ...commands.removeEndpoint, mayRepeat: true, run: removeEndpoint, feature: () => 'webhook_endpoints' },
     { ...commands.changeBuyer, ...ofPeople, run: changeBuyer },
     { ...commands.keepBuyer, ...ofPeople, run: keepBuyer },
     { ...commands.setSignInCode, ...ofPeople, run: setSignInCode },

@@ -2,7 +2,7 @@
  * register_buyer: adds a buyer, or replaces what is known of the one that asks.
  *
  * Input: buyer, name, interests, endpoint, whether the operator's reserve may be used, and the server that registers it.
- * Replies: buyer · terms_invalid · duplicate_request_differs · limit_exceeded, checked in this order. Events: none.
+ * Replies: buyer · terms_invalid · duplicate_request_differs · state_changed · limit_exceeded, checked in this order. Events: none.
  * Outbox entries: MATCHING_AUCTIONS, when the buyer has interests. Leaves the index from tags to buyers to buyers.ts,
  * and the memory of requests to request-memory.ts.
  *
@@ -33,6 +33,7 @@ export function registerBuyer(context: ApplyContext, command: RegisterBuyer): Re
   const known = buyers.get(buyerId)
   const isItself = command.subject === buyerId
   if (known !== undefined && !isItself) return refuse('duplicate_request_differs')
+  if (known?.hasEndedToken(command.tokenIssuedAtMs) === true) return refuse('state_changed')
   const displaced = displacedBy(context, command, known)
   if (displaced === undefined) return refuse('limit_exceeded')
   const server = servers.getOrAdd(command.serverId, atMs)

@@ -23,6 +23,7 @@ export function setEndpoint(context: ApplyContext, command: SetEndpoint): Reply 
   const isUrl = url.length > 0 && url.length <= state.limits.endpointLengthMax
   if (buyer === undefined || !idShape.test(id) || !areKinds || !isUrl || formerForMs > formerForMsMax)
     return refuse('terms_invalid')
+  if (buyer.hasEndedToken(command.tokenIssuedAtMs)) return refuse('state_changed')
   const all = buyer.endpoints ?? []
   const known = all.find((one) => one.id === id)
   if (known === undefined && all.length >= state.limits.endpointsMax) return refuse('limit_exceeded')

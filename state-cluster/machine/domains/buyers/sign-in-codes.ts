@@ -102,11 +102,13 @@ function reportAttempt(buyer: Buyer | undefined): Reply {
  * A claim made after the caller's cannot be the caller's earlier account, so it never draws the caller away.
  */
 export function chooseAccount(claimants: readonly Buyer[], caller: Buyer | undefined): Buyer | undefined {
-  const confirmed =
-    claimants.find(({ contact }) => contact?.emailStatus === 'verified') ??
-    claimants.find(({ contact }) => contact?.emailStatus === 'vouched')
-  if (confirmed !== undefined) return confirmed
-  if (caller?.hasBid === true) return caller
+  const verified = claimants.find(({ contact }) => contact?.emailStatus === 'verified')
+  if (verified !== undefined) return verified
+  const vouched = claimants.filter(({ contact }) => contact?.emailStatus === 'vouched')
+  const invited = vouched.find(({ hasBid }) => hasBid) ?? vouched[0]
+  // A person who is bidding is not moved away from their bids, except to a vouched account that has bid too.
+  if (caller?.hasBid === true && invited?.hasBid !== true) return caller
+  if (invited !== undefined) return invited
   const candidates = caller === undefined ? claimants : claimants.slice(0, claimants.indexOf(caller) + 1)
   return candidates.find(({ hasBid }) => hasBid) ?? candidates.find(({ isKept }) => isKept) ?? candidates[0]
 }
