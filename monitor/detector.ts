@@ -1,15 +1,16 @@
 /**
- * Decides from heartbeats alone which servers are dead.
- *
- * It is pure: its caller reports each event and its time. A closed connection counts at once, a silence after
- * `silentTicksMax` ticks of the monitor's own timer, so that a monitor that was itself asleep listens before it judges. On a
- * machine that has too much to do, and of a process that has just begun, heartbeats have longer pauses, and a silence is one
- * after twice the longest.
- * Invariant: a server that announced its leave, or whose heartbeats arrive again, is no suspect; one that goes up and
- * down is given more time each time. Source: docs/reference/spec.md WATCH3 to WATCH6.
+ * A failure detector that decides from heartbeats which servers are dead. It is pure: the caller reports each
+ * event and its time.
  *
  *   up ──closed or silent──► down ──grace──► suspect ──opened or heartbeat──► up
  *    └──leaving──► left (nothing to do)
+ *
+ * A closed connection counts immediately, and silence after `silentTicksMax` ticks. Silence is measured in
+ * the monitor's own ticks, so a monitor that was itself paused listens before it judges. Heartbeats are
+ * irregular under load and during startup, so the timeout grows to twice the longest recent gap. A server
+ * that announced a planned stop is never a suspect, and one that keeps flapping gets a growing grace period.
+ *
+ * Source: docs/reference/spec.md WATCH3 to WATCH6.
  */
 
 import { assert } from '../lib/runtime/assert.ts'
@@ -17,27 +18,27 @@ import type { GroupId, ServerId } from '../protocol/ids.ts'
 import type { Heartbeat } from './heartbeat-codec.ts'
 
 export interface DetectorLimits {
-  /** Ticks without a heartbeat until a server counts as silent, where its heartbeats are regular. */
+  /** Ticks without a heartbeat before a server with regular heartbeats counts as silent. */
   readonly silentTicksMax: number
-  /** One whose heartbeats are not is given up to so many times as much. */
+  /** The largest factor by which that timeout grows for irregular heartbeats. */
   readonly patienceMax: number
-  /** Deaths of one server within this time are counted together … */
+  /** The window within which a server's failures are counted as flapping. */
   readonly flapWindowMs: number
-  /** … so many are judged at once, every further one after a pause that doubles … */
+  /** Failures per window that get no grace period. Later ones get `flapGraceMs`, doubled each time. */
   readonly flapsFree: number
   readonly flapGraceMs: number
-  /** … up to this. */
+  /** The longest grace period. */
   readonly flapGraceMsMax: number
-  /** Servers that are followed; a further one is refused. */
+  /** The most servers that are tracked. Further ones are refused. */
   readonly serversMax: number
 }
 
 export const tickMs = 50
-/** A tick so long after the last one is late … */
+/** A tick that comes later than this after the previous one does not count towards silence. */
 const lateMs = 80
-/** … and after so long this process was asleep. */
+/** A tick that comes later than this means that the monitor itself was paused. */
 const asleepMs = 150
-/** What remains after a tick of the longest pause between heartbeats: it is half forgotten after 14 s. */
+/** The decay per tick of the longest heartbeat gap, which gives a half-life of 14 s. */
 const remembered = 0.9975
 
 export const detectorLimits: DetectorLimits = {
@@ -71,11 +72,11 @@ interface Followed {
   epochs: Map<GroupId, number>
   sockets: number
   silentTicks: number
-  /** Of the longest pause between heartbeats that was no death, less what is forgotten. */
+  /** The longest recent gap between heartbeats that was not a failure, after decay. */
   pauseTicks: number
   isLeaving: boolean
   down: { readonly reason: Suspect['reason']; readonly untilMs: number } | undefined
-  /** What follows from its being down was done. */
+  /** Whether its current failure has been handled. */
   isSettled: boolean
   /** When it went down, within the window. */
   downs: number[]
@@ -90,7 +91,7 @@ export class Detector {
     this.#limits = limits
   }
 
-  /** A server connected; `hasRoomFor` it holds. */
+  /** Records a server's new connection. The caller must have checked `hasRoomFor`. */
   opened(serverId: ServerId, connection: number): void {
     let one = this.#servers.get(serverId)
     if (one === undefined) {
@@ -109,18 +110,18 @@ export class Detector {
       }
       this.#servers.set(serverId, one)
     }
-    // The newest connection speaks for the server: an older one is a process that is gone, or half open.
+    // Only the newest connection counts. An older one is half-open or belongs to a process that is gone.
     if (one.connection !== undefined) this.#byConnection.delete(one.connection)
     one.connection = connection
     one.epochs = new Map()
     one.isLeaving = false
-    // A process that has just begun compiles as it goes, and is slow.
+    // A process that has just started is slow, because it is still compiling its code.
     one.pauseTicks = this.#limits.silentTicksMax
     this.#byConnection.set(connection, one)
     this.#revive(one)
   }
 
-  /** Whether one more server can be followed, or it is followed already. */
+  /** Whether this server is already tracked or there is capacity for it. */
   hasRoomFor(serverId: ServerId): boolean {
     return this.#servers.has(serverId) || this.#servers.size < this.#limits.serversMax
   }
@@ -130,7 +131,7 @@ export class Detector {
     if (one === undefined) return
     one.sockets = heartbeat.sockets
     for (const { groupId, epoch } of heartbeat.epochs) one.epochs.set(groupId, epoch)
-    // A server that was starved for a moment may be so again; one that hung for longer is not waited for the next time.
+    // A briefly starved server may be starved again, but a long hang does not raise its timeout.
     const { patienceMax, silentTicksMax } = this.#limits
     if (one.silentTicks <= patienceMax * silentTicksMax)
       one.pauseTicks = Math.max(one.pauseTicks, one.silentTicks)
@@ -147,13 +148,14 @@ export class Detector {
     if (one === undefined) return
     this.#byConnection.delete(connection)
     one.connection = undefined
-    // Found silent and handed over already: that its socket ends now is no second death.
+    // If the server was already found silent and handled, its closing socket is not a second failure.
     if (!one.isLeaving && !one.isSettled) this.#fell(one, 'closed', nowMs)
   }
 
   /**
-   * Once every `tickMs`; `sinceMs` is how long ago the last one was. A late one proves no silence, since what
-   * starves this process may starve the others too; after a very late one, every silence is counted from zero.
+   * Call this every `tickMs`, with the time since the previous call. A late tick does not count as silence,
+   * because whatever starved this process may have starved the servers too. A very late tick resets all
+   * silence counters.
    */
   tick(nowMs: number, sinceMs: number = tickMs): void {
     for (const one of this.#servers.values()) {
@@ -171,7 +173,7 @@ export class Detector {
     return Math.min(patienceMax * silentTicksMax, Math.max(silentTicksMax, 2 * pauseTicks))
   }
 
-  /** The servers to take for dead now. */
+  /** The servers to treat as dead now. */
   suspects(nowMs: number): Suspect[] {
     const found: Suspect[] = []
     for (const { serverId, down, epochs, isSettled } of this.#servers.values())
@@ -193,7 +195,9 @@ export class Detector {
     return one !== undefined && one.connection !== undefined && one.down === undefined
   }
 
-  /** It was acted upon, or is not live any more: no suspect until it goes down again; its flaps still count. */
+  /**
+   * Marks a server's failure as handled. It is not a suspect until it fails again, but its flaps still count.
+   */
   settled(serverId: ServerId, nowMs: number): void {
     const one = this.#servers.get(serverId)
     if (one === undefined) return

@@ -4,8 +4,9 @@
  *     heartbeat   [sockets, [[group, epoch] …]]                every `heartbeatMs`
  *     farewell    []                                            before a planned stop
  *
- * The handshake, the silence of a connection and its limits are those of `lib/wire/`; a monitor sends nothing but its
- * hello. Invariant: a decoder returns a whole, checked value or throws. Source: docs/reference/spec.md WATCH1 and WATCH2.
+ * The connection itself is handled by `lib/wire/`. A monitor sends no frames of its own after its hello.
+ *
+ * Source: docs/reference/spec.md WATCH1 and WATCH2.
  */
 
 import { type Codec, count, list, message, type ValueOf } from '../lib/wire/codec.ts'
@@ -19,8 +20,8 @@ import type { GroupId, ServerId } from '../protocol/ids.ts'
 export const heartbeatMs = 60
 
 /**
- * The detector judges silence, and much earlier. The transport only frees connections whose other machine is gone:
- * twice the longest silence that can be configured. A monitor that was asleep so finds its connections open.
+ * The detector notices silence much earlier, so this timeout only frees connections to machines that are
+ * gone. It is twice the longest configurable silence, so a paused monitor finds its connections still open.
  */
 export const heartbeatLimits: ConnectionLimits = {
   heartbeatMs: 1_000,

@@ -1,7 +1,8 @@
 /**
- * The heartbeats that a server sends: one connection to each monitor.
+ * Sends a server's heartbeats, over one connection to each monitor.
  *
- * Invariant: a server works without any monitor; a monitor that cannot be reached is no fault and stops nothing.
+ * A server works without any monitor, so an unreachable monitor is not an error.
+ *
  * Source: docs/reference/spec.md WATCH1 and WATCH5.
  */
 
@@ -25,7 +26,7 @@ import {
 export interface HeartbeatsOptions {
   readonly monitors: readonly Address[]
   readonly serverId: ServerId
-  /** Names this start of the process. */
+  /** Identifies this run of the process. */
   readonly instance: string
   readonly dial: Dial
   readonly timing: Timing
@@ -56,7 +57,7 @@ export class Heartbeats {
     return this.#connections().length
   }
 
-  /** The server stops as planned: the end of its connections is no death. */
+  /** Announces a planned stop, so that monitors do not treat the closing connections as a failure. */
   leave(): void {
     this.#isLeaving = true
     for (const connection of this.#connections()) connection.send(frameKinds.farewell, [])
@@ -95,7 +96,7 @@ export class Heartbeats {
   }
 
   #beat(connection: Connection): void {
-    // A monitor that does not read is asleep: when it wakes, it should learn that the server lives now.
+    // Do not queue heartbeats for a monitor that is not reading. When it wakes, it should get a current one.
     if (connection.waitingBytes === 0)
       connection.send(frameKinds.heartbeat, [encodeHeartbeat(this.#options.load())])
   }

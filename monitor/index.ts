@@ -1,8 +1,9 @@
 /**
- * The door of the monitor: starts one, and starts the heartbeats of a server.
+ * The monitor's entry point: starts a monitor, or a server's heartbeats.
  *
- * Invariant: once `startMonitor` resolves, servers can connect; once `stop` resolves, nothing runs. Environment,
- * signals and exits belong to main.ts. Source: docs/internals/design.md, "Owners, the monitor, and fencing".
+ * Servers can connect once `startMonitor` resolves, and nothing runs any more once `stop` resolves.
+ *
+ * Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
 import type { Logger } from '../lib/runtime/logger.ts'
 import type { Address, Listen } from '../lib/wire/stream.ts'
@@ -23,20 +24,22 @@ export interface MonitorOptions {
   readonly listen: Listen
   /** Where servers connect. */
   readonly address: Address
-  /** Names this start of this process. */
+  /** Identifies this run of the process. */
   readonly monitorId: string
-  /** The monitor's name, whatever its start; servers hold its certificate to it. */
+  /** The monitor's permanent name. Servers check it against the monitor's certificate. */
   readonly name: string
-  /** A standby takes over once the acting monitor was silent for so long. */
+  /** A standby takes over when the active monitor has not renewed its lease for this long. */
   readonly leaseMs: number
-  /** A server that is connected and silent for so long is taken for dead; in steps of a tick. Default 350. */
+  /**
+   * A connected server that is silent for this long counts as dead. Rounded up to whole ticks. Default 350.
+   */
   readonly silenceMs?: number
   readonly reassigned?: MonitorContext['reassigned']
   readonly fault: (error: unknown, where: string) => void
 }
 
 export interface RunningMonitor {
-  /** Where servers connect, the port as it was picked. */
+  /** Where servers connect, with the port that was actually bound. */
   readonly address: Address
   status(): MonitorStatus
   stop(): Promise<void>

@@ -1,8 +1,9 @@
 /**
- * Where servers connect to a monitor: hands their heartbeats to the detector.
+ * Accepts the servers' connections to a monitor and passes their heartbeats to the detector.
  *
- * Invariant: a connection speaks for the one server that its hello names; a connection that breaks the protocol is
- * closed. Source: docs/reference/spec.md WATCH1 and WATCH2.
+ * A connection represents only the server named in its hello. It is closed if it breaks the protocol.
+ *
+ * Source: docs/reference/spec.md WATCH1 and WATCH2.
  */
 
 import type { Logger } from '../lib/runtime/logger.ts'
@@ -22,18 +23,18 @@ export interface ListenerOptions {
   readonly logger: Logger
   readonly listen: Listen
   readonly address: Address
-  /** Names this start of the monitor's process. */
+  /** Identifies this run of the monitor's process. */
   readonly instance: string
-  /** Of the monitor, whatever its start. */
+  /** The monitor's permanent name. */
   readonly name: string
-  /** A connection ended: judge now. */
+  /** Called when a connection closes, so that the monitor reacts without waiting for a tick. */
   readonly changed: () => void
 }
 
-/** Twice what the detector follows: an old connection may outlive its server for a moment. */
+/** Twice the detector's `serversMax`, because an old connection may briefly outlive its server. */
 const connectionsMax = 2_048
 
-/** Ends of a connection that are no breach of the protocol. A probe of the port connects and closes again. */
+/** Ways for a connection to close that are not worth a warning. A port probe connects and closes again. */
 const plainEnds: ReadonlySet<TransportErrorCode> = new Set(['closed', 'not_greeted', 'stopped'])
 
 /** Rejects with `TransportError` when the address cannot be listened on. */

@@ -1,10 +1,12 @@
 /**
- * The monitor: hands the auctions of dead servers over to live ones.
+ * The monitor, which reassigns the auctions of dead servers to live ones.
  *
- * It holds each group's lease or waits for it. While it holds the lease, it proposes one hand-over after another.
- * Invariant: it decides nothing and keeps nothing. The machine judges by stamps what a server owns, whether the lease
- * is still held, and what becomes of an auction. Everything that it loses when it ends is in the
- * state, or comes again with the next heartbeat. Source: docs/internals/design.md, "Owners, the monitor, and fencing"; rules WATCH7–WATCH10.
+ * It holds each group's lease or waits for it as a standby, and proposes reassignments only while it holds
+ * the lease. It has no authority and no durable state. The state machine decides, by timestamps, what a
+ * server owns, whether the lease is still valid and what happens to an auction. After a restart, the monitor
+ * recovers everything from the state and the next heartbeats.
+ *
+ * Source: docs/internals/design.md, "Owners, the monitor, and fencing"; rules WATCH7–WATCH10.
  */
 
 import type { CancelTimer, Clock } from '../lib/runtime/clock.ts'
@@ -18,7 +20,7 @@ export interface MonitorContext {
   readonly clock: Clock
   readonly logger: Logger
   readonly detector: Detector
-  /** Names this start of this process. */
+  /** Identifies this run of the process. */
   readonly monitorId: string
   readonly leaseMs: number
   /** A server's auctions were handed over. */
@@ -27,11 +29,11 @@ export interface MonitorContext {
   readonly fault: (error: unknown, where: string) => void
 }
 
-/** How often owners are read, to find work that no server does. */
+/** How often the owners are read, to find work that belongs to no live server. */
 const sweepMs = 500
-/** A live server without a connection here is dead when its last pulse is older than this, by stamps. */
+/** A server that is not connected here counts as dead when its last owner heartbeat is older than this. */
 const pulseLostMs = 2_500
-/** After it became the acting one, a monitor gives servers this long to connect. */
+/** A monitor that has just become active gives servers this long to connect. */
 const settleMs = 2_500
 const recentMax = 100
 
@@ -49,7 +51,7 @@ export interface Reassignment {
 interface Group {
   readonly groupId: GroupId
   token: number | undefined
-  /** Monotonic: until then the lease is ours, as far as this process can know. */
+  /** The monotonic time until which this process can assume that it holds the lease. */
   untilMs: number
   actingSinceMs: number
   /** Servers that are being handed over. */
@@ -103,18 +105,18 @@ export class Monitor {
     }
   }
 
-  /** Resolves when nothing is under way any more. The lease runs out by itself. */
+  /** Resolves when no work is in flight. The lease is left to expire. */
   async stop(): Promise<void> {
     this.#isStopped = true
     for (const cancel of this.#timers) cancel()
     await Promise.all(this.#underWay)
   }
 
-  /** Something happened to a connection: judges now, not at the next tick. */
+  /** Reassigns the work of all current suspects. Called at every tick and when a connection closes. */
   look(): void {
     const nowMs = this.#context.clock.monotonicMs()
     for (const { serverId, epochs, reason } of this.#context.detector.suspects(nowMs)) {
-      // Alone it keeps what it owns: to fence it would only add to the outage.
+      // The only server keeps its auctions, because fencing it would only lengthen the outage.
       if (!this.#context.detector.hasOther(serverId)) continue
       for (const group of this.#groups) {
         const known = epochs.get(group.groupId) ?? this.#epochOf(group, serverId)
@@ -158,7 +160,7 @@ export class Monitor {
     })
   }
 
-  /** Does a piece of work now, and again after a pause each time it has ended. */
+  /** Runs `work` now, and again `pauseMs` after each run has finished. */
   #repeat(pauseMs: number, work: () => Promise<void>): void {
     this.#run(work).then(() => {
       this.#timer(pauseMs, () => this.#repeat(pauseMs, work))
@@ -176,7 +178,7 @@ export class Monitor {
 
   async #run(work: () => Promise<void>): Promise<void> {
     const done = work().catch((error: unknown) => {
-      // The cluster does not answer: the same work comes again at the next turn.
+      // A ClusterError means that the cluster did not respond. The work is retried in the next round.
       if (!(error instanceof ClusterError)) this.#context.fault(error, 'monitor')
     })
     this.#underWay.add(done)
@@ -207,7 +209,7 @@ export class Monitor {
     this.look()
   }
 
-  /** Finds work with servers that cannot do it, however it got there. */
+  /** Finds and reassigns work that is held by servers that cannot do it, whatever the cause. */
   async #sweep(group: Group): Promise<void> {
     const { cluster, clock, detector } = this.#context
     const owners = await cluster.read(reads.owners, { groupId: group.groupId })
@@ -255,7 +257,7 @@ export class Monitor {
     for (let more = true; more && token !== undefined && !this.#isStopped; ) {
       const reply = await cluster.propose(groupId, { type: 'reassign', monitorId, token, serverId, epoch })
       if (!reply.ok || reply.type !== 'reassigned') {
-        // Another monitor acts by now, or the server came back: the next sweep finds out which.
+        // Another monitor has taken over, or the server has come back. The next sweep finds out which.
         logger.warn('reassign_refused', { groupId, serverId, epoch, lease: token })
         this.#settle(serverId)
         return

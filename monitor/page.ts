@@ -1,8 +1,10 @@
 /**
- * The operator's page of a monitor, drawn again every second.
+ * The monitor's status page for operators, which reloads every second.
  *
- * It shows servers, owners, groups and recent reassignments, from the same facts that `/status` gives as JSON.
- * Invariant: whatever a name contains is text, never markup. Source: docs/reference/spec.md WATCH11.
+ * It shows the servers, owners, groups and recent reassignments that `/status` returns as JSON. All names are
+ * HTML-escaped.
+ *
+ * Source: docs/reference/spec.md WATCH11.
  */
 import type { MonitorStatus } from './monitor.ts'
 
@@ -69,7 +71,7 @@ export function monitorPage(status: MonitorStatus, nowMs: number): string {
 <h2>Recent reassignments</h2>${table(['ago', 'server', 'group', 'reason', 'auctions', 'outbox', 'took'], moved)}</html>`
 }
 
-/** The same in a few lines of text. */
+/** The same status as a few lines of plain text. */
 export function monitorLines({ monitorId, isActing, groups, recent, watched }: MonitorStatus): string[] {
   const lines = [`monitor ${monitorId}: ${isActing ? 'acts' : 'stands by'}`]
   for (const { groupId, owners } of groups) {
