@@ -1,9 +1,10 @@
 /**
- * Assertions: conditions that are never false in a correct program.
+ * Assertions for conditions that are never false in a correct program. They stay on in production.
  *
- * They are on in production. Wrong input and a failing disk are not invariants; they have their own errors.
- * Invariant: nothing catches an `InvariantError` to continue; the process ends and starts again from the log. Only
- * the cluster link ends the session whose request broke one (docs/reference/spec.md LINK12).
+ * Invalid input and disk failures are not invariants and have their own errors. Never catch an
+ * `InvariantError` to continue: the process exits and restarts from the log. The one exception is the cluster
+ * link, which closes only the session whose request broke an invariant (docs/reference/spec.md LINK12).
+ *
  * Source: docs/internals/style.md, "Errors", 3.
  */
 
@@ -21,7 +22,7 @@ export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new InvariantError(message)
 }
 
-/** For the branch that a closed union leaves over: a compile error where a case is missing. */
+/** For the default branch over a union, so that a missing case is a compile error. */
 export function assertNever(value: never, message: string): never {
   throw new InvariantError(`${message}: ${String(value)}`)
 }

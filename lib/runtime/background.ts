@@ -1,7 +1,7 @@
 /**
- * Makes this process a background job: low priority, small heap.
+ * Gives this process a low priority and a small heap, for background jobs.
  *
- * Invariant: it only changes speed and memory, so a system that refuses it runs the job anyway.
+ * This affects only speed and memory, so the job still runs if the system refuses.
  */
 import { existsSync, readdirSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'

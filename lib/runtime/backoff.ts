@@ -1,9 +1,10 @@
 /**
- * How long to wait before the next attempt.
+ * Exponential backoff with jitter.
  *
- * The wait doubles from a base up to a bound; half of it is random, so that processes of a cluster that restarts do
- * not retry in step. Waiting is left to the caller. Invariant: a wait is from half the step to the step, and never
- * above the bound. Source: docs/reference/spec.md PEER16, CLIENT3.
+ * The step doubles from `baseMs` up to `maxMs`, and each delay is random between half the step and the whole
+ * step. The jitter keeps the processes of a restarting cluster from retrying in lockstep.
+ *
+ * Source: docs/reference/spec.md PEER16, CLIENT3.
  */
 
 export interface BackoffLimits {
@@ -16,7 +17,7 @@ export function backoffMs({ baseMs, maxMs }: BackoffLimits, failures: number, ra
   return Math.min(maxMs, baseMs * 2 ** Math.min(failures - 1, 30)) * (0.5 + random() / 2)
 }
 
-/** Counts the attempts of one thing that is repeated. */
+/** Tracks the failed attempts of one retried operation. */
 export class Backoff {
   readonly #limits: BackoffLimits
   readonly #random: () => number
@@ -32,7 +33,7 @@ export class Backoff {
     return backoffMs(this.#limits, this.#attempts, this.#random)
   }
 
-  /** The next wait is one at the bound: for a refusal, which only an operator can end. */
+  /** Jumps to the longest delay. Use it after a refusal that only an operator can fix. */
   atBound(): void {
     this.#attempts = 30
   }

@@ -1,7 +1,6 @@
 /**
- * Reads a stream from another system as text.
- *
- * Invariant: it stops reading at the bound, whatever length the sender declared.
+ * Reads a stream from another system as text. It stops at the size limit, whatever length the sender
+ * declared.
  */
 
 /** Rejects if there are more than `bytesMax` bytes, or if they are not UTF-8. */

@@ -1,28 +1,29 @@
 /**
- * Whether the PEM texts of certificates and their key can be used together.
+ * Checks that PEM certificates are complete and match their private key.
  *
- * Node takes an empty text for none: without an authority it trusts the public ones, without a certificate it shows
- * nothing, and says so to nobody. A file that is being written is empty or cut off for a moment.
- * Invariant: what passes has every certificate whole, and the key of the first. Source: docs/reference/spec.md TLS2, PEER24.
+ * Node silently treats an empty text as absent: without a CA it trusts the public ones, and without a
+ * certificate it presents none. A file that is being rewritten can be empty or truncated for a moment.
+ *
+ * Source: docs/reference/spec.md TLS2, PEER24.
  */
 import { X509Certificate } from 'node:crypto'
 import { createSecureContext } from 'node:tls'
 
 export interface PemTexts {
-  /** The certificate, and those between it and the authority. */
+  /** The certificate, followed by any intermediate certificates. */
   readonly cert: string
   /** Its private key. */
   readonly key: string
-  /** The authorities that the other side's certificate is checked by. Absent: it is not asked for one. */
+  /** The CAs that verify the other side's certificate. If absent, no certificate is requested. */
   readonly ca?: string
 }
 
-/** Throws an error that says why these can serve no connection. */
+/** Throws an error that explains why these texts cannot be used. */
 export function checkCertificates({ cert, key, ca }: PemTexts): void {
   checkWhole('certificate', cert)
   if (ca !== undefined) checkWhole('certificate of an authority', ca)
   if (key.trim() === '') throw new TypeError('there is no key')
-  // It refuses a key that belongs to another certificate.
+  // This throws if the key belongs to another certificate.
   createSecureContext({ cert, key, ca })
 }
 

@@ -1,26 +1,28 @@
 /**
- * Follows what is kept in files, and takes what was changed into use.
+ * Polls a value that is kept in files, such as a certificate, and reloads it when it changes.
  *
- * How it is read, and what is done with it, the caller says. Invariant: a value that cannot be read or taken never
- * replaces the one in use, and is reported once, not at every look. One look runs at a time. Source: docs/reference/spec.md TLS2, PEER24, AUTH17.
+ * A value that cannot be read or applied never replaces the one in use, and its error is reported once, not
+ * at every poll. Polls never overlap.
+ *
+ * Source: docs/reference/spec.md TLS2, PEER24, AUTH17.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { CancelTimer, Clock } from './clock.ts'
 
-/** How often a file is looked at. */
+/** The polling interval. */
 const lookMs = 1000
 
 export interface Changes<Value> {
   readonly clock: Clock
-  /** Reads it anew. Rejects where it cannot be used. */
+  /** Reads the current value. Rejects if it is unusable. */
   readonly read: () => Promise<Value>
-  /** Takes a value that is not the one in use. */
+  /** Applies a value that differs from the one in use. */
   readonly take: (value: Value) => void | Promise<void>
-  /** Called once for each change to something that cannot be used. */
+  /** Called once for each distinct error in reading or applying the value. */
   readonly refused: (error: Error) => void
 }
 
-/** Looks every second, beginning with the value in use. Returns what ends it; nothing is taken after that. */
+/** Polls every second for changes from `inUse`. Returns a function that stops the polling. */
 export function followChanges<Value>(
   inUse: Value,
   { clock, read, take, refused }: Changes<Value>,

@@ -1,14 +1,15 @@
 /**
- * Time as a port: the time of day, durations, and timers.
+ * An injectable clock: wall time, monotonic time and timers.
  *
- * Code that takes a `Clock` runs unchanged on the machine's clock in production and on a `ManualClock` in tests and in
- * the simulator. Invariant: `monotonicMs` never falls; `nowMs` may jump when the machine's clock is set. Source:
- * docs/reference/spec.md CLOCK1 to CLOCK6.
+ * Code that takes a `Clock` runs unchanged on the system clock in production and on a `ManualClock` in tests
+ * and the simulator.
+ *
+ * Source: docs/reference/spec.md CLOCK1 to CLOCK6.
  */
 import { setMaxListeners } from 'node:events'
 import { assert } from './assert.ts'
 
-/** Stops a timer that has not fired yet; afterwards, and the second time, it does nothing. */
+/** Cancels a timer. It does nothing if the timer has already fired or been cancelled. */
 export type CancelTimer = () => void
 
 export interface Clock {
@@ -16,7 +17,7 @@ export interface Clock {
   nowMs(): number
   /** Milliseconds since some fixed moment, with a fraction. Never falls: measure durations with it. */
   monotonicMs(): number
-  /** Calls once, `delayMs` (0 to 2^31−1; more is cut to that) from now, never before this call returns. */
+  /** Calls `fire` once after `delayMs`, which is clamped to 0 … 2^31−1. It is never called synchronously. */
   setTimer(delayMs: number, fire: () => void): CancelTimer
 }
 
@@ -43,7 +44,7 @@ export function sleep(clock: Pick<Clock, 'setTimer'>, ms: number, signal?: Abort
     }
     const cancel = clock.setTimer(ms, end)
     if (signal === undefined) return
-    // Many may sleep under one signal: that is no leak, which Node would warn of from the eleventh.
+    // Many sleepers may share one signal, so turn off Node's warning about more than ten listeners.
     setMaxListeners(0, signal)
     signal.addEventListener('abort', end)
   })
@@ -103,7 +104,7 @@ export class ManualClock implements Clock {
     this.#move(endMs)
   }
 
-  /** The process stood still for `ms`: what fell due in the meantime fires after it, late. */
+  /** Simulates a pause of the process: advances time by `ms`, then fires the overdue timers late. */
   stall(ms: number): void {
     const endMs = this.#elapsedMs + ms
     this.#move(endMs)

@@ -1,18 +1,19 @@
 /**
- * The settings of a process, each declared once.
- * A declaration is a zod schema, a line of doc, and whether the value is secret. From it come the environment
- * variable, the command-line override, the check and the listing.
- * Invariant: a loaded configuration has passed every check and every rule over several settings. A `MARTILLO_…`
- * variable that no section declares is an error. Secrets are never printed.
+ * Declares, loads and describes the settings of a process.
+ *
+ * Each setting is declared once, with a zod schema, a line of documentation and whether it is secret. Its
+ * environment variable, command-line override, validation and listing are derived from that. An undeclared
+ * `MARTILLO_…` variable is an error. Secrets are never printed.
+ *
  * Source: docs/internals/style.md, "Configuration"; docs/reference/spec.md CONFIG1 to CONFIG7.
  */
 import { z } from 'zod'
 
 export interface Setting {
-  /** One of the kinds below; `.refine` adds a check, and `.default` or `.optional` says what holds if it is not set. */
+  /** The schema: one of the kinds below, with `.default` or `.optional`. Use `.refine` for further checks. */
   readonly is: z.ZodDefault<z.ZodType> | z.ZodOptional<z.ZodType>
   readonly doc: string
-  /** Name of the variable, where it is not derived from the key (settings that others named, `SQS_QUEUE_URL`). */
+  /** The variable's name, if it is not derived from the key, such as `SQS_QUEUE_URL`. */
   readonly env?: string
   readonly secret?: boolean
 }
@@ -21,7 +22,7 @@ export const text = () => z.string().min(1)
 export const integer = (min: number, max: number) => z.int().min(min).max(max)
 export const flag = () => z.boolean()
 export const choice = <const Choice extends string>(choices: readonly Choice[]) => z.enum(choices)
-/** Texts separated by commas. The check is of each entry. */
+/** A comma-separated list. `isEntry` validates each entry. */
 export const list = (isEntry: (entry: string) => boolean = () => true, message = '') =>
   z.array(z.string().refine(isEntry, message)).readonly()
 
@@ -36,7 +37,7 @@ export type ConfigOf<All extends Settings> = { readonly [Key in keyof All]: z.ou
 /** A rule over several settings: which combination is refused, and why. */
 export interface ConfigRule<All extends Settings> {
   readonly reason: string
-  /** Of what is usually an option of the command line: not judged where only the variables are checked. */
+  /** The rule concerns a command-line option, so it is skipped when only variables are checked. */
   readonly isOfStart?: true
   holds(config: ConfigOf<All>): boolean
 }
@@ -74,7 +75,7 @@ export class ConfigError extends Error {
   override readonly name = 'ConfigError'
   readonly code = 'config_invalid'
   readonly retryable = false
-  /** One line for each fault, for the person who started the process. */
+  /** One line for each validation error. */
   readonly faults: readonly string[]
   constructor(faults: readonly string[]) {
     super(faults.join('\n'))
@@ -82,12 +83,12 @@ export class ConfigError extends Error {
   }
 }
 
-/** Where values come from; an override (a command-line option) wins over the environment, that over the default. */
+/** The sources of values. A command-line override wins over the environment, which wins over the default. */
 export interface ConfigSources {
   readonly env: Readonly<Record<string, string | undefined>>
   /** By key, for every section that declares it. */
   readonly overrides?: Readonly<Record<string, unknown>>
-  /** Only variables are checked: what options give is not known. */
+  /** Checks only the variables, because the command-line options are not known. */
   readonly withoutOptions?: true
   /** Further `MARTILLO_…` variables, which are for other commands. */
   readonly known?: readonly string[]
@@ -100,8 +101,8 @@ export type LoadedConfig<All extends ConfigSections> = {
 }
 
 /**
- * Loads the sections of one process. Sections may share a key (host, data folder) when they declare it alike.
- * Throws `ConfigError` with every fault at once.
+ * Loads the sections of one process. Sections may share a key, such as the host or data folder, if they
+ * declare it alike. Throws one `ConfigError` that lists every problem.
  */
 export function loadConfig<const All extends ConfigSections>(
   sections: All,
@@ -114,7 +115,7 @@ export function loadConfig<const All extends ConfigSections>(
   return Object.fromEntries(loaded) as LoadedConfig<All>
 }
 
-/** The values of one section, or undefined and why not in `faults`. */
+/** Returns the values of one section, and appends its validation errors to `faults`. */
 function load({ name, settings, rules }: ConfigSection, sources: ConfigSources, faults: string[]): unknown {
   const given = givenFor(settings, sources)
   const shape = Object.fromEntries(Object.entries(settings).map(([key, { is }]) => [key, is]))
@@ -137,12 +138,12 @@ function load({ name, settings, rules }: ConfigSection, sources: ConfigSources, 
 
 interface Given {
   readonly value: unknown
-  /** Names the source in a fault. */
+  /** Names the value's source in an error message. */
   readonly where: string
   readonly shown: unknown
 }
 
-/** What options and environment give for some settings, by key; text is already split or counted. */
+/** Collects the values from options and the environment by key, with text converted to the setting's type. */
 function givenFor(
   settings: Settings,
   { env, origins, overrides }: ConfigSources,
@@ -223,7 +224,7 @@ function kindOf({ is }: Setting): unknown {
 
 const flags: Readonly<Record<string, boolean>> = { true: true, 1: true, false: false, 0: false }
 
-/** The value of a text. Text that fits no value stays as it is, and the schema refuses it. */
+/** Converts text to a setting's type. Unconvertible text is returned unchanged for the schema to reject. */
 function fromText(kind: unknown, given: string): unknown {
   if (kind instanceof z.ZodNumber) return /^-?\d+$/.test(given) ? Number(given) : given
   if (kind instanceof z.ZodBoolean) return flags[given.toLowerCase()] ?? given

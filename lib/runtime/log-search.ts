@@ -1,8 +1,9 @@
 /**
  * Searches the log files of the processes that share a folder.
  *
- * Each process has a subfolder of rolling files. A search reads them backwards, and skips lines that a crash tore.
- * Invariant: a search reads and returns a bounded number of bytes, and yields to other work while it parses.
+ * Each process has a subfolder of rolling files. A search reads them backwards and skips lines torn by a
+ * crash. It reads and returns a limited number of bytes, and yields to the event loop while it parses.
+ *
  * Source: docs/reference/spec.md LOG7.
  */
 import { readdir, readFile, stat } from 'node:fs/promises'
@@ -13,9 +14,9 @@ import { gunzip } from 'node:zlib'
 import { z } from 'zod'
 import { filesIn } from './rolling-file.ts'
 
-/** Uncompressed bytes that one search reads of one process. */
+/** The most uncompressed bytes that one search reads per process. */
 const scannedBytesMax = 256 * 1024 * 1024
-/** Bytes of matching lines that it keeps of one process. */
+/** The most bytes of matching lines that one search returns per process. */
 const foundBytesMax = 1024 * 1024
 const linesPerTurn = 200
 const levels = ['debug', 'info', 'warn', 'error'] as const

@@ -1,8 +1,9 @@
 /**
- * Writes one log line for each step of a followed request.
+ * Writes one log line for each span of a traced request.
  *
- * Every line has the trace id, and the server's line has the request id too. A search joins them.
- * Invariant: a request that is not followed logs nothing, and a burst logs a bounded number of lines a second.
+ * Every line has the trace id, and the server's line also has the request id, so a search can join them.
+ * Untraced requests log nothing, and the number of lines per second is limited.
+ *
  * Source: docs/reference/spec.md LOG6.
  */
 import { randomBytes } from 'node:crypto'

@@ -1,9 +1,9 @@
 /**
- * Log lines: one JSON object each.
+ * Structured logging, with one JSON object per line. No other file imports pino.
  *
- * The message is a stable event name and the facts are fields. This is the only file that names pino. Each `main.ts`
- * builds one logger and passes it down; pure code does not log. Invariant: fields that carry secrets
- * (`redactedFields`) never reach the output, at the top level or one below.
+ * The message is a stable event name, and the details are fields. Each `main.ts` builds one logger and passes
+ * it down; pure code does not log. Fields named in `redactedFields` are masked.
+ *
  * Source: docs/internals/style.md, "Configuration, logs, metrics".
  */
 import pino from 'pino'
@@ -14,13 +14,13 @@ export type LogLevel = (typeof logLevels)[number]
 export type LogFacts = Readonly<Record<string, unknown>>
 
 export interface Logger {
-  /** What helps a developer. */
+  /** Details for developers. */
   debug(event: string, facts?: LogFacts): void
-  /** What an operator wants in a timeline; never a line per bid. */
+  /** Events that an operator wants in a timeline. Never log a line per bid. */
   info(event: string, facts?: LogFacts): void
-  /** Works, but someone should look. */
+  /** The system still works, but someone should take a look. */
   warn(event: string, facts?: LogFacts): void
-  /** Something that was asked for was not done. An `Error` goes in `facts.error`. */
+  /** A requested operation failed. Put the `Error` in `facts.error`. */
   error(event: string, facts?: LogFacts): void
   /** A logger that adds these facts to each line. */
   child(facts: LogFacts): Logger
@@ -30,7 +30,7 @@ export interface LogDestination {
   write(line: string): void
 }
 
-/** Replaced by `[secret]` wherever they stand in facts, one level deep. */
+/** Fields that are replaced by `[secret]`, at the top level of the facts and one level below. */
 export const redactedFields = [
   'token',
   'authorization',

@@ -1,8 +1,8 @@
 /**
- * Repeats a piece of work, and waits where there is none.
+ * A background loop that repeats a piece of work and sleeps when there is none.
  *
- * Invariant: one turn at a time; a failed turn is repeated after a pause that grows, and never ends the loop. `stop` resolves
- * after the last turn.
+ * Runs never overlap. A failed run is retried with backoff and never ends the loop. `stop` resolves after the
+ * last run.
  */
 import { Backoff } from './backoff.ts'
 import { type Clock, sleep } from './clock.ts'
@@ -10,11 +10,11 @@ import { type Clock, sleep } from './clock.ts'
 export interface LoopOptions {
   readonly clock: Clock
   readonly random: () => number
-  /** `true`: there may be more, go on at once. */
+  /** Does one piece of work. Resolve with true if there may be more, to run again immediately. */
   readonly turn: () => Promise<boolean>
-  /** The first failure after a success. */
+  /** Called only for the first of consecutive failures. */
   readonly onFault: (error: unknown) => void
-  /** Without work and without `wake`, the next turn is after this time. */
+  /** How long to sleep when there is no work, unless `wake` is called. */
   readonly idleMs: number
 }
 
@@ -32,7 +32,7 @@ export class Loop {
     this.#ended = this.#run()
   }
 
-  /** There is work. */
+  /** Signals that there is new work. */
   wake(): void {
     if (this.#isAwake) return
     this.#isAwake = true

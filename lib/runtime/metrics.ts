@@ -1,8 +1,9 @@
 /**
- * Numbers for the operator, in Prometheus text.
- * This is the only file that names prom-client.
- * Invariant: every series exists, at zero, from the start. Labels have a closed list of values, and any other value
- * counts as `other`, so that no input can grow the number of series. Names carry their unit.
+ * Prometheus metrics. No other file imports prom-client.
+ *
+ * Every series exists, at zero, from the start. Each label has a fixed list of values and any other value
+ * counts as `other`, so no input can increase the number of series. Metric names end in their unit.
+ *
  * Source: docs/internals/style.md, "Configuration, logs, metrics"; Prometheus naming conventions.
  */
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client'
@@ -36,7 +37,7 @@ export interface Metrics {
   counter<const Labels extends LabelValues = Record<never, never>>(
     options: MetricOptions<Labels>,
   ): CounterMetric<Labels>
-  /** With `read`, the value is read when the metrics are (only without labels). */
+  /** If `read` is given, it supplies the value at each scrape. Such a gauge cannot have labels. */
   gauge<const Labels extends LabelValues = Record<never, never>>(
     options: MetricOptions<Labels> & { readonly read?: () => number },
   ): GaugeMetric<Labels>
@@ -147,9 +148,9 @@ interface ClosedLabels {
   readonly names: string[]
   /** Every combination of values. */
   readonly sets: readonly Record<string, string>[]
-  /** The place in `sets` of the given values; one that is not in its list counts as `other`. */
+  /** The index in `sets` of the given values. A value that is not in its list counts as `other`. */
   indexOf(given: Readonly<Record<string, string>> | undefined): number
-  /** That set itself. */
+  /** The element of `sets` at that index. */
   close(given: Readonly<Record<string, string>> | undefined): Record<string, string>
 }
 

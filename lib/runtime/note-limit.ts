@@ -1,8 +1,9 @@
 /**
- * Lets one note of a kind through in a while, and counts the others.
+ * Rate-limits log lines that others can trigger at will.
  *
- * For log lines that somebody else can cause as often as they like. Invariant: at most one note of a kind passes in
- * `everyMs`, and each that passes carries how many did not since the one before; memory is bounded by `kindsMax`.
+ * At most one line of each kind passes per `everyMs`, together with the number suppressed since the previous
+ * one.
+ *
  * Source: docs/reference/spec.md LOG4.
  */
 import type { Clock } from './clock.ts'
@@ -10,7 +11,7 @@ import type { Clock } from './clock.ts'
 export interface NoteLimitOptions {
   readonly clock: Clock
   readonly everyMs: number
-  /** Kinds that are remembered; beyond, all are forgotten. */
+  /** The most kinds remembered. At the limit, all are forgotten. */
   readonly kindsMax: number
 }
 
@@ -27,7 +28,9 @@ export class NoteLimit {
     this.#options = options
   }
 
-  /** How many of this kind were held back since the last that passed; `undefined`: this one is held back too. */
+  /**
+   * Returns `undefined` to suppress this line, or else the number suppressed since the last one that passed.
+   */
   pass(kind: string): number | undefined {
     const { clock, everyMs, kindsMax } = this.#options
     const nowMs = clock.monotonicMs()

@@ -1,9 +1,9 @@
 /**
- * Seeded random numbers, for runs that can be repeated.
+ * A seeded random number generator for the simulator, chaos tests and other repeatable runs. Production code
+ * takes a `random: () => number` parameter instead.
  *
- * Simulator, drivers, drills and tests draw from it. Production code takes `random: () => number` as a port instead.
- * Invariant: the same seeds give the same numbers, on any platform and engine: 32-bit integer arithmetic only. Kept
- * seeds of the simulator depend on this stream.
+ * It uses only 32-bit integer arithmetic, so the same seeds give the same numbers on every platform. Do not
+ * change the sequence: the simulator's saved seeds depend on it.
  *
  * Source: sfc32 (Chris Doty-Humphrey, PractRand), seeded through splitmix32.
  */
@@ -15,7 +15,7 @@ export class Random {
   #c: number
   #counter = 1
 
-  /** `seeds` are integers; their low 32 bits count, and any of them changes everything. */
+  /** `seeds` are integers. Changing any of them changes the whole sequence. */
   constructor(...seeds: readonly number[]) {
     let state = 0x9e3779b9
     const next = (): number => {

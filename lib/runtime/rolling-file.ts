@@ -1,8 +1,10 @@
 /**
- * Lines in files that roll, within a bound.
- * The newest file is written, older ones are compressed, and the oldest go.
- * For records that are worth having for a while, and that nothing depends on. Invariant: the files of a folder stay within its
- * bound; a disk that is full, slow or away costs lines and holds nobody up, and once it is back lines are written again.
+ * Writes lines to rotating files with a limit on their total size. Older files are compressed and the oldest
+ * are deleted.
+ *
+ * Use it for records that nothing depends on. A full, slow or missing disk loses lines but never blocks the
+ * caller, and writing resumes when the disk recovers.
+ *
  * Source: docs/reference/spec.md NOTE27.
  */
 import { createReadStream } from 'node:fs'
@@ -14,29 +16,29 @@ import { createStream, type RotatingFileStream } from 'rotating-file-stream'
 import type { CancelTimer, Clock } from './clock.ts'
 import { dropLines, type LineFilter } from './drop-lines.ts'
 
-/** The newest file is this part of all at most. */
+/** The current file is rotated at this fraction of the total size. */
 const newestPart = 1 / 16
-/** So many lines are one write. */
+/** Lines are collected for this long and written together. */
 const gatherMs = 100
-/** Lines that wait for a slow disk, in bytes; beyond, they are lost. */
+/** The most bytes that may wait for a slow disk. Further lines are lost. */
 const waitingMax = 4_194_304
-/** Until a disk that failed is tried again. */
+/** The delay before a failed disk is tried again. */
 const retryMs = 10_000
-/** For the last lines, when the process ends. */
+/** How long `close` waits for the last lines to be written. */
 const closeMsMax = 1_000
 
 const newest = 'lines.jsonl'
-/** Their names are in the order of their ends. */
+/** Names rotated files so that they sort by rotation time. */
 const nameOf = (time: number | Date | null, index = 1): string =>
   time === null ? newest : `lines-${Number(time)}-${String(index).padStart(3, '0')}.jsonl.gz`
 
 export interface RollingFileOptions {
-  /** Made where it is missing; holds nothing else. */
+  /** Created if it does not exist. It must contain nothing else. */
   readonly folder: string
-  /** Of all files together. */
+  /** The limit on the total size of all files. */
   readonly bytesMax: number
   readonly clock: Clock
-  /** Lines were lost. */
+  /** Called when lines are lost. */
   readonly onFault: (error: Error) => void
 }
 
@@ -53,7 +55,7 @@ export class RollingFile {
     this.#options = options
   }
 
-  /** Takes a line, without its end; it is on the disk soon after. */
+  /** Queues a line, given without its newline, to be written shortly. */
   write(line: string): void {
     this.#gathered.push(`${line}\n`)
     this.#cancel ??= this.#options.clock.setTimer(gatherMs, () => this.#flush())
@@ -123,7 +125,7 @@ export class RollingFile {
       compress: 'gzip',
       mode: 0o600,
     })
-    // It is of no use after that.
+    // A stream is unusable after an error.
     stream.on('error', (error) => {
       this.#stream = undefined
       this.#retryAtMs = clock.monotonicMs() + retryMs
@@ -144,17 +146,17 @@ export async function filesIn(folder: string): Promise<string[]> {
   return [...older, newest].map((name) => join(folder, name))
 }
 
-/** The lines of a folder that are still there, the oldest first; none where there is no folder. */
+/** Yields a folder's lines, oldest first. A missing folder has none. */
 export async function* linesIn(folder: string): AsyncGenerator<string, void> {
   for (const path of await filesIn(folder)) {
     const file = createReadStream(path)
     const input = path.endsWith(newest) ? file : file.pipe(createGunzip())
     try {
-      // A pipe does not pass faults on.
+      // `pipe` does not forward errors.
       file.on('error', (error) => input.destroy(error))
       yield* createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })
     } catch (error) {
-      // It has gone since, or is not there yet: another process writes here.
+      // The file may be gone or not exist yet, because another process is writing here.
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
     } finally {
       file.destroy()

@@ -1,9 +1,10 @@
 /**
- * Starts what a process runs, in order, and stops it in the reverse order.
- * Each step has a deadline.
- * Each start returns its service, so that the next one can use it and nothing is shared through variables.
- * Invariant: when a start fails, everything that had started is stopped before the error is passed on. A service
- * that does not stop in time is reported and left, so that stopping always ends.
+ * Starts a process's services in order and stops them in reverse order, with a deadline for each step.
+ *
+ * Each start returns its service, so that later ones can use it without shared variables. If a start fails,
+ * the running services are stopped before the error is rethrown. A service that does not stop in time is
+ * reported and abandoned, so shutdown always finishes.
+ *
  * Source: docs/reference/spec.md SERVICE1 to SERVICE5.
  */
 import type { Clock } from './clock.ts'
@@ -31,7 +32,7 @@ export class DeadlineError extends Error {
 
 export interface RunningServices<Started> {
   readonly started: Started
-  /** Stops all, last started first. Resolves with the faults of those that did not stop; never rejects. Once only. */
+  /** Stops all services in reverse order, once. Resolves with the errors of those that failed to stop. */
   stop(): Promise<readonly Error[]>
 }
 
@@ -47,8 +48,8 @@ interface Stop {
 }
 
 /**
- * Runs `boot`, which starts services one after the other, and keeps how to stop them. Resolves with what `boot`
- * returns. When `boot` rejects, all that it had started is stopped, and this rejects with the same error.
+ * Runs `boot`, which starts the services one after another, and remembers how to stop them. If `boot`
+ * rejects, the services it started are stopped and the same error is rethrown.
  */
 export async function startServices<Started>(
   context: Context,
@@ -82,7 +83,7 @@ async function startOne<Value>(service: Service<Value>, { clock, logger }: Conte
   const starting = service.start()
   const value = await withDeadline({ work: starting, deadlineMs, what: `starting ${name}`, clock }).catch(
     (error: unknown) => {
-      // A start that ends after its deadline has no user any more.
+      // Stop a service that finishes starting after its deadline, because nobody will use it.
       if (error instanceof DeadlineError)
         void starting.then((late) => service.stop(late)).catch(() => undefined)
       throw error
@@ -106,7 +107,7 @@ async function stopAll(stops: Stop[], { clock, logger }: Context): Promise<reado
   return faults
 }
 
-/** The work's own outcome, or `DeadlineError` when its time is over first; the work itself is not stopped. */
+/** Settles like `work`, or rejects with `DeadlineError` at the deadline. The work is not cancelled. */
 export async function withDeadline<Value>(step: {
   readonly work: Promise<Value>
   readonly deadlineMs: number

@@ -1,7 +1,9 @@
 /**
- * SHA-256 and Ed25519 on plain bytes, by Node's own cryptography.
+ * SHA-256 and Ed25519 on plain bytes, using `node:crypto`.
  *
- * Invariant: a malformed key or signature verifies nothing, and throws nothing. Source: RFC 8032; RFC 8410 §4, §7.
+ * A malformed key or signature fails verification without throwing.
+ *
+ * Source: RFC 8032; RFC 8410 §4, §7.
  */
 import { createPrivateKey, createPublicKey, hash, sign, verify } from 'node:crypto'
 

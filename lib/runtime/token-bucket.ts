@@ -1,9 +1,10 @@
 /**
- * Limits a rate with a token bucket; one bucket, or one for each key.
+ * Token bucket rate limiters: a single bucket, or one per key such as an address or a subject.
  *
- * A key is an address or a subject. What happens to a refused request is left to the caller. Invariant: in any period
- * at most `burst + rate × seconds` passes, less what is charged. The number of buckets is bounded: at the bound, the bucket that was unused
- * for longest is dropped, and its key starts with a full one again. Source: docs/reference/spec.md RATE1.
+ * In any period at most `burst + rate × seconds` passes, minus what is charged. The number of buckets is
+ * limited. At the limit the least recently used bucket is dropped, and its key starts again with a full one.
+ *
+ * Source: docs/reference/spec.md RATE1.
  */
 
 export interface Rate {
@@ -38,7 +39,7 @@ export class TokenBucket {
     )
   }
 
-  /** Takes `cost` in any case. Where there is less the rest is owed: nothing passes until it is refilled. */
+  /** Takes `cost` unconditionally. The balance may go negative, and nothing passes until it has refilled. */
   charge(nowMs: number, cost: number): void {
     this.#refill(nowMs)
     this.#tokens -= cost
@@ -62,7 +63,7 @@ export class KeyedBuckets {
   readonly #rate: Rate
   readonly #keysMax: number
   readonly #buckets = new Map<string, TokenBucket>()
-  /** The last entry of the map: the frames of one socket come in a row. */
+  /** Caches the most recently used bucket, because the frames of one socket arrive in a row. */
   #newest: { readonly key: string; readonly bucket: TokenBucket } | undefined
 
   constructor(rate: Rate, keysMax: number) {

@@ -1,26 +1,26 @@
 /**
- * Traces as a port: what a request causes, from process to process.
+ * The interface for distributed tracing.
  *
- * A span is one step, and its context goes with whatever that step causes. Without an exporter, the context of a client that
- * follows its request is handed on as it came. otlp.ts is the other implementation.
+ * A span is one step of a request, and its context is passed to whatever that step causes. Without an
+ * exporter, a client's sampled context is passed on unchanged. otlp.ts is the exporting implementation. An
+ * untraced request creates no span.
  *
- * Invariant: a request that nobody follows has no span, and costs nothing more than that question.
  * Source: W3C Trace Context, "traceparent"; docs/reference/spec.md TRACE1 to TRACE5.
  */
 
 export type TraceAttributes = Readonly<Record<string, string | number | boolean>>
 
 export interface Span {
-  /** For what it causes: W3C `traceparent`, 55 characters. */
+  /** The W3C `traceparent` (55 characters) to pass to the work that this span causes. */
   readonly context: string
-  /** Once. `fault`: why the step failed. */
+  /** Ends the span. Call it once. `fault` says why the step failed. */
   end(facts?: { readonly fault?: string | undefined; readonly attributes?: TraceAttributes }): void
 }
 
 export interface SpanFacts {
   /** `server`: it answers a request; `client`: it makes one. */
   readonly kind: 'server' | 'client' | 'internal'
-  /** Context of what caused it, where that is known. */
+  /** The context of the parent span, if there is one. */
   readonly parent?: string | undefined
   /** Begin a trace if there is no parent, whatever the sampling rate. */
   readonly isWanted?: boolean
@@ -32,20 +32,20 @@ export interface SpanFacts {
 }
 
 export interface Traces {
-  /** `undefined`: nobody follows it. */
+  /** Starts a span, or returns `undefined` if the request is not traced. */
   begin(name: string, facts: SpanFacts): Span | undefined
-  /** Waits for the last spans for a while. Never rejects. */
+  /** Flushes the remaining spans, with a timeout. Never rejects. */
   close(): Promise<void>
 }
 
 const shape = /^00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}$/
 
-/** Whether it is a context that its sender follows (the flag `sampled`). */
+/** Whether this is a valid `traceparent` with the `sampled` flag set. */
 export function isFollowed(context: string | undefined): context is string {
   return context !== undefined && shape.test(context) && (Number.parseInt(context.slice(-2), 16) & 1) === 1
 }
 
-/** No exporter: contexts are handed on. */
+/** The implementation without an exporter, which only passes contexts on. */
 export const passingTraces: Traces = {
   begin: (_, { parent }) => (isFollowed(parent) ? { context: parent, end: () => undefined } : undefined),
   close: async () => undefined,

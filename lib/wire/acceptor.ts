@@ -1,8 +1,9 @@
 /**
- * The listening side: accepts connections and hands each to the owner of its role.
+ * Accepts connections and hands each to the owner of its role: Raft peers, link clients or heartbeats.
  *
- * Owners are for raft peers, link clients and the monitor's servers. Invariant: the number of connections is bounded,
- * and those that have not ended their handshake have a bound of their own, so that they take nobody's place.
+ * The number of connections is limited. Connections that are still in the handshake have a separate limit, so
+ * they cannot crowd out established ones.
+ *
  * Source: docs/reference/spec.md PEER1 to PEER5, PEER21.
  */
 import { Connection, type ConnectionHandlers, type ConnectionLimits, connectionLimits } from './connection.ts'
@@ -14,7 +15,7 @@ import type { Timing } from './timing.ts'
 
 /** Takes the connections of one role. */
 export interface RoleOwner {
-  /** A reason to refuse this side, beyond what `judgeHello` checks. */
+  /** Returns a reason to refuse the connecting process, in addition to the checks of `judgeHello`. */
   admit(theirs: Hello): Refusal | undefined
   opened(connection: Connection, theirs: Hello): ConnectionHandlers
 }
@@ -26,19 +27,19 @@ export interface AcceptorOptions {
   readonly limits?: ConnectionLimits
   readonly hello: Hello
   readonly owners: Readonly<Partial<Record<Role, RoleOwner>>>
-  /** Connections whose handshake has ended. */
+  /** The most connections that have completed the handshake. */
   readonly connectionsMax: number
-  /** For those whose handshake has not. */
+  /** Limits on connections that are still in the handshake. */
   readonly newcomers?: NewcomerLimits
-  /** A connection that did not open: for the log. */
+  /** Called when a connection fails before it opens, for logging. */
   readonly failed: (cause: TransportError, remote?: string) => void
-  /** This side refused what a process said of itself, after it had proved the secret where there is one. */
+  /** Called when a hello is refused. Its sender has already proved the secret, if there is one. */
   readonly refused?: (theirs: Hello) => void
 }
 
 export class Acceptor {
   readonly #options: AcceptorOptions
-  /** All, newcomers included. */
+  /** All connections, including those still in the handshake. */
   readonly #connections = new Set<Connection>()
   readonly #newcomers: Newcomers
   #server: StreamServer | undefined
@@ -68,7 +69,7 @@ export class Acceptor {
     return this.#connections.size
   }
 
-  /** Stops listening and closes every connection in order. */
+  /** Stops listening and closes every connection gracefully. */
   async close(): Promise<void> {
     this.#stopping = true
     for (const connection of [...this.#connections]) connection.close()

@@ -1,14 +1,15 @@
 /**
- * The id of a cluster: its name, how it began, and its timeline.
+ * Cluster ids. An id combines a hash of the cluster's name with a random instance id ("birth") or timeline.
  *
- *   <name's id>.born-<birth>   a cluster that was never restored or recovered: every beginning draws another birth
- *   <name's id>.<timeline>     one that was: every restore and every recovery draws another timeline
- *   <name's id>.born-?         said by a folder whose founders have not met; of restored ones  <name's id>.?
- *   <name's id>.?              said by a folder that is to learn it, of a node that joins
- *   <name's id>                of a house in one process, whose name is drawn
+ *   <name id>.born-<birth>   a cluster that was never restored or recovered; each new one gets a random birth
+ *   <name id>.<timeline>     a restored or recovered cluster; each restore or recovery gets a random timeline
+ *   <name id>.born-?         a new cluster whose founders have not met yet
+ *   <name id>.?              a restored cluster whose members have not met yet, or a node that is joining
+ *   <name id>                a single-process deployment, whose name id is random
  *
- * Invariant: two clusters that began, were restored or were recovered apart from each other have different ids, also
- * under one name, so their processes refuse each other.
+ * Clusters that were created, restored or recovered separately have different ids even under the same name,
+ * so their processes refuse each other.
+ *
  * Source: docs/reference/spec.md TIMELINE4, IDENT6; docs/reference/glossary.md, "timeline".
  */
 
@@ -16,34 +17,34 @@ const mark = '.'
 const unknown = '?'
 const born = 'born-'
 
-/** What follows from the name alone. */
+/** The part of the id that is derived from the name. */
 export function nameIdOf(clusterId: string): string {
   const end = clusterId.indexOf(mark)
   return end < 0 ? clusterId : clusterId.slice(0, end)
 }
 
-/** `undefined`: of a cluster that has none, or where it is not known. */
+/** Returns `undefined` if the cluster has no timeline or it is not known yet. */
 export function timelineIn(clusterId: string): string | undefined {
   const timeline = clusterId.slice(nameIdOf(clusterId).length + mark.length)
   return timeline === '' || timeline === unknown || timeline.startsWith(born) ? undefined : timeline
 }
 
-/** Whether it was never restored or recovered since it began. */
+/** Whether the cluster has never been restored or recovered. */
 export function isOfBirth(clusterId: string): boolean {
   return clusterId.startsWith(inTimeline(clusterId, born))
 }
 
-/** A cluster of this name that begins now, with a birth that is drawn. */
+/** The id of a new cluster with this name and instance id. */
 export function bornAs(clusterId: string, birth: string): string {
   return inTimeline(clusterId, born + birth)
 }
 
-/** A cluster of this name that begins when its founders have met. */
+/** The provisional id of a new cluster whose founders have not met yet. */
 export function toBeBorn(clusterId: string): string {
   return bornAs(clusterId, unknown)
 }
 
-/** What founders have drawn together becomes their birth, or, where they were restored, their timeline. */
+/** Completes a provisional id with the founders' shared random value, as its birth or its timeline. */
 export function decided(clusterId: string, drawn: string): string {
   return clusterId === toBeBorn(clusterId) ? bornAs(clusterId, drawn) : inTimeline(clusterId, drawn)
 }
@@ -52,7 +53,7 @@ export function inTimeline(clusterId: string, timeline: string): string {
   return nameIdOf(clusterId) + mark + timeline
 }
 
-/** The same name, and a timeline that is still to be learned. */
+/** A provisional id with the same name and an unknown suffix. */
 export function undecided(clusterId: string): string {
   return inTimeline(clusterId, unknown)
 }
@@ -61,12 +62,12 @@ export function isDecided(clusterId: string): boolean {
   return !clusterId.endsWith(unknown)
 }
 
-/** Of one name, but two clusters: they began apart from each other, or are in two timelines. */
+/** Whether two ids have the same name but belong to different clusters. */
 export function areNamesakes(a: string, b: string): boolean {
   return nameIdOf(a) === nameIdOf(b) && !isSameCluster(a, b)
 }
 
-/** Whether the two may be one cluster, as far as both know. */
+/** Whether two ids may belong to the same cluster. A provisional id matches any id with the same name. */
 export function isSameCluster(a: string, b: string): boolean {
   if (a === b) return true
   return nameIdOf(a) === nameIdOf(b) && !(isDecided(a) && isDecided(b))

@@ -1,22 +1,22 @@
 /**
- * Describes values once, for writing, reading and their type.
+ * Codec combinators: one description of a value gives its encoder, decoder and type.
  *
- * A codec turns a value into plain data and back. Records become tuples: one line for each field gives encoder,
- * decoder and type. Log entries, rows, events, links and heartbeats are described so. Leaves the bytes to tuples.ts
- * and storage, and the meaning of a value to its owner.
+ * A codec converts a value to plain data and back, and records become tuples. Log entries, rows, events, link
+ * frames and heartbeats all use codecs. tuples.ts and the storage layer turn the plain data into bytes.
  *
- * Invariant: `decode(encode(value))` equals `value`, but −0 becomes 0; for any other input, `decode` throws `CodecError`.
- * A released code or field keeps its meaning and place; new fields are `added` at the end.
+ * `decode(encode(value))` equals `value`, except that −0 becomes 0. Invalid input throws `CodecError`. A
+ * released code or field must keep its meaning and position, and new fields are `added` at the end.
+ *
  * Source: docs/reference/spec.md ENTRY1, HASH4, PEER7, COMPAT6.
  */
 
-/** What rows, log entries and frames are made of. Bytes are in frames only. */
+/** The data that rows, log entries and frames are made of. Only frames may contain bytes. */
 export type Plain = null | boolean | number | string | Uint8Array | readonly Plain[]
 
-/** Data that this version does not write: damaged, hostile, or of a newer version. */
+/** Data that this version cannot have written: it is damaged, hostile or from a newer version. */
 export class CodecError extends Error {
   override readonly name = 'CodecError'
-  /** `newer_data`: a code or a field that is not known here, and that a newer version may have written. */
+  /** `newer_data` means an unknown code or field that a newer version may have written. */
   readonly code: 'corrupt_data' | 'newer_data'
   readonly retryable = false
 
@@ -26,17 +26,17 @@ export class CodecError extends Error {
   }
 }
 
-/** Ends the decoding; `what` names the thing and its fault. */
+/** Throws `corrupt_data`. `what` describes the value and what is wrong with it. */
 export function corrupt(what: string): never {
   throw new CodecError(what)
 }
 
-/** Ends the decoding at what only a newer version can know. */
+/** Throws `newer_data`. */
 function newer(what: string): never {
   throw new CodecError(`${what}: a newer version may know it`, 'newer_data')
 }
 
-/** `undefined` for what only a newer version knows. Throws `CodecError` for what none can have written. */
+/** Runs a decoder, and returns `undefined` instead of throwing `newer_data`. Other errors are rethrown. */
 export function knownHere<T>(decode: () => T): T | undefined {
   try {
     return decode()
@@ -88,7 +88,7 @@ export function integer(min = 0, max: number = Number.MAX_SAFE_INTEGER): Codec<n
 /** A safe integer that is not negative: the common case. */
 export const count: Codec<number> = integer()
 
-/** Any number, for what is judged later. */
+/** Any number, for values that are validated later. */
 export const number: Codec<number> = {
   encode: (value) => value,
   decode: (value) => (typeof value === 'number' ? value + 0 : corrupt('not a number')),
@@ -110,7 +110,10 @@ export function text<T extends string = string>(max: number = Number.MAX_SAFE_IN
 /** No id is longer. */
 const idLengthMax = 128
 
-/** 1 to 128 printable characters of ASCII, for ids are parts of keys on the disk. The edge has checked the shape. */
+/**
+ * Ids are 1 to 128 printable ASCII characters, because they become parts of keys on disk. Their exact syntax
+ * is checked where requests enter the system.
+ */
 export function isIdText(value: unknown): value is string {
   if (typeof value !== 'string' || value.length === 0 || value.length > idLengthMax) return false
   for (let at = 0; at < value.length; at++) {
@@ -124,7 +127,7 @@ export function id<T extends string = string>(): Codec<T> {
   return checked('an id', isIdText)
 }
 
-/** At most `max` bytes, copied, so that the frame that they came in can go. */
+/** At most `max` bytes. They are copied, so that their frame can be freed. */
 export function bytes(max: number): Codec<Uint8Array> {
   return {
     encode: (value) => value,
@@ -135,7 +138,7 @@ export function bytes(max: number): Codec<Uint8Array> {
   }
 }
 
-/** Any plain value, for a codec that its reader knows. */
+/** Any plain value, to be decoded later by another codec. */
 export const any: Codec<unknown> = { encode: (value) => value as Plain, decode: (value) => value }
 
 /** One of a closed set of words, by its stable code. */
@@ -217,7 +220,7 @@ export type RecordOf<S extends Shape> = Flat<
 >
 
 export interface RecordCodec<T> extends Codec<T> {
-  /** Of its fields, in order; absent where it is spelled out. */
+  /** The field names in order. May be absent in a hand-written codec. */
   readonly names?: readonly string[]
   /** The tuple of the fields, after `code` where one is given. */
   encode(value: T, code?: number): readonly Plain[]
@@ -225,7 +228,7 @@ export interface RecordCodec<T> extends Codec<T> {
   take(tuple: readonly unknown[], from: number, begun?: object): T
 }
 
-/** A record whose codec is spelled out, for speed. `take` as in `RecordCodec`. */
+/** A hand-written record codec, for speed. `take` works as in `RecordCodec`. */
 export function spelled<T>(
   what: string,
   fields: Pick<RecordCodec<T>, 'encode' | 'names' | 'take'>,
@@ -242,8 +245,8 @@ export function record<S extends Shape>(what: string, shape: S): RecordCodec<Rec
 }
 
 /**
- * A record that travels between processes and is not kept: fields after those that are known here are of a newer
- * version, and are skipped. In a row or an entry of the log, replicas would differ by what one of them skipped.
+ * A record that is sent between processes and never stored. Unknown trailing fields from a newer version are
+ * skipped. Do not use it for rows or log entries, where skipping would make replicas diverge.
  */
 export function message<S extends Shape>(what: string, shape: S): RecordCodec<RecordOf<S>> {
   return tupleOf(what, shape, true)
@@ -296,7 +299,7 @@ function tupleOf<S extends Shape>(what: string, shape: S, mayGrow: boolean): Rec
 export interface Variant<T extends Typed = Typed> {
   readonly type: string
   readonly code: number
-  /** Of the fields after the code. `take` gets an object that has the type. */
+  /** The codec of the fields after the code. Its `take` receives an object with `type` already set. */
   readonly fields: RecordCodec<T>
 }
 
@@ -321,7 +324,7 @@ export type VariantOf<V> = V extends Variant<infer T> ? T : never
 
 export interface UnionCodec<T> extends Codec<T> {
   encode(value: T): readonly Plain[]
-  /** `begun`: fields that the tuple does not have, because its place tells them. */
+  /** `begun` supplies fields that are not in the tuple because its location implies them. */
   decode(value: unknown, begun?: object): T
 }
 

@@ -1,13 +1,15 @@
 /**
- * One connection to another process: hello, frames both ways, heartbeats, and its end.
+ * One connection to another process: the handshake, frames in both directions, heartbeats and closing.
  *
  *     greeting ──hello accepted──► open ──► closed
  *        └────────refusal, silence, fault────────▲
  *
- * Invariants: `closed` is called once, and nothing after it; frames of one turn of the event loop leave in one write;
- * what waits to leave is bounded (`send` returns false at the bound, and `writable` follows when there is room).
- * Silence is counted in ticks of its own timer, so a process that was paused listens before it judges. The dialler
- * decides about the next connection. Source: docs/reference/spec.md PEER1 to PEER9.
+ * The frames of one event-loop iteration are sent in one write. The send buffer is limited: `send` returns
+ * false when it is full, and `writable` is called when it has drained. Silence is counted in ticks of the
+ * connection's own timer, so a process that was paused reads before it declares the other side dead. `closed`
+ * is called once, and no handler is called after it.
+ *
+ * Source: docs/reference/spec.md PEER1 to PEER9.
  */
 import type { CancelTimer } from '../runtime/clock.ts'
 import { TransportError } from './errors.ts'
@@ -22,15 +24,15 @@ import type { Timing } from './timing.ts'
 export interface ConnectionLimits {
   /** A side that sent nothing for this long sends a ping. */
   readonly heartbeatMs: number
-  /** After so many intervals in which nothing arrived, the other side counts as gone. */
+  /** After this many intervals without receiving anything, the other side counts as gone. */
   readonly silentHeartbeatsMax: number
-  /** Bytes that may wait to leave. */
+  /** The size of the send buffer. */
   readonly outBytesMax: number
   /** How long the handshake may take, whatever the other side sends meanwhile. */
   readonly greetingMs: number
 }
 
-/** The default on both sides: the heartbeats of one suit the patience of the other. */
+/** The default for both sides, so that each side's heartbeats match the other's timeout. */
 export const connectionLimits: ConnectionLimits = {
   heartbeatMs: 100,
   silentHeartbeatsMax: 5,
@@ -40,10 +42,10 @@ export const connectionLimits: ConnectionLimits = {
 
 export interface ConnectionHandlers {
   frame(kind: number, body: Uint8Array): void
-  /** After `send` returned false: there is room again. */
+  /** Called when the send buffer has drained after `send` returned false. */
   writable(): void
   closed(cause: TransportError): void
-  /** The other side has much to do, and may be silent for longer. */
+  /** Return true to allow a longer silence while the other side is known to be busy. */
   isPatient?(): boolean
 }
 
@@ -54,17 +56,17 @@ export interface ConnectionOptions {
   readonly hello: Hello
   /** A reason to refuse the other side, or none. */
   readonly judge: (theirs: Hello) => Refusal | undefined
-  /** Gives the handlers once both sides may talk; may send already. */
+  /** Called after the handshake. Returns the handlers, and may already send. */
   readonly opened: (connection: Connection, theirs: Hello) => ConnectionHandlers
-  /** Instead of `handlers.closed`, while there are none. */
+  /** Called instead of `handlers.closed` if the connection closes before it has handlers. */
   readonly failed: (cause: TransportError) => void
 }
 
 /** Parts longer than this are handed to the network by reference, shorter ones are gathered into one buffer. */
 const gatheredPartBytesMax = 8 * 1024
-/** How many times longer a side may be silent that has much to do. */
+/** The factor by which `isPatient` extends the silence timeout. */
 const patience = 4
-/** How long an orderly end may take to reach the other side. */
+/** How long a graceful close may take before the stream is destroyed. */
 const lingerMs = 1_000
 
 export class Connection {
@@ -135,14 +137,14 @@ export class Connection {
     return this.#missed > 0
   }
 
-  /** Bytes that wait to leave this process. */
+  /** Bytes that are waiting to be sent. */
   get waitingBytes(): number {
     return this.#outBytes + this.#stream.pendingBytes
   }
 
   /**
-   * Queues a frame; it leaves at the end of this turn. `false`: it was not taken, because the connection is not
-   * open or as much waits as may; in the latter case `writable` follows.
+   * Queues a frame to be sent after this event-loop iteration. Returns false if the connection is not open or
+   * the send buffer is full. In the latter case `writable` is called later.
    */
   send(kind: FrameKind, parts: readonly Uint8Array[]): boolean {
     if (!this.isOpen) return false
@@ -154,7 +156,7 @@ export class Connection {
     return true
   }
 
-  /** Stops handing out frames, and soon reading. The other side is not taken for silent meanwhile. */
+  /** Stops delivering frames and reading. The other side is not timed out meanwhile. */
   pause(): void {
     if (this.#paused || this.#closed) return
     this.#paused = true
@@ -169,14 +171,14 @@ export class Connection {
     this.#options.timing.afterTurn(() => this.#deliver())
   }
 
-  /** Ends in order: what was sent still arrives. `handlers.closed` is called with `stopped`. */
+  /** Closes gracefully, after sending what is queued. `handlers.closed` is called with `stopped`. */
   close(): void {
     if (this.#closed) return
     this.#flush()
     this.#finish(new TransportError('stopped', 'this side closed the connection'), () => this.#endStream())
   }
 
-  /** Ends at once because of a fault; `handlers.closed` is called with it. */
+  /** Closes immediately because of an error, which is passed to `handlers.closed`. */
   fail(cause: TransportError): void {
     if (this.#closed) return
     this.#finish(cause, () => this.#stream.destroy())
@@ -228,7 +230,7 @@ export class Connection {
     this.#handlers?.writable()
   }
 
-  /** Hands out what the decoder holds until it is empty, or the consumer has paused it, or a fault closes it. */
+  /** Delivers decoded frames until none is left or the connection is paused or closed. */
   #deliver(): void {
     if (this.#delivering) return
     this.#delivering = true
@@ -255,7 +257,7 @@ export class Connection {
     } else if (kind !== frameKinds.ping && isKnownKind(kind)) this.#handlers?.frame(kind, body)
   }
 
-  /** The code of a refusal counts only from a side that may refuse: one that has proved the secret. */
+  /** A refusal's code is trusted only if the other side has proved the secret. */
   #refused(body: Uint8Array): void {
     const { code, reason } = decodeRefusal(body)
     const message = `${this.remote} refused this side: ${code}: ${reason}`
@@ -313,7 +315,7 @@ export class Connection {
   }
 }
 
-/** Short neighbours become one buffer; long parts stay as they are. */
+/** Concatenates adjacent short parts into one buffer, and leaves long parts as they are. */
 function gather(parts: readonly Uint8Array[]): Uint8Array[] {
   const gathered: Uint8Array[] = []
   let short: Uint8Array[] = []

@@ -1,10 +1,12 @@
 /**
- * Keeps one connection to one address.
+ * Maintains one connection to one address, and reconnects with backoff. Peers, link clients and heartbeats
+ * use it.
  *
- * It dials, says hello, and after an end dials again with growing waits. Peers, link clients and heartbeats use it.
- * Invariant: at most one attempt or connection at a time, and none after `close`. After a refusal the longest wait is
- * kept, because only an operator can change its reason. A process that is slow is reached in the end: attempts that it
- * answered too late are followed by longer ones. Source: docs/reference/spec.md PEER16.
+ * At most one attempt or connection exists at a time. After a refusal it uses the longest delay, because only
+ * an operator can fix the cause. If the other side accepts but is slow in the handshake, later attempts get a
+ * longer timeout.
+ *
+ * Source: docs/reference/spec.md PEER16.
  */
 
 import { Backoff, type BackoffLimits } from '../runtime/backoff.ts'
@@ -21,7 +23,7 @@ export interface DialerOptions {
   readonly timing: Timing
   readonly limits: ConnectionLimits
   readonly backoff: BackoffLimits
-  /** How long an attempt may take, hello included; longer after attempts that were answered too late. */
+  /** The timeout of an attempt, including the handshake. It grows after a handshake has timed out. */
   readonly connectTimeoutMs: number
   readonly hello: () => Hello
   readonly judge: (theirs: Hello) => Refusal | undefined
@@ -30,9 +32,9 @@ export interface DialerOptions {
   readonly failed: (cause: TransportError) => void
 }
 
-/** After a connection that lived this long, the waits begin again at the base. */
+/** The backoff is reset after a connection has lasted this long. */
 const steadyMs = 1_000
-/** To a process that accepts and is slow to speak, an attempt may take so many times as long in the end. */
+/** The largest factor by which the timeout grows for a process that is slow in the handshake. */
 const patienceMax = 4
 
 export class Dialer {
@@ -55,7 +57,7 @@ export class Dialer {
     return this.#connection?.isOpen === true ? this.#connection : undefined
   }
 
-  /** The other side is known to be up: dials now. */
+  /** Dials immediately, because the other side is known to be up. */
   kick(): void {
     if (this.#closed || this.#connection !== undefined || this.#cancelDial !== undefined) return
     this.#backoff.reset()

@@ -1,6 +1,9 @@
 /**
- * What goes wrong between processes, as errors with stable codes. Invariant: a connection that has had one of
- * these is closed; nothing of it is skipped or read on. The owner of the connection decides about the next one.
+ * Errors between processes, with stable codes.
+ *
+ * An error on a connection closes it; bad data is never skipped. The connection's owner decides whether to
+ * reconnect.
+ *
  * Source: docs/internals/style.md, "Errors", 2.
  */
 import { InvariantError } from '../runtime/assert.ts'
@@ -12,32 +15,32 @@ export type TransportErrorCode =
   | 'closed'
   /** Closed before the other side's hello: it may want TLS, or another certificate. */
   | 'not_greeted'
-  /** TLS: one side does not accept what the other shows. */
+  /** One side does not accept the other's TLS handshake or certificate. */
   | 'untrusted'
-  /** Its handshake had not ended, and newer connections needed its place. */
+  /** The connection was still in its handshake and was closed to make space for newer ones. */
   | 'displaced'
-  /** Nobody may listen there without TLS or a cluster secret. */
+  /** The address is reachable from other machines, so listening requires TLS or a cluster secret. */
   | 'unprotected'
   /** Nothing arrived for several heartbeats: the peer hangs, or the network is cut. */
   | 'silent'
   /** A checksum does not match. */
   | 'corrupt_frame'
-  /** A frame claims more bytes than may be. */
+  /** A frame is longer than the limit. */
   | 'frame_too_large'
-  /** Well framed, but not what this protocol says. */
+  /** The frame is intact, but its content violates the protocol. */
   | 'malformed'
   /** One side refused the other: wrong cluster, version, settings or node. */
   | 'refused'
   /** A snapshot was given up, by either side. */
   | 'snapshot_aborted'
-  /** The receiver of a snapshot takes none now: it has one on its way, or is installing it. */
+  /** The receiver is not accepting a snapshot now, because it is receiving or installing another. */
   | 'snapshot_refused'
   /** This side is closing. */
   | 'stopped'
-  /** This side has a fault of its own in answering; its `cause` is what was thrown. */
+  /** This side failed while handling a request. `cause` is the error that was thrown. */
   | 'answer_failed'
 
-/** Codes after which the same attempt, made later, may work. */
+/** Codes for which a later retry may succeed. */
 const retryableCodes: ReadonlySet<TransportErrorCode> = new Set([
   'connect_failed',
   'closed',
@@ -54,7 +57,7 @@ export class TransportError extends Error {
   override readonly name = 'TransportError'
   readonly code: TransportErrorCode
   readonly retryable: boolean
-  /** Of `refused`, where the other side did it: its code, as it came. */
+  /** For `refused`, the other side's refusal code, if it was the other side that refused. */
   readonly theirRefusal: string | undefined
 
   constructor(
@@ -70,8 +73,8 @@ export class TransportError extends Error {
 }
 
 /**
- * What was thrown as a TransportError: itself, or the cause of one with the given code. A broken invariant is
- * thrown on: no caller may handle it.
+ * Wraps a thrown value in a TransportError with this code, unless it already is one. An InvariantError is
+ * rethrown, because no caller may handle it.
  */
 export function toTransportError(thrown: unknown, code: TransportErrorCode): TransportError {
   if (thrown instanceof InvariantError) throw thrown

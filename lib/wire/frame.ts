@@ -1,13 +1,14 @@
 /**
- * Frames over a stream of bytes: how long, a checksum, what kind, and the body.
+ * Length-prefixed, checksummed frames over a byte stream. kinds.ts lists the kinds.
  *
  *     0         4          8      9
  *     | crc32   | length   | kind | body …
  *
- * Big endian. `length` counts kind and body: 1 to the decoder's limit. `crc32` (as zlib's) covers everything
- * after itself, so a damaged length is found as well. Invariant: the decoder gives out exactly the frames
- * that were encoded, or throws; after it threw, the stream is lost and the connection must be closed.
- * `kinds.ts` lists the kinds. Source: docs/reference/spec.md PEER6.
+ * Numbers are big-endian. `length` counts the kind and the body. `crc32` covers everything after itself, so a
+ * damaged length is detected too. After the decoder has thrown, the stream is unusable and the connection
+ * must be closed.
+ *
+ * Source: docs/reference/spec.md PEER6.
  */
 import { crc32 } from '../runtime/checksum.ts'
 import { TransportError } from './errors.ts'
@@ -19,7 +20,7 @@ export const frameBytesMax = 16 * 1024 * 1024
 
 export interface Frame {
   readonly kind: number
-  /** A view of what was received; copy what is kept for long. */
+  /** A view into the receive buffer. Copy anything that is kept for long. */
   readonly body: Uint8Array
 }
 
@@ -38,8 +39,8 @@ export function frameParts(kind: number, parts: readonly Uint8Array[]): Uint8Arr
 }
 
 /**
- * Cuts a stream back into frames. A frame that lies in one chunk is given out as a view of it; one that spans
- * chunks is put together with one copy. Its memory is bounded by `bytesMax` and the last chunk.
+ * Splits a stream into frames. A frame within one chunk is returned as a view, and one that spans chunks is
+ * copied once. Memory use is limited to `bytesMax` plus the last chunk.
  */
 export class FrameDecoder {
   /** Longest frame that is accepted; small before the other side's hello. */
@@ -55,7 +56,7 @@ export class FrameDecoder {
     this.bytesMax = bytesMax
   }
 
-  /** Bytes received and not given out. */
+  /** Bytes received but not yet returned in a frame. */
   get bufferedBytes(): number {
     return this.#available
   }

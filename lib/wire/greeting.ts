@@ -1,5 +1,5 @@
 /**
- * One side of the handshake, until both sides know and accept each other.
+ * One side of the handshake, in which both sides prove the cluster secret and identify themselves.
  *
  *     dialler                          acceptor
  *        greeting ──►       ◄── greeting          at once: magic, versions, random bytes, whether there is a secret
@@ -7,8 +7,9 @@
  *                        ◄── hello with its proof once the dialler's proof holds
  *        hello with its proof ──►                 once the acceptor's proof holds
  *
- * Without a secret the same frames travel and the proofs are empty. Left to others: deadlines, frames, the end
- * (connection.ts). Invariant: a side that has a secret says nothing of itself before the other side has proved it.
+ * Without a secret, the same frames are sent with empty proofs. A side that has a secret reveals nothing
+ * about itself until the other side has proved it. connection.ts handles the framing and the deadline.
+ *
  * Source: docs/reference/spec.md PEER1, PEER2, PEER18, PEER20.
  */
 
@@ -53,9 +54,9 @@ const unproved: Refusal = {
 export class Greeting {
   readonly #options: GreetingOptions
   readonly #own: Uint8Array
-  /** Both, once the other side's is here. */
+  /** Both greetings, once the other side's has arrived. */
   #greetings: Greetings | undefined
-  /** The one that both sides use. */
+  /** The secret that both sides use. */
   #secret: ClusterSecret | undefined
   #isProved = false
 
@@ -66,12 +67,12 @@ export class Greeting {
     options.say(frameKinds.greeting, this.#own)
   }
 
-  /** What the other side says now comes from one that may say it. */
+  /** Whether the other side has proved the secret, or none is required. */
   get isProved(): boolean {
     return this.#isProved
   }
 
-  /** Undefined: the handshake goes on. Throws `malformed`. */
+  /** Handles a handshake frame. Returns `undefined` while the handshake continues. Throws `malformed`. */
   receive(kind: number, body: Uint8Array): GreetingStep {
     if (this.#greetings === undefined) {
       if (kind !== frameKinds.greeting) throw malformed('no greeting at the beginning')
@@ -103,7 +104,7 @@ export class Greeting {
     return undefined
   }
 
-  /** The acceptor takes any of its secrets, and from then on the one that the dialler proved. */
+  /** The acceptor accepts any of its secrets, and then uses the one that the dialler proved. */
   #proved(proof: Uint8Array, greetings: Greetings): GreetingStep {
     const { secrets } = this.#options.stream.trust
     if (secrets.length > 0) {
@@ -125,7 +126,7 @@ export class Greeting {
     if (!isProof(proof, expected)) return { refusal: unproved }
     this.#isProved = true
     const theirs = decodeHello(hello)
-    // It has proved the secret: it may know who refuses it.
+    // The acceptor has proved the secret, so it may learn who this is, even if it is then refused.
     if (isDialled) this.#introduce('dialler hello')
     const refusal = judgeCertificate(theirs, trust.principals) ?? judge(theirs)
     return refusal === undefined ? { theirs } : { refusal }

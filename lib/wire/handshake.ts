@@ -1,13 +1,15 @@
 /**
- * The handshake: what each side says of itself, and the reasons to refuse the other.
+ * The handshake's messages, and the checks that decide whether to refuse the other side.
  *
  *     greeting: [magic, versionMin, version, nonce, has a secret]
  *     hello:    [role, clusterId, nodeId, instance, settingsHash, incarnation, serverId, principal, memberAsOf, features]
  *     refusal:  [code, reason]
  *
- * greeting.ts has their order. Magic and versions keep the first places in every version, so that a later one can be
- * refused in words; what a later one adds after the fields known here is skipped. Invariant: no other frame is read
- * before the other side's hello was accepted. Source: docs/reference/spec.md PEER1 to PEER5, COMPAT6.
+ * greeting.ts defines their order. The magic and the versions come first in every version, so that an
+ * incompatible one can be refused with a clear message. Unknown trailing fields are skipped. No other frame
+ * is read until the other side's hello has been accepted.
+ *
+ * Source: docs/reference/spec.md PEER1 to PEER5, COMPAT6.
  */
 import { createHash } from 'node:crypto'
 import { isSameCluster } from './cluster-id.ts'
@@ -29,50 +31,50 @@ import { nonceBytes } from './proof.ts'
 import { malformed, packed, packTuple, understood, unpacked, unpackTuple } from './tuples.ts'
 
 const magic = 'martillo'
-/** The newest form of everything in this folder and in link/, and the oldest that is still spoken. */
+/** The newest and the oldest supported version of the protocols in this folder and in link/. */
 export const transportVersion = 5
 export const transportVersionMin = 5
-/** No frame of the handshake is longer, in bytes: a node may name an index for each of 1,024 groups. */
+/** The largest handshake frame. A node's hello may contain an index for each of 1,024 groups. */
 export const helloBytesMax = 16 * 1024
 
 /**
- * Dialled from: `peer`, a node that sends raft messages; `link`, a client of the cluster; `heartbeat`, a server that a
- * monitor watches. Dialled to: `node` and `monitor`.
+ * Dialling roles: `peer` (a node that sends Raft messages), `link` (a client of the cluster) and `heartbeat`
+ * (a server that a monitor watches). Accepting roles: `node` and `monitor`.
  */
 export type Role = 'peer' | 'link' | 'node' | 'heartbeat' | 'monitor'
 
 const role: Codec<Role> = word<Role>({ peer: 1, link: 2, node: 3, heartbeat: 4, monitor: 5 })
 
-/** The roles of state nodes; the others have neither a node id nor settings of the cluster. */
+/** Whether this is a state node's role. Other roles have no node id or cluster settings. */
 const isNode = (role: Role): boolean => role === 'peer' || role === 'node'
 
-/** The first frame of a side. */
+/** The first frame that each side sends. */
 export interface GreetingBody {
   readonly hasSecret: boolean
 }
 
 export interface Hello {
   readonly role: Role
-  /** As cluster-id.ts says. Empty where it is not known: on a new link client, on a server that sends heartbeats, on a monitor. */
+  /** See cluster-id.ts. Empty if unknown: on a new link client, a heartbeat sender or a monitor. */
   readonly clusterId: string
-  /** ≥ 1; 0 on what is no state node. */
+  /** At least 1 for a state node, and 0 for any other process. */
   readonly nodeId: number
-  /** Chosen at random by each start of a process: it distinguishes a restart from a second process with the same id. */
+  /** Random for each run of a process. It distinguishes a restart from a second process with the same id. */
   readonly instance: string
-  /** Hash of the settings that all nodes must share (`settingsHash`); empty on what is no state node. */
+  /** Hash of the settings that all nodes must share (`settingsHash`). Empty unless this is a state node. */
   readonly settingsHash: string
-  /** Of the node's data folder; absent on what is no state node. */
+  /** The id of the node's data folder. Only state nodes have one. */
   readonly incarnation?: string
-  /** Of the server that sends heartbeats; absent in every other role. */
+  /** The id of the server. Only present in the `heartbeat` role. */
   readonly serverId?: string
-  /** Of a link client or a monitor: `server:NAME`, `monitor:NAME` or `tool:NAME`. */
+  /** The identity of a link client or a monitor: `server:NAME`, `monitor:NAME` or `tool:NAME`. */
   readonly principal?: string
   /**
-   * By group: the index of the applied entry as of which the node's own record has this folder as a member, or 0.
-   * Absent on what is no state node.
+   * For each group, the node's applied index if its own record lists this folder as a member, otherwise 0.
+   * Only state nodes send it.
    */
   readonly memberAsOf?: readonly number[]
-  /** Numbers of the features that the build knows, of state nodes and link clients. Absent: none. */
+  /** The feature numbers that a state node's or link client's version knows. Absent means none. */
   readonly features?: readonly number[]
 }
 
@@ -82,13 +84,13 @@ export function principalOf({ role, nodeId, serverId = '', principal = '' }: Hel
   return role === 'heartbeat' ? `server:${serverId}` : principal
 }
 
-/** What the principal of these roles begins with. */
+/** The required prefix of the principal for each role. */
 const principalKinds: Readonly<Partial<Record<Role, RegExp>>> = {
   link: /^(server|monitor|tool):/,
   monitor: /^monitor:/,
 }
 
-/** A hello of this version for a role that is no state node's; `known` has what else is known. */
+/** Builds a hello for a process that is not a state node. */
 export function helloWithoutNode(role: Role, known: Pick<Hello, 'instance'> & Partial<Hello>): Hello {
   return {
     role,
@@ -107,11 +109,11 @@ type RefusalCode =
   | 'wrong_settings'
   | 'wrong_node'
   | 'duplicate_node_id'
-  /** Another data folder than the members' record names. */
+  /** The node's data folder differs from the one in the membership record. */
   | 'wrong_incarnation'
-  /** So it seems, but the record may be older than what the log says. */
+  /** The folder seems to differ, but the record may be outdated because the log is still being replayed. */
   | 'not_replayed'
-  /** An older state of the folder than one that has made promises. */
+  /** The accepting side has reached its connection limit. */
   | 'too_many_connections'
   /** No proof of the cluster secret. */
   | 'wrong_secret'
@@ -139,7 +141,7 @@ export function encodeGreeting(nonce: Uint8Array, hasSecret: boolean): Uint8Arra
   return packTuple([magic, transportVersionMin, transportVersion, nonce, hasSecret])
 }
 
-/** The other side's greeting, or the refusal where this version cannot read it. Throws `malformed`. */
+/** Decodes the other side's greeting, or returns a refusal if it is incompatible. Throws `malformed`. */
 export function decodeGreeting(body: Uint8Array): GreetingBody | Refusal {
   const values = unpackTuple(body)
   if (values[0] !== magic) return { code: 'wrong_protocol', reason: 'this is not a martillo node' }
@@ -186,7 +188,7 @@ export function decodeHello(body: Uint8Array): Hello {
   return hello
 }
 
-/** What to expect of the other side beyond one's own hello. */
+/** Requirements on the other side, in addition to those that follow from this side's own hello. */
 export interface Expected {
   readonly roles: readonly Role[]
   /** The node that was dialled, where it is known. */

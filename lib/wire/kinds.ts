@@ -1,21 +1,24 @@
 /**
- * The kinds of frames, one table for everything that travels between our processes. Invariant: a number, once
- * released, keeps its meaning for ever; 0 is never used. Frames of other kinds are of a newer version, and are skipped.
+ * The kinds of all frames sent between Martillo's processes.
+ *
+ * A released number keeps its meaning forever, and 0 is never used. Frames of an unknown kind come from a
+ * newer version and are skipped.
+ *
  * Source: docs/reference/spec.md COMPAT6.
  */
 
 export const frameKinds = {
   /** The first frame of each side. */
   greeting: 1,
-  /** Why the other side is not talked to; the last frame of a refused connection. */
+  /** The reason for refusing a connection. It is the last frame on that connection. */
   refusal: 2,
   /** A sign of life, sent when nothing else was. */
   ping: 3,
-  /** From a server to a monitor: it stops as planned. */
+  /** From a server to a monitor: announces a planned stop. */
   farewell: 4,
-  /** That the dialler has the cluster secret. */
+  /** The dialler's proof of the cluster secret. */
   proof: 5,
-  /** Who speaks, with its proof. */
+  /** The sender's identity, with a proof of the secret. */
   hello: 6,
 
   raft: 16,
@@ -28,11 +31,11 @@ export const frameKinds = {
   snapshotDone: 21,
   /** From either side. */
   snapshotAbort: 22,
-  /** What the sender's state of a group hashes to as of an index. */
+  /** The sender's state hash for a group at an index. */
   stateHash: 23,
-  /** The receiver's incarnation, which the sender will not forget any more. */
+  /** Confirms that the sender has durably recorded the receiver's incarnation. */
   acquainted: 24,
-  /** The sender's clocks, and house time as it knows it. */
+  /** The sender's clocks and its view of cluster time. */
   clocks: 25,
   /** From the sender: a question about what the receiver has already; it waits for the answer. */
   snapshotQuestion: 26,
@@ -51,7 +54,7 @@ export const frameKinds = {
   /** Who leads a group, as the state node knows it. */
   linkLeader: 37,
 
-  /** From a server to a monitor: it lives, with its load. */
+  /** From a server to a monitor: a sign of life, with the server's load. */
   heartbeat: 48,
 } as const
 

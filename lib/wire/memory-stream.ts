@@ -1,9 +1,10 @@
 /**
- * Byte streams in one process, for tests and the simulator.
+ * In-process byte streams for tests and the simulator.
  *
- * They are in order and reliable until they break, as TCP is; the owner of the wires decides the delays.
- * Invariant: no timers and no randomness of its own; what arrives was copied, so both ends share no bytes; what was
- * written before an orderly end arrives before it. Source: docs/reference/spec.md PEER8, PEER15.
+ * Like TCP, they are ordered and reliable until they break. They use no timers or randomness: the `carry`
+ * option decides all delays. Data is copied, so the two ends share no memory.
+ *
+ * Source: docs/reference/spec.md PEER8, PEER15.
  */
 import { TransportError } from './errors.ts'
 import {
@@ -18,11 +19,11 @@ import {
 
 export interface MemoryWiresOptions {
   /**
-   * Carries one step from one process to another; calls `arrive` once, when the step is over, or never (the
-   * network is cut and neither side notices). Steps of one stream arrive in order whatever the order of the calls.
+   * Simulates one network hop. Call `arrive` once when it completes, or never, for a silent partition. A
+   * stream's data arrives in order whatever the order of the calls.
    */
   readonly carry: (hop: { readonly from: string; readonly to: string }, arrive: () => void) => void
-  /** What every process knows of every other. Default: no secret, no certificates. */
+  /** The credentials of every stream. Default: no secret and no certificates. */
   readonly trust?: Trust
 }
 
@@ -122,7 +123,7 @@ class MemoryStream implements ByteStream {
   #handlers: StreamHandlers | undefined
   /** In flight to the other side. */
   readonly #steps: Step[] = []
-  /** Arrived here and not handed out. */
+  /** Arrived but not yet delivered to the handlers. */
   readonly #arrived: Step[] = []
   #pendingBytes = 0
   #paused = false
@@ -177,7 +178,7 @@ class MemoryStream implements ByteStream {
     this.#finish(undefined)
   }
 
-  /** Nothing more comes or goes. */
+  /** Closes this end with a connection reset error. */
   reset(): void {
     if (!this.#over) this.#finish(new TransportError('closed', `the connection to ${this.remote} was reset`))
   }

@@ -1,17 +1,18 @@
 /**
- * Bounds the connections that have not ended their handshake, per address and in all.
+ * Limits the connections that are still in their handshake, per address and in total.
  *
- * Beyond a bound the oldest one ends (of that address, or of all), not the new one: so strangers cannot keep others
- * out by holding connections open, because a handshake of ours takes milliseconds and a stranger's place is lost as
- * soon as more come. Left to others: the deadline of each (connection.ts, tcp.ts).
- * Invariant: never more than `inAllMax`, nor `perAddressMax` of one address. Source: docs/reference/spec.md PEER21.
+ * At a limit the oldest connection is closed, not the new one. An anonymous client therefore cannot lock
+ * others out by holding connections open: a real handshake takes milliseconds, and an idle one is displaced
+ * as more arrive.
+ *
+ * Source: docs/reference/spec.md PEER21.
  */
 export interface NewcomerLimits {
   readonly inAllMax: number
   readonly perAddressMax: number
 }
 
-/** Room for all nodes and servers of a large cluster that dial at once, from one machine or from many. */
+/** Enough for all nodes and servers of a large cluster to dial concurrently, even from one machine. */
 export const newcomerLimits: NewcomerLimits = { inAllMax: 512, perAddressMax: 256 }
 
 interface Newcomer {
@@ -34,8 +35,8 @@ export class Newcomers {
   }
 
   /**
-   * `remote`: its `host:port`. `end` is called at most once, when its place is taken by another. The answer frees the
-   * place, however often it is called.
+   * Registers a connection from `remote` (`host:port`). `end` is called if a newer one displaces it. Returns
+   * an idempotent function that frees the slot.
    */
   add(remote: string, end: () => void): () => void {
     const host = remote.replace(/:\d+$/, '')

@@ -1,12 +1,13 @@
 /**
- * The cluster secret, and the proofs of it that both sides of a handshake give.
+ * The cluster secret, and the proofs of it that both sides give in a handshake.
  *
  *     proof = HMAC-SHA256(secret, label ‖ 0 ‖ length ‖ dialler's greeting ‖ length ‖ acceptor's greeting ‖ hello)
  *
- * The greetings hold fresh random bytes of both sides and the versions, so a recorded proof is worth nothing; the label
- * names who proves what, so a proof cannot be sent back. Left to others: when each is sent (greeting.ts).
- * Invariant: the secret itself never travels, and proofs are compared in constant time. Source: RFC 2104; docs/reference/spec.md
- * PEER18, PEER19.
+ * The greetings contain the versions and fresh nonces from both sides, so a recorded proof cannot be
+ * replayed. The label names the sender and the step, so a proof cannot be reflected. The secret itself is
+ * never sent, and proofs are compared in constant time.
+ *
+ * Source: RFC 2104; docs/reference/spec.md PEER18, PEER19.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 
@@ -18,10 +19,10 @@ export const secretsMax = 2
 export const nonceBytes = 32
 export const proofBytes = 32
 
-/** Who proves what. A proof of one kind is never good as another. */
+/** Names the sender and the step. A proof with one label is never valid for another. */
 export type ProofLabel = 'dialler proof' | 'acceptor hello' | 'dialler hello'
 
-/** The first frames of both sides, as they travelled. */
+/** The first frames of both sides, exactly as they were sent. */
 export interface Greetings {
   readonly dialler: Uint8Array
   readonly acceptor: Uint8Array
@@ -33,8 +34,8 @@ export function newSecretText(): string {
 }
 
 /**
- * One or two secrets, separated by commas or line ends: the first is used, both are accepted. Throws a RangeError
- * that says what is wrong and repeats nothing of the text.
+ * Parses one or two secrets, separated by commas or newlines. The first is used and both are accepted. Throws
+ * a RangeError whose message never quotes the text.
  */
 export function parseSecrets(text: string): readonly ClusterSecret[] {
   const words = text
@@ -76,7 +77,7 @@ export function isProof(shown: Uint8Array, expected: Uint8Array): boolean {
   return shown.length === expected.length && timingSafeEqual(shown, expected)
 }
 
-/** A token for people and tools, made from the secret, which it does not give away. `purpose`: what it opens. */
+/** Derives an access token for one `purpose`. The token does not reveal the secret. */
 export function tokenOfSecret(secret: ClusterSecret, purpose: string): string {
   return createHmac('sha256', secret).update(`martillo token ${purpose}\0`).digest('base64url')
 }

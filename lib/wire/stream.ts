@@ -1,8 +1,8 @@
 /**
- * The port under all connections: an ordered, reliable stream of bytes, as TCP gives it.
+ * The interface below all connections: an ordered, reliable byte stream, and ways to dial and listen for one.
  *
- * It also says how to get one: dial or listen. `tcp.ts` implements it on sockets, `memory-stream.ts` in one process.
- * Invariant: `closed` is called exactly once for a stream that was opened, and nothing is called after it.
+ * tcp.ts implements it on sockets, and memory-stream.ts within one process. `closed` is called exactly once
+ * for an opened stream, and no handler is called after it.
  */
 import type { TransportError } from './errors.ts'
 import type { ClusterSecret } from './proof.ts'
@@ -15,25 +15,25 @@ export interface Address {
 export interface StreamHandlers {
   /** Bytes in order. The stream never writes into them again: views of them may be kept. */
   data(chunk: Uint8Array): void
-  /** What was pending after a `write` has been taken over by the network. */
+  /** The bytes pending from earlier writes have been handed to the network. */
   drained(): void
-  /** The end, by either side; `fault` when it was not an orderly one. */
+  /** Either side closed the stream. `fault` is set unless the close was graceful. */
   closed(fault: Error | undefined): void
 }
 
-/** What both sides of a stream can know of each other before they speak. */
+/** The credentials with which the handshake authenticates the other side. */
 export interface Trust {
-  /** The first proves this side; any of them, the other. Empty: none is asked for. */
+  /** This side proves the first secret and accepts any of them. Empty if none is required. */
   readonly secrets: readonly ClusterSecret[]
-  /** Who the other side may say it is, by its certificate; absent where there is no TLS. */
+  /** The identities that the other side's certificate grants. Absent without TLS. */
   readonly principals?: readonly string[]
 }
 
 export interface ByteStream {
-  /** By this side. */
+  /** Whether this side dialled the connection. */
   readonly isDialled: boolean
   readonly trust: Trust
-  /** Who is there, for a log line: `127.0.0.1:4100`. */
+  /** The remote address for log lines, such as `127.0.0.1:4100`. */
   readonly remote: string
   /** Bytes written that the network has not taken over yet. */
   readonly pendingBytes: number
@@ -44,25 +44,27 @@ export interface ByteStream {
   /** Stops reading; the sender's buffers fill up, then the sender itself waits. */
   pause(): void
   resume(): void
-  /** Ends in order: pending bytes still go. */
+  /** Closes gracefully, after sending the pending bytes. */
   end(): void
-  /** Ends at once: pending bytes are dropped. */
+  /** Closes immediately and drops the pending bytes. */
   destroy(): void
 }
 
-/** Calls `done` once, later, with a stream or with why there is none. The answer gives up: `done` is not called. */
+/**
+ * Calls `done` once, asynchronously, with a stream or an error. Returns a function that cancels the attempt.
+ */
 export type Dial = (address: Address, done: (outcome: ByteStream | Error) => void) => () => void
 
 export interface StreamServer {
-  /** Where it really listens: port 0 asks for any free one. */
+  /** The address actually bound, which matters if port 0 was requested. */
   readonly address: Address
   /** Stops listening. Streams that were accepted live on. */
   close(): Promise<void>
 }
 
 /**
- * Rejects with `connect_failed` when the address cannot be listened on. `refused` learns of connections that
- * did not become a stream, because of what the other side showed or did not show.
+ * Rejects with `connect_failed` if the address cannot be listened on. `refused` is called for connections
+ * that fail before they become a stream, such as in the TLS handshake.
  */
 export type Listen = (
   address: Address,

@@ -1,10 +1,11 @@
 /**
- * Byte streams over TCP, plain or with mutual TLS.
+ * Byte streams over TCP, plain or with mutual TLS. Nagle's algorithm is off and keep-alive is on.
  *
- * This is the one file that names `node:net` and `node:tls`. Small writes leave at once (no Nagle), and the kernel
- * probes idle connections. Invariants: with TLS, both sides show a certificate of the given authority, or no byte of
- * ours is exchanged; there is no fallback to plain TCP. An address that other machines reach is listened on with TLS
- * or with a cluster secret, or not at all. Source: RFC 8446; docs/reference/spec.md PEER11, PEER20 to PEER22.
+ * With TLS, no data is exchanged unless both sides present a certificate from the given CA, and there is no
+ * fallback to plain TCP. Listening on an address that other machines can reach requires TLS or a cluster
+ * secret.
+ *
+ * Source: RFC 8446; docs/reference/spec.md PEER11, PEER20 to PEER22.
  */
 import { createServer, connect as netConnect, type Server, type Socket } from 'node:net'
 import { createServer as createTlsServer, type TLSSocket, connect as tlsConnect } from 'node:tls'
@@ -33,11 +34,11 @@ export interface TlsIdentity {
   readonly serverName?: string
 }
 
-/** Both are read for each new connection, so that they can change while a process runs; TLS never begins or ends. */
+/** Both fields are read for each new connection, so they can be rotated. TLS cannot be turned on or off. */
 export interface TcpOptions {
   /** Absent: plain TCP. */
   readonly tls?: TlsIdentity | undefined
-  /** What every process of the cluster knows; the first is used, each is accepted. Absent: none is asked for. */
+  /** The cluster secrets. The first is used and all are accepted. If absent, none is required. */
   readonly secrets?: readonly ClusterSecret[] | undefined
 }
 
@@ -175,7 +176,7 @@ export function tcpListen(options: TcpOptions = {}): Listen {
   }
 }
 
-/** Connections whose TLS handshake has not ended have the bound of newcomers. */
+/** Creates the TLS server. Connections still in the TLS handshake are limited by `Newcomers`. */
 function tlsServer(
   options: TcpOptions,
   first: TlsIdentity,
@@ -183,7 +184,7 @@ function tlsServer(
   refused: ((cause: TransportError) => void) | undefined,
 ): Server {
   const newcomers = new Newcomers()
-  /** By the other side's address and port: the secure socket has them too. */
+  /** Keyed by remote address and port, which the raw and the secure socket have in common. */
   const shaking = new Map<string, () => void>()
   const contextOf = ({ cert, key, ca }: TlsIdentity) => ({ cert, key, ca, minVersion: 'TLSv1.3' }) as const
   const mutual = { requestCert: true, rejectUnauthorized: true, handshakeTimeout: tlsHandshakeMsMax }
@@ -191,7 +192,7 @@ function tlsServer(
   let inUse = first
   return server
     .prependListener('connection', () => {
-      // Before Node's own listener, which begins the handshake with what is set then.
+      // Runs before Node's own listener, which starts the handshake with the context that is set by then.
       const { tls = inUse } = options
       if (tls !== inUse) server.setSecureContext(contextOf(tls))
       inUse = tls
@@ -210,7 +211,8 @@ function tlsServer(
       take(socket)
     })
     .on('tlsClientError', (cause: NodeJS.ErrnoException, socket) => {
-      // A certificate that does not hold ends the socket without an error of its own. Node gives its code.
+      // An invalid certificate closes the socket without a specific error. Its code is in
+      // `authorizationError`.
       const { authorizationError } = socket as { readonly authorizationError?: unknown }
       const code = typeof authorizationError === 'string' ? authorizationError : cause.code
       // A probe that connects and closes has shown nothing that could be refused.
@@ -218,12 +220,12 @@ function tlsServer(
     })
 }
 
-/** Whether strangers are kept out of connections with these options. */
+/** Whether these options authenticate connections. */
 export function isProtected({ tls, secrets = [] }: TcpOptions): boolean {
   return tls !== undefined || secrets.length > 0
 }
 
-/** Throws TransportError `unprotected`, with what to do, where the address may not be listened on. */
+/** Throws TransportError `unprotected`, with advice, for a non-loopback address without authentication. */
 export function refuseUnprotected(address: Address, options: TcpOptions): void {
   if (isProtected(options) || isLoopback(address.host)) return
   throw new TransportError(
@@ -263,7 +265,7 @@ async function listening(server: Server, address: Address) {
   }
 }
 
-/** Not known any more of a socket that has ended. */
+/** A socket that has closed no longer knows its remote address. */
 function remoteOf({ remoteAddress, remotePort = 0 }: Socket): string {
   return remoteAddress === undefined
     ? 'an unknown address'
@@ -273,7 +275,7 @@ function remoteOf({ remoteAddress, remotePort = 0 }: Socket): string {
 const strangeCertificate = "its certificate is not signed by the cluster's CA"
 const notTls = 'it does not speak TLS'
 
-/** What TLS finds wrong with the other side, by OpenSSL's and Node's codes. */
+/** Readable descriptions of OpenSSL's and Node's TLS error codes. */
 const tlsFaults: Readonly<Record<string, string>> = {
   ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE: 'it presented no certificate',
   ERR_SSL_WRONG_VERSION_NUMBER: notTls,
@@ -299,7 +301,7 @@ function untrusted(remote: string, cause?: Error): TransportError {
   return new TransportError('untrusted', `${remote}: ${what} (${code || message})`, { cause })
 }
 
-/** TLS knows names only: an IP address is verified against the certificate without being sent. */
+/** SNI allows only host names. An IP address is verified against the certificate without being sent. */
 function servername(name: string): { servername?: string } {
   return /^[\d.]+$|:/.test(name) ? {} : { servername: name }
 }

@@ -1,20 +1,20 @@
 /**
- * Time and chance for the code that talks to other processes.
+ * The clock and randomness for code that talks to other processes.
  *
- * They are passed in, so that the same code runs on real sockets and in the simulator's virtual time. Invariant: in
- * `lib/wire/`, `state-cluster/peers` and `state-cluster/link` only `systemTiming` reads a clock, sets a timer or draws a
- * random number.
+ * They are injected so that the same code runs on real sockets and in the simulator's virtual time. In
+ * `lib/wire/`, `state-cluster/peers` and `state-cluster/link`, only `systemTiming` may read a clock, set a
+ * timer or generate random numbers directly.
  */
 import { randomBytes } from 'node:crypto'
 import { type Clock, systemClock } from '../runtime/clock.ts'
 
 export interface Timing {
   readonly clock: Clock
-  /** Calls once, after this turn of the event loop: what was gathered leaves then. */
+  /** Calls `run` once after the current event-loop iteration ("turn"). Used to flush batched work. */
   readonly afterTurn: (run: () => void) => void
-  /** A number from 0 (included) to 1 (excluded). Spreads reconnects; never decides anything. */
+  /** A random number in [0, 1), for jitter and load spreading. Correctness never depends on it. */
   readonly random: () => number
-  /** So many fresh bytes that nobody can foresee. */
+  /** Returns cryptographically secure random bytes. */
   readonly randomBytes: (length: number) => Uint8Array
 }
 

@@ -1,8 +1,9 @@
 /**
- * MessagePack arrays, the form of everything structured that travels.
+ * Encodes and decodes the MessagePack arrays in which all structured data is sent.
  *
- * Invariant: `unpackTuple` returns an array of plain values or throws `malformed`; no records and no extension objects
- * reach the callers, which check every field by a codec. Source: docs/reference/spec.md PEER7.
+ * `unpackTuple` returns an array or throws `malformed`. Callers validate every field with a codec.
+ *
+ * Source: docs/reference/spec.md PEER7.
  */
 import { Packr } from 'msgpackr'
 import { type Codec, CodecError } from './codec.ts'
@@ -10,7 +11,7 @@ import { TransportError } from './errors.ts'
 
 const packr = new Packr({ useRecords: false, moreTypes: false, int64AsType: 'number' })
 
-/** Fresh bytes: they may be kept and are not written into again. */
+/** The returned bytes are never overwritten, so they may be kept. */
 export function packTuple(values: readonly unknown[]): Uint8Array {
   return packr.pack(values)
 }
