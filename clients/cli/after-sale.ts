@@ -9,7 +9,7 @@ import type { SaleOrderBody } from '../../protocol/after-sale.ts'
 import { formatAmount } from '../core/index.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { facts, momentText, plain, table } from './text.ts'
+import { bidderText, facts, momentText, plain, table } from './text.ts'
 
 interface OrdersOptions extends TargetOptions {
   readonly buyer?: string
@@ -54,17 +54,21 @@ export function registerAfterSaleVerbs(program: Command, io: Io): void {
     })
 }
 
+function buyerText({ buyerId, buyerName }: Pick<SaleOrderBody, 'buyerId' | 'buyerName'>): string {
+  return bidderText({ bidderId: plain(buyerId), ...(buyerName !== undefined && { name: buyerName }) })
+}
+
 async function showOrder(target: Target, id: string, io: Io): Promise<void> {
   const order = await target.http(await target.requireManagingToken()).saleOrder(id)
   if (target.isJson) return printJson(io, order)
-  const { auctionId, buyerId, currency, path, reason, state, total, trackingNumber } = order
+  const { auctionId, currency, path, reason, state, total, trackingNumber } = order
   printLine(
     io,
     facts([
       ['order', plain(order.id)],
       ['state', state],
       ['auction', plain(auctionId)],
-      ['buyer', plain(buyerId)],
+      ['buyer', buyerText(order)],
       ['total', formatAmount(total, currency)],
       ...(trackingNumber === undefined ? [] : [['tracking', plain(trackingNumber)] as const]),
       ...(reason === undefined ? [] : [['reason', plain(reason)] as const]),
@@ -81,11 +85,11 @@ async function listOrders(target: Target, { auction, buyer, seller }: OrdersOpti
     ...(auction !== undefined && { auction }),
   })
   if (target.isJson) return printJson(io, { orders })
-  const cells = ({ auctionId, buyerId, currency, id, state, total }: SaleOrderBody): string[] => [
+  const cells = ({ auctionId, currency, id, state, total, ...buyer }: SaleOrderBody): string[] => [
     plain(id),
     state,
     formatAmount(total, currency),
-    plain(buyerId),
+    buyerText(buyer),
     plain(auctionId),
   ]
   const columns = ['order', 'state', 'total', 'buyer', 'auction'].map((title) => ({ title }))

@@ -10,7 +10,7 @@ import type { BlocksBody } from '../../protocol/sale-answers.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { clip, momentText, plain, table } from './text.ts'
+import { bidderText, clip, momentText, plain, table } from './text.ts'
 
 interface BlockOptions extends TargetOptions {
   readonly reason?: string
@@ -60,8 +60,8 @@ async function listBlocked(target: Target, io: Io): Promise<void> {
       io,
       table(
         [{ title: 'BIDDER' }, { title: 'SINCE' }, { title: 'WHY' }],
-        blocked.map(({ bidderId, reason, since }) => [
-          bidderId,
+        blocked.map(({ reason, since, ...bidder }) => [
+          bidderText(bidder),
           momentText(since),
           clip(plain(reason ?? '-'), 80),
         ]),

@@ -9,6 +9,7 @@ import { tokenTtlSecondsMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/server-frames.ts'
 import { buyerDataOf } from '../core/audit.ts'
 import { registerBlockVerbs } from './block.ts'
+import { registerErasureVerbs } from './erasures.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { signInLink } from './sign-in-link.ts'
@@ -51,14 +52,14 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
   withTargetOptions(
     buyer
       .command('remove <id>')
-      .description("delete a buyer's name, interests and webhook; the bids remain")
+      .description(
+        "erase a buyer's personal data; the bids remain, and the contact details while a purchase is unpaid",
+      )
       .addHelpText('after', '\nExample:\n  $ martillo buyer remove abcdefghijklmnopqrst'),
   ).action((id: string, options: TargetOptions) => removeBuyer(new Target(options, io), id, io))
 
   withTargetOptions(
-    buyer
-      .command('export <id>')
-      .description('print the personal data and private events of a buyer, as JSON'),
+    buyer.command('export <id>').description('print everything that is stored about a buyer, as JSON'),
   )
     .addHelpText('after', '\nExample:\n  $ martillo buyer export abcdefghijklmnopqrst > ada.json')
     .action(async (id: string, options: TargetOptions) => {
@@ -66,6 +67,7 @@ export function registerBuyerVerbs(program: Command, io: Io): void {
       printJson(io, await buyerDataOf(target.http(await target.requireManagingToken()), id))
     })
 
+  registerErasureVerbs(buyer, io)
   registerBlockVerbs(buyer, io)
 
   withTargetOptions(

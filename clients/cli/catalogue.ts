@@ -6,13 +6,18 @@
  */
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { lotOfId } from '../../protocol/lots.ts'
+import type { PurchaseBody } from '../../protocol/sale-answers.ts'
+import { buyerColumns } from '../core/catalogue/columns.ts'
 import { cellsOf } from '../core/catalogue/lot-cells.ts'
 import { resultColumns, termColumns } from '../core/catalogue/read.ts'
 import { amountText } from '../core/index.ts'
 import { csvField } from '../reports/index.ts'
 
-/** The lots of a sale as CSV, with their results so far. */
-export function catalogueText(lots: readonly AuctionView[]): string {
+/** The lots of a sale as CSV, with their results so far. `winners` has the purchases by lot number. */
+export function catalogueText(
+  lots: readonly AuctionView[],
+  winners: ReadonlyMap<string, PurchaseBody> = new Map(),
+): string {
   const cells = lots.map(cellsOf)
   const names = [...new Set(cells.flatMap((one) => Object.keys(one)))].filter(
     (name) => !termColumns.includes(name),
@@ -21,8 +26,10 @@ export function catalogueText(lots: readonly AuctionView[]): string {
   const rows = lots.map((lot, at) => {
     const units = (amount: number | null | undefined): string =>
       amount === null || amount === undefined ? '' : amountText(amount, lot.currency)
+    const number = lotOfId(lot.id)?.number ?? lot.id
+    const { name: buyerName = '', paddle = '' } = winners.get(number) ?? {}
     return [
-      lotOfId(lot.id)?.number ?? lot.id,
+      number,
       lot.title,
       units(lot.openingBid),
       units(lot.buyNow),
@@ -32,6 +39,8 @@ export function catalogueText(lots: readonly AuctionView[]): string {
       lot.status,
       units(lot.hammerPrice),
       lot.winner ?? '',
+      String(paddle),
+      buyerName,
     ]
   })
   const heading = [
@@ -43,6 +52,7 @@ export function catalogueText(lots: readonly AuctionView[]): string {
     'tags',
     ...names,
     ...resultColumns,
+    ...buyerColumns,
   ]
   return [heading, ...rows].map((row) => row.map(csvField).join(',')).join('\n')
 }

@@ -11,7 +11,7 @@ import { formatAmount } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { facts, momentText, plain, table } from './text.ts'
+import { bidderText, facts, momentText, plain, table } from './text.ts'
 import { readAmount, readInteger, readSaleId } from './values.ts'
 
 interface DepositOptions extends TargetOptions {
@@ -31,10 +31,12 @@ export function readDepositTerms(text: string, currency: string): NonNullable<Sa
 
 /** The staff see open bids at their current prices, because a bidder's maximums are hidden from them. */
 export function paddleText(currency: string, reader: 'staff' | 'bidder'): (paddle: PaddleBody) => string {
-  return ({ bidderId, deposit, exposure, limit, paddle, status, won }) =>
+  return ({ deposit, email, exposure, limit, paddle, phone, status, won, ...bidder }) =>
     facts([
       ['paddle', String(paddle)],
-      ['bidder', bidderId],
+      ['bidder', bidderText(bidder)],
+      ...(email === undefined ? [] : [['email', plain(email)] as const]),
+      ...(phone === undefined ? [] : [['phone', plain(phone)] as const]),
       ['status', status],
       [reader === 'staff' ? 'may owe at current prices' : 'may owe', formatAmount(exposure, currency)],
       ['of which won', formatAmount(won, currency)],
@@ -109,8 +111,8 @@ async function listDeposits(target: Target, id: string, io: Io): Promise<void> {
           { title: 'WHAT' },
           { title: 'REFERENCE' },
         ],
-        deposits.map(({ amount, at, bidderId, kind, paddle, reference }) => [
-          ...[momentText(at), String(paddle), bidderId, formatAmount(amount, currency)],
+        deposits.map(({ amount, at, kind, paddle, reference, ...bidder }) => [
+          ...[momentText(at), String(paddle), bidderText(bidder), formatAmount(amount, currency)],
           ...[kind, plain(reference)],
         ]),
       ),

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { PurchaseBody } from '../../protocol/sale-answers.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { readCatalogue } from '../core/catalogue/read.ts'
 import { catalogueText } from './catalogue.ts'
@@ -56,6 +57,21 @@ describe('a catalogue', () => {
     expect(readCatalogue('lot,title,opening', 'c.csv', plan).faults).toEqual(['c.csv: no lots'])
   })
 
+  it("an exported buyer's name stays text, and is not published by an import", () => {
+    const lot = {
+      id: 'sale:1',
+      title: 'Clock',
+      openingBid: 100,
+      currency: 'EUR',
+      tags: [],
+      item: { name: 'Big Ben' },
+    }
+    const winners = new Map([['1', { paddle: 7, name: '=1+1' } as PurchaseBody]])
+    const written = catalogueText([lot as unknown as AuctionView], winners)
+    expect(written).toMatch(/,winner,paddle,name\n.*,7,'=1\+1$/)
+    expect(readCatalogue(written, 'c.csv', plan).lots[0]?.item).toEqual({ name: 'Big Ben' })
+  })
+
   it('CLI41 is written without formulas, and read again as it was', () => {
     const titles = ['=HYPERLINK("http://x")', '-5 °C', "'=1", "' @x", "'90s clock", 'A, "B"', '+1']
     const lots = titles.map((title, at) => ({
@@ -82,7 +98,7 @@ describe('a catalogue', () => {
     expect(lots.map(({ lotFee }) => lotFee)).toEqual([250, undefined])
     const views = lots.map((one) => ({ ...one, id: `sale:${one.lot}`, item: null, status: 'open' }))
     const written = catalogueText(views as unknown as AuctionView[])
-    expect(written.split('\n')[0]).toBe('lot,title,opening,buynow,fee,tags,status,hammer,winner')
+    expect(written.split('\n')[0]).toBe('lot,title,opening,buynow,fee,tags,status,hammer,winner,paddle,name')
     expect(readCatalogue(written, 'c.csv', plan).lots.map(({ lotFee }) => lotFee)).toEqual([250, undefined])
   })
 
@@ -258,9 +274,9 @@ describe('sale and lot', () => {
     const exported = (await martillo('sale', 'export', id)).stdout
     expect(exported).toBe(
       [
-        'lot,title,opening,buynow,tags,wood,status,hammer,winner',
-        '1,Another,20.50,,,,scheduled,,',
-        '2,"A clock, tall",10.00,,,oak,sold,30.00,bidder-1',
+        'lot,title,opening,buynow,tags,wood,status,hammer,winner,paddle,name',
+        '1,Another,20.50,,,,scheduled,,,,',
+        '2,"A clock, tall",10.00,,,oak,sold,30.00,bidder-1,1,',
         '',
       ].join('\n'),
     )

@@ -11,9 +11,10 @@ import type { AuctionView } from '../../protocol/auction-view.ts'
 import { billOf, type PremiumBand, taxBases } from '../../protocol/charges.ts'
 import { paddleStatuses } from '../../protocol/http-bodies.ts'
 import type { RequestId, SaleId, SubjectId } from '../../protocol/ids.ts'
+import { paddleNumberMax } from '../../protocol/limits.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { digitsOf } from '../../protocol/money.ts'
-import type { PurchaseBody, SaleBody } from '../../protocol/sale-answers.ts'
+import type { SaleBody } from '../../protocol/sale-answers.ts'
 import { type LotPlan, readCatalogue } from '../core/catalogue/read.ts'
 import { formatAmount, type HouseHttp } from '../core/index.ts'
 import { collect } from './buyer.ts'
@@ -23,6 +24,7 @@ import { paddleText, readDepositTerms, registerDepositVerbs } from './deposit.ts
 import { usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { ProgressLine } from './progress-line.ts'
+import { readWinners, registerSalePeopleVerbs } from './sale-people.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { auctionText, clip, durationText, facts, plain, statusText, table } from './text.ts'
 import { readTextFile } from './text-file.ts'
@@ -55,6 +57,7 @@ interface ImportOptions extends TargetOptions {
 
 interface AdmitOptions extends TargetOptions {
   readonly status: string
+  readonly number?: string
   readonly limit?: string
   readonly reason?: string
 }
@@ -151,7 +154,7 @@ export function registerSaleVerbs(program: Command, io: Io): void {
   registerCatalogues(sale, io)
   registerPaddles(sale, io)
   registerDepositVerbs(sale, io)
-  registerPurchases(sale, io)
+  registerSalePeopleVerbs(sale, io)
   registerLotVerbs(program, io)
 }
 
@@ -281,12 +284,22 @@ function registerCatalogues(sale: Command, io: Io): void {
     )
     .action(importCatalogue(io))
   withTargetOptions(
-    sale.command('export <id>').description('print the lots with their results, as CSV'),
+    sale
+      .command('export <id>')
+      .description(
+        'print the lots with their results as CSV; staff also get the paddle and name of each buyer',
+      ),
   ).action(async (id: string, options: TargetOptions) => {
     const target = new Target(options, io)
-    const lots = await lotsOf(target.http(target.givenToken), readSaleId(id))
-    if (target.isJson) for (const lot of lots) printJson(io, lot)
-    else printLine(io, catalogueText(lots))
+    const saleId = readSaleId(id)
+    const lots = await lotsOf(target.http(target.givenToken), saleId)
+    const winners = await readWinners(target, saleId, io)
+    if (!target.isJson) printLine(io, catalogueText(lots, winners))
+    else
+      for (const lot of lots) {
+        const { name, paddle } = winners.get(lotOfId(lot.id)?.number ?? '') ?? {}
+        printJson(io, { ...lot, paddle, name })
+      }
   })
 }
 
@@ -331,53 +344,6 @@ function importCatalogue(io: Io) {
   }
 }
 
-interface PurchaseOptions extends TargetOptions {
-  readonly paddle?: string
-}
-
-function purchasesText(purchases: readonly PurchaseBody[], currency: string): string {
-  const columns = ['hammerPrice', 'premium', 'tax', 'fee', 'total'] as const
-  const money = (amount: number): string => formatAmount(amount, currency)
-  const sums = columns.map((column) => money(purchases.reduce((sum, one) => sum + one[column], 0)))
-  const rows = purchases.map((one) => [
-    one.lot,
-    String(one.paddle),
-    one.bidderId,
-    ...columns.map((column) => money(one[column])),
-  ])
-  const amounts = ['HAMMER', 'PREMIUM', 'TAX', 'FEE', 'TOTAL'].map((title) => ({ title, isRight: true }))
-  return table(
-    [{ title: 'LOT', isRight: true }, { title: 'PADDLE', isRight: true }, { title: 'BIDDER' }, ...amounts],
-    [...rows, ['', '', 'together', ...sums]],
-  )
-}
-
-function registerPurchases(sale: Command, io: Io): void {
-  withTargetOptions(
-    sale
-      .command('purchases <id>')
-      .description('print who bought what, and what it costs with premium, tax and fee')
-      .option('--paddle <number>', 'only the purchases of this paddle'),
-  ).action(async (id: string, options: PurchaseOptions) => {
-    const target = new Target(options, io)
-    const saleId = readSaleId(id)
-    const http = target.http(await target.requireManagingToken())
-    const { currency } = await http.sale(saleId)
-    const paddle =
-      options.paddle === undefined ? {} : { paddle: readInteger('--paddle', options.paddle, 1, 1_000_000) }
-    const purchases: PurchaseBody[] = []
-    let after: string | undefined
-    do {
-      const page = await http.purchases(saleId, { ...paddle, ...(after !== undefined && { after }) })
-      purchases.push(...page.purchases)
-      after = page.next
-    } while (after !== undefined)
-    if (target.isJson) for (const one of purchases) printJson(io, one)
-    else
-      printLine(io, purchases.length === 0 ? 'nothing has been sold yet' : purchasesText(purchases, currency))
-  })
-}
-
 function registerPaddles(sale: Command, io: Io): void {
   withTargetOptions(
     sale
@@ -385,6 +351,10 @@ function registerPaddles(sale: Command, io: Io): void {
       .description('approve, suspend or set a limit for a bidder in a sale')
       .option('--status <status>', paddleStatuses.join(', '), 'approved')
       .option('--limit <amount>', 'the most that the bidder may owe')
+      .option(
+        '--number <number>',
+        'the number printed on the paddle; default: its current number, or the next free one',
+      )
       .option('--reason <text>', 'reason, recorded in the audit log'),
   ).action(async (id: string, bidder: string, options: AdmitOptions) => {
     const target = new Target(options, io)
@@ -394,10 +364,11 @@ function registerPaddles(sale: Command, io: Io): void {
     const http = target.http(await target.requireManagingToken())
     const saleId = readSaleId(id)
     const { currency } = await http.sale(saleId)
-    const { limit, reason } = options
+    const { limit, number, reason } = options
     const decision = {
       bidderId: bidder as SubjectId,
       status,
+      ...(number !== undefined && { number: readInteger('--number', number, 1, paddleNumberMax) }),
       ...(limit !== undefined && { limit: readAmount(limit, currency) }),
       ...(reason !== undefined && { reason }),
     }

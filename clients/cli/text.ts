@@ -40,6 +40,17 @@ export function table(columns: readonly Column[], rows: readonly (readonly strin
   return [columns.map((column) => column.title), ...rows].map(line).join('\n')
 }
 
+/** The name, if the reader may see it, and the id that other commands take. */
+export function bidderText({
+  bidderId,
+  name,
+}: {
+  readonly bidderId: string
+  readonly name?: string
+}): string {
+  return name === undefined ? bidderId : `${clip(plain(name), 40)} (${bidderId})`
+}
+
 /** Facts below each other, as `name  value`. */
 export function facts(pairs: readonly (readonly [string, string])[]): string {
   const width = Math.max(...pairs.map(([name]) => name.length))

@@ -10,6 +10,8 @@ import { readPolicy, verifyCheckpoint } from '../../protocol/ledger/checkpoint.t
 import { type Entry, type OpenedEntry, openEntry, verifyEntry } from '../../protocol/ledger/entry.ts'
 import type { TreeHead } from '../../protocol/ledger/merkle.ts'
 import { type Primitives, ProofError, type Sha256 } from '../../protocol/ledger/primitives.ts'
+import type { BuyerExportBody } from '../../protocol/personal-data.ts'
+import { ProblemError } from './errors.ts'
 import type { HouseHttp } from './http.ts'
 
 const pageEntries = 200
@@ -91,9 +93,15 @@ export function* bundleOf(sha256: Sha256, { ledger, lines }: Audit): Generator<s
   yield `${writer.end()}\n`
 }
 
-/** Name, interests, webhooks and all private events of a buyer. Rejects as `HouseHttp` does. */
+/** Everything that is stored about a buyer, with all private events. Rejects as `HouseHttp` does. */
 export async function buyerDataOf(http: HouseHttp, id: string) {
-  const buyer = await http.get<BuyerDataBody>(`/buyers/${encodeURIComponent(id)}/data`)
+  const path = `/buyers/${encodeURIComponent(id)}`
+  const buyer = await http.get<BuyerExportBody>(`${path}/export`).catch((error: unknown) => {
+    // A server of release 0.3.0 has only the shorter response.
+    if (error instanceof ProblemError && error.problem.status === 404)
+      return http.get<BuyerDataBody>(`${path}/data`)
+    throw error
+  })
   const events: unknown[] = []
   for (let after = '0'; ; ) {
     const page = await http.stream(`account/${id}`, { after, limit: pageEntries })

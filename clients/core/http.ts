@@ -182,6 +182,11 @@ export class HouseHttp {
     await this.#call('DELETE', `/buyers/${encodeURIComponent(buyerId)}`)
   }
 
+  /** Erases the details that were kept to collect an unpaid purchase. For operators. */
+  async finishErasure(buyerId: SubjectId): Promise<void> {
+    await this.#call('DELETE', `/buyers/${encodeURIComponent(buyerId)}/retained-details`)
+  }
+
   /** The further webhooks of a buyer. */
   endpoints(buyerId: SubjectId): Promise<EndpointsBody> {
     return this.get(endpointPath(buyerId))

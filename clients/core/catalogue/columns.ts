@@ -16,6 +16,8 @@ import {
 
 /** Columns of results, which an exported catalogue has and a new one does not need. */
 export const resultColumns = ['status', 'hammer', 'winner'] as const
+/** An export has these after `winner`. Elsewhere in a file, the same headings are ordinary columns. */
+export const buyerColumns: readonly string[] = ['paddle', 'name']
 export const requiredColumns = ['lot', 'title', 'opening'] as const
 const secretColumns: readonly string[] = ['reserve', 'related']
 export const termColumns: readonly string[] = [
@@ -62,8 +64,18 @@ const keyOf = (heading: string): string => foldHeading(heading).replaceAll(' ', 
 export const canBeMadePublic = ({ field, reason }: Column): boolean =>
   field === 'reserve' || reason === 'private_heading' || reason === 'private_value'
 
-/** The field that a heading of a CSV file stands for. */
-export function csvFieldOf(heading: string, currency: string): string | undefined {
+/** The fields that the headings of a CSV file stand for. The buyers' names of an export are results, and so never published. */
+export function csvFieldsOf(headings: readonly string[], currency: string): (string | undefined)[] {
+  const names = headings.map((heading) => heading.toLowerCase())
+  const winnerAt = names.indexOf('winner')
+  return headings.map((heading, at) =>
+    winnerAt !== -1 && at > winnerAt && buyerColumns.includes(heading.toLowerCase())
+      ? 'winner'
+      : csvFieldOf(heading, currency),
+  )
+}
+
+function csvFieldOf(heading: string, currency: string): string | undefined {
   const name = heading.toLowerCase()
   if (termColumns.includes(name) || itemField.test(name)) return name
   return isReserveHeading(heading, currency) ? 'reserve' : undefined

@@ -12,7 +12,7 @@ import {
   type Column,
   type ColumnChoices,
   ColumnScanner,
-  csvFieldOf,
+  csvFieldsOf,
   itemFieldOf,
   requiredColumns,
   termColumns,
@@ -123,7 +123,7 @@ function scanCsv(text: string, file: string, choices: ColumnChoices): Column[] {
   if ('fault' in first.value) throw new CatalogueError(`${place}: ${first.value.fault}`)
   checkSize(file, 0, first.value.fields.length)
   const headings = readCells(first.value)
-  const fields = headings.map((heading) => csvFieldOf(heading, choices.currency))
+  const fields = csvFieldsOf(headings, choices.currency)
   const missing = requiredColumns.filter((name) => !fields.includes(name))
   if (missing.length > 0) throw new CatalogueError(`${place}: no column ${missing.join(', ')}`)
   const scanners = headings.map((heading, at) => new ColumnScanner(heading, fields[at]))

@@ -1,0 +1,52 @@
+/** `martillo buyer erasures | finish-erasure`: erasures that wait for an unpaid purchase. */
+import type { Command } from 'commander'
+import { isId, type SubjectId } from '../../protocol/ids.ts'
+import type { ErasuresBody } from '../../protocol/personal-data.ts'
+import { usageFailure } from './failure.ts'
+import { type Io, printJson, printLine } from './io.ts'
+import { Target, type TargetOptions, withTargetOptions } from './target.ts'
+import { bidderText, plain, table } from './text.ts'
+
+/** Under `martillo buyer`. */
+export function registerErasureVerbs(buyer: Command, io: Io): void {
+  withTargetOptions(
+    buyer.command('erasures').description('list removed buyers whose details remain for an unpaid purchase'),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo buyer erasures --json')
+    .action((options: TargetOptions) => listErasures(new Target(options, io), io))
+  withTargetOptions(
+    buyer
+      .command('finish-erasure <id>')
+      .description("erase a removed buyer's remaining details, once the purchases are settled"),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo buyer finish-erasure abcdefghijklmnopqrst')
+    .action(async (id: string, options: TargetOptions) => {
+      if (!isId(id)) throw usageFailure(`not a buyer id: ${id}`)
+      const target = new Target(options, io)
+      await target.http(await target.requireManagingToken()).finishErasure(id as SubjectId)
+      if (target.isJson) printJson(io, { id, finished: true })
+      else printLine(io, `no details of ${id} are kept for unpaid purchases`)
+    })
+}
+
+async function listErasures(target: Target, io: Io): Promise<void> {
+  const http = target.http(await target.requireManagingToken())
+  const erasures: ErasuresBody['erasures'][number][] = []
+  let after: SubjectId | undefined
+  do {
+    const page: ErasuresBody = await http.get('/erasures', { after })
+    erasures.push(...page.erasures)
+    after = page.next
+  } while (after !== undefined)
+  if (target.isJson) for (const one of erasures) printJson(io, one)
+  else if (erasures.length === 0) printLine(io, 'no erasure waits for a payment')
+  else {
+    const columns = ['BUYER', 'EMAIL', 'UNPAID SALES AND ORDERS'].map((title) => ({ title }))
+    const rows = erasures.map(({ email = '-', id, unpaid, ...person }) => [
+      bidderText({ bidderId: id, ...person }),
+      plain(email),
+      plain([...unpaid.sales, ...unpaid.orders].join(', ')),
+    ])
+    printLine(io, table(columns, rows))
+  }
+}

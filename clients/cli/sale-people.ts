@@ -1,0 +1,139 @@
+/** `martillo sale paddles | purchases | buyers`: who takes part in a sale, and who bought what. */
+import type { Command } from 'commander'
+import type { SaleId } from '../../protocol/ids.ts'
+import type { PaddleBody, PurchaseBody } from '../../protocol/sale-answers.ts'
+import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'
+import { csvField } from '../reports/index.ts'
+import { type Io, note, printJson, printLine } from './io.ts'
+import { Target, type TargetOptions, withTargetOptions } from './target.ts'
+import { bidderText, plain, table } from './text.ts'
+import { readInteger, readSaleId } from './values.ts'
+
+interface PurchaseOptions extends TargetOptions {
+  readonly paddle?: string
+}
+
+/** Under `martillo sale`. */
+export function registerSalePeopleVerbs(sale: Command, io: Io): void {
+  withTargetOptions(
+    sale.command('paddles <id>').description('list the paddles of a sale, and who holds them'),
+  )
+    .addHelpText('after', '\nExample:\n  $ martillo sale paddles SALE')
+    .action((id: string, options: TargetOptions) => listPaddles(new Target(options, io), readSaleId(id), io))
+  withTargetOptions(
+    sale
+      .command('purchases <id>')
+      .description('print who bought what, and what it costs with premium, tax and fee')
+      .option('--paddle <number>', 'only the purchases of this paddle'),
+  ).action(async (id: string, options: PurchaseOptions) => {
+    const target = new Target(options, io)
+    const saleId = readSaleId(id)
+    const http = target.http(await target.requireManagingToken())
+    const { currency } = await http.sale(saleId)
+    const paddle =
+      options.paddle === undefined ? {} : { paddle: readInteger('--paddle', options.paddle, 1, 1_000_000) }
+    const purchases = await readPurchases(http, saleId, paddle)
+    if (target.isJson) for (const one of purchases) printJson(io, one)
+    else
+      printLine(io, purchases.length === 0 ? 'nothing has been sold yet' : purchasesText(purchases, currency))
+  })
+  withTargetOptions(
+    sale
+      .command('buyers <id>')
+      .description("print the contact details of a sale's buyers as CSV, e.g. for invoices"),
+  )
+    .addHelpText(
+      'after',
+      '\nExample:\n  $ martillo sale buyers SALE > buyers.csv\n  $ martillo reports run buyers --format pdf --source forms=buyers.csv',
+    )
+    .action((id: string, options: TargetOptions) => listBuyers(new Target(options, io), readSaleId(id), io))
+}
+
+async function readPurchases(
+  http: HouseHttp,
+  saleId: SaleId,
+  filter: { readonly paddle?: number } = {},
+): Promise<PurchaseBody[]> {
+  const purchases: PurchaseBody[] = []
+  let after: string | undefined
+  do {
+    const page = await http.purchases(saleId, { ...filter, ...(after !== undefined && { after }) })
+    purchases.push(...page.purchases)
+    after = page.next
+  } while (after !== undefined)
+  return purchases
+}
+
+/** The purchases of a sale by lot number. Empty without a token of the sale's staff. */
+export async function readWinners(
+  target: Target,
+  saleId: SaleId,
+  io: Io,
+): Promise<Map<string, PurchaseBody>> {
+  const token = target.managingToken
+  if (token === undefined) return new Map()
+  const http = target.http(token)
+  try {
+    // Bidders may read their own purchases, so that request alone does not show who is staff.
+    await http.paddles(saleId, { limit: 1 })
+  } catch (error) {
+    if (!(error instanceof ProblemError && [401, 403].includes(error.problem.status))) throw error
+    note(io, "paddle and name are empty: they need a token of the sale's staff")
+    return new Map()
+  }
+  return new Map((await readPurchases(http, saleId)).map((purchase) => [purchase.lot, purchase]))
+}
+
+function purchasesText(purchases: readonly PurchaseBody[], currency: string): string {
+  const columns = ['hammerPrice', 'premium', 'tax', 'fee', 'total'] as const
+  const money = (amount: number): string => formatAmount(amount, currency)
+  const sums = columns.map((column) => money(purchases.reduce((sum, one) => sum + one[column], 0)))
+  const rows = purchases.map((one) => [
+    one.lot,
+    String(one.paddle),
+    bidderText(one),
+    ...columns.map((column) => money(one[column])),
+  ])
+  const amounts = ['HAMMER', 'PREMIUM', 'TAX', 'FEE', 'TOTAL'].map((title) => ({ title, isRight: true }))
+  return table(
+    [{ title: 'LOT', isRight: true }, { title: 'PADDLE', isRight: true }, { title: 'BIDDER' }, ...amounts],
+    [...rows, ['', '', 'together', ...sums]],
+  )
+}
+
+async function listPaddles(target: Target, saleId: SaleId, io: Io): Promise<void> {
+  const http = target.http(await target.requireManagingToken())
+  const paddles: PaddleBody[] = []
+  for (let after: number | undefined = 0; after !== undefined; ) {
+    const page = await http.paddles(saleId, { after, limit: 1_000 })
+    paddles.push(...page.paddles)
+    after = page.next
+  }
+  if (target.isJson) for (const one of paddles) printJson(io, one)
+  else if (paddles.length === 0) printLine(io, 'no paddles yet')
+  else {
+    const columns = ['BIDDER', 'EMAIL', 'PHONE', 'STATUS'].map((title) => ({ title }))
+    const rows = paddles.map((one) => [
+      ...[String(one.paddle), bidderText(one)],
+      ...[plain(one.email ?? '-'), plain(one.phone ?? '-'), one.status],
+    ])
+    printLine(io, table([{ title: 'PADDLE', isRight: true }, ...columns], rows))
+  }
+}
+
+/** The columns `account`, `name` and `address` are those that the report source `forms` reads. */
+async function listBuyers(target: Target, saleId: SaleId, io: Io): Promise<void> {
+  const purchases = await readPurchases(target.http(await target.requireManagingToken()), saleId)
+  const buyers = [...new Map(purchases.map((one) => [one.paddle, one])).values()]
+    .sort((a, b) => a.paddle - b.paddle)
+    .map(({ bidderId: account, paddle, name, email, phone, postalAddress: address }) => ({
+      ...{ account, paddle, name, email, phone, address },
+    }))
+  if (target.isJson) {
+    for (const one of buyers) printJson(io, one)
+    return
+  }
+  const heading = ['account', 'paddle', 'name', 'email', 'phone', 'address'] as const
+  const rows = buyers.map((buyer) => heading.map((column) => csvField(String(buyer[column] ?? ''))))
+  printLine(io, [heading, ...rows].map((row) => row.join(',')).join('\n'))
+}
