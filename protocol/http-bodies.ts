@@ -36,6 +36,7 @@ import { findIgnoredFields } from './ignored-fields.ts'
 import { readJson } from './json.ts'
 import * as limits from './limits.ts'
 import { detailsFault } from './lot-details.ts'
+import { mailBodies } from './mail.ts'
 import { notificationKind, notificationKinds } from './notifications.ts'
 import { organisationChanges } from './organisation.ts'
 import type { ProblemCode } from './problems.ts'
@@ -317,6 +318,7 @@ export const httpBodies = {
     verifier: randomCode,
   }),
   ...guestBodies,
+  ...mailBodies,
   ...marketBodies,
   /** POST /orders */
   placeOrder: z.object(orderRequests.place_order),

@@ -31,6 +31,7 @@ import { ExportPace } from './http/export-pace.ts'
 import { Http } from './http/http.ts'
 import { loadPages, type Pages } from './http/pages.ts'
 import { routes } from './http/routes.ts'
+import { remindWatchers } from './jobs/closing-reminders.ts'
 import { GroupDuties } from './jobs/group-duties.ts'
 import { HouseTime } from './jobs/house-time.ts'
 import { WatcherCounts } from './jobs/watcher-counts.ts'
@@ -39,6 +40,7 @@ import type { Holder } from './limits/budget.ts'
 import { ReadQueue } from './limits/read-queue.ts'
 import { Tally } from './limits/tally.ts'
 import { type Listener, listen } from './listener.ts'
+import { MailLinks } from './mail-links.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { ErasureSweeper } from './people/erasure.ts'
 import type { RunningServer, ServerLoad, ServerOptions } from './server-options.ts'
@@ -83,6 +85,8 @@ class Server {
   readonly #tokens: Tokens
   readonly #admission: Admission
   readonly #mailer: Mailer | undefined
+  readonly #mailLinks: MailLinks
+  readonly #reminders = new AbortController()
   readonly #metrics: ServerMetrics
   readonly #faults: Faults
   readonly #fanOut: FanOut
@@ -131,6 +135,9 @@ class Server {
     this.#followTokenKeys = () => opened.follow(() => this.#gateway.tend())
     this.#admission = new Admission(config)
     this.#mailer = createMailer(config)
+    // The webhook key comes first, because it stays the same when the token key is rotated.
+    const sign = options.webhookSecretOf ?? ((text: string) => this.#tokens.hashWithKey(text))
+    this.#mailLinks = new MailLinks(config, () => this.url, sign)
     this.#bids = new Tally(clock)
     this.#backlog = new Backlog(clock)
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)
@@ -220,6 +227,7 @@ class Server {
     this.#tend()
     this.#revocations.start()
     this.#watchers.start()
+    if (this.#mailer !== undefined) this.#remindWatchers()
     this.#erasures.start()
     this.#endTokenKeys = this.#followTokenKeys()
     logger.info('server_listening', {
@@ -332,8 +340,17 @@ class Server {
       webhooksOnly: (sink === undefined || sink.webhooksOnly === true) && groupId === cluster.groups[0],
       sink,
       windowMax: config.publishWindow,
+      ...(this.#mailer !== undefined && { mailLinks: this.#mailLinks }),
       ...(config.publicUrl !== undefined && { publicUrl: config.publicUrl }),
     })
+  }
+
+  #remindWatchers(): void {
+    const { config, cluster, clock } = this.#options
+    const serverId = config.serverId as ServerId
+    const nowMs = (): number => this.#houseTime.nowMs()
+    const fault = this.#faults.reportBackground
+    void remindWatchers({ cluster, clock, nowMs, serverId, fault }, this.#reminders.signal)
   }
 
   #newRevocations(): Revocations {
@@ -370,6 +387,7 @@ class Server {
         notifications: this.#options.notifications,
         logger: this.#options.logger,
         mailer: this.#mailer,
+        mailLinks: this.#mailLinks,
         emailSignIn: this.#emailSignIn,
         arrivals: this.#arrivals,
         exportPace: this.#exportPace,
@@ -476,6 +494,7 @@ class Server {
 
   async #release(): Promise<void> {
     this.#hasReleased = true
+    this.#reminders.abort()
     await Promise.all(this.#groups.map((group) => group.release()))
   }
 

@@ -45,6 +45,7 @@ import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids
 import { ignoredFieldsHeader, readIgnoredFields } from '../../protocol/ignored-fields.ts'
 import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
+import type { MailStatus, TestMailResult } from '../../protocol/mail.ts'
 import type {
   BuyerProfileBody,
   DeadLetterSettledBody,
@@ -395,6 +396,19 @@ export class HouseHttp {
 
   pushKey(): Promise<PushKeyBody> {
     return this.get('/push')
+  }
+
+  /** Queues an invitation by e-mail. Sellers may invite only their own guests. */
+  inviteBuyer(buyerId: string, body: HttpRequestOf<'inviteBuyer'> = {}): Promise<{ readonly queued: true }> {
+    return this.#make(`/buyers/${encodeURIComponent(buyerId)}/invitation`, body)
+  }
+
+  mailStatus(): Promise<MailStatus> {
+    return this.get('/mail')
+  }
+
+  sendTestMail(body: HttpRequestOf<'sendTestMail'>): Promise<TestMailResult> {
+    return this.#make('/mail/test', body)
   }
 
   deadLetters(): Promise<DeadLettersBody> {

@@ -9,6 +9,7 @@ import type { GroupId } from '../../protocol/ids.ts'
 import type { BuyerSource } from '../../services/notifier/index.ts'
 import { type Cluster, connectCluster, reads } from '../../state-cluster/index.ts'
 import { followClusterKeys } from './cluster-keys.ts'
+import { createMailSource } from './mail-source.ts'
 import { addressesOf, type KeySettings, type stateNodesSection } from './settings.ts'
 
 /** How long a notifier waits for the state nodes before it starts without them. */
@@ -17,6 +18,7 @@ const retryMs = 60_000
 
 export function buyersIn(cluster: Cluster): BuyerSource {
   return {
+    mail: createMailSource(cluster),
     find: (buyerId) => cluster.read(reads.buyer, { buyerId }),
     refresh: async () => await cluster.readBarrier?.(cluster.groups[0] as GroupId),
     async removeEndpoint(buyerId, endpointId) {

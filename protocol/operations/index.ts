@@ -12,6 +12,7 @@ import { buyerOperations } from './buyers.ts'
 import { exchangeOperations } from './exchange.ts'
 import { houseOperations } from './house.ts'
 import { ledgerOperations } from './ledger.ts'
+import { mailOperations } from './mail.ts'
 import { pageOperations } from './pages.ts'
 import { personalDataOperations } from './personal-data.ts'
 import { reportOperations } from './reports.ts'
@@ -26,6 +27,7 @@ export const operationGroups = {
   pages: pageOperations,
   'sign-in': signInOperations,
   'personal-data': personalDataOperations,
+  mail: mailOperations,
   'after-sale': afterSaleOperations,
   reports: reportOperations,
   exchange: exchangeOperations,
@@ -40,6 +42,7 @@ export const operations = {
   ...pageOperations,
   ...signInOperations,
   ...personalDataOperations,
+  ...mailOperations,
   ...afterSaleOperations,
   ...reportOperations,
   ...exchangeOperations,

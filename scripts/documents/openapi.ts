@@ -16,6 +16,7 @@ import { idShape } from '../../protocol/ids.ts'
 import { ignoredFieldsHeader } from '../../protocol/ignored-fields.ts'
 import { ignoredFields } from '../../protocol/ignored-fields-schema.ts'
 import * as ledgerAnswers from '../../protocol/ledger/answers.ts'
+import * as mailAnswers from '../../protocol/mail.ts'
 import {
   eventTypeOf,
   type NotificationKind,
@@ -48,6 +49,7 @@ const answers = {
   ...exportedSchemas(pageAnswers),
   ...exportedSchemas(personalData),
   ...exportedSchemas(signInAnswers),
+  ...exportedSchemas(mailAnswers),
   ...exportedSchemas(afterSale),
   ...exportedSchemas(ledgerAnswers),
   ...exportedSchemas(reports),

@@ -11,7 +11,11 @@ import type { Handlers } from './route.ts'
 
 const listedLettersMax = 100
 
-type Letter = Omit<DeadLettersBody['letters'][number], 'at'> & { readonly atMs: number }
+type Letter = Omit<DeadLettersBody['letters'][number], 'at'> & {
+  readonly atMs: number
+  readonly endpoint?: string
+  readonly signers?: readonly string[]
+}
 
 /** What the notifier of the house offers to a server. */
 export interface Notifications {
@@ -20,6 +24,8 @@ export interface Notifications {
   isUnlistedPush?(url: string): boolean
   /** Erases the dead letters and delivery attempts of removed buyers and webhooks. Never rejects. */
   eraseRemoved?(): Promise<void>
+  /** E-mail whose last attempt failed. Absent if the notifier is another process. */
+  listRetriedMail?(): readonly Letter[]
   visitDeadLetters(decide: (letter: Letter) => 'keep' | 'drop' | 'retry'): AsyncIterable<{
     readonly letter: Letter
     readonly became: DeadLetterSettledBody['outcome'] | 'kept'

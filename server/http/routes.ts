@@ -37,6 +37,7 @@ import type { ServerConfig } from '../config.ts'
 import { auctionIdOf } from '../derived-ids.ts'
 import { bidEntry, isSealedBid, streamEventBody, wireStanding, wireView } from '../frames.ts'
 import type { Backlog } from '../limits/backlog.ts'
+import type { MailLinks } from '../mail-links.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale-routes.ts'
@@ -59,6 +60,7 @@ import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 import { ledgerHandlers } from './ledger-routes.ts'
+import { mailHandlers } from './mail-routes.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
 import { type Notifications, notificationHandlers } from './notification-routes.ts'
 import { pageHandlers } from './page-routes.ts'
@@ -82,6 +84,7 @@ export interface RouteContext extends ReportContext, BackupContext {
   readonly logger: Logger
   /** Undefined if no mail server is configured. */
   readonly mailer: Mailer | undefined
+  readonly mailLinks: MailLinks
   readonly notifications: Notifications | undefined
   readonly tokens: Tokens
   readonly admission: Admission
@@ -113,6 +116,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...saleHandlers(context, (call, body, lot) => createAuction(context, call, body, lot)),
     ...lotHandlers(context),
     ...notificationHandlers(context.notifications),
+    ...mailHandlers(context),
     ...pageHandlers(context),
     ...pictureHandlers(context),
     ...signInHandlers(context),

@@ -9,7 +9,7 @@
 import { noCharges } from '../../protocol/charges.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
-import { type AuctionId, isId, type SaleId, type SubjectId } from '../../protocol/ids.ts'
+import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import type {
   DepositsBody,
@@ -28,6 +28,7 @@ import {
   saleFault,
 } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
+import type { ServerConfig } from '../config.ts'
 import { saleIdOf } from '../derived-ids.ts'
 import { wireView } from '../frames.ts'
 import { pickContact, readPaddleHolders, readPeople } from '../people/contacts.ts'
@@ -35,13 +36,14 @@ import type { DebtSources } from '../people/debts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
+import { isPeopleOn } from './people-feature.ts'
 import { maySeePerson } from './person-access.ts'
 import { firstGroup } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 import { ownPaddleBody, purchaseBody, staffPaddleBody } from './sale-bodies.ts'
 
 interface SaleContext extends DebtSources {
-  readonly config: { readonly defaultCurrency: string }
+  readonly config: Pick<ServerConfig, 'defaultCurrency' | 'serverId' | 'smtpUrl'>
 }
 
 /** Creates an auction under this id. */
@@ -76,7 +78,7 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     listLots: (call) => withSale(call.cluster, call, ({ id }) => listLots(call.cluster, call, id)),
     enterSale: (call) => enterSale(call.cluster, call),
     showPaddle: (call) => withSale(call.cluster, call, ({ id }) => showOwnPaddle(call, id)),
-    admitBidder: (call, body) => admitBidder(sourcesOf(call), call, body),
+    admitBidder: (call, body) => admitBidder(sourcesOf(call), call, body, context.config),
     listPaddles: (call) => listPaddles(sourcesOf(call), call),
     recordDeposit: (call, body) => recordDeposit(sourcesOf(call), call, body),
     listDeposits: (call) => listDeposits(sourcesOf(call), call),
@@ -180,13 +182,22 @@ async function admitBidder(
   sources: DebtSources,
   call: Call,
   body: HttpBodyOf<'admitBidder'>,
+  { serverId, smtpUrl }: SaleContext['config'],
 ): Promise<HttpAnswer> {
   const saleId = call.params['id'] as SaleId
   if (!isId(saleId)) return problemAnswer('sale_not_found')
   const { cluster } = sources
   const holder = holderOf(call)
   const isKnown = !holder.operator && (await maySeePerson(cluster, identityOf(call), body.bidderId))
-  const command = { type: 'admit_bidder', ...holder, saleId, ...body, ...(isKnown && { isKnown }) } as const
+  const mail = smtpUrl !== undefined && (await isPeopleOn(cluster)) && { mailThrough: serverId as ServerId }
+  const command = {
+    type: 'admit_bidder',
+    ...holder,
+    saleId,
+    ...body,
+    ...(isKnown && { isKnown }),
+    ...mail,
+  } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
   await keepPerson(cluster, body.bidderId)

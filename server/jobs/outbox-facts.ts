@@ -8,7 +8,7 @@
 
 import type { AuctionView as WireView } from '../../protocol/auction-view.ts'
 import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
-import type { BuyerView, Cluster, OutboxEntry } from '../../state-cluster/index.ts'
+import type { BuyerView, Cluster, OutboxEntry, PersonView } from '../../state-cluster/index.ts'
 import { reads } from '../../state-cluster/index.ts'
 import { wireView } from '../frames.ts'
 
@@ -16,6 +16,7 @@ export class OutboxFacts {
   readonly #cluster: Pick<Cluster, 'read'>
   readonly #auctions = new Map<AuctionId, Promise<WireView | undefined>>()
   readonly #buyers = new Map<SubjectId, Promise<BuyerView | undefined>>()
+  readonly #people = new Map<SubjectId, Promise<PersonView | undefined>>()
 
   /** Starts to read all auctions and buyers that the entries name. */
   constructor(cluster: Pick<Cluster, 'read'>, outboxEntries: readonly OutboxEntry[]) {
@@ -32,6 +33,11 @@ export class OutboxFacts {
       const view = await this.#cluster.read(reads.auction, { auctionId: id })
       return view === undefined ? undefined : wireView(view)
     })
+  }
+
+  /** The buyer with contact details. Rejects with `ClusterError`. */
+  person(id: SubjectId): Promise<PersonView | undefined> {
+    return once(this.#people, id, () => this.#cluster.read(reads.person, { buyerId: id }))
   }
 
   /** The buyer, or `undefined` if none is registered under this id. Rejects with `ClusterError`. */

@@ -53,7 +53,7 @@ class Bench {
           this.underWay += 1
           this.underWayMax = Math.max(this.underWayMax, this.underWay)
           try {
-            for (const message of messages) {
+            for (const message of messages as NotificationMessage[]) {
               await this.accept(message)
               this.published.push(message)
             }

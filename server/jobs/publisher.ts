@@ -14,15 +14,25 @@ import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import type { AuctionView as WireView } from '../../protocol/auction-view.ts'
 import { type AuctionId, type SubjectId, timelineOf } from '../../protocol/ids.ts'
 import {
+  buildMailMessage,
+  type MailKind,
+  type MailMessage,
+  mailEndpoint,
+  mailKinds,
+  mayReceiveMail,
+} from '../../protocol/mail.ts'
+import {
   lineOf,
   matchingAuctionsMax,
   type NotificationKind,
   type NotificationMessage,
+  notificationKinds,
   notificationMessage,
   signerOf,
 } from '../../protocol/notifications.ts'
 import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../state-cluster/index.ts'
 import { wireView } from '../frames.ts'
+import type { MailLinks } from '../mail-links.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import { BidPace } from './bid-pace.ts'
 import { OutboxFacts } from './outbox-facts.ts'
@@ -44,8 +54,10 @@ export interface NotificationSink {
    * Resolves when none of these messages can be lost. Rejects when that is not certain; they are then published again.
    * Many calls may be in progress, but never two for one recipient.
    */
-  publish(messages: readonly NotificationMessage[]): Promise<void>
+  publish(messages: readonly Message[]): Promise<void>
 }
+
+type Message = NotificationMessage | MailMessage
 
 export interface PublisherContext extends OutboxContext {
   readonly metrics: Pick<ServerMetrics, 'notifications' | 'notificationFailures' | 'notificationsDropped'>
@@ -53,6 +65,8 @@ export interface PublisherContext extends OutboxContext {
   readonly windowMax: number
   /** Address of the house, for the schemas that notifications name. */
   readonly publicUrl?: string
+  /** Absent: no mail server is configured, and no e-mail is published. */
+  readonly mailLinks?: Pick<MailLinks, 'buildFor'>
 }
 
 const outboxPageMax = 256
@@ -73,8 +87,8 @@ const behindFactor = 10
 const notedMax = 10_000
 
 /** An outbox entry that is being published. */
-interface Published {
-  readonly entry: OutboxEntry
+interface Published<Kind> {
+  readonly entry: OutboxEntry & { readonly kind: Kind }
   /** That of the epoch under which it was read. */
   readonly timeline: number
   readonly publication: Publication
@@ -88,11 +102,16 @@ interface Line {
   /** The id of the last accepted bid among them, by auction. */
   readonly newest: Map<AuctionId, string>
   isBehind: boolean
+  /** E-mail counts as behind immediately, so that a slow mail server never fills the window. */
+  readonly isMail: boolean
   firstSinceMs: number
   cancel: CancelTimer
 }
 
-const keptKinds: ReadonlySet<NotificationKind> = new Set([
+const keptKinds: ReadonlySet<NotificationKind | MailKind> = new Set([
+  'INVITATION',
+  'PADDLE_APPROVED',
+  'CLOSING_SOON',
   'WON_AUCTION',
   'END_OF_AUCTION',
   'CANCELED_AUCTION',
@@ -136,6 +155,10 @@ function targetsOf(
     })),
   ]
 }
+
+const isMailKind = (kind: string): kind is MailKind => (mailKinds as readonly string[]).includes(kind)
+const isNotificationKind = (kind: string): kind is NotificationKind => kind in notificationKinds
+const isMail = (message: Message): message is MailMessage => message.endpoint === mailEndpoint
 
 export class Publisher {
   readonly #context: PublisherContext
@@ -233,12 +256,20 @@ export class Publisher {
       cluster,
       page.filter(({ position }) => !entries.has(position)),
     )
+    if (this.#context.mailLinks !== undefined)
+      for (const { kind, position, recipient } of page)
+        if (recipient !== undefined && isMailKind(kind) && !entries.has(position))
+          void facts.person(recipient)
     for (const entry of page) {
       const { position } = entry
       if (!entries.has(position)) {
         const publication = entries.publish(position)
         try {
-          await this.#expand({ entry, timeline, publication }, facts)
+          const { kind } = entry
+          if (isMailKind(kind))
+            await this.#handMail({ entry: { ...entry, kind }, timeline, publication }, facts)
+          if (isNotificationKind(kind))
+            await this.#expand({ entry: { ...entry, kind }, timeline, publication }, facts)
         } catch (error) {
           entries.drop(position)
           throw error
@@ -253,7 +284,7 @@ export class Publisher {
     return page.length === outboxPageMax
   }
 
-  async #expand(published: Published, facts: OutboxFacts): Promise<void> {
+  async #expand(published: Published<NotificationKind>, facts: OutboxFacts): Promise<void> {
     const { auctionId, recipient, kind } = published.entry
     const auction = auctionId === undefined ? undefined : await facts.auction(auctionId)
     // The house does not keep the history for it any longer (ARCHIVE7).
@@ -306,7 +337,24 @@ export class Publisher {
     })
   }
 
-  async #hand(published: Published, recipient: Recipient, facts: Facts): Promise<void> {
+  async #handMail({ entry, publication, timeline }: Published<MailKind>, facts: OutboxFacts): Promise<void> {
+    const { groupId, mailLinks } = this.#context
+    const { kind, recipient, auctionId: about, atMs, position, price } = entry
+    if (mailLinks === undefined || recipient === undefined) return
+    if (!mayReceiveMail(await facts.person(recipient), kind)) return
+    const message = buildMailMessage(
+      { timeline, groupId, position },
+      {
+        ...{ kind, recipient, atMs, ...mailLinks.buildFor(recipient) },
+        ...(about !== undefined && { about }),
+        ...(kind === 'WON_AUCTION' && price !== undefined && { price }),
+      },
+    )
+    if ((await this.#hasRoomFor(message.line, kind)) && !this.#isStopped)
+      this.#enqueue(message.line, message, entry, publication)
+  }
+
+  async #hand(published: Published<NotificationKind>, recipient: Recipient, facts: Facts): Promise<void> {
     for (const target of targetsOf(recipient, published.entry.kind, this.#context.clock.nowMs()))
       await this.#handTo(target, recipient.id, published, facts)
   }
@@ -315,7 +363,7 @@ export class Publisher {
   async #handTo(
     target: Target,
     recipient: SubjectId,
-    { entry, publication, timeline }: Published,
+    { entry, publication, timeline }: Published<NotificationKind>,
     facts: Facts,
   ): Promise<void> {
     const name = target.line ?? recipient
@@ -337,10 +385,14 @@ export class Publisher {
         ...(entry.price === undefined ? {} : { price: entry.price }),
       },
     })
+    this.#enqueue(name, message, entry, publication)
+  }
+
+  #enqueue(name: string, message: Message, entry: OutboxEntry, publication: Publication): void {
     publication.begin()
     const before = this.#lines.get(name)
     const last = this.#deliver(message, before?.last)
-    const line = before ?? this.#startLine(name, last)
+    const line = before ?? this.#startLine(name, last, isMail(message))
     line.last = last
     line.count += 1
     if (entry.kind === 'NEW_BID' && entry.auctionId !== undefined)
@@ -356,7 +408,7 @@ export class Publisher {
   }
 
   /** Waits for room. False: the message is dropped, since its recipient is too far behind. */
-  async #hasRoomFor(name: string, kind: NotificationKind): Promise<boolean> {
+  async #hasRoomFor(name: string, kind: NotificationKind | MailKind): Promise<boolean> {
     const { windowMax, metrics } = this.#context
     const behindMax = behindFactor * windowMax
     while (!this.#isStopped) {
@@ -376,9 +428,9 @@ export class Publisher {
     return true
   }
 
-  #startLine(name: string, last: Promise<boolean>): Line {
+  #startLine(name: string, last: Promise<boolean>, isMail: boolean): Line {
     const line = {
-      ...{ last, count: 0, newest: new Map(), isBehind: false, firstSinceMs: 0 },
+      ...{ last, count: 0, newest: new Map(), isBehind: false, isMail, firstSinceMs: 0 },
       cancel: () => undefined,
     }
     this.#lines.set(name, line)
@@ -391,7 +443,7 @@ export class Publisher {
     const { clock, sink } = this.#context
     line.firstSinceMs = clock.monotonicMs()
     if (line.isBehind || sink.waitsForReceivers !== true) return
-    line.cancel = clock.setTimer(behindAfterMs, () => {
+    line.cancel = clock.setTimer(line.isMail ? 0 : behindAfterMs, () => {
       line.isBehind = true
       this.#underWay -= line.count
       this.#behind += line.count
@@ -418,10 +470,10 @@ export class Publisher {
   }
 
   /** Retries until the sink has the message; false if stopped before. */
-  async #deliver(message: NotificationMessage, before: Promise<boolean> | undefined): Promise<boolean> {
+  async #deliver(message: Message, before: Promise<boolean> | undefined): Promise<boolean> {
     const { sink, metrics, logger } = this.#context
     if ((await before) === false) return false
-    if (!(await this.#isDue(message))) return !this.#isStopped
+    if (!isMail(message) && !(await this.#isDue(message))) return !this.#isStopped
     const backoff = new Backoff(retryLimits, this.#context.random)
     for (let isFirst = true; !this.#isStopped; isFirst = false) {
       try {

@@ -17,6 +17,7 @@ import { readMsgpack, writeMsgpack } from '../../protocol/msgpack.ts'
 import { serverFrameFault } from '../../protocol/server-frames.ts'
 import { jsonSubprotocol, msgpackSubprotocol } from '../../protocol/subprotocols.ts'
 import type { Cluster } from '../../state-cluster/index.ts'
+import type { Notifications } from '../http/notification-routes.ts'
 import { type NotificationSink, type RunningServer, serverSection, startServer } from '../index.ts'
 import { answerFault } from './answer-check.ts'
 import { MemoryCluster } from './memory-cluster.ts'
@@ -29,6 +30,7 @@ export interface HouseOptions {
   readonly settings?: Readonly<Record<string, unknown>>
   readonly clock?: Clock
   readonly sink?: NotificationSink
+  readonly notifications?: Notifications
   readonly webhookSecretOf?: (signer: string) => string
   readonly webDir?: string
 }
@@ -100,6 +102,7 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
       metrics: createMetrics({ withProcess: false }),
       ...(options.sink === undefined ? {} : { sink: options.sink }),
       ...(options.webhookSecretOf === undefined ? {} : { webhookSecretOf: options.webhookSecretOf }),
+      ...(options.notifications === undefined ? {} : { notifications: options.notifications }),
       ...(options.webDir === undefined ? {} : { webDir: options.webDir }),
     })
     const operatorToken = (await readFile(join(dataDir, 'operator.token'), 'utf8')).trim()

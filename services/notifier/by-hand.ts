@@ -8,6 +8,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Clock } from '../../lib/runtime/clock.ts'
+import { mailEndpoint } from '../../protocol/mail.ts'
 import { HostAddresses } from './addresses.ts'
 import { challengeAnswerBytesMax, newChallenge, repeats } from './challenge.ts'
 import type { NotifierConfig } from './config.ts'
@@ -24,6 +25,8 @@ export interface ByHandParts {
   /** Of a house in several processes; one on one machine has its own in the data folder, and that comes first. */
   readonly key?: WebhookKey
   readonly clock: Clock
+  /** Retries an e-mail from the dead-letter file. Only a running server can, because the address is in its state. */
+  readonly sendMail?: (body: string) => Promise<PostResult>
 }
 
 export interface ByHand {
@@ -36,12 +39,21 @@ export interface ByHand {
   close(): void
 }
 
+async function refuseMail(): Promise<PostResult> {
+  return {
+    ok: false,
+    failure: 'network',
+    detail: 'retry e-mail in the back office, or with POST /dead-letters',
+  }
+}
+
 function keyOf(path: string, other: WebhookKey | undefined): WebhookKey {
   return other === undefined || existsSync(path) ? existingWebhookKey(path) : other
 }
 
 /** Rejects with `QueueError`, or with the fault of the key's file. */
-export async function openByHand({ clock, config, dataFolder, key }: ByHandParts): Promise<ByHand> {
+export async function openByHand(parts: ByHandParts): Promise<ByHand> {
+  const { clock, config, dataFolder, key, sendMail = refuseMail } = parts
   const houseKey = (): WebhookKey => keyOf(config.webhookKeyFile ?? join(dataFolder, 'webhook.key'), key)
   const secretOf = (buyerId: string): string => webhookSecretOf(houseKey(), buyerId)
   const nowMs = (): number => clock.nowMs()
@@ -64,7 +76,9 @@ export async function openByHand({ clock, config, dataFolder, key }: ByHandParts
             deadLettersIn(dataFolder),
             nowMs,
             ({ body, endpoint, id, recipient, signers = [recipient] }) =>
-              poster.post({ endpoint, id, body, secrets: signers.map(secretOf) }, never),
+              endpoint === mailEndpoint
+                ? sendMail(body)
+                : poster.post({ endpoint, id, body, secrets: signers.map(secretOf) }, never),
           )
         : queueBox(queue),
     async test(endpoint, buyerId) {

@@ -21,6 +21,8 @@ const results: readonly ('ok' | PostFailure)[] = [
   'stopped',
 ]
 
+const mailResults: typeof results = ['ok', 'gone', 'status', 'network', 'deferred', 'stopped']
+
 export type Counters = ReturnType<typeof notifierCounters>
 
 export function notifierCounters(metrics: Metrics) {
@@ -42,6 +44,11 @@ export function notifierCounters(metrics: Metrics) {
       name: 'martillo_webhook_attempts_total',
       help: 'Webhook requests, by result.',
       labels: { result: results },
+    }),
+    mailAttempts: metrics.counter({
+      name: 'martillo_mail_attempts_total',
+      help: 'Attempts to send an e-mail notice, by result.',
+      labels: { result: mailResults },
     }),
   }
 }

@@ -7,6 +7,7 @@
  * Source: docs/reference/protocol.md, "Notifications"; Standard Webhooks, "Deliverability and reliability".
  */
 import { type BackoffLimits, backoffMs } from '../../lib/runtime/backoff.ts'
+import { mailEndpoint } from '../../protocol/mail.ts'
 import { subscriptionOf } from '../../protocol/web-push.ts'
 import { BoundedSet } from './bounded-set.ts'
 import type { Passage } from './gate.ts'
@@ -22,6 +23,9 @@ const failingMax = 10_000
 export const deferralsMax = 100
 /** Messages whose deferrals are counted; beyond, the oldest counts from zero again, or its deferrals as attempts. */
 const deferredMax = 10_000
+
+/** E-mail gets this many times the attempts of a webhook, because greylisting lasts several minutes. */
+const mailAttemptsFactor = 4
 
 const buyersUnreadable: PostFault = {
   ok: false,
@@ -90,7 +94,7 @@ export function createDelivery(options: DeliveryOptions): Delivery {
 
   async function giveUp(message: ReceivedMessage, id: string, reason: string): Promise<Verdict> {
     await options.deadLetter(message, reason)
-    failing.add(message.groupId)
+    if (message.endpoint !== mailEndpoint) failing.add(message.groupId)
     return settle(id, 'dead_lettered', reason)
   }
 
@@ -122,6 +126,7 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     // If the buyer was removed during the post, its address must not be recorded again.
     if (passage.isWanted !== undefined && !(await passage.isWanted()))
       return settle(id, result.ok ? 'delivered' : 'without_endpoint')
+    if (!result.ok && result.failure === 'obsolete') return settle(id, 'without_endpoint')
     options.onAttempt(result, eventId, message)
     if (result.ok) {
       failing.delete(groupId)
@@ -134,7 +139,9 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     const receives = message.receives - (deferrals.get(id) ?? 0)
     // A webhook that has used up every attempt once gets one for each later message until it answers again:
     // otherwise a dead one would hold back its buyer's messages, and with them the publisher, for hours.
-    const attempts = failing.has(groupId) ? 1 : options.policy.attemptsMax
+    const attempts = failing.has(groupId)
+      ? 1
+      : options.policy.attemptsMax * (endpoint === mailEndpoint ? mailAttemptsFactor : 1)
     if (isFinal(result) || receives >= attempts) return giveUp(message, id, result.detail)
     // A receiver's Retry-After counts, up to the longest pause.
     const retryInMs = Math.max(
@@ -191,7 +198,11 @@ async function readdressed(
   const { endpoint: published, ...rest } = message
   if (buyers === undefined || published === undefined) return { message }
   const lookUp = (): Promise<string | undefined | null> =>
-    currentEndpoint(buyers, { recipient: message.groupId, signers: message.signers }).catch(() => null)
+    currentEndpoint(buyers, {
+      recipient: message.groupId,
+      signers: message.signers,
+      endpoint: published,
+    }).catch(() => null)
   const endpoint = await lookUp()
   if (endpoint === null) return undefined
   if (endpoint === undefined) return { message: rest }

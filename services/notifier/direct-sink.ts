@@ -5,6 +5,7 @@
  * webhook), because the lines are in memory alone. Left to others: the lines (lines.ts), the bound of slow attempts (gate.ts).
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2, NOTE3, NOTE12.
  */
+import type { MailMessage } from '../../protocol/mail.ts'
 import type { NotificationMessage } from '../../protocol/notifications.ts'
 import { Lines, type LinesParts } from './lines.ts'
 import { outgoingMessage } from './message.ts'
@@ -26,7 +27,7 @@ export class DirectSink implements NotificationSink {
     this.#lines = new Lines(parts)
   }
 
-  async publish(messages: readonly NotificationMessage[]): Promise<void> {
+  async publish(messages: readonly (NotificationMessage | MailMessage)[]): Promise<void> {
     if (this.#isClosed) throw closedError()
     const { delivery, onTaken } = this.#parts
     const lines = this.#lines

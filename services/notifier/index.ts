@@ -12,6 +12,7 @@ import type { Logger } from '../../lib/runtime/logger.ts'
 import type { Metrics } from '../../lib/runtime/metrics.ts'
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
 import { passingTraces, type Traces } from '../../lib/runtime/traces.ts'
+import { mailEndpoint } from '../../protocol/mail.ts'
 import { HostAddresses } from './addresses.ts'
 import { type AttemptLog, openAttemptLog } from './attempt-log.ts'
 import type { NotifierConfig } from './config.ts'
@@ -23,18 +24,20 @@ import { DirectSink } from './direct-sink.ts'
 import { type EraseStep, Erasure, eraseLetters } from './erasure.ts'
 import { Gate } from './gate.ts'
 import { deadLettersIn, hasQueue, type QueueConfig } from './homes.ts'
+import { MailChannel, type RetriedMail } from './mail/channel.ts'
 import { isPush, pushKeyOf, withPush } from './push.ts'
 import { QueueError } from './queue.ts'
 import type { BuyerSource } from './recipients.ts'
 import { loadWebhookKey, type WebhookKey, webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 import type { NotificationSink } from './sink.ts'
-import { timed, webhookPoster } from './webhook.ts'
+import { type PostResult, timed, webhookPoster } from './webhook.ts'
 
 export { type Attempt, attemptsOf } from './attempt-log.ts'
 export { type ByHand, openByHand, visitDeadLetters } from './by-hand.ts'
 export { type NotifierConfig, notifierConfig } from './config.ts'
 export type { DeadLetter, Fate, Visited } from './dead-letter-box.ts'
 export { Erasure, eraseLetters } from './erasure.ts'
+export type { MailSource } from './mail/source.ts'
 export { isUnlistedPush, pushKeyOf } from './push.ts'
 export type { BuyerSource } from './recipients.ts'
 export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
@@ -70,6 +73,9 @@ export interface RunningNotifier {
   readonly pushKey: string | undefined
   /** Erases removed buyers and webhooks from dead letters and attempts. Never rejects. */
   eraseRemoved(): Promise<void>
+  /** Makes one attempt to send a dead-lettered e-mail. */
+  sendMail(body: string): Promise<PostResult>
+  listRetriedMail(): readonly RetriedMail[]
   /** Waits at most `notifierStopGraceMs` for deliveries under way, then closes everything. Never rejects. */
   stop(): Promise<void>
 }
@@ -126,9 +132,11 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     slowMax: slowPostsMax,
   })
   const attempts = openAttemptLog({ ...parts, megabytesMax: config.webhookAttemptsMb })
+  const mail = new MailChannel({ ...parts, source: () => parts.buyers?.()?.mail })
+  const stopping = new AbortController()
   const started = hasQueue(config)
-    ? await startOverQueue(config, { ...parts, key, gate, attempts })
-    : startDirect({ ...parts, key, gate, attempts })
+    ? await startOverQueue(config, { ...parts, key, gate, mail, attempts })
+    : startDirect({ ...parts, key, gate, mail, attempts })
   const { sink, queueUrl } = started
   parts.logger.info('notifier_started', { ...(queueUrl && { queueUrl }), privateAllowed })
   const erasure = new Erasure({ ...parts, steps: [started.eraseLetters, attempts.erase] })
@@ -136,9 +144,12 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
   return {
     sink,
     eraseRemoved: () => erasure.run(),
+    sendMail: (body) => mail.send(body, stopping.signal),
+    listRetriedMail: () => mail.listRetried(),
     pushKey: pushKeyOf(config, key),
     webhookSecretOf: (signer) => webhookSecretOf(key, signer),
     async stop() {
+      stopping.abort()
       await Promise.all([erasure.stop(), started.stop()])
       poster.close()
       await attempts.close()
@@ -149,6 +160,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
 interface DeliveringParts extends NotifierParts {
   readonly key: WebhookKey
   readonly gate: Gate
+  readonly mail: MailChannel
   readonly attempts: AttemptLog
 }
 
@@ -195,7 +207,18 @@ async function startOverQueue(config: QueueConfig, parts: DeliveringParts): Prom
 function deliveryTo(
   deadLetter: DeadLetterWriter,
   counters: Counters,
-  { attempts, buyers, config, key, gate, clock, logger, random, traces = passingTraces }: DeliveringParts,
+  {
+    attempts,
+    buyers,
+    config,
+    key,
+    gate,
+    mail,
+    clock,
+    logger,
+    random,
+    traces = passingTraces,
+  }: DeliveringParts,
 ): Delivery {
   const notes = new NoteLimit({ clock, everyMs: 10_000, kindsMax: addressFailures.size })
   return createDelivery({
@@ -205,6 +228,11 @@ function deliveryTo(
       maxMs: config.webhookBackoffMaxMs,
     },
     async post({ signers, traceparent, ...post }, line, passage) {
+      if (post.endpoint === mailEndpoint) {
+        // E-mail has its own connection limit, and must not take the place of a webhook.
+        passage.onSlow()
+        return await mail.send(post.body, passage.stop)
+      }
       const span = traces.begin('webhook', {
         kind: 'client',
         parent: traceparent,
@@ -223,13 +251,15 @@ function deliveryTo(
     buyers,
     random,
     onAttempt(result, id, message) {
-      counters.attempts.add(1, { result: result.ok ? 'ok' : result.failure })
+      const counter = message.endpoint === mailEndpoint ? counters.mailAttempts : counters.attempts
+      counter.add(1, { result: result.ok ? 'ok' : result.failure })
       attempts.add(id, message, result)
       if (result.ok || !addressFailures.has(result.failure)) return
       const omitted = notes.pass(result.failure)
       if (omitted !== undefined) logger.warn('webhook_address_refused', { reason: result.detail, omitted })
     },
     onSettled(id, outcome, reason) {
+      mail.settle(id)
       counters.settled.add(1, { outcome })
       if (outcome === 'dead_lettered') logger.warn('notification_dead_lettered', { id, reason })
     },

@@ -7,6 +7,7 @@
  * Source: docs/reference/protocol.md, "Notifications"; CloudEvents JSON format; SQS "SendMessage" (allowed characters, 256 KiB).
  */
 import type { AuctionView } from '../../protocol/auction-view.ts'
+import type { MailMessage } from '../../protocol/mail.ts'
 import type { NotificationEvent, NotificationMessage } from '../../protocol/notifications.ts'
 import type { OutgoingMessage } from './queue.ts'
 
@@ -14,11 +15,11 @@ import type { OutgoingMessage } from './queue.ts'
 export const bodyBytesMax = 8_192
 
 /** Turns a notification into what the queue stores. */
-export function outgoingMessage(message: NotificationMessage): OutgoingMessage {
+export function outgoingMessage(message: NotificationMessage | MailMessage): OutgoingMessage {
   return {
     deduplicationId: message.id,
     groupId: message.line ?? message.recipient,
-    body: bodyOf(message.event),
+    body: 'time' in message.event ? bodyOf(message.event) : asciiJson(message.event),
     ...(message.endpoint === undefined ? {} : { endpoint: message.endpoint }),
     ...(message.signers === undefined ? {} : { signers: message.signers }),
   }

@@ -9,6 +9,7 @@
 import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
+import type { MailMessage } from '../../protocol/mail.ts'
 import type { NotificationMessage } from '../../protocol/notifications.ts'
 import { Gathering } from './gathering.ts'
 import { bytesOf, outgoingMessage } from './message.ts'
@@ -51,7 +52,7 @@ export class QueueSink implements NotificationSink {
     this.#gathering = new Gathering(parts.clock, () => this.#sendWhatFits())
   }
 
-  async publish(messages: readonly NotificationMessage[]): Promise<void> {
+  async publish(messages: readonly (NotificationMessage | MailMessage)[]): Promise<void> {
     if (this.#isClosed) throw closedError()
     const taken = messages.map((message) => {
       const entry = { message: outgoingMessage(message), ...waiting() }

@@ -5,7 +5,9 @@
  * removed in between, so delivery and erasure look the webhook up again.
  */
 import type { SubjectId } from '../../protocol/ids.ts'
+import { mailEndpoint } from '../../protocol/mail.ts'
 import { lineOf } from '../../protocol/notifications.ts'
+import type { MailSource } from './mail/source.ts'
 
 interface Webhooks {
   readonly endpoint?: string
@@ -19,6 +21,8 @@ export interface BuyerSource {
   refresh(): Promise<void>
   /** Removes an additional webhook. Rejects if that fails. */
   removeEndpoint?(id: SubjectId, endpointId: string): Promise<void>
+  /** Absent: e-mail cannot be sent. */
+  readonly mail?: MailSource
 }
 
 export interface Addressed {
@@ -26,6 +30,8 @@ export interface Addressed {
   readonly recipient: string
   /** Each starts with the buyer's full id. */
   readonly signers?: readonly string[] | undefined
+  /** The URL that the message was published with. */
+  readonly endpoint?: string | undefined
 }
 
 const buyerIdOf = ({ recipient, signers }: Addressed): SubjectId =>
@@ -57,6 +63,10 @@ export async function currentEndpoint(
 ): Promise<string | undefined> {
   const { recipient } = addressed
   const id = buyerIdOf(addressed)
+  if (addressed.endpoint === mailEndpoint) {
+    if ((await buyers.find(id)) === undefined) await buyers.refresh()
+    return (await buyers.find(id)) === undefined ? undefined : mailEndpoint
+  }
   const urlIn = (buyer: Webhooks | undefined): string | undefined =>
     recipient === id
       ? buyer?.endpoint

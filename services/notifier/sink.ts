@@ -5,6 +5,7 @@
  * messages in the outbox, and sends them again after a crash under the same ids.
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE3.
  */
+import type { MailMessage } from '../../protocol/mail.ts'
 import type { NotificationMessage } from '../../protocol/notifications.ts'
 import { QueueError } from './queue.ts'
 
@@ -14,7 +15,7 @@ export interface NotificationSink {
   /** A message to a recipient without a webhook has no effect: there is no queue that others could read. */
   readonly webhooksOnly: boolean
   /** Takes messages in order; see the invariant above. Rejects with `QueueError` only when the sink is closed. */
-  publish(messages: readonly NotificationMessage[]): Promise<void>
+  publish(messages: readonly (NotificationMessage | MailMessage)[]): Promise<void>
 }
 
 /** A promise, and how it ends. */

@@ -28,7 +28,7 @@ export type PostFailure =
   /** The address is malformed, or one that webhooks may not reach. No retry can help. */
   | 'endpoint_invalid'
   | 'address_refused'
-  /** The receiver answered 410: it wants no more notifications. */
+  /** The receiver answered 410: it wants no more notifications. For e-mail: a 5xx reply. */
   | 'gone'
   /** The receiver answered, but not with 2xx. */
   | 'status'
@@ -38,6 +38,8 @@ export type PostFailure =
   | 'unconfirmed'
   /** Not attempted: its host has got as much as it may, or is too slow (gate.ts). */
   | 'deferred'
+  /** Not sent: the e-mail notice is no longer true, or its recipient gets no e-mail. */
+  | 'obsolete'
   /** This process is stopping. */
   | 'stopped'
 

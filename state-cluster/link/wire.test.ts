@@ -275,6 +275,8 @@ describe('the link on the wire', () => {
       ranking: { auctionId: 'a1' as AuctionId, subject: 'sam' as SubjectId, operator: false },
       removedAuction: { auctionId: 'a1' as AuctionId },
       stream: { groupId: group(2), kind: 'account' as const, key: 'bob', after: 9, limit: 100 },
+      mailHistory: { buyerId: 'bob' as SubjectId },
+      watchersToRemind: { auctionIds: ['a1' as AuctionId], limit: 10 },
       deposits: { saleId: 'spring' as SaleId, after: 7, limit: 10 },
       block: { groupId: group(2), bidderId: 'bob' as SubjectId },
       blockedBidders: { after: 'bob' as SubjectId, limit: 10 },

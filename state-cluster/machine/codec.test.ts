@@ -223,6 +223,8 @@ describe('entries', () => {
       try_sign_in_code: 40,
       watch_lot: 41,
       finish_erasure: 42,
+      queue_mail: 46,
+      note_mail: 47,
       enlist_server: 48,
       conduct: 49,
       release_server: 50,

@@ -349,6 +349,8 @@ export class Auditor {
       case 'try_sign_in_code':
       case 'watch_lot':
       case 'finish_erasure':
+      case 'queue_mail':
+      case 'note_mail':
         throw new Error('no run changes contact details or watch lists')
       case 'block_bidder':
       case 'record_deposit':

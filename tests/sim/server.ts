@@ -204,7 +204,7 @@ export class SimServer extends LinkedProcess {
         notificationFailures: noCount,
         notificationsDropped: noCount,
       },
-      sink: { publish: (messages) => this.#publish(process, messages) },
+      sink: { publish: (messages) => this.#publish(process, messages as NotificationMessage[]) },
       serverId: this.id,
       groupId,
       // As if one of them had no queue: who has no webhook gets nothing of it that repeats. Buyers are in one group.

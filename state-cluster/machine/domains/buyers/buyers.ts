@@ -36,6 +36,7 @@ import {
 import { AddressIndex, WatchIndex } from './directory.ts'
 import { formatEndedKey } from './ended-tokens.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
+import { type MailHistory, mailHistoryCodec } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
 import type { Tags } from './tags.ts'
 
@@ -59,6 +60,7 @@ const row = record('buyer', {
   watching: added(list(id<AuctionId>())),
   addedBy: added(id<SubjectId>()),
   retained: added(retainedCodec),
+  mailHistory: added(mailHistoryCodec),
 })
 
 export class Buyer extends Stored {
@@ -87,6 +89,7 @@ export class Buyer extends Stored {
   /** The staff member who added this person. */
   addedBy: SubjectId | undefined = undefined
   retained: RetainedDetails | undefined = undefined
+  mailHistory: MailHistory | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()
@@ -318,6 +321,7 @@ export class Buyers {
     Object.assign(buyer, {
       contact: undefined,
       watching: undefined,
+      mailHistory: undefined,
       addedBy: undefined,
     })
     if (!buyer.isIdle) {

@@ -9,6 +9,7 @@ import type { Domain } from '../../domain.ts'
 import { Buyers, buyerKind, buyerOf } from './buyers.ts'
 import { changeBuyer, keepBuyer, watchLot } from './change-buyer.ts'
 import * as commands from './commands.ts'
+import { mailCommands, mailOutboxKinds } from './mail.ts'
 import { Mailboxes, mailboxKind } from './mailboxes.ts'
 import { noteBidder } from './note-bidder.ts'
 import { hasPeopleFields, registerBuyer, registerBuyerRequest } from './register-buyer.ts'
@@ -64,10 +65,14 @@ export const buyers: Domain = {
     { ...commands.trySignInCode, ...ofPeople, run: trySignInCode },
     { ...commands.watchLot, ...ofPeople, run: watchLot },
     { ...commands.finishErasure, ...ofPeople, run: finishErasure },
+    ...mailCommands,
   ],
   replies: [commands.buyerRegistered, commands.codeSet, commands.codeTried],
   streams: { account: { code: 32, key: 'bidderId', audience: 'subject' } },
-  outboxKinds: { MATCHING_AUCTIONS: { code: 32, isReplaceable: true, isDroppable: false } },
+  outboxKinds: {
+    MATCHING_AUCTIONS: { code: 32, isReplaceable: true, isDroppable: false },
+    ...mailOutboxKinds,
+  },
   parts({ changes }) {
     const tags = new Tags()
     const mailboxes = new Mailboxes(changes)

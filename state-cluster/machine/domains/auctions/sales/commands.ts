@@ -25,7 +25,7 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { Charges } from '../../../../../protocol/charges.ts'
-import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
+import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import { accepted } from '../../../domain.ts'
 import { requested, resent } from '../../../requested.ts'
 import { reason } from '../../house/acts.ts'
@@ -93,6 +93,8 @@ export const admitBidder = variant('admit_bidder', 114, {
   number: added(count),
   /** The server has checked that the sender may see this person, so the staff of this sale may too. */
   isKnown: added(mark),
+  /** If the paddle becomes approved, this server tells the bidder by e-mail. */
+  mailThrough: added(id<ServerId>()),
 })
 
 /**

@@ -58,8 +58,8 @@ export const sales: Domain = {
       ...commands.admitBidder,
       run: admitBidder,
       request: admitBidderRequest,
-      feature: ({ isKnown, number }: commands.AdmitBidder) =>
-        number === undefined && isKnown === undefined ? 'sales' : 'people',
+      feature: ({ isKnown, mailThrough, number }: commands.AdmitBidder) =>
+        (number ?? isKnown ?? mailThrough) === undefined ? 'sales' : 'people',
     },
     { ...commands.blockBidder, run: blockBidder, request: blockBidderRequest, feature },
     { ...commands.recordDeposit, run: recordDeposit, request: recordDepositRequest, feature },

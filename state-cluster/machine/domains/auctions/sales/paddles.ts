@@ -13,6 +13,7 @@ import { paddleNumberMax } from '../../../../../protocol/limits.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../domain.ts'
 import { refuse } from '../../../refuse.ts'
+import { queueMailEntry } from '../../buyers/mail.ts'
 import { publishAct } from '../../house/acts.ts'
 import { refuseBlocked } from './admission.ts'
 import type { AdmitBidder, EnterSale, PaddleStatus, RecordDeposit } from './commands.ts'
@@ -43,6 +44,7 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
   }
   const refusal = status === 'approved' ? refuseBlocked(state, bidderId) : undefined
   if (refusal !== undefined) return refusal
+  const isNewlyApproved = status === 'approved' && sale.paddleOf(bidderId)?.status !== 'approved'
   const paddle = paddleFor(state, sale, bidderId, status, number)
   if (!(paddle instanceof Paddle)) return paddle
   if (number !== undefined && number !== paddle.number) {
@@ -54,6 +56,9 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
   paddle.limit = limit
   state.changes.touch(paddle)
   publishPaddleAct(context, command, paddle)
+  const { mailThrough: through } = command
+  if (isNewlyApproved && through !== undefined)
+    queueMailEntry(context, { kind: 'PADDLE_APPROVED', recipient: bidderId, about: saleId, through })
   return replyOf(paddle)
 }
 

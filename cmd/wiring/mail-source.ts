@@ -1,0 +1,47 @@
+/** Lets the notifier's e-mail channel read people, lots and sales from the replicated state. */
+import type { GroupId } from '../../protocol/ids.ts'
+import type { MailSource } from '../../services/notifier/index.ts'
+import { type Cluster, reads } from '../../state-cluster/index.ts'
+
+export function createMailSource(cluster: Cluster): MailSource {
+  const first = (): GroupId => cluster.groups[0] as GroupId
+  return {
+    async refresh() {
+      await Promise.all(cluster.groups.map((groupId) => cluster.readBarrier?.(groupId)))
+    },
+    readPerson: (buyerId) => cluster.read(reads.person, { buyerId }),
+    readOrganisation: async () => (await cluster.read(reads.house, { groupId: first() })).settings,
+    async readSale(saleId, bidderId) {
+      const [sale, own] = await Promise.all([
+        cluster.read(reads.sale, { saleId }),
+        cluster.read(reads.paddle, { saleId, bidderId }),
+      ])
+      return sale && { ...sale.terms, id: saleId, ...(own?.status === 'approved' && { paddle: own.paddle }) }
+    },
+    async readOwnBid(auctionId, bidderId) {
+      const [auction, you] = await Promise.all([
+        cluster.read(reads.auction, { auctionId }),
+        cluster.read(reads.standing, { auctionId, bidderId }),
+      ])
+      return auction && { auction, you }
+    },
+    async *listOwnBids(bidderId) {
+      let after: string | undefined
+      do {
+        const page = await cluster.read(reads.ownBids, { bidderId, limit: 100, ...(after && { after }) })
+        yield* page.auctions
+        after = page.next
+      } while (after !== undefined)
+    },
+    async listWatchedLots(buyerId) {
+      const lots = []
+      for (const auctionId of (await cluster.read(reads.watchList, { buyerId })) ?? [])
+        lots.push(await cluster.read(reads.auction, { auctionId }))
+      return lots.filter((lot) => lot !== undefined)
+    },
+    readHistory: (buyerId) => cluster.read(reads.mailHistory, { buyerId }),
+    async noteHistory(buyerId, history) {
+      await cluster.propose(first(), { type: 'note_mail', buyerId, ...history })
+    },
+  }
+}

@@ -1,0 +1,108 @@
+/** E-mail: the bodies of the mail routes, and the message that carries a notice from the outbox to the notifier. */
+import { z } from 'zod'
+import { email, language } from './contact-fields.ts'
+import { instantMs, saleId, subjectId } from './fields.ts'
+import type { SubjectId } from './ids.ts'
+import { lineOf, notificationId, type OutboxPosition } from './notifications.ts'
+
+export const mailKinds = ['INVITATION', 'PADDLE_APPROVED', 'OUTBID', 'CLOSING_SOON', 'WON_AUCTION'] as const
+export type MailKind = (typeof mailKinds)[number]
+
+export const mailBodies = {
+  /** POST /buyers/ID/invitation */
+  inviteBuyer: z.object({
+    saleId: saleId.exactOptional().describe('The sale to invite the person to. Required for sellers'),
+  }),
+  /** POST /mail/test */
+  sendTestMail: z.object({ to: email, language: language.default('en') }),
+}
+
+export const invitationQueued = z.strictObject({ queued: z.literal(true) })
+
+export const testMailResult = z.strictObject({
+  sent: z.boolean().describe('Whether the mail server accepted the message'),
+  reason: z.string().exactOptional().describe('Why it was not sent'),
+})
+export type TestMailResult = z.infer<typeof testMailResult>
+
+export const mailStatus = z.strictObject({
+  configured: z.boolean(),
+  from: z.string().exactOptional(),
+  failures: z
+    .array(
+      z.strictObject({
+        id: z.string().describe('Pass it to POST /dead-letters to retry or drop the message'),
+        kind: z.string().describe(`One of ${mailKinds.join(', ')}`),
+        buyerId: subjectId,
+        name: z.string().exactOptional(),
+        reason: z.string(),
+        at: instantMs,
+        retrying: z
+          .boolean()
+          .describe('True while the notifier still retries. Otherwise it is a dead letter'),
+      }),
+    )
+    .describe('The latest 100, newest first'),
+})
+export type MailStatus = z.infer<typeof mailStatus>
+
+/** Stands in for the webhook URL of a message that goes by e-mail. The address itself is looked up at delivery. */
+export const mailEndpoint = 'mailto:'
+
+/** Watchers are reminded this long before a lot closes. */
+export const closingNoticeMs = 10 * 60_000
+
+/** Lots that a buyer's mail history holds, for each kind of notice. It is enough for a full watch list. */
+export const lotsRememberedByMail = 500
+
+/** An address gets only invitations until its owner verifies it or staff vouch for it, and nothing after unsubscribing. */
+export function mayReceiveMail(
+  person: { readonly emailStatus?: string; readonly mailOptOut?: boolean } | undefined,
+  kind: MailKind,
+): boolean {
+  if (person?.emailStatus === undefined || person.mailOptOut === true) return false
+  return kind === 'INVITATION' || person.emailStatus !== 'unverified'
+}
+
+/** What the queue holds for one e-mail. It has no name or address. */
+export interface MailNotice {
+  readonly kind: MailKind
+  readonly recipient: SubjectId
+  /** The lot, or for an invitation or a paddle the sale. */
+  readonly about?: string
+  /** For WON_AUCTION, in minor units. */
+  readonly price?: number
+  readonly atMs: number
+  /** The deployment's public URL, without a trailing slash. */
+  readonly baseUrl: string
+  readonly unsubscribeUrl: string
+}
+
+interface MailEvent {
+  readonly specversion: '1.0'
+  readonly id: string
+  readonly source: string
+  readonly type: 'martillo.mail.v1'
+  readonly data: MailNotice
+}
+
+/** A notice on its way to the queue. It travels like a notification to a webhook of its own. */
+export interface MailMessage {
+  readonly id: string
+  readonly recipient: SubjectId
+  readonly endpoint: typeof mailEndpoint
+  readonly line: string
+  /** Holds the recipient's full id, because `line` may be shortened. */
+  readonly signers: readonly string[]
+  readonly event: MailEvent
+}
+
+/** Outbid notices wait for their minute in a line of their own, so that they delay no other message. */
+export function buildMailMessage(place: OutboxPosition, data: MailNotice): MailMessage {
+  const { recipient } = data
+  const line = lineOf(recipient, data.kind === 'OUTBID' ? '~outbid' : '~mail')
+  const id = notificationId(place, line)
+  const source = `/groups/${place.groupId}`
+  const event = { specversion: '1.0', id, source, type: 'martillo.mail.v1', data } as const
+  return { id, recipient, endpoint: mailEndpoint, line, signers: [recipient], event }
+}

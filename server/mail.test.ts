@@ -1,0 +1,261 @@
+/** E-mail from end to end in one process: a server, three Raft groups, the notifier and an SMTP server. */
+import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { buyersIn } from '../cmd/wiring/buyer-source.ts'
+import { type Clock, systemClock } from '../lib/runtime/clock.ts'
+import { loadConfig } from '../lib/runtime/config.ts'
+import { createLogger } from '../lib/runtime/logger.ts'
+import { createMetrics } from '../lib/runtime/metrics.ts'
+import type { MailStatus } from '../protocol/mail.ts'
+import { notifierConfig, startNotifier, visitDeadLetters } from '../services/notifier/index.ts'
+import { type Cluster, type Command, openSingleNode, reads } from '../state-cluster/index.ts'
+import { startMailServer } from '../tests/support/mail-server.ts'
+import { removeFolder, temporaryFolder, until } from '../tests/support/processes.ts'
+import { TestHouse } from './testing/test-server.ts'
+
+const folder = temporaryFolder()
+const smtp = await startMailServer()
+const logLines: string[] = []
+let house: TestHouse<Cluster>
+let stop: () => Promise<void>
+let made = 0
+
+/** The notifier's waits for the next minute end only when a test calls `passMinute`. */
+const minuteWaits = new Set<() => void>()
+let offsetMs = 0
+const clock: Clock = {
+  ...systemClock,
+  nowMs: () => systemClock.nowMs() + offsetMs,
+  setTimer(ms, run) {
+    if (ms < 20_000 || ms > 60_000) return systemClock.setTimer(ms, run)
+    minuteWaits.add(run)
+    return () => minuteWaits.delete(run)
+  },
+}
+async function passMinute() {
+  await until('a notice waits for its minute', () => minuteWaits.size > 0)
+  offsetMs += 60_000
+  for (const run of [...minuteWaits]) if (minuteWaits.delete(run)) run()
+}
+
+beforeAll(async () => {
+  const onFatal = (error: unknown) => expect.fail(String(error))
+  const cluster = await openSingleNode({
+    dataDir: join(folder, 'node'),
+    clock: systemClock,
+    groupCount: 3,
+    onFatal,
+  })
+  const settings = { smtpUrl: smtp.url, mailFrom: 'bids@auction.example' }
+  const overrides = {
+    ...settings,
+    webhookBackoffBaseMs: 20,
+    webhookBackoffMaxMs: 200,
+    webhookAttemptsMax: 100,
+  }
+  const { config } = loadConfig({ config: notifierConfig }, { env: {}, overrides })
+  const parts = { config, dataFolder: join(folder, 'notifier'), clock }
+  const notifier = await startNotifier({
+    ...parts,
+    buyers: () => buyersIn(cluster),
+    logger: createLogger({
+      level: 'debug',
+      role: 'notifier',
+      destination: { write: (line) => logLines.push(line) },
+    }),
+    metrics: createMetrics({ withProcess: false }),
+    random: Math.random,
+  })
+  const notifications = {
+    ...notifier,
+    visitDeadLetters: visitDeadLetters({ ...parts, sendMail: notifier.sendMail }),
+  }
+  house = await TestHouse.openOn(cluster, { settings, sink: notifier.sink, notifications })
+  await operate('/house', { organisationName: 'Amigos del Museo', timeZone: 'Asia/Tokyo' })
+  stop = async () => {
+    await house.close()
+    await notifier.stop()
+    await cluster.close()
+  }
+})
+afterEach(() => {
+  smtp.reply = () => 250
+})
+afterAll(async () => {
+  await stop()
+  await smtp.close()
+  removeFolder(folder)
+})
+
+async function operate(path: string, body?: object, method?: string) {
+  const answer = await house.ask(path, { token: house.operatorToken, body, ...(method && { method }) })
+  expect(answer.status, answer.text).toBeLessThan(300)
+  return answer.body
+}
+
+async function command(fields: object) {
+  expect(await house.cluster.propose(house.cluster.groups[0] as never, fields as Command)).toMatchObject({
+    ok: true,
+  })
+}
+
+async function addPerson(fields: object = {}) {
+  const id = `guest${++made}`
+  const email = `${id}.private@example.org`
+  const request = { type: 'register_buyer', subject: 'operator', requestId: id, serverId: 'server-1' }
+  await command({ ...request, buyerId: id, name: 'Ana', interests: [], email, byStaff: true, ...fields })
+  const token = await house.tokenFor(id, 'bidder')
+  const bid = async (lot: string, amount: number, more = {}) => {
+    const answer = await house.ask('/bids', { token, body: { auctionId: lot, amount, ...more } })
+    expect(answer.status, answer.text).toBeLessThan(300)
+  }
+  const subjects = () => smtp.messages.filter(({ to }) => to === email).map(({ subject }) => subject)
+  return { id, email, token, bid, subjects, next: (subject?: RegExp) => smtp.next(email, subject) }
+}
+
+/** A lot in the first group, where people live, or in another one. */
+async function createLot(title: string, isInFirstGroup: boolean, terms = {}) {
+  for (;;) {
+    const id = await house.createAuction({ title, durationMs: 3_600_000, ...terms })
+    if ((house.cluster.groupOf(id as never) === house.cluster.groups[0]) === isInFirstGroup) return id
+  }
+}
+
+const untilOutboxEmpty = () =>
+  until('the outbox is empty', async () => {
+    const { cluster } = house
+    const args = { serverId: 'server-1' as never, after: 0, limit: 1 }
+    const pages = await Promise.all(
+      cluster.groups.map((groupId) => cluster.read(reads.outbox, { ...args, groupId })),
+    )
+    return pages.flat().length === 0
+  })
+const listFailures = async () => ((await operate('/mail')) as MailStatus).failures
+
+it('OUTBOX8: an outbid bidder without a webhook gets e-mail, which does not show the hidden maximum', async () => {
+  const [ana, rival] = [await addPerson({ language: 'es', name: '李 <b>Ана</b>' }), await addPerson()]
+  const lot = await createLot('Reloj <i>', true, { currency: 'EUR' })
+  await ana.bid(lot, 1_000)
+  await rival.bid(lot, 987_600, { kind: 'max' })
+  const { subject, text, html, parsed } = await ana.next()
+  expect(subject).toBe('Han superado su puja por Reloj <i>')
+  expect(parsed.from?.value).toEqual([{ name: 'Amigos del Museo', address: 'bids@auction.example' }])
+  expect(text).toMatch(/Puja actual: 1\d,\d\d\s€\nCierre: .*GMT\+9\n/)
+  expect(text).toContain(`${house.server.url}/#/auction/${lot}`)
+  expect(text).not.toMatch(/9\.?876,/)
+  expect(html).not.toMatch(/<[bi]>/)
+})
+
+it('OUTBOX10: outbid notices are combined into one a minute, without the lots that were won back', async () => {
+  const [ana, rival] = [await addPerson(), await addPerson({ mailOptOut: true, email: '' })]
+  const lots = []
+  for (const title of ['Vase', 'Map', 'Rug', 'Lamp']) lots.push(await createLot(title, title === 'Map'))
+  const [vase = '', map = '', rug = '', lamp = ''] = lots
+  for (const lot of lots) await ana.bid(lot, 1_000)
+  await rival.bid(vase, 2_000)
+  await ana.next(/on Vase$/)
+  for (const lot of [map, rug, lamp]) await rival.bid(lot, 2_000)
+  await ana.bid(lamp, 3_000)
+  // The wait does not delay other messages.
+  await operate(`/auctions/${lamp}/close`, {})
+  expect((await ana.next(/^You won Lamp$/)).text).toContain('Winning bid: $20.50')
+  expect(ana.subjects()).toHaveLength(2)
+  await passMinute()
+  const { text } = await ana.next(/on 2 lots$/)
+  expect(text.match(/^(Vase|Map|Rug|Lamp)$/gm)).toEqual(['Map', 'Rug'])
+  await passMinute()
+  await untilOutboxEmpty()
+  expect(ana.subjects()).toHaveLength(3)
+})
+
+it('OUTBOX9: invitations, approvals and closing reminders are each sent once', async () => {
+  const ana = await addPerson()
+  const { id: saleId } = await operate('/sales', { title: 'Spring Gala', needsApproval: true })
+  await operate(`/buyers/${ana.id}/invitation`, { saleId })
+  expect((await ana.next(/invited to Spring Gala/)).text).toContain(`/#/sale/${saleId}`)
+  await house.ask(`/sales/${saleId}/paddle`, { token: ana.token, body: {} })
+  for (const limit of [5_000, 9_000])
+    await operate(`/sales/${saleId}/paddles`, { bidderId: ana.id, status: 'approved', limit })
+  expect((await ana.next(/approved/)).text).toContain('Your paddle number is 1.')
+  const closes = { Later: 3_600_000, Soon: 500_000, Next: 800_000 }
+  const lots = []
+  for (const [title, durationMs] of Object.entries(closes))
+    lots.push(await createLot(title, false, { durationMs }))
+  for (const auctionId of lots.reverse())
+    await command({ type: 'watch_lot', buyerId: ana.id, auctionId, isWatching: true })
+  expect((await ana.next(/^Closing soon/)).text.match(/^(Later|Soon|Next)$/gm)).toEqual(['Soon', 'Next'])
+  await command({ type: 'queue_mail', kind: 'CLOSING_SOON', serverId: 'server-1', buyerId: ana.id })
+  await untilOutboxEmpty()
+  expect(ana.subjects()).toHaveLength(3)
+})
+
+it('sends an unverified address only invitations, and lets no other seller invite it', async () => {
+  const ana = await addPerson({ byStaff: undefined })
+  const lot = await createLot('Vase', false)
+  await ana.bid(lot, 1_000)
+  await operate(`/auctions/${lot}/close`, {})
+  const token = await house.tokenFor('other-seller', 'seller')
+  expect((await house.ask(`/buyers/${ana.id}/invitation`, { token, body: {} })).status).toBe(404)
+  await operate(`/buyers/${ana.id}/invitation`, {})
+  await untilOutboxEmpty()
+  expect(ana.subjects()).toEqual(['You are invited to bid'])
+})
+
+it('unsubscribes with one POST, and never with a GET', async () => {
+  const [ana, bob] = [await addPerson(), await addPerson()]
+  await operate(`/buyers/${ana.id}/invitation`, {})
+  const { headerLines } = (await ana.next()).parsed
+  const headers = headerLines.map(({ line }) => line).join('\n')
+  expect(headers).toContain('List-Unsubscribe-Post: List-Unsubscribe=One-Click')
+  const url = /List-Unsubscribe:\s+<(\S+)>/.exec(headers)?.[1] ?? ''
+  const invite = ({ id }: { id: string }) =>
+    house.ask(`/buyers/${id}/invitation`, { token: house.operatorToken, body: {} })
+  expect(await (await fetch(url)).text()).toContain('<form method="post">')
+  expect((await invite(ana)).status).toBe(200)
+  const body = new FormData()
+  body.set('List-Unsubscribe', 'One-Click')
+  expect((await fetch(url.replace(ana.id, bob.id), { method: 'POST', body })).status).toBe(404)
+  expect((await fetch(url, { method: 'POST', body })).status).toBe(200)
+  expect((await invite(ana)).body['detail']).toBe('This person has unsubscribed from e-mail.')
+})
+
+it('retries 451 but not 550, lists both, and keeps addresses out of every file and log', async () => {
+  const [greylisted, unknown, removed] = [await addPerson(), await addPerson(), await addPerson()]
+  smtp.reply = (to) => (to === unknown.email ? 550 : 451)
+  for (const { id } of [greylisted, unknown, removed]) await operate(`/buyers/${id}/invitation`, {})
+  await until(async () => (await listFailures()).length === 3)
+  const failures = await listFailures()
+  expect(failures.find(({ buyerId }) => buyerId === greylisted.id)).toMatchObject({
+    retrying: true,
+    name: 'Ana',
+  })
+  const letter = failures.find(({ buyerId }) => buyerId === unknown.id)
+  expect(letter).toMatchObject({
+    retrying: false,
+    kind: 'INVITATION',
+    reason: expect.stringContaining('550'),
+  })
+  expect(await operate('/mail/test', { to: unknown.email })).toEqual({ sent: false, reason: letter?.reason })
+  await operate(`/buyers/${removed.id}`, undefined, 'DELETE')
+  smtp.reply = (to) => (to === removed.email ? 451 : 250)
+  await greylisted.next()
+  // The removed buyer's message leaves the outbox although the server still answers 451.
+  await untilOutboxEmpty()
+  expect(smtp.attempts.filter((to) => to === unknown.email)).toHaveLength(2)
+
+  const notifier = join(folder, 'notifier')
+  const files = readdirSync(notifier, { recursive: true, encoding: 'utf8' }).map((path) =>
+    join(notifier, path),
+  )
+  const texts = files.filter((path) => statSync(path).isFile()).map((path) => readFileSync(path, 'utf8'))
+  const written = [...texts, ...logLines, ...house.logLines, JSON.stringify(failures)].join('\n')
+  expect(texts.join('')).toContain('550 [address]')
+  expect(written).not.toContain('.private')
+
+  expect(await operate('/dead-letters', { id: letter?.id, action: 'retry' })).toEqual({
+    outcome: 'delivered',
+  })
+  expect(unknown.subjects()).toHaveLength(1)
+  expect(await listFailures()).toEqual([])
+})

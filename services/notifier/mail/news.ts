@@ -1,0 +1,82 @@
+/**
+ * Decides what a queued notice has to say now. A notice only prompts a look at the current state, so one that is no longer
+ * true is dropped, and one message covers all of a person's outbid or closing lots.
+ */
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { closingNoticeMs, lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
+import type { Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
+
+export const outbidPaceMs = 60_000
+/** Allowance for the difference between the clocks of two Raft groups. */
+const groupSkewMs = 5_000
+
+export type News =
+  | { readonly kind: 'INVITATION'; readonly sale: Sale | undefined }
+  | { readonly kind: 'PADDLE_APPROVED'; readonly sale: Sale; readonly paddle: number }
+  | { readonly kind: 'OUTBID' | 'CLOSING_SOON'; readonly lots: readonly Lot[] }
+  | { readonly kind: 'WON_AUCTION'; readonly lot: Lot; readonly price: number }
+
+/** `remember` gives the history to record once the message is sent. `undefined`: there is nothing to say. */
+export type Finding =
+  | { readonly news: News; readonly remember?: (sentAtMs: number) => MailHistory }
+  | { readonly waitMs: number }
+  | undefined
+
+export async function findNews(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
+  const { kind, about, recipient } = notice
+  if (kind === 'OUTBID') return await findOutbid(source, notice, nowMs)
+  if (kind === 'CLOSING_SOON') return await findClosing(source, notice, nowMs)
+  if (kind === 'WON_AUCTION') {
+    const own = await source.readOwnBid(about as AuctionId, recipient)
+    if (own?.you.status !== 'won') return undefined
+    // A reopened lot may have been won again at another price. With many units, the notice has this winner's total.
+    const { auction: lot } = own
+    const price = (lot.allocations === undefined ? lot.price : undefined) ?? notice.price ?? 0
+    return { news: { kind, lot, price } }
+  }
+  const sale = about === undefined ? undefined : await source.readSale(about as SaleId, recipient)
+  if (kind === 'INVITATION') return about !== undefined && !sale ? undefined : { news: { kind, sale } }
+  return sale?.paddle === undefined ? undefined : { news: { kind, sale, paddle: sale.paddle } }
+}
+
+const takesBids = (lot: Lot): boolean =>
+  (lot.status === 'open' || lot.status === 'paused') && lot.revealing === undefined
+
+async function findOutbid(source: MailSource, notice: MailNotice, nowMs: number): Promise<Finding> {
+  const { history, groupTimeMs } = await source.readHistory(notice.recipient)
+  const last = history.outbid
+  if (last !== undefined && Math.abs(nowMs - last.sentAtMs) < outbidPaceMs)
+    return notice.atMs < last.coversUntilMs - groupSkewMs
+      ? undefined
+      : { waitMs: Math.min(outbidPaceMs, last.sentAtMs + outbidPaceMs - nowMs) }
+  const beaten: OwnBid[] = []
+  for await (const own of source.listOwnBids(notice.recipient)) {
+    if (own.you.status === 'outbid' && takesBids(own.auction)) beaten.push(own)
+    if (beaten.length === lotsRememberedByMail) break
+  }
+  // Being outbid on a lot is news again only after the reader has bid again.
+  const told = new Map(last?.lots.map(({ auctionId, bid }) => [auctionId, bid]))
+  const fresh = beaten.filter(({ auction, you }) => told.get(auction.id) !== (you.maxBid ?? 0))
+  if (fresh.length === 0) return undefined
+  const lots = beaten.map(({ auction, you }) => ({ auctionId: auction.id, bid: you.maxBid ?? 0 }))
+  return {
+    news: { kind: 'OUTBID', lots: sortByClose(fresh.map(({ auction }) => auction)) },
+    remember: (sentAtMs) => ({ outbid: { sentAtMs, coversUntilMs: groupTimeMs, lots } }),
+  }
+}
+
+/** Includes lots that will need a reminder soon, so that a sale with staggered closes sends few messages. */
+async function findClosing(source: MailSource, { recipient }: MailNotice, nowMs: number): Promise<Finding> {
+  const { closing: told = [] } = (await source.readHistory(recipient)).history
+  const lots = (await source.listWatchedLots(recipient)).filter(
+    (lot) => lot.status === 'open' && takesBids(lot) && !told.includes(lot.id),
+  )
+  const closing = sortByClose(lots.filter((lot) => lot.closesAt <= nowMs + 2 * closingNoticeMs))
+  if (closing.length === 0) return undefined
+  return {
+    news: { kind: 'CLOSING_SOON', lots: closing },
+    remember: () => ({ closing: [...told, ...closing.map(({ id }) => id)].slice(-lotsRememberedByMail) }),
+  }
+}
+
+const sortByClose = (lots: readonly Lot[]): Lot[] => [...lots].sort((a, b) => a.closesAt - b.closesAt)

@@ -1,0 +1,66 @@
+/** The replicated state, as the mail channel reads it at delivery. Every method rejects if the state cannot be reached. */
+import type { MailLanguage } from '../../../lib/mail/layout.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
+
+export interface Reader {
+  readonly name: string
+  readonly email?: string
+  readonly emailStatus?: string
+  readonly mailOptOut: boolean
+  readonly language?: MailLanguage
+}
+
+export interface Organisation {
+  readonly organisationName?: string
+  readonly timeZone?: string
+}
+
+/** The public view of a lot. It has no maximum bid, reserve or sealed bid. */
+export interface Lot {
+  readonly id: AuctionId
+  readonly title: string
+  readonly currency: string
+  readonly status: string
+  readonly price?: number
+  readonly closesAt: number
+  readonly revealing?: true
+  readonly allocations?: readonly unknown[]
+}
+
+/** A lot, and the reader's own position in it. */
+export interface OwnBid {
+  readonly auction: Lot
+  readonly you: { readonly status: string; readonly maxBid?: number }
+}
+
+export interface Sale {
+  readonly id: SaleId
+  readonly title: string
+  readonly place?: string
+  /** The reader's paddle number, if it is approved. */
+  readonly paddle?: number
+}
+
+export interface MailHistory {
+  readonly outbid?: {
+    readonly sentAtMs: number
+    readonly coversUntilMs: number
+    readonly lots: readonly { readonly auctionId: AuctionId; readonly bid: number }[]
+  }
+  readonly closing?: readonly AuctionId[]
+}
+
+export interface MailSource {
+  /** Makes later reads show everything that is committed now, in every group. */
+  refresh(): Promise<void>
+  readPerson(id: SubjectId): Promise<Reader | undefined>
+  readOrganisation(): Promise<Organisation>
+  readSale(saleId: SaleId, buyerId: SubjectId): Promise<Sale | undefined>
+  readOwnBid(auctionId: AuctionId, buyerId: SubjectId): Promise<OwnBid | undefined>
+  /** The lots that are not over and on which the buyer has bid. */
+  listOwnBids(buyerId: SubjectId): AsyncIterable<OwnBid>
+  listWatchedLots(buyerId: SubjectId): Promise<readonly Lot[]>
+  readHistory(buyerId: SubjectId): Promise<{ readonly history: MailHistory; readonly groupTimeMs: number }>
+  /** Replaces the parts of the history that are present. */
+  noteHistory(buyerId: SubjectId, history: MailHistory): Promise<void>
+}

@@ -1,0 +1,142 @@
+/** The wording of each e-mail notice, in English and Spanish. */
+import { isolate, layOutMail, type MailBlock, type MailContent } from '../../../lib/mail/layout.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import type { MailNotice } from '../../../protocol/mail.ts'
+import { digitsOf } from '../../../protocol/money.ts'
+import type { News } from './news.ts'
+import type { Lot, Organisation, Reader } from './source.ts'
+
+const lotsListed = 20
+
+const english = {
+  lot: (number: string, title: string) => `Lot ${number}: ${title}`,
+  price: (amount: string) => `Current bid: ${amount}`,
+  closes: (time: string) => `Closes: ${time}`,
+  more: (count: number) => `And ${count} more.`,
+  place: (place: string) => `Place: ${place}`,
+  paddle: (number: number) => `Your paddle number is ${number}.`,
+  invited: (sale: string | undefined) => (sale ? `You are invited to ${sale}` : 'You are invited to bid'),
+  howToSignIn:
+    'You already have an account. Sign in with this e-mail address, and we will send you a code to type. There is no password.',
+  openSale: 'Open the sale',
+  openSite: 'See the auctions',
+  approved: (sale: string) => `Your paddle for ${sale} is approved`,
+  mayBid: 'You can now bid in this sale.',
+  outbidOne: (lot: string) => `You have been outbid on ${lot}`,
+  outbidMany: (count: number) => `You have been outbid on ${count} lots`,
+  outbid: 'Another bidder is now in the lead.',
+  bidAgain: 'Bid again',
+  closingOne: (lot: string) => `Closing soon: ${lot}`,
+  closingMany: (count: number) => `Closing soon: ${count} lots that you are watching`,
+  closing: 'There is little time left to bid.',
+  openLot: 'Open the lot',
+  won: (lot: string) => `You won ${lot}`,
+  congratulations: 'Congratulations, your bid won.',
+  winningBid: (amount: string) => `Winning bid: ${amount}`,
+  charges: "This amount does not include any buyer's premium, fees or tax.",
+}
+
+const spanish: typeof english = {
+  lot: (number, title) => `Lote ${number}: ${title}`,
+  price: (amount) => `Puja actual: ${amount}`,
+  closes: (time) => `Cierre: ${time}`,
+  more: (count) => `Y ${count} más.`,
+  place: (place) => `Lugar: ${place}`,
+  paddle: (number) => `Su número de paleta es el ${number}.`,
+  invited: (sale) => (sale ? `Le invitamos a ${sale}` : 'Le invitamos a pujar'),
+  howToSignIn:
+    'Ya tiene una cuenta. Inicie sesión con esta dirección de correo y le enviaremos un código. No necesita contraseña.',
+  openSale: 'Abrir la venta',
+  openSite: 'Ver las subastas',
+  approved: (sale) => `Su paleta para ${sale} está aprobada`,
+  mayBid: 'Ya puede pujar en esta venta.',
+  outbidOne: (lot) => `Han superado su puja por ${lot}`,
+  outbidMany: (count) => `Han superado su puja en ${count} lotes`,
+  outbid: 'Otra persona va ganando.',
+  bidAgain: 'Volver a pujar',
+  closingOne: (lot) => `Cierra pronto: ${lot}`,
+  closingMany: (count) => `Cierran pronto ${count} lotes que sigue`,
+  closing: 'Queda poco tiempo para pujar.',
+  openLot: 'Abrir el lote',
+  won: (lot) => `Ha ganado ${lot}`,
+  congratulations: 'Enhorabuena, su puja ha ganado.',
+  winningBid: (amount) => `Puja ganadora: ${amount}`,
+  charges: 'Este importe no incluye la comisión del comprador, los gastos ni los impuestos, si los hay.',
+}
+
+export function writeMail(
+  news: News,
+  reader: Reader,
+  { organisationName: organisation, timeZone = 'UTC' }: Organisation,
+  { baseUrl, unsubscribeUrl }: Pick<MailNotice, 'baseUrl' | 'unsubscribeUrl'>,
+): MailContent {
+  const { language = 'en', name } = reader
+  const words = language === 'es' ? spanish : english
+  const finish = (subject: string, ...blocks: MailBlock[]): MailContent =>
+    layOutMail({ language, organisation, name, subject, blocks, unsubscribeUrl })
+  const listLot = (lot: Lot, details: string[]) => {
+    const number = lotOfId(lot.id)?.number
+    const title = number === undefined ? isolate(lot.title) : words.lot(number, isolate(lot.title))
+    return { title, url: `${baseUrl}/#/auction/${encodeURIComponent(lot.id)}`, details }
+  }
+
+  if (news.kind === 'INVITATION' || news.kind === 'PADDLE_APPROVED') {
+    const { sale } = news
+    if (sale === undefined)
+      return finish(words.invited(undefined), words.howToSignIn, {
+        button: words.openSite,
+        url: `${baseUrl}/`,
+      })
+    const isInvitation = news.kind === 'INVITATION'
+    return finish(
+      (isInvitation ? words.invited : words.approved)(isolate(sale.title)),
+      ...(sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]),
+      ...(sale.place === undefined ? [] : [words.place(isolate(sale.place))]),
+      isInvitation ? words.howToSignIn : words.mayBid,
+      { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}` },
+    )
+  }
+  if (news.kind === 'WON_AUCTION') {
+    const { lot, price } = news
+    const entry = listLot(lot, [words.winningBid(formatMoney(price, lot.currency, language))])
+    const button = { button: words.openLot, url: entry.url }
+    return finish(words.won(isolate(lot.title)), words.congratulations, entry, words.charges, button)
+  }
+  const { lots } = news
+  const entries = lots
+    .slice(0, lotsListed)
+    .map((lot) =>
+      listLot(lot, [
+        ...(lot.price === undefined ? [] : [words.price(formatMoney(lot.price, lot.currency, language))]),
+        ...(lot.status === 'open' ? [words.closes(formatTime(lot.closesAt, timeZone, language))] : []),
+      ]),
+    )
+  const [one, many, lead, button] =
+    news.kind === 'OUTBID'
+      ? [words.outbidOne, words.outbidMany, words.outbid, words.bidAgain]
+      : [words.closingOne, words.closingMany, words.closing, words.openLot]
+  const [first] = lots
+  if (first !== undefined && lots.length === 1)
+    return finish(one(isolate(first.title)), lead, ...entries, { button, url: listLot(first, []).url })
+  const rest = lots.length > lotsListed ? [words.more(lots.length - lotsListed)] : []
+  return finish(many(lots.length), lead, ...entries, ...rest)
+}
+
+/** Passes the amount as decimal text, because dividing would round large amounts. */
+function formatMoney(amount: number, currency: string, language: string): string {
+  const digits = digitsOf(currency)
+  const options = { currency, minimumFractionDigits: digits, maximumFractionDigits: digits }
+  const format = new Intl.NumberFormat(language, { style: 'currency', ...options })
+  return format.format(`${amount}E-${digits}` as Intl.StringNumericLiteral)
+}
+
+function formatTime(atMs: number, timeZone: string, language: string): string {
+  const date = { weekday: 'short', day: 'numeric', month: 'short' } as const
+  const options = { ...date, hour: 'numeric', minute: '2-digit', timeZoneName: 'short' } as const
+  try {
+    return new Intl.DateTimeFormat(language, { ...options, timeZone }).format(atMs)
+  } catch {
+    // The server that accepted the zone may have a newer time zone database than this process.
+    return new Intl.DateTimeFormat(language, { ...options, timeZone: 'UTC' }).format(atMs)
+  }
+}

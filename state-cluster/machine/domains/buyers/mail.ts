@@ -1,0 +1,124 @@
+/**
+ * queue_mail: puts an invitation or a closing reminder in the outbox. note_mail: records what a message told a buyer.
+ *
+ * Replies: done; queue_mail also terms_invalid (unknown buyer). Events: none. Neither command holds an address.
+ * Source: docs/reference/spec.md OUTBOX9, OUTBOX10.
+ */
+import {
+  count,
+  id,
+  list,
+  message,
+  optional,
+  record,
+  type VariantOf,
+  variant,
+  word,
+} from '../../../../lib/wire/codec.ts'
+import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import { mayReceiveMail } from '../../../../protocol/mail.ts'
+import type { ApplyContext, Domain, OutboxKind, Reply } from '../../domain.ts'
+import { readLimit, readOfGroup } from '../../read.ts'
+import { refuse } from '../../refuse.ts'
+import { mailHistoryCodec, mailHistoryFields } from './mail-history.ts'
+
+const queueMailCommand = variant('queue_mail', 46, {
+  /** Publishes the entry, if it is live. */
+  serverId: id<ServerId>(),
+  kind: word({ INVITATION: 1, CLOSING_SOON: 2 }),
+  buyerId: id<SubjectId>(),
+  /** The sale of an invitation, or the lot that closes. It may be in another group. */
+  about: optional(id()),
+})
+type QueueMail = VariantOf<typeof queueMailCommand>
+
+/** Replaces the parts of the history that are present. */
+const noteMailCommand = variant('note_mail', 47, { buyerId: id<SubjectId>(), ...mailHistoryFields })
+type NoteMail = VariantOf<typeof noteMailCommand>
+
+declare module '../../domain.ts' {
+  interface CommandTypes {
+    readonly queue_mail: QueueMail
+    readonly note_mail: NoteMail
+  }
+  interface OutboxKinds {
+    readonly INVITATION: true
+    readonly CLOSING_SOON: true
+    readonly PADDLE_APPROVED: true
+  }
+}
+
+/** Queues an entry that only e-mail carries. `through` is the preferred owner. */
+export function queueMailEntry(
+  context: ApplyContext,
+  entry: { kind: OutboxKind; recipient: SubjectId; about: string | undefined; through: ServerId },
+): void {
+  const { servers } = context.state
+  const { kind, recipient, about, through } = entry
+  const owner = servers.get(through)?.isLive === true ? through : (servers.leastLoaded()?.id ?? through)
+  const auctionId = about as AuctionId | undefined
+  context.queue({ owner, kind, atMs: context.atMs, recipient, auctionId, seq: undefined, price: undefined })
+}
+
+function queueMail(context: ApplyContext, { about, buyerId, kind, serverId }: QueueMail): Reply {
+  if (context.state.buyers.getPresent(buyerId) === undefined) return refuse('terms_invalid')
+  queueMailEntry(context, { kind, recipient: buyerId, about, through: serverId })
+  return { ok: true, type: 'done' }
+}
+
+function noteMail({ state }: ApplyContext, { buyerId, closing, outbid }: NoteMail): Reply {
+  const buyer = state.buyers.getPresent(buyerId)
+  if (buyer !== undefined) {
+    buyer.mailHistory = { ...buyer.mailHistory, ...(outbid && { outbid }), ...(closing && { closing }) }
+    state.changes.touch(buyer)
+  }
+  return { ok: true, type: 'done' }
+}
+
+const feature = () => 'people' as const
+
+export const mailCommands: NonNullable<Domain['commands']> = [
+  { ...queueMailCommand, run: queueMail, mayRepeat: true, feature },
+  { ...noteMailCommand, run: noteMail, mayRepeat: true, feature },
+]
+
+export const mailOutboxKinds = {
+  INVITATION: { code: 33, isReplaceable: true, isDroppable: false },
+  CLOSING_SOON: { code: 34, isReplaceable: true, isDroppable: false },
+  PADDLE_APPROVED: { code: 35, isReplaceable: true, isDroppable: false },
+}
+
+const mailHistory = readOfGroup({
+  code: 46,
+  args: record('mail history', { buyerId: id<SubjectId>() }),
+  answer: message('mail history', { history: mailHistoryCodec, groupTimeMs: count }),
+  scope: () => 'first',
+  run: ({ state }, { buyerId }) => ({
+    history: state.buyers.getPresent(buyerId)?.mailHistory ?? {},
+    groupTimeMs: state.group.lastAtMs,
+  }),
+})
+
+/** Watchers of these lots who receive e-mail and have not been reminded of them. */
+const watchersToRemind = readOfGroup({
+  code: 47,
+  args: record('watchers to remind', { auctionIds: list(id<AuctionId>(), 1_000), limit: readLimit }),
+  answer: list(message('watch', { auctionId: id<AuctionId>(), buyerId: id<SubjectId>() })),
+  scope: () => 'first',
+  run({ state: { buyers } }, { auctionIds, limit }) {
+    const found: { auctionId: AuctionId; buyerId: SubjectId }[] = []
+    for (const auctionId of auctionIds)
+      for (const buyerId of buyers.watches.watchersAfter(auctionId, undefined, buyers.watches.size)) {
+        if (found.length >= limit) return found
+        const buyer = buyers.get(buyerId)
+        if (
+          mayReceiveMail(buyer?.contact, 'CLOSING_SOON') &&
+          !buyer?.mailHistory?.closing?.includes(auctionId)
+        )
+          found.push({ auctionId, buyerId })
+      }
+    return found
+  },
+})
+
+export const mailReads = { mailHistory, watchersToRemind }
