@@ -45,7 +45,7 @@ const clockFrame = message('clocks', {
   readings: list(houseReading, groupIdMax + 1),
 })
 
-/** What a majority of wall clocks agrees on. */
+/** The time on which a majority of the wall clocks agrees. */
 export interface AgreedTime {
   /** Epoch ms, now. */
   readonly wallMs: number

@@ -113,7 +113,7 @@ export class RaftLog {
     return this.unstable.length > 0
   }
 
-  /** What may be applied now. With `allowUnstable` also what is not yet on the local stable storage. */
+  /** The entries that may be applied now. `allowUnstable` includes those not yet on local stable storage. */
   nextCommittedEnts(allowUnstable: boolean): readonly Entry[] {
     if (!this.hasNextCommittedEnts(allowUnstable)) return EMPTY_ENTRIES
     const maxSize = this.maxApplyingEntsSize - this.applyingEntsSize

@@ -10,7 +10,7 @@
 
 export type VoteResult = 'VotePending' | 'VoteLost' | 'VoteWon'
 
-/** What an empty configuration has committed: everything. */
+/** The commit index of an empty configuration, which agrees with everything. */
 export const COMMITTED_ALL = Number.POSITIVE_INFINITY
 
 /** Looks up the index that each voter has acknowledged. */

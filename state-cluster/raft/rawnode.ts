@@ -158,7 +158,7 @@ export class RawNode {
     return ready
   }
 
-  /** What `ready` would hand out. Changes nothing. */
+  /** Returns the pending work like `ready`, but without changing any state. */
   readyWithoutAccept(): Ready {
     const raft = this.#raft
     const { log } = raft

@@ -40,7 +40,7 @@ export class ReadOnly implements AckedIndexer {
     return this.#unconfirmed.length > 0
   }
 
-  /** What a heartbeat carries to confirm all waiting requests; empty when none waits. */
+  /** The heartbeat context that confirms all waiting requests. Empty if there are none. */
   heartbeatCtx(): Uint8Array {
     const waiting = this.#unconfirmed.length
     return waiting === 0 ? EMPTY_BYTES : encodePosition(this.#confirmedCount + waiting)

@@ -27,7 +27,7 @@ export interface Entry {
   data: Uint8Array
 }
 
-/** What must survive a crash besides the log. `commit` may lag: it is an optimisation, not a promise. */
+/** The state, besides the log, that must survive a crash. `commit` may lag: it is an optimisation, not a promise. */
 export interface HardState {
   term: number
   vote: number

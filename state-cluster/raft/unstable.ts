@@ -16,7 +16,7 @@ import { fail } from './assert.ts'
 import { EntryRing } from './entry-ring.ts'
 import { EMPTY_ENTRIES, type Entry, NO_LIMIT, type Snapshot } from './types.ts'
 
-/** What `term` answers when it does not know. */
+/** The result of `term` for an index whose term is not known. */
 export const UNKNOWN_TERM = -1
 
 export class Unstable {
@@ -61,7 +61,7 @@ export class Unstable {
     return metadata !== undefined && metadata.index === index ? metadata.term : UNKNOWN_TERM
   }
 
-  /** What has not been handed out for writing. */
+  /** The entries that have not been handed out for writing. */
   nextEntries(): readonly Entry[] {
     const end = this.#entries.first + this.#entries.length
     if (this.offsetInProgress === end) return EMPTY_ENTRIES

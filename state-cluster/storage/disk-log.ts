@@ -41,7 +41,7 @@ import {
 import { LogBytes } from './log-bytes.ts'
 import type { StoreReader, StoreWrite } from './store.ts'
 
-/** What one MsgStorageAppend asks to be written. */
+/** The data that one MsgStorageAppend asks to be written. */
 export interface LogAppend {
   readonly entries: readonly Entry[]
   /** The current commit index. It is stored with each entry, which saves a separate write. */
@@ -89,7 +89,7 @@ function writesOfStart(groupId: GroupId, { index, term }: LogPosition, hardState
   ]
 }
 
-/** What the disk holds of a log when it is opened. */
+/** The stored state of a log when it is opened. */
 interface StoredLog {
   readonly startIndex: number
   readonly startTerm: number
