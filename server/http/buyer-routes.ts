@@ -21,6 +21,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from './answers.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
+import type { EmailSignIn } from './email-sign-in.ts'
 import { type Notifications, refuseUnlistedPush } from './notification-routes.ts'
 import { isPeopleOn } from './people-feature.ts'
 import { firstGroup, isRevoked, readRevoked, revokedAnswer } from './revoked.ts'
@@ -31,6 +32,7 @@ interface BuyerContext extends DebtSources {
   readonly clock: Clock
   readonly cluster: Cluster
   readonly config: ServerConfig
+  readonly emailSignIn: EmailSignIn
   readonly metrics: ServerMetrics
   readonly notifications: Notifications | undefined
   readonly tokens: Tokens
@@ -122,6 +124,7 @@ async function registerBuyer(
   if (identity !== undefined && isEndedSession(identity, endedMs)) return revokedAnswer()
   const issuedAtMs = Math.max(startedMs, endedMs + 1)
   const { token } = await tokens.issue(buyerId, ['bidder'], ttlOf(context, identity), issuedAtMs)
+  context.emailSignIn.confirmNewAddress(call, known, person)
   const answer: BuyerRegisteredBody = {
     id: buyerId,
     ...account,

@@ -12,9 +12,9 @@ import { KeyedBuckets } from '../../lib/runtime/token-bucket.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import type { EmailSignedInBody, EmailSignInStartedBody } from '../../protocol/sign-in.ts'
-import { type Cluster, limits, type Reply, reads } from '../../state-cluster/index.ts'
+import { type Cluster, limits, type PersonView, type Reply, reads } from '../../state-cluster/index.ts'
 import type { Admission } from '../auth/admission.ts'
-import { bearerToken, hasRole, isBuyerSession, type Tokens } from '../auth/auth.ts'
+import { bearerToken, isBuyerSession, type Tokens } from '../auth/auth.ts'
 import { CodeMail } from '../auth/code-mail.ts'
 import { isOutside } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
@@ -81,12 +81,11 @@ export class EmailSignIn {
   }
 
   /** Mails a code to an address that was just given. It returns immediately, and a limit or failure only loses the mail. */
-  confirmAddress(call: Call, email: string): void {
+  confirmNewAddress(call: Call, before: PersonView | undefined, after: PersonView | undefined): void {
     const { clock, logger } = this.#context
-    if (this.#mail === undefined) return
-    const isLimited =
-      !hasRole(call.identity, 'operator') &&
-      this.#confirmations.take(this.#identifyClient(call), clock.monotonicMs()) > 0
+    const email = after?.emailStatus === 'unverified' ? after.email : undefined
+    if (this.#mail === undefined || email === undefined || email === before?.email) return
+    const isLimited = this.#confirmations.take(this.#identifyClient(call), clock.monotonicMs()) > 0
     if (isLimited) this.#context.metrics.rateLimited.add(1, { what: 'sign_in' })
     else
       this.#issueCode(email).catch((error: Error) =>

@@ -13,6 +13,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
 import { identityOf, invalid, propose } from './call-parts.ts'
+import type { EmailSignIn } from './email-sign-in.ts'
 import { isPeopleOn, peopleOffAnswer } from './people-feature.ts'
 import { maySeePerson } from './person-access.ts'
 import { firstGroup } from './revoked.ts'
@@ -21,6 +22,7 @@ import { isUsedElsewhere } from './sign-in-links.ts'
 
 interface ProfileContext {
   readonly cluster: Cluster
+  readonly emailSignIn: EmailSignIn
 }
 
 type Changes = HttpBodyOf<'changeBuyer'>
@@ -70,7 +72,11 @@ async function showBuyer(call: Call, access: Access): Promise<HttpAnswer> {
   return jsonAnswer(200, { id, name, interests: [], ...own, ...contact } satisfies BuyerProfileBody)
 }
 
-async function changeBuyer({ cluster }: ProfileContext, call: Call, changes: Changes): Promise<HttpAnswer> {
+async function changeBuyer(
+  { cluster, emailSignIn }: ProfileContext,
+  call: Call,
+  changes: Changes,
+): Promise<HttpAnswer> {
   if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
   const access = await findAccess(call)
   if (access === undefined) return notAllowed()
@@ -94,7 +100,9 @@ async function changeBuyer({ cluster }: ProfileContext, call: Call, changes: Cha
     ...(isEditBySeller && { onlyIfAddedBy: identity.subject }),
     ...guardByToken(identity, person),
   })
-  return reply.ok ? await showBuyer(call, access) : rejectionAnswer(reply)
+  if (!reply.ok) return rejectionAnswer(reply)
+  if (access === 'self') emailSignIn.confirmNewAddress(call, person, await readPerson(call.cluster, buyerId))
+  return await showBuyer(call, access)
 }
 
 /** A form sends every field, and only the ones that differ need permission. */

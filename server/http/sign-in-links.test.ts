@@ -82,10 +82,11 @@ test('SIGNIN5 a seller gets a link only for an account that is used in their sal
 
   const cy = await register()
   await post(`/sales/${ofSam}/paddle`, cy.token)
-  expect((await post('/bids', cy.token, { auctionId: await one.createAuction(), amount: 200 })).status).toBe(
-    201,
-  )
-  expect((await linkFor(cy.id, sam)).status, 'bid in an auction of another seller').toBe(403)
+  const auctionId = await one.createAuction()
+  expect((await post('/bids', cy.token, { auctionId, amount: 200 })).status).toBe(201)
+  expect((await linkFor(cy.id, sam)).status, 'bids with another seller').toBe(403)
+  expect((await post(`/auctions/${auctionId}/close`, operator)).status).toBe(200)
+  expect((await linkFor(cy.id, sam)).status, 'has bought from another seller').toBe(403)
 
   const colleague = await one.tokenFor('colleague', 'bidder', 'seller')
   await post('/buyers', colleague, { name: 'Colleague' })

@@ -4,12 +4,12 @@
  */
 import { createHash, randomBytes } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
-import { isId, type SubjectId } from '../../protocol/ids.ts'
+import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import type { SignedInBody } from '../../protocol/page-answers.ts'
 import type { Role } from '../../protocol/server-frames.ts'
 import type { SignInLinkBody } from '../../protocol/sign-in.ts'
-import { type Cluster, reads } from '../../state-cluster/index.ts'
+import { type Cluster, type PlacedEvent, reads } from '../../state-cluster/index.ts'
 import { hasRole, type Tokens } from '../auth/auth.ts'
 import { isOutside } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
@@ -83,6 +83,12 @@ export async function isUsedElsewhere(
   // Registration derives ids of this form. An operator chose any other id, which may have other roles.
   if (!/^[a-z2-7]{20}$/.test(personId)) return true
   if (await cluster.read(reads.isInOtherSales, { personId, sellerId })) return true
+  const auctionIds = new Set<AuctionId>()
+  // The account's own events also name auctions that are over, which the list of its bids leaves out.
+  for await (const event of readAccountEvents(cluster, personId)) {
+    if ('auctionId' in event) auctionIds.add(event.auctionId)
+    else if (!('saleId' in event)) return true
+  }
   let after: string | undefined
   do {
     const page = await cluster.read(reads.ownBids, {
@@ -90,14 +96,26 @@ export async function isUsedElsewhere(
       limit: 100,
       ...(after !== undefined && { after }),
     })
-    // Bidding on a lot needs a paddle, so lots were covered above.
-    if (
-      page.auctions.some(({ auction }) => lotOfId(auction.id) === undefined && auction.sellerId !== sellerId)
-    )
-      return true
+    for (const { auction } of page.auctions) auctionIds.add(auction.id)
     after = page.next
   } while (after !== undefined)
+  for (const auctionId of auctionIds) {
+    // Bidding on a lot needs a paddle, so lots were covered above.
+    if (lotOfId(auctionId) !== undefined) continue
+    if ((await cluster.read(reads.auction, { auctionId }))?.sellerId !== sellerId) return true
+  }
   return false
+}
+
+async function* readAccountEvents(cluster: Cluster, key: SubjectId): AsyncGenerator<PlacedEvent['event']> {
+  const limit = 500
+  for (const groupId of cluster.groups)
+    for (let after: number | undefined = 0; after !== undefined; ) {
+      const page = await cluster.read(reads.stream, { groupId, kind: 'account', key, after, limit })
+      const events: readonly PlacedEvent[] = page?.events ?? []
+      for (const { event } of events) yield event
+      after = events[limit - 1]?.position
+    }
 }
 
 export async function respondWithLink(context: LinkContext, call: Call, grant: Grant): Promise<HttpAnswer> {

@@ -95,6 +95,11 @@ export interface Limits {
   readonly codesPerDayMax: number
   /** Addresses whose code requests are remembered. Beyond this, the oldest is forgotten. */
   readonly codeAddressesMax: number
+  /** Invited staff. A further one is refused: `limit_exceeded`. */
+  readonly staffMax: number
+  /** Unused sign-in links, in all and of one issuer, so that one seller cannot use them all up. */
+  readonly signInLinksMax: number
+  readonly signInLinksPerIssuerMax: number
   readonly itemLengthMax: number
   readonly durationMsMax: number
   /** The last opening time (epoch ms). */
@@ -225,6 +230,9 @@ export const limits: Limits = {
   codesPerHourMax: 5,
   codesPerDayMax: 20,
   codeAddressesMax: 200_000,
+  staffMax: 200,
+  signInLinksMax: 1_000,
+  signInLinksPerIssuerMax: 200,
   itemLengthMax: 65_536,
   durationMsMax: 366 * dayMs,
   opensAtMsMax: 253_402_300_799_999,

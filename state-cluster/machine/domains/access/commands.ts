@@ -15,11 +15,6 @@ import { refuse } from '../../refuse.ts'
 import { publishAct, publishOperatorAct, sender } from '../house/acts.ts'
 import { linkFields, signInLink, staffFields } from './access.ts'
 
-const staffMax = 200
-const signInLinksMax = 1_000
-/** Keeps one seller from using up the links of everyone else. */
-const signInLinksPerIssuerMax = 200
-
 export const addStaff = variant('add_staff', 208, { ...staffFields, by: sender })
 export const removeStaff = variant('remove_staff', 209, { id: id<SubjectId>(), by: sender })
 export const addSignInLink = variant('add_sign_in_link', 210, linkFields)
@@ -46,7 +41,7 @@ export function runAddStaff(
 ): Reply {
   const { access, changes } = context.state
   if (access.staff.some((other) => other.id === member.id)) return done
-  if (access.staff.length >= staffMax) return refuse('limit_exceeded')
+  if (access.staff.length >= context.state.limits.staffMax) return refuse('limit_exceeded')
   access.staff = [...access.staff, { ...member, invitedAtMs: context.atMs }]
   changes.touch(access)
   publishOperatorAct(context, { act, object: member.id }, by)
@@ -76,7 +71,10 @@ export function runAddSignInLink(
     ({ holder, expiresAtMs }) => holder !== link.holder && expiresAtMs > context.atMs,
   )
   const ofIssuer = others.filter(({ issuer }) => issuer === link.issuer)
-  if (others.length >= signInLinksMax || ofIssuer.length >= signInLinksPerIssuerMax)
+  if (
+    others.length >= context.state.limits.signInLinksMax ||
+    ofIssuer.length >= context.state.limits.signInLinksPerIssuerMax
+  )
     return refuse('limit_exceeded')
   access.links = [...others, link]
   changes.touch(access)

@@ -33,8 +33,7 @@ import {
   type RetainedDetails,
   retainedCodec,
 } from './contact.ts'
-import { AddressIndex, WatchIndex } from './directory.ts'
-import { formatEndedKey } from './ended-tokens.ts'
+import { AddressIndex, formatEndedKey, WatchIndex } from './directory.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
 import { type MailHistory, mailHistoryCodec } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'

@@ -95,3 +95,9 @@ export class WatchIndex {
     return mergeAfter([this.lots], after, limit)
   }
 }
+
+export const timeDigits = 16
+
+/** A key in the index of buyers with ended tokens. It sorts by time, then by id. */
+export const formatEndedKey = (untilMs: number, buyerId = ''): string =>
+  `${String(untilMs).padStart(timeDigits, '0')}${buyerId}`

@@ -3,13 +3,9 @@ import { count, id, list, message, optional, pair, record, text } from '../../..
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { mergeAfter } from '../../ordered-set.ts'
 import { readOfGroup } from '../../read.ts'
+import { formatEndedKey, timeDigits } from './directory.ts'
 
 const endedPerRead = 2_000
-const timeDigits = 16
-
-/** Sorts by time, then by id. */
-export const formatEndedKey = (untilMs: number, buyerId = ''): string =>
-  `${String(untilMs).padStart(timeDigits, '0')}${buyerId}`
 
 /**
  * Buyers whose tokens were ended at or after `fromMs`, in order of that time. Continue with `next` as `after` until it is
