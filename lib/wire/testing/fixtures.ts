@@ -1,7 +1,5 @@
 /**
- * Fixtures of the tests of `lib/wire/` and of the rooms that build on it.
- *
- * Invariant: they wait for conditions, never for a fixed time, and know nothing of what is sent.
+ * Fixtures for the tests of `lib/wire/` and of the modules built on it.
  */
 import type { ConnectionLimits } from '../connection.ts'
 import { frameParts } from '../frame.ts'

@@ -1,9 +1,7 @@
 /**
- * Certificates for tests of mutual TLS, made when they are asked for.
- *
- * Nothing but `node:crypto` makes them: keys of P-256, an authority, and certificates that it signs for given names.
- * Invariant: for tests only; no production code reads them, and no key outlives its process. Source: RFC 5280, 4.1;
- * ITU-T X.690 (DER).
+ * Generates a CA and P-256 certificates for tests of mutual TLS, using only `node:crypto`. The keys exist
+ * only in memory.
+ * Source: RFC 5280, 4.1; ITU-T X.690 (DER).
  */
 import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto'
 import type { TlsIdentity } from '../tcp.ts'
@@ -88,7 +86,9 @@ const houseAuthority = new TestAuthority('house')
 const otherAuthority = new TestAuthority('other')
 const onLoopback = { hosts: ['localhost'], addresses: ['127.0.0.1'] }
 
-/** `node` is signed by the house's authority, for 127.0.0.1; `intruder` by another. Both trust the house's. */
+/**
+ * `node` is signed by the cluster's CA and `intruder` by another. Both are for 127.0.0.1 and trust the first.
+ */
 export function testIdentity(name: 'node' | 'intruder', uris: readonly string[] = anyPrincipal): TlsIdentity {
   const signer = name === 'node' ? houseAuthority : otherAuthority
   return { ...signer.issue({ ...onLoopback, uris }), ca: houseAuthority.cert }

@@ -1,9 +1,10 @@
 /**
- * Notices a pause of this process, and dates the requests that are read after it.
+ * Detects pauses of this process, and estimates the arrival time of the requests that are read after one.
  *
- * While a server is paused, requests wait in its sockets, and their clients send them again to other servers. The first
- * copy then reaches the log last, so it must not look new.
- * Invariant: a pause of `heldUpMsMin` or more is noticed, whether a timer or a request comes first after it.
+ * While a server is paused, requests wait in its sockets and their clients retry them on other servers. The
+ * original then reaches the log last, so it must not look new. A pause of `heldUpMsMin` or more is detected
+ * whether a timer or a request runs first after it.
+ *
  * Source: docs/reference/spec.md LINK17, REQUEST9.
  */
 import type { CancelTimer, Clock } from '../../../lib/runtime/clock.ts'

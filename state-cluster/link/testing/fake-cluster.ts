@@ -1,9 +1,10 @@
 /**
- * State nodes for tests of the link, without Raft or disks.
+ * Fake state nodes for tests of the link, without Raft or disks.
  *
- * They run the real machine on one shared log. A node can lag, refuse, keep its answers, or get a snapshot; the test
- * sets the leader. Invariant: only the leader, or the test itself, appends entries, and every node applies the same
- * entries in the same order. Source: `LinkBackend` in backend.ts.
+ * They run the real state machine on one shared log. The test chooses the leader, and can make a node lag,
+ * refuse, withhold its responses or install a snapshot.
+ *
+ * Source: `LinkBackend` in backend.ts.
  */
 
 import type { AuctionId, GroupId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
@@ -93,7 +94,7 @@ interface FakeGroup {
   readonly state: State
   readonly history: MemoryHistory
   readonly watchers: Set<GroupWatcher>
-  /** Of the entry that was applied last. */
+  /** The replies of the last applied entry. */
   lastReplies: Applied['replies']
   applied: number
 }

@@ -1,8 +1,10 @@
 /**
  * State nodes and link clients over TCP, for tests of the link.
  *
- * The nodes share one log (fake-cluster.ts); connections, handshakes and frames are the real ones.
- * Invariant: `closeAll` closes everything that was given to `keep`, the last first. Source: docs/internals/style.md, "Tests".
+ * The nodes share one log (fake-cluster.ts), but the connections, handshakes and frames are real. `closeAll`
+ * closes everything passed to `keep`, in reverse order.
+ *
+ * Source: docs/internals/style.md, "Tests".
  */
 
 import { Acceptor } from '../../../lib/wire/acceptor.ts'

@@ -1,9 +1,9 @@
 /**
- * State nodes and link clients in one thread and virtual time.
+ * A small simulator for the link alone, which runs state nodes and link clients in virtual time.
  *
- * It is a small simulator for the link alone. Frames take delays that the seed determines, and nothing happens unless
- * the test runs the world. Invariant: the same seed and the same calls give the same history. Source: docs/internals/design.md,
- * "The simulator".
+ * The seed determines the delays of frames, so the same seed and calls give the same run.
+ *
+ * Source: docs/internals/design.md, "The simulator".
  */
 import { ManualClock } from '../../../lib/runtime/clock.ts'
 import { Random } from '../../../lib/runtime/random.ts'

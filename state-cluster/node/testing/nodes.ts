@@ -1,8 +1,7 @@
 /**
- * State nodes in this process, on real LMDB and loopback sockets.
+ * Runs state nodes in the test's process, on real LMDB and loopback sockets.
  *
- * For tests. Each node has a folder and a port that it keeps.
- * Invariant: `close` ends all that was opened and removes the folders; nothing here sleeps for a fixed time.
+ * Each node keeps its folder and port across restarts. `close` stops everything and removes the folders.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -67,7 +66,7 @@ export class NodeBench {
   }
 }
 
-/** What the states of all groups hash to, and as of which entry. */
+/** The applied index and state hash of every group, as text. */
 export const hashesOf = (node: StateNode): string =>
   node
     .status()

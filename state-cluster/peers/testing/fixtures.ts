@@ -1,7 +1,5 @@
 /**
- * Fixtures of the tests of peers: messages, snapshot rows, recording peers.
- *
- * Invariant: nothing here waits for a fixed time; random messages come from fast-check, so its seed repeats them.
+ * Fixtures for the peer tests: messages, snapshot rows and handlers that record what they receive.
  */
 import fc from 'fast-check'
 import type { TransportError } from '../../../lib/wire/errors.ts'
@@ -99,7 +97,7 @@ export class RowsSink implements SnapshotSink {
   gate: Promise<void> | undefined
   fault: Error | undefined
   writesAtOnce = 0
-  /** Of one write. */
+  /** The most rows seen in one write. */
   rowsMax = 0
 
   async write(rows: readonly SnapshotRow[]): Promise<void> {

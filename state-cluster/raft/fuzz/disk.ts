@@ -1,13 +1,12 @@
 /**
- * A disk of the random driver, which can lose power.
+ * The fuzzer's simulated disk, which can lose power.
  *
  * ```
  *   write ──► written (what raft reads)       sync ──► durable
  *                                             crash ──► durable + a random prefix of what was written since
  * ```
  *
- * Writes can be read at once. After a crash, what was synced is there, and some prefix of the rest.
- * Invariant: `written` is `durable` plus the unsynced writes, in order. Both are MemoryStorages.
+ * Writes are readable immediately. A crash keeps everything that was synced and a random prefix of the rest.
  */
 import { MemoryStorage } from '../memory-storage.ts'
 import {
@@ -22,7 +21,7 @@ import type { Random } from './random.ts'
 
 type Write = (storage: MemoryStorage) => void
 
-/** What a node finds when it starts. */
+/** The contents of the disk, as a starting node reads them. */
 export interface DiskContent {
   readonly hardState: HardState
   /** The state machine as of the last checkpoint. */
@@ -81,7 +80,7 @@ export class Disk {
     return lost
   }
 
-  /** What is on the disk now, as a starting node reads it. */
+  /** Reads the disk as a starting node would. */
   content(): DiskContent {
     const { written } = this
     const { hardState, confState } = written.initialState()

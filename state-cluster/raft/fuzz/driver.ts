@@ -1,12 +1,10 @@
 /**
- * The random driver: many episodes from one seed.
+ * The Raft fuzzer, which runs many random episodes from one seed.
  *
- * An episode has a group of three to seven nodes, an unreliable network, unreliable disks, members that join and
- * leave, and clients. It takes one small step at a time, and the invariants are checked after each. At its end
- * everything heals, and the group has to come to rest in agreement, or `progress` is violated. A run stops at the
- * first violation. What a node does is in node.ts, what must hold in invariants.ts.
- *
- * Invariant: equal options give equal runs, step by step; the trace hash shows it.
+ * An episode has three to seven nodes, an unreliable network, unreliable disks, membership changes and
+ * clients. It takes one small step at a time and checks the invariants (invariants.ts) after each. At the end
+ * all faults are healed and the group must converge, or the `progress` rule is violated. A run stops at the
+ * first violation. The same options give the same run, which the trace hash confirms.
  */
 import { AssertionError } from '../assert.ts'
 import { Episode } from './episode.ts'
@@ -17,13 +15,13 @@ import { type Random, TraceHash } from './random.ts'
 import { type RuleName, Violation } from './violation.ts'
 
 export interface FuzzOptions {
-  /** The generator of an episode, new at each call. Equal episodes get equal numbers. */
+  /** Creates an episode's random generator. It must give the same numbers for the same episode. */
   readonly random: (episode: number) => Random
   readonly steps: number
   readonly fault?: Fault
-  /** Whether precautions.ts watches too, or consequences alone are looked for. Default true. */
+  /** Whether the checks of precautions.ts run too. Default true. */
   readonly hasPrecautions?: boolean
-  /** What the nodes of an episode are made of. Default: the core on a disk of the driver's own. */
+  /** Returns an episode's node factory. Default: the bare core on the fuzzer's own disk. */
   readonly makeNodes?: (episode: number) => NodeFactory
   /** Called when an episode begins. */
   readonly onEpisode?: (episode: number, options: EpisodeOptions) => void
@@ -32,7 +30,7 @@ export interface FuzzOptions {
 export interface FuzzResult {
   readonly steps: number
   readonly episodes: number
-  /** What happened how often. */
+  /** How often each kind of event happened. */
   readonly counts: Readonly<Record<string, number>>
   /** 16 hexadecimal digits; equal for equal runs. */
   readonly traceHash: string
@@ -52,7 +50,7 @@ export interface FuzzViolation {
 
 const memoryNode: NodeFactory = (id, world, config, random) => new FuzzNode(id, world, config, random)
 
-/** Steps of an episode until it is calmed. */
+/** Random steps in an episode before its faults are healed. */
 const stepsPerEpisode = 5000
 
 /** Runs `steps` steps, or until something is violated. */

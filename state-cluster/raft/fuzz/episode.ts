@@ -1,9 +1,8 @@
 /**
- * One episode of the random driver: a group under stress, then at rest.
+ * One episode of the fuzzer: a group is put under stress, then healed and left to converge.
  *
- * The network keeps messages until they are delivered (maybe twice, maybe never, in some order); at its bound it
- * loses the oldest. What happens next is drawn by weight. Invariant: everything that happens comes from the
- * episode's random numbers, and goes into the trace hash.
+ * The network may deliver a message once, twice or never, in any order, and drops the oldest when it is full.
+ * Events are picked at random by weight. All randomness comes from the episode's generator.
  */
 import { coreOf } from '../inner-state.ts'
 import type { AnyConfChange, ConfChangeSingle, Message, Snapshot } from '../types.ts'
@@ -23,11 +22,11 @@ const traceLength = 120
 const bootstrapIndex = 10
 /** Rounds of ticks within which a healed group has to come to rest. */
 const calmRounds = 400
-/** Moves within which a healed group has to have nothing left to do while no time goes by. */
+/** A healed group must run out of work within this many moves while time stands still. */
 const calmMoves = 50_000
 /** Moves that a change of members gets before its leader dies. */
 const changeMoves = 300
-/** How often that happens at the end of an episode. */
+/** How many times the leader is killed during a membership change at the end of an episode. */
 const leadersLost = 8
 
 /** How the sending of a snapshot ended; its sender needs a report. */
@@ -143,7 +142,7 @@ export class Episode {
     return 'tick'
   }
 
-  /** Whether anything came of it. */
+  /** Runs one event. Returns whether it had any effect. */
   #happen(name: EventName): boolean {
     const node = this.#random.pick(this.#nodes)
     switch (name) {
@@ -283,7 +282,7 @@ export class Episode {
 
   // ── Nodes and clients ──────────────────────────────────────────────────────────────────────────────
 
-  /** The node's work, or where it has none, the next one's that has. */
+  /** Runs one piece of work on this node, or on the next node that has any. */
   #work(node: DriverNode): boolean {
     for (let i = 0; i < this.#nodes.length; i++) {
       const worker = this.#nodes[(node.id - 1 + i) % this.#nodes.length] as DriverNode
@@ -355,7 +354,7 @@ export class Episode {
     return { transition, changes: [...changes, { type: 'ConfChangeAddNode', nodeId: keeper }], context }
   }
 
-  /** Says of every node whether it is to be a voter from now on. */
+  /** Picks at random, for every node, whether it is a voter from now on. */
   #drawReplacement(): ConfChangeSingle[] {
     const share = this.#random.unit()
     return this.#nodes.map(({ id }) => ({
@@ -514,8 +513,8 @@ export class Episode {
   }
 
   /**
-   * What a caller does now and then: a leader that is no member hands over, an explicit joint configuration is left,
-   * and a leader whose term has no entry gets one.
+   * Does what a real caller would do occasionally: transfers leadership away from a removed leader, leaves an
+   * explicit joint configuration, or proposes an entry.
    */
   #nudge(round: number): void {
     const leader = this.#leader()

@@ -1,10 +1,8 @@
 /**
- * Planted faults, which show that the checks of the random driver find them.
+ * Injected bugs, which prove that the fuzzer's checks find them.
  *
- * Each breaks one rule of Raft from outside: it replaces a method of one node's core, or drives the core wrongly.
- * Each is a defect that real implementations have had; the rule that it breaks is named with it.
- *
- * Invariant: `noFault` changes nothing, and no fault changes the production code.
+ * Each breaks one rule of Raft from outside, by replacing a method of a node's core or by driving it wrongly.
+ * Each is a defect that real implementations have had.
  */
 
 import { coreOf } from '../inner-state.ts'

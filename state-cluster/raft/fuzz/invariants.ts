@@ -1,11 +1,10 @@
 /**
- * What must hold at every moment of a run, checked as it happens.
+ * Checks Raft's safety properties during a fuzzer run. The table of checks is above `Invariants`.
  *
- * The table of checks is at `Invariants`. Each check costs O(1) for a new entry. Log matching is inductive: an
- * entry is registered with the term before it when it is first seen, and must have the same payload and predecessor
- * wherever it is seen again.
+ * Each check costs O(1) per new entry. Log matching is checked inductively: an entry is registered with the
+ * preceding term when it is first seen, and must have the same payload and predecessor wherever it appears
+ * again. The checks follow Readys, messages and disks, and do not trust the core's own status.
  *
- * Invariant: the observer relies on nothing that the core says of itself; it follows Readys, messages and disks.
  * Source: the Raft paper, the dissertation.
  */
 import type { Entry, Message, Ready, Snapshot } from '../types.ts'

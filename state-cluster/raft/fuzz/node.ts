@@ -1,15 +1,16 @@
 /**
- * One node of the random driver: core, disk, state machine and unfinished work.
+ * One node of the fuzzer: a Raft core, a disk, a state machine and its unfinished work.
  *
- * It does the caller's duties of docs/internals/raft.md in small steps. Anything can happen between two steps, also a loss of power.
+ * It performs the caller's duties from docs/internals/raft.md in small steps. Anything can happen between two
+ * steps, including a power loss.
  *
  * ```
  *   synchronous   takeReady: hand out, write │ finishReady: sync, send, apply, advance
  *   asynchronous  takeReady: hand out, queue │ write append work │ sync, then answer │ apply, then answer
  * ```
  *
- * Invariant: nothing that depends on a write leaves before that write is synced. A planted fault that breaks a duty
- * does so through the `Fault` given (faults.ts); this file has no other trace of faults.
+ * Nothing that depends on a write is sent before that write is synced, unless an injected bug (faults.ts)
+ * says so.
  */
 import { decodeConfChange } from '../confchange-codec.ts'
 import { type Config, RawNode } from '../rawnode.ts'
@@ -38,10 +39,10 @@ export interface Machine {
   confState: ConfState
 }
 
-/** What a node needs from the world around it. */
+/** The services that an episode provides to its nodes. */
 export interface World {
   readonly invariants: Invariants
-  /** Null where only consequences are looked for. */
+  /** Null if the precaution checks are off. */
   readonly precautions: Precautions | null
   readonly fault: Fault
   /** Puts a message to another node in flight. */
@@ -103,7 +104,7 @@ export class FuzzNode implements DriverNode {
   /** Append work that is written but not synced. */
   #written: Message[] = []
   #applyWork: Message[] = []
-  /** What the node and its threads say to the node, in order. */
+  /** Messages to this node from itself and its storage threads, in order. */
   #inbox: Message[] = []
 
   constructor(id: number, world: World, config: NodeConfig, random: Random) {
@@ -141,7 +142,7 @@ export class FuzzNode implements DriverNode {
     return refusal === null
   }
 
-  /** Finds out by its election timeout. */
+  /** Does nothing: this node relies on its election timeout. */
   peerGone(): void {}
 
   settle(): null {
@@ -324,7 +325,7 @@ export class FuzzNode implements DriverNode {
     }
   }
 
-  /** Only a planted fault sends anything early. */
+  /** Only an injected bug sends anything early. */
   readonly #isEarly = (message: Message): boolean => this.#world.fault.sendsBeforeSync?.(message) === true
   readonly #isInTime = (message: Message): boolean => !this.#isEarly(message)
 

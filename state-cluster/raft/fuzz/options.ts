@@ -1,15 +1,11 @@
 /**
- * What an episode of the random driver is like.
- *
- * The options say how many nodes there are, how the core is configured, how unreliable the network and the disks
- * are, and how often each thing happens. All are drawn from the episode's seed, so that seeds differ widely.
- *
- * Invariant: equal seeds draw equal options; nothing else does.
+ * The options of a fuzzer episode: the number of nodes, the core's configuration, the fault rates and the
+ * frequency of each event. All are derived from the episode's seed, so that episodes differ widely.
  */
 import { NO_LIMIT } from '../types.ts'
 import type { Random } from './random.ts'
 
-/** What can happen to a group from outside. The weights say how often, relative to each other. */
+/** The external events that can happen to a group. Their weights are relative frequencies. */
 export const eventNames = [
   'tick',
   'propose',
@@ -64,7 +60,7 @@ export interface EpisodeOptions {
 }
 
 /**
- * What an episode dwells on, so that rare chains of accidents become likely ones.
+ * The focus of an episode, which makes rare chains of events likely.
  *
  * - `mixed`: a bit of everything
  * - `churn`: elections faster than a leader can replicate, one entry a message
@@ -122,7 +118,7 @@ const themeWeights: Readonly<Record<Theme, Partial<Record<EventName, number>>>> 
   laggards: { checkpoint: 60, campaign: 12, forgetLeader: 20, crash: 8, lateCopy: 30 },
 }
 
-/** How often what happens; some things not at all in some episodes, so that others get further. */
+/** Picks the event weights. Some events are off in some episodes, so that other scenarios get further. */
 function drawWeights(random: Random): Record<EventName, number> {
   const often = (): number => 0.5 + random.unit()
   const seldom = (): number => random.pick([0, 0.3, 1, 3])

@@ -1,10 +1,10 @@
 /**
- * What nodes have to do so that the invariants can hold.
+ * Checks the precautions that nodes must take for Raft's invariants to hold. The table is above
+ * `Precautions`.
  *
- * It is checked as well, because a missing precaution shows at once, while its consequence needs a rare chain of
- * accidents. The table of checks is at `Precautions`.
+ * A missing precaution shows immediately, whereas its consequence needs a rare chain of events. The checks
+ * compare what nodes report with what is on their disks and on the network.
  *
- * Invariant: this observer compares what nodes say with what is on their disks and on the network.
  * Source: the Raft paper.
  */
 
@@ -14,7 +14,7 @@ import type { RawNode } from '../rawnode.ts'
 import type { HardState, Ready } from '../types.ts'
 import { Violation } from './violation.ts'
 
-/** What is remembered of a node between two Readys. */
+/** The checker's record of a node between two Readys. */
 interface Memory {
   /** Term in which it was leader at the last Ready; 0 when it was not. */
   ledTerm: number
@@ -136,7 +136,7 @@ export class Precautions {
 /** Configurations never change: one copy does for each that a node had. */
 const copies = new WeakMap<object, JointConfig>()
 
-/** The node's configuration, deciding as it should. */
+/** A clean copy of the node's configuration, which an injected bug cannot affect. */
 function configOf(node: RawNode): JointConfig {
   const { voters } = coreOf(node).trk.config
   let copy = copies.get(voters)

@@ -1,9 +1,7 @@
 /**
- * The random numbers of the driver, as a port, and the hash of a run.
+ * The fuzzer's random generator interface, and the hash of a run.
  *
- * The generator is the caller's, since the core imports nothing: lib/runtime/random.ts has this shape.
- *
- * Invariant: the hash depends on the integers and their order alone.
+ * The caller supplies the generator, because the core imports nothing. lib/runtime/random.ts fits.
  *
  * Source: FNV-1a, in two lanes.
  */

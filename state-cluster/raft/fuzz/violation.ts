@@ -1,8 +1,7 @@
 /**
- * The names of the checks, and the error of one that fails.
+ * The names of the fuzzer's checks, and the error thrown when one fails.
  *
- * The meaning of a name is explained where it is checked: invariants.ts, precautions.ts, episode.ts.
- * Invariant: every failed check throws a `Violation` that has one of these names.
+ * Each name is explained where it is checked, mostly in invariants.ts, precautions.ts and episode.ts.
  */
 
 export type RuleName =

@@ -1,8 +1,7 @@
 /**
- * Reading the arguments of a directive as numbers, flags and node ids.
+ * Parses the arguments of a scenario directive as numbers, flags and node ids.
  *
- * Invariant: what cannot be read throws `UsageError`, which fails the file: a scenario that says something
- * unreadable is never run half.
+ * An invalid argument throws `UsageError`, which fails the whole file.
  */
 import type { Argument } from './data-driven.ts'
 

@@ -1,11 +1,9 @@
 /**
- * The commands of configuration-change scenarios.
+ * Runs configuration-change scenarios.
  *
- * They are `simple`, `enter-joint [autoleave=true]` and `leave-joint`, with the changes as input (`v1 l2 r3 u4`).
- * All stanzas of a file work on one configuration.
- *
- * Invariant: a refused change leaves the configuration as it was; its reason is the output. The end of the log,
- * where new members are first probed, grows by one with each stanza, so that `next` shows when a member came.
+ * The commands are `simple`, `enter-joint [autoleave=true]` and `leave-joint`, with the changes as input (`v1
+ * l2 r3 u4`). All stanzas of a file work on one configuration. A refused change leaves it unchanged and
+ * prints the reason. The last log index grows by one per stanza, so `next` shows when a member was added.
  *
  * Source: etcd-io/raft confchange/testdata.
  */

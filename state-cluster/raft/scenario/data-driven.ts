@@ -5,8 +5,7 @@
  * has empty lines of its own, between doubled `----` lines). Lines that begin with `#` between stanzas are comments;
  * a directive that ends in `\` continues in the next line.
  *
- * Invariant: `render(parse(text).map(s => s.expected))` gives a well-formed text back, so printing is a fixed
- * point. What the directives mean is left to the runners.
+ * Rendering a parsed file with its expected outputs reproduces the file.
  *
  * Source: the format of github.com/cockroachdb/datadriven, as used by the scenario files of etcd-io/raft.
  */

@@ -1,9 +1,8 @@
 /**
- * The text form of what a leader knows of its followers.
+ * Formats progress, configurations and acknowledged indexes as text, in ascending order of ids.
  *
- * It shows progress, configurations, and the drawing of acknowledged indexes. In a drawing every voter has a bar: as
- * many `x` as there are voters with a lower index, so that the committed index can be seen.
- * Invariant: equal states give equal text, in ascending order of ids.
+ * In a quorum drawing each voter has a bar with one `x` per voter that has a lower index, which makes the
+ * committed index visible.
  *
  * Source: the outputs in etcd-io/raft testdata, quorum/testdata and confchange/testdata.
  */

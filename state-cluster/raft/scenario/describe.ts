@@ -1,8 +1,8 @@
 /**
- * The text form of everything that scenario files show: Ready, messages, entries, states, snapshots.
+ * Formats Readys, messages, entries, states and snapshots as text.
  *
- * Invariant: byte for byte the form that the scenario files of etcd-io/raft use, so that those files can judge
- * this core. Progress, configurations and quorum drawings are in describe-tracker.ts.
+ * The format matches that of etcd-io/raft's scenario files byte for byte, so that those files can test this
+ * core.
  *
  * Source: the outputs in etcd-io/raft testdata; util.go for the rarely seen parts.
  */

@@ -1,9 +1,8 @@
 /**
- * A group of nodes in one place, driven by hand.
+ * A group of Raft nodes that a scenario drives step by step.
  *
- * Every message in flight, every write and every apply waits until a command of the scenario releases it.
- * Invariant: nothing happens by itself; the same commands give the same text. The commands' grammar is in
- * interaction.ts, the text of what is shown in describe.ts.
+ * Every message, write and apply waits until a command of the scenario (interaction.ts) releases it, so the
+ * output is deterministic.
  *
  * Source: the behaviour of etcd-io/raft's rafttest, as its scenario files show it.
  */
@@ -37,7 +36,7 @@ export interface Member {
   readonly applyWork: Message[]
 }
 
-/** Who gets messages, or loses them. */
+/** A node whose messages are to be delivered or dropped. */
 export interface Recipient {
   readonly id: number
   readonly drop: boolean
@@ -64,7 +63,7 @@ export class HistoryStorage extends MemoryStorage {
   }
 }
 
-/** What a new member starts with; `id` and `storage` are given by the environment. */
+/** The configuration of a new member. The environment supplies `id` and `storage`. */
 export type MemberConfig = Omit<Config, 'id' | 'storage'>
 
 export class Environment {

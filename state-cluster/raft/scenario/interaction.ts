@@ -1,11 +1,9 @@
 /**
- * The commands of interaction scenarios, in the grammar of etcd-io/raft's rafttest.
+ * The commands of interaction scenarios, in the grammar of etcd-io/raft's rafttest. Our own additions are
+ * marked "Ours".
  *
- * The table has one entry for each command. A few are our own, and marked so, for what that grammar cannot reach.
- * Invariant: a command either writes its result, or throws: `UsageError` when the file is wrong (the run ends),
- * anything else is shown as the stanza's output. A stanza without output says `ok`.
- *
- * What the commands do is in environment.ts.
+ * A `UsageError` means that the file is wrong and ends the run. Any other error becomes the stanza's output.
+ * A stanza without output prints `ok`.
  */
 
 import type { StepError } from '../errors.ts'
@@ -35,7 +33,7 @@ export function interactionRunner(): (stanza: Stanza) => string {
   }
 }
 
-/** What the stanza printed, with the error that ended it, if any. Errors are shown at every log level. */
+/** Runs a stanza and returns its output, followed by any error. Errors are shown at every log level. */
 function finish(env: Environment, body: () => void): string {
   let failure = ''
   try {

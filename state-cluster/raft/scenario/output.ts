@@ -1,8 +1,8 @@
 /**
- * Where the commands of a scenario write: text with nested indentation, silent under `log-level none`.
+ * Collects the output of scenario commands, with nested indentation.
  *
- * Invariant: at level NONE nothing that a command writes is kept; errors go around this object and are always
- * shown. Log lines themselves are not written: the core has none, and comparison leaves them out.
+ * Output is discarded under `log-level none`, except for errors, which bypass this class. The core writes no
+ * log lines, and comparisons ignore them.
  */
 
 const levels = ['DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL', 'NONE'] as const
@@ -33,7 +33,7 @@ export class Output {
     }
   }
 
-  /** What was written since the last call. */
+  /** Returns and clears the text written so far. */
   take(): string {
     const text = this.#text
     this.#text = ''

@@ -5,8 +5,8 @@
  * optional second half `cfgj=(ids)` or `cfgj=zero`, and `idx=(…)` or `votes=(y,n,_)` in the order in which the ids
  * first appear; `_` means that nothing was received from that node.
  *
- * Invariant: every answer is computed by further methods that must agree (another algorithm, halves swapped, joined
- * with nothing, joined with itself, indexes lowered); one that does not agree shows as a `<-- via …` line.
+ * Each result is cross-checked: with another algorithm, with the halves swapped, joined with nothing or with
+ * itself, and with lowered indexes. A disagreement is printed as a `<-- via …` line.
  *
  * Source: etcd-io/raft quorum/testdata.
  */
@@ -73,7 +73,7 @@ function readInput(stanza: Stanza): Input {
   return { config: new MajorityConfig(ids), order: [...ids, ...joinedIds], joined, answers }
 }
 
-/** Who answered what; those who did not are left out. */
+/** Maps each node to its index or vote. Nodes without one are left out. */
 function assign(input: Input): Map<number, number> {
   const given = new Map<number, number>()
   const order = [...new Set(input.order)]

@@ -1,7 +1,6 @@
 /**
- * Runs one scenario file and says where its outputs differ from what the file expects.
- *
- * Invariant: which runner a file needs follows from its commands alone; the name of its folder means nothing.
+ * Runs one scenario file and reports where the outputs differ from the expected ones. The runner is chosen by
+ * the file's commands, not by its folder.
  */
 import { confChangeRunner } from './confchange-runner.ts'
 import { comparable, parse, render, type Stanza } from './data-driven.ts'

@@ -1,8 +1,7 @@
 /**
- * UTF-8 for payloads in scenario files, and their double-quoted form.
+ * UTF-8 encoding and quoting for payloads in scenario files.
  *
- * It is here because the core must compile without `TextEncoder`.
- * Invariant: no bytes make it fail; bytes that are no UTF-8 print as `\x` escapes, one for each byte.
+ * It exists because the core must compile without `TextEncoder`. Invalid bytes are printed as `\x` escapes.
  *
  * Source: RFC 3629 §4; the quoting is that of Go's `%q`, which the scenario files of etcd-io/raft contain.
  */

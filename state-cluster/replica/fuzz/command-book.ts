@@ -1,8 +1,10 @@
 /**
- * What became of each command that an episode's leaders have taken.
+ * Tracks the outcome of each command that a leader accepted in a fuzzer episode.
  *
- * Invariant: a command that was answered with a reply is applied; one that was refused as not proposed never is, on
- * any node; every promise of a node that lives settles once. Source: docs/reference/spec.md STORE10.
+ * It checks that a command with a reply is applied, that one refused as not proposed is never applied on any
+ * node, and that no promise settles twice.
+ *
+ * Source: docs/reference/spec.md STORE10.
  */
 import { Violation } from '../../raft/fuzz/violation.ts'
 
@@ -11,7 +13,7 @@ type Fate = 'open' | 'replied' | 'refused' | 'unknown' | 'lost'
 export class CommandBook {
   readonly #fates = new Map<number, { fate: Fate; readonly node: number }>()
   readonly #applied = new Set<number>()
-  /** A violation that was found where none can be thrown: in a promise's callback. */
+  /** A violation found in a promise callback, to be thrown later. */
   #found: Violation | null = null
 
   proposed(number: number, node: number): void {

@@ -1,15 +1,17 @@
 /**
- * One node of the random driver, with production code between core and disk.
+ * A fuzzer node that runs the production code between the Raft core and the disk.
  *
  * ```
  *   takeReady ─► LogWriter, DiskLog ─► MemoryDisk ─ sync ─► responses
  *             └► apply ─► PendingCommands              crash: what was not synced is gone
  * ```
  *
- * It runs log-writer.ts, disk-log.ts, pending-commands.ts, fast-election.ts and incoming-snapshot.ts as the replica
- * does, with a hash as its state machine. Invariant: between any two commits anything can happen, power loss
- * included; what this node has answered (votes, terms, and commit indexes known with entries) is on its disk when
- * it starts again. Errors of the code under test are thrown by `settle`. Source: docs/internals/raft.md, the caller's duties.
+ * It uses log-writer.ts, disk-log.ts, pending-commands.ts, fast-election.ts and incoming-snapshot.ts as the
+ * replica does, with a hash as its state machine. Power can be lost between any two commits. After a restart
+ * it checks that every vote, term and commit index it had acknowledged is still on disk. `settle` throws the
+ * errors of the code under test.
+ *
+ * Source: docs/internals/raft.md, the caller's duties.
  */
 
 import { ManualClock } from '../../../lib/runtime/clock.ts'
@@ -70,7 +72,7 @@ const stateKey = rowKey(groupId, rowName(1, 'state'))
 /** Entries of one term that may be in flight, as in production. */
 const entriesInFlightMax = 4
 const limits = { commandsMax: 64, commandBytesMax: Number.POSITIVE_INFINITY }
-/** Ticks that a caller waits. */
+/** The timeout of a proposal, in ticks. */
 const patienceTicks = 200
 const tickMs = 25
 const noPosition: LogPosition = { index: 0, term: 0, confState: newConfState([]) }
@@ -80,7 +82,7 @@ interface Proposal extends PendingBatch<number> {
   readonly number: number
 }
 
-/** What runs between a start and a crash. */
+/** The volatile state of the node between a start and a crash. */
 interface Life {
   readonly store: Store
   readonly log: DiskLog
@@ -102,7 +104,7 @@ export class ProductionNode implements DriverNode {
   readonly #tailBytesMax: number
   #life: Life | null = null
   #isStarting = false
-  /** Changes with each crash: what an earlier life has under way counts no more. */
+  /** Incremented at each crash, so that callbacks from before the crash are ignored. */
   #lifeNumber = 0
   #tick = 0
   /** Syncs that the disk has been asked for. */
@@ -115,10 +117,10 @@ export class ProductionNode implements DriverNode {
   #wantsCheckpoint = false
   #needsSettling = false
   #failure: unknown = null
-  /** Commit index that was known when entries were handed to the writer, by the responses that say they are durable. */
+  /** The commit index known when entries were passed to the writer, keyed by the responses of that write. */
   readonly #knownWith = new Map<readonly Message[], number>()
   #knownCommit = 0
-  /** What the disk must say after a crash. */
+  /** The lowest commit index and term that the disk must hold after a crash. */
   #promisedCommit = 0
   #promisedTerm = 0
   /** The last vote that was granted. */
@@ -327,7 +329,7 @@ export class ProductionNode implements DriverNode {
     life.election.begin(this.machine.confState.voters, id)
   }
 
-  /** Whether a promise of this node is still open although nothing is left to do. */
+  /** Number of unsettled proposals, which must be 0 once the group is at rest. */
   get openPromises(): number {
     const pending = this.#life?.pending
     return (pending?.inFlightEntries ?? 0) + (pending?.queuedCommands ?? 0) + this.#book.openOf(this.id)
@@ -413,7 +415,7 @@ export class ProductionNode implements DriverNode {
 
   #sync(): void {
     this.#needsSettling = true
-    // The log and the rest have one under way each.
+    // The log and the state can each have one sync in flight.
     const at = this.#syncs.length > 1 ? this.#random.below(this.#syncs.length) : 0
     this.#syncs.splice(at, 1)[0]?.()
   }

@@ -1,8 +1,8 @@
 /**
- * Chooses the nodes of each episode of the random driver.
+ * Chooses the node implementation for each fuzzer episode.
  *
- * Invariant: every other episode runs the production writer; the others run the core alone on a disk of the driver's
- * own, with synchronous writes too, which production does not use. All nodes of an episode share one command book.
+ * Even episodes run the production writer. Odd ones run the core alone on the fuzzer's own disk, which also
+ * covers synchronous writes.
  */
 import { FuzzNode, type NodeFactory } from '../../raft/fuzz/node.ts'
 import { CommandBook } from './command-book.ts'

@@ -1,9 +1,8 @@
 /**
- * Runs a replica bench in a fixed order, with chosen faults.
+ * Runs a `ReplicaBench` in a fixed order, to reproduce a specific fault. `ReplicaBench.step` picks at random.
  *
- * `ReplicaBench.step` draws what happens next; a replay of a known fault needs to decide it. Disks can be held, and
- * messages lost. Invariant: everything that can happen happens before `run` returns, except writes of a disk in
- * `held` and messages that `isLost` names; time passes by `tick` alone.
+ * `run` processes everything that is pending, except the writes of disks in `held` and the messages that
+ * `isLost` drops. Time passes only through `tick`.
  */
 import type { Command, Reply } from '../../machine/index.ts'
 import type { Message } from '../../raft/index.ts'
@@ -17,7 +16,7 @@ const microtasks = (): Promise<void> => new Promise((resolve) => setImmediate(re
 
 export class Pump {
   readonly bench: ReplicaBench
-  /** Nodes whose writes do not end. */
+  /** Nodes whose disk writes do not complete. */
   held = new Set<number>()
   isLost: (message: Message) => boolean = () => false
   /** Messages that were delivered, by type. */
@@ -54,7 +53,7 @@ export class Pump {
     throw new Error('the condition did not come true within a virtual minute')
   }
 
-  /** Ends `count` writes to the log of a held disk, and runs what follows. */
+  /** Completes `count` log writes of a held disk, and runs what follows. */
   async release(id: number, count: number): Promise<void> {
     const node = this.node(id)
     for (let i = 0; i < count; i++) {
@@ -65,7 +64,9 @@ export class Pump {
     await this.run()
   }
 
-  /** Proposes and runs. Gives the reply, the error's code, or `undefined` while neither is there. */
+  /**
+   * Proposes and runs. Returns the reply, the error's code, or `undefined` if the command is still pending.
+   */
   async propose(node: Node, command: Command): Promise<Reply | string | undefined> {
     let outcome: Reply | string | undefined
     node.replica.propose(command).then(

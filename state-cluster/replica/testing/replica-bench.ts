@@ -1,8 +1,7 @@
 /**
- * Replicas of one group in virtual time, on memory disks.
+ * Runs the replicas of one group in virtual time on memory disks, for tests.
  *
- * For tests: the test decides when turns run, syncs end, messages arrive and time passes.
- * Invariant: nothing happens but by `step`, `settle` and `advance`, so a test with the same seed is the same test.
+ * Nothing happens except through `step`, `settle` and `advance`, so the same seed gives the same run.
  */
 
 import { ManualClock } from '../../../lib/runtime/clock.ts'
@@ -30,9 +29,9 @@ export const groupId = 0 as GroupId
 /** Lets every promise that can settle do so. */
 const microtasks = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-/** A transaction of a node's disk that waits for its end. */
+/** A disk transaction that is waiting to complete. */
 export interface WaitingSync {
-  /** There is one of the log, and one of the rest. */
+  /** True for a log transaction, false for a state transaction. */
   readonly isOfLog: boolean
   end(): void
 }
@@ -57,13 +56,13 @@ export class ReplicaBench {
   readonly seen = new Map<number, Entry>()
   /** Called with the state hash that each replica reports to the others. */
   onHash: (nodeId: number, index: number, hash: string) => void = () => undefined
-  /** What the replicas reported as rare. */
+  /** The rare events that the replicas have reported. */
   readonly rare: { readonly nodeId: number; readonly event: RareEvent }[] = []
   /** The keys of all rows that snapshots have carried. */
   readonly snapshotKeys: string[] = []
-  /** Asked before each page of a snapshot: whether its connection ends now. */
+  /** Called before each page of a snapshot. Return true to break the connection. */
   breaksTransfer: () => boolean = () => false
-  /** Of nodes that are opened from now on. Default: the real one. */
+  /** The state machine for nodes opened from now on. Default: the production one. */
   machine: Machine | undefined
   /** In which timeline the state must be. Default: any. */
   timeline: string | undefined
@@ -167,7 +166,7 @@ export class ReplicaBench {
     for (const stop of node.onCrash) stop()
   }
 
-  /** Does one thing that waits, chosen by chance. Returns false when nothing waits. */
+  /** Runs one pending action, picked at random. Returns false if there is none. */
   async step(): Promise<boolean> {
     const choices: (() => void)[] = []
     for (const node of this.nodes.values()) {
@@ -183,7 +182,7 @@ export class ReplicaBench {
     return true
   }
 
-  /** Does all that waits, without time going by. */
+  /** Runs all pending actions without advancing time. */
   async settle(): Promise<void> {
     await microtasks()
     while (await this.step());
@@ -226,7 +225,7 @@ export class ReplicaBench {
     return this.open(id, disk)
   }
 
-  /** A node with an empty disk, for a group that is to take it in. */
+  /** Opens a node with an empty disk, ready to be added to the group. */
   async newcomer(id: number): Promise<Node> {
     const disk = new MemoryDisk()
     const store = disk.open()

@@ -1,8 +1,7 @@
 /**
- * Commands for tests of the replica.
+ * Commands for tests of the replica: one server, a few auctions, and bidders who outbid each other.
  *
- * There are one server, a few auctions, and bidders who outbid each other. Invariant: every command that carries a
- * request id has its own, so that a reply can be found again in another run.
+ * Request ids are unique and deterministic, so replies can be compared between runs.
  */
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import { defaultIncrements } from '../../../protocol/money.ts'
@@ -15,7 +14,7 @@ export const enlistServer: Command = { type: 'enlist_server', serverId }
 
 export const auctionIdOf = (number: number): AuctionId => `auction-${number}` as AuctionId
 
-/** A batch of another process, at a leader that admits all that it knows. */
+/** Reads a batch as a leader would that admits every command it knows. */
 export function received(bytes: Uint8Array, ageMs = 0): CommandBatch {
   return readBatch(bytes, ageMs, () => true)
 }
