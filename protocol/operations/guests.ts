@@ -7,7 +7,8 @@ import { peopleBody, peopleImportedBody, personAddedBody } from '../guests.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
-const held = ['sale_not_found', 'not_the_seller'] as const
+/** `not_found` while the feature `people` is off. */
+const held = ['not_found', 'sale_not_found', 'not_the_seller'] as const
 
 export const guestOperations = {
   listPeople: {
@@ -28,7 +29,7 @@ export const guestOperations = {
     body: 'addPerson',
     status: 201,
     answer: personAddedBody,
-    refusals: [...decided, ...held, 'likely_duplicate', 'exists_already'],
+    refusals: [...decided, ...held, 'likely_duplicate', 'paddle_taken'],
   },
   importPeople: {
     method: 'POST',

@@ -10,6 +10,7 @@ import { afterSaleOperations } from './after-sale.ts'
 import { auctionOperations } from './auctions.ts'
 import { buyerOperations } from './buyers.ts'
 import { exchangeOperations } from './exchange.ts'
+import { guestOperations } from './guests.ts'
 import { houseOperations } from './house.ts'
 import { ledgerOperations } from './ledger.ts'
 import { mailOperations } from './mail.ts'
@@ -23,6 +24,7 @@ import { signInOperations } from './sign-in.ts'
 export const operationGroups = {
   auctions: auctionOperations,
   sales: saleOperations,
+  guests: guestOperations,
   buyers: buyerOperations,
   pages: pageOperations,
   'sign-in': signInOperations,
@@ -38,6 +40,7 @@ export const operationGroups = {
 export const operations = {
   ...auctionOperations,
   ...saleOperations,
+  ...guestOperations,
   ...buyerOperations,
   ...pageOperations,
   ...signInOperations,

@@ -64,6 +64,7 @@ import { mailHandlers } from './mail-routes.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
 import { type Notifications, notificationHandlers } from './notification-routes.ts'
 import { pageHandlers } from './page-routes.ts'
+import { peopleHandlers } from './people-routes.ts'
 import { personalDataHandlers } from './personal-data-routes.ts'
 import { pictureHandlers } from './picture-routes.ts'
 import { profileHandlers } from './profile-routes.ts'
@@ -118,6 +119,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...notificationHandlers(context.notifications),
     ...mailHandlers(context),
     ...pageHandlers(context),
+    ...peopleHandlers(context),
     ...pictureHandlers(context),
     ...signInHandlers(context),
     ...staffHandlers(context),

@@ -286,6 +286,7 @@ describe('the link on the wire', () => {
       paddle: { saleId: 'spring' as SaleId, bidderId: 'bob' as SubjectId },
       paddles: { saleId: 'spring' as SaleId, after: 7, limit: 10 },
       joinedBidders: { groupId: group(2), staffId: 'sam' as SubjectId, bidderIds: ['bob' as SubjectId] },
+      joinedPeople: { groupId: group(2), staffId: 'sam' as SubjectId, paddle: 7, limit: 10 },
       paddlesOfBidder: { groupId: group(2), bidderId: 'bob' as SubjectId, limit: 10 },
       endedTokens: { fromMs: 5, after: 'key' },
       invitedStaff: {},

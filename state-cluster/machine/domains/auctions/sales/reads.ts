@@ -23,6 +23,7 @@ import { aliasOf } from '../auction.ts'
 import { alias } from '../events.ts'
 import { viewOf } from '../views.ts'
 import { isKnownToBid } from '../visibility.ts'
+import { joinedPeople } from './joined-people.ts'
 import { disclosureOf } from './joining.ts'
 import { type Block, isLedBy, type Sale } from './sales.ts'
 import {
@@ -268,6 +269,7 @@ export const saleReads = {
   blockedBidders,
   deposits,
   joinedBidders,
+  joinedPeople,
   lotPaddles,
   lots,
   paddle,

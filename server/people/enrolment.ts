@@ -1,0 +1,167 @@
+/**
+ * Creates the records and paddles of people whom staff add.
+ *
+ * A record and its paddle can be in different Raft groups, so they take two commands. The record's id is derived from what
+ * was asked, which lets a retry find the record and add the missing paddle.
+ */
+import pLimit from 'p-limit'
+import type { Guest, GuestResult } from '../../protocol/guests.ts'
+import type { AuctionId, RequestId, ServerId, SubjectId } from '../../protocol/ids.ts'
+import { problems } from '../../protocol/problems.ts'
+import { foldWords, nameKey, phoneDigits } from '../../protocol/same-guest.ts'
+import { type Cluster, type Reply, reads } from '../../state-cluster/index.ts'
+import type { Tokens } from '../auth/auth.ts'
+import type { ServerConfig } from '../config.ts'
+import { buyerIdOf, newRequestId } from '../derived-ids.ts'
+import type { Explained } from '../http/answers.ts'
+import { propose } from '../http/call-parts.ts'
+import { firstGroup } from '../http/revoked.ts'
+import type { Directory } from './directory.ts'
+import { importConcurrency, needsApproval, planImport, refuseStep, type Step } from './import-plan.ts'
+
+export interface EnrolmentContext {
+  readonly cluster: Cluster
+  readonly config: Pick<ServerConfig, 'serverId'>
+  readonly tokens: Pick<Tokens, 'hashWithKey'>
+}
+
+/** The id of an erased person stays taken, so a guest who is imported again gets the next of this many. */
+const idsPerGuest = 4
+
+const explain = ({ code, detail }: Explained): string => detail ?? problems[code].title
+
+export class Enrolment {
+  readonly #context: EnrolmentContext
+  readonly #directory: Directory
+
+  constructor(context: EnrolmentContext, directory: Directory) {
+    this.#context = context
+    this.#directory = directory
+  }
+
+  /** Keyed, because ids are public and outlive an erasure: nobody must be able to test a name against one. */
+  deriveId(purpose: string, content: unknown): SubjectId {
+    const hash = this.#context.tokens.hashWithKey(JSON.stringify(['person', content]))
+    return buyerIdOf(this.#directory.caller.subject, purpose as RequestId, hash)
+  }
+
+  /** The record is kept, and its address is vouched for. */
+  register(buyerId: SubjectId, { paddle: _, ...details }: Guest): Promise<Reply> {
+    const { cluster, config } = this.#context
+    const { caller, isOperator } = this.#directory
+    return propose(cluster, firstGroup(cluster), {
+      type: 'register_buyer',
+      subject: caller.subject,
+      requestId: newRequestId(),
+      serverId: config.serverId as ServerId,
+      buyerId,
+      ...details,
+      interests: [],
+      byStaff: true,
+      ...(isOperator && { mayUseReserve: true as const }),
+    })
+  }
+
+  /** Call only for a person whom the caller may see, because the paddle discloses them to the staff of the sale. */
+  async admit(
+    bidderId: SubjectId,
+    number: number | undefined,
+    status: 'approved' | 'waiting',
+  ): Promise<Reply> {
+    const { cluster } = this.#context
+    const { caller, isOperator, sale } = this.#directory
+    if (sale === undefined) return { ok: true, type: 'done' }
+    return propose(cluster, cluster.groupOf(sale.id as string as AuctionId), {
+      type: 'admit_bidder',
+      subject: caller.subject,
+      requestId: newRequestId(),
+      operator: isOperator,
+      saleId: sale.id,
+      bidderId,
+      status,
+      isKnown: true,
+      ...(number !== undefined && { number }),
+    })
+  }
+
+  async importGuests(guests: readonly Guest[], dryRun: boolean): Promise<GuestResult[]> {
+    const steps = await planImport(this.#directory, guests, (guest) => this.#idsOf(guest))
+    if (!dryRun) await this.#carryOut(steps)
+    return steps.map((step) => {
+      const { outcome, details } = step.repeats?.outcome === 'refused' ? step.repeats : step
+      const { paddle, person } = step.repeats ?? step
+      return {
+        outcome,
+        ...(person !== undefined && { id: person.id }),
+        ...(paddle !== undefined && { paddle }),
+        ...(details.length > 0 && { detail: details.join('; ') }),
+      }
+    })
+  }
+
+  #idsOf({ email, name, paddle, phone, postalAddress }: Guest): readonly SubjectId[] {
+    const mark =
+      email ?? (phone === undefined ? [paddle, foldWords(postalAddress ?? '')] : phoneDigits(phone))
+    return Array.from({ length: idsPerGuest }, (_, at) =>
+      this.deriveId('guest list', [nameKey(name), mark, at]),
+    )
+  }
+
+  async #carryOut(steps: readonly Step[]): Promise<void> {
+    const limit = pLimit(importConcurrency)
+    const run = async (
+      wanted: (step: Step) => boolean,
+      act: (step: Step) => Promise<void>,
+    ): Promise<void> => {
+      const chosen = steps.filter(
+        (step) => (step.outcome === 'added' || step.outcome === 'joined') && wanted(step),
+      )
+      try {
+        await limit.map(chosen, act)
+      } finally {
+        limit.clearQueue()
+      }
+    }
+    await run(
+      () => true,
+      (step) => this.#saveRecord(step),
+    )
+    // Printed numbers go first, so that no automatic number takes one of them.
+    await run(
+      ({ guest }) => guest.paddle !== undefined,
+      (step) => this.#savePaddle(step),
+    )
+    await run(
+      ({ guest }) => guest.paddle === undefined,
+      (step) => this.#savePaddle(step),
+    )
+  }
+
+  async #saveRecord(step: Step): Promise<void> {
+    const { cluster } = this.#context
+    const { guest, person } = step
+    if (person !== undefined) {
+      await propose(cluster, firstGroup(cluster), { type: 'keep_buyer', buyerId: person.id })
+      return
+    }
+    for (const id of this.#idsOf(guest)) {
+      const reply = await this.register(id, guest)
+      if (!reply.ok && reply.code !== 'duplicate_request_differs') return refuseStep(step, explain(reply))
+      // A taken id belongs to the same guest in a concurrent import, or to an erased record.
+      step.person = reply.ok ? { id, name: guest.name } : await cluster.read(reads.person, { buyerId: id })
+      if (step.person !== undefined) return
+    }
+    refuseStep(
+      step,
+      'this person has been erased several times: add them individually if they have asked for it',
+    )
+  }
+
+  async #savePaddle(step: Step): Promise<void> {
+    if (step.person === undefined) return
+    const status = needsApproval(this.#directory, step) ? 'waiting' : 'approved'
+    const reply = await this.admit(step.person.id, step.guest.paddle, status)
+    if (!reply.ok) refuseStep(step, explain(reply))
+    else if (reply.type === 'paddle') step.paddle = reply.paddle
+  }
+}
