@@ -1,15 +1,8 @@
 /** Request and response bodies for e-mail sign-in, sign-in links and staff. */
 import { z } from 'zod'
-import { normaliseEmail } from './contact.ts'
+import { email } from './contact-fields.ts'
 import { instantMs, line, list, subjectId } from './fields.ts'
 import { nameLengthMax } from './limits.ts'
-
-const email = z.string({ error: 'must be an e-mail address' }).transform((text, context) => {
-  const result = normaliseEmail(text)
-  if (result.ok) return result.value
-  context.addIssue({ code: 'custom', message: result.fault })
-  return z.NEVER
-})
 
 const codeError = 'must be the digits from the e-mail'
 /** People paste codes with spaces and hyphens, and some keyboards type full-width digits. */

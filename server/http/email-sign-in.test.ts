@@ -1,6 +1,10 @@
 import { randomUUID } from 'node:crypto'
+import { mkdtemp, rm } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
+import { openSingleNode } from '../../state-cluster/index.ts'
 import { type MailServer, startMailServer } from '../../tests/support/mail-server.ts'
 import { type Answer, eventually, TestHouse } from '../testing/test-server.ts'
 
@@ -12,13 +16,15 @@ let houses: TestHouse[]
 let one: TestHouse
 let two: TestHouse
 
+const nextSettings = () => ({
+  jwtSecret: Buffer.alloc(32, 7).toString('base64url'),
+  serverId: `server-${houses.length}`,
+  smtpUrl: mail.url,
+  mailFrom: 'bids@auction.example',
+})
+
 async function addServer(): Promise<TestHouse> {
-  const settings = {
-    jwtSecret: Buffer.alloc(32, 7).toString('base64url'),
-    serverId: `server-${houses.length}`,
-    smtpUrl: mail.url,
-    mailFrom: 'bids@auction.example',
-  }
+  const settings = nextSettings()
   const [first] = houses
   const house = await (first
     ? TestHouse.openOn(first.cluster, { clock, settings })
@@ -197,3 +203,39 @@ test('bad input and a missing mail server get clear errors', async () => {
     expect(answer.body['detail']).toContain('no mail server')
   }
 })
+
+test('SIGNIN7 ended tokens, staff and unused links survive a restart of a node with three groups', async () => {
+  const dataDir = await mkdtemp(join(tmpdir(), 'martillo-sign-in-'))
+  const faults: Error[] = []
+  async function run<Result>(use: (house: Pick<TestHouse, 'ask' | 'operatorToken'>) => Promise<Result>) {
+    const cluster = await openSingleNode({
+      dataDir,
+      groupCount: 3,
+      clock,
+      onFatal: (error) => faults.push(error),
+    })
+    const house = await TestHouse.openOn(cluster, { settings: nextSettings() })
+    try {
+      return await use(house)
+    } finally {
+      await house.close()
+      await cluster.close()
+    }
+  }
+  try {
+    const { id, tokens, code } = await run(async (house) => {
+      const { id, token } = (await house.ask('/buyers', { body: { name: 'Ana', email } })).body
+      const verified = await house.ask('/sign-in/email/finish', { body: { email, code: await nextCode() } })
+      const invited = await house.ask('/staff', { token: house.operatorToken, body: { name: 'Li' } })
+      return { id, tokens: [token, verified.body['token']] as string[], code: invited.body['code'] }
+    })
+    await run(async (house) => {
+      const answers = await Promise.all(tokens.map((token) => house.ask(`/buyers/${id}`, { token })))
+      expect(answers.map(({ status }) => status)).toEqual([401, 200])
+      expect((await house.ask('/sign-in/redeem', { body: { code } })).body['name']).toBe('Li')
+    })
+    expect(faults).toEqual([])
+  } finally {
+    await rm(dataDir, { recursive: true, force: true })
+  }
+}, 120_000)
