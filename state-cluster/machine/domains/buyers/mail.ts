@@ -4,23 +4,11 @@
  * Replies: done; queue_mail also terms_invalid (unknown buyer). Events: none. Neither command holds an address.
  * Source: docs/reference/spec.md OUTBOX9, OUTBOX10.
  */
-import {
-  count,
-  id,
-  list,
-  message,
-  optional,
-  record,
-  type VariantOf,
-  variant,
-  word,
-} from '../../../../lib/wire/codec.ts'
+import { id, optional, type VariantOf, variant, word } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
-import { mayReceiveMail } from '../../../../protocol/mail.ts'
 import type { ApplyContext, Domain, OutboxKind, Reply } from '../../domain.ts'
-import { readLimit, readOfGroup } from '../../read.ts'
 import { refuse } from '../../refuse.ts'
-import { mailHistoryCodec, mailHistoryFields } from './mail-history.ts'
+import { mailHistoryFields } from './mail-history.ts'
 
 const queueMailCommand = variant('queue_mail', 46, {
   /** Publishes the entry, if it is live. */
@@ -87,38 +75,3 @@ export const mailOutboxKinds = {
   CLOSING_SOON: { code: 34, isReplaceable: true, isDroppable: false },
   PADDLE_APPROVED: { code: 35, isReplaceable: true, isDroppable: false },
 }
-
-const mailHistory = readOfGroup({
-  code: 46,
-  args: record('mail history', { buyerId: id<SubjectId>() }),
-  answer: message('mail history', { history: mailHistoryCodec, groupTimeMs: count }),
-  scope: () => 'first',
-  run: ({ state }, { buyerId }) => ({
-    history: state.buyers.getPresent(buyerId)?.mailHistory ?? {},
-    groupTimeMs: state.group.lastAtMs,
-  }),
-})
-
-/** Watchers of these lots who receive e-mail and have not been reminded of them. */
-const watchersToRemind = readOfGroup({
-  code: 47,
-  args: record('watchers to remind', { auctionIds: list(id<AuctionId>(), 1_000), limit: readLimit }),
-  answer: list(message('watch', { auctionId: id<AuctionId>(), buyerId: id<SubjectId>() })),
-  scope: () => 'first',
-  run({ state: { buyers } }, { auctionIds, limit }) {
-    const found: { auctionId: AuctionId; buyerId: SubjectId }[] = []
-    for (const auctionId of auctionIds)
-      for (const buyerId of buyers.watches.watchersAfter(auctionId, undefined, buyers.watches.size)) {
-        if (found.length >= limit) return found
-        const buyer = buyers.get(buyerId)
-        if (
-          mayReceiveMail(buyer?.contact, 'CLOSING_SOON') &&
-          !buyer?.mailHistory?.closing?.includes(auctionId)
-        )
-          found.push({ auctionId, buyerId })
-      }
-    return found
-  },
-})
-
-export const mailReads = { mailHistory, watchersToRemind }

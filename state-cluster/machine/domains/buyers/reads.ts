@@ -8,7 +8,7 @@ import { id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { limits } from '../../limits.ts'
 import { readLimit, readOfGroup } from '../../read.ts'
-import { mailReads } from './mail.ts'
+import { mailReads } from './mail-reads.ts'
 import { peopleReads } from './people.ts'
 import { buyerView, buyerViewCodec, interestedBuyers as interestedIn } from './view.ts'
 
