@@ -8,7 +8,9 @@
 import type { z } from 'zod'
 import * as afterSale from '../../protocol/after-sale.ts'
 import { auctionView } from '../../protocol/auction-view.ts'
+import { watchListBody } from '../../protocol/buyers.ts'
 import * as exchangeAnswers from '../../protocol/exchange-answers.ts'
+import { peopleBody, peopleImportedBody, personAddedBody } from '../../protocol/guests.ts'
 import * as httpAnswers from '../../protocol/http-answers.ts'
 import { type HttpBodyName, httpBodies } from '../../protocol/http-bodies.ts'
 import { httpQueries } from '../../protocol/http-queries.ts'
@@ -49,6 +51,7 @@ const answers = {
   ...exportedSchemas(pageAnswers),
   ...exportedSchemas(personalData),
   ...exportedSchemas(signInAnswers),
+  ...exportedSchemas({ peopleBody, peopleImportedBody, personAddedBody, watchListBody }),
   ...exportedSchemas(mailAnswers),
   ...exportedSchemas(afterSale),
   ...exportedSchemas(ledgerAnswers),

@@ -141,7 +141,7 @@ type Facts = Pick<Buyer, 'name' | 'interests' | 'endpoint'>
 
 export class Buyers {
   readonly ids = new OrderedSet<SubjectId>()
-  readonly addresses = new AddressIndex()
+  readonly addresses = new AddressIndex<Buyer>()
   readonly watches = new WatchIndex()
   /** Buyers with `tokensValidAfterMs`, by `formatEndedKey`. */
   readonly ended = new OrderedSet<string>()

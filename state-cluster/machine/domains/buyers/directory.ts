@@ -5,11 +5,15 @@
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { mergeAfter, OrderedSet } from '../../ordered-set.ts'
-import type { Buyer } from './buyers.ts'
+import type { Contact } from './contact.ts'
 
-export const claimOf = (buyer: Buyer | undefined): number => buyer?.contact?.claim ?? 0
+interface Claimant {
+  readonly contact: Contact | undefined
+}
 
-export class AddressIndex {
+export const claimOf = (buyer: Claimant | undefined): number => buyer?.contact?.claim ?? 0
+
+export class AddressIndex<Buyer extends Claimant> {
   private readonly byEmail = new Map<string, Buyer[]>()
 
   /** The records that have this address, the oldest claim first. */
@@ -47,7 +51,7 @@ export class AddressIndex {
 }
 
 /** The index of the first claimant whose claim is not below `claim`. */
-function findPlace(claimants: readonly Buyer[], claim: number): number {
+function findPlace(claimants: readonly Claimant[], claim: number): number {
   let [low, high] = [0, claimants.length]
   while (low < high) {
     const middle = (low + high) >>> 1
