@@ -236,6 +236,7 @@ export class Stream {
           bidderId,
           status,
           ...(amount % 3 === 0 && { limit: amount }),
+          ...(amount % 7 < 3 && { number: 1 + (amount % 5) }),
         }
       }
       case 18:
