@@ -11,7 +11,7 @@ export type MailKind = (typeof mailKinds)[number]
 export const mailBodies = {
   /** POST /buyers/ID/invitation */
   inviteBuyer: z.object({
-    saleId: saleId.exactOptional().describe('The sale to invite the person to. Required for sellers'),
+    saleId: saleId.exactOptional().describe('The sale to invite the person to'),
   }),
   /** POST /mail/test */
   sendTestMail: z.object({ to: email, language: language.default('en') }),

@@ -1,7 +1,7 @@
 /** E-mail from end to end in one process: a server, three Raft groups, the notifier and an SMTP server. */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, it, onTestFinished } from 'vitest'
 import { buyersIn } from '../cmd/wiring/buyer-source.ts'
 import { type Clock, systemClock } from '../lib/runtime/clock.ts'
 import { loadConfig } from '../lib/runtime/config.ts'
@@ -12,6 +12,7 @@ import { notifierConfig, startNotifier, visitDeadLetters } from '../services/not
 import { type Cluster, type Command, openSingleNode, reads } from '../state-cluster/index.ts'
 import { startMailServer } from '../tests/support/mail-server.ts'
 import { removeFolder, temporaryFolder, until } from '../tests/support/processes.ts'
+import { startReceiver } from '../tests/support/webhook-receiver.ts'
 import { TestHouse } from './testing/test-server.ts'
 
 const folder = temporaryFolder()
@@ -53,6 +54,8 @@ beforeAll(async () => {
     webhookBackoffBaseMs: 20,
     webhookBackoffMaxMs: 200,
     webhookAttemptsMax: 100,
+    webhookPrivateAddresses: 'allow',
+    notifierPollers: 1,
   }
   const { config } = loadConfig({ config: notifierConfig }, { env: {}, overrides })
   const parts = { config, dataFolder: join(folder, 'notifier'), clock }
@@ -188,6 +191,28 @@ it('OUTBOX9: invitations, approvals and closing reminders are each sent once', a
   await command({ type: 'queue_mail', kind: 'CLOSING_SOON', serverId: 'server-1', buyerId: ana.id })
   await untilOutboxEmpty()
   expect(ana.subjects()).toHaveLength(3)
+})
+
+it('delivers each webhook once while the mail server hangs, and gives it no new kinds', async () => {
+  const receiver = await startReceiver()
+  onTestFinished(() => receiver.stop())
+  const ana = await addPerson({ endpoint: receiver.endpoint('ana') })
+  let release = (_: number) => {}
+  const reply = new Promise<number>((resolve) => {
+    release = resolve
+  })
+  smtp.reply = () => reply
+  await operate(`/buyers/${ana.id}/invitation`, {})
+  await until(() => smtp.attempts.includes(ana.email))
+  const lot = await createLot('Vase', false)
+  await ana.bid(lot, 1_000)
+  await operate(`/auctions/${lot}/close`, {})
+  await until(() => receiver.received.length === 2)
+  smtp.reply = () => 250
+  release(451)
+  await untilOutboxEmpty()
+  expect(ana.subjects().sort()).toEqual(['You are invited to bid', 'You won Vase'])
+  expect(receiver.received.map(({ body }) => JSON.parse(body).data.kind)).toEqual(['NEW_BID', 'WON_AUCTION'])
 })
 
 it('sends an unverified address only invitations, and lets no other seller invite it', async () => {

@@ -8,10 +8,12 @@ import { type Cluster, reads } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
 import type { MailLinks } from '../mail-links.ts'
+import { readPeople } from '../people/contacts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose } from './call-parts.ts'
 import type { Notifications } from './notification-routes.ts'
+import { maySeePerson } from './person-access.ts'
 import type { Call, Handlers } from './route.ts'
 
 const failuresListed = 100
@@ -66,12 +68,11 @@ export function mailHandlers(context: MailContext) {
       const identity = identityOf(call)
       const sale = saleId === undefined ? undefined : await call.cluster.read(reads.sale, { saleId })
       if (saleId !== undefined && sale === undefined) return problemAnswer('sale_not_found')
-      const person = await call.cluster.read(reads.person, { buyerId })
-      const paddle = saleId && (await call.cluster.read(reads.paddle, { saleId, bidderId: buyerId }))
+      const [person] = await readPeople(call.cluster, [buyerId])
       const isOperator = hasRole(identity, 'operator')
       if (!isOperator && sale && ![sale.sellerId, ...sale.terms.auctioneers].includes(identity.subject))
         return problemAnswer('not_the_seller')
-      if (person === undefined || !(isOperator || paddle || person.addedBy === identity.subject))
+      if (person === undefined || !(await maySeePerson(call.cluster, identity, buyerId)))
         return problemAnswer('not_found', { detail: 'there is no such person among those you may see' })
       if (mailer === undefined) return refuse(notSetUp)
       if (person.email === undefined) return refuse('This person has no e-mail address.')
@@ -133,9 +134,8 @@ async function listFailures({ cluster, notifications }: MailContext): Promise<Ma
     if (letter.endpoint === mailEndpoint)
       found.push({ ...letter, recipient: letter.signers?.[0] ?? letter.recipient, retrying: false })
   const latest = found.sort((a, b) => b.atMs - a.atMs).slice(0, failuresListed)
-  if (latest.length === 0) return []
   const ids = latest.map(({ recipient }) => recipient as SubjectId).filter(isId)
-  const names = new Map((await cluster.read(reads.people, { ids })).map(({ id, name }) => [id, name]))
+  const names = new Map((await readPeople(cluster, ids)).map(({ id, name }) => [id, name]))
   return latest.flatMap(({ id, kind, recipient, reason, atMs: at, retrying }) => {
     const buyerId = recipient as SubjectId
     const name = names.get(buyerId)

@@ -11,6 +11,7 @@ import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import type { BuyerView, Cluster, OutboxEntry, PersonView } from '../../state-cluster/index.ts'
 import { reads } from '../../state-cluster/index.ts'
 import { wireView } from '../frames.ts'
+import { readUnlessUnsupported } from '../people/contacts.ts'
 
 export class OutboxFacts {
   readonly #cluster: Pick<Cluster, 'read'>
@@ -37,7 +38,11 @@ export class OutboxFacts {
 
   /** The buyer with contact details. Rejects with `ClusterError`. */
   person(id: SubjectId): Promise<PersonView | undefined> {
-    return once(this.#people, id, () => this.#cluster.read(reads.person, { buyerId: id }))
+    return once(this.#people, id, async () => {
+      // State nodes of an earlier release lack this read, which must not stop webhooks during an upgrade.
+      const [person] = await readUnlessUnsupported(this.#cluster.read(reads.people, { ids: [id] }))
+      return person
+    })
   }
 
   /** The buyer, or `undefined` if none is registered under this id. Rejects with `ClusterError`. */

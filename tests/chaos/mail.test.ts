@@ -21,11 +21,11 @@ test(`each of ${winners} winners gets the e-mail while the notifier is killed ${
   onTestFinished(() => cluster.close())
   const notifier = cluster.notifier as Station
   const operator = cluster.operatorToken()
-  async function post(at: number, path: string, body: object, token = operator) {
+  async function ask(at: number, path: string, body: object, token = operator, method = 'POST') {
     const url = cluster.serverUrls[at % size.servers] as string
     const key = crypto.randomUUID()
     for (;;) {
-      const answer = await call(url, 'POST', path, { token, body, key })
+      const answer = await call(url, method, path, { token, body, key })
       if (answer.status >= 500) continue
       expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300)
       return answer.body
@@ -41,22 +41,18 @@ test(`each of ${winners} winners gets the e-mail while the notifier is killed ${
 
   const lots: unknown[] = []
   await forEachWinner(async (at) => {
-    const { id: subject } = await post(at, '/people', {
-      name: `Guest ${at}`,
-      email: `w${at}@example.org`,
-      allowDuplicate: true,
-    })
-    const { token } = await post(at, '/tokens', { subject, roles: ['bidder'] })
-    const { id } = await post(at, '/auctions', {
+    const { id: buyerId, token } = await ask(at, '/buyers', { name: `Guest ${at}` })
+    await ask(at, `/buyers/${buyerId}`, { email: `w${at}@example.org`, vouch: true }, operator, 'PATCH')
+    const { id } = await ask(at, '/auctions', {
       title: `item ${at}`,
       openingBid: 100,
       durationMs: 3_600_000,
     })
-    await post(at, '/bids', { auctionId: id, amount: 100 }, String(token))
+    await ask(at, '/bids', { auctionId: id, amount: 100 }, String(token))
     lots[at] = id
   })
 
-  const closing = forEachWinner((at) => post(at, `/auctions/${lots[at]}/close`, {}))
+  const closing = forEachWinner((at) => ask(at, `/auctions/${lots[at]}/close`, {}))
   const reached = () => new Set(smtp.messages.map(({ to }) => to)).size
   const killedAt = []
   for (let kill = 0; kill < kills; kill++) {
