@@ -66,7 +66,7 @@ test(`each of ${winners} winners gets the e-mail while the notifier is killed ${
   await closing
   await until('every winner has the message', () => reached() === winners, 300_000)
   // Repeats arrive until the queue has handed out everything that a killed notifier held.
-  const { AWS_ENDPOINT_URL_SQS: endpoint = '', SQS_QUEUE_URL: QueueUrl } = cluster.queue?.facts[
+  const { AWS_ENDPOINT_URL_SQS: endpoint = '', SQS_QUEUE_URL: QueueUrl } = (cluster.queue as Station).facts[
     'env'
   ] as NodeJS.ProcessEnv
   await until('the queue is empty', async () => {
