@@ -24,6 +24,7 @@ import { registerLogsVerb } from './logs.ts'
 import { registerMarketVerbs } from './market.ts'
 import { registerHouseVerbs } from './operator.ts'
 import { registerOrderVerbs } from './order.ts'
+import { registerPeopleVerbs } from './people.ts'
 import { registerProfileVerbs } from './profile.ts'
 import { registerRecordVerb } from './record.ts'
 import { registerRehearseVerb } from './rehearse.ts'
@@ -45,6 +46,7 @@ function registerClientVerbs(program: Command, io: Io): void {
   registerStreamVerb(program, io)
   registerListenVerb(program, io)
   registerBuyerVerbs(program, io)
+  registerPeopleVerbs(program, io)
   registerSignInVerb(program, io)
   registerEndpointVerbs(program, io)
   registerMarketVerbs(program, io)

@@ -4,6 +4,7 @@
  * text that is damaged ends the run (2) with file and line. Source: WHATWG Encoding; spec CLI14.
  */
 import { FileTooLargeError, readBoundedFile, smallFileBytesMax } from '../../lib/runtime/bounded-file.ts'
+import { createDecoder, markedEncoding } from '../core/tables/decode.ts'
 import { usageFailure } from './failure.ts'
 
 const fileBytesMax = 256 * 1024 * 1024
@@ -19,7 +20,7 @@ export function readSmallTextFile(file: string, encoding?: string): string {
   return decodeText(readBytes(file, smallFileBytesMax), file, encoding)
 }
 
-function readBytes(file: string, bytesMax: number): Uint8Array {
+export function readBytes(file: string, bytesMax: number): Uint8Array {
   try {
     return readBoundedFile(file, bytesMax)
   } catch (error) {
@@ -51,16 +52,9 @@ export function decodeText(bytes: Uint8Array, file: string, encoding: string | u
   return text
 }
 
-function markedEncoding(bytes: Uint8Array): string | undefined {
-  const [first, second, third] = bytes
-  if (first === 0xef && second === 0xbb && third === 0xbf) return 'utf-8'
-  if (first === 0xff && second === 0xfe) return 'utf-16le'
-  return first === 0xfe && second === 0xff ? 'utf-16be' : undefined
-}
-
-function decoderOf(label: string): InstanceType<typeof TextDecoder> {
+function decoderOf(label: string): ReturnType<typeof createDecoder> {
   try {
-    return new TextDecoder(label, { fatal: true })
+    return createDecoder(label)
   } catch {
     throw usageFailure(`not an encoding: ${label} (e.g. utf-8, utf-16le, windows-1252, iso-8859-15)`)
   }

@@ -55,9 +55,10 @@ function chooseSeparator(sample: string, isHeading: IsHeading): string {
     const { at = 0, known = 0, width = 0 } = findHeader(rows, isHeading) ?? {}
     const length = rows[at]?.cells.length ?? 0
     const fitting = rows.slice(at).filter(({ cells }) => cells.length <= length).length
-    return { separator, known, width, fitting }
+    const characters = rows[at]?.cells.reduce((sum, cell) => sum + (cell?.text.length ?? 0), 0) ?? 0
+    return { separator, known, width, characters, fitting, isEmpty: rows.length + faults === 0 }
   })
-  // `fitting` keeps "Smith, Ann" whole in a file with one column.
-  scored.sort((a, b) => b.known - a.known || b.width - a.width || b.fitting - a.fitting)
-  return scored[0]?.separator ?? ','
+  // In a file with one column, `characters` finds the separator of "Name;;", and `fitting` keeps "Smith, Ann" whole.
+  scored.sort((a, b) => b.known - a.known || b.width - a.width || a.characters - b.characters || b.fitting - a.fitting)
+  return (scored.find(({ isEmpty }) => isEmpty) ?? scored[0])?.separator ?? ','
 }

@@ -1,0 +1,99 @@
+import { expect, it } from 'vitest'
+import type { Guest } from '../../../protocol/guests.ts'
+import { bodyBytesMax } from '../../../protocol/limits.ts'
+import { readGuestList } from './guest-list.ts'
+import { importGuests } from './import-guests.ts'
+
+const read = (...lines: string[]) => readGuestList(Buffer.from(lines.join('\n')))
+const guests = async (...lines: string[]) => (await read(...lines)).guests.map(({ guest }) => guest)
+
+it.each([
+  ['First Name,Last Name,E-mail Address,Mobile #,Street,City,Zip,Bidder #', 'Ana,Ruiz Paz'],
+  ['Nombre,Apellidos,Correo electrónico,Teléfono móvil,Dirección,Ciudad,C.P.,N.º de paleta', 'Ana,Ruiz Paz'],
+  ['Table,Guest name:,EMAIL,Phone No.,Address 1,Town,postal_code,Paddle Number', '4,Ana  Ruiz Paz'],
+])('recognises the headings %s', async (headings, name) => {
+  expect(await guests(headings, `${name}, Ana@Example.COM ,612 345 678,1 Sol,Lima,01001,007`)).toEqual([
+    {
+      name: 'Ana Ruiz Paz',
+      email: 'ana@example.com',
+      phone: '612 345 678',
+      postalAddress: '1 Sol\nLima 01001',
+      paddle: 7,
+    },
+  ])
+})
+
+it('understands addresses as mail programs copy them', async () => {
+  expect(
+    await guests(
+      'Name;Email',
+      'Ann;mailto:A@x.example?subject=Hi',
+      ';"""Lee, Bob"" <B@x.example>"',
+      'Cy;n/a',
+    ),
+  ).toEqual([
+    { name: 'Ann', email: 'a@x.example' },
+    { name: 'Lee, Bob', email: 'b@x.example' },
+    { name: 'Cy' },
+  ])
+})
+
+it('merges duplicates, keeps couples and namesakes, and reports every cell that it leaves out', async () => {
+  const list = await read(
+    'Name,Email,Phone,Mobile,Diet',
+    'José Lee,lees@x.example,,,vegan',
+    ',,,,',
+    'JOSE LEE,LEES@x.example,555 0100,,',
+    'Bea Lee,lees@x.example,555 0100,555 0199,',
+    'José Lee,other@x.example; spare@x.example,,,',
+  )
+  expect(list.guests).toEqual([
+    { row: 2, guest: { name: 'José Lee', email: 'lees@x.example', phone: '555 0100' } },
+    { row: 5, guest: { name: 'Bea Lee', phone: '555 0199' } },
+    { row: 6, guest: { name: 'José Lee', email: 'other@x.example' } },
+  ])
+  expect(list.notices.map(({ code, value }) => `${code} ${value}`)).toEqual([
+    'column_unused Diet',
+    'duplicate JOSE LEE',
+    'value_unused 555 0100',
+    'address_shared lees@x.example',
+    'value_unused spare@x.example',
+  ])
+})
+
+it('names the row, the column and the value of each fault', async () => {
+  const list = await read(
+    'Name,Email,Phone,Paddle',
+    'A,a at x,,',
+    ',b@x.example,,',
+    'C,,4.47701E+11,',
+    'D,,,1.000',
+    '#REF!,,,',
+    'F,,,5',
+    'G,,,5',
+  )
+  expect(list.faults.map(({ message }) => message)).toEqual([
+    expect.stringMatching(/^row 2, column B \(Email\): "a at x" must be one address/),
+    'row 3, column A (Name): the name is missing',
+    expect.stringMatching(/^row 4, column C \(Phone\): "4.47701E\+11" lost digits/),
+    expect.stringMatching(/^row 5, column D \(Paddle\): "1.000" must be a whole number/),
+    expect.stringMatching(/^row 6, column A \(Name\): "#REF!" is a formula/),
+    expect.stringMatching(/^row 8: paddle 5 already belongs to "F" in row 7/),
+  ])
+  await expect(read('Ann,a@x.example', 'Bob,b@x.example')).rejects.toThrow(/no column is called "Name"/)
+})
+
+it('sends batches that fit a request, printed paddle numbers first', async () => {
+  const rows = Array.from({ length: 250 }, (_, row) => ({
+    row,
+    guest: { name: `G${row}`, postalAddress: '家'.repeat(400), ...(row === 249 && { paddle: 1 }) },
+  }))
+  let sent = 0
+  const importPeople = async (body: { people: Guest[] }) => {
+    expect(Buffer.byteLength(JSON.stringify(body))).toBeLessThanOrEqual(bodyBytesMax)
+    return { dryRun: false, results: body.people.map(() => ({ outcome: 'added' as const, paddle: ++sent })) }
+  }
+  expect((await importGuests({ importPeople }, rows)).map(({ paddle }) => paddle)).toEqual(
+    rows.map(({ row }) => ((row + 1) % 250) + 1),
+  )
+})

@@ -1,0 +1,148 @@
+import { strToU8, Zip, ZipDeflate, zipSync } from 'fflate'
+import { describe, expect, it } from 'vitest'
+import { buildWorkbook, textRow } from '../testing/workbook.ts'
+import { readTable } from './read-table.ts'
+import { cellAt, type Table } from './table.ts'
+
+const read = (file: string | Uint8Array, options = {}) =>
+  readTable(typeof file === 'string' ? strToU8(file) : file, {
+    isHeading: (text) => /^(lot|title)$/i.test(text),
+    rowsMax: 1_000,
+    ...options,
+  })
+const grid = ({ columns, rows }: Table) =>
+  rows.map((row) => [row.number, ...columns.map((column) => cellAt(row, column).text)])
+const codes = ({ notices }: Table) => notices.map(({ code }) => code)
+const latin = (text: string) => Buffer.from(text, 'latin1')
+
+describe('CSV', () => {
+  it.each([',', ';', '\t'].flatMap((separator) => ['\n', '\r\n', '\r'].map((end) => [separator, end])))(
+    'is read with the separator %j and the line end %j, and keeps the row numbers of a spreadsheet',
+    async (separator, end) => {
+      const text =
+        'Gala, spring; 2026, final\n\nLot¦Title¦\n1¦"Two\nlines, ""quoted"""\n¦¦\n="002"¦12" vase\n3\n'
+      const table = await read(text.replaceAll('¦', separator).replaceAll('\n', end))
+      expect(grid(table)).toEqual([
+        [4, '1', 'Two\nlines, "quoted"'],
+        [6, '002', '12" vase'],
+        [7, '3', ''],
+      ])
+      expect(table).toMatchObject({ headerRow: 3, notices: [{ code: 'title_skipped', row: 1 }] })
+    },
+  )
+
+  it('obeys a sep= line, and keeps the commas of a single column', async () => {
+    expect(grid(await read('sep=;\r\na,b;c\r\n1,5;2\r\n'))).toEqual([[2, '1,5', '2']])
+    expect(grid(await read('Title;;\nClock;;\n'))).toEqual([[2, 'Clock']])
+    expect(grid(await read('Title\nClock, oak\n'))).toEqual([[2, 'Clock, oak']])
+  })
+
+  it('is decoded from UTF-8, UTF-16 and windows-1252', async () => {
+    const text = 'Lot,Title\n1,Child’s chair – Sèvres €40\n'
+    const western = latin('Lot,Title\n1,Child\x92s chair \x96 S\xE8vres \x8040\n')
+    const utf16 = (mark: string) => Buffer.from(mark + text, 'utf16le')
+    for (const file of [text, `\uFEFF${text}`, utf16('\uFEFF'), utf16(''), utf16('\uFEFF').swap16(), western])
+      expect(grid(await read(file))).toEqual([[2, '1', 'Child’s chair – Sèvres €40']])
+    expect(codes(await read(western))).toEqual(['encoding_guessed'])
+    expect(codes(await read(western, { encoding: 'windows-1252' }))).toEqual([])
+  })
+
+  it('is refused in another encoding until that is named', async () => {
+    const cyrillic = latin('Lot,Title\n1,\xD7\xE0\xF1\xFB\n')
+    for (const file of [cyrillic, latin('Lot,Title\n1,Jos\x8E\n'), 'Lot,Title\n1,Jos\uFFFD\n'])
+      await expect(read(file)).rejects.toMatchObject({ code: 'encoding', place: { row: 2 } })
+    expect(grid(await read(cyrillic, { encoding: 'windows-1251' }))).toEqual([[2, '1', 'Часы']])
+  })
+
+  it('keeps and reports cells without a heading and columns with one name', async () => {
+    const table = await read('Lot,,Title,title\n1,,a,b,extra\nLot,,Title,title\n')
+    expect(grid(table)).toEqual([[2, '1', 'a', 'b', 'extra']])
+    expect(table.notices.map(({ message }) => message)).toEqual([
+      'row 3 repeats the headings and was skipped',
+      'columns C and D are both called "title"',
+      'column E has no heading, but row 2 has "extra" in it',
+    ])
+    await expect(read('Lot,Title\n1,"open\n2,b\n')).rejects.toThrow('row 2: a quoted field is not closed')
+  })
+})
+
+describe('a workbook', () => {
+  it.each([
+    ['<c><v>12025550143</v></c>', '12025550143'],
+    ['<c><v>4.47700900123E+11</v></c>', '447700900123'],
+    ['<c><f>0.1+0.2</f><v>0.30000000000000004</v></c>', '0.3'],
+    ['<c s="1"><v>46143</v></c>', '2026-05-01'],
+    ['<c s="2"><v>46143.8125</v></c>', '2026-05-01 19:30:00'],
+    ['<c s="3"><v>7</v></c>', '007'],
+    ['<c s="4"><v>2025550143</v></c>', '(202) 555-0143'],
+    ['<c s="5"><v>1200.505</v></c>', '1200.505'],
+    ['<c s="6"><v>0.07</v></c>', '7%'],
+    ['<c s="7"><v>0.8125</v></c>', '19:30:00'],
+    ['<c t="s"><v>0</v></c>', 'Rich & 𠮷\ntext'],
+    ['<c t="str"><f>A1</f><v>result</v></c>', 'result'],
+    ['<c t="b"><v>1</v></c>', 'TRUE'],
+    ['<c t="e"><v>#REF!</v></c>', '#REF!'],
+    ['<c><f>1+1</f></c>', '#NOT-CALCULATED'],
+  ])('reads %s as %j', async (cell, text) => {
+    const file = buildWorkbook(
+      { Lots: `${textRow(1, 'Lot')}<row r="9">${cell}</row>` },
+      {
+        formats: [14, 22, '000', '[&lt;=9999999]###\\-####;\\(###\\)\\ ###\\-####', '$#,##0.00', 9, 20],
+        strings:
+          '<si><r><t xml:space="preserve">Rich </t></r><r><rPr><b/></rPr><t>&amp; &#134071;_x000D_\ntext</t></r><rPh><t>guide</t></rPh></si>',
+      },
+    )
+    expect(grid(await read(file))).toEqual([[9, text]])
+  })
+
+  it('counts dates from 1904 if it says so', async () => {
+    const sheet = `${textRow(1, 'Lot')}<row><c s="1"><v>44681</v></c></row>`
+    const file = buildWorkbook({ sheet }, { formats: [14], workbook: '<workbookPr date1904="1"/>' })
+    expect(grid(await read(file))).toEqual([[2, '2026-05-01']])
+  })
+
+  it('finds the table among sheets and below a merged title, and reports the rest', async () => {
+    const merges = '<mergeCells><mergeCell ref="A1:B2"/><mergeCell ref="B4:B5"/></mergeCells>'
+    const rows = textRow(1, 'Gala') + textRow(3, 'Lot', 'Title') + textRow(4, '1', 'Wine') + textRow(5, '2')
+    const file = buildWorkbook({ Notes: textRow(1, 'Read me'), Blank: '', Lots: rows + merges })
+    const table = await read(file)
+    expect(grid(table)).toEqual([
+      [4, '1', 'Wine'],
+      [5, '2', 'Wine'],
+    ])
+    expect(table).toMatchObject({ sheet: 'Lots', otherSheets: ['Notes'] })
+    expect(codes(table)).toEqual(['sheet_skipped', 'title_skipped'])
+    expect((await read(file, { sheet: 'notes' })).columns[0]?.heading).toBe('Read me')
+    await expect(read(file, { sheet: 'x' })).rejects.toThrow('"Notes", "Blank", "Lots"')
+    await expect(read(file.subarray(0, 300))).rejects.toMatchObject({ code: 'damaged' })
+  })
+})
+
+it.each([
+  [latin('\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1'), /old Excel workbook.*save it as .xlsx/],
+  ['%PDF-1.7', /PDF file/],
+  [zipSync({ 'content.xml': strToU8('<a/>') }), /\.ods.*save it as .xlsx/],
+  [zipSync({ 'Index/Document.iwa': strToU8('x') }), /Numbers.*Export To/],
+  ['<html><table>', /web page/],
+  ['\n,,\n', /empty/],
+])('another kind of file gets advice: %#', async (file, message) => {
+  await expect(read(file)).rejects.toThrow(message)
+})
+
+it('refuses too many rows, far columns, and a workbook that expands without saying so', async () => {
+  const chunks: Uint8Array[] = []
+  const zip = new Zip((_, chunk) => chunks.push(chunk))
+  const part = new ZipDeflate('xl/workbook.xml', { level: 1 })
+  zip.add(part)
+  const filler = strToU8(`<a>${' '.repeat(2 ** 20)}</a>`)
+  for (let count = 0; count <= 65; count += 1) part.push(filler, count === 65)
+  zip.end()
+  for (const file of [
+    `Lot\n${'1\n'.repeat(600_000)}`,
+    `Lot\n${'1\n'.repeat(1_001)}`,
+    buildWorkbook({ long: '<row><c><v>1</v></c></row>'.repeat(2_000) }),
+    buildWorkbook({ wide: '<row><c r="XFD1"><v>1</v></c></row>' }),
+    Buffer.concat(chunks),
+  ])
+    await expect(read(file)).rejects.toMatchObject({ code: 'too_large' })
+})
