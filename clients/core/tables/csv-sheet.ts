@@ -59,6 +59,8 @@ function chooseSeparator(sample: string, isHeading: IsHeading): string {
     return { separator, known, width, characters, fitting, isEmpty: rows.length + faults === 0 }
   })
   // In a file with one column, `characters` finds the separator of "Name;;", and `fitting` keeps "Smith, Ann" whole.
-  scored.sort((a, b) => b.known - a.known || b.width - a.width || a.characters - b.characters || b.fitting - a.fitting)
+  scored.sort(
+    (a, b) => b.known - a.known || b.width - a.width || a.characters - b.characters || b.fitting - a.fitting,
+  )
   return (scored.find(({ isEmpty }) => isEmpty) ?? scored[0])?.separator ?? ','
 }

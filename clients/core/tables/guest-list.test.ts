@@ -61,6 +61,12 @@ it('merges duplicates, keeps couples and namesakes, and reports every cell that 
   ])
 })
 
+it('reads formatted paddle numbers, and skips a total with a notice', async () => {
+  const list = await read('Name;Paddle', 'A;1,204', 'B;1.205E+03', 'C;#7', 'D;8,0', 'Total;2424')
+  expect(list.guests.map(({ guest }) => guest.paddle)).toEqual([1_204, 1_205, 7, 8])
+  expect(list.notices).toMatchObject([{ code: 'row_skipped', row: 6 }])
+})
+
 it('names the row, the column and the value of each fault', async () => {
   const list = await read(
     'Name,Email,Phone,Paddle',

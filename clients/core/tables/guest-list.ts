@@ -1,7 +1,7 @@
 /**
  * Reads a guest list from an .xlsx or CSV file, for the office and the command line. Import this module on demand.
  *
- * Every filled row becomes a guest, a fault, or a notice that it repeats an earlier row.
+ * Every filled row becomes a guest, a fault, or a notice that says why it was skipped.
  */
 import type { Guest } from '../../../protocol/guests.ts'
 import { areNamesakesOnePerson, checkGuest, nameKey } from '../../../protocol/same-guest.ts'
@@ -26,7 +26,9 @@ export interface GuestRow {
   readonly guest: Guest
 }
 
-type GuestNotice = Notice<TableNoticeCode | 'column_unused' | 'value_unused' | 'duplicate' | 'address_shared'>
+type GuestNotice = Notice<
+  TableNoticeCode | 'column_unused' | 'value_unused' | 'duplicate' | 'address_shared' | 'row_skipped'
+>
 type GuestFault = Notice<'value_invalid' | 'paddle_repeated'>
 
 export interface GuestList {
@@ -64,7 +66,10 @@ export async function readGuestList(bytes: Uint8Array, options: FileOptions = {}
   for (const row of table.rows) {
     const read = readGuest(new RowReader(row, byField, notices))
     if ('code' in read) list.faults.push(read)
-    else list.add(row.number, read)
+    else if (read.email === undefined && notAGuest.test(read.name)) {
+      const message = `row ${row.number} was skipped, because ${quote(read.name)} is not a guest's name`
+      notices.push({ code: 'row_skipped', message, row: row.number, value: read.name })
+    } else list.add(row.number, read)
   }
   const { otherSheets, sheet } = table
   return {
@@ -172,11 +177,20 @@ function readGuest(reader: RowReader): Guest | GuestFault {
     email: mailbox.address,
     phone: phone.replace(/^(\d+)\.0$/, '$1'),
     postalAddress,
-    // 1.000 may be one or a thousand, so it is refused.
-    ...(paddle !== '' && { paddle: Number(/^#?\s*(\d+)([.,]00?)?$/.exec(paddle.normalize('NFKC'))?.[1]) }),
+    ...(paddle !== '' && { paddle: parsePaddle(paddle) }),
   })
   return checked.ok ? checked.guest : reader.refuse(sourcesOf[checked.field], checked.fault)
 }
+
+/** `NaN` unless it is a whole number. `1,204` can only be one number, but `1.000` may be one or a thousand. */
+function parsePaddle(given: string): number {
+  const text = given.normalize('NFKC').replace(/^#\s*/, '')
+  if (/^\d{1,3}( \d{3}|[,.'](?!000)\d{3})$/.test(text)) return Number(text.replace(/\D/, ''))
+  return /^\d+([.,]00?|(\.\d+)?E\+?\d+)?$/i.test(text) ? Number(text.replace(',', '.')) : Number.NaN
+}
+
+/** A sum below the list, or a rule between its parts. */
+const notAGuest = /^((grand |sub)?total(s|es)?( (guests|invitados))?:? ?\d*|[-=_*`.]{2,})$/i
 
 function readName(reader: RowReader): string {
   const whole = reader.read('name')
