@@ -9,12 +9,19 @@ import { tokenTtlSecondsMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/server-frames.ts'
 import { buyerDataOf } from '../core/audit.ts'
 import { registerBlockVerbs } from './block.ts'
+import {
+  type ContactOptions,
+  describeBuyer,
+  pickContact,
+  registerDetailVerbs,
+  withContactOptions,
+} from './buyer-details.ts'
 import { registerErasureVerbs } from './erasures.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { signInLink } from './sign-in-link.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { facts, momentText, plain } from './text.ts'
+import { facts, momentText } from './text.ts'
 import { readDuration } from './values.ts'
 
 /** For options that may be given several times. */
@@ -22,7 +29,7 @@ export function collect(value: string, list: readonly string[] = []): readonly s
   return [...list, value]
 }
 
-interface AddOptions extends TargetOptions {
+interface AddOptions extends ContactOptions, TargetOptions {
   readonly name: string
   readonly interest?: readonly string[]
   readonly endpoint?: string
@@ -35,20 +42,23 @@ interface TokenOptions extends TargetOptions {
 }
 
 export function registerBuyerVerbs(program: Command, io: Io): void {
-  const buyer = program.command('buyer').description('register, remove and block buyers')
+  const buyer = program.command('buyer').description('register, edit, remove and block buyers')
   withTargetOptions(
-    buyer
-      .command('add')
-      .description('register a buyer and print the token for bidding')
-      .requiredOption('--name <name>', 'name of the buyer')
-      .option('--interest <tag>', 'tag to receive notifications about; repeatable', collect)
-      .option('--endpoint <url>', "webhook URL for the buyer's notifications"),
+    withContactOptions(
+      buyer
+        .command('add')
+        .description('register a buyer and print the token for bidding')
+        .requiredOption('--name <name>', 'name of the buyer')
+        .option('--interest <tag>', 'tag to receive notifications about; repeatable', collect)
+        .option('--endpoint <url>', "webhook URL for the buyer's notifications"),
+    ),
   )
     .addHelpText(
       'after',
       '\nExample:\n  $ martillo buyer add --name Ada --interest clocks --endpoint https://ada.example/hook',
     )
     .action((options: AddOptions) => addBuyer(new Target(options, io), options, io))
+  registerDetailVerbs(buyer, io)
   withTargetOptions(
     buyer
       .command('remove <id>')
@@ -127,6 +137,7 @@ async function addBuyer(target: Target, options: AddOptions, io: Io): Promise<vo
     name,
     interests: [...(interest ?? [])],
     ...(endpoint === undefined ? {} : { endpoint }),
+    ...pickContact(options),
   })
   if (target.isJson) {
     printJson(io, buyer)
@@ -135,10 +146,7 @@ async function addBuyer(target: Target, options: AddOptions, io: Io): Promise<vo
   printLine(
     io,
     facts([
-      ['buyer', buyer.id],
-      ['name', plain(buyer.name)],
-      ['interests', buyer.interests.length === 0 ? 'none' : buyer.interests.map(plain).join(', ')],
-      ...(buyer.endpoint === undefined ? [] : [['endpoint', plain(buyer.endpoint)] as const]),
+      ...describeBuyer(buyer),
       ['token', buyer.token],
       ...(buyer.webhookSecret === undefined ? [] : [['webhook secret', buyer.webhookSecret] as const]),
     ]),

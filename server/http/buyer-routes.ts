@@ -122,7 +122,8 @@ async function registerBuyer(
   const endedMs = person?.tokensValidAfterMs ?? 0
   if (endedMs > 0 && !isOwn) return keyRefused(keyUsed)
   if (identity !== undefined && isEndedSession(identity, endedMs)) return revokedAnswer()
-  const issuedAtMs = Math.max(startedMs, endedMs + 1)
+  // Two milliseconds, because a token's time may be read back one lower.
+  const issuedAtMs = Math.max(startedMs, endedMs + 2)
   const { token } = await tokens.issue(buyerId, ['bidder'], ttlOf(context, identity), issuedAtMs)
   context.emailSignIn.confirmNewAddress(call, known, person)
   const answer: BuyerRegisteredBody = {

@@ -8,7 +8,7 @@ import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
 import type { BuyerProfileBody } from '../../protocol/page-answers.ts'
 import { type Cluster, type PersonView, reads } from '../../state-cluster/index.ts'
-import { hasRole, type Identity } from '../auth/auth.ts'
+import { hasRole, type Identity, isEndedSession } from '../auth/auth.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
@@ -16,7 +16,7 @@ import { identityOf, invalid, propose } from './call-parts.ts'
 import type { EmailSignIn } from './email-sign-in.ts'
 import { isPeopleOn, peopleOffAnswer } from './people-feature.ts'
 import { maySeePerson } from './person-access.ts'
-import { firstGroup } from './revoked.ts'
+import { firstGroup, revokedAnswer } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 import { isUsedElsewhere } from './sign-in-links.ts'
 
@@ -84,6 +84,7 @@ async function changeBuyer(
   const buyerId = idOf(call)
   const person = isId(buyerId) ? await call.cluster.read(reads.person, { buyerId }) : undefined
   if (person === undefined) return noSuchBuyer()
+  if (access === 'self' && isEndedSession(identity, person.tokensValidAfterMs)) return revokedAnswer()
   const { vouch = false, ...given } = changes
   const fields = dropUnchanged(given, person)
   const isEditBySeller = access === 'seller' && Object.keys(fields).length > 0

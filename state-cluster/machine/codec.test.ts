@@ -15,6 +15,7 @@ import { decodeEvent, decodeHistory, encodeEvent, encodeHistory, keyOfEvent } fr
 import { emptyState, rows } from './state.ts'
 import { commandCodes, rejectionCodes, replyCodec, streamCodes, streamKindOf } from './tables.ts'
 import { accessCommands } from './testing/access.ts'
+import { PeopleStream } from './testing/people.ts'
 import { restored } from './testing/restored.ts'
 import { Sale, startMs } from './testing/sale.ts'
 import { Stream } from './testing/streams.ts'
@@ -50,7 +51,21 @@ function entries(count = 1_500, seed = 1) {
     atMs: startMs,
     commands: [{ type: 'mark_trace', trace }, { type: 'open_ledger', seed: 'seed' }, ...accessCommands],
   }
-  return [shift, note, timeline, refusals, marked, ...Array.from({ length: count }, () => stream.next())]
+  const ofPeople = new PeopleStream(seed)
+  const people: MachineEntry = {
+    version: 1,
+    atMs: startMs,
+    commands: Array.from({ length: 300 }, () => ofPeople.next(startMs)),
+  }
+  return [
+    shift,
+    note,
+    timeline,
+    refusals,
+    marked,
+    people,
+    ...Array.from({ length: count }, () => stream.next()),
+  ]
 }
 
 /** Ways to damage a tuple: a field removed, added, or of another type, at any depth. */

@@ -89,6 +89,38 @@ describe('exit codes', () => {
     expectOneClearLine(await client('buyer', 'remove', 'a b'), 2, /a b/)
   })
 
+  test('buyer add, edit and show handle contact details', async () => {
+    const added = await client(
+      'buyer',
+      'add',
+      '--name',
+      'Ann',
+      '--email',
+      'Ann@Example.org',
+      '--phone',
+      '555 0100',
+      '--json',
+    )
+    const { id } = JSON.parse(added.stdout) as { id: string }
+    succeeded(
+      await client(
+        'buyer',
+        'edit',
+        id,
+        '--phone',
+        '',
+        '--postal-address',
+        '1 Main St\nLeón',
+        '--mail',
+        'off',
+      ),
+    )
+    const { stdout } = await client('buyer', 'show', id)
+    expect(stdout).toMatch(/ann@example\.org \(vouched, unsubscribed\)\n.*1 Main St, León/)
+    expect(stdout).not.toContain('555 0100')
+    expectOneClearLine(await client('buyer', 'edit', id), 2, /--email/)
+  })
+
   test('--version prints the version of the package', async () => {
     const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
     for (const flag of ['--version', '-V'])

@@ -86,6 +86,30 @@ type ReportedEvent = Readonly<Record<string, unknown>>
 /** Of the exchange there is a rule of its own. */
 type HouseCommand = Exclude<Command, { readonly bookId: string } | { readonly marketId: string }>
 
+/** Commands that the workload never sends. The state machine's own tests cover them. */
+const unsimulated = [
+  'shift_clock',
+  'begin_timeline',
+  'add_staff',
+  'remove_staff',
+  'add_sign_in_link',
+  'use_sign_in_link',
+  'change_buyer',
+  'keep_buyer',
+  'set_sign_in_code',
+  'try_sign_in_code',
+  'watch_lot',
+  'finish_erasure',
+  'queue_mail',
+  'note_mail',
+] as const
+
+function isUnsimulated(
+  command: HouseCommand,
+): command is Extract<HouseCommand, { type: (typeof unsimulated)[number] }> {
+  return (unsimulated as readonly string[]).includes(command.type)
+}
+
 export class Auditor {
   readonly sales = new SaleBook()
   readonly lots = new Map<string, ModelLot>()
@@ -283,6 +307,7 @@ export class Auditor {
   }
 
   #run(command: Exclude<HouseCommand, { type: 'refuse_command' }>): Reply {
+    if (isUnsimulated(command)) throw new Error(`no run sends ${command.type}`)
     switch (command.type) {
       case 'create_auction':
         return this.#create(command)
@@ -335,23 +360,6 @@ export class Auditor {
         return { ok: true, type: 'done' }
       case 'mark_trace':
         return { ok: true, type: 'done' }
-      case 'shift_clock':
-      case 'begin_timeline':
-        throw new Error('no run shifts house time, or restores or recovers a house')
-      case 'add_staff':
-      case 'remove_staff':
-      case 'add_sign_in_link':
-      case 'use_sign_in_link':
-        throw new Error('no run invites staff or uses sign-in links')
-      case 'change_buyer':
-      case 'keep_buyer':
-      case 'set_sign_in_code':
-      case 'try_sign_in_code':
-      case 'watch_lot':
-      case 'finish_erasure':
-      case 'queue_mail':
-      case 'note_mail':
-        throw new Error('no run changes contact details or watch lists')
       case 'block_bidder':
       case 'record_deposit':
       case 'create_sale':

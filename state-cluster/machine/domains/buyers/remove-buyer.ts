@@ -10,6 +10,9 @@ import type { ApplyContext, Reply } from '../../domain.ts'
 import type { FinishErasure, RemoveBuyer } from './commands.ts'
 import { dropEmpty, type RetainedDetails } from './contact.ts'
 
+/** Bounds the work of one command. */
+const duplicatesPerRemoval = 100
+
 export function removeBuyer({ state: { buyers } }: ApplyContext, command: RemoveBuyer): Reply {
   const buyer = buyers.get(command.buyerId)
   if (buyer === undefined) return { ok: true, type: 'done' }
@@ -18,6 +21,11 @@ export function removeBuyer({ state: { buyers } }: ApplyContext, command: Remove
     // Details retained earlier stay, so a debtor cannot replace them by registering again.
     const { email, phone, postalAddress } = buyer.contact ?? {}
     buyers.retain(buyer, dropEmpty<RetainedDetails>({ name: buyer.name, email, phone, postalAddress }))
+  }
+  if (buyer.contact?.emailStatus === 'verified') {
+    // The proven owner of the address is leaving, so it also goes from registrations that were never used.
+    const claimants = buyers.addresses.claimants(buyer.contact.email ?? '').slice(0, duplicatesPerRemoval)
+    for (const other of claimants) if (other.isIdle) buyers.changeContact(other, { email: '' })
   }
   if (!buyer.isRemoved) buyers.remove(buyer)
   return { ok: true, type: 'done' }

@@ -129,6 +129,8 @@ function absorbDuplicate({ buyers, limits }: DomainState, buyer: Buyer, duplicat
     // Anyone could have entered the earlier details. These come from the owner of the address.
     const { language, phone, postalAddress } = duplicate.contact ?? {}
     buyers.rename(buyer, duplicate.name)
+    // A seller may need the earlier details to settle a purchase. Without bids, none of them has to stay.
+    if (!buyer.hasBid) buyers.changeContact(buyer, { phone: '', postalAddress: '' })
     buyers.changeContact(buyer, dropEmpty({ language, phone, postalAddress }))
   }
   if (duplicate.hasBid || duplicate.isKept) return

@@ -1,0 +1,87 @@
+/**
+ * Random commands about people. They are apart from streams.ts so that the seeds of recorded histories keep their entries.
+ * There are few ids, addresses and codes, so that commands meet.
+ */
+import { Random } from '../../../lib/runtime/random.ts'
+import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import type { Command } from '../domain.ts'
+
+const ids = ['ann', 'bob', 'eve', 'zoe', 'ida', 'max'] as SubjectId[]
+const addresses = ['ann@example.org', 'bob@example.org', 'eve@example.org']
+const seller = 'sam' as SubjectId
+
+export class PeopleStream {
+  private readonly random: Random
+  private made = 0
+
+  constructor(seed: number) {
+    this.random = new Random(seed)
+  }
+
+  next(nowMs: number): Command {
+    const { random } = this
+    const buyerId = random.pick(ids)
+    const email = random.pick(addresses)
+    const codeHash = `hash-${random.below(2)}`
+    const attemptId = `attempt-${this.made++}`
+    const roll = random.below(20)
+    if (roll < 4) return this.registration(buyerId)
+    if (roll < 7)
+      return {
+        type: 'change_buyer',
+        buyerId,
+        ...this.contact(),
+        ...(random.chance(0.2) && { vouchFor: email }),
+        ...(random.chance(0.2) && { mailOptOut: random.chance(0.5) }),
+        ...(random.chance(0.2) && { onlyIfAddedBy: seller }),
+        ...(random.chance(0.2) && { tokenIssuedAtMs: nowMs - random.below(3_600_000) }),
+      }
+    if (roll < 10) return { type: 'set_sign_in_code', email, codeHash }
+    if (roll < 13)
+      return {
+        type: 'try_sign_in_code',
+        email,
+        codeHash,
+        attemptId,
+        nowMs,
+        ...(random.chance(0.6) && { callerId: buyerId }),
+      }
+    if (roll < 16)
+      return {
+        type: 'watch_lot',
+        buyerId,
+        auctionId: `a${random.below(4)}` as AuctionId,
+        isWatching: random.chance(0.7),
+      }
+    if (roll < 18)
+      return { type: 'remove_buyer', buyerId, ...(random.chance(0.2) && { retainsDetails: true }) }
+    return {
+      type: random.pick(['keep_buyer', 'note_bidder', 'finish_erasure', 'finish_erasure'] as const),
+      buyerId,
+    }
+  }
+
+  private registration(buyerId: SubjectId): Command {
+    const byStaff = this.random.chance(0.15)
+    return {
+      type: 'register_buyer',
+      subject: byStaff ? seller : buyerId,
+      requestId: `people-${this.made}` as RequestId,
+      serverId: 's1' as ServerId,
+      buyerId,
+      name: buyerId,
+      interests: [],
+      ...this.contact(),
+      ...(byStaff && { byStaff }),
+    }
+  }
+
+  private contact(): Pick<Extract<Command, { type: 'change_buyer' }>, 'email' | 'phone' | 'language'> {
+    const { random } = this
+    return {
+      ...(random.chance(0.7) && { email: random.pick(['', ...addresses]) }),
+      ...(random.chance(0.3) && { phone: random.pick(['', '555 0100']) }),
+      ...(random.chance(0.2) && { language: 'es' }),
+    }
+  }
+}
