@@ -24,7 +24,9 @@ export class PeopleStream {
     const email = random.pick(addresses)
     const codeHash = `hash-${random.below(2)}`
     const attemptId = `attempt-${this.made++}`
-    const roll = random.below(20)
+    const roll = random.below(22)
+    if (roll === 20) return { type: 'queue_mail', serverId: 's1' as ServerId, kind: 'INVITATION', buyerId }
+    if (roll === 21) return { type: 'note_mail', buyerId }
     if (roll < 4) return this.registration(buyerId)
     if (roll < 7)
       return {
