@@ -42,7 +42,7 @@ export function deskLot(app: App, auctionId: AuctionId, changed: (state: LotStat
         return parts.tick(auction, nowMs, isUnheard)
       },
     }
-  })
+  }, { withNames: true })
   return { ...lot, bids: bids.element }
 }
 

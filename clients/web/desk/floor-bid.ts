@@ -128,8 +128,8 @@ const statusWords = { approved: '', waiting: t`awaiting approval`, refused: t`re
 
 function lineOf(number: number, paddle: PaddleBody | undefined, currency: string | undefined): string {
   if (paddle?.paddle !== number) return t`There is no paddle ${number}.`
-  if (paddle.status !== 'approved') return t`${paddle.bidderId} cannot bid: ${statusWords[paddle.status]}.`
-  const { exposure, limit } = paddle
-  if (limit === undefined || currency === undefined) return paddle.bidderId
-  return t`${paddle.bidderId}: ${money(Math.max(0, limit - exposure), currency)} of their limit left at current prices.`
+  const { exposure, limit, name = paddle.bidderId } = paddle
+  if (paddle.status !== 'approved') return t`${name} cannot bid: ${statusWords[paddle.status]}.`
+  if (limit === undefined || currency === undefined) return name
+  return t`${name}: ${money(Math.max(0, limit - exposure), currency)} of their limit left at current prices.`
 }

@@ -75,7 +75,7 @@ export function waitingPaddles(app: App, saleId: SaleId): WaitingPaddles {
   }
 
   function rowOf(paddle: PaddleBody): HTMLElement {
-    const { bidderId, paddle: number } = paddle
+    const { bidderId, name = bidderId, paddle: number } = paddle
     const press = (status: 'approved' | 'refused') => () => {
       for (const one of buttons) one.disabled = true
       void decide(paddle, status)
@@ -87,7 +87,7 @@ export function waitingPaddles(app: App, saleId: SaleId): WaitingPaddles {
         'aria-label': t`Refuse paddle ${number}`,
       }),
     ]
-    return h('li', {}, h('span', {}, h('strong', {}, String(number)), ` ${bidderId}`), ...buttons)
+    return h('li', {}, h('span', {}, h('strong', {}, String(number)), ' ', h('bdi', {}, name)), ...buttons)
   }
 
   function draw(): void {

@@ -8,6 +8,7 @@
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
+import type { PaddleBody } from '../../../protocol/sale-answers.ts'
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { t } from '../base/text.ts'
@@ -20,7 +21,7 @@ export class LotPaddles {
   readonly #http: App['http']
   readonly #auctionId: AuctionId
   readonly #changed: () => void
-  readonly #paddles = new Map<string, number>()
+  readonly #paddles = new Map<string, Pick<PaddleBody, 'paddle' | 'name'>>()
   #isBusy = false
   /** A name was asked for while a request was under way that may not have it. */
   #isDue = false
@@ -33,10 +34,13 @@ export class LotPaddles {
     this.#changed = changed
   }
 
-  /** As `Paddle 12`. */
-  nameOf(alias: string): string {
-    const paddle = this.#paddles.get(alias)
-    if (paddle !== undefined) return t`Paddle ${paddle}`
+  /** Returns `Paddle 12`, or `Paddle 12 (Ann Lee)` with `withName`. The saleroom display is public and shows no names. */
+  nameOf(alias: string, withName = false): string {
+    const holder = this.#paddles.get(alias)
+    if (holder !== undefined) {
+      const paddle = t`Paddle ${holder.paddle}`
+      return withName && holder.name !== undefined ? `${paddle} (${holder.name})` : paddle
+    }
     if (this.#isBusy) this.#isDue = true
     else void this.#look()
     return aliasInWords(alias)
@@ -57,8 +61,8 @@ export class LotPaddles {
       while (after !== undefined && !this.#hasLeft) {
         const query = { lot: lot.number, after, limit: paddlesPerRequest }
         const page = await this.#http.paddles(lot.saleId, query)
-        for (const { bidder, paddle } of page.paddles)
-          if (bidder !== undefined) this.#paddles.set(bidder, paddle)
+        for (const holder of page.paddles)
+          if (holder.bidder !== undefined) this.#paddles.set(holder.bidder, holder)
         after = page.next
       }
     } catch (error) {

@@ -31,10 +31,11 @@ export function shownLot(
   auctionId: AuctionId,
   changed: (state: LotState) => void,
   partsOf: (nameOf: (alias: string) => string) => ShownParts,
+  { withNames = false }: { readonly withNames?: boolean } = {},
 ): ShownLot {
   const said = rostrum()
   const paddles = new LotPaddles(app, auctionId, () => live.refresh())
-  const nameOf = (alias: string): string => paddles.nameOf(alias)
+  const nameOf = (alias: string): string => paddles.nameOf(alias, withNames)
   const live = liveLot(app, auctionId, () => {
     const parts = partsOf(nameOf)
     const draw = (state: LotState): void => {

@@ -97,9 +97,9 @@ function blocksPanel(app: App): HTMLElement {
         pages.flatMap(({ blocked }) => blocked),
         t`Nobody is blocked.`,
         [
-          [t`Bidder`, ({ bidderId }) => bidderId],
+          [t`Bidder`, ({ bidderId, name }) => name ?? bidderId],
           [t`Reason`, ({ reason }) => reason],
-          [t`Actions`, ({ bidderId }) => action(app, t`Unblock`, bidderId, () => unblock(bidderId)), 'end'],
+          [t`Actions`, ({ bidderId, name }) => action(app, t`Unblock`, name ?? bidderId, () => unblock(bidderId)), 'end'],
         ],
       ),
     ]

@@ -1,18 +1,16 @@
 /**
- * The lots and the results of a sale, as tables.
+ * The lots of a sale, as a table.
  *
  * Invariant: a lot is withdrawn only after a confirmation, and only in the state that the table shows.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { addCapped } from '../../../protocol/money.ts'
-import type { LotsBody, PurchasesBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import type { LotsBody, SaleBody } from '../../../protocol/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { h } from '../base/dom.ts'
 import { money } from '../base/money-text.ts'
 import { action, allPages, loaded, panel, table } from '../base/panels.ts'
 import { hashOf } from '../base/route.ts'
-import { termsList } from '../base/terms-list.ts'
 import { t } from '../base/text.ts'
 import { headline, statusInWords } from '../browse/auction-card.ts'
 import { smallPicture } from '../lot/lot-picture.ts'
@@ -51,23 +49,4 @@ export function lotsPanel(app: App, { currency, id }: SaleBody) {
     ]
   })
   return { element: panel(t`Lots`, element), reload }
-}
-
-export function resultsPanel({ http }: App, { currency, id }: SaleBody): HTMLElement {
-  const { element } = loaded(async () => {
-    const pages = await allPages<string, PurchasesBody>((query) => http.purchases(id, query))
-    const sold = pages.flatMap(({ purchases }) => purchases)
-    const sum = sold.reduce((before, { total }) => addCapped(before, total), 0)
-    return [
-      table(sold, t`Nothing has been sold yet.`, [
-        [t`Lot`, ({ lot }) => lot],
-        [t`Paddle`, ({ bidderId, paddle }) => `${paddle} · ${bidderId}`],
-        [t`Hammer price`, ({ hammerPrice }) => money(hammerPrice, currency), 'end'],
-        [t`Charges`, ({ hammerPrice, total }) => money(total - hammerPrice, currency), 'end'],
-        [t`Total`, ({ total }) => money(total, currency), 'end'],
-      ]),
-      sold.length > 0 && termsList([[t`All lots`, money(sum, currency)]]),
-    ]
-  })
-  return panel(t`Results`, element)
 }

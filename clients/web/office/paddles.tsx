@@ -1,0 +1,111 @@
+/** The bidders of a sale: approve, refuse, block and set limits. Source: docs/reference/spec.md PADDLE1. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { PaddleBody, PaddlesBody, SaleBody } from '../../../protocol/sale-answers.ts'
+import { money, typedAmount } from '../base/money-text.ts'
+import { allPages } from '../base/panels.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { Dialog } from '../base/ui/dialog.tsx'
+import { ActionButton, FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+import { changePaddle, type PaddleStatus, paddleStatusWords } from './paddle-changes.ts'
+import { Contact, Name, Panel } from './parts.tsx'
+import { Table } from './table.tsx'
+
+/** Accounts from an integrator's tokens have no name. */
+const holderOf = ({ name, bidderId }: PaddleBody): string => name ?? bidderId
+
+export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element {
+  const { http } = useApp()
+  const { currency, id } = sale
+  const limited = useSignal<PaddleBody | undefined>(undefined)
+  const list = useLoad(async () => {
+    const pages = await allPages<number, PaddlesBody>((query) => http.paddles(id, query))
+    return pages
+      .flatMap(({ paddles }) => paddles)
+      .sort((a, b) => Number(b.status === 'waiting') - Number(a.status === 'waiting'))
+  })
+
+  function decisions(paddle: PaddleBody): JSX.Element {
+    const button = (label: string, onPress: () => Promise<unknown>): JSX.Element => (
+      <ActionButton class="button button-small" label={label} about={holderOf(paddle)} onPress={onPress} />
+    )
+    const decision = (label: string, status: PaddleStatus): JSX.Element =>
+      button(label, () => changePaddle(http, sale, paddle, { status }).then(list.reload))
+    return (
+      <div class="actions">
+        {paddle.status === 'approved' ? decision(t`Block`, 'blocked') : decision(t`Approve`, 'approved')}
+        {paddle.status === 'waiting' && decision(t`Refuse`, 'refused')}
+        {paddle.status !== 'blocked' &&
+          button(t`Set limit`, async () => {
+            limited.value = paddle
+          })}
+      </div>
+    )
+  }
+  function closeLimit(): void {
+    limited.value = undefined
+    void list.reload()
+  }
+
+  return (
+    <Panel title={t`Paddles`}>
+      <Loaded from={list}>
+        {(paddles) => (
+          <Table
+            rows={paddles}
+            keyOf={({ bidderId }) => bidderId}
+            empty={t`Nobody has registered yet.`}
+            columns={[
+              [t`Paddle`, ({ paddle }) => paddle],
+              [t`Name`, (paddle) => <Name name={holderOf(paddle)} />],
+              [t`Contact`, ({ email, phone }) => <Contact email={email} phone={phone} />],
+              [t`Status`, ({ status }) => paddleStatusWords[status]],
+              [t`Bidding limit`, ({ limit }) => limit !== undefined && money(limit, currency), 'end'],
+              [t`Committed at current prices`, ({ exposure }) => money(exposure, currency), 'end'],
+              [t`Actions`, decisions, 'end'],
+            ]}
+          />
+        )}
+      </Loaded>
+      <div class="actions">
+        <a class="button" href={hashOf({ page: 'people', id })}>{t`Add or invite people`}</a>
+        <ActionButton label={t`Refresh`} onPress={list.reload} />
+      </div>
+      {limited.value !== undefined && <LimitDialog sale={sale} paddle={limited.value} onClose={closeLimit} />}
+    </Panel>
+  )
+}
+
+interface LimitDialogProps {
+  readonly sale: SaleBody
+  readonly paddle: PaddleBody
+  readonly onClose: () => void
+}
+
+function LimitDialog({ sale, paddle, onClose }: LimitDialogProps): JSX.Element {
+  const { http } = useApp()
+  const typed = useSignal('')
+  async function save(): Promise<void> {
+    const read = typed.value.trim() === '' ? undefined : typedAmount(typed.value, sale.currency)
+    if (read?.ok === false) throw new FieldError('limit', read.doubt ?? t`Enter an amount.`)
+    const { bidderId, status } = paddle
+    await http.admitBidder(sale.id, { bidderId, status, ...(read && { limit: read.amount }) })
+    onClose()
+  }
+  return (
+    <Dialog title={holderOf(paddle)} onClose={onClose}>
+      <Form submit={t`Save`} onSubmit={save}>
+        <TextField
+          label={t`Bidding limit`}
+          name="limit"
+          value={typed}
+          inputMode="decimal"
+          hint={t`In ${sale.currency}. Leave it empty to use the sale’s limit.`}
+        />
+      </Form>
+    </Dialog>
+  )
+}

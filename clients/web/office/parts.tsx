@@ -1,0 +1,127 @@
+/** The page frame and small components that the office pages share. */
+import type { Signal } from '@preact/signals'
+import type { ComponentChildren, JSX } from 'preact'
+import type { SignInLinkBody } from '../../../protocol/sign-in.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { Field } from '../base/ui/form.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+import { QrCode } from '../base/ui/qr-code.tsx'
+import { momentInWords } from '../base/words.ts'
+import './office.css'
+
+export function useIsOperator(): boolean {
+  return useApp().identity?.roles.includes('operator') === true
+}
+
+/** Links between the office pages that the reader may use. */
+export function OfficeTabs({ current }: { readonly current: string }): JSX.Element {
+  const tabs = [
+    ['office', t`Sales`],
+    ['people', t`People`],
+    ['staff', t`Staff`],
+    ['organisation', t`Organisation`],
+    ['house', t`Administration`],
+  ] as const
+  return (
+    <nav class="office-tabs" aria-label={t`Back office`}>
+      {tabs.slice(0, useIsOperator() ? undefined : 2).map(([page, label]) => (
+        <a key={page} href={hashOf({ page })} aria-current={page === current ? 'page' : undefined}>
+          {label}
+        </a>
+      ))}
+    </nav>
+  )
+}
+
+interface Titled {
+  readonly title: string
+  readonly children: ComponentChildren
+}
+
+export function PageHead({ title, children }: Partial<Titled>): JSX.Element {
+  return (
+    <div class="page-head">
+      <h1>{title}</h1>
+      <div class="actions">{children}</div>
+    </div>
+  )
+}
+
+export function Panel({ title, children }: Titled): JSX.Element {
+  return (
+    <section class="panel form stack" aria-label={title}>
+      <h2>{title}</h2>
+      {children}
+    </section>
+  )
+}
+
+interface SelectFieldProps {
+  readonly label: string
+  readonly name: string
+  readonly hint?: string
+  readonly value: Signal<string>
+  readonly options: readonly (readonly [value: string, label: string])[]
+}
+
+export function SelectField({ value, options, ...field }: SelectFieldProps): JSX.Element {
+  return (
+    <Field {...field}>
+      {(control) => (
+        <select
+          {...control}
+          value={value.value}
+          onChange={(event) => {
+            value.value = event.currentTarget.value
+          }}
+        >
+          {options.map(([key, label]) => (
+            <option key={key} value={key}>
+              {label}
+            </option>
+          ))}
+        </select>
+      )}
+    </Field>
+  )
+}
+
+/** A one-time sign-in link, as a QR code and as text to copy. */
+export function SignInLink({ link, name }: { readonly link: SignInLinkBody; readonly name: string }): JSX.Element {
+  const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(link.url).hostname)
+  return (
+    <>
+      <p>{t`Ask ${name} to scan this code with their phone’s camera.`}</p>
+      <QrCode text={link.url} label={t`Sign-in code for ${name}`} />
+      {isLocal && (
+        <p class="office-warning">{t`This link works only on this computer. For phones, start Martillo with --host 0.0.0.0 and open this page at the network address that it prints.`}</p>
+      )}
+      <Field
+        label={t`Link`}
+        name="sign-in-link"
+        hint={t`It works once, until ${momentInWords(link.expiresAt)}. Anyone who has it can sign in as this person.`}
+      >
+        {(control) => (
+          <input {...control} readOnly value={link.url} onFocus={(event) => event.currentTarget.select()} />
+        )}
+      </Field>
+    </>
+  )
+}
+
+/** Isolates a name, so that a right-to-left one does not reorder the text around it. */
+export function Name({ name }: { readonly name: string }): JSX.Element {
+  return <bdi class="office-name">{name}</bdi>
+}
+
+interface ContactProps {
+  readonly email?: string | undefined
+  readonly phone?: string | undefined
+  readonly postalAddress?: string | undefined
+}
+
+export function Contact({ email, phone, postalAddress }: ContactProps): JSX.Element | null {
+  const lines = [email, phone, postalAddress].filter(Boolean)
+  return lines.length === 0 ? null : <span class="office-contact">{lines.join('\n')}</span>
+}
