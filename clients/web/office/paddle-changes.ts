@@ -17,7 +17,7 @@ export function changePaddle(
   http: HouseHttp,
   sale: SaleBody,
   { bidderId, deposit = 0, limit, status }: PaddleBody,
-  change: { readonly status?: PaddleStatus; readonly number?: number },
+  change: { readonly status?: PaddleStatus; readonly number?: number; readonly reason?: string },
 ): Promise<PaddleBody> {
   // A limit that follows from the sale or from a deposit must not become a fixed one.
   const derived = [sale.limit, sale.deposit && 0, sale.deposit && deposit * sale.deposit.multiple]

@@ -1,0 +1,74 @@
+/** Sends an invitation to everyone in a list who has an e-mail address and is not blocked. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useEffect } from 'preact/hooks'
+import type { PeopleBody, PersonBody } from '../../../../protocol/guests.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { ProblemError } from '../../../core/index.ts'
+import { allPages, messageOf } from '../../base/panels.ts'
+import { t } from '../../base/text.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { Form } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
+import { Name } from '../parts.tsx'
+
+export const canInvite = ({ email, blocked }: PersonBody): boolean => email !== undefined && !blocked
+
+interface InviteAllProps {
+  readonly sale: SaleBody | undefined
+  readonly onClose: () => void
+}
+
+export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element {
+  const { http } = useApp()
+  const inSale = sale === undefined ? {} : { saleId: sale.id }
+  const everyone = useLoad(async () => {
+    const pages = await allPages<string, PeopleBody>((query) => http.people({ ...query, ...inSale }))
+    return pages.flatMap(({ people }) => people)
+  })
+  const guests = (everyone.data ?? []).filter(canInvite)
+  /** After a lost connection, the button continues from here and invites nobody twice. */
+  const handled = useSignal(0)
+  const refusals = useSignal<readonly (readonly [PersonBody, string])[]>([])
+  const isOpen = useSignal(true)
+  useEffect(
+    () => () => {
+      isOpen.value = false
+    },
+    [],
+  )
+
+  async function inviteAll(): Promise<void> {
+    for (const guest of guests.slice(handled.value)) {
+      if (!isOpen.value) return
+      await http.inviteBuyer(guest.id, inSale).catch((error: unknown) => {
+        if (!(error instanceof ProblemError) || error.problem.status >= 429) throw error
+        refusals.value = [...refusals.value, [guest, messageOf(error)]]
+      })
+      handled.value += 1
+    }
+  }
+  const isDone = guests.length > 0 && handled.value === guests.length
+  return (
+    <Dialog title={sale === undefined ? t`Invite everyone` : t`Invite everyone to ${sale.title}`} onClose={onClose}>
+      <Loaded from={everyone}>
+        {(people) => (
+          <p>{t`People to invite: ${guests.length}. Left out because they have no e-mail address or are blocked: ${people.length - guests.length}.`}</p>
+        )}
+      </Loaded>
+      {guests.length > 0 && !isDone && (
+        <Form submit={t`Send invitations`} onSubmit={inviteAll}>
+          {handled.value > 0 && <progress aria-label={t`Send invitations`} max={guests.length} value={handled.value} />}
+          <p class="hint">{t`Keep this window open until it has finished.`}</p>
+        </Form>
+      )}
+      <p role="status">{isDone && t`Invitations queued for sending: ${guests.length - refusals.value.length}.`}</p>
+      {refusals.value.map(([{ id, name }, message]) => (
+        <p class="fault" key={id}>
+          <Name name={name} />: {message}
+        </p>
+      ))}
+    </Dialog>
+  )
+}

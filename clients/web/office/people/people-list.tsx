@@ -1,0 +1,92 @@
+/** The searchable list of people, with the actions on each. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useEffect } from 'preact/hooks'
+import type { PeopleBody, PersonBody } from '../../../../protocol/guests.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { t } from '../../base/text.ts'
+import { type Load, Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
+import { paddleStatusWords } from '../paddle-changes.ts'
+import { Contact, Name } from '../parts.tsx'
+import { Table } from '../table.tsx'
+
+const typingPauseMs = 200
+const pageSize = 100
+
+export interface People extends Load<PeopleBody> {
+  loadMore(): void
+}
+
+/** Loads the people who match `search`, once the reader pauses in typing. */
+export function usePeople(search: string, sale: SaleBody | undefined): People {
+  const { http } = useApp()
+  const words = useSignal('')
+  const wanted = useSignal(pageSize)
+  useEffect(() => {
+    const timer = setTimeout(() => {
+      words.value = search.trim()
+    }, typingPauseMs)
+    return () => clearTimeout(timer)
+  }, [search])
+
+  const list = useLoad(async () => {
+    const query = { limit: pageSize, ...(words.value !== '' && { q: words.value }), ...(sale && { saleId: sale.id }) }
+    let page = await http.people(query)
+    const people = [...page.people]
+    // A page of search results may be short or empty and still have a successor.
+    while (page.next !== undefined && people.length < wanted.value) {
+      page = await http.people({ ...query, after: page.next })
+      people.push(...page.people)
+    }
+    return { ...page, people }
+  }, [words.value, sale?.id, wanted.value])
+  return {
+    ...list,
+    loadMore() {
+      wanted.value += pageSize
+    },
+  }
+}
+
+function describeStatus({ blocked, paddleStatus, emailStatus }: PersonBody): JSX.Element | false {
+  const notes = [
+    blocked ? t`Blocked` : paddleStatus !== undefined && paddleStatusWords[paddleStatus],
+    emailStatus === 'unverified' && t`E-mail not confirmed`,
+  ].filter(Boolean)
+  return notes.length > 0 && <span class="office-contact">{notes.join('\n')}</span>
+}
+
+interface PeopleListProps {
+  readonly list: People
+  readonly hasPaddles: boolean
+  readonly isSearching: boolean
+  readonly actions: (person: PersonBody) => JSX.Element
+}
+
+export function PeopleList({ list, hasPaddles, isSearching, actions }: PeopleListProps): JSX.Element {
+  return (
+    <Loaded from={list}>
+      {({ people, next }) => (
+        <>
+          <p class="hint" role="status">
+            {people.length > 0 && (next === undefined ? t`People found: ${people.length}` : t`People found: more than ${people.length}`)}
+          </p>
+          <Table
+            rows={people}
+            keyOf={({ id }) => id}
+            empty={isSearching ? t`Nobody matches this search.` : t`Nobody is here yet. Add a person, or import a guest list.`}
+            loadMore={next === undefined ? undefined : list.loadMore}
+            columns={[
+              hasPaddles && [t`Paddle`, ({ paddle }) => paddle],
+              [t`Name`, ({ name }) => <Name name={name} />],
+              [t`Contact`, ({ email, phone }) => <Contact email={email} phone={phone} />],
+              [t`Status`, describeStatus],
+              [t`Actions`, actions, 'end'],
+            ]}
+          />
+        </>
+      )}
+    </Loaded>
+  )
+}

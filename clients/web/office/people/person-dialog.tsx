@@ -1,0 +1,135 @@
+/** Edits one person: contact details, paddle number, invitation and blocking. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { PeopleBody, PersonBody } from '../../../../protocol/guests.ts'
+import { searchLengthMax } from '../../../../protocol/limits.ts'
+import type { PaddleBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { HouseHttp } from '../../../core/index.ts'
+import { allPages } from '../../base/panels.ts'
+import { t } from '../../base/text.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { Checkbox, Form, TextField } from '../../base/ui/form.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
+import { changePaddle } from '../paddle-changes.ts'
+import { SelectField, useIsOperator } from '../parts.tsx'
+import {
+  blameField,
+  DetailFields,
+  PaddleField,
+  readDetails,
+  readPaddle,
+  type SaleChoice,
+  saleOptions,
+  useDetails,
+  useSaleId,
+} from './fields.tsx'
+
+interface PersonProps extends SaleChoice {
+  readonly person: PersonBody
+  /** Called after a change, with a confirmation to show. */
+  readonly onDone: (message: string) => void
+  readonly onClose: () => void
+}
+
+/** Reads a person's paddle in a sale, if they have one. */
+async function findPaddle(http: HouseHttp, sale: SaleBody, { id, name }: PersonBody): Promise<PaddleBody | undefined> {
+  const q = name.slice(0, searchLengthMax).replace(/\p{Surrogate}/gu, '')
+  const pages = await allPages<string, PeopleBody>((query) => http.people({ ...query, q, saleId: sale.id }))
+  const number = pages.flatMap(({ people }) => people).find((person) => person.id === id)?.paddle
+  if (number === undefined) return undefined
+  const { paddles } = await http.paddles(sale.id, { after: number - 1, limit: 1 })
+  return paddles.find(({ bidderId }) => bidderId === id)
+}
+
+export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Element {
+  const { http } = useApp()
+  const details = useDetails(person)
+  const vouch = useSignal(false)
+  const email = details.email.value.trim()
+  const needsVouching = email !== '' && (email !== person.email || person.emailStatus === 'unverified')
+  async function save(): Promise<void> {
+    const change = { ...readDetails(details, person), ...(needsVouching && vouch.value && { vouch: true }) }
+    if (Object.keys(change).length > 0) await http.updateBuyer(person.id, change).catch(blameField)
+    onDone(t`Saved.`)
+  }
+  return (
+    <Dialog title={person.name} onClose={onClose}>
+      <Form submit={t`Save`} onSubmit={save}>
+        <DetailFields details={details} />
+        {needsVouching && (
+          <div>
+            <Checkbox label={t`I know that this e-mail address is theirs`} checked={vouch} />
+            <p class="hint">{t`Until you or they confirm it, the address receives only sign-in codes and invitations.`}</p>
+          </div>
+        )}
+      </Form>
+    </Dialog>
+  )
+}
+
+export function PaddleDialog(props: PersonProps): JSX.Element {
+  const { person, sales, onDone, onClose } = props
+  const { http } = useApp()
+  const saleId = useSaleId(props)
+  const typed = useSignal('')
+  const sale = sales.find(({ id }) => id === saleId.value) as SaleBody
+  const current = useLoad(() => findPaddle(http, sale, person), [sale.id]).data
+  async function save(): Promise<void> {
+    const number = readPaddle(typed)
+    const change = number === undefined ? {} : { number }
+    const before = await findPaddle(http, sale, person)
+    const { paddle } = await (before === undefined
+      ? http.admitBidder(sale.id, { bidderId: person.id, status: 'approved', ...change })
+      : changePaddle(http, sale, before, { status: 'approved', ...change })
+    ).catch(blameField)
+    onDone(t`${person.name} has paddle ${paddle}.`)
+  }
+  const hint =
+    current === undefined
+      ? t`The number on the printed paddle. Leave it empty for the next free number.`
+      : t`Leave it empty to keep paddle ${current.paddle}.`
+  return (
+    <Dialog title={person.name} onClose={onClose}>
+      <Form submit={current?.status === 'approved' ? t`Save` : t`Approve`} onSubmit={save}>
+        <SelectField label={t`Sale`} name="saleId" value={saleId} options={saleOptions(sales)} />
+        <PaddleField value={typed} hint={hint} />
+      </Form>
+    </Dialog>
+  )
+}
+
+/** An operator can block in all sales or in one, and a seller in one of their own. */
+export function BlockDialog(props: PersonProps): JSX.Element {
+  const { person, sales, onDone, onClose } = props
+  const { http } = useApp()
+  const isOperator = useIsOperator()
+  const scope = useSignal<string>(props.sale?.id ?? (isOperator ? '' : (sales[0]?.id ?? '')))
+  const reason = useSignal('')
+  async function block(): Promise<void> {
+    const why = reason.value.trim() === '' ? {} : { reason: reason.value.trim() }
+    const sale = sales.find(({ id }) => id === scope.value)
+    const paddle = sale && (await findPaddle(http, sale, person))
+    if (sale === undefined) await http.blockBidder({ bidderId: person.id, ...why })
+    else if (paddle !== undefined) await changePaddle(http, sale, paddle, { status: 'blocked', ...why })
+    else await http.admitBidder(sale.id, { bidderId: person.id, status: 'blocked', ...why })
+    onDone(t`${person.name} is blocked.`)
+  }
+  const all = isOperator ? [['', t`All sales`] as const] : []
+  return (
+    <Dialog title={person.name} onClose={onClose}>
+      <Form submit={t`Block`} onSubmit={block}>
+        <p>{t`A blocked person cannot bid. Their earlier bids still count.`}</p>
+        <SelectField label={t`Block in`} name="scope" value={scope} options={[...all, ...saleOptions(sales)]} />
+        <TextField label={t`Reason`} name="reason" value={reason} optional />
+      </Form>
+    </Dialog>
+  )
+}
+
+/** Lifts the block on all sales if the reader may, and then the block in `sale`. */
+export async function unblock(http: HouseHttp, person: PersonBody, sale: SaleBody | undefined, isOperator: boolean): Promise<void> {
+  if (isOperator || sale === undefined) await http.blockBidder({ bidderId: person.id, blocked: false })
+  const paddle = sale && (await findPaddle(http, sale, person))
+  if (sale !== undefined && paddle?.status === 'blocked') await changePaddle(http, sale, paddle, { status: 'approved' })
+}

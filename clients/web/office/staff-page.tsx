@@ -1,0 +1,109 @@
+/** The Staff page: an operator invites, lists and removes the people who run sales. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { nameLengthMax } from '../../../protocol/limits.ts'
+import type { SignInLinkBody, StaffMemberBody, StaffRole } from '../../../protocol/sign-in.ts'
+import { t } from '../base/text.ts'
+import { Dialog } from '../base/ui/dialog.tsx'
+import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
+import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+import { Contact, Name, PageHead, Panel, SelectField, SignInLink } from './parts.tsx'
+import { blameField } from './people/fields.tsx'
+import { Table } from './table.tsx'
+
+const roleWords: Readonly<Record<StaffRole, string>> = { operator: t`Operator`, seller: t`Seller or clerk` }
+
+interface Invitation {
+  readonly name: string
+  readonly link: SignInLinkBody
+  /** Says whether the link was also sent by e-mail. */
+  readonly note?: string
+}
+
+export function StaffPage(): JSX.Element {
+  const app = useApp()
+  const list = useLoad(() => app.http.staff())
+  const shown = useSignal<Invitation | undefined>(undefined)
+  function show(invitation: Invitation | undefined): void {
+    shown.value = invitation
+    void list.reload()
+  }
+  async function remove({ id, name }: StaffMemberBody): Promise<void> {
+    if (!(await app.ask(t`Remove ${name} from the staff? They are signed out everywhere.`, t`Remove`))) return
+    await app.http.removeStaff(id).finally(list.reload)
+  }
+  const actions = (member: StaffMemberBody): JSX.Element => (
+    <div class="actions">
+      <ActionButton
+        class="button button-small"
+        label={t`QR code`}
+        about={member.name}
+        onPress={async () => show({ name: member.name, link: await app.http.createStaffSignInLink(member.id) })}
+      />
+      <ActionButton class="button button-small" label={t`Remove`} about={member.name} onPress={() => remove(member)} />
+    </div>
+  )
+  return (
+    <>
+      <PageHead title={t`Staff`} />
+      <Panel title={t`Current staff`}>
+        <Loaded from={list}>
+          {({ staff }) => (
+            <Table
+              rows={staff}
+              keyOf={({ id }) => id}
+              empty={t`You have not invited anyone yet.`}
+              columns={[
+                [t`Name`, ({ name }) => <Name name={name} />],
+                [t`Contact`, ({ email }) => <Contact email={email} />],
+                [t`Role`, ({ role }) => roleWords[role]],
+                [t`Actions`, actions, 'end'],
+              ]}
+            />
+          )}
+        </Loaded>
+      </Panel>
+      <InvitePanel onInvited={show} />
+      {shown.value !== undefined && (
+        <Dialog title={shown.value.name} onClose={() => show(undefined)}>
+          {shown.value.note !== undefined && <p>{shown.value.note}</p>}
+          <SignInLink {...shown.value} />
+        </Dialog>
+      )}
+    </>
+  )
+}
+
+function InvitePanel({ onInvited }: { readonly onInvited: (invitation: Invitation) => void }): JSX.Element {
+  const { http } = useApp()
+  const name = useSignal('')
+  const email = useSignal('')
+  const role = useSignal<string>('operator')
+  async function invite(): Promise<void> {
+    const address = email.value.trim()
+    const member = { name: name.value.trim(), role: role.value as StaffRole, ...(address !== '' && { email: address }) }
+    const link = await http.inviteStaff(member).catch(blameField)
+    const note = link.mailed ? t`The link was also sent to ${address}.` : t`No e-mail was sent. Give them the link yourself.`
+    onInvited({ name: member.name, link, ...(address !== '' && { note }) })
+    name.value = ''
+    email.value = ''
+  }
+  return (
+    <Panel title={t`Invite a member of staff`}>
+      <Form submit={t`Invite`} onSubmit={invite}>
+        <div class="field-pair">
+          <TextField label={t`Name`} name="name" value={name} required maxLength={nameLengthMax} />
+          <TextField label={t`E-mail`} name="email" value={email} inputMode="email" optional />
+        </div>
+        <SelectField
+          label={t`Role`}
+          name="role"
+          value={role}
+          options={Object.entries(roleWords)}
+          hint={t`An operator can do everything that you can. A seller or clerk works only on their own sales and those that list them as a clerk.`}
+        />
+      </Form>
+    </Panel>
+  )
+}
