@@ -127,12 +127,15 @@ function webhooksPanel(app: App): HTMLElement {
   return panel(t`Webhooks of a buyer`, find, found)
 }
 
+/** Retries or drops an undelivered notification, and tells the reader if a retry fails. */
+export async function settleDeadLetter(app: App, id: string, what: 'retry' | 'drop'): Promise<void> {
+  const { detail = '', outcome } = await app.http.settleDeadLetter(id, what)
+  if (outcome === 'failed') app.say(t`The request failed: ${detail}.`, 'bad')
+}
+
 function deadLettersPanel(app: App): HTMLElement {
-  async function settle(id: string, what: 'retry' | 'drop'): Promise<void> {
-    const { detail = '', outcome } = await app.http.settleDeadLetter(id, what)
-    if (outcome === 'failed') app.say(t`The request failed: ${detail}.`, 'bad')
-    await list.reload()
-  }
+  const settle = (id: string, what: 'retry' | 'drop'): Promise<void> =>
+    settleDeadLetter(app, id, what).then(list.reload)
   const list = loaded(async () => {
     const { letters, more } = await app.http.deadLetters()
     return [

@@ -95,7 +95,7 @@ export function SignInLink({ link, name }: { readonly link: SignInLinkBody; read
       <p>{t`Ask ${name} to scan this code with their phone’s camera.`}</p>
       <QrCode text={link.url} label={t`Sign-in code for ${name}`} />
       {isLocal && (
-        <p class="office-warning">{t`This link works only on this computer. For phones, start Martillo with --host 0.0.0.0 and open this page at the network address that it prints.`}</p>
+        <p class="office-warning">{t`This link works only on this computer. For phones, start Martillo with --host 0.0.0.0 and open this page at this computer’s network address.`}</p>
       )}
       <Field
         label={t`Link`}

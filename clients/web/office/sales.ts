@@ -5,13 +5,11 @@
  */
 import type { RequestId, SubjectId } from '../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../protocol/limits.ts'
-import type { SalesBody } from '../../../protocol/sale-answers.ts'
 import { newId } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { h } from '../base/dom.ts'
 import { field, select, textInput } from '../base/field.ts'
 import {
-  allPages,
   amountField,
   amountIn,
   form,
@@ -23,15 +21,12 @@ import {
 } from '../base/panels.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { loadHeldSales } from './held-sales.ts'
 
-export function salesPanel({ http, identity }: App): HTMLElement {
+export function salesPanel(app: App): HTMLElement {
   const { element } = loaded(async () => {
-    const pages = await allPages<string, SalesBody>((query) => http.sales(query))
-    const own = pages
-      .flatMap(({ sales }) => sales)
-      .filter(({ sellerId }) => sellerId === identity?.id || identity?.roles.includes('operator'))
     return [
-      table(own.reverse(), t`You have no sales yet. Create one below.`, [
+      table(await loadHeldSales(app), t`You have no sales yet. Create one below.`, [
         [t`Sale`, ({ id, title }) => h('a', { href: hashOf({ page: 'manage', id }) }, title)],
         [t`Lots`, ({ lots }) => String(lots), 'end'],
         [t`Paddles`, ({ paddles }) => String(paddles), 'end'],

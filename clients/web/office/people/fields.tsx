@@ -80,7 +80,7 @@ export function blameField(error: unknown): never {
   const { code, detail = '' } = error.problem
   if (code === 'paddle_taken') throw new FieldError('paddle', t`Someone else in this sale has that number.`)
   if (code !== 'field_invalid') throw error
-  if (detail.startsWith('email')) throw new FieldError('email', t`Enter an address such as ana@example.org.`)
+  if (/^(email|to) /.test(detail)) throw new FieldError('email', t`Enter an address such as ana@example.org.`)
   if (detail.startsWith('phone')) throw new FieldError('phone', t`Enter a phone number such as +34 600 123 456.`)
   throw error
 }

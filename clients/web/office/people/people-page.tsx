@@ -21,7 +21,7 @@ import { BlockDialog, DetailsDialog, PaddleDialog, unblock } from './person-dial
 /** `saleId` is the sale to filter by at first, or empty. */
 export function PeoplePage({ saleId }: { readonly saleId: string }): JSX.Element {
   const app = useApp()
-  const context = useLoad(() => Promise.all([loadHeldSales(app), app.http.signInOptions()]))
+  const context = useLoad(() => Promise.all([loadHeldSales(app), app.http.signInMethods()]))
   return (
     <Loaded from={context}>
       {([sales, { email }]) => <People sales={sales} firstSaleId={saleId} hasMail={email === true} />}

@@ -1,0 +1,104 @@
+/** Shows whether e-mail is set up, sends a test message, and lists the messages that failed. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { MailStatus } from '../../../protocol/mail.ts'
+import { InputError } from '../base/panels.ts'
+import { language, t } from '../base/text.ts'
+import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
+import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+import { momentInWords } from '../base/words.ts'
+import { settleDeadLetter } from './house.ts'
+import { Name, Panel } from './parts.tsx'
+import { blameField } from './people/fields.tsx'
+import { Table } from './table.tsx'
+
+type Failure = MailStatus['failures'][number]
+
+const kindWords: Readonly<Record<string, string>> = {
+  INVITATION: t`Invitation`,
+  PADDLE_APPROVED: t`Paddle approved`,
+  OUTBID: t`Outbid notice`,
+  CLOSING_SOON: t`Closing reminder`,
+  WON_AUCTION: t`Winner’s notice`,
+}
+
+export function MailPanel(): JSX.Element {
+  const { http } = useApp()
+  const status = useLoad(() => http.mailStatus())
+  return (
+    <Panel title={t`E-mail delivery`}>
+      <Loaded from={status}>
+        {({ configured, from = '', failures }) =>
+          configured ? (
+            <>
+              <p>{t`Messages are sent from ${from}.`}</p>
+              <TestForm />
+              <h3 class="office-section">{t`Recent failures`}</h3>
+              <Failures failures={failures} reload={status.reload} />
+            </>
+          ) : (
+            <>
+              <p>{t`E-mail is not set up, so no invitations or notices are sent. To sign a guest in, show them their QR code.`}</p>
+              <p class="hint">{t`To send e-mail, start Martillo with the settings MARTILLO_SMTP_URL and MARTILLO_MAIL_FROM.`}</p>
+            </>
+          )
+        }
+      </Loaded>
+    </Panel>
+  )
+}
+
+function TestForm(): JSX.Element {
+  const { http } = useApp()
+  const to = useSignal('')
+  async function send(): Promise<string> {
+    const { sent, reason = '' } = await http.sendTestMail({ to: to.value, language }).catch(blameField)
+    if (!sent) throw new InputError(t`The message was not sent: ${reason}`)
+    return t`The mail server accepted the message. Check the inbox and the spam folder.`
+  }
+  return (
+    <Form submit={t`Send a test message`} onSubmit={send}>
+      <TextField label={t`Your e-mail address`} name="email" value={to} inputMode="email" autocomplete="email" required />
+    </Form>
+  )
+}
+
+function Failures({ failures, reload }: { readonly failures: readonly Failure[]; readonly reload: () => Promise<void> }): JSX.Element {
+  const app = useApp()
+  function actions({ id, retrying, name, buyerId }: Failure): JSX.Element {
+    if (retrying) return <span>{t`Still trying`}</span>
+    const button = (label: string, action: 'retry' | 'drop'): JSX.Element => (
+      <ActionButton
+        class="button button-small"
+        label={label}
+        about={name ?? buyerId}
+        onPress={() => settleDeadLetter(app, id, action).then(reload)}
+      />
+    )
+    return (
+      <div class="actions">
+        {button(t`Try again`, 'retry')}
+        {button(t`Remove`, 'drop')}
+      </div>
+    )
+  }
+  return (
+    <>
+      <Table
+        rows={failures}
+        keyOf={({ id }) => id}
+        empty={t`No messages have failed.`}
+        columns={[
+          [t`Name`, ({ name, buyerId }) => <Name name={name ?? buyerId} />],
+          [t`Notification`, ({ kind, at }) => `${kindWords[kind] ?? kind} · ${momentInWords(at)}`],
+          [t`Reason`, ({ reason }) => reason],
+          [t`Actions`, actions, 'end'],
+        ]}
+      />
+      <div class="actions">
+        <ActionButton label={t`Refresh`} onPress={reload} />
+      </div>
+    </>
+  )
+}
