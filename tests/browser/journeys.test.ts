@@ -196,7 +196,7 @@ test.runIf(here)('a seller imports a catalogue with pictures, on a phone, in Spa
   const { bidderId } = await ann.enterSale(id)
   await http.admitBidder(id, { bidderId, status: 'waiting', limit: 50_000 })
   await page.reload()
-  await buttonOf(page, 'Aprobar 1').tap()
+  await buttonOf(page, 'Aprobar ann').tap()
   await sees(page, 'Aprobada')
   expect(await ann.paddle(id)).toMatchObject({ status: 'approved', limit: 50_000 })
   await buttonOf(page, 'Retirar 3').tap()

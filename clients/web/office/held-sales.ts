@@ -3,11 +3,10 @@ import type { SaleBody, SalesBody } from '../../../protocol/sale-answers.ts'
 import type { App } from '../base/app.ts'
 import { allPages } from '../base/panels.ts'
 
-/** Returns the newest sale first. */
-export async function loadHeldSales({ http, identity }: App): Promise<readonly SaleBody[]> {
-  const pages = await allPages<string, SalesBody>((query) => http.sales(query))
+/** Returns the sales in the reverse of the server's order, so that new ones tend to come first. */
+export async function loadHeldSales({ http }: App): Promise<readonly SaleBody[]> {
+  const pages = await allPages<string, SalesBody>((query) => http.get('/sales', { ...query, staffed: true }))
   return pages
     .flatMap(({ sales }) => sales)
-    .filter(({ sellerId }) => sellerId === identity?.id || identity?.roles.includes('operator'))
     .reverse()
 }

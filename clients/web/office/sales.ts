@@ -14,6 +14,7 @@ import {
   amountIn,
   form,
   loaded,
+  messageOf,
   numberField,
   panel,
   side,
@@ -41,6 +42,24 @@ export function salesPanel(app: App): HTMLElement {
   return panel(t`Sales`, element)
 }
 
+/** A checkbox for each invited clerk, whose account name nobody knows. Only an operator may list them. */
+function clerkChoices(app: App): { readonly element: HTMLElement; chosen(): readonly string[] } {
+  const legend = h('legend', { class: 'field-label' }, t`Staff who work on this sale`)
+  const element = h('fieldset', { class: 'office-choices', hidden: true }, legend)
+  if (app.identity?.roles.includes('operator'))
+    app.http.staff().then(
+      ({ staff }) => {
+        for (const { id, name } of staff.filter(({ role }) => role === 'seller')) {
+          element.append(h('label', { class: 'check' }, h('input', { type: 'checkbox', value: id }), name))
+          element.hidden = false
+        }
+      },
+      (error: unknown) => app.say(messageOf(error), 'bad'),
+    )
+  const chosen = (): string[] => [...element.querySelectorAll<HTMLInputElement>(':checked')].map(({ value }) => value)
+  return { element, chosen }
+}
+
 export function newSalePanel(app: App): HTMLElement {
   const optional = true
   const percent = { max: 100, step: 0.01 }
@@ -61,11 +80,13 @@ export function newSalePanel(app: App): HTMLElement {
     optional,
     hint: t`Account names, separated by commas.`,
   })
+  const staff = clerkChoices(app)
   const approval = h('input', { type: 'checkbox' })
   const fields = [
     side(title, place, currency),
     side(premium, tax, taxOn),
     side(limit, clerks),
+    staff.element,
     h('label', { class: 'check' }, approval, t`Approve each bidder`),
   ]
   let key: RequestId | undefined
@@ -83,7 +104,7 @@ export function newSalePanel(app: App): HTMLElement {
         feePerLot: 0,
       },
       ...(most !== undefined && { limit: most }),
-      auctioneers: clerks.control.value.split(/[\s,]+/).filter(Boolean) as SubjectId[],
+      auctioneers: [...new Set([...clerks.control.value.split(/[\s,]+/).filter(Boolean), ...staff.chosen()])] as SubjectId[],
       needsApproval: approval.checked,
     }
     key ??= newId() as RequestId
