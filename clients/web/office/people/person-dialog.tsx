@@ -50,7 +50,7 @@ export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Ele
   const needsVouching = email !== '' && (email !== person.email || person.emailStatus === 'unverified')
   async function save(): Promise<void> {
     const change = { ...readDetails(details, person), ...(needsVouching && vouch.value && { email, vouch: true }) }
-    if (Object.keys(change).length > 0) await http.updateBuyer(person.id, change).catch(blameField)
+    if (Object.keys(change).length > 0) await http.changeBuyer(person.id, change).catch(blameField)
     onDone(t`Saved.`)
   }
   return (
