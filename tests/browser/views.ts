@@ -138,6 +138,9 @@ export async function furnish(house: House): Promise<Views> {
     ['manage', `manage/${id}`, 'Pending', 'Pendiente'],
   ]
   const ofOperator: readonly View[] = [
+    ['people', `office/people/${id}`, 'People found', 'Personas encontradas'],
+    ['staff', 'office/staff', 'You have not invited', 'Aún no has invitado'],
+    ['organisation', 'office/organisation', 'MARTILLO_SMTP_URL', 'MARTILLO_SMTP_URL'],
     ['house', 'house', 'Running', 'En servicio'],
     ['audit', `audit/${second}`, 'Export with proofs', 'Exportar con pruebas'],
     ['logs', 'logs', 'server_listening', 'server_listening'],

@@ -9,6 +9,7 @@
  *   #/order/ID                  what follows a sale    #/logs, #/reports   for operators
  *   #/desk/ID                   leads a sale       #/room/ID      its screen for the room
  *   #/office, #/house           back office        #/manage/ID    one sale in it
+ *   #/office/people[/SALE], #/office/staff, #/office/organisation
  *   #/watching                  the watch list
  */
 
@@ -25,6 +26,8 @@ export interface ListFilter {
   readonly currency?: string
 }
 
+const officeSections = ['people', 'staff', 'organisation'] as const
+
 export type Route =
   | { readonly page: 'list'; readonly filter: ListFilter }
   | { readonly page: 'auction'; readonly id: string }
@@ -32,7 +35,8 @@ export type Route =
   | { readonly page: 'sale'; readonly id: string }
   | { readonly page: 'desk'; readonly id: string }
   | { readonly page: 'room'; readonly id: string }
-  | { readonly page: 'sell' | 'watching' | 'office' | 'house' }
+  | { readonly page: 'sell' | 'watching' | 'house' }
+  | { readonly page: 'office'; readonly section?: (typeof officeSections)[number]; readonly saleId?: string }
   | { readonly page: 'manage'; readonly id: string }
   | { readonly page: 'logs' | 'reports' }
   | { readonly page: 'account' }
@@ -62,6 +66,11 @@ export function routeOf(hash: string): Route {
   const parts = path.split('/').filter((part) => part !== '')
   const [page] = parts
   if (page === 'logs' || page === 'reports') return { page }
+  const section = officeSections.find((one) => one === parts[1])
+  if (page === 'office' && section !== undefined) {
+    const saleId = decoded(parts[2] ?? '')
+    return { page, section, ...(isId(saleId) && { saleId }) }
+  }
   const named = withId.find((one) => one === page)
   if (named !== undefined) {
     const id = decoded(parts[1] ?? '')
@@ -75,6 +84,8 @@ export function routeOf(hash: string): Route {
 
 export function hashOf(route: Route): string {
   if ('id' in route) return `#/${route.page}/${encodeURIComponent(route.id)}`
+  if (route.page === 'office' && route.section !== undefined)
+    return `#/office/${route.section}${route.saleId === undefined ? '' : `/${encodeURIComponent(route.saleId)}`}`
   if (route.page !== 'list') return `#/${route.page}`
   const query = new URLSearchParams()
   if (route.filter.status !== 'open') query.set('status', route.filter.status ?? 'all')

@@ -22,21 +22,23 @@ import { lotsPanel } from './sale.ts'
 import { newSalePanel, salesPanel } from './sales.ts'
 import { StaffPage } from './staff-page.tsx'
 
-const titles: Partial<Record<Route['page'], string>> = {
+const titles: Readonly<Record<string, string>> = {
   people: t`People`,
   staff: t`Staff`,
   organisation: t`Organisation`,
 }
-const operatorPages: readonly Route['page'][] = ['house', 'staff', 'organisation']
+const operatorPages: readonly string[] = ['house', 'staff', 'organisation']
+
+const pageName = (route: Route): string => (route.page === 'office' && route.section) || route.page
 
 export function officeView(app: App, route: Route): View {
-  return preactView(app, titles[route.page] ?? t`Back office`, <Office route={route} />)
+  return preactView(app, titles[pageName(route)] ?? t`Back office`, <Office route={route} />)
 }
 
 function Office({ route }: { readonly route: Route }): JSX.Element {
   const { identity } = useApp()
   const isOperator = useIsOperator()
-  if (!(operatorPages.includes(route.page) ? isOperator : maySell(identity)))
+  if (!(operatorPages.includes(pageName(route)) ? isOperator : maySell(identity)))
     return (
       <section class="page stack">
         <PageHead title={t`Back office`} />
@@ -48,24 +50,23 @@ function Office({ route }: { readonly route: Route }): JSX.Element {
     )
   return (
     <section class="page stack">
-      <OfficeTabs current={route.page} />
+      <OfficeTabs current={pageName(route)} />
       <Page route={route} />
     </section>
   )
 }
 
 function Page({ route }: { readonly route: Route }): JSX.Element {
-  switch (route.page) {
+  if (route.page === 'manage') return <SalePage id={route.id as SaleId} />
+  switch (pageName(route)) {
     case 'people':
-      return <PeoplePage saleId={'id' in route ? route.id : ''} />
+      return <PeoplePage saleId={(route.page === 'office' && route.saleId) || ''} />
     case 'staff':
       return <StaffPage />
     case 'organisation':
       return <OrganisationPage />
     case 'house':
       return <AdministrationPage />
-    case 'manage':
-      return <SalePage id={route.id as SaleId} />
     default:
       return <SalesPage />
   }

@@ -2,7 +2,7 @@
 import type { Signal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { SignInLinkBody } from '../../../protocol/sign-in.ts'
-import { hashOf } from '../base/route.ts'
+import { hashOf, type Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { Field } from '../base/ui/form.tsx'
 import { useApp } from '../base/ui/mount.tsx'
@@ -16,17 +16,17 @@ export function useIsOperator(): boolean {
 
 /** Links between the office pages that the reader may use. */
 export function OfficeTabs({ current }: { readonly current: string }): JSX.Element {
-  const tabs = [
-    ['office', t`Sales`],
-    ['people', t`People`],
-    ['staff', t`Staff`],
-    ['organisation', t`Organisation`],
-    ['house', t`Administration`],
-  ] as const
+  const tabs: readonly (readonly [string, Route, string])[] = [
+    ['office', { page: 'office' }, t`Sales`],
+    ['people', { page: 'office', section: 'people' }, t`People`],
+    ['staff', { page: 'office', section: 'staff' }, t`Staff`],
+    ['organisation', { page: 'office', section: 'organisation' }, t`Organisation`],
+    ['house', { page: 'house' }, t`Administration`],
+  ]
   return (
     <nav class="office-tabs" aria-label={t`Back office`}>
-      {tabs.slice(0, useIsOperator() ? undefined : 2).map(([page, label]) => (
-        <a key={page} href={hashOf({ page })} aria-current={page === current ? 'page' : undefined}>
+      {tabs.slice(0, useIsOperator() ? undefined : 2).map(([name, route, label]) => (
+        <a key={name} href={hashOf(route)} aria-current={name === current ? 'page' : undefined}>
           {label}
         </a>
       ))}
