@@ -30,7 +30,11 @@ afterAll(async () => {
 
 /** Opens a sign-in link in a browser of its own. */
 async function signIn(link: string): Promise<Page> {
-  const page = await browser.newPage({ viewport: screens.desktop, timezoneId: 'Europe/Madrid', reducedMotion: 'reduce' })
+  const page = await browser.newPage({
+    viewport: screens.desktop,
+    timezoneId: 'Europe/Madrid',
+    reducedMotion: 'reduce',
+  })
   page.setDefaultTimeout(60_000)
   await page.addInitScript(
     "addEventListener('securitypolicyviolation', (event) => reportError(new Error(event.violatedDirective)))",
@@ -43,7 +47,8 @@ async function signIn(link: string): Promise<Page> {
 
 type Within = Pick<Page, 'getByRole' | 'getByText'>
 const press = (within: Within, name: string) => within.getByRole('button', { name, exact: true }).click()
-const follow = (within: Within, name: string) => within.getByRole('link', { name, exact: true }).last().click()
+const follow = (within: Within, name: string) =>
+  within.getByRole('link', { name, exact: true }).last().click()
 const sees = (within: Within, text: string | RegExp) => within.getByText(text).first().waitFor()
 const rowOf = (within: Within, text: string) => within.getByRole('row').filter({ hasText: text })
 
@@ -71,7 +76,9 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   const dialog = page.getByRole('dialog')
 
   await press(page, 'Import a guest list')
-  await dialog.getByLabel('Guest list file').setInputFiles({ name: 'guests.csv', mimeType: 'text/csv', buffer: Buffer.from(guestList) })
+  await dialog
+    .getByLabel('Guest list file')
+    .setInputFiles({ name: 'guests.csv', mimeType: 'text/csv', buffer: Buffer.from(guestList) })
   await sees(dialog, 'To import: 2. Already here: 0. With problems: 1.')
   await sees(dialog, /Row 5 repeats "Ann Lee"/)
   await sees(dialog, /Row 6, column C/)
@@ -115,7 +122,8 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await press(page, 'Invite everyone')
   await press(dialog, 'Send invitations')
   await sees(dialog, 'Invitations queued for sending: 3.')
-  for (const name of ['ann', 'wei', 'walter']) expect((await mail.next(`${name}@example.org`)).text).toContain('Gala')
+  for (const name of ['ann', 'wei', 'walter'])
+    expect((await mail.next(`${name}@example.org`)).text).toContain('Gala')
   await press(dialog, 'Close')
 
   await page.getByLabel('Search').fill('lee')
@@ -134,8 +142,8 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   expect(await page.getByText('Ann Lee').count()).toBe(0)
   await http.manage(auctionId, 'close')
   await page.goto(`${house.url}/#/manage/${id}`)
-  expect(await rowOf(page.getByRole('region', { name: 'Results' }), 'Ann Lee').innerText()).toMatch(
-    /77\s+Ann Lee\s+ann@example.org\s+\+1 202 555 0143\s+1 Main Street/,
+  expect(await rowOf(page.getByRole('region', { name: 'Results' }), 'Ann Lee').textContent()).toMatch(
+    /77Ann Leeann@example.org\s+\+1 202 555 0143\s+1 Main Street/,
   )
 })
 

@@ -29,20 +29,26 @@ export interface DeskLot extends ShownLot {
 /** `changed` gets each state, and the last one again when more paddles are known. */
 export function deskLot(app: App, auctionId: AuctionId, changed: (state: LotState) => void): DeskLot {
   const bids = historyList((alias) => lot.nameOf(alias))
-  const lot = shownLot(app, auctionId, changed, (nameOf) => {
-    const parts = lotParts(nameOf)
-    return {
-      element: parts.element,
-      draw(auction, isUnheard, state) {
-        parts.draw(auction, isUnheard)
-        bids.update(state)
-      },
-      tick(auction, nowMs, isUnheard) {
-        bids.tick(nowMs)
-        return parts.tick(auction, nowMs, isUnheard)
-      },
-    }
-  }, { withNames: true })
+  const lot = shownLot(
+    app,
+    auctionId,
+    changed,
+    (nameOf) => {
+      const parts = lotParts(nameOf)
+      return {
+        element: parts.element,
+        draw(auction, isUnheard, state) {
+          parts.draw(auction, isUnheard)
+          bids.update(state)
+        },
+        tick(auction, nowMs, isUnheard) {
+          bids.tick(nowMs)
+          return parts.tick(auction, nowMs, isUnheard)
+        },
+      }
+    },
+    { withNames: true },
+  )
   return { ...lot, bids: bids.element }
 }
 

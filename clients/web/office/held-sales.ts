@@ -6,7 +6,5 @@ import { allPages } from '../base/panels.ts'
 /** Returns the sales in the reverse of the server's order, so that new ones tend to come first. */
 export async function loadHeldSales({ http }: App): Promise<readonly SaleBody[]> {
   const pages = await allPages<string, SalesBody>((query) => http.get('/sales', { ...query, staffed: true }))
-  return pages
-    .flatMap(({ sales }) => sales)
-    .reverse()
+  return pages.flatMap(({ sales }) => sales).reverse()
 }

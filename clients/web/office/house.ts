@@ -99,7 +99,11 @@ function blocksPanel(app: App): HTMLElement {
         [
           [t`Bidder`, ({ bidderId, name }) => name ?? bidderId],
           [t`Reason`, ({ reason }) => reason],
-          [t`Actions`, ({ bidderId, name }) => action(app, t`Unblock`, name ?? bidderId, () => unblock(bidderId)), 'end'],
+          [
+            t`Actions`,
+            ({ bidderId, name }) => action(app, t`Unblock`, name ?? bidderId, () => unblock(bidderId)),
+            'end',
+          ],
         ],
       ),
     ]

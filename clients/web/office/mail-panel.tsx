@@ -59,12 +59,25 @@ function TestForm(): JSX.Element {
   }
   return (
     <Form submit={t`Send a test message`} onSubmit={send}>
-      <TextField label={t`Your e-mail address`} name="email" value={to} inputMode="email" autocomplete="email" required />
+      <TextField
+        label={t`Your e-mail address`}
+        name="email"
+        value={to}
+        inputMode="email"
+        autocomplete="email"
+        required
+      />
     </Form>
   )
 }
 
-function Failures({ failures, reload }: { readonly failures: readonly Failure[]; readonly reload: () => Promise<void> }): JSX.Element {
+function Failures({
+  failures,
+  reload,
+}: {
+  readonly failures: readonly Failure[]
+  readonly reload: () => Promise<void>
+}): JSX.Element {
   const app = useApp()
   function actions({ id, retrying, name, buyerId }: Failure): JSX.Element {
     if (retrying) return <span>{t`Still trying`}</span>

@@ -18,14 +18,22 @@ export function OrganisationPage(): JSX.Element {
     <>
       <PageHead title={t`Organisation`} />
       <Panel title={t`Settings`}>
-        <Loaded from={house}>{({ settings }) => <SettingsForm settings={settings} onSaved={house.reload} />}</Loaded>
+        <Loaded from={house}>
+          {({ settings }) => <SettingsForm settings={settings} onSaved={house.reload} />}
+        </Loaded>
       </Panel>
       <MailPanel />
     </>
   )
 }
 
-function SettingsForm({ settings, onSaved }: { readonly settings: HouseSettings; readonly onSaved: () => Promise<void> }): JSX.Element {
+function SettingsForm({
+  settings,
+  onSaved,
+}: {
+  readonly settings: HouseSettings
+  readonly onSaved: () => Promise<void>
+}): JSX.Element {
   const { http } = useApp()
   const name = useSignal(settings.organisationName ?? '')
   const zone = useSignal(settings.timeZone ?? zoneName())
@@ -49,13 +57,23 @@ function SettingsForm({ settings, onSaved }: { readonly settings: HouseSettings;
   return (
     <Form submit={t`Save`} onSubmit={save}>
       <div class="field-pair">
-        <TextField label={t`Organisation name`} name="organisationName" value={name} maxLength={120} hint={t`Bidders see it in every e-mail.`} />
+        <TextField
+          label={t`Organisation name`}
+          name="organisationName"
+          value={name}
+          maxLength={120}
+          hint={t`Bidders see it in every e-mail.`}
+        />
         <SelectField
           label={t`Time zone`}
           name="timeZone"
           value={zone}
           options={zones.map((one) => [one, one.replaceAll('_', ' ')])}
-          hint={settings.timeZone === undefined ? t`Suggested by your browser. E-mail uses UTC until you save.` : t`Times in e-mail use this zone.`}
+          hint={
+            settings.timeZone === undefined
+              ? t`Suggested by your browser. E-mail uses UTC until you save.`
+              : t`Times in e-mail use this zone.`
+          }
         />
       </div>
       <fieldset class="office-choices">

@@ -71,7 +71,10 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
         )}
       </Loaded>
       <div class="actions">
-        <a class="button" href={hashOf({ page: 'office', section: 'people', saleId: id })}>{t`Add or invite people`}</a>
+        <a
+          class="button"
+          href={hashOf({ page: 'office', section: 'people', saleId: id })}
+        >{t`Add or invite people`}</a>
         <ActionButton label={t`Refresh`} onPress={list.reload} />
       </div>
       {limited.value !== undefined && <LimitDialog sale={sale} paddle={limited.value} onClose={closeLimit} />}

@@ -88,7 +88,13 @@ export function SelectField({ value, options, ...field }: SelectFieldProps): JSX
 }
 
 /** A one-time sign-in link, as a QR code and as text to copy. */
-export function SignInLink({ link, name }: { readonly link: SignInLinkBody; readonly name: string }): JSX.Element {
+export function SignInLink({
+  link,
+  name,
+}: {
+  readonly link: SignInLinkBody
+  readonly name: string
+}): JSX.Element {
   const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(new URL(link.url).hostname)
   return (
     <>

@@ -56,7 +56,8 @@ function clerkChoices(app: App): { readonly element: HTMLElement; chosen(): read
       },
       (error: unknown) => app.say(messageOf(error), 'bad'),
     )
-  const chosen = (): string[] => [...element.querySelectorAll<HTMLInputElement>(':checked')].map(({ value }) => value)
+  const chosen = (): string[] =>
+    [...element.querySelectorAll<HTMLInputElement>(':checked')].map(({ value }) => value)
   return { element, chosen }
 }
 
@@ -104,7 +105,9 @@ export function newSalePanel(app: App): HTMLElement {
         feePerLot: 0,
       },
       ...(most !== undefined && { limit: most }),
-      auctioneers: [...new Set([...clerks.control.value.split(/[\s,]+/).filter(Boolean), ...staff.chosen()])] as SubjectId[],
+      auctioneers: [
+        ...new Set([...clerks.control.value.split(/[\s,]+/).filter(Boolean), ...staff.chosen()]),
+      ] as SubjectId[],
       needsApproval: approval.checked,
     }
     key ??= newId() as RequestId

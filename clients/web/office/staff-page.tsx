@@ -39,9 +39,16 @@ export function StaffPage(): JSX.Element {
         class="button button-small"
         label={t`QR code`}
         about={member.name}
-        onPress={async () => show({ name: member.name, link: await app.http.createStaffSignInLink(member.id) })}
+        onPress={async () =>
+          show({ name: member.name, link: await app.http.createStaffSignInLink(member.id) })
+        }
       />
-      <ActionButton class="button button-small" label={t`Remove`} about={member.name} onPress={() => remove(member)} />
+      <ActionButton
+        class="button button-small"
+        label={t`Remove`}
+        about={member.name}
+        onPress={() => remove(member)}
+      />
     </div>
   )
   return (
@@ -82,9 +89,15 @@ function InvitePanel({ onInvited }: { readonly onInvited: (invitation: Invitatio
   const role = useSignal<string>('operator')
   async function invite(): Promise<void> {
     const address = email.value.trim()
-    const member = { name: name.value.trim(), role: role.value as StaffRole, ...(address !== '' && { email: address }) }
+    const member = {
+      name: name.value.trim(),
+      role: role.value as StaffRole,
+      ...(address !== '' && { email: address }),
+    }
     const link = await http.inviteStaff(member).catch(blameField)
-    const note = link.mailed ? t`The link was also sent to ${address}.` : t`No e-mail was sent. Give them the link yourself.`
+    const note = link.mailed
+      ? t`The link was also sent to ${address}.`
+      : t`No e-mail was sent. Give them the link yourself.`
     onInvited({ name: member.name, link, ...(address !== '' && { note }) })
     name.value = ''
     email.value = ''

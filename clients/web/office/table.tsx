@@ -51,7 +51,11 @@ export function Table<Row>({ rows, keyOf, empty, columns, loadMore }: TableProps
         </tbody>
       </table>
       {(rows.length > count.value || loadMore !== undefined) && (
-        <button type="button" class="button button-quiet button-wide" onClick={showMore}>{t`Show more`}</button>
+        <button
+          type="button"
+          class="button button-quiet button-wide"
+          onClick={showMore}
+        >{t`Show more`}</button>
       )}
     </div>
   )

@@ -68,7 +68,10 @@ export function AddPersonDialog(props: AddPersonProps): JSX.Element {
           <DetailFields details={details} />
           {props.sales.length > 0 && <SaleField sales={props.sales} value={saleId} />}
           {saleId.value !== '' && (
-            <PaddleField value={paddle} hint={t`The number on the printed paddle. Leave it empty for the next free number.`} />
+            <PaddleField
+              value={paddle}
+              hint={t`The number on the printed paddle. Leave it empty for the next free number.`}
+            />
           )}
         </div>
         {duplicates.value !== undefined && <Duplicates people={duplicates.value} onChosen={props.onChosen} />}
@@ -77,7 +80,10 @@ export function AddPersonDialog(props: AddPersonProps): JSX.Element {
   )
 }
 
-function Duplicates({ people, onChosen }: Pick<AddPersonProps, 'onChosen'> & { readonly people: readonly DuplicateBody[] }): JSX.Element {
+function Duplicates({
+  people,
+  onChosen,
+}: Pick<AddPersonProps, 'onChosen'> & { readonly people: readonly DuplicateBody[] }): JSX.Element {
   return (
     <div class="office-warning" role="alert" ref={(box) => box?.scrollIntoView({ block: 'center' })}>
       <strong>{t`This person may already be registered.`}</strong>

@@ -37,7 +37,13 @@ export function DetailFields({ details }: { readonly details: Details }): JSX.El
       <TextField label={t`Name`} name="name" value={details.name} required maxLength={nameLengthMax} />
       <TextField label={t`E-mail`} name="email" value={details.email} inputMode="email" optional />
       <TextField label={t`Phone`} name="phone" value={details.phone} type="tel" optional />
-      <TextField label={t`Postal address`} name="postalAddress" value={details.postalAddress} rows={2} optional />
+      <TextField
+        label={t`Postal address`}
+        name="postalAddress"
+        value={details.postalAddress}
+        rows={2}
+        optional
+      />
     </>
   )
 }
@@ -57,12 +63,23 @@ export function useSaleId({ sale, sales }: SaleChoice): Signal<string> {
 }
 
 /** Only an operator can add people outside a sale. */
-export function SaleField({ sales, value }: Pick<SaleChoice, 'sales'> & { readonly value: Signal<string> }): JSX.Element {
+export function SaleField({
+  sales,
+  value,
+}: Pick<SaleChoice, 'sales'> & { readonly value: Signal<string> }): JSX.Element {
   const none = useIsOperator() ? [['', t`No sale yet`] as const] : []
-  return <SelectField label={t`Sale`} name="saleId" value={value} options={[...saleOptions(sales), ...none]} />
+  return (
+    <SelectField label={t`Sale`} name="saleId" value={value} options={[...saleOptions(sales), ...none]} />
+  )
 }
 
-export function PaddleField({ value, hint }: { readonly value: Signal<string>; readonly hint: string }): JSX.Element {
+export function PaddleField({
+  value,
+  hint,
+}: {
+  readonly value: Signal<string>
+  readonly hint: string
+}): JSX.Element {
   return <TextField label={t`Paddle number`} name="paddle" value={value} inputMode="numeric" hint={hint} />
 }
 
@@ -81,6 +98,7 @@ export function blameField(error: unknown): never {
   if (code === 'paddle_taken') throw new FieldError('paddle', t`Someone else in this sale has that number.`)
   if (code !== 'field_invalid') throw error
   if (/^(email|to) /.test(detail)) throw new FieldError('email', t`Enter an address such as ana@example.org.`)
-  if (detail.startsWith('phone')) throw new FieldError('phone', t`Enter a phone number such as +34 600 123 456.`)
+  if (detail.startsWith('phone'))
+    throw new FieldError('phone', t`Enter a phone number such as +34 600 123 456.`)
   throw error
 }

@@ -33,7 +33,11 @@ const summaries: Readonly<Record<Finding['code'], string>> = {
 export function describeFinding(finding: Finding): string {
   if (language === 'en') return `${finding.message.charAt(0).toUpperCase()}${finding.message.slice(1)}.`
   const { row, column, value } = 'place' in finding ? finding.place : finding
-  const place = [row !== undefined && `${t`Row`} ${row}`, column !== undefined && t`column ${column}`, value && `“${value}”`]
+  const place = [
+    row !== undefined && `${t`Row`} ${row}`,
+    column !== undefined && t`column ${column}`,
+    value && `“${value}”`,
+  ]
   return [place.filter(Boolean).join(', '), summaries[finding.code]].filter(Boolean).join(': ')
 }
 

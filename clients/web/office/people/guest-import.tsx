@@ -22,9 +22,12 @@ async function readFile(file: File, sheet: string): Promise<GuestList> {
     throw new InputError(t`This part of the page could not be loaded.`)
   })
   // One byte over the limit is enough for the reader to refuse the file.
-  const bytes = await file.slice(0, tableBytesMax + 1).arrayBuffer().catch(() => {
-    throw new InputError(t`The file has changed. Choose it again.`)
-  })
+  const bytes = await file
+    .slice(0, tableBytesMax + 1)
+    .arrayBuffer()
+    .catch(() => {
+      throw new InputError(t`The file has changed. Choose it again.`)
+    })
   return await readGuestList(new Uint8Array(bytes), sheet === '' ? {} : { sheet }).catch((error: unknown) => {
     throw error instanceof TableError ? new InputError(describeFinding(error)) : error
   })
@@ -61,7 +64,9 @@ export function GuestImportDialog(props: SaleChoice & { readonly onClose: () => 
         </Field>
         {props.sales.length > 0 && <SaleField sales={props.sales} value={saleId} />}
       </div>
-      {chosen.value !== undefined && <FilePreview key={chosen.value.turn} file={chosen.value.file} saleId={saleId.value} />}
+      {chosen.value !== undefined && (
+        <FilePreview key={chosen.value.turn} file={chosen.value.file} saleId={saleId.value} />
+      )}
     </Dialog>
   )
 }
@@ -70,7 +75,12 @@ function FilePreview({ file, saleId }: { readonly file: File; readonly saleId: s
   const sheet = useSignal('')
   const read = useLoad(() => readFile(file, sheet.value), [sheet.value])
   const list = read.data
-  if (read.error !== undefined && sheet.value === '') return <p class="fault" role="alert">{read.error}</p>
+  if (read.error !== undefined && sheet.value === '')
+    return (
+      <p class="fault" role="alert">
+        {read.error}
+      </p>
+    )
   return (
     <>
       {list !== undefined && list.otherSheets.length > 0 && (
@@ -79,7 +89,10 @@ function FilePreview({ file, saleId }: { readonly file: File; readonly saleId: s
             label={t`Sheet`}
             name="sheet"
             value={sheet}
-            options={[[sheet.value, list.sheet ?? ''], ...list.otherSheets.map((name) => [name, name] as const)]}
+            options={[
+              [sheet.value, list.sheet ?? ''],
+              ...list.otherSheets.map((name) => [name, name] as const),
+            ]}
           />
         </div>
       )}
@@ -102,15 +115,24 @@ function Rows({ list, saleId }: { readonly list: GuestList; readonly saleId: str
     }
     imported.value = await importGuests(http, list.guests, { ...inSale, onProgress })
   }
-  const columns = list.columns.map(({ heading, letter, field }) => `${heading || letter} → ${field === undefined ? t`not imported` : fieldWords(field)}`)
+  const columns = list.columns.map(
+    ({ heading, letter, field }) =>
+      `${heading || letter} → ${field === undefined ? t`not imported` : fieldWords(field)}`,
+  )
   return (
     <Loaded from={plan}>
       {(planned) => {
         const rows = imported.value ?? planned
         const count = (...outcomes: readonly ImportedGuest['outcome'][]): number =>
           rows.filter(({ outcome }) => outcomes.includes(outcome)).length
-        const [added, known, failed] = [count('added', 'joined'), count('unchanged'), count('refused') + list.faults.length]
-        const refusals = rows.filter(({ outcome }) => outcome === 'refused').map(({ row, detail = '' }) => t`Row ${row}: ${detail}`)
+        const [added, known, failed] = [
+          count('added', 'joined'),
+          count('unchanged'),
+          count('refused') + list.faults.length,
+        ]
+        const refusals = rows
+          .filter(({ outcome }) => outcome === 'refused')
+          .map(({ row, detail = '' }) => t`Row ${row}: ${detail}`)
         return (
           <>
             <p role="status">
@@ -131,7 +153,9 @@ function Rows({ list, saleId }: { readonly list: GuestList; readonly saleId: str
             />
             {imported.value === undefined && added > 0 && (
               <Form submit={t`Import guests`} onSubmit={run}>
-                {progress.value > 0 && <progress aria-label={t`Import guests`} max={rows.length} value={progress.value} />}
+                {progress.value > 0 && (
+                  <progress aria-label={t`Import guests`} max={rows.length} value={progress.value} />
+                )}
               </Form>
             )}
             <GuestTable rows={rows} />
@@ -142,7 +166,13 @@ function Rows({ list, saleId }: { readonly list: GuestList; readonly saleId: str
   )
 }
 
-function Findings({ title, lines }: { readonly title: string; readonly lines: readonly string[] }): JSX.Element | null {
+function Findings({
+  title,
+  lines,
+}: {
+  readonly title: string
+  readonly lines: readonly string[]
+}): JSX.Element | null {
   if (lines.length === 0) return null
   return (
     <details class="office-warning" open={lines.length <= 10}>

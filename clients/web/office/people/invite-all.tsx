@@ -51,7 +51,10 @@ export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element 
   }
   const isDone = guests.length > 0 && handled.value === guests.length
   return (
-    <Dialog title={sale === undefined ? t`Invite everyone` : t`Invite everyone to ${sale.title}`} onClose={onClose}>
+    <Dialog
+      title={sale === undefined ? t`Invite everyone` : t`Invite everyone to ${sale.title}`}
+      onClose={onClose}
+    >
       <Loaded from={everyone}>
         {(people) => (
           <p>{t`People to invite: ${guests.length}. Left out because they have no e-mail address or are blocked: ${people.length - guests.length}.`}</p>
@@ -59,11 +62,15 @@ export function InviteAllDialog({ sale, onClose }: InviteAllProps): JSX.Element 
       </Loaded>
       {guests.length > 0 && !isDone && (
         <Form submit={t`Send invitations`} onSubmit={inviteAll}>
-          {handled.value > 0 && <progress aria-label={t`Send invitations`} max={guests.length} value={handled.value} />}
+          {handled.value > 0 && (
+            <progress aria-label={t`Send invitations`} max={guests.length} value={handled.value} />
+          )}
           <p class="hint">{t`Keep this window open until it has finished.`}</p>
         </Form>
       )}
-      <p role="status">{isDone && t`Invitations queued for sending: ${guests.length - refusals.value.length}.`}</p>
+      <p role="status">
+        {isDone && t`Invitations queued for sending: ${guests.length - refusals.value.length}.`}
+      </p>
       {refusals.value.map(([{ id, name }, message]) => (
         <p class="fault" key={id}>
           <Name name={name} />: {message}

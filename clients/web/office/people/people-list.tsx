@@ -31,7 +31,11 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
   }, [search])
 
   const list = useLoad(async () => {
-    const query = { limit: pageSize, ...(words.value !== '' && { q: words.value }), ...(sale && { saleId: sale.id }) }
+    const query = {
+      limit: pageSize,
+      ...(words.value !== '' && { q: words.value }),
+      ...(sale && { saleId: sale.id }),
+    }
     let page = await http.people(query)
     const people = [...page.people]
     // A page of search results may be short or empty and still have a successor.
@@ -70,12 +74,19 @@ export function PeopleList({ list, hasPaddles, isSearching, actions }: PeopleLis
       {({ people, next }) => (
         <>
           <p class="hint" role="status">
-            {people.length > 0 && (next === undefined ? t`People found: ${people.length}` : t`People found: more than ${people.length}`)}
+            {people.length > 0 &&
+              (next === undefined
+                ? t`People found: ${people.length}`
+                : t`People found: more than ${people.length}`)}
           </p>
           <Table
             rows={people}
             keyOf={({ id }) => id}
-            empty={isSearching ? t`Nobody matches this search.` : t`Nobody is here yet. Add a person, or import a guest list.`}
+            empty={
+              isSearching
+                ? t`Nobody matches this search.`
+                : t`Nobody is here yet. Add a person, or import a guest list.`
+            }
             loadMore={next === undefined ? undefined : list.loadMore}
             columns={[
               hasPaddles && [t`Paddle`, ({ paddle }) => paddle],

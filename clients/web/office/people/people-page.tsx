@@ -112,29 +112,58 @@ function PageActions({ dialogs, hasMail }: ActionsProps): JSX.Element {
   const addPerson = (
     <AddPersonDialog
       {...dialogs}
-      onAdded={({ name, paddle }) => dialogs.onDone(paddle === undefined ? t`${name} was added.` : t`${name} has paddle ${paddle}.`)}
+      onAdded={({ name, paddle }) =>
+        dialogs.onDone(paddle === undefined ? t`${name} was added.` : t`${name} has paddle ${paddle}.`)
+      }
       onChosen={(person) =>
-        dialogs.open(dialogs.sales.length > 0 ? <PaddleDialog {...dialogs} person={person} /> : <DetailsDialog {...dialogs} person={person} />)
+        dialogs.open(
+          dialogs.sales.length > 0 ? (
+            <PaddleDialog {...dialogs} person={person} />
+          ) : (
+            <DetailsDialog {...dialogs} person={person} />
+          ),
+        )
       }
     />
   )
   return (
     <>
-      <button type="button" class="button button-primary" onClick={() => dialogs.open(addPerson)}>{t`Add a person`}</button>
-      <button type="button" class="button" onClick={() => dialogs.open(<GuestImportDialog {...dialogs} />)}>{t`Import a guest list`}</button>
+      <button
+        type="button"
+        class="button button-primary"
+        onClick={() => dialogs.open(addPerson)}
+      >{t`Add a person`}</button>
+      <button
+        type="button"
+        class="button"
+        onClick={() => dialogs.open(<GuestImportDialog {...dialogs} />)}
+      >{t`Import a guest list`}</button>
       {hasMail && (
-        <button type="button" class="button" onClick={() => dialogs.open(<InviteAllDialog {...dialogs} />)}>{t`Invite everyone`}</button>
+        <button
+          type="button"
+          class="button"
+          onClick={() => dialogs.open(<InviteAllDialog {...dialogs} />)}
+        >{t`Invite everyone`}</button>
       )}
     </>
   )
 }
 
-function PersonActions({ dialogs, person, hasMail }: ActionsProps & { readonly person: PersonBody }): JSX.Element {
+function PersonActions({
+  dialogs,
+  person,
+  hasMail,
+}: ActionsProps & { readonly person: PersonBody }): JSX.Element {
   const { http } = useApp()
   const isOperator = useIsOperator()
   const { id, name, blocked } = person
   const button = (label: string, press: () => unknown): JSX.Element => (
-    <ActionButton class="button button-small" label={label} about={name} onPress={async () => await press()} />
+    <ActionButton
+      class="button button-small"
+      label={label}
+      about={name}
+      onPress={async () => await press()}
+    />
   )
   async function showCode(): Promise<void> {
     const link = await http.createBuyerSignInLink(id)
@@ -156,7 +185,9 @@ function PersonActions({ dialogs, person, hasMail }: ActionsProps & { readonly p
   return (
     <div class="actions">
       {button(t`Edit`, () => dialogs.open(<DetailsDialog {...dialogs} person={person} />))}
-      {!blocked && dialogs.sales.length > 0 && button(t`Paddle`, () => dialogs.open(<PaddleDialog {...dialogs} person={person} />))}
+      {!blocked &&
+        dialogs.sales.length > 0 &&
+        button(t`Paddle`, () => dialogs.open(<PaddleDialog {...dialogs} person={person} />))}
       {button(t`QR code`, showCode)}
       {hasMail && canInvite(person) && button(t`Invite`, invite)}
       {button(blocked ? t`Unblock` : t`Block`, toggleBlock)}

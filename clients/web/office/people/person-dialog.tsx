@@ -33,7 +33,11 @@ interface PersonProps extends SaleChoice {
 }
 
 /** Reads a person's paddle in a sale, if they have one. */
-async function findPaddle(http: HouseHttp, sale: SaleBody, { id, name }: PersonBody): Promise<PaddleBody | undefined> {
+async function findPaddle(
+  http: HouseHttp,
+  sale: SaleBody,
+  { id, name }: PersonBody,
+): Promise<PaddleBody | undefined> {
   const q = name.slice(0, searchLengthMax).replace(/\p{Surrogate}/gu, '')
   const pages = await allPages<string, PeopleBody>((query) => http.people({ ...query, q, saleId: sale.id }))
   const number = pages.flatMap(({ people }) => people).find((person) => person.id === id)?.paddle
@@ -49,7 +53,10 @@ export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Ele
   const email = details.email.value.trim()
   const needsVouching = email !== '' && (email !== person.email || person.emailStatus === 'unverified')
   async function save(): Promise<void> {
-    const change = { ...readDetails(details, person), ...(needsVouching && vouch.value && { email, vouch: true }) }
+    const change = {
+      ...readDetails(details, person),
+      ...(needsVouching && vouch.value && { email, vouch: true }),
+    }
     if (Object.keys(change).length > 0) await http.changeBuyer(person.id, change).catch(blameField)
     onDone(t`Saved.`)
   }
@@ -120,7 +127,12 @@ export function BlockDialog(props: PersonProps): JSX.Element {
     <Dialog title={person.name} onClose={onClose}>
       <Form submit={t`Block`} onSubmit={block}>
         <p>{t`A blocked person cannot bid. Their earlier bids still count.`}</p>
-        <SelectField label={t`Block in`} name="scope" value={scope} options={[...all, ...saleOptions(sales)]} />
+        <SelectField
+          label={t`Block in`}
+          name="scope"
+          value={scope}
+          options={[...all, ...saleOptions(sales)]}
+        />
         <TextField label={t`Reason`} name="reason" value={reason} optional />
       </Form>
     </Dialog>
@@ -128,8 +140,14 @@ export function BlockDialog(props: PersonProps): JSX.Element {
 }
 
 /** Lifts the block on all sales if the reader may, and then the block in `sale`. */
-export async function unblock(http: HouseHttp, person: PersonBody, sale: SaleBody | undefined, isOperator: boolean): Promise<void> {
+export async function unblock(
+  http: HouseHttp,
+  person: PersonBody,
+  sale: SaleBody | undefined,
+  isOperator: boolean,
+): Promise<void> {
   if (isOperator || sale === undefined) await http.blockBidder({ bidderId: person.id, blocked: false })
   const paddle = sale && (await findPaddle(http, sale, person))
-  if (sale !== undefined && paddle?.status === 'blocked') await changePaddle(http, sale, paddle, { status: 'approved' })
+  if (sale !== undefined && paddle?.status === 'blocked')
+    await changePaddle(http, sale, paddle, { status: 'approved' })
 }
