@@ -1,17 +1,17 @@
 /**
  * Bidders who wait for a paddle, for those who decide.
  *
- * Invariant: a decision is sent once; a paddle that was decided does not wait again, so only later ones are looked at.
+ * A new request can have a lower number than a printed paddle, so the whole list is read whenever the number of paddles changes.
  * Source: docs/reference/spec.md PADDLE1.
  */
 import type { SaleId } from '../../../protocol/ids.ts'
-import type { PaddleBody } from '../../../protocol/sale-answers.ts'
+import type { PaddleBody, PaddlesBody } from '../../../protocol/sale-answers.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { button, h, show } from '../base/dom.ts'
+import { allPages } from '../base/panels.ts'
 import { t } from '../base/text.ts'
 
 const lookEveryMs = 5_000
-const paddlesPerRequest = 1_000
 /** More are shown once some of these are decided. */
 const shownMax = 20
 
@@ -33,28 +33,21 @@ export function waitingPaddles(app: App, saleId: SaleId): WaitingPaddles {
   )
   let hasLeft = false
   let isBusy = false
-  /** All paddles up to this one are decided. */
-  let decidedUpTo = 0
+  let countSeen = 0
 
   async function look(): Promise<void> {
     if (isBusy || document.hidden) return
     isBusy = true
     try {
-      let after: number | undefined = decidedUpTo
-      const found = new Map<number, PaddleBody>()
-      let last = after
-      while (after !== undefined) {
-        const page = await http.paddles(saleId, { after, limit: paddlesPerRequest })
-        for (const paddle of page.paddles) {
-          if (paddle.status === 'waiting') found.set(paddle.paddle, paddle)
-          last = paddle.paddle
-        }
-        after = page.next
+      const { paddles: count } = await http.sale(saleId)
+      if (count !== countSeen || waiting.size > 0) {
+        const pages = await allPages<number, PaddlesBody>((query) => http.paddles(saleId, query))
+        countSeen = count
+        waiting.clear()
+        for (const paddle of pages.flatMap(({ paddles }) => paddles))
+          if (paddle.status === 'waiting') waiting.set(paddle.paddle, paddle)
+        draw()
       }
-      decidedUpTo = Math.min(last, ...[...found.keys()].map((number) => number - 1))
-      waiting.clear()
-      for (const [number, paddle] of found) waiting.set(number, paddle)
-      draw()
     } catch (error) {
       // It is asked again. Errors of our own are thrown.
       sentenceFor(error)
