@@ -137,6 +137,10 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
 
   await page.goto(`${house.url}/#/desk/${id}`)
   await sees(page, 'Sell to Paddle 77 (Ann Lee)')
+  // The next automatic number is lower than the printed ones.
+  const late = await houseHttp(house.url).registerBuyer({ name: 'Late Larry' })
+  await http.admitBidder(id, { bidderId: late.id, status: 'waiting' })
+  await sees(page.getByRole('region', { name: 'Paddle requests' }), 'Late Larry')
   await page.goto(`${house.url}/#/room/${id}`)
   await page.getByText('Paddle 77', { exact: true }).waitFor()
   expect(await page.getByText('Ann Lee').count()).toBe(0)
