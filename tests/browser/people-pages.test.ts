@@ -123,7 +123,7 @@ test.runIf(here)('an organiser imports guests, adds a walk-in, and sees the winn
   await press(dialog, 'Send invitations')
   await sees(dialog, 'Invitations queued for sending: 3.')
   for (const name of ['ann', 'wei', 'walter'])
-    expect((await mail.next(`${name}@example.org`)).text).toContain('Gala')
+    expect((await mail.next(`${name}@example.org`)).subject).toContain('Gala')
   await press(dialog, 'Close')
 
   await page.getByLabel('Search').fill('lee')
@@ -183,6 +183,7 @@ test.runIf(here)('an organiser sets up the organisation, tests e-mail, and invit
   await press(page, 'Create sale')
   await page.getByRole('heading', { name: 'Spring sale' }).waitFor()
   await follow(clerk, 'Office')
+  await clerk.reload()
   await clerk.getByRole('link', { name: 'Spring sale' }).waitFor()
 
   await follow(page, 'Staff')

@@ -105,7 +105,7 @@ function Failures({
         columns={[
           [t`Name`, ({ name, buyerId }) => <Name name={name ?? buyerId} />],
           [t`Notification`, ({ kind, at }) => `${kindWords[kind] ?? kind} · ${momentInWords(at)}`],
-          [t`Reason`, ({ reason }) => reason],
+          [t`Reason`, ({ reason }) => <span class="office-reason">{reason}</span>],
           [t`Actions`, actions, 'end'],
         ]}
       />

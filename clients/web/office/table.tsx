@@ -28,7 +28,7 @@ export function Table<Row>({ rows, keyOf, empty, columns, loadMore }: TableProps
   }
   return (
     <div>
-      <table class="table">
+      <table class="table office-table">
         <thead>
           <tr>
             {shown.map(([title, , align]) => (

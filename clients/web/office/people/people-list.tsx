@@ -58,7 +58,7 @@ function describeStatus({ blocked, paddleStatus, emailStatus }: PersonBody): JSX
     blocked ? t`Blocked` : paddleStatus !== undefined && paddleStatusWords[paddleStatus],
     emailStatus === 'unverified' && t`E-mail not confirmed`,
   ].filter(Boolean)
-  return notes.length > 0 && <span class="office-contact">{notes.join('\n')}</span>
+  return notes.length > 0 && <span class="office-lines">{notes.join('\n')}</span>
 }
 
 interface PeopleListProps {
