@@ -1,11 +1,11 @@
 /**
- * Archives ended auctions: those whose time is over, and those that are too many.
+ * Archives ended auctions once they are old enough, or when too many are in memory, in the order in which
+ * they ended.
  *
- * Their rows leave the state as events, which the history keeps; archive.ts reads them again. It goes on at the end
- * of every entry, so that no single one pays for a million auctions that are due at once. Input: the entry's stamp.
- * Events: auction_archived, bidders_archived, auction_catalogued.
+ * Their rows leave the state as events in the history, from which archive.ts reads them back. A limited batch
+ * runs at the end of every log entry, so that no single entry has to archive a million auctions.
+ * Input: the entry's timestamp. Events: auction_archived, bidders_archived, auction_catalogued.
  *
- * Invariant: the auction that ended first leaves first, and one that has not ended never does.
  * Source: docs/reference/spec.md ARCHIVE1, ARCHIVE2.
  */
 import type { ApplyContext } from '../../domain.ts'

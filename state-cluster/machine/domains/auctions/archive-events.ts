@@ -1,12 +1,12 @@
 /**
- * The events that keep an archived auction, and the catalogue of all of them.
+ * The events that store an archived auction, and the catalogue that lists archived auctions.
  *
  *   archive/ID        auction_archived, then bidders_archived for each 128 bidders: the rows as they were
  *   catalogue/PAGE    auction_catalogued for each archived auction of 256 ordinals (by-ordinal.ts)
  *
- * They are for the house itself, which answers from them; no client reads them. Leaves what a row has to rows.ts.
+ * These events are internal: the cluster serves reads from them, but clients never receive them. A full block
+ * of the largest events must fit the history's block size. A released code never changes its meaning.
  *
- * Invariant: a full block of the largest events still fits the history's blocks, and a released code keeps its meaning.
  * Source: docs/reference/spec.md ARCHIVE2, ARCHIVE4.
  */
 
@@ -29,13 +29,13 @@ import { auctionStatus } from './events.ts'
 
 export const biddersPerEvent = 128
 
-/** The value of a row, which its own codec reads. */
+/** A row's value, left undecoded here. The codecs in rows.ts decode it. */
 const rowValue: Codec<readonly Plain[]> = {
   encode: (value) => value,
   decode: (value) => (Array.isArray(value) ? value : corrupt('not a row')),
 }
 
-/** Events of streams whose key is `Key`: it is where an event is stored, so the tuple does not have it. */
+/** Defines an event for streams keyed by `Key`. The stream identifies the key, so the tuple omits it. */
 export const eventOf =
   <Key>() =>
   <Type extends string, S extends Shape>(type: Type, code: number, shape: S) =>

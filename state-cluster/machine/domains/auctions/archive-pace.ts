@@ -1,22 +1,23 @@
 /**
- * Gives commands on archived auctions a share of the time.
+ * Rate-limits commands on archived auctions.
  *
- * Such a command reads all bidders of its auction from the disk, on every replica, before it can be refused. A thousand of
- * them in one entry would stop the group. The cost is counted in rows and against stamps, not by what a replica has cached or
- * how fast it is, so all decide alike. This is the virtual scheduling of GCRA (ITU-T I.371).
+ * Before such a command can be rejected, every replica reads all of the auction's bidders from disk. A
+ * thousand of them in one log entry would stall the group. The cost is computed from row counts and entry
+ * timestamps, not from a replica's cache or speed, so all replicas decide alike. The algorithm is GCRA's
+ * virtual scheduling (ITU-T I.371). Commands on auctions in memory are never rejected here.
  *
- * Invariant: commands on auctions in memory are never refused here. Source: docs/reference/spec.md ARCHIVE9.
+ * Source: docs/reference/spec.md ARCHIVE9.
  */
 import type { ApplyContext, Rejected, RequestedCommand } from '../../domain.ts'
 import { rowCountOf } from './archive.ts'
 
-/** Nobody has looked whether an earlier copy of the request was accepted. */
+/** The outcome is unknown because nothing has checked whether an earlier attempt was accepted. */
 const busy: Rejected = { ok: false, code: 'outcome_unknown', isBusy: true }
 
-/** Counts the command's auction if it is archived, or refuses the command where there is no time left to look. */
+/** Charges the command's cost if its auction is archived. Rejects the command if the budget is used up. */
 export function paceArchive({ atMs, state }: ApplyContext, command: RequestedCommand): Rejected | undefined {
   const { auctions, group, limits } = state
-  // A new auction is not in memory either. Only sellers create one.
+  // A new auction is not in memory either, but it is exempt because only sellers can create one.
   if (!('auctionId' in command) || command.type === 'create_auction') return undefined
   if (auctions.inMemory(command.auctionId) !== undefined || !group.has('paced_archive')) return undefined
   if (group.archiveBusyUntilMs > atMs + limits.archiveBurstMs) return busy

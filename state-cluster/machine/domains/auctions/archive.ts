@@ -1,12 +1,10 @@
 /**
- * Archived auctions, read again from the history as they were in memory.
+ * Loads archived auctions from the history, and caches the most recently read ones.
  *
- * Commands and views get one in the place of an auction in memory, so that nothing they answer depends on when it left.
- * The latest that were read stay for a while. Leaves to archive-due.ts when an auction leaves, and to retention/ when
- * its history is removed.
+ * Commands and views use the result like an auction in memory, so their responses do not depend on when it
+ * was archived. An archived auction is immutable and is not in any index, heap or hash of the state. The
+ * state, not the contents of the disk, decides whether its history counts as removed (retention/).
  *
- * Invariant: an archived auction never changes, and is no part of the state: no index, heap or hash has it. Whether it is
- * removed follows from the state, not from what is still on the disk.
  * Source: docs/reference/spec.md ARCHIVE3, ARCHIVE6.
  */
 import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
@@ -14,13 +12,13 @@ import type { DomainState } from '../../domain.ts'
 import type { Auction, Owner } from './auction.ts'
 import { auctionOf, auctionRow, bidderAt, bidderOf, termsOf } from './rows.ts'
 
-/** Of the auctions that stay, so many rows at most: a few megabytes. */
+/** The cache's capacity in rows, which amounts to a few megabytes. */
 const rowsMax = 20_000
 
-/** Rows that an auction has. */
+/** Counts an auction's rows: its terms, its state and one for each bidder. */
 export const rowCountOf = ({ bidders }: Auction): number => 2 + bidders.length
 
-/** An id under which nothing can be read: of an auction that was removed, with its end, or of none. */
+/** An id that has no readable auction. `endedAtMs` is set if the auction existed and was removed. */
 interface Missing {
   readonly id: AuctionId
   readonly endedAtMs: number | undefined
@@ -28,10 +26,10 @@ interface Missing {
 
 export class Archive {
   private readonly state: DomainState
-  /** The one that was read last comes last. */
+  /** The cache, least recently used first. */
   private readonly recent = new Map<AuctionId, Auction>()
   private rowCount = 0
-  /** The last one: a command asks for it several times. */
+  /** The last miss, cached because one command looks up the same id several times. */
   private missing: Missing | undefined = undefined
 
   constructor(state: DomainState) {
@@ -55,7 +53,7 @@ export class Archive {
     return this.get(id) === undefined ? this.missing?.endedAtMs : undefined
   }
 
-  /** The auction is archived from now on. */
+  /** Forgets a cached miss for an auction that has just been archived. */
   noteArchived(id: AuctionId): void {
     if (id === this.missing?.id) this.missing = undefined
   }
@@ -70,7 +68,7 @@ export class Archive {
     }
   }
 
-  /** The auction, or when it ended where no more is left. */
+  /** Returns the archived auction, or only its end time if its history was removed. */
   private read(id: AuctionId): Auction | number | undefined {
     const { interned, past } = this.state
     const [head, ...rest] = past.eventsOf('archive', id)
@@ -89,7 +87,7 @@ export class Archive {
   }
 }
 
-/** Who owned it at its end. */
+/** A placeholder for the server that owned the auction when it ended. */
 function formerOwner(id: ServerId): Owner {
   return {
     id,

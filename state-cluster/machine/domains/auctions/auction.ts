@@ -1,11 +1,11 @@
 /**
- * One auction in memory, in three kinds of rows, small enough for a million auctions.
+ * The in-memory form of an auction, compact enough to hold a million auctions.
  *
- * `Terms` never change, `Auction` changes with every bid, and each bidder has a `Bidder`. So a bid in an auction of
- * 10,000 bidders rewrites three small rows. Leaves all rules to the formats, which decide, and to lifecycle.ts, which
- * carries out.
+ * An auction is stored as three kinds of rows: `Terms` never change, `Auction` changes with every bid, and
+ * each bidder has a `Bidder`. So a bid in an auction of 10,000 bidders rewrites only three small rows. The
+ * rules are in formats/ and lifecycle.ts.
  *
- * Invariant: `highBidder` and `winner` are in `bidders`, and a bidder's place there is its alias − 1.
+ * Invariant: `highBidder` and `winner` are in `bidders`, and a bidder's index there is its alias − 1.
  * Source: docs/reference/spec.md AUCTION4, HASH1.
  */
 
@@ -38,7 +38,7 @@ import type { Format, Offer } from './formats/format.ts'
 import { flatOf } from './interned.ts'
 import { type LotState, lotState } from './lot-state.ts'
 
-/** Kinds of rows; their values are spelled out here, and described in rows.ts. */
+/** Row kinds. The classes below encode their rows by hand for speed, and rows.ts decodes them. */
 export const termsKind = 64
 export const auctionKind = 65
 export const bidderKind = 66
@@ -69,11 +69,11 @@ export class Terms extends Stored {
   readonly bidsOnLadder: boolean
   readonly softClose: SoftClose | undefined
   readonly item: string | undefined
-  /** Those of the format alone, all of them; absent where it has none. */
+  /** The format-specific terms, with defaults filled in. Absent if the format has none. */
   readonly own: OwnTerms | undefined
-  /** All see `none` in the place of its status. */
+  /** If set, the public reserve status is always `none`. */
   readonly hidesReserve: boolean
-  /** Of a lot that has some. */
+  /** Terms that apply only to a lot of a sale. */
   readonly lotTerms: LotTerms | undefined
 
   constructor(id: AuctionId, fields: TermsFields) {
@@ -133,7 +133,7 @@ export class Terms extends Stored {
   }
 }
 
-/** Shared by all bidders but those of many units. */
+/** Shared by all bidders except those in multi-unit auctions. */
 const noOffers: readonly Offer[] = []
 
 type BidderFields = Pick<Bidder, 'alias' | 'id' | 'maxBid' | 'maxSeq'>
@@ -143,17 +143,17 @@ export class Bidder extends Stored {
   readonly id: SubjectId
   /** 1, 2, 3 … in order of first accepted bid; the public alias is `bidder-N`. */
   readonly alias: number
-  /** Hidden maximum; of a plain bid, its amount. */
+  /** The bidder's hidden maximum, or the amount of a plain bid. */
   maxBid: Amount
-  /** The bid that set the maximum. */
+  /** The `seq` of the bid that set the maximum. */
   maxSeq: number
-  /** Of a sealed bid: its place among all of the auction, in order of time; 0 where there is none. */
+  /** The arrival order of a sealed or absentee bid within the auction; 0 if the bidder has none. */
   order = 0
-  /** Sealed bids for some of many units, each at another price. */
+  /** The bidder's sealed bids in a multi-unit auction, each at a different price. */
   offers: readonly Offer[] = noOffers
-  /** To a bid whose amount nobody knows: it is not revealed yet, or never was. */
+  /** The hash of a committed bid whose amount has not been revealed. */
   commitment: string | undefined = undefined
-  /** The last accepted request, and what its reply has beside maximum and seq (requests.ts). */
+  /** The key of the last accepted request, and the fields needed to repeat its reply (requests.ts). */
   requestA = 0
   requestB = 0
   repliedPrice: Amount = 0
@@ -199,24 +199,24 @@ export class Bidder extends Stored {
 /** What an auction needs of the server that owns it (owners/servers.ts). */
 export interface Owner {
   readonly id: ServerId
-  /** Whether auctions are assigned to it. */
+  /** Whether auctions can be assigned to this server. */
   readonly isLive: boolean
-  /** What it publishes reaches webhooks alone (OUTBOX8). */
+  /** The server delivers notifications to webhooks only (OUTBOX8). */
   readonly webhooksOnly: boolean
   readonly lastConductedMs: number
-  /** A longer silence than this is an outage. */
+  /** A gap between owner heartbeats that is longer than this counts as an outage. */
   readonly pulseTimeoutMs: number
   /** Puts an auction into the heap of its status. */
   schedule(auction: Auction): void
 }
 
-/** The clock of an auction whose price falls by it. */
+/** The price clock of a Dutch auction. */
 export interface PriceClock {
-  /** As its last event had it. */
+  /** The schedule as published in the latest event. */
   readonly schedule: PriceSchedule
   /**
-   * When the price falls next; 0 once it is at the floor. It moves on with the owner's pulses. In an ended auction: where the
-   * clock stood.
+   * When the price next falls, or 0 once it is at the floor. The owner's heartbeats advance this time. In an
+   * ended auction it is the time at which the clock stopped.
    */
   readonly nextMs: number
 }
@@ -233,15 +233,15 @@ export class Auction extends Stored implements DueItem {
   /** Rises when the owner changes. */
   epoch = 1
   status: AuctionStatus
-  /** Of its last public event; 0 before the first. */
+  /** The sequence number of the last public event; 0 before the first. */
   seq = 0
   opensAtMs: number
   closesAtMs: number
-  /** While paused: the stamp of the pause. Resuming adds the length of the pause to `closesAtMs`. */
+  /** When the current pause began. Resuming adds the length of the pause to `closesAtMs`. */
   pausedAtMs: number | undefined = undefined
-  /** Stamp of its end; 0 before. */
+  /** When the auction ended (epoch ms); 0 until then. */
   endedAtMs = 0
-  /** The position at which the events of the entry begin that ended it; 0 before. */
+  /** The position of the first event of the log entry that ended the auction; 0 until then. */
   endedPosition = 0
   extensions = 0
   softExtensions = 0
@@ -251,15 +251,15 @@ export class Auction extends Stored implements DueItem {
   highBidder: Bidder | undefined = undefined
   hammerPrice: Amount | undefined = undefined
   winner: Bidder | undefined = undefined
-  /** From the opening on, in formats whose price falls by the clock. */
+  /** Set when the auction opens, in formats whose price falls by the clock. */
   clock: PriceClock | undefined = undefined
-  /** From the end on, where many units were sold. */
+  /** Set when a multi-unit auction is sold. */
   allocations: readonly PublicAllocation[] | undefined = undefined
-  /** Where it is a lot of a sale. */
+  /** Set if the auction is a lot of a sale. */
   lot: LotState | undefined = undefined
   /** Bids are closed, and bidders reveal their commitments until `closesAtMs`. */
   isRevealing = false
-  /** The last request that managed it and was accepted, and the `seq` of its reply; 0 before the first. */
+  /** The key of the last accepted management request, and the `seq` of its reply; 0 before the first. */
   managedA = 0
   managedB = 0
   managedSeq = 0
@@ -287,7 +287,7 @@ export class Auction extends Stored implements DueItem {
     return this.terms.format
   }
 
-  /** When it falls due while it is open (epoch ms): at its next price, or at its close. */
+  /** The next timer of an open auction (epoch ms): its next price step, or its close. */
   get dueMs(): number {
     const { clock } = this
     return clock === undefined || clock.nextMs === 0 ? this.closesAtMs : clock.nextMs
@@ -303,7 +303,7 @@ export class Auction extends Stored implements DueItem {
     return undefined
   }
 
-  /** The next alias goes to a new bidder. */
+  /** Appends a new bidder, which must have the next alias. */
   addBidder(bidder: Bidder): void {
     if (this.bidders.length < scanMax) {
       // A push reserves room for sixteen more items: too much for a million auctions with a few bidders each.
@@ -347,7 +347,7 @@ export class Auction extends Stored implements DueItem {
       this.endedAtMs,
       this.endedPosition,
     ]
-    // Only sealed bids are revealed, and none of a lot.
+    // Only sealed auctions that are not lots have a reveal phase, so the four fields before it are null.
     if (isRevealing) return [...value, null, null, null, null, true]
     if (clock === undefined && allocations === undefined && lot === undefined) return value
     if (clock === undefined) value.push(null, null)

@@ -1,13 +1,12 @@
 /**
- * All auctions of a group, with an index for each list of them.
+ * The auctions of a group, indexed by id, creation order (ordinal), status, tag, deadline and bidder.
  *
- * They are found by id, order of creation, status, tag, deadline and bidder.
+ * `get` also finds archived auctions (archive.ts). The sets per tag are in tags.ts, and each owning server
+ * keeps the timers of its auctions (servers.ts).
  *
- * Leaves the set per tag to tags.ts, what falls due to the owner (servers.ts), and those that have left memory to
- * archive.ts, which `get` asks too.
+ * To keep the indexes correct, change a status only with `setStatus`, move the deadline of an open auction
+ * only with `moveClose`, and add a bidder only with `addBidder`.
  *
- * Invariant: the indexes agree with every auction, because `setStatus` alone changes a status, `moveClose` the deadline of an
- * open auction, and `addBidder` who has bid.
  * Source: docs/reference/spec.md AUCTION5, ARCHIVE3.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
@@ -25,7 +24,7 @@ import { ByOrdinal } from './by-ordinal.ts'
 import type { AuctionStatus } from './events.ts'
 import { Made } from './made.ts'
 
-/** The place of an auction among those that are open. */
+/** The sort key of an open auction. */
 export type Closing = Pick<Auction, 'closesAtMs' | 'ordinal'>
 
 export const closesBefore = (one: Closing, other: Closing): boolean =>
@@ -35,16 +34,16 @@ export class Auctions {
   private readonly byId = new Map<AuctionId, Auction>()
   readonly byOrdinal = new ByOrdinal()
   readonly byStatus: OrdinalsByStatus = {}
-  /** Those that are open, by deadline. */
+  /** Open auctions, by deadline. */
   readonly closing = new OrderedSet<Closing>(closesBefore)
-  /** Those that are not over, by who has bid in them. */
+  /** Auctions that have not ended, by bidder. */
   readonly byBidder = new ByBidder()
-  /** Those that ended, by the time of their end. */
+  /** Ended auctions, by end time. */
   readonly ended = new DueHeap<Auction>()
   readonly made = new Made()
   private readonly changes: Changes
   private readonly tags: Tags
-  /** Those that the present entry has ended, in order. */
+  /** Auctions that the current log entry has ended, in order. */
   readonly justEnded: Auction[] = []
   /** Archived at the end of the latest entry. The ledger records that entry afterwards, and may need them. */
   readonly justArchived = new Map<AuctionId, Auction>()
@@ -60,24 +59,24 @@ export class Auctions {
     this.limits = state.limits
   }
 
-  /** How many are in memory. */
+  /** The number of auctions in memory. */
   get size(): number {
     return this.byId.size
   }
 
-  /** In memory or archived; `undefined` also where its history was removed. */
+  /** Finds an auction in memory or in the archive. Returns `undefined` if its history was removed. */
   get(id: AuctionId): Auction | undefined {
     return this.byId.get(id) ?? this.archived.get(id)
   }
 
-  /** `undefined` also where it has left memory: then it has ended. */
+  /** Finds an auction without reading the archive. An auction that has left memory has ended. */
   inMemory(id: AuctionId): Auction | undefined {
     return this.byId.get(id)
   }
 
   /**
-   * Those that can be read, for a page. It stops when the archived ones have `archivedRowsPerPage` rows; `count` says how
-   * many of the ids it has looked at.
+   * Loads the auctions for one page, skipping ids that are not found. Stops after reading
+   * `archivedRowsPerPage` archived rows; `count` is the number of ids that were examined.
    */
   page(ids: readonly AuctionId[]): { readonly found: readonly Auction[]; readonly count: number } {
     const found: Auction[] = []
@@ -91,17 +90,17 @@ export class Auctions {
     return { found, count }
   }
 
-  /** When an auction ended (epoch ms) whose history was removed since. */
+  /** The end time (epoch ms) of an auction whose history has been removed. */
   endOfRemoved(id: AuctionId): number | undefined {
     return this.byId.has(id) ? undefined : this.archived.endOfRemoved(id)
   }
 
-  /** In memory. */
+  /** Finds an auction in memory by its ordinal. */
   at(ordinal: number): Auction | undefined {
     return this.byOrdinal.at(ordinal)
   }
 
-  /** Those in memory, in order of creation. */
+  /** The auctions in memory, in order of creation. */
   all(): Iterable<Auction> {
     return this.byOrdinal.all()
   }
@@ -142,7 +141,6 @@ export class Auctions {
     this.changes.touch(auction)
   }
 
-  /** Gives an auction another deadline. */
   moveClose(auction: Auction, closesAtMs: number): void {
     const isOpen = auction.status === 'open'
     if (isOpen) this.closing.delete(auction)
@@ -152,13 +150,13 @@ export class Auctions {
     this.changes.touch(auction)
   }
 
-  /** The first bid of somebody in this auction. */
+  /** Adds a bidder on its first bid in this auction. */
   addBidder(auction: Auction, bidder: Bidder): void {
     auction.addBidder(bidder)
     this.byBidder.add(bidder.id, auction.ordinal)
   }
 
-  /** The auction has this status for good. */
+  /** Ends the auction with a final status. */
   end(auction: Auction, status: AuctionStatus, atMs: number): void {
     this.setStatus(auction, status)
     auction.endedPosition = this.group.eventsMade + 1
@@ -168,7 +166,7 @@ export class Auctions {
     this.changes.touch(this.made)
   }
 
-  /** The end of an auction in memory does not count any more, and it is open. */
+  /** Undoes the end of an auction that is still in memory, and opens it again. */
   reopen(auction: Auction): void {
     this.ended.remove(auction)
     const at = this.justEnded.indexOf(auction)
@@ -186,7 +184,7 @@ export class Auctions {
     this.changes.touch(auction)
   }
 
-  /** Drops an ended auction, whose rows were published. */
+  /** Removes an ended auction from memory. The caller has published its rows as archive events. */
   archive(auction: Auction): void {
     const { bidders, id, ordinal, status, terms } = auction
     this.ended.remove(auction)

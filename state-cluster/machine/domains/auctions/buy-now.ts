@@ -1,5 +1,5 @@
 /**
- * buy_now: sells an auction at once at its fixed price, while that is offered.
+ * buy_now: sells an auction immediately at its fixed price, if that price is still offered.
  *
  * Input: bidder and auction. Replies: bid · auction_not_found · own_auction · auction_not_open or auction_closed ·
  * buy_now_gone · limit_exceeded, checked in this order. Events: bid_placed at the fixed price, auction_sold, private

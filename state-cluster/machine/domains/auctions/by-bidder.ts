@@ -1,9 +1,9 @@
 /**
- * Auctions that are not over, by who has bid in them.
+ * An index from each bidder to the auctions in which it has bid and which have not ended.
  *
- * It follows from the bidders of the auctions, and is in no row. Most bidders are in one auction, and cost one number.
+ * The index is derived from the auctions and is not stored. Most bidders are in one auction, so their entry
+ * is a single number. A bidder stays listed even if its bid was withdrawn or retracted.
  *
- * Invariant: an ordinal is here once for each bidder of its auction, also for one whose bid was taken back.
  * Source: docs/reference/spec.md LIST2.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'

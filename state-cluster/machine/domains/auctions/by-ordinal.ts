@@ -1,10 +1,9 @@
 /**
- * Auctions in order of creation, those in memory among those that have left it.
+ * An index of the auctions in memory by ordinal (order of creation).
  *
- * A page has 256 ordinals. Pages without an auction in memory cost nothing, however many there were. Leaves what became of
- * the others to the catalogue.
+ * Archiving leaves gaps, so the index is split into pages of 256 ordinals, and an empty page uses no memory.
+ * The catalogue (archive-events.ts) lists the archived auctions by the same pages.
  *
- * Invariant: an ordinal up to the last one is in memory, archived, or removed.
  * Source: docs/reference/spec.md AUCTION5, ARCHIVE4.
  */
 import type { Auction } from './auction.ts'
@@ -19,7 +18,7 @@ interface Page {
 
 /** The page of an ordinal; the first one has ordinals 1 to 256. */
 export const pageOf = (ordinal: number): number => Math.floor((ordinal - 1) / ordinalsPerPage)
-/** The key of a page in the catalogue: keys sort as numbers do. */
+/** A page's key in the catalogue, padded so that keys sort numerically. */
 export const keyOfPage = (page: number): string => String(page).padStart(12, '0')
 const placeOf = (ordinal: number): number => (ordinal - 1) % ordinalsPerPage
 
@@ -56,7 +55,7 @@ export class ByOrdinal {
       for (const auction of this.pages.get(number)?.auctions ?? []) if (auction !== undefined) yield auction
   }
 
-  /** How many of a page are in memory. */
+  /** Counts the auctions of a page that are in memory. */
   countIn(page: number): number {
     return this.pages.get(page)?.count ?? 0
   }

@@ -3,7 +3,6 @@
  *
  * Input: auction, and the seller or an operator. Replies: auction · auction_not_found · not_the_seller · state_changed ·
  * auction_closed, checked in this order. Events: auction_cancelled. Outbox entries: CANCELED_AUCTION.
- * Leaves the steps of a cancellation to lifecycle.ts.
  *
  * Invariant: a cancelled auction has no winner, and nobody gets won or lost.
  * Source: docs/reference/spec.md CLOSE4, CLOSE5, CLOSE7.

@@ -1,5 +1,5 @@
 /**
- * close_auction: ends an open or paused auction now, by the rules of every close.
+ * close_auction: ends an open or paused auction now, instead of at its deadline.
  *
  * Input: auction, and the seller or an operator. Replies: auction · auction_not_found · not_the_seller · state_changed ·
  * auction_closed (ended, or bids are being revealed) · auction_not_open (scheduled), checked in this order. Events: auction_sold or

@@ -1,11 +1,10 @@
 /**
- * Lists open auctions in order of their deadlines, those of all groups together.
+ * Lists the open auctions of all groups by deadline, a page at a time.
  *
- * Leaves the view of each auction to views.ts.
+ * The sort key is (deadline, group, ordinal), and a cursor holds such a key, not an auction id. So an auction
+ * that is extended between two pages is not skipped, though it may be listed twice. A page costs O(limit), or
+ * O(auctions with the tag) for a rare tag, and examines at most `lookedAtMax` auctions per group.
  *
- * Invariant: the order is that of (deadline, group, ordinal), and a cursor names a place in it, not an auction. So none is skipped
- * whose deadline moves on between two pages; it comes again, later. A page costs O(limit), or with a tag that few auctions
- * have as much as these, and never looks at more than `lookedAtMax` in a group.
  * Source: docs/reference/spec.md LIST1.
  */
 import type { DomainState } from '../../domain.ts'
@@ -23,11 +22,11 @@ interface Place extends Closing {
 
 interface Part {
   readonly found: readonly Auction[]
-  /** None is missing up to here; absent: up to the end, or as far as was asked. */
+  /** Set if the scan stopped early: the result is complete only up to this key. */
   readonly upTo?: Closing
 }
 
-/** Any text that is no cursor gives an empty page. */
+/** Returns one page. An invalid cursor gives an empty page. */
 export function closingPage(
   states: readonly DomainState[],
   { after, limit, tag }: ClosingQuery,
@@ -51,7 +50,7 @@ export function closingPage(
   return { auctions, ...(last !== undefined && { next: writePlace(last) }) }
 }
 
-/** Open auctions of one group after a place, by deadline. */
+/** Finds one group's open auctions after a sort key, by deadline. */
 function openAfter(
   { auctions, tags }: DomainState,
   after: Closing,
@@ -59,7 +58,7 @@ function openAfter(
 ): Part {
   const tagged = tag === undefined ? undefined : tags.get(tag)?.auctions.open
   if (tag !== undefined && tagged === undefined) return { found: [] }
-  // Few of very many: looking for them among all would give page after page without one.
+  // For a rare tag, read the tag's index. Scanning all auctions would return many empty pages.
   if (tagged !== undefined && tagged.size <= lookedAtMax) {
     const found = mergeAfter([tagged], undefined, tagged.size)
       .map((ordinal) => auctions.at(ordinal) as Auction)
@@ -80,7 +79,7 @@ function openAfter(
 
 const placeOf = ({ closesAtMs, ordinal }: Closing, group: number): Place => ({ closesAtMs, group, ordinal })
 
-/** Where a group goes on after a place that may be in another one. */
+/** Converts a cursor, which may point into another group, into this group's starting key. */
 function startIn(group: number, { closesAtMs, group: at, ordinal }: Place): Closing {
   return { closesAtMs, ordinal: group === at ? ordinal : group < at ? Number.POSITIVE_INFINITY : 0 }
 }

@@ -1,10 +1,9 @@
 /**
- * The commands of auctions: their fields and stable codes.
+ * The auction commands, with their fields and stable codes. index.ts maps each to its handler.
  *
- * Shapes and ranges are checked at the edge (server, command line) before a command is made. Leaves the rules to the
- * files of the commands, which index.ts lists.
+ * The server or the CLI validates shapes and ranges before it creates a command. A released code never
+ * changes its meaning, and a new field is appended with `added`.
  *
- * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1; docs/internals/design.md "Life of a bid".
  */
 
@@ -37,12 +36,12 @@ import type { FeatureName } from '../../features.ts'
 import { requested, resent } from '../../requested.ts'
 import { reason } from '../house/acts.ts'
 
-/** A plain bid, or a hidden maximum up to which the house bids. */
+/** `exact` is a plain bid. `max` is a hidden maximum up to which Martillo bids on the bidder's behalf. */
 export type BidKind = 'max' | 'exact'
 
 export const bidKind: Codec<BidKind> = word<BidKind>({ max: 0, exact: 1 })
 
-/** Bands, flattened. Whether they are a valid table is checked with the terms. */
+/** An increment table as a flat list of bands. terms.ts checks that the table is valid. */
 export const increments: Codec<IncrementTable> = mapped(list(number), {
   to: flattenTable,
   from: (numbers) => tableOfFlat(numbers) ?? corrupt('a band without its step'),
@@ -58,7 +57,7 @@ export const softClose = record('soft close', {
 })
 export type SoftClose = ValueOf<typeof softClose>
 
-/** Own terms of a format: names and values in turn, by name, so that the same terms are the same bytes. */
+/** Format-specific terms as alternating names and values, sorted so that equal terms encode identically. */
 export const ownTerms: Codec<OwnTerms> = {
   encode: (terms) =>
     Object.keys(terms)
@@ -77,11 +76,11 @@ export const ownTerms: Codec<OwnTerms> = {
   },
 }
 
-/** What an auction has as a lot of a sale alone. */
+/** Terms that apply only to a lot of a sale. */
 export const lotTerms = record('terms of a lot', {
-  /** Accounts related to who consigned it: they do not bid on it. Nobody else learns of them. */
+  /** Accounts related to the consignor, which may not bid on the lot. The list is not public. */
   related: list(id<SubjectId>()),
-  /** What its buyer pays beside premium and tax; absent: the fee of the sale. Minor units. */
+  /** The buyer's fee on top of premium and tax, in minor units. Default: the sale's fee. */
   fee: optional(number),
 })
 export type LotTerms = ValueOf<typeof lotTerms>
@@ -100,24 +99,24 @@ export const auctionTerms = record('terms', {
   opensAtMs: optional(number),
   reserve: optional(number),
   buyNow: optional(number),
-  /** The seller's table; where it named none, the default one. */
+  /** The seller's increment table, or the default table if the seller gave none. */
   increments,
   softClose: optional(softClose),
-  /** The seller's description of the thing, as JSON text; opaque to the machine. */
+  /** The seller's description of the item, as JSON text. The state machine does not parse it. */
   item: optional(text()),
-  /** The seller named no table: the house's own one for the currency counts, if it has one. */
+  /** The seller gave no table, so the deployment's table for this currency applies, if there is one. */
   usesHouseIncrements: added(mark),
   /** Prices are rungs of the increments' ladder (protocol/money.ts). */
   bidsOnLadder: added(mark),
-  /** What the format has of its own (protocol/formats.ts); what is not there has its standard value. */
+  /** Format-specific terms (protocol/formats.ts). Omitted terms take their defaults. */
   formatTerms: added(ownTerms),
-  /** Nothing tells whether there is a reserve, nor whether it is met. */
+  /** Hides whether there is a reserve and whether it is met. */
   hidesReserve: added(mark),
   lotTerms: added(lotTerms),
 })
 export type AuctionTerms = ValueOf<typeof auctionTerms>
 
-/** What a build without other formats than the English one cannot apply. */
+/** The feature that must be on before these terms are accepted. A plain English auction needs none. */
 export function featureOfTerms({
   format,
   formatTerms,
@@ -131,19 +130,19 @@ export function featureOfTerms({
 
 export const createAuction = variant('create_auction', 64, {
   ...requested,
-  /** The server where it was created: its first owner, unless another live one has a much lower load. */
+  /** The server that received the request. It becomes the owner unless another has a much lower load. */
   serverId: id<ServerId>(),
-  /** Derived from subject and request id by the edge, so that a retry names the same auction (and group). */
+  /** The server derives it from subject and request id, so a retry names the same auction and group. */
   auctionId: id<AuctionId>(),
   terms: auctionTerms,
   ...resent,
 })
 export type CreateAuction = VariantOf<typeof createAuction>
 
-/** Where and when a bid reached the house, in epoch ms. No rule depends on it; the fairness report does. */
+/** Where and when a bid reached a server (epoch ms). Only the fairness report uses this; no rule does. */
 const arrival = record('arrival', {
   serverId: id<ServerId>(),
-  /** House time, as that server knows it. */
+  /** Cluster time, as estimated by that server. */
   atMs: count,
   /** The same moment by the server's own clock. */
   wallMs: count,
@@ -158,7 +157,7 @@ export interface PlaceBid {
   readonly amount: number
   readonly kind: BidKind
   readonly ageMs?: number
-  /** Of many units: how many. */
+  /** The number of units, in a multi-unit auction. */
   readonly quantity?: number
   readonly arrival?: Arrival | undefined
 }
@@ -175,7 +174,7 @@ const placeBidFields = record('place_bid', {
 
 const placeBidCode = 65
 
-/** Bids are written and read at their own rate, so the common case is spelled out. */
+/** Bids are the hot path, so the common case is encoded and decoded by hand. */
 export const placeBid: Variant<PlaceBid> = {
   type: 'place_bid',
   code: placeBidCode,
@@ -231,12 +230,12 @@ export const withdrawBid = variant('withdraw_bid', 72, {
   ...requested,
   auctionId: id<AuctionId>(),
   ...resent,
-  /** Only the bid at this price; absent: all that the bidder has. */
+  /** Withdraws only the bid at this price. If absent, all of the bidder's bids are withdrawn. */
   amount: added(number),
 })
 export type WithdrawBid = VariantOf<typeof withdrawBid>
 
-/** The state in which a managing command is meant; in any other it is refused. */
+/** A precondition: a management command is rejected unless the auction has these values. */
 export const expected = record('expected', { seq: optional(count), closesAtMs: optional(count) })
 export type Expected = ValueOf<typeof expected>
 

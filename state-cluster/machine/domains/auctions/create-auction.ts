@@ -1,12 +1,15 @@
 /**
- * create_auction: creates an auction, open at once or scheduled for its opening time.
+ * create_auction: creates an auction, either open immediately or scheduled for its opening time.
  *
  * Input: seller, auction id, terms, and the server where it is created. Replies: auction · terms_invalid ·
- * auction_exists · limit_exceeded, and of a lot not_the_seller, checked in this order. Events: act_done; auction_opened, unless scheduled.
- * Outbox entries: NEW_AUCTION. Leaves the check of terms to terms.ts, and the choice of an owner to servers.ts.
+ * auction_exists · limit_exceeded, and for a lot also sale_not_found and not_the_seller, checked in this
+ * order.
+ * Events: act_done; auction_opened, unless scheduled. Outbox entries: NEW_AUCTION.
  *
- * Invariant: an id names one auction for ever. The same seller with the same terms gets the auction that exists, and
- * nothing changes. The house's table counts from the creation on; a later change of it does not reach the auction.
+ * An id is never reused. If the same seller sends the same terms again, the reply names the existing auction
+ * and nothing changes. The deployment's increment table is copied at creation, so later changes to it do not
+ * affect the auction.
+ *
  * Source: docs/reference/spec.md HOUSE8, AUCTION1, AUCTION2, AUCTION6, OPEN1, OWNER2, OWNER5, LIMIT1.
  */
 
@@ -63,7 +66,7 @@ function tableOf({ house }: DomainState, { terms }: CreateAuction): IncrementTab
   return ofHouse ?? terms.increments
 }
 
-/** What the command asks for, beside an existing auction: one that names no table agrees with whatever it got. */
+/** The requested terms, for comparison with an existing auction. An omitted table matches any table. */
 function sameTableTerms(state: DomainState, command: CreateAuction, known: Terms): Terms {
   const { usesHouseIncrements, increments } = command.terms
   return termsOf(state, command, known.ordinal, usesHouseIncrements === true ? known.increments : increments)

@@ -1,8 +1,8 @@
 /**
- * The events of auctions, and their standings and statuses, with stable codes.
+ * The auction events, statuses and bidder standings, with stable codes.
  *
- * History stores `secret` fields for the audit; frames of the protocol have no field for them. The key of its stream
- * is where an event is stored or sent, so the tuples do not have it: the auction's id, or the bidder's.
+ * The history stores `secret` fields for auditing, but protocol frames have no field for them. An encoded
+ * event omits the key of its stream (the auction id or the bidder id), because the stream identifies it.
  *
  * Invariant: public events of one auction have `seq` 1, 2, 3 … without a gap, and no reserve, maximum or bidder id
  * outside `secret`.
@@ -46,20 +46,20 @@ export const auctionStatus: Codec<AuctionStatus> = word<AuctionStatus>(statusCod
 export const bidderStatus: Codec<BidderStatus> = word<BidderStatus>(bidderStatusCodes)
 export const reserveStatus: Codec<ReserveStatus> = word<ReserveStatus>(reserveCodes)
 
-/** A sealed bid for some of many units (`Offer` in formats/format.ts). */
+/** A sealed bid in a multi-unit auction (`Offer` in formats/format.ts). */
 export const offer = record('offer', { price: count, quantity: count, order: count })
 
 /** A bidder's standing in one auction. `maxBid` is its own hidden maximum, for this bidder alone. */
 export const standing = record('standing', {
   status: bidderStatus,
   maxBid: optional(count),
-  /** Where many units are sold: all its bids. Answers to a bid are without them. */
+  /** All of the bidder's bids in a multi-unit auction. Replies to a bid omit them. */
   offers: added(list(offer)),
-  /** In the place of an amount that the house does not know. */
+  /** Replaces `maxBid` while a committed bid is unrevealed. */
   commitment: added(text(64)),
-  /** Where bidders see their rank alone: 1 leads … */
+  /** The bidder's rank in a rank-only auction; 1 is the leader. Replies to a bid omit it. */
   rank: added(count),
-  /** … and the moment (epoch ms) of which it is. Answers to a bid are without both. */
+  /** When the rank was computed (epoch ms). Replies to a bid omit it. */
   rankAtMs: added(count),
 })
 export type Standing = ValueOf<typeof standing>
@@ -125,12 +125,12 @@ export interface BidPlaced {
     readonly kind: BidKind
     readonly requestId: RequestId
   }
-  /** Set before the event is published, where the bid's server has said it. */
+  /** Set before the event is published, if the server that received the bid recorded its arrival. */
   arrival?: {
     readonly serverId: string
-    /** From its arrival there to its stamp. */
+    /** The time from the bid's arrival at that server to the log entry's timestamp. */
     readonly waitMs: number
-    /** How far that server's clock was ahead of house time. */
+    /** How far that server's clock was ahead of cluster time. */
     readonly clockErrorMs: number
   }
 }
@@ -155,7 +155,7 @@ const bidFields = record('bid_placed', {
 
 const bidPlacedCode = 64
 
-/** Written and sent at the rate of bids, so it is spelled out. */
+/** This event is on the hot path, so it is encoded by hand. */
 const bidPlaced: Variant<BidPlaced> = {
   type: 'bid_placed',
   code: bidPlacedCode,
@@ -204,7 +204,7 @@ const bidPlaced: Variant<BidPlaced> = {
   }),
 }
 
-/** With the schedule where the auction has one: the price falls by it from here on. */
+/** In a Dutch auction, an event carries the price schedule that applies from then on. */
 const clocked = { schedule: added(schedule) }
 const auctionOpened = auctionEvent('auction_opened', 65, { closesAt: count, ...clocked })
 const auctionExtended = auctionEvent('auction_extended', 66, {
@@ -214,7 +214,7 @@ const auctionExtended = auctionEvent('auction_extended', 66, {
 })
 const auctionPaused = auctionEvent('auction_paused', 67, clocked)
 const auctionResumed = auctionEvent('auction_resumed', 68, { closesAt: count, ...clocked })
-/** What one of several winners gets, and pays for it. */
+/** One winner's quantity and total price in a multi-unit auction. */
 export const allocation = record('allocation', { bidder: alias, quantity: count, total: count })
 export type PublicAllocation = ValueOf<typeof allocation>
 
@@ -228,14 +228,14 @@ const auctionSold = auctionEvent('auction_sold', 69, {
 const bidsOpened = auctionEvent('bids_opened', 79, {
   bidCount: count,
   reserve: reserveStatus,
-  /** Where bids were commitments: how many were not revealed, and the sum of their deposits. */
+  /** With commit-reveal bidding: the number of unrevealed bids, and the sum of their deposits. */
   unrevealed: added(count),
   forfeited: added(count),
 })
 const auctionPassed = auctionEvent('auction_passed', 70, {})
 const auctionCancelled = auctionEvent('auction_cancelled', 71, {})
 
-/** An event in the account of one subject, for any of its sockets. `seq` is that of the auction's last public event. */
+/** A private event in one subject's account stream. `seq` is that of the auction's last public event. */
 type AccountEvent<Type extends string, S extends Shape> = {
   readonly type: Type
   readonly bidderId: SubjectId
@@ -255,7 +255,7 @@ export const atPrice = {
   price: count,
   /** Present while the auction is open. */
   askingBid: optional(count),
-  /** Of one that won some of many units: how many, and what it pays for all. */
+  /** For a winner of a multi-unit auction: the number of units won, and their total price. */
   quantity: added(count),
   total: added(count),
 }
@@ -264,7 +264,7 @@ const outbid = accountEvent('outbid', 72, atPrice)
 const won = accountEvent('won', 73, atPrice)
 const lost = accountEvent('lost', 74, atPrice)
 
-/** Who sold to whom, and for how much. */
+/** The seller, the winner and the price of a sold auction. */
 export const saleFacts = {
   auctionId: id<AuctionId>(),
   ...base,
@@ -276,17 +276,18 @@ export const saleFacts = {
 }
 
 /**
- * What the buyer of a lot pays beside the hammer price; absent if nothing. It outlives the sale and its terms. The parts are
- * absent if the total is too large for an amount.
+ * The buyer's charges on a lot, on top of the hammer price; absent if there are none. They are copied into
+ * the event because the sale and its terms may be removed later. The parts are absent if the total exceeds
+ * the largest amount.
  */
 export const charged = added(
   record('charged', { premium: optional(count), tax: optional(count), fee: optional(count) }),
 )
 
-/** For what follows a sale. Of the sale's stream; `seq` is that of `auction_sold`. */
+/** Published to the `sales` stream for after-sale services. `seq` is that of `auction_sold`. */
 const saleMade = variant('sale_made', 75, {
   ...saleFacts,
-  /** Of many units: how many it gets. */
+  /** The number of units won in a multi-unit auction. */
   quantity: added(count),
   charged,
 })

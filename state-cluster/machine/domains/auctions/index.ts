@@ -1,7 +1,6 @@
 /**
- * The domain of auctions, each of one thing under one clock.
+ * Registers the auction domain: its commands, events, streams, rejections and state.
  *
- * Invariant: what an auction ended as never changes.
  * Source: docs/reference/spec.md AUCTION1 to AUCTION7, BID1 to BID13, CLOSE1 to CLOSE8.
  */
 import type { ApplyContext, CommandDefinition, Domain } from '../../domain.ts'
@@ -44,11 +43,11 @@ declare module '../../domain.ts' {
   }
   interface StreamKinds {
     readonly auction: true
-    /** What was sold, for all that follows a sale. */
+    /** Completed sales, for after-sale services. */
     readonly sales: true
-    /** What an auction left in memory, for the house itself. */
+    /** The rows of archived auctions. Internal. */
     readonly archive: true
-    /** Which auctions are archived, by pages of their order of creation. */
+    /** The list of archived auctions, in pages by order of creation. */
     readonly catalogue: true
   }
   interface RejectionTypes {
@@ -87,7 +86,7 @@ const create: CommandDefinition<commands.CreateAuction> = {
   run: createAuction,
   request: createAuctionRequest,
   feature: ({ terms }) => commands.featureOfTerms(terms),
-  // A newer version may have the format.
+  // An unknown format may come from a newer release.
   isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
 }
 
@@ -139,22 +138,22 @@ export const auctions: Domain = {
     catalogue: catalogueEvents,
   },
   rejections: {
-    // Time passes, and others act.
+    // A retry may succeed, because time passes and other clients act.
     bid_too_low: { code: 64, mayTurn: true },
     auction_not_open: { code: 65, mayTurn: true },
     auction_closed: { code: 66, mayTurn: true },
     already_leading: { code: 67, mayTurn: true },
     not_paused: { code: 68, mayTurn: true },
-    // A bid is retracted: the offer is back, and the price is below an asking bid that was too low.
+    // Retracting a bid can bring back the buy-now offer, or make a rejected asking bid valid.
     buy_now_gone: { code: 71, mayTurn: 'lasting_refusals' },
     amount_invalid: { code: 72, mayTurn: 'lasting_refusals' },
-    // Judged by the request itself, or by what never changes.
+    // These rejections depend only on the request or on facts that never change.
     auction_not_found: { code: 69, mayTurn: false },
     own_auction: { code: 70, mayTurn: false },
     not_a_bidder: { code: 73, mayTurn: false },
     not_the_seller: { code: 74, mayTurn: false },
     auction_exists: { code: 75, mayTurn: false },
-    // As bid_too_low, where prices fall.
+    // The counterpart of bid_too_low for falling prices.
     bid_too_high: { code: 76, mayTurn: true },
     bid_binding: { code: 77, mayTurn: false },
     no_bid: { code: 78, mayTurn: true },
@@ -194,7 +193,7 @@ export const auctions: Domain = {
   violations: violationsOfAuctions,
 }
 
-/** An open auction keeps the time that it had left. One that ended later than now would never be archived. */
+/** Open auctions keep their remaining time. End times in the future are reset so that archiving works. */
 function shiftClock(context: ApplyContext, fromMs: number): void {
   const { atMs, state } = context
   for (const auction of state.auctions.all()) {
@@ -203,7 +202,7 @@ function shiftClock(context: ApplyContext, fromMs: number): void {
   }
 }
 
-/** What was open or scheduled goes on under the new epoch. An ended auction stays as it is: views show the epoch. */
+/** Moves unfinished auctions to the new epoch. Ended auctions stay unchanged; views raise their epoch. */
 function beginTimeline({ state }: ApplyContext, firstEpoch: number): void {
   for (const auction of state.auctions.all()) {
     if (auction.hasEnded) continue

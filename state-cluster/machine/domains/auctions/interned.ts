@@ -1,10 +1,10 @@
 /**
- * Keeps equal strings and tables of a million auctions in memory only once.
+ * Interns strings, tag lists, increment tables and soft-close terms, so that a million auctions share equal
+ * values.
  *
- * The tables are those of increments and of soft-close terms, and lists of tags. Each collection is bounded: a full one
- * is emptied, and its values stay shared by the auctions that have them. Leaves rows to the classes of the values.
+ * Each cache has a size limit and is cleared when full; existing auctions keep sharing their values. Nothing
+ * here is stored or affects a decision.
  *
- * Invariant: the returned value equals the given one; nothing here is a row or affects a decision.
  * Source: docs/internals/design.md "What must never happen", bounded.
  */
 import { flattenTable, type IncrementBand, type IncrementTable } from '../../../../protocol/money.ts'
@@ -41,7 +41,7 @@ function areEqual(one: IncrementTable, other: IncrementTable): boolean {
 
 const flatTables = new WeakMap<IncrementTable, readonly number[]>()
 
-/** `flattenTable`, made only once for a table that many auctions share. */
+/** A memoised `flattenTable`, for tables that many auctions share. */
 export function flatOf(table: IncrementTable): readonly number[] {
   let flat = flatTables.get(table)
   if (flat === undefined) {
@@ -55,7 +55,7 @@ export class Interned {
   private readonly texts = new Table<string>(16_384)
   private readonly tagLists = new Table<readonly string[]>(4_096)
   private readonly increments = new Table<IncrementTable>(256)
-  /** Most auctions have the house's table, so it is compared first. */
+  /** Most auctions use the same table, so the last one is compared first. */
   private lastTable: IncrementTable | undefined = undefined
   private readonly softCloses = new Table<SoftClose>(256)
 

@@ -1,16 +1,14 @@
 /**
- * Whether a bidder has a bid, and what a lot was before its last one.
+ * Records a lot's state before each bid, so that sales/auctioneer.ts can retract the bid. The record must
+ * cover everything that a bid changes.
  *
- * Leaves putting it back to domains/sales/auctioneer.ts.
- *
- * Invariant: what it gives for a lot is all that a bid changes.
  * Source: docs/reference/spec.md CLERK4, SEALED3.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { Auction, Bidder } from './auction.ts'
 import type { LotState } from './lot-state.ts'
 
-/** The state of a lot in which this subject is about to bid; `opened`: how many lots of its sale have opened. */
+/** Captures what this subject's next bid will overwrite. `opened` counts the sale's lots opened so far. */
 export function beforeBid(
   auction: Auction,
   lot: LotState,
@@ -33,7 +31,7 @@ export function beforeBid(
   }
 }
 
-/** Whether a bidder has a bid: none of a lot that was taken back, and no sealed one that was withdrawn. */
+/** Whether a bidder has a standing bid, that is, one that was neither retracted nor withdrawn. */
 export function hasBid({ auction, maxSeq, order }: Bidder): boolean {
   return auction.format.isSealed ? order > 0 : maxSeq > 0
 }

@@ -1,11 +1,11 @@
 /**
- * The steps of an auction's life, each with its events and outbox entries.
+ * The state transitions of an auction, each with its events and outbox entries.
  *
- * A command, a deadline or an outage causes a step. Leaves the decision when to take one to the commands
- * and outage.ts, and the result of a close to the format.
+ * Commands, deadlines and outages (outage.ts) trigger the transitions. The format decides the result of a
+ * close.
  *
- * Invariant: an auction ends once, unless it is a lot that is reopened; its result never changes, and it is never sold at worse
- * than its reserve.
+ * Invariant: an auction ends once and its result is final, unless it is a lot that is reopened. It is never
+ * sold at a price worse than its reserve.
  * Source: docs/reference/spec.md OPEN1, SOFT1, SOFT2, PAUSE1–PAUSE3, CLOSE1–CLOSE6, RESERVE2.
  */
 
@@ -30,7 +30,7 @@ import { isBeyond } from './visibility.ts'
  *     └──────────┴─┼────────┘ │──► cancelled
  *                  └──────────┘──► sold | passed
  *
- * Where bids are commitments, the first close begins the time to reveal them, and the second one ends the auction.
+ * With commit-reveal bidding, the first close starts the reveal phase and the second ends the auction.
  */
 
 /** Whether the deadline of an open auction has passed. From then on it accepts no bid. */
@@ -48,8 +48,8 @@ export function open(context: ApplyContext, auction: Auction): void {
 }
 
 /**
- * Moves the deadline. A paused auction's deadline moves as well and runs again when it resumes. `clocked`: the schedule where
- * the clock of the price moved too.
+ * Extends the deadline of an open or paused auction. `clocked` carries the new schedule if the price clock
+ * moved too.
  */
 export function extend(
   context: ApplyContext,
@@ -133,7 +133,7 @@ export function sell(
   notify(context, 'END_OF_AUCTION', auction, undefined, price)
 }
 
-/** The same for several winners, each of whom learns what it gets and pays. */
+/** Completes a multi-unit sale, and tells each winner its quantity and total. */
 function sellUnits(
   context: ApplyContext,
   auction: Auction,
@@ -162,7 +162,7 @@ function sellUnits(
   notify(context, 'END_OF_AUCTION', auction, undefined, hammerPrice)
 }
 
-/** All bidders, but for those whose bids were withdrawn or taken back. */
+/** The bidders whose bids have not been withdrawn or retracted. */
 export function standingBidders({ bidders, format, lot }: Auction): readonly Bidder[] {
   return format.isSealed || lot !== undefined ? bidders.filter(hasBid) : bidders
 }
@@ -184,8 +184,9 @@ export function cancel(context: ApplyContext, auction: Auction): void {
 }
 
 /**
- * After an accepted bid: one near the close extends, so that others have time to bid (SOFT1, SOFT2). `isNews`: the bid
- * changed the price or the high bidder. Without that there is nothing that others could answer (SOFT3).
+ * Extends the auction after an accepted bid near the close, so that others have time to bid (SOFT1, SOFT2).
+ * `isNews` means that the bid changed the price or the high bidder. Other bids give rivals nothing to respond
+ * to, so they extend the auction only with `anyBid` (SOFT3).
  */
 export function softClose(context: ApplyContext, auction: Auction, isNews: boolean): void {
   const terms = auction.terms.softClose
@@ -201,8 +202,9 @@ export function softClose(context: ApplyContext, auction: Auction, isNews: boole
 }
 
 /**
- * House time was `fromMs`. An open auction keeps the time that it had left; one whose deadline had come gets the house's
- * minimum from now, or keeps a deadline that is still to come, so that no auction ends by a shift.
+ * Adjusts the deadline after cluster time has jumped from `fromMs`. An open auction keeps its remaining time.
+ * One that was already due gets at least `outageExtensionMinMs` from now, so a clock shift never ends an
+ * auction.
  */
 export function shiftClose(context: ApplyContext, auction: Auction, fromMs: number): void {
   const { limits, house } = context.state

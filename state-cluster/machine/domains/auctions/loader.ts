@@ -1,9 +1,8 @@
 /**
- * Builds the auctions of a state from their saved rows.
+ * Rebuilds the auctions from their saved rows, which arrive in any order.
  *
- * Rows come in any order; leaves each one to rows.ts.
+ * An auction is added to the state once its terms, its owner and all its bidders are loaded.
  *
- * Invariant: an auction is added when its terms, its owner and all its bidders are there.
  * Source: docs/reference/spec.md HASH1, HASH4, SNAP4.
  */
 
@@ -16,7 +15,7 @@ import { type Auction, auctionKind, type Bidder, isFinal, Terms, termsKind } fro
 import { madeKind } from './made.ts'
 import { auctionOf, auctionRow, bidderAt, bidderOf, termsOf } from './rows.ts'
 
-/** A damaged key makes no list longer than this. */
+/** Stops a corrupt key from allocating a huge list of bidders. */
 const aliasMax = 1_000_000
 
 /** For auctions with bids only: aliases of high bidder and winner, and the bidders in order of alias. */
@@ -28,10 +27,10 @@ interface Bids {
 
 export class AuctionLoader implements RowLoader {
   private readonly state: DomainState
-  /** By id: the terms, then the auction, until its bidders are there too. */
+  /** Partly loaded auctions by id: first only the terms, then the auction without its bidders. */
   private readonly read = new Map<string, Auction | Terms>()
   private readonly bids = new Map<Auction, Bids>()
-  /** Owners without a row; known once every row of a server was read. */
+  /** Placeholders for owners that have no row. They are created only after all server rows were read. */
   private readonly departed = new Map<ServerId, Server>()
 
   constructor(state: DomainState) {
@@ -95,7 +94,9 @@ export class AuctionLoader implements RowLoader {
     return true
   }
 
-  /** Only where bids are sealed, or can be taken back, are there bidders and nobody who leads. */
+  /**
+   * An auction can have bidders but no leader only if it is sealed or is a lot, whose bids can be retracted.
+   */
   private withoutLeader(auction: Auction): Bids {
     if (!auction.format.isSealed && auction.lot === undefined)
       corrupt('rows: a bidder of an auction without a high bidder')

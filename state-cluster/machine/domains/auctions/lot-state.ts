@@ -1,22 +1,21 @@
 /**
- * What an auction has as a lot of a sale.
- * The asking bid of the auctioneer, and the last bid, which can be taken back.
+ * The extra state of an auction that is a lot of a sale: the auctioneer's asking bid, and an undo record for
+ * the last bid.
  *
- * Leaves the commands of the auctioneer to domains/sales.
+ * `last` holds the values that `recordBid` overwrote. sales/auctioneer.ts restores them to retract the bid.
  *
- * Invariant: `last` is what recordBid found, so putting it back gives the auction as it was before that bid.
  * Source: docs/reference/spec.md CLERK2, CLERK4.
  */
 import { added, count, flag, optional, record, type ValueOf } from '../../../../lib/wire/codec.ts'
 
 const lastBid = record('last bid', {
-  /** Of who made it. */
+  /** The alias of the bidder who placed the bid. */
   alias: count,
-  /** What this bidder had before; `maxSeq` 0: no bid that stood. */
+  /** The bidder's previous maximum and its `seq`. A `maxSeq` of 0 means that it had no standing bid. */
   maxBid: count,
   maxSeq: count,
   price: optional(count),
-  /** Alias of who led before. */
+  /** The alias of the previous leader. */
   highBidder: optional(count),
   /** How many lots of the sale had opened by then. */
   opened: added(count),
@@ -27,15 +26,15 @@ const lastBid = record('last bid', {
 export const lotState = record('lot', {
   /** Set by the auctioneer, until the next bid. */
   askingBid: optional(count),
-  /** How often a bid, or the end of the lot, was taken back: then a request of before may have counted. */
+  /** Counts undone bids and reopenings. Above 0, the rows no longer show every accepted request. */
   retractions: count,
   last: optional(lastBid),
-  /** Before it opens: how often a maximum was left on it. */
+  /** Counts the absentee bids left before the lot opens. */
   left: added(count),
   /** The leading bid is a floor bid, so the leader has no hidden maximum. Needs the feature `first_run_fixes`. */
   floorLeads: added(flag),
 })
-/** Replaced, never changed. */
+/** Immutable: every change replaces the whole object. */
 export type LotState = ValueOf<typeof lotState>
 
 export const newLot: LotState = { retractions: 0 }

@@ -1,8 +1,9 @@
 /**
- * How many auctions the group has made, and how many have ended.
+ * Counters of the auctions that the group has created and ended.
  *
- * Invariant: the first only rises, so an auction that has left memory gives its place to no other. The second falls where a
- * lot is opened again.
+ * `auctions` only rises, so the ordinal of an archived auction is never reused. `ended` falls when a lot is
+ * reopened.
+ *
  * Source: docs/reference/spec.md AUCTION5, ARCHIVE4.
  */
 import { count, type Plain, record } from '../../../../lib/wire/codec.ts'

@@ -1,10 +1,10 @@
 /**
- * Finds the auction of a managing command and checks who sent it.
+ * Finds and authorises the target of a management command, such as close, cancel, pause or extend.
  *
- * Each command checks the auction's status itself, in the function that it passes. Whether the subject is an operator
- * was decided by the server, from its token.
+ * Only the auction's seller, an auctioneer of its sale or an operator gets past `manage`. The server decides
+ * from the token whether the sender is an operator. Each command checks the auction's status in its own
+ * callback.
  *
- * Invariant: only the auction's seller, an auctioneer of its sale or an operator gets past `manage`.
  * Source: docs/reference/spec.md CLOSE4, CLOSE8.
  */
 import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
@@ -16,12 +16,12 @@ import type { Expected } from './commands.ts'
 import type { AuctionChanged } from './replies.ts'
 import { isLedBy } from './sales/sales.ts'
 
-/** What such a command has. */
+/** The fields that all management commands share. */
 export interface Managed {
   readonly type: string
   readonly subject: SubjectId
   readonly requestId: RequestId
-  /** Its sender is one. */
+  /** Whether the sender is an operator. */
   readonly operator: boolean
   readonly auctionId: AuctionId
   readonly expected?: Expected
@@ -29,8 +29,8 @@ export interface Managed {
 }
 
 /**
- * Calls `run` with the auction, or refuses: `auction_not_found`, `not_the_seller`, then `state_changed`. What was done is
- * an act of who sent it.
+ * Calls `run` with the auction, or rejects with `auction_not_found`, `not_the_seller` or `state_changed`, in
+ * that order. Publishes an audit event if `run` succeeds.
  */
 export function manage(
   context: ApplyContext,
@@ -59,7 +59,7 @@ export function manage(
   return { ok: true, type: 'auction', auctionId: auction.id, seq: auction.seq }
 }
 
-/** The seller itself, or of a lot an auctioneer of its sale. */
+/** Whether the subject is the seller or, for a lot, an auctioneer of its sale. */
 function isOfSeller({ sales }: DomainState, auction: Auction, subject: SubjectId): boolean {
   const sale = sales.ofLot(auction)
   return auction.terms.sellerId === subject || (sale !== undefined && isLedBy(sale, subject))

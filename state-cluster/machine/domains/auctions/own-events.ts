@@ -1,12 +1,9 @@
 /**
- * What a bidder that was away missed in an auction.
+ * Catches up a reconnecting bidder on one auction: its current standing and the private events it missed.
  *
- * That is its standing, and its private events.
+ * The events come from the bidder's account stream. The list is either complete or empty, except that rank
+ * events and events removed by retention are omitted.
  *
- * Leaves the events themselves to the bidder's account, the stream that keeps them.
- *
- * Invariant: the events are all that were published to the bidder of this auction from the given one on, but for ranks and
- * those that are removed by age, or none.
  * Source: docs/reference/spec.md AUCTION7.
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
@@ -24,7 +21,7 @@ interface OwnQuery {
   readonly limit: number
 }
 
-/** Events of an account that are read at once: a block of its history. */
+/** The number of account events read at a time, which is one block of the history. */
 const pageEvents = 64
 
 /**
@@ -42,14 +39,15 @@ export function ownSince(
   if (bidder === undefined) return { seq, you: { status: 'none' }, events: [] }
   const events = accountBeside(source, { auctionId, bidderId, fromSeq, limit })
     .filter((event): event is PrivateEvent => isPrivate(event) && event.auctionId === auctionId)
-    // The standing has the rank that it is by now, and offers are in the ranking.
+    // The standing already has the current rank, and the ranking has the offers.
     .filter(({ type }) => type !== 'ranked' && type !== 'offer_made')
   return { seq, you: standingAt(auction, bidder, source.state.group.lastAtMs), events }
 }
 
 /**
- * The events of an account that follow public events of the auction in their entries, and some others. Private events are
- * among those, so the rest of the account is skipped: a dealer has thousands of events between two bids on a quiet lot.
+ * Reads the account events that were published in the same log entries as the auction's public events, plus
+ * some neighbours. The private events are among them, so the rest of the account is skipped: a dealer can
+ * have thousands of events between two bids on a quiet lot.
  */
 function accountBeside(source: ReadSource, { auctionId, bidderId, fromSeq, limit }: OwnQuery): StreamEvent[] {
   const account = { kind: streamCodes.account, key: bidderId }
@@ -65,7 +63,7 @@ function accountBeside(source: ReadSource, { auctionId, bidderId, fromSeq, limit
     const last = page[pageEvents - 1]
     if (last === undefined) return found
     after = last.position
-    // An entry has one stamp.
+    // All events of a log entry share a timestamp, so the same entry may continue on the next page.
     if (last.event.atMs === source.events(auctionId, seq, seq + 1)[0]?.atMs) continue
     if (seq === lastSeq) return found
     seq += 1

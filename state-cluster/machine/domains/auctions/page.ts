@@ -1,13 +1,12 @@
 /**
- * Lists auctions of the applied state in pages, archived ones among the others.
+ * Lists auctions in pages, merging those in memory with archived ones.
  *
  *   ordinals   1 … 256 │ 257 … 512 │ …      sets by status and tag have those in memory,
  *              page 0   │ page 1        the catalogue has those that were archived, with status and tags
  *
- * Leaves the view of each auction to views.ts.
+ * Auctions are listed in order of creation. A page costs O(limit × tags) for auctions in memory, plus a
+ * limited number of reads for archived ones. A page that reaches the read limit ends early and has a cursor.
  *
- * Invariant: the order is that of creation, whether an auction is archived or not. A page costs O(limit × tags) for those
- * in memory, and a bounded number of reads for the others: where it ends early for that, it has a cursor.
  * Source: docs/reference/spec.md AUCTION5, ARCHIVE4, LIST2.
  */
 import type { AuctionId } from '../../../../protocol/ids.ts'
@@ -23,9 +22,9 @@ import { standingAt } from './visibility.ts'
 
 const statuses: readonly AuctionStatus[] = ['scheduled', 'open', 'paused', 'sold', 'passed', 'cancelled']
 
-/** One page of auctions looks at so many pages of the catalogue … */
+/** The most catalogue pages that one request reads. */
 const cataloguePagesMax = 32
-/** … and ends with the one that brings it so many archived auctions: 20 ms of reading together. */
+/** A request reads no further catalogue page after this many matches. Both limits allow about 20 ms. */
 const archivedMax = 128
 
 /**
@@ -56,8 +55,8 @@ export function auctionPage(state: DomainState, query: AuctionQuery): AuctionPag
 }
 
 /**
- * Auctions that are not over and in which the subject has a bid. A page is shorter where a bid was taken back, and only one without
- * `next` is the last.
+ * Lists the unfinished auctions in which the subject has a bid. Withdrawn and retracted bids can make a page
+ * short, so only a page without `next` is the last.
  */
 export function ownPage(state: DomainState, { after: cursor = '0', bidderId, limit }: OwnQuery): OwnPage {
   const { auctions } = state
@@ -73,7 +72,7 @@ export function ownPage(state: DomainState, { after: cursor = '0', bidderId, lim
   return { auctions: found, ...(ordinals.length > limit && { next: String(ordinals[limit - 1]) }) }
 }
 
-/** Ordinals of auctions in memory that the query wants. */
+/** The index sets of the in-memory auctions that match the query. */
 function setsOf({ auctions, tags }: DomainState, { status, tag }: AuctionQuery): OrderedSet<number>[] {
   const byStatus = tag === undefined ? auctions.byStatus : tags.get(tag)?.auctions
   const wanted = status === undefined ? statuses : [status]
@@ -84,11 +83,11 @@ type Catalogued = Extract<StreamEvent, { readonly type: 'auction_catalogued' }>
 
 interface Archived {
   readonly archived: readonly Catalogued[]
-  /** None is missing up to this ordinal. */
+  /** The list is complete up to this ordinal. */
   readonly upTo: number
 }
 
-/** Archived auctions that the query wants, whose ordinals are after `after`, as far as `before` at least. */
+/** Finds matching archived auctions with ordinals from `after` to at least `before`, within the limits. */
 function archivedAfter(
   { past, retention }: DomainState,
   { status, tag }: AuctionQuery,
@@ -105,7 +104,7 @@ function archivedAfter(
     (tag === undefined || event.tags.includes(tag))
   let pagesLeft = cataloguePagesMax
   for (let page = pageOf(range.after + 1); ; page++) {
-    // Pages of which all was removed are not there, however many there were.
+    // Fully removed pages no longer exist, so seeking to the next key skips them at no cost.
     const key = past.keyFrom('catalogue', keyOfPage(page))
     if (key === undefined) return all
     page = Number(key)

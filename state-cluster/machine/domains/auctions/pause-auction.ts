@@ -3,7 +3,7 @@
  *
  * Input: auction, and the seller or an operator. Replies: auction · auction_not_found · not_the_seller · state_changed ·
  * auction_closed (ended, or past its deadline) · auction_not_open (scheduled or paused), checked in this order.
- * Events: auction_paused. Leaves the return of the remaining time to resume-auction.ts.
+ * Events: auction_paused.
  *
  * Invariant: an auction whose deadline has passed cannot be paused, so a pause never postpones a due close.
  * Source: docs/reference/spec.md PAUSE1, PAUSE3, CLOSE4, CLOSE7.

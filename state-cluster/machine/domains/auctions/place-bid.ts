@@ -6,8 +6,8 @@
  * checked in this order.
  * Events: bid_placed; private outbid to the bidder who lost the lead, or whose bid did not take it; then
  * auction_extended by soft close, or the events of a close if the bid ends the auction.
- * Outbox entries: NEW_BID, OUTBID, and those of a close. A sealed bid has none of all these (sealed-bids.ts), but for
- * ranks (ranks/keep-ranked.ts).
+ * Outbox entries: NEW_BID, OUTBID, and those of a close. A sealed bid produces no events or outbox entries
+ * (sealed-bids.ts), except in a rank-only auction (ranks/keep-ranked.ts).
  *
  * Invariant: a bid at or after the deadline is never accepted, and one accepted bid makes one bid_placed.
  * Source: docs/reference/spec.md BID1–BID13; docs/internals/design.md "What must never happen".
@@ -50,7 +50,7 @@ export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOr
   const { format } = auction
   const bidder = format.isSealed && known?.order === 0 ? undefined : known
   const atMs = clockTimeOf(auction, context.atMs)
-  // One of one thing is what every bid is for.
+  // A quantity of 1 is valid in every format.
   if (quantity !== undefined && quantity !== 1 && format.hasUnits !== true) return refuse('quantity_invalid')
   const isAbsentee = origin === 'absentee'
   const isFloor = origin === 'floor'
@@ -69,7 +69,7 @@ export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOr
 
   const { highBidder: before, price: priceBefore } = auction
   const { leads, price, maxBid } = decision
-  // Spelled out, like the event below: a spread costs more than all that comes before it.
+  // The fields are listed by name because a spread would cost more than all the code above.
   const placed = recordBid(context, auction, command, { amount, kind, leads, price, maxBid, isAbsentee })
   if (isFloor && leads && auction.lot !== undefined) auction.lot = { ...auction.lot, floorLeads: true }
   notify(context, 'NEW_BID', auction, placed.bidder.id, placed.price)
@@ -98,7 +98,7 @@ function refuseOverHiddenAmount(
   return mayHaveMaximum ? refuseBid('already_leading', auction, atMs) : undefined
 }
 
-/** Whether a bound leaves no room for another bidder, or for a bid of this one at another price. */
+/** Whether a limit forbids another bidder, or another offer from this bidder at a new price. */
 function isFull(
   { state }: ApplyContext,
   auction: Auction,
@@ -126,7 +126,7 @@ export function refuseUnlessBiddable(
   return refuseByTime(auction.hasEnded ? 'auction_closed' : 'auction_not_open', auction)
 }
 
-/** What the bidder of an accepted bid may know about it. */
+/** The details of an accepted bid that its bidder may see. */
 interface PlacedBid {
   readonly bidder: Bidder
   readonly seq: number
@@ -210,7 +210,7 @@ function arrivalOf({ atMs, serverId, wallMs }: Arrival, stampMs: number): NonNul
   return { serverId, waitMs: bounded(stampMs - atMs), clockErrorMs: bounded(wallMs - atMs) }
 }
 
-/** The history stores differences of these, which must stay exact. */
+/** The history stores these values as deltas, which must stay safe integers. */
 const bounded = (ms: number): number => Math.max(-(2 ** 48), Math.min(ms, 2 ** 48))
 
 /** Asserts what holds for every format: no late bid, and a price that only moves forward. */

@@ -1,10 +1,12 @@
 /**
- * Starts, stops and moves the clock by which a price falls.
+ * Starts, stops and adjusts the clock that lowers the price of a Dutch auction.
  *
- * Its owner's pulses keep it running. While the auction is paused, or the owner is silent for longer than an outage takes to
- * begin, the price stands. Leaves the price at a moment to protocol/price-schedule.ts, which clients use as well.
+ * The owner's heartbeats keep the clock running. The price is frozen while the auction is paused, or when the
+ * owner has been silent for longer than its heartbeat timeout.
  *
- * Invariant: a new schedule is always in the event that brings it, so that clients compute the machine's price.
+ * Every new schedule is published in an event, so clients compute the same price as the state machine, with
+ * protocol/price-schedule.ts.
+ *
  * Source: docs/reference/spec.md DUTCH2–DUTCH5.
  */
 import {
@@ -16,12 +18,12 @@ import {
 import type { ApplyContext } from '../../domain.ts'
 import type { Auction } from './auction.ts'
 
-/** What an event has of a clock that it starts, stops or moves. */
+/** The field that an event carries when it starts, stops or adjusts the clock. */
 interface Clocked {
   readonly schedule?: PriceSchedule
 }
 
-/** Where the clock of an auction stands at `atMs` (epoch ms). */
+/** The time on the auction's price clock at `atMs` (epoch ms). It is earlier if the clock is stopped. */
 export function clockTimeOf(auction: Auction, atMs: number): number {
   const { clock } = auction
   if (clock === undefined) return atMs
@@ -50,20 +52,20 @@ export function startClock(context: ApplyContext, auction: Auction): Clocked {
   return schedule === undefined ? {} : setSchedule(context, auction, schedule)
 }
 
-/** The clock stood still from `fromMs` on and goes on now. The price stands for `leastMs` more at least. */
+/** Restarts a clock that has been stopped since `fromMs`. The current price holds for at least `leastMs`. */
 export function continueClock(context: ApplyContext, auction: Auction, fromMs: number, leastMs = 0): Clocked {
   const { clock } = auction
   if (clock === undefined) return {}
   return setSchedule(context, auction, continued(clock.schedule, { fromMs, toMs: context.atMs, leastMs }))
 }
 
-/** The auction ends: its price stays as it is. */
+/** Freezes the price when the auction ends. */
 export function stopClock({ atMs }: ApplyContext, auction: Auction): void {
   const { clock, pausedAtMs } = auction
   if (clock !== undefined) auction.clock = { schedule: clock.schedule, nextMs: pausedAtMs ?? atMs }
 }
 
-/** The price has fallen: the auction falls due again at the next price, or at its close. */
+/** After a price step, sets the auction's timer to the next step, or to its close. */
 export function moveClockOn(context: ApplyContext, auction: Auction): void {
   const { clock } = auction
   if (clock !== undefined) setSchedule(context, auction, clock.schedule)

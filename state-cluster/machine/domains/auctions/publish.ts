@@ -1,8 +1,6 @@
 /**
  * Publishes the events and queues the outbox entries of an auction.
  *
- * Leaves the order of events to the commands.
- *
  * Invariant: an event is public and takes the auction's next `seq`, or private and repeats the last one. A public event
  * has secret facts in its `secret` field only.
  * Source: docs/reference/spec.md ENTRY3, AUCTION3, AUCTION4, OUTBOX2.
@@ -45,7 +43,7 @@ export function publishPrivate(
   else context.publish({ type, auctionId, seq, epoch, atMs, bidderId, price, askingBid })
 }
 
-/** What follows a sale learns of it from this event. */
+/** Publishes `sale_made`, which tells after-sale services of the sale. */
 export function publishSale(
   context: ApplyContext,
   auction: Auction,
@@ -78,7 +76,7 @@ export function chargedOn({ state }: ApplyContext, auction: Auction, price: Amou
   return total === price ? {} : { charged: { premium, tax, fee } }
 }
 
-/** An outbox entry about an auction, for its owner to publish. */
+/** Queues a notification about an auction in the outbox of its owning server. */
 export function notify(
   context: ApplyContext,
   kind: OutboxKind,

@@ -1,7 +1,8 @@
 /**
- * The reads of auctions: views, standings, histories.
+ * The auction reads: views, standings and histories.
  *
- * Invariant: nothing secret is in an answer, but for a bidder's own standing and events.
+ * A response contains no secrets except the requesting bidder's own standing and events.
+ *
  * Source: docs/reference/spec.md AUCTION5, AUCTION7, LIST1, LIST2, LINK1.
  */
 
@@ -40,9 +41,9 @@ import {
 } from './view.ts'
 import { auctionView, biddersPage, epochOf, standingOf } from './views.ts'
 
-/** Events of one answer. */
+/** The most events in one response. */
 const eventsMax = 10_000
-/** A cursor that names more groups than there are begins after the last one, where nothing is. */
+/** A group index past the last group, so that an invalid cursor gives an empty page. */
 const afterAllGroups = Number.MAX_SAFE_INTEGER
 
 const ofAuction = ({ auctionId }: { readonly auctionId: AuctionId }) => ({ auctionId })
@@ -110,7 +111,7 @@ function pageOfGroups<Query extends PageQuery, Entry>(
   return { auctions: found }
 }
 
-/** The same query for fewer, where an answer would be too large. */
+/** Reduces the page size, for a retry after a response was too large. */
 const shrink = <Query extends PageQuery>(query: Query): Query => ({
   ...query,
   limit: Math.max(1, query.limit >> 2),
@@ -150,7 +151,7 @@ const ownBids: Read<OwnQuery, OwnPage> = {
   shrink,
 }
 
-/** `group.after` */
+/** Parses a cursor of the form `group.after`. */
 function splitCursor(cursor: string | undefined): [number, string | undefined] {
   if (cursor === undefined) return [0, undefined]
   const [, group, after] = /^(\d{1,5})\.(\d{1,16})$/.exec(cursor) ?? []
@@ -182,13 +183,13 @@ const events = readOfGroup({
   },
 })
 
-/** How far a reader of one auction has read. */
+/** A reader's position in one auction's history. */
 const position = record('position', { epoch: count, seq: count })
 
 /**
- * Events after `since`, or `undefined` where it cannot be honoured (unknown auction, another epoch's history,
- * a position beyond the end, or more than `limit` events missed): the reader then takes a snapshot. With `first` and
- * `last`, those between so many at each end are left out.
+ * Returns the events after `since`. Returns `undefined` if the reader must take a snapshot instead: the
+ * auction is unknown, the position is from another epoch's history or beyond the end, or more than `limit`
+ * events were missed. With `first` and `last`, only that many events from each end are returned.
  */
 const eventsSince = readOfGroup({
   code: 68,
@@ -207,7 +208,7 @@ const eventsSince = readOfGroup({
     if (since.seq > 0) {
       // A new owner's epoch has no event of its own: a reader may know it before the next event carries it.
       const { state } = source
-      // Where the house was restored or recovered, another history can have other events up to here.
+      // After a restore or recovery, the reader may have seen different events under the same numbers.
       if (timelineOf(since.epoch) !== timelineOf(state.house.timelineEpoch)) return undefined
       const [last, next] = source.events(auctionId, since.seq, Math.min(seq, since.seq + 1) + 1)
       const auction = state.auctions.get(auctionId)

@@ -1,7 +1,6 @@
 /**
- * The accepted replies of auctions, with stable codes.
+ * The replies to accepted auction commands, with stable codes. No reply reveals another bidder's maximum.
  *
- * Invariant: a reply tells its bidder nothing of others' maxima.
  * Source: docs/reference/spec.md REQUEST1, AUCTION4.
  */
 
@@ -43,7 +42,7 @@ const bidFields = record('bid', {
 
 const bidCode = 64
 
-/** Written and sent at the rate of bids, so it is spelled out. */
+/** This reply is on the hot path, so it is encoded by hand. */
 export const bidAccepted: Variant<BidAccepted> = {
   type: 'bid',
   code: bidCode,

@@ -1,9 +1,9 @@
 /**
- * What the rows of bidders and auctions know of the last accepted request.
+ * Deduplication rules for auction commands.
  *
- * Leaves the order of the steps to apply.ts.
+ * The rows of bidders and auctions remember their last accepted request, so a retry gets the original reply.
+ * apply.ts calls these rules, and they never change an auction's outcome.
  *
- * Invariant: nothing here changes an auction's outcome, and a last accepted request is answered with its first reply.
  * Source: docs/reference/spec.md REQUEST6, REQUEST8.
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
@@ -24,7 +24,7 @@ export interface OfBidder {
   readonly subject: SubjectId
 }
 
-/** Its rows are gone: they say nothing of any request. */
+/** Whether the auction's history was removed, so that its rows can prove nothing about a request. */
 export function isRemoved({ auctions }: DomainState, { auctionId }: Pick<OfBidder, 'auctionId'>): boolean {
   return auctions.endOfRemoved(auctionId) !== undefined
 }
@@ -33,10 +33,10 @@ export function bidderOf(state: DomainState, { auctionId, subject }: OfBidder): 
   return state.auctions.get(auctionId)?.bidderOf(subject)
 }
 
-/** Whether the auctioneer has taken back a bid on a lot, or its end: its rows do not show all that was accepted. */
+/** Whether a bid or the end of a lot was undone. If so, its rows do not show every accepted request. */
 const wasTakenBack = (auction: Auction | undefined): boolean => (auction?.lot?.retractions ?? 0) > 0
 
-/** Those of a bidder: its row has the request that it made last. */
+/** The rules shared by bidders' commands. A bidder's row remembers its last accepted request. */
 export const ofBidder: Pick<RequestRules<OfBidder>, 'isOwnRow' | 'lastReply' | 'noteLast'> = {
   isOwnRow: true,
   lastReply({ state }, command, key) {
@@ -71,11 +71,11 @@ export const placeBidRequest: RequestRules<PlaceBid> = {
   ],
   wasNeverAccepted(state, command) {
     const bidder = bidderOf(state, command)
-    // A maximum is never taken back, so the row would have at least this one.
+    // An accepted bid would have left a bidder row with at least this maximum.
     if (bidder === undefined) return !isRemoved(state, command)
-    // But a sealed one is, and may be made again.
+    // A sealed bid can be withdrawn, so the row proves nothing.
     if (bidder.auction.format.isSealed) return false
-    // So may one of a lot, by the auctioneer, and it must not come back by itself.
+    // The auctioneer can retract a bid on a lot, and a retry must not bring it back.
     if (wasTakenBack(bidder.auction)) return false
     return isBeyond(bidder.auction, command.amount, bidder.maxBid)
   },
@@ -84,7 +84,7 @@ export const placeBidRequest: RequestRules<PlaceBid> = {
 export const buyNowRequest: RequestRules<BuyNow> = {
   ...ofBidder,
   content: ({ auctionId }) => [auctionId],
-  // It would be the last one in its row, unless the lot was opened again.
+  // An accepted buy_now would be the last request in the bidder's row, unless the lot was reopened.
   wasNeverAccepted: (state, command) =>
     !isRemoved(state, command) && !wasTakenBack(state.auctions.get(command.auctionId)),
 }
@@ -98,14 +98,14 @@ export const withdrawBidRequest: RequestRules<WithdrawBid> = {
 export const createAuctionRequest: RequestRules<CreateAuction> = {
   content: ({ auctionId, terms }) => [auctionId, auctionTerms.encode(terms)],
   isOwnRow: false,
-  // It is found by the id of the auction.
+  // A retry is recognised by the auction id.
   lastReply: () => undefined,
   noteLast: () => undefined,
   wasNeverAccepted: (state, command) => !isRemoved(state, command),
   isMade: ({ auctions }, { auctionId }) => auctions.get(auctionId) !== undefined,
 }
 
-/** Those of a managed auction: its row has the request that managed it last. */
+/** The rules for management commands. The auction's row remembers the last accepted one. */
 export const managingRequest: RequestRules<ManagingCommand> = {
   content: (command) =>
     command.type === 'extend_auction' ? [command.auctionId, command.byMs] : [command.auctionId],
@@ -131,7 +131,8 @@ export const managingRequest: RequestRules<ManagingCommand> = {
     // An auction ends once, so the close would be the last request in its row.
     if ((command.type === 'close_auction' || command.type === 'cancel_auction') && !isTakenBack) return true
     if (auction === undefined || auction.managedSeq === 0) return true
-    // Each acceptance raises `seq`, and only a deadline that never returns is as good as that.
+    // Every accepted command raises `seq`, and an extension moves the deadline. If the expected value still
+    // holds, the request was not applied.
     const { expected } = command
     if (expected?.seq !== undefined) return expected.seq === auction.seq
     return command.type === 'extend_auction' && expected?.closesAtMs === auction.closesAtMs && !isTakenBack

@@ -1,10 +1,9 @@
 /**
- * Reads the saved rows of auctions, each by itself.
+ * Decodes the saved rows of auctions, one at a time. A malformed row throws `CodecError`.
  *
- * Leaves what a row has to the classes in auction.ts, which write them at the rate of bids and so spell them out, and
- * what belongs together to loader.ts and archive.ts.
+ * These codecs must match the classes in auction.ts, which encode the rows by hand for speed. loader.ts and
+ * archive.ts assemble the rows into auctions.
  *
- * Invariant: what is read has the row that it was read from. Other rows throw `CodecError`.
  * Source: docs/reference/spec.md HASH1, HASH4.
  */
 
@@ -97,7 +96,7 @@ const bidderRow = record('bidder', {
   commitment: added(text(64)),
 })
 
-/** Of rows that are looked at for one field: */
+/** These four functions each read a single field of an encoded row. */
 export const ordinalOf = (terms: readonly unknown[]): number => termsRow.decode(terms).ordinal
 export const endOf = (auction: readonly unknown[]): number => auctionRow.decode(auction).endedAtMs
 export const endPositionOf = (auction: readonly unknown[]): number => auctionRow.decode(auction).endedPosition
@@ -129,7 +128,7 @@ export function termsOf(interned: Interned, id: AuctionId, value: readonly unkno
 
 /** An auction without its bidders. */
 export function auctionOf(terms: Terms, owner: Owner, row: ValueOf<typeof auctionRow>): Auction {
-  // Field by field: a start does this a million times, and `Object.assign` took a tenth of it.
+  // Startup runs this a million times, and `Object.assign` took a tenth of the time.
   const auction = new Auction(terms, owner, row)
   auction.epoch = row.epoch
   auction.seq = row.seq

@@ -1,8 +1,8 @@
 /**
- * Sealed bids until the close: taken, withdrawn, opened.
+ * Records, withdraws and opens sealed bids.
  *
- * A sealed bid is in the row of its bidder and nowhere else: no event, no `seq`, no outbox entry, no place in the history
- * tells of it, so that nothing that others read changes by it. Leaves to the format what a bid must be, and who wins.
+ * A sealed bid is stored only in its bidder's row. It produces no event, `seq`, outbox entry or history, so
+ * nothing that other clients can read changes. The format validates bids and picks the winner.
  *
  * Invariant: until `bids_opened`, views and events are what they would be without any bid.
  * Source: docs/reference/spec.md SEALED2–SEALED5.
@@ -25,13 +25,13 @@ export function replyTo(bidder: Bidder): BidAccepted {
   return { ok: true, type: 'bid', auctionId: auction.id, seq, price: openingBid, askingBid: openingBid, you }
 }
 
-/** What is kept of a bid: an amount, or a commitment to one and 0 in its place. */
+/** A sealed bid as stored: an amount, or a commitment with an amount of 0. */
 interface Kept {
   readonly maxBid: Amount
   readonly commitment?: string
 }
 
-/** Keeps an accepted bid in the place of the bidder's former one, or of that at the same price. */
+/** Stores an accepted bid. It replaces the bidder's previous bid (multi-unit: the one at the same price). */
 export function keepSealed(
   { state }: ApplyContext,
   auction: Auction,
@@ -65,7 +65,7 @@ function setOffers(bidder: Bidder, offers: readonly Offer[]): void {
   bidder.maxBid = offers.reduce((most, { price }) => Math.max(most, price), 0)
 }
 
-/** Takes back the bid at this price, or all that the bidder has. `undefined`: it has none. */
+/** Withdraws the bid at `price`, or all of the bidder's bids. Returns `undefined` if there is no such bid. */
 export function takeBack(
   { state }: ApplyContext,
   bidder: Bidder,
@@ -89,8 +89,8 @@ export function takeBack(
 }
 
 /**
- * At the close, before its result: how many bids there were, and whether one reached the reserve. `more`: what became of
- * commitments.
+ * Publishes `bids_opened` at the close, before the result: the number of bids and whether the reserve was
+ * met. `more` describes unrevealed commitments.
  */
 export function openBids(
   context: ApplyContext,

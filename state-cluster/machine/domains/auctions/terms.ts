@@ -1,9 +1,9 @@
 /**
- * Checks a seller's terms: the range of each, and whether they agree.
+ * Validates a seller's terms: the range of each field, and whether the fields are consistent.
  *
- * The edge checks shapes and gives better messages. Leaves what only a format can judge to its `termsFault`.
+ * Servers check the request's shape first. Each format's `termsFault` adds its own checks. Terms that pass
+ * must never break an invariant later.
  *
- * Invariant: terms that pass never lead to a broken invariant later.
  * Source: docs/reference/spec.md AUCTION1, BUYER3.
  */
 import { ownTermsFault } from '../../../../protocol/formats.ts'
@@ -33,8 +33,8 @@ function isSoftClose(softClose: SoftClose, limits: Limits): boolean {
 }
 
 /**
- * Why no auction can be held on these terms: the field in the words of the public protocol and what it must be, or
- * `undefined` when one can. Depends on the terms alone, so that a server finds the same fault as the machine.
+ * Returns a validation error (the field's name in the public protocol and what it must be), or `undefined` if
+ * the terms are valid. The result depends only on the terms, so servers and the state machine agree.
  */
 export function termsFault(terms: AuctionTerms, within: Limits = limits): string | undefined {
   const { title, tags, item, currency, durationMs, opensAtMs, softClose } = terms

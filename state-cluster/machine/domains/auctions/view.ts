@@ -1,10 +1,9 @@
 /**
- * What others may read of auctions, as they read it.
+ * The types and codecs of auction views and list queries. views.ts builds the views.
  *
- * Leaves the reading itself to views.ts.
+ * A public view contains no reserve amount, maximum bid or bidder id: bidders appear as aliases, and the
+ * reserve as a status. `OwnSince` and `OwnPage` are private to one bidder.
  *
- * Invariant: no field has a reserve, a maximum bid or a bidder's id; bidders are aliases, a reserve is a status. But
- * for `OwnSince`, which is a bidder's own.
  * Source: docs/reference/protocol.md "Auction view"; docs/reference/spec.md AUCTION4, RESERVE3.
  */
 
@@ -58,13 +57,13 @@ export const auctionViewCodec = message('auction', {
   hammerPrice: optional(count),
   winner: optional(text()),
   formatTerms: added(ownTerms),
-  /** While the price falls by the clock, and after that as it was. */
+  /** The price schedule of a Dutch auction. It stays after the auction ends. */
   schedule: added(schedule),
   /** Where many units were sold. */
   allocations: added(list(allocation)),
   /** Bids are closed, and bidders reveal theirs until `closesAt`. */
   revealing: added(mark),
-  /** Of a lot with a fee of its own. */
+  /** Set if the auction is a lot with its own fee. */
   lotFee: added(count),
 })
 export type AuctionView = ValueOf<typeof auctionViewCodec>
@@ -109,9 +108,9 @@ export const ownPageCodec = message('page of own bids', {
 })
 export type OwnPage = ValueOf<typeof ownPageCodec>
 
-/** What concerns one bidder in an auction, for this bidder alone. */
+/** One bidder's private standing and events in an auction. */
 export interface OwnSince {
-  /** The last public event that `you` counts. */
+  /** The last public event that `you` reflects. */
   readonly seq: number
   readonly you: Standing
   /** Its private events, in order. */

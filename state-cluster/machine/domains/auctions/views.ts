@@ -1,9 +1,8 @@
 /**
- * Reads auctions of the applied state for others.
+ * Builds auction views and bidder standings from the applied state, without changing it.
  *
- * Leaves the types to view.ts, what may be seen of bids to visibility.ts, and lists to page.ts.
+ * The types are in view.ts, and visibility.ts decides what may be shown.
  *
- * Invariant: nothing here changes the state. Only a bidder's own standing is secret.
  * Source: docs/reference/protocol.md "Auction view".
  */
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
@@ -59,7 +58,7 @@ export function viewOf(state: DomainState, auction: Auction): AuctionView {
   }
 }
 
-/** The epoch of a position in an auction now: also where the auction ended in an earlier timeline, it is of this one. */
+/** The epoch to report for an auction. One that ended before a restore gets the current timeline's epoch. */
 export function epochOf({ house }: DomainState, auction: Auction): number {
   return Math.max(auction.epoch, house.timelineEpoch)
 }

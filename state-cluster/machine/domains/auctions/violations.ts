@@ -1,10 +1,9 @@
 /**
- * Checks the auctions of a state, for the simulator and tests.
+ * Checks the invariants of auctions, for the simulator and tests. It is read-only and costs O(state).
  *
- * It checks the list "What must never happen" as far as one machine can break it, and derived structures against the
- * rows. Costs O(state).
+ * It covers the items of "What must never happen" that a single state machine can violate, and compares the
+ * indexes with the rows.
  *
- * Invariant: a check reads the state and never changes it.
  * Source: docs/internals/design.md "What must never happen".
  */
 import type { DomainState } from '../../domain.ts'

@@ -1,11 +1,9 @@
 /**
- * Decides what may be seen of an auction's bids.
+ * Decides what the public, and each bidder, may see of an auction's bids.
  *
- * There is one answer for everybody, and one for a bidder about itself. Leaves the shapes of events and views to
- * events.ts and view.ts.
+ * While bids are sealed, nobody learns a price, a high bidder or a standing, except for a bidder's own rank.
+ * In an open format, only the maximums are hidden.
  *
- * Invariant: while bids are sealed, nobody learns a price, a high bidder or a standing, but for its own rank. In an open format only maxima
- * are hidden.
  * Source: docs/reference/spec.md AUCTION4, RANK1, RESERVE3; formats/format.ts.
  */
 import type { Amount } from '../../../../protocol/money.ts'
@@ -26,7 +24,7 @@ export function askingBidAt(auction: Auction, atMs: number): Amount {
   return auction.format.askingBid(auction, clockTimeOf(auction, atMs))
 }
 
-/** What all may see at `atMs`. */
+/** The public price, asking bid and high bidder at `atMs`. */
 export function visibleBids(auction: Auction, atMs: number): VisibleBids {
   const { highBidder, price } = auction
   const askingBid = askingBidAt(auction, atMs)
@@ -55,8 +53,8 @@ export function standingIn(auction: Auction, bidder: Bidder): Standing {
 }
 
 /**
- * The same as its bidder reads it at `atMs`: with its rank, where bidders see nothing else of each other. A rank changes by the
- * bids of others, so it is no part of an answer to a bid.
+ * Like `standingIn`, plus the bidder's rank at `atMs` in a rank-only auction. Other bids change the rank, so
+ * the reply to a bid does not include it.
  */
 export function standingAt(auction: Auction, bidder: Bidder, atMs: number): Standing {
   const standing = standingIn(auction, bidder)
@@ -65,7 +63,7 @@ export function standingAt(auction: Auction, bidder: Bidder, atMs: number): Stan
   return { ...standing, rank, rankAtMs: auction.hasEnded ? auction.endedAtMs : atMs }
 }
 
-/** A bidder's place among all bids, from 1 on; `undefined` where it has none, or others are seen. */
+/** A bidder's rank, starting at 1. Returns `undefined` if it has no bid or the auction is not rank-only. */
 export function rankOf({ bidders, format }: Auction, bidder: Bidder): number | undefined {
   const place = format.ranking?.(bidders).indexOf(bidder) ?? -1
   return place === -1 ? undefined : place + 1
@@ -74,13 +72,13 @@ export function rankOf({ bidders, format }: Auction, bidder: Bidder): number | u
 /** Whether the bids of an auction were opened: it is sold, or has passed. */
 const isOpened = ({ status }: Auction): boolean => status === 'sold' || status === 'passed'
 
-/** Whether others may know that this bidder has bid: not of a sealed bid until it is opened, nor of a waiting absentee bid. */
+/** Whether the bidder's participation is public. Unopened sealed bids and waiting absentee bids are not. */
 export function isKnownToBid({ auction, maxSeq, order }: Bidder): boolean {
   if (auction.format.isSealed) return isOpened(auction)
   return maxSeq > 0 || (order === 0 && auction.status !== 'scheduled')
 }
 
-/** How many bids all may know of: none until sealed ones are opened. */
+/** The public bid count, which is 0 until sealed bids are opened. */
 export function visibleCount(auction: Auction): number {
   return auction.format.isSealed && !isOpened(auction) ? 0 : auction.bidCount
 }
@@ -90,12 +88,12 @@ export function offeredBuyNow(auction: Auction): Amount | undefined {
   return auction.hasEnded || !auction.format.offersBuyNow(auction) ? undefined : auction.terms.buyNow
 }
 
-/** Whether the reserve is met, as all may know it. */
+/** The public reserve status, which is `none` if the terms hide the reserve. */
 export function visibleReserve(auction: Auction): ReserveStatus {
   return auction.terms.hidesReserve ? 'none' : auction.format.reserveStatus(auction)
 }
 
-/** Whether a price that moves on from `than` can reach `amount`: it is higher, or lower where prices fall. */
+/** Whether `amount` is a stronger bid than `than`: higher, or lower in an auction with falling prices. */
 export function isBeyond(auction: Auction, amount: Amount, than: Amount): boolean {
   return auction.format.direction === 'rising' ? amount > than : amount < than
 }

@@ -1,11 +1,10 @@
 /**
- * withdraw_bid: takes back a bid that nobody has seen.
- * That is a sealed one before the close, or a maximum that was left on a lot before it opens.
+ * withdraw_bid: withdraws a sealed bid before the close, or an absentee bid before its lot opens.
  *
  * Input: bidder, auction, and a price where it has several bids. Replies: bid · auction_not_found · own_auction · auction_not_open or auction_closed ·
  * bid_binding (others have seen the bid, or its rank) · no_bid, checked in this order. Events and outbox entries: none.
  *
- * Invariant: a bid that others have seen stands, and one by which its bidder has learned a rank.
+ * Invariant: a bid is binding once others have seen it, or once its bidder has learned a rank from it.
  * Source: docs/reference/spec.md SEALED3, RANK2.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'

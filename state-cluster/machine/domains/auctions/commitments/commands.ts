@@ -1,9 +1,8 @@
 /**
- * The commands of bids that are commitments: their fields and stable codes.
+ * The commands for commit-reveal bidding, with their fields and stable codes.
  *
- * Leaves the rules to the files of the commands, which index.ts lists.
+ * A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, COMMIT1, COMMIT4.
  */
 

@@ -1,9 +1,9 @@
 /**
- * commit_bid: a sealed bid of which the house knows only a digest.
+ * commit_bid: places a sealed bid as a hash, so that the server does not learn its amount.
  *
  * Input: bidder, auction, commitment. Replies: bid · terms_invalid (no commitment) · auction_not_found · own_auction ·
  * auction_not_open or auction_closed · no_commitments · limit_exceeded, checked in this order. Events and outbox entries: none.
- * It takes the place of the bidder's earlier one.
+ * A new commitment replaces the bidder's previous one.
  *
  * Invariant: the state has no amount until the bidder reveals it.
  * Source: docs/reference/spec.md COMMIT1.

@@ -1,7 +1,6 @@
 /**
- * The events of bids that are commitments, with stable codes.
+ * The events of commit-reveal bidding, with stable codes. No event contains a bid amount.
  *
- * Invariant: none has an amount that was bid.
  * Source: docs/reference/spec.md COMMIT3, COMMIT6, COMMIT10.
  */
 
@@ -12,17 +11,17 @@ import { accountEvent, auctionEvent } from '../events.ts'
 /** Bids are closed; bidders reveal theirs until `closesAt`. */
 export const revealStarted = auctionEvent('reveal_started', 128, { closesAt: count })
 
-/** To a bidder: it has until `closesAt` to reveal its bid. */
+/** Tells a bidder to reveal its bid before `closesAt`. */
 export const revealDue = accountEvent('reveal_due', 130, { closesAt: count })
 
-/** For what follows a sale: this bidder did not reveal its bid. `seq` is that of the auction's last event. */
+/** Tells after-sale services that a bidder failed to reveal. `seq` is that of the auction's last event. */
 export const depositForfeited = variant('deposit_forfeited', 129, {
   auctionId: id<AuctionId>(),
   seq: count,
   epoch: count,
   atMs: count,
   sellerId: id<SubjectId>(),
-  /** Who forfeits. */
+  /** The bidder who forfeits the deposit. */
   payerId: id<SubjectId>(),
   currency: text(3),
   deposit: count,

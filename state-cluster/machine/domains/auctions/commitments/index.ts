@@ -1,10 +1,10 @@
 /**
- * The domain of bids that are commitments.
+ * The domain of commit-reveal bidding.
  *
- * Until their bidders reveal them, after the close, not even the house can know their amounts. It keeps nothing of its own:
- * a commitment is in the row of its bidder, and the phase in that of the auction.
+ * Bidders send only a hash before the close and reveal their amounts afterwards, so not even the auction
+ * house can know them early. The domain has no rows: a commitment is stored in the bidder's row, and the
+ * phase in the auction's.
  *
- * Invariant: no command before the close has an amount.
  * Source: docs/reference/spec.md COMMIT1 to COMMIT10.
  */
 import { corrupt } from '../../../../../lib/wire/codec.ts'
@@ -27,7 +27,7 @@ declare module '../../../domain.ts' {
   }
 }
 
-/** A build without other formats cannot apply these. */
+/** These commands need the feature `auction_formats`, because older builds cannot apply them. */
 const feature = () => 'auction_formats' as const
 
 export const commitments: Domain = {
@@ -39,13 +39,13 @@ export const commitments: Domain = {
   ],
   replies: [],
   events: { auction: [revealStarted], account: [revealDue], sales: [depositForfeited] },
-  // To bidders whose bid is hidden.
+  // Sent to bidders who have not revealed their bids.
   outboxKinds: { REVEAL_BID: { code: 128, isReplaceable: false, isDroppable: false } },
   rejections: {
-    // Judged by the terms, which never change.
+    // These rejections depend only on the terms, which never change.
     commitment_needed: { code: 128, mayTurn: false },
     no_commitments: { code: 129, mayTurn: false },
-    // Time passes, and deadlines move.
+    // A retry may succeed, because time passes and deadlines move.
     reveal_early: { code: 130, mayTurn: true },
     reveal_late: { code: 131, mayTurn: true },
     // After the close a commitment never changes.

@@ -1,7 +1,6 @@
 /**
- * Who still has a bid to reveal.
+ * Lists the bidders who still have to reveal a bid. Only servers use this read, and it returns no amounts.
  *
- * Invariant: it names bidders to servers of the house alone, and no amount.
  * Source: docs/reference/spec.md COMMIT10.
  */
 

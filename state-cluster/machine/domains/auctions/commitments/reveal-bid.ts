@@ -1,11 +1,11 @@
 /**
- * reveal_bid: names the amount and the nonce of a commitment, after the close of bids.
+ * reveal_bid: discloses the amount and the nonce of a commitment, after bidding has closed.
  *
  * Input: bidder, auction, amount, nonce. Replies: bid · amount_invalid · auction_not_found · no_commitments ·
  * reveal_late (ended, or past the end of the phase) · reveal_early (bids are not closed) · auction_not_open (paused) · no_bid · reveal_mismatch ·
  * bid_too_low, checked in this order. Events and outbox entries: none.
  *
- * Invariant: an amount counts only if it is the one that its bidder was bound to before the close.
+ * Invariant: an amount counts only if it matches what the bidder committed to before the close.
  * Source: docs/reference/spec.md COMMIT4.
  */
 import { commitmentOf, isNonce } from '../../../../../protocol/commitments.ts'
@@ -56,7 +56,7 @@ export const revealBidRequest: RequestRules<RevealBid> = {
   content: ({ amount, auctionId, nonce }) => [auctionId, amount, nonce],
   wasNeverAccepted(state, command) {
     const bidder = bidderOf(state, command)
-    // What was revealed has no commitment any more.
+    // Revealing a bid clears its commitment.
     return (bidder === undefined || bidder.commitment !== undefined) && !isRemoved(state, command)
   },
 }

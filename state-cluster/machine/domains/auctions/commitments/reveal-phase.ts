@@ -1,10 +1,10 @@
 /**
- * The time between the close of bids and their result, in which bidders reveal commitments.
+ * The reveal phase: the time between the close of bidding and the result, in which bidders reveal their
+ * commitments.
  *
- * The auction stays open in it, under its own deadline: so pauses, extensions and outages are what they are for any auction.
- * Leaves the result to the format.
+ * The auction stays `open` with a new deadline, so pauses, extensions and outages work as in any auction. A
+ * commitment that is not revealed does not count in the result.
  *
- * Invariant: a commitment that was not revealed has no part in the result.
  * Source: docs/reference/spec.md COMMIT3, COMMIT5, COMMIT6, COMMIT10.
  */
 import type { ApplyContext } from '../../../domain.ts'
@@ -14,7 +14,7 @@ import { depositOf, revealForMsOf } from './terms.ts'
 
 const isCommitted = ({ commitment }: Bidder): boolean => commitment !== undefined
 
-/** At a close: begins the phase where there is something to reveal, and says whether it has. */
+/** Called at the close. Starts the reveal phase if there are commitments, and returns whether it did. */
 export function beginReveal(context: ApplyContext, auction: Auction): boolean {
   const revealForMs = revealForMsOf(auction)
   if (revealForMs === undefined || auction.isRevealing || !auction.bidders.some(isCommitted)) return false
@@ -32,7 +32,7 @@ export function beginReveal(context: ApplyContext, auction: Auction): boolean {
   return true
 }
 
-/** At the end of the phase: those who did not reveal have no bid. */
+/** Called at the end of the phase. Voids the unrevealed bids and returns their bidders. */
 export function dropUnrevealed({ state }: ApplyContext, auction: Auction): readonly Bidder[] {
   if (!auction.isRevealing) return []
   const unrevealed = auction.bidders.filter(isCommitted)
@@ -43,7 +43,7 @@ export function dropUnrevealed({ state }: ApplyContext, auction: Auction): reado
   return unrevealed
 }
 
-/** What `bids_opened` says of them. */
+/** The fields of `bids_opened` that describe unrevealed bids. */
 export function forfeitsOf(
   auction: Auction,
   unrevealed: readonly Bidder[],
@@ -52,7 +52,7 @@ export function forfeitsOf(
   return length === 0 ? {} : { unrevealed: length, forfeited: length * depositOf(auction) }
 }
 
-/** After the result: the bidder has lost, and with the auction its deposit. */
+/** Tells a bidder who did not reveal that it has lost, and publishes the forfeit of its deposit. */
 export function publishForfeit(context: ApplyContext, bidder: Bidder): void {
   const { auction, id: payerId } = bidder
   const { epoch, id: auctionId, seq, terms } = auction

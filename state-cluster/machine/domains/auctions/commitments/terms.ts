@@ -1,9 +1,8 @@
 /**
- * The terms by which bids are commitments.
+ * Accessors for the terms of commit-reveal bidding. protocol/formats.ts defines their ranges.
  *
- * Leaves their ranges to protocol/formats.ts.
+ * Only formats with one sealed bid per bidder can have these terms, and lots of a sale cannot.
  *
- * Invariant: only formats with one sealed bid a bidder have them, and no lot of a sale.
  * Source: docs/reference/spec.md COMMIT1, COMMIT7.
  */
 import type { OwnTermsOf } from '../../../../../protocol/formats.ts'
@@ -12,8 +11,8 @@ import type { Auction } from '../auction.ts'
 
 const ownOf = ({ terms }: Auction): OwnTermsOf<'sealed'> => terms.own ?? {}
 
-/** How long bidders may reveal their bids after the close; `undefined`: bids are amounts. */
+/** The length of the reveal phase, or `undefined` if the auction does not use commitments. */
 export const revealForMsOf = (auction: Auction): number | undefined => ownOf(auction).revealForMs
 
-/** What a bid that is not revealed costs. */
+/** The amount that a bidder forfeits by not revealing its bid. */
 export const depositOf = (auction: Auction): Amount => ownOf(auction).deposit ?? 0

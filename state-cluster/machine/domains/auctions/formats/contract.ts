@@ -1,11 +1,9 @@
 /**
- * The contract suite of formats: rules that every format must keep, as test cases.
+ * Test cases for the rules that every auction format must follow.
  *
- * A test runs them on each entry of the registry; a case throws when the format breaks its rule. Leaves the rules of a
- * single format to that format's own test.
+ * A test runs them on each format in the registry, and a case throws if the format breaks its rule. A case
+ * may use only `apply`, with terms that any format accepts, and must not expect format-specific behaviour.
  *
- * Invariant: a case uses `apply` alone, with terms that any format accepts, and expects nothing that only one format
- * does.
  * Source: the rules of docs/reference/spec.md that the titles name.
  */
 import type { OwnTerms } from '../../../../../protocol/formats.ts'
@@ -30,18 +28,18 @@ function sound(sale: Sale): void {
   hold(violations.length === 0, violations.join('; '))
 }
 
-/** For formats that do not do with the terms of all. */
+/** Extra terms for the formats that require them. */
 const ownTerms: Readonly<Record<string, Partial<AuctionTerms>>> = {
   multi_unit: { formatTerms: { quantity: 1 } },
   dutch: { formatTerms: { floor: 20, fallBy: 10, fallEveryMs: 1_000 } },
 }
 
-/** Whether the format knows a reserve. */
+/** Whether the format supports a reserve. */
 const hasReserve = ({ name }: Format): boolean => name !== 'dutch'
 
 interface Rules {
   readonly format: Format
-  /** In the place of those above. */
+  /** Overrides `ownTerms`. */
   readonly own: OwnTerms | undefined
 }
 
@@ -59,7 +57,7 @@ function fresh({ format, own }: Rules, reserve?: number): Sale {
   return sale
 }
 
-/** The same after sixty bids, which every format can accept or refuse. */
+/** Like `fresh`, after sixty bids that the format may accept or reject. */
 function walked(rules: Rules, reserve?: number): Sale {
   const sale = fresh(rules, reserve)
   const bidders = ['ann', 'bob', 'eve']
@@ -72,7 +70,7 @@ function walked(rules: Rules, reserve?: number): Sale {
   return sale
 }
 
-/** The cases of one format, or of the rules that it has under own terms. */
+/** Returns the cases for one format, optionally with format-specific terms that change its rules. */
 export function formatCases(format: Format, own?: OwnTerms): readonly FormatCase[] {
   const rules: Rules = { format, own }
   return [

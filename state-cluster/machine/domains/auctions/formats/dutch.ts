@@ -1,9 +1,9 @@
 /**
  * The Dutch auction: the price falls by the clock until the first bid.
  *
- * That bid takes it at the price of its stamp.
- * The opening bid is the price at the beginning, `floor` the last one, which stands until the close. Leaves the clock itself
- * to the trunk (price-clock.ts), which stops it in an outage.
+ * The first bid wins, at the price in effect at the bid's timestamp. The price starts at the opening bid and
+ * stops at `floor`, where it stays until the close. price-clock.ts runs the clock and stops it during an
+ * outage.
  *
  * Invariant: a bidder never pays more than the amount of its bid, nor more than the price at that moment.
  * Source: docs/reference/spec.md DUTCH1–DUTCH6.

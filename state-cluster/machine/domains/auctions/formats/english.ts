@@ -1,9 +1,9 @@
 /**
  * The English auction: the price rises, and Martillo bids up to hidden maximum bids.
  *
- * Leaves the bidding itself to proxy-bidding.ts, and status, deadlines, events and de-duplication to the trunk.
+ * The bidding rules are in proxy-bidding.ts. The buy-now price is offered until the first bid or, if there is
+ * a reserve, until the reserve is met.
  *
- * Invariant: a buy-now price is offered only while it is no worse for the seller than what was bid.
  * Source: docs/reference/spec.md BID3–BID10, BUYNOW2; docs/reference/protocol.md "English auction rules".
  */
 import { buyNowFault } from '../../../../../protocol/formats.ts'

@@ -1,10 +1,11 @@
 /**
  * The interface of an auction format: the decisions that differ from format to format.
  *
- * Leaves all else to the trunk: de-duplication, status, deadlines, events, outbox entries, standings, the clock of a price.
- * `lifecycle.ts` and `place-bid.ts` carry a decision out. Own terms are described in protocol/formats.ts.
+ * The core handles everything else: deduplication, status, deadlines, events, outbox entries, standings and
+ * the price clock. lifecycle.ts and place-bid.ts apply a format's decisions. Format-specific ("own") terms
+ * are described in protocol/formats.ts.
  *
- * Invariant: a format reads an auction and never changes it; a price that moves by the clock is a function of `atMs`.
+ * Invariant: a format only reads an auction. A price that moves by the clock is a function of `atMs`.
  * Source: docs/internals/style.md "Adding things"; formats/contract.ts, which every format passes.
  */
 import type { OwnTerms } from '../../../../../protocol/formats.ts'
@@ -15,38 +16,38 @@ import type { RejectionCode } from '../../../domain.ts'
 import type { AuctionTerms, BidKind } from '../commands.ts'
 import type { ReserveStatus } from '../events.ts'
 
-/** A sealed bid for some of many units. */
+/** A sealed bid in a multi-unit auction. */
 export interface Offer {
-  /** Of one unit. */
+  /** The price per unit. */
   readonly price: Amount
   readonly quantity: number
-  /** Its place among all bids of the auction, in order of time. */
+  /** The bid's arrival order within the auction. */
   readonly order: number
 }
 
-/** What a format may know of a bidder. */
+/** The part of a bidder that a format can read. */
 export interface BidderFacts {
   readonly id: SubjectId
-  /** Hidden maximum; of a plain or sealed bid, its amount. */
+  /** The bidder's hidden maximum, or the amount of a plain or sealed bid. */
   readonly maxBid: Amount
-  /** Of a sealed bid: its place among all of the auction, in order of time; 0 where it was withdrawn. */
+  /** The arrival order of a sealed bid within the auction; 0 if it was withdrawn. */
   readonly order: number
-  /** Where many units are sold: its bids, each at another price. */
+  /** The bidder's bids in a multi-unit auction, each at a different price. */
   readonly offers: readonly Offer[]
 }
 
-/** What a format may know of an auction; all of it is read-only. */
+/** The part of an auction that a format can read. */
 export interface AuctionFacts {
   readonly terms: {
     readonly openingBid: Amount
     readonly reserve: Amount | undefined
     readonly increments: IncrementTable
     readonly bidsOnLadder: boolean
-    /** Those of the format alone, checked and complete. */
+    /** The format-specific terms, validated and with defaults filled in. */
     readonly own: OwnTerms | undefined
   }
   readonly clock: { readonly schedule: PriceSchedule } | undefined
-  /** Of a lot of a sale: what the auctioneer asks for. */
+  /** For a lot of a sale: the asking bid that the auctioneer has set, if any. */
   readonly lot?: { readonly askingBid?: Amount } | undefined
   readonly price: Amount | undefined
   readonly highBidder: BidderFacts | undefined
@@ -59,7 +60,7 @@ export interface BidFacts {
   readonly bidder: BidderFacts | undefined
   readonly amount: Amount
   readonly kind: BidKind
-  /** Where many units are sold: how many; 1 unless given. */
+  /** The number of units, in a multi-unit auction. Default: 1. */
   readonly quantity?: number | undefined
   /** An absentee bid, placed as its lot opens. It has to reach only the opening bid, because no asking bid was known. */
   readonly isAbsentee?: boolean
@@ -71,7 +72,7 @@ export type BidDecision =
   | {
       readonly isAccepted: false
       readonly code: RejectionCode
-      /** Where it is another one for this bidder than for all. */
+      /** Set if this bidder's asking bid differs from the public one. */
       readonly askingBid?: Amount
     }
   | {
@@ -86,21 +87,21 @@ export type BidDecision =
       readonly ends: boolean
     }
 
-/** What one of several winners gets. */
+/** One winner's share of a multi-unit auction. */
 export interface Allocation {
   readonly bidder: BidderFacts
   readonly quantity: number
-  /** What it pays for all of them. */
+  /** The total price of these units. */
   readonly total: Amount
 }
 
 /** The result of a sale: the winner and the price, no worse than the reserve. */
 export interface Hammer {
-  /** One of the auction's bidders; of several, that with the best bid. */
+  /** One of the auction's bidders. With several winners, this is the one with the best bid. */
   readonly winner: BidderFacts
-  /** Of one unit. */
+  /** The price per unit. */
   readonly price: Amount
-  /** Where many units are sold: each winner once, that with the best bid first. */
+  /** For a multi-unit auction: one entry per winner, best bid first. */
   readonly allocations?: readonly Allocation[]
 }
 
@@ -109,20 +110,20 @@ export interface Format {
   readonly name: string
   /** Which way bids move the price: up, or down (a reverse auction, where the seller of a service bids). */
   readonly direction: 'rising' | 'falling'
-  /** Nothing tells of a bid until the close (sealed-bids.ts). */
+  /** Whether bids stay hidden until the close (sealed-bids.ts). */
   readonly isSealed: boolean
-  /** Own terms under which other rules hold: those, or `undefined`. Their name and direction are the same. */
+  /** Returns a variant of the format (same name and direction) if these terms select different rules. */
   under?(own: OwnTerms): Format | undefined
   /**
-   * All bids, the best first, where each bidder sees its own place among them and nothing else. Only where bids are sealed;
-   * they bind their bidders.
+   * Sorts all bids, best first. Defined only by sealed formats in which each bidder sees just its own rank.
+   * Such bids cannot be withdrawn.
    */
   ranking?<Bidder extends BidderFacts>(bidders: readonly Bidder[]): readonly Bidder[]
   /** Bids have a quantity, and a bidder may have several. Only where bids are sealed. */
   readonly hasUnits?: true
-  /** Why terms, each of them valid, make no sense in this format: field and what it must be; or `undefined`. */
+  /** Returns a validation error (the field and what it must be) if the terms do not suit this format. */
   termsFault(terms: AuctionTerms): string | undefined
-  /** How the price falls by itself from the opening at `atMs` on; absent: bids alone move it. */
+  /** The schedule by which the price falls after an opening at `atMs`. Absent if only bids move the price. */
   schedule?(auction: AuctionFacts, atMs: number): PriceSchedule
   /** The amount that a bid must reach at `atMs` of the auction's clock. */
   askingBid(auction: AuctionFacts, atMs: number): Amount
@@ -134,6 +135,6 @@ export interface Format {
   reserveStatus(auction: AuctionFacts): ReserveStatus
   /** Whether `buyNow`, where the terms have one, may still be taken. */
   offersBuyNow(auction: AuctionFacts): boolean
-  /** The result of a close now; `undefined`: it passes. */
+  /** The result if the auction closed now, or `undefined` if it would end unsold. */
   hammer(auction: AuctionFacts): Hammer | undefined
 }

@@ -1,8 +1,8 @@
 /**
- * Many equal units, sold at once for sealed bids of a price and a quantity.
+ * The multi-unit auction: identical units are sold together, for sealed bids of a price and a quantity.
  *
- * Bids are filled from the highest price down until the supply is gone; the last one gets the rest. What winners pay, what
- * happens where the demand falls short, and the order of equal prices are terms of the format.
+ * Bids are filled from the highest price down until the supply runs out, so the last one may be partly
+ * filled. The terms choose the pricing rule, the tie-break, and what happens if demand falls short of supply.
  *
  * Invariant: no more than the supply is sold, nobody pays more than it bid, and no bid below the reserve counts.
  * Source: docs/reference/spec.md UNITS1–UNITS6; Regulation (EU) 1031/2010 article 7; UK SI 2021/484 regulations 6 and 7.
@@ -15,13 +15,13 @@ import type { Allocation, AuctionFacts, BidDecision, BidderFacts, BidFacts, Form
 
 type Own = OwnTermsOf<'multi_unit'>
 
-/** An offer of a bidder, with its place among those of the same price. */
+/** An offer with its bidder and its tie-break rank among offers at the same price. */
 interface Ranked extends Offer {
   readonly bidder: BidderFacts
   readonly rank: number
 }
 
-/** An offer that gets something. */
+/** An offer that is filled, in whole or in part. */
 interface Filled {
   readonly offer: Ranked
   readonly quantity: number
@@ -43,7 +43,7 @@ function decideBid({ terms }: AuctionFacts, { amount, bidder, quantity = 1 }: Bi
   const own = terms.own as Own
   if (quantity < 1 || quantity > own.quantity || !Number.isSafeInteger(quantity))
     return { isAccepted: false, code: 'quantity_invalid' }
-  // What a bidder pays in the end is at most this, so it is an amount as well.
+  // This limit keeps every winner's total within the range of an amount.
   if (amount > Math.floor(amountMax / own.quantity)) return { isAccepted: false, code: 'amount_invalid' }
   if (amount < terms.openingBid) return { isAccepted: false, code: 'bid_too_low' }
   const known = bidder?.offers.find(({ price }) => price === amount)
@@ -53,8 +53,8 @@ function decideBid({ terms }: AuctionFacts, { amount, bidder, quantity = 1 }: Bi
 }
 
 /**
- * Offers that count, best first. A drawn order follows from all offers together: nobody knows them before the close, and
- * everybody who has them can repeat the draw.
+ * Returns the eligible offers, best first. A random tie-break is seeded with all the offers, so nobody can
+ * predict it before the close, and anybody who has the offers can reproduce it.
  */
 function sorted({ bidders, terms }: AuctionFacts, least: Amount): Ranked[] {
   const offers = bidders.flatMap((bidder) =>
@@ -74,7 +74,7 @@ function sorted({ bidders, terms }: AuctionFacts, least: Amount): Ranked[] {
   )
 }
 
-/** The bids that get something, and the price of the best one that gets less than it asked for. */
+/** Fills offers until the supply runs out. `losing` is the price of the best offer not filled in full. */
 function fill(
   offers: readonly Ranked[],
   supply: number,

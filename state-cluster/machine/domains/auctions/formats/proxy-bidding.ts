@@ -1,8 +1,8 @@
 /**
- * Bidding by steps against hidden limits, for prices that rise and for prices that fall.
+ * Proxy bidding against hidden limits, shared by english.ts (rising prices) and reverse.ts (falling prices).
  *
- * A bidder names a limit, and Martillo bids for it, one step beyond the others: up to a maximum where buyers bid, down to
- * a minimum where suppliers do. Leaves what else differs to english.ts and reverse.ts.
+ * A bidder names a limit, and Martillo bids on its behalf, one increment beyond the competition: up to a
+ * maximum for buyers, or down to a minimum for suppliers.
  *
  * Invariant: the price never passes the high bidder's limit; an accepted bid of another bidder moves the price on, unless it is
  * an absentee bid that ties with the price; at equal limits the earlier one leads.
@@ -21,14 +21,14 @@ export function proxyBidding(direction: Format['direction']): Bidding {
   const sign = isRising ? 1 : -1
   const short: BidDecision = { isAccepted: false, code: isRising ? 'bid_too_low' : 'bid_too_high' }
   const oneStep = isRising ? stepUp : stepDown
-  /** The rung that asks less of the bidder, and the one that asks more. */
+  /** Round an amount to the ladder: towards the weaker bid, and towards the stronger bid. */
   const [rungBefore, rungBeyond] = isRising ? [rungAtOrBelow, rungAtOrAbove] : [rungAtOrAbove, rungAtOrBelow]
 
   /** Whether a bid of `one` beats one of `other`. */
   const beats = (one: Amount, other: Amount): boolean => (one - other) * sign > 0
   const lesser = (one: Amount, other: Amount): Amount => (beats(one, other) ? other : one)
 
-  /** On the ladder an amount between two rungs counts as the lesser bid, but the asking bid always counts as it is. */
+  /** On a ladder, an amount between two rungs counts as the weaker one. The asking bid is never rounded. */
   function countedAs(
     { terms: { bidsOnLadder, increments } }: AuctionFacts,
     amount: Amount,
@@ -44,11 +44,11 @@ export function proxyBidding(direction: Format['direction']): Bidding {
     return price === undefined ? terms.openingBid : oneStep(terms, price)
   }
 
-  /** A high bidder whose limit reaches the reserve gets no price short of it. */
+  /** Moves the price to the reserve if the high bidder's limit reaches it. */
   function withReserve({ terms }: AuctionFacts, limit: Amount, price: Amount): Amount {
     const { bidsOnLadder, increments } = terms
     if (terms.reserve === undefined) return price
-    // The first rung that meets it: a price between rungs would be no bid.
+    // Use the first rung that meets the reserve, because a price between rungs is not a valid bid.
     const reserve = bidsOnLadder ? rungBeyond(increments, terms.reserve) : terms.reserve
     return !beats(reserve, limit) && beats(reserve, price) ? reserve : price
   }

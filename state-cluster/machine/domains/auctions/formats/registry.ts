@@ -1,9 +1,8 @@
 /**
- * The formats of this build, one line each.
+ * The auction formats of this build.
  *
- * Leaves a format's rules to its own file, and its interface to format.ts.
+ * A released name is never reused for different rules, because stored rows and logs contain it.
  *
- * Invariant: a released name is never given to other rules, because rows and logs contain it.
  * Source: docs/internals/style.md "Adding things".
  */
 import type { OwnTerms } from '../../../../../protocol/formats.ts'
@@ -18,7 +17,7 @@ export const formats: readonly Format[] = [english, reverse, dutch, sealed, vick
 
 const byName: ReadonlyMap<string, Format> = new Map(formats.map((format) => [format.name, format]))
 
-/** The rules of a format, as its own terms have them. */
+/** Looks up a format by name, or the variant of it that the format-specific terms select. */
 export function formatOf(name: string, own?: OwnTerms): Format | undefined {
   const format = byName.get(name)
   return (own && format?.under?.(own)) ?? format

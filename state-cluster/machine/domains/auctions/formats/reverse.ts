@@ -1,9 +1,9 @@
 /**
  * The reverse English auction: suppliers bid, the price falls, and the lowest bid wins.
  *
- * The opening bid is the ceiling, a reserve the highest price that the buyer pays. Leaves the bidding itself to
- * proxy-bidding.ts, which bids down to hidden minimum bids. With `visibility: rank` bids are sealed instead, and each bidder
- * sees its own rank alone: nothing may be bid for it that would tell what others bid.
+ * The opening bid is the ceiling, and a reserve is the highest price that the buyer will pay.
+ * proxy-bidding.ts bids down to hidden minimums. With `visibility: rank`, bids are sealed instead and each
+ * bidder sees only its own rank. That variant has no proxy bidding, which would reveal what others have bid.
  *
  * Invariant: an auction is never sold above its reserve.
  * Source: docs/reference/spec.md REVERSE1–REVERSE4, RANK1–RANK6.
@@ -27,7 +27,7 @@ function termsFault({ buyNow, formatTerms, openingBid, reserve }: AuctionTerms):
     : undefined
 }
 
-/** The lowest bid first, of equal ones the earlier. */
+/** Sorts bids lowest first. The earlier bid wins a tie. */
 const ranking = <Bidder extends BidderFacts>(bidders: readonly Bidder[]): readonly Bidder[] =>
   bidders.filter(({ order }) => order > 0).sort((a, b) => a.maxBid - b.maxBid || a.order - b.order)
 

@@ -1,10 +1,11 @@
 /**
  * Sealed bids, opened at the close: the highest wins.
  *
- * A bidder has one bid, which it may raise, or withdraw and make anew. The trunk keeps bids secret until the close
- * (sealed-bids.ts). Two formats differ in the price alone: with `sealed` the winner pays its bid, with `vickrey` the second one.
+ * Each bidder has one bid, which it may raise, or withdraw and place again. sealed-bids.ts keeps bids secret
+ * until the close. The two formats differ only in the price: with `sealed` the winner pays its own bid, and
+ * with `vickrey` the second-highest bid.
  *
- * Invariant: nobody pays more than it bid, nor less than the reserve.
+ * Invariant: the winner pays no more than its bid and no less than the reserve.
  * Source: docs/reference/spec.md SEALED1–SEALED7, VICKREY1; W. Vickrey, "Counterspeculation, Auctions, and Competitive Sealed Tenders",
  * Journal of Finance 16 (1961).
  */
@@ -50,7 +51,7 @@ function bestOf({ bidders }: AuctionFacts): readonly [BidderFacts | undefined, B
   return [first, second]
 }
 
-/** `priceOf` gets the winner's bid and the second one, of which the reserve and the opening bid are the least. */
+/** `priceOf` receives the winning bid and the second bid, raised to the reserve or opening bid if lower. */
 function sealedFormat(name: string, priceOf: (first: Amount, second: Amount) => Amount): Format {
   return {
     name,

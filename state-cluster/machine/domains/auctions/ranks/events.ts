@@ -1,16 +1,17 @@
 /**
- * The events of auctions in which bidders see ranks, with stable codes.
+ * The events of rank-only auctions, with stable codes.
  *
- * Invariant: what a bidder gets has no amount and names nobody else.
+ * An event sent to a bidder contains no amount and names no other bidder.
+ *
  * Source: docs/reference/spec.md RANK3, RANK4.
  */
 import { count, type VariantOf } from '../../../../../lib/wire/codec.ts'
 import { accountEvent, alias } from '../events.ts'
 
-/** To a bidder: its bid has this place now, from 1 on. */
+/** Tells a bidder its new rank, starting at 1. */
 export const ranked = accountEvent('ranked', 144, { rank: count })
 
-/** To the seller, who is the buyer here: `bidder` offers to do it at `price`. `bidderId` is the seller. */
+/** Tells the auction's seller (`bidderId`), who is buying here, that `bidder` has offered `price`. */
 export const offerMade = accountEvent('offer_made', 145, { bidder: alias, price: count, rank: count })
 
 declare module '../../../domain.ts' {

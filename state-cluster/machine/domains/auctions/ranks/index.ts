@@ -1,9 +1,8 @@
 /**
- * The domain of auctions in which each bidder sees its own rank alone.
+ * The domain of rank-only auctions, in which a bidder learns nothing but its own rank before the close.
  *
- * It keeps nothing of its own: bids are in the rows of their bidders, and a rank follows from them.
+ * The domain has no rows. Ranks are computed from the bids in the bidders' rows.
  *
- * Invariant: before the close no bidder learns more of others than its place among them.
  * Source: docs/reference/spec.md RANK1 to RANK6.
  */
 import { corrupt } from '../../../../../lib/wire/codec.ts'

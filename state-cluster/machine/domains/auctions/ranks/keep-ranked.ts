@@ -1,10 +1,9 @@
 /**
- * Keeps a bid in an auction where each bidder sees its own rank alone.
+ * Records a bid in a rank-only auction.
  *
- * The bid is sealed like any other. Its bidder and those whose rank it changes learn that, each for itself. Leaves the order of
- * bids to the format.
+ * The bid is stored as a sealed bid. Each bidder whose rank changes gets a private event, and only the seller
+ * is told the amount.
  *
- * Invariant: a bidder hears of its rank exactly when that changes, and the seller alone hears of an amount.
  * Source: docs/reference/spec.md RANK3–RANK5.
  */
 import type { Amount } from '../../../../../protocol/money.ts'
@@ -43,7 +42,7 @@ export function keepRanked(
   })
   const [led] = before
   const isNews = led !== after[0]
-  // Without a price, which would be that of another one.
+  // The notification has no price, because that would reveal another bidder's bid.
   if (isNews && led !== undefined) notify(context, 'OUTBID', auction, led.id)
   softClose(context, auction, isNews)
   return reply

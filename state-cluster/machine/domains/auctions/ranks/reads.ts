@@ -1,7 +1,8 @@
 /**
- * The ranking of an auction, for those who may read it.
+ * Reads the full ranking of a rank-only auction.
  *
- * Invariant: nobody but the seller and operators gets an amount before the close, nor after it unless the terms say so.
+ * Only the seller and operators can read it, unless the terms make it public after the close.
+ *
  * Source: docs/reference/spec.md RANK4, RANK6.
  */
 

@@ -1,11 +1,10 @@
 /**
- * The events of removal: what went, what will go, and what stays.
+ * The retention events, by stream. A released code never changes its meaning.
  *
- *   house        history_removed: for operators, one for all that goes together
- *   ended        auction_ended for each auction, in order of their end: by age, what is to go
- *   archive/ID   auction_removed: all that is left of an auction, so that its id stays taken
+ *   house        history_removed: tells operators of each batch that is removed
+ *   ended        auction_ended: one per auction in order of ending, which is the queue for removal
+ *   archive/ID   auction_removed: a tombstone that keeps the auction's id taken
  *
- * Invariant: a released code keeps its meaning.
  * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
  */
 
@@ -14,7 +13,7 @@ import type { AuctionId } from '../../../../../protocol/ids.ts'
 
 export const auctionEnded = variant('auction_ended', 80, { atMs: count, auctionId: id<AuctionId>() })
 
-/** Written by the replicas in the place of the rows. `atMs`: when the auction ended. */
+/** The tombstone that each replica writes in place of the rows. `atMs` is when the auction ended. */
 export const auctionRemoved = variant('auction_removed', 81, { atMs: count }) as unknown as Variant<{
   readonly type: 'auction_removed'
   readonly auctionId: AuctionId
@@ -24,10 +23,10 @@ export const auctionRemoved = variant('auction_removed', 81, { atMs: count }) as
 export const historyRemoved = variant('history_removed', 82, {
   atMs: count,
   auctions: count,
-  /** They ended at `fromMs` at the earliest (0: since the beginning) and at `untilMs` at the latest … */
+  /** The removed auctions ended between `fromMs` (0 for the first batch) and `untilMs`. */
   fromMs: count,
   untilMs: count,
-  /** … by events at these positions. */
+  /** The range of event positions in which they ended. */
   fromPosition: count,
   toPosition: count,
 })

@@ -1,7 +1,8 @@
 /**
- * The domain of retention: for how long the history of ended auctions is kept.
+ * The retention domain, which removes the history of ended auctions after a configured time.
  *
- * Invariant: sales and acts stay for ever.
+ * The `sales` stream and audit events are never removed.
+ *
  * Source: docs/reference/spec.md ARCHIVE5 to ARCHIVE8.
  */
 import type { Domain } from '../../../domain.ts'
@@ -14,7 +15,7 @@ declare module '../../../domain.ts' {
     readonly retention: Retention
   }
   interface StreamKinds {
-    /** Auctions in order of their end, as long as something is to be removed of them. */
+    /** Auctions in the order in which they ended, until their history is deleted from disk. */
     readonly ended: true
   }
 }
@@ -39,7 +40,7 @@ export const retention: Domain = {
     },
     finish: () => [],
   }),
-  // Before the events of the archive: those for the house itself come last.
+  // This runs before archiving, because internal events must come last in an entry.
   endEntry: removeDue,
   shiftClock({ atMs, state: { changes, retention } }) {
     if (retention.flags === 0) return

@@ -1,7 +1,8 @@
 /**
- * Reads streams without what is removed, and tells what became of an auction.
+ * Reads streams without their removed events, and reports whether an auction was removed.
  *
- * Invariant: an answer follows from the state, whether the replica has taken anything off its disk yet or not.
+ * Responses depend only on the state, not on whether this replica has deleted the data from disk yet.
+ *
  * Source: docs/reference/spec.md ARCHIVE6, LINK1.
  */
 
@@ -13,7 +14,7 @@ import { streamCodes } from '../../../tables.ts'
 
 interface Kept {
   readonly events: readonly PlacedEvent[]
-  /** Events after the position that were no later than this (epoch ms) are removed. */
+  /** Set if part of the requested range was removed: the time (epoch ms) up to which events are gone. */
   readonly removedUntilMs?: number
 }
 
@@ -35,7 +36,7 @@ export function keptAfter(source: ReadSource, stream: StreamId, position: number
   return { events: source.eventsAfter(stream, position, limit) }
 }
 
-/** When an auction ended (epoch ms) whose history was removed; `undefined`: it is there, or never was. */
+/** The end time (epoch ms) of a removed auction, or `undefined` if it still exists or never did. */
 const removedAuction = readOfGroup({
   code: 80,
   args: record('removed auction', { auctionId: id<AuctionId>() }),

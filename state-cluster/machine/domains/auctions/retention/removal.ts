@@ -1,9 +1,9 @@
 /**
- * What a replica takes off its disk of a removed auction.
+ * Lists what a replica must delete from disk for a removed auction.
  *
- * Leaves the disk to them. It may be asked again for an auction of which a part has gone.
+ * The list is computed from the auction's archive stream, which is deleted last, so an interrupted removal
+ * can be repeated.
  *
- * Invariant: what is read here of an auction goes last, so that a removal that was cut off can be made again.
  * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE6.
  */
 import type { AuctionId } from '../../../../../protocol/ids.ts'
@@ -14,11 +14,11 @@ import { keyOfPage, ordinalsPerPage, pageOf } from '../by-ordinal.ts'
 import { bidderIdOf, endOf, endPositionOf, ordinalOf } from '../rows.ts'
 
 export interface Removal {
-  /** These lose what is up to `removedTo`: what was private to its bidders. */
+  /** The bidders' account streams, which are trimmed up to `removedTo`. */
   readonly accounts: readonly StreamId[]
-  /** These go whole … */
+  /** Streams that are deleted entirely. */
   readonly streams: readonly StreamId[]
-  /** … and this one last, but for a trace: the id stays taken. */
+  /** The archive stream is deleted last. The tombstone `trace` replaces it and keeps the id taken. */
   readonly archive: StreamId
   readonly trace: PlacedEvent
 }
@@ -27,14 +27,14 @@ type Source = Pick<ReadSource, 'state' | 'eventsAfter'>
 
 const all = Number.MAX_SAFE_INTEGER
 
-/** `removedTo`: the position up to which all is removed. `undefined`: nothing of the auction is to go, or left. */
+/** Plans the removal up to position `removedTo`. Returns `undefined` if the auction is not due or is gone. */
 export function removalOf(source: Source, auctionId: AuctionId, removedTo: number): Removal | undefined {
   const archive = { kind: streamCodes.archive, key: auctionId }
   const archived = source.eventsAfter(archive, 0, all)
   const head = archived[0]?.event
   const last = archived.at(-1)
   if (head?.type !== 'auction_archived' || last === undefined) return undefined
-  // A lot that was opened again ended once more, later.
+  // A reopened lot ended again at a later position.
   if (endPositionOf(head.auction) > removedTo) return undefined
   const accounts = archived.flatMap(({ event }) =>
     event.type === 'bidders_archived'
@@ -51,7 +51,7 @@ export function removalOf(source: Source, auctionId: AuctionId, removedTo: numbe
       ...(isOver(source, page, catalogue, removedTo) ? [catalogue] : []),
     ],
     archive,
-    // Its place is after all that it replaces. There the group has the auction's entry in the catalogue.
+    // The tombstone goes after the events it replaces, at the position of the auction's catalogue entry.
     trace: {
       position: last.position + 1,
       event: { type: 'auction_removed', auctionId, atMs: endOf(head.auction) },
@@ -63,7 +63,7 @@ export function removalOf(source: Source, auctionId: AuctionId, removedTo: numbe
 function isOver(source: Source, page: number, catalogue: StreamId, removedTo: number): boolean {
   const { byOrdinal, made } = source.state.auctions
   if ((page + 1) * ordinalsPerPage > made.auctions || byOrdinal.countIn(page) > 0) return false
-  // One that was archived by then had ended before.
+  // Auctions archived before `removedTo` also ended before it, so only later entries need checking.
   return source
     .eventsAfter(catalogue, removedTo, all)
     .every(({ event }) => event.type === 'auction_catalogued' && event.endedPosition <= removedTo)

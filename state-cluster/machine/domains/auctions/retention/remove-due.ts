@@ -1,12 +1,14 @@
 /**
- * Removes the history of auctions that ended longer ago than the house keeps it.
+ * Removes the history of auctions that ended more than `historyForMs` ago.
  *
- * It moves a position, and nothing else: what ended up to there counts as removed from then on, on every replica, however
- * much it is. The replicas take it off their disks later, each at its own pace. Input: the entry's stamp and the house's
- * `historyForMs`. Events: history_removed, once for all that goes together; auction_ended, by which the replicas find it.
+ * Removal only advances a position in the state. Every auction that ended before that position then counts as
+ * removed on all replicas, and each replica deletes the data from disk later, at its own pace.
+ * Input: the entry's timestamp and the setting `historyForMs`. Events: history_removed, once per batch;
+ * auction_ended, which replicas use to find the data.
  *
- * Invariant: nothing goes before its age, nor before its auction has left memory, nor, for some days, before its
- * notifications are published.
+ * An auction is not removed while it is in memory. Unpublished notifications delay its removal by up to
+ * `historyHeldMsMax`.
+ *
  * Source: docs/reference/spec.md ARCHIVE5, ARCHIVE7.
  */
 import type { ApplyContext, DomainState } from '../../../domain.ts'
@@ -16,7 +18,7 @@ export function removeDue(context: ApplyContext): void {
   const { atMs, state } = context
   const { auctions, changes, group, limits, retention } = state
   const { justEnded } = auctions
-  // Before this entry: its own events get their positions after its end.
+  // The mark describes the state before this entry, whose events get their positions only afterwards.
   const moment = { atMs, position: group.eventsMade, auctions: auctions.made.ended - justEnded.length }
   if (retention.add(moment, limits)) changes.touch(retention)
   const due = latestDue(state, atMs)
@@ -37,7 +39,7 @@ export function removeDue(context: ApplyContext): void {
   for (const { id: auctionId } of justEnded) context.publish({ type: 'auction_ended', atMs, auctionId })
 }
 
-/** The last mark up to which all may go. */
+/** Finds the latest mark up to which everything can be removed. */
 function latestDue(
   { auctions, house, limits, outbox, retention }: DomainState,
   atMs: number,
@@ -48,7 +50,7 @@ function latestDue(
   for (const mark of retention.marks) {
     const overMs = atMs - mark.atMs - historyForMs
     const isInMemory = auctions.ended.peekDueMs() <= mark.atMs
-    // An entry that nobody publishes must not keep the history for ever.
+    // An outbox entry that is never published must not block removal for ever.
     const isAwaited = outbox.oldestMs() <= mark.atMs && overMs <= limits.historyHeldMsMax
     if (overMs <= 0 || isInMemory || isAwaited) break
     due = mark

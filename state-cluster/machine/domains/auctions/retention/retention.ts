@@ -1,12 +1,10 @@
 /**
- * How far back a group's history goes, and marks of its age.
+ * Tracks how much of a group's history was removed, and keeps marks that map times to event positions.
  *
  *   positions   1 ………… removed ………… mark ………… mark ………… now       about one mark a day
  *
- * Leaves to remove-due.ts when something is removed, and to the replica to take it off the disk.
- *
- * Invariant: all that has a position up to that of a mark happened at its moment or before. Marks rise, and what was
- * removed is never there again.
+ * Invariant: every event up to a mark's position happened at or before the mark's time. Marks only move
+ * forward, and removed history never comes back.
  * Source: docs/reference/spec.md ARCHIVE5.
  */
 import { count, list, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
@@ -17,7 +15,7 @@ export const retentionKind = 80
 
 const mark = record('mark', {
   atMs: count,
-  /** Of the last event before it. */
+  /** The position of the last event before the mark. */
   position: count,
   /** How many auctions had ended. */
   auctions: count,
@@ -28,27 +26,27 @@ export type Mark = ValueOf<typeof mark>
 const row = record('retention', { removed: mark, marks: list(mark) })
 
 export class Retention extends Stored {
-  /** Auctions that ended up to here are removed, and what was private to bidders by then. */
+  /** Auctions that ended up to this mark are removed, as are bidders' private events up to it. */
   removed: Mark = { atMs: 0, position: 0, auctions: 0 }
-  /** After that, in order. */
+  /** The marks after `removed`, in order. */
   marks: readonly Mark[] = []
 
-  /** Whether this moment becomes a mark: only one after which there is more to remove. */
+  /** Adds a mark if `historyStepMs` has passed and more auctions have ended. Returns whether it did. */
   add(moment: Mark, { historyForMsMax, historyStepMs }: Limits): boolean {
     const last = this.marks.at(-1) ?? this.removed
     if (moment.auctions === last.auctions || moment.atMs < last.atMs + historyStepMs) return false
-    // However long the house keeps its history, the latest of those that are older than that is as good as all of them.
+    // Marks older than the longest allowed retention are always due together, so only the latest is kept.
     const old = this.marks.findLastIndex(({ atMs }) => atMs < moment.atMs - historyForMsMax)
     this.marks = [...this.marks.slice(Math.max(0, old)), moment]
     return true
   }
 
-  /** An auction that ended at this position is open again. It is in memory, so no mark that counts it was removed. */
+  /** Uncounts a reopened auction. It is still in memory, so no mark that counts it has been removed. */
   reopened(endedPosition: number): void {
     const marks = this.marks.map((one) =>
       one.position < endedPosition ? one : { ...one, auctions: one.auctions - 1 },
     )
-    // One after which there is nothing more to remove is none.
+    // Drop marks that no longer add any ended auction.
     this.marks = marks.filter(({ auctions }, at) => auctions !== (marks[at - 1] ?? this.removed).auctions)
   }
 
@@ -57,7 +55,7 @@ export class Retention extends Stored {
     this.marks = this.marks.filter(({ position }) => position > upTo.position)
   }
 
-  /** What happened later than house time is now counts as of now. */
+  /** After cluster time moves back, clamps the times of all marks to the new time. */
   shiftTo(toMs: number): void {
     const shifted = (one: Mark): Mark => ({ ...one, atMs: Math.min(one.atMs, toMs) })
     this.removed = shifted(this.removed)

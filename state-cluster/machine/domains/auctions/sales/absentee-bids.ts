@@ -1,10 +1,10 @@
 /**
- * Maxima that bidders leave on a lot before it opens.
+ * Absentee bids: maximums that bidders leave on a lot before it opens.
  *
- * Each is in the row of its bidder, with its place in time, and nobody else can see that it is there. Leaves to opening-bids.ts
- * what becomes of them.
+ * A bidder has at most one per lot. It is stored in the bidder's row with its arrival order, is hidden from
+ * everybody else, and counts towards the bidder's limit. opening-bids.ts turns them all into bids when the
+ * lot opens.
  *
- * Invariant: a bidder has one on a lot, which counts in what it may owe; none is left once the lot is open.
  * Source: docs/reference/spec.md ABSENT1, ABSENT2.
  */
 import type { RequestId } from '../../../../../protocol/ids.ts'
@@ -43,7 +43,7 @@ export function leaveBid(
   const bidder = known ?? new Bidder(auction, { id, alias: bidders.length + 1, maxBid: amount, maxSeq: 0 })
   if (known === undefined) state.auctions.addBidder(auction, bidder)
   const left = (lot?.left ?? 0) + 1
-  // The row does not show what it had before.
+  // Replacing a bid counts as a retraction, because the row no longer shows the earlier request.
   const retractions = (lot?.retractions ?? 0) + (known === undefined ? 0 : 1)
   auction.lot = { ...lot, retractions, left }
   const keepsItsTime = bidder.order > 0 && bidder.maxBid === amount && state.group.has('first_run_fixes')

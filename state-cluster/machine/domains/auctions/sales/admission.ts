@@ -1,13 +1,13 @@
 /**
- * Who may bid on the lots of a sale, and up to what.
+ * Decides who may bid on the lots of a sale, and enforces their spending limits.
  *
- * A bidder owes at most what it has won, and its maximum in each lot where it leads, has a sealed bid or has left one before it opens. Leaves auctions
- * that are no lots alone.
+ * A bidder's exposure is the most that it could owe: the hammer prices that it has won, plus its maximum on
+ * each lot where it leads or has a sealed or absentee bid. Auctions outside a sale are not affected.
  *
  * What the staff of a sale read and do is measured at public prices instead, because they can set any limit: a refusal that
  * depended on a hidden amount would let them find that amount by trial.
  *
- * Invariant: no bid of its own brings what a bidder owes above its limit, and sums stay safe integers.
+ * Invariant: a bidder's own bid never takes its exposure above its limit, and sums stay safe integers.
  * Source: docs/reference/spec.md PADDLE1, PADDLE3 to PADDLE8, PADDLE10, CHARGE2, CHARGE4.
  */
 import { billOf, chargesOn } from '../../../../../protocol/charges.ts'
@@ -23,12 +23,12 @@ const notAdmitted: Rejected = { ok: false, code: 'not_admitted' }
 const blocked: Rejected = { ok: false, code: 'bidder_blocked' }
 const related: Rejected = { ok: false, code: 'related_account' }
 
-/** Whether the house lets this subject bid in no sale. */
+/** Rejects a subject that an operator has blocked from all sales. */
 export function refuseBlocked({ sales }: DomainState, subject: SubjectId): Rejected | undefined {
   return sales.blockOf(subject) === undefined ? undefined : blocked
 }
 
-/** Where the auction is a lot: whether its sale takes no bids of this subject. */
+/** Rejects a subject that may not bid on this lot. Auctions that are not lots always pass. */
 export function refuseStranger(
   state: DomainState,
   auction: Auction,
@@ -44,8 +44,8 @@ export function refuseStranger(
 }
 
 /**
- * Where the auction is a lot: whether the bidder could owe more than it may, or more than an amount. `isFloorBid`: the staff
- * place the bid, so it is measured at public prices.
+ * Rejects a bid on a lot if it would exceed the bidder's limit, or if its bill would exceed the largest
+ * amount. A floor bid is placed by the staff, so it is measured at public prices.
  */
 export function refuseBeyondLimit(
   { sales }: DomainState,
@@ -83,14 +83,14 @@ function exceedsLimitInPublic(paddle: Paddle, auction: Auction, price: Amount, m
   return publicExposureOf(paddle, auction) - undone > limitOf(paddle) - price
 }
 
-/** Where the sale asks for deposits, the limit follows from what was paid, up to that of the sale. */
+/** A paddle's limit: its own, or else a multiple of its deposit capped at the sale's, or else the sale's. */
 export function limitOf({ deposit, limit, sale }: Paddle, paid = deposit): Amount {
   const { deposit: terms, limit: ofSale = Number.MAX_SAFE_INTEGER } = sale.terms
   if (limit !== undefined || terms === undefined) return limit ?? ofSale
   return paid < terms.least ? 0 : Math.min(ofSale, paid * terms.multiple)
 }
 
-/** What a bidder may owe at most as things are, as hammer prices; without what it may in one lot. */
+/** The most that a bidder could owe now, in hammer prices, leaving out the lot `without`. */
 export function exposureOf({ claimed, claims, won }: Paddle, without?: Auction): Amount {
   return won + claimed - ((without && claims.get(without)) ?? 0)
 }
@@ -134,7 +134,7 @@ export function mayWin(bidder: Bidder | undefined): boolean {
   return format.isSealed ? hasBid(bidder) : highBidder === bidder || bidder.order > 0
 }
 
-/** After each change of the bids on an open auction, which may be a lot: counts anew what these bidders may owe for it. */
+/** Recomputes these bidders' exposure on a lot. Call it after every change to the lot's bids. */
 export function noteClaims(
   { sales }: DomainState,
   auction: Auction,
@@ -151,7 +151,7 @@ export function noteClaims(
   }
 }
 
-/** The lot is over. */
+/** Removes an ended lot from the paddle's open claims. */
 export function dropClaim(paddle: Paddle, auction: Auction): void {
   paddle.claimed -= paddle.claims.get(auction) ?? 0
   paddle.claims.delete(auction)

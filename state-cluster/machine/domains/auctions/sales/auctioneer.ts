@@ -1,11 +1,13 @@
 /**
- * What the auctioneer of a sale does with a lot: open_lot, set_asking_bid, place_floor_bid, retract_bid, announce.
+ * The auctioneer's commands on a lot: open_lot, set_asking_bid, place_floor_bid, retract_bid, announce.
  *
- * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction (of a floor bid: bid) ·
- * auction_not_found · not_the_seller · not_a_lot, then what each command says, checked in this order. Each is an act. The
- * hammer is `close_auction`, a lot is passed over by `cancel_auction`, and reopen-lot.ts takes both back.
+ * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction (bid, for a
+ * floor bid) · auction_not_found · not_the_seller · not_a_lot, then each command's own rejections, checked in
+ * this order. Each command publishes an audit event. The auctioneer sells a lot with `close_auction` and
+ * skips it with `cancel_auction`; reopen-lot.ts undoes both.
  *
- * Invariant: after a retraction the lot is as before its last bid, but for the time that the bid has added.
+ * Invariant: a retraction restores the lot to its state before the last bid, but keeps any soft-close
+ * extension.
  * Source: docs/reference/spec.md CLERK1 to CLERK10.
  */
 import type { SubjectId } from '../../../../../protocol/ids.ts'
@@ -25,7 +27,7 @@ import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
 import type { Announce, OpenLot, PlaceFloorBid, RetractBid, SetAskingBid } from './commands.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
 
-/** As `manage`, for lots alone. */
+/** Like `manage`, but rejects auctions that are not lots. */
 export function manageLot(
   context: ApplyContext,
   command: Managed,
@@ -59,8 +61,8 @@ export function openLot(context: ApplyContext, command: OpenLot): Reply {
 }
 
 /**
- * The next bid must reach this amount. Refused: auction_closed or auction_not_open · bid_binding (the format has no asking
- * bid that could be set) · amount_invalid (none, or no higher than the price).
+ * Sets the amount that the next bid must reach. Refused: auction_closed or auction_not_open · bid_binding
+ * (sealed and Dutch formats) · amount_invalid (not a valid amount, or not above the price).
  */
 export function setAskingBid(context: ApplyContext, command: SetAskingBid): Reply {
   const { amount } = command
@@ -77,7 +79,7 @@ export function setAskingBid(context: ApplyContext, command: SetAskingBid): Repl
   })
 }
 
-/** The row of a bidder answers a repeat of its last request (REQUEST8), and now has the bid of another one, or none. */
+/** Stops a bidder's row from replaying its last reply (REQUEST8), because the staff have changed its bid. */
 function forgetLastRequest({ state }: ApplyContext, bidder: Bidder): void {
   bidder.requestA = 0
   bidder.requestB = 0
@@ -108,8 +110,8 @@ export function placeFloorBid(context: ApplyContext, command: PlaceFloorBid): Re
 }
 
 /**
- * Refused: auction_closed or auction_not_open · no_last_bid · sale_moved_on (another lot has opened since that bid) ·
- * over_limit (of who would lead again).
+ * Undoes the last bid. Refused: auction_closed or auction_not_open · no_last_bid · sale_moved_on (another lot
+ * has opened since that bid) · over_limit (for the bidder who would lead again).
  */
 export function retractBid(context: ApplyContext, command: RetractBid): Reply {
   return manageLot(context, command, (auction, lot) => {
@@ -149,12 +151,12 @@ export function retractBid(context: ApplyContext, command: RetractBid): Reply {
   })
 }
 
-/** To all who follow the sale. Refused: auction_closed (the lot is over) · terms_invalid (no text, or too long). */
+/** Sends a message to the sale's followers. Refused: auction_closed · terms_invalid (empty or too long). */
 export function announce(context: ApplyContext, command: Announce): Reply {
   const { kind, text } = command
   return manageLot(context, command, (auction) => {
     const { id } = auction
-    // It may have left memory, and nothing is noted in it any more.
+    // An ended lot may be archived, so its row cannot record the request.
     if (auction.hasEnded) return refuseByTime('auction_closed', auction)
     if (text.length === 0 || text.length > context.state.limits.announcementLengthMax)
       return refuse('terms_invalid')
@@ -172,7 +174,7 @@ export function announce(context: ApplyContext, command: Announce): Reply {
   })
 }
 
-/** A repeat of long ago may have been carried out, and is not carried out again. */
+/** The rows cannot prove that an old retry was never applied, so such a retry is not run again. */
 function requestOf<C extends Managed>(content: RequestRules<C>['content']): RequestRules<C> {
   const { isOwnRow, lastReply, noteLast } = managingRequest as unknown as RequestRules<C>
   return { isOwnRow, lastReply, noteLast, content, wasNeverAccepted: () => false }

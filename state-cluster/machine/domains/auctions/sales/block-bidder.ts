@@ -1,10 +1,12 @@
 /**
- * block_bidder: the house takes no bids of a bidder in sales, or takes them again.
+ * block_bidder: blocks a bidder from all sales, or lifts the block.
  *
- * Input: the bidder, and whether it is blocked from now on. Replies: done · limit_exceeded (so many are blocked). Events: an act, in
- * the first group. Each group has the whole list, because each decides about bids on its lots. Leaves the refusal to admission.ts.
+ * Input: the bidder, and whether it is blocked from now on. Replies: done · limit_exceeded (too many bidders
+ * are blocked). Events: an audit event, in the first group only.
  *
- * Invariant: bids that were made before stand, and paddles are as before once the bidder may bid again.
+ * Every group stores the whole list, because each decides the bids on its own lots (admission.ts). Existing
+ * bids stand, and the bidder's paddles work as before once the block is lifted.
+ *
  * Source: docs/reference/spec.md PADDLE5.
  */
 import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
@@ -28,7 +30,7 @@ export function blockBidder(context: ApplyContext, command: BlockBidder): Reply 
   return { ok: true, type: 'done' }
 }
 
-/** A decision of long ago must not undo a later one. */
+/** An old retry is never run again, because it could undo a later decision. */
 export const blockBidderRequest: RequestRules<BlockBidder> = {
   content: ({ bidderId, isBlocked, reason }) => [bidderId, isBlocked, reason ?? null],
   isOwnRow: false,

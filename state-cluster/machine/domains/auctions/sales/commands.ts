@@ -1,9 +1,8 @@
 /**
- * The commands of sales, and of their auctioneers: fields and stable codes.
+ * The commands of sales and their auctioneers, with their fields and stable codes.
  *
- * Leaves the rules to the files of the commands, which index.ts lists.
+ * A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10.
  */
 
@@ -38,22 +37,24 @@ export const charges: Codec<Charges> = record('charges', {
   feePerLot: number,
 })
 
-/** What a deposit allows: bidders who have paid `least` may owe `multiple` times what they have paid. */
+/** A bidder who has deposited at least `least` may owe `multiple` times the deposit. */
 const depositTerms = record('terms of deposits', { least: number, multiple: number })
 
 export const saleTerms = record('terms of a sale', {
   title: text(),
   place: optional(text()),
-  /** ISO 4217, three capital letters: that of every lot. */
+  /** The currency of every lot: ISO 4217, three capital letters. */
   currency: text(),
   charges,
-  /** Bidders wait for the seller's decision; otherwise who registers may bid. */
+  /** If set, bidders wait for the seller's approval. Otherwise anybody who registers may bid. */
   needsApproval: flag,
   /** The most that a bidder may owe, unless it has a limit of its own; absent: no limit. Minor units. */
   limit: optional(number),
-  /** Who may do what the seller may with the lots, beside operators. */
+  /** The subjects who may manage the lots, in addition to the seller and operators. */
   auctioneers: list(id<SubjectId>()),
-  /** Soft close of a lot moves all later ones, so that the next one closes so much after it. */
+  /**
+   * If set, a soft close also delays the later lots, so that the next one closes at least this much later.
+   */
   closesEveryMs: added(number),
   deposit: added(depositTerms),
 })
@@ -69,7 +70,7 @@ export const paddleStatus: Codec<PaddleStatus> = word<PaddleStatus>({
 
 export const createSale = variant('create_sale', 112, {
   ...requested,
-  /** Derived from subject and request id by the edge, so that a retry names the same sale (and group). */
+  /** The server derives it from subject and request id, so a retry names the same sale and group. */
   saleId: id<SaleId>(),
   terms: saleTerms,
   ...resent,
@@ -78,14 +79,14 @@ export const createSale = variant('create_sale', 112, {
 /** A bidder asks for a paddle. */
 export const enterSale = variant('enter_sale', 113, { ...requested, saleId: id<SaleId>(), ...resent })
 
-/** The seller decides about a bidder, also about one that has not asked. */
+/** The staff set a bidder's status and limit, whether or not the bidder has asked for a paddle. */
 export const admitBidder = variant('admit_bidder', 114, {
   ...requested,
   operator: flag,
   saleId: id<SaleId>(),
   bidderId: id<SubjectId>(),
   status: paddleStatus,
-  /** Minor units; absent: that of the sale. */
+  /** The bidder's spending limit in minor units. Default: the sale's limit. */
   limit: optional(number),
   ...resent,
   reason,
@@ -98,14 +99,14 @@ export const admitBidder = variant('admit_bidder', 114, {
 })
 
 /**
- * An operator lets a bidder bid in no sale of the house, or lets it again. Sent to every group, under one
- * request id.
+ * An operator blocks a bidder from all sales, or lifts the block. The command is sent to every group with the
+ * same request id.
  */
 export const blockBidder = variant('block_bidder', 122, {
   ...requested,
   bidderId: id<SubjectId>(),
   isBlocked: flag,
-  /** In the first group alone: all groups do it, and that is one act. */
+  /** Set only for the first group, so that exactly one audit event is published. */
   isAct: flag,
   ...resent,
   reason,
@@ -113,7 +114,7 @@ export const blockBidder = variant('block_bidder', 122, {
 
 export const depositKind = word({ received: 1, refunded: 2, forfeited: 3 })
 
-/** Who holds the sale says what has become of a bidder's deposit. */
+/** The staff of a sale record that a bidder's deposit was received, refunded or forfeited. */
 export const recordDeposit = variant('record_deposit', 123, {
   ...requested,
   operator: flag,
@@ -122,13 +123,13 @@ export const recordDeposit = variant('record_deposit', 123, {
   kind: depositKind,
   /** Minor units. */
   amount: number,
-  /** Of who moved the money: in a sale it counts once. */
+  /** The payment's external reference. Each reference counts once per sale. */
   reference: text(),
   ...resent,
   reason,
 })
 
-/** Forgets a sale whose lots are over. */
+/** Deletes a sale whose lots have all ended. */
 export const removeSale = variant('remove_sale', 115, {
   ...requested,
   operator: flag,
@@ -137,7 +138,7 @@ export const removeSale = variant('remove_sale', 115, {
   reason,
 })
 
-/** What the auctioneer does with a lot. */
+/** The fields that the auctioneer's commands share. */
 const managed = { ...requested, operator: flag, auctionId: id<AuctionId>() }
 const conditions = { ...resent, reason, expected: added(expected) }
 
@@ -158,7 +159,7 @@ export const announce = variant('announce', 120, {
   ...resent,
 })
 
-/** Takes back the hammer. */
+/** Undoes the end of a lot. */
 export const reopenLot = variant('reopen_lot', 121, { ...managed, ...conditions })
 
 export type CreateSale = VariantOf<typeof createSale>

@@ -1,5 +1,5 @@
 /**
- * create_sale: makes a sale, to which lots are added as auctions.
+ * create_sale: creates a sale. Its lots are added afterwards, as auctions.
  *
  * Input: seller, sale id, terms. Replies: sale · terms_invalid · sale_exists · limit_exceeded, checked in this order.
  * Events: none.
@@ -17,7 +17,7 @@ import { publishCreation } from '../../house/acts.ts'
 import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
 import { Sale } from './sales.ts'
 
-/** Why no sale can be held on these terms: field and what it must be; or `undefined`. */
+/** Returns a validation error (the field and what it must be), or `undefined` if the terms are valid. */
 export function saleFault(
   { auctioneers, charges, closesEveryMs, currency, deposit, limit, place, title }: SaleTerms,
   within: Limits = limits,
@@ -62,10 +62,10 @@ function isSame(sale: Sale, subject: CreateSale['subject'], terms: SaleTerms): b
 export const createSaleRequest: RequestRules<CreateSale> = {
   content: ({ saleId, terms }) => [saleId, saleTerms.encode(terms)],
   isOwnRow: false,
-  // It is found by the id of the sale.
+  // A retry is recognised by the sale id.
   lastReply: () => undefined,
   noteLast: () => undefined,
-  // A sale can be removed, and must not come back by itself.
+  // A sale can be removed, and an old retry must not create it again.
   wasNeverAccepted: () => false,
   isMade: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
 }

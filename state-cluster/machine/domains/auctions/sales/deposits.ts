@@ -1,11 +1,12 @@
 /**
  * record_deposit: a bidder has paid a deposit, got it back, or forfeited it.
  *
- * Input: sale, bidder, what happened, amount, and the reference of who moved the money. Replies: paddle · sale_not_found ·
- * not_the_seller · terms_invalid (the sale asks for no deposits, or the amount is none) · not_admitted (the bidder has no paddle) ·
- * exists_already (the reference, for something else) · deposit_short (it has not paid so much) · over_limit (of what it may still
- * have to pay for open lots) · limit_exceeded, checked in this order. Events: deposit_recorded, and an act. Leaves the limit that follows
- * from a deposit to admission.ts.
+ * Input: sale, bidder, kind, amount, and the payment's reference. Replies: paddle · sale_not_found ·
+ * not_the_seller · terms_invalid (the sale takes no deposits, or the amount or reference is invalid) ·
+ * not_admitted (the bidder has no paddle) · exists_already (the reference was used for something else) ·
+ * deposit_short (more than the bidder has paid) · over_limit (open lots still need the deposit) ·
+ * limit_exceeded, checked in this order.
+ * Events: deposit_recorded, and an audit event. admission.ts derives the bidder's limit from the deposit.
  *
  * Invariant: a reference counts once in a sale, and a deposit is never negative. No money moves here.
  * Source: docs/reference/spec.md PADDLE7, PADDLE8.
@@ -47,7 +48,7 @@ export function recordDeposit(context: ApplyContext, command: RecordDeposit): Re
 /** 1 to 64 printable characters of ASCII. */
 const isReference = (text: string): boolean => /^[\x21-\x7e]{1,64}$/.test(text)
 
-/** What leaves must be there, and what stays must cover the open lots on which the bidder may have to pay. */
+/** A refund or forfeit cannot exceed the deposit, and the rest must still cover the bidder's open lots. */
 function refuseAmount(
   { group }: DomainState,
   paddle: Paddle,
@@ -69,7 +70,7 @@ function refuseRow(limits: Limits, { deposits }: Sale, rowCount: number): Reject
   return isFull ? refuse('limit_exceeded') : undefined
 }
 
-/** Its reference makes it count once, as long as the sale is there. */
+/** The payment reference deduplicates retries for as long as the sale exists. */
 export const recordDepositRequest: RequestRules<RecordDeposit> = {
   content: ({ amount, bidderId, kind, reference, saleId }) => [saleId, bidderId, kind, amount, reference],
   isOwnRow: false,

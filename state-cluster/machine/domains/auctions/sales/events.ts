@@ -1,8 +1,9 @@
 /**
- * The events of sales.
- * The stream of a lot has what the auctioneer does, that of the sale what all who follow it see.
+ * The events of sales. The auctioneer's actions go to the lot's stream, and the sale's stream has the events
+ * for everybody who follows the sale.
  *
- * Invariant: what all may read names a bidder by its alias in the lot alone.
+ * Public events identify a bidder only by its alias in the lot.
+ *
  * Source: docs/reference/spec.md SALE5, PADDLE7, CLERK2 to CLERK5.
  */
 
@@ -36,36 +37,36 @@ function saleEvent<Type extends string, S extends Shape>(type: Type, code: numbe
   >
 }
 
-/** The last bid does not count any more; all is as before it. */
+/** The last bid was retracted. The fields describe the lot without that bid. */
 const bidRetracted = lotEvent('bid_retracted', 112, {
   /** Absent: there is no bid now. */
   price: optional(count),
   askingBid: count,
   bidCount: count,
   highBidder: optional(alias),
-  /** Whose bid it was. */
+  /** The alias of the bidder whose bid was retracted. */
   bidder: alias,
   reserve: reserveStatus,
-  /** Where it is offered again, or still. */
+  /** The buy-now price, if it is on offer after the retraction. */
   buyNow: optional(count),
 })
 const askingBidSet = lotEvent('asking_bid_set', 113, { askingBid: count })
 
-/** Its end does not count any more: it is open, with the bids that it had. */
+/** The lot's end was undone. The lot is open again with its previous bids. */
 const lotReopened = lotEvent('lot_reopened', 116, {
   closesAt: count,
   askingBid: count,
-  /** Where it is offered again. */
+  /** The buy-now price, if it is on offer again. */
   buyNow: optional(count),
 })
-/** In the account of the bidder who leads a lot that is open again. */
+/** Tells a bidder that it leads a lot, after the lot reopens or its absentee bids are placed. */
 const leading = accountEvent('leading', 117, atPrice)
-/** For what follows a sale: the `sale_made` of this lot before it does not count. `seq` is that of `lot_reopened`. */
+/** Tells after-sale services that the lot's last `sale_made` is void. `seq` is that of `lot_reopened`. */
 const saleUndone = variant('sale_undone', 118, { ...saleFacts, charged })
 
 const lotChanged = saleEvent('lot_changed', 114, {
   number: text(8),
-  /** That of the lot's own event that says so. */
+  /** The `seq` of the corresponding event in the lot's own stream. */
   seq: count,
   status: auctionStatus,
   hammerPrice: optional(count),
@@ -76,7 +77,7 @@ const announced = saleEvent('announced', 115, {
   text: text(),
 })
 
-/** For what follows a sale, and collects or pays. */
+/** Tells after-sale services of a change to a bidder's deposit. */
 const depositRecorded = variant('deposit_recorded', 119, {
   saleId: id<SaleId>(),
   atMs: count,

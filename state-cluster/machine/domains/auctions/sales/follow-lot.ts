@@ -1,9 +1,9 @@
 /**
- * Tells those who follow a sale that a lot has opened or is over.
+ * Updates a sale when one of its lots opens or ends.
  *
- * It also counts what was won. Leaves the lot itself to lifecycle.ts, which calls this with each of these steps.
+ * lifecycle.ts calls this module, which publishes `lot_changed` and adds the hammer price to the winner's
+ * total.
  *
- * Invariant: a hammer price counts once in what its winner has won.
  * Source: docs/reference/spec.md SALE5, PADDLE3.
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
@@ -14,7 +14,7 @@ import { dropClaim } from './admission.ts'
 import { join } from './joining.ts'
 import type { Sale } from './sales.ts'
 
-/** To all who follow the sale: how the lot is now. */
+/** Publishes the lot's current status to the sale's stream. */
 export function tellSale(context: ApplyContext, { hammerPrice, id, seq, status }: Auction, sale: Sale): void {
   const number = lotOfId(id)?.number ?? ''
   const price = hammerPrice === undefined ? {} : { hammerPrice }

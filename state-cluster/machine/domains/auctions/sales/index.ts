@@ -45,7 +45,7 @@ declare module '../../../domain.ts' {
   }
 }
 
-/** A build without sales cannot apply these. */
+/** These commands need the feature `sales`, because older builds cannot apply them. */
 const feature = () => 'sales' as const
 
 export const sales: Domain = {
@@ -93,7 +93,7 @@ export const sales: Domain = {
     sale_not_found: { code: 112, mayTurn: true },
     sale_exists: { code: 113, mayTurn: false },
     sale_not_over: { code: 114, mayTurn: true },
-    // The seller decides, and limits change.
+    // A retry may succeed, because the staff can approve a bidder or change a limit.
     not_admitted: { code: 115, mayTurn: true },
     over_limit: { code: 116, mayTurn: true },
     not_a_lot: { code: 117, mayTurn: false },
@@ -104,7 +104,7 @@ export const sales: Domain = {
     deposit_short: { code: 122, mayTurn: true },
     paddle_taken: { code: 123, mayTurn: true },
   },
-  /** To all bidders of the lot, who learned that it was over. */
+  /** Sent to all of the lot's bidders, because they were told that it had ended. */
   outboxKinds: { REOPENED_AUCTION: { code: 112, isReplaceable: false, isDroppable: false } },
   parts: ({ changes }) => ({ sales: new Sales(changes) }),
   rowKinds: [saleKind, paddleKind, lotKind, depositKind, blockKind],

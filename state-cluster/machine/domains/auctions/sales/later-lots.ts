@@ -1,20 +1,20 @@
 /**
- * When the later lots of a sale close, after soft close has moved one.
+ * Computes new deadlines for the later lots of a sale after a soft close has extended one lot.
  *
- * Lots move by whole steps, so that bids on one lot move all others once in each step, and not with every bid. Leaves the
- * move itself to lifecycle.ts.
+ * The later lots all move by the same multiple of `closesEveryMs`, so they move once per step and not with
+ * every bid. The next lot closes at least one step after the extended one. lifecycle.ts applies the
+ * deadlines.
  *
- * Invariant: the distances between the later lots stay, and the next one closes a step after the one that moved, at least.
  * Source: docs/reference/spec.md SALE13.
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { ApplyContext } from '../../../domain.ts'
 import type { Auction } from '../auction.ts'
 
-/** The next lot is mostly among so many, and then a bid that moves no other costs no look at all of them. */
+/** The next unfinished lot is usually among this many, so most bids avoid a scan of all lots. */
 const nearLots = 4
 
-/** The lots that have to move, with their new deadlines; none where there is room, or where the sale has no such term. */
+/** Returns the lots that must move, with their new deadlines. Empty if the gap is already large enough. */
 export function laterLots(
   { atMs, state }: ApplyContext,
   auction: Auction,
@@ -22,7 +22,7 @@ export function laterLots(
   const sale = state.sales.ofLot(auction)
   const stepMs = sale?.terms.closesEveryMs
   if (sale === undefined || stepMs === undefined) return []
-  /** A paused lot gets back the time that goes by meanwhile. */
+  /** A paused lot's deadline moves by the length of its pause so far. */
   const closeOf = ({ closesAtMs, pausedAtMs = atMs }: Auction): number => closesAtMs + atMs - pausedAtMs
   const laterOf = (limit: number): Auction[] =>
     sale.lotsAfter(lotOfId(auction.id)?.number, limit).flatMap((id) => {

@@ -1,7 +1,8 @@
 /**
- * Builds the sales of a state from their saved rows.
+ * Rebuilds the sales from their saved rows.
  *
- * Invariant: a paddle or lot is added once its sale is there, and open lots once all auctions are.
+ * A paddle or lot is added once its sale is loaded. Exposure on open lots is computed last.
+ *
  * Source: docs/reference/spec.md HASH1, HASH4.
  */
 
@@ -47,7 +48,7 @@ export class SaleLoader implements RowLoader {
     return kind === paddleKind ? this.loadPaddle(key, value) : this.loadLot(key as AuctionId, value)
   }
 
-  /** Its domain comes after that of auctions, so they are all there. */
+  /** The sales domain finishes after the auction domain, so all auctions are loaded by now. */
   *finish(): Generator<void> {
     const { auctions, sales } = this.state
     for (const sale of sales.after(undefined, sales.size)) {
@@ -65,7 +66,7 @@ export class SaleLoader implements RowLoader {
     }
   }
 
-  /** `SALE/NUMBER`; no sale: it was not read yet. */
+  /** Parses a key of the form `SALE/NUMBER`. `sale` is `undefined` if its row has not been read yet. */
   private placeOf(key: string, most: number): { readonly sale: Sale | undefined; readonly number: number } {
     const slash = key.lastIndexOf('/')
     const number = Number(key.slice(slash + 1))

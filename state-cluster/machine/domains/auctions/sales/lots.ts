@@ -1,9 +1,8 @@
 /**
- * Takes a new auction into its sale, where its id is that of a lot.
+ * Adds a new auction to its sale, if the auction's id is a lot id. create-auction.ts calls this module.
  *
- * Leaves all else of its creation to create-auction.ts.
+ * A lot has the same seller and currency as its sale, and a format with rising prices.
  *
- * Invariant: a lot is of the seller and in the currency of its sale, and prices rise in it.
  * Source: docs/reference/spec.md SALE2, SALE3.
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
@@ -15,7 +14,7 @@ import { formatOf } from '../formats/registry.ts'
 import { newLot } from '../lot-state.ts'
 import type { SaleTerms } from './commands.ts'
 
-/** Why a sale does not take a lot on these terms: field and what it must be; or `undefined`. */
+/** Returns a validation error (the field and what it must be) if the sale cannot take such a lot. */
 export function lotFault(
   { currency, format, formatTerms }: Pick<AuctionTerms, 'currency' | 'format' | 'formatTerms'>,
   sale: Pick<SaleTerms, 'currency'>,
@@ -24,13 +23,13 @@ export function lotFault(
   if (formatTerms?.['revealForMs'] !== undefined)
     return 'formatTerms.revealForMs must be left out in a sale, which compares amounts with limits'
   const found = formatOf(format)
-  // That it is known is checked with the other terms.
+  // An unknown format is reported by the general check of the terms.
   return found === undefined || (found.direction === 'rising' && found.hasUnits !== true)
     ? undefined
     : 'format must be one in which prices rise and a single item is sold'
 }
 
-/** `undefined` where it may be created: it is no lot, or one that its sale takes. */
+/** Rejects a lot that its sale cannot take. Returns `undefined` if the auction may be created. */
 export function refuseLot(
   { group, limits, sales }: DomainState,
   { auctionId, subject, terms }: CreateAuction,
@@ -38,7 +37,7 @@ export function refuseLot(
   const lot = lotOfId(auctionId)
   if (lot === undefined) return terms.lotTerms === undefined ? undefined : refuse('terms_invalid')
   const sale = sales.get(lot.saleId)
-  // A house of before the sales has auctions with such ids.
+  // Until the feature `sales` is on, an ordinary auction may have an id that looks like a lot id.
   if (sale === undefined) return group.has('sales') ? refuse('sale_not_found') : undefined
   if (sale.sellerId !== subject) return refuse('not_the_seller')
   if (lotFault(terms, sale.terms) !== undefined) return refuse('terms_invalid')

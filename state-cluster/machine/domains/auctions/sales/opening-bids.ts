@@ -29,7 +29,7 @@ export function placeAbsenteeBids(context: ApplyContext, auction: Auction): void
   const { atMs, state } = context
   const bidders = auction.bidders.filter(({ order }) => order > 0).sort((x, y) => x.order - y.order)
   const bids = bidders.map((bidder) => ({ bidder, amount: bidder.maxBid }))
-  // From now on the rows do not show all that was accepted.
+  // Count a retraction, because the rows will no longer show every accepted request.
   auction.lot = { retractions: lot.retractions + 1 }
   state.changes.touch(auction)
   for (const bidder of auction.bidders) {

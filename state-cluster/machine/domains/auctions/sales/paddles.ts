@@ -1,9 +1,10 @@
 /**
- * enter_sale: a bidder asks for a paddle. admit_bidder: the seller, an auctioneer or an operator decides about one.
+ * enter_sale: a bidder asks for a paddle. admit_bidder: the seller, an auctioneer or an operator sets a
+ * bidder's status and limit.
  *
- * Replies of both: paddle · sale_not_found · bidder_blocked (by the house) · own_auction (the seller itself) · limit_exceeded; of
- * admit_bidder also not_the_seller, terms_invalid and paddle_taken. Checked in this order, those three after sale_not_found. Events: the decision is
- * an act. Leaves what a paddle may do to admission.ts.
+ * Replies: paddle · sale_not_found · (admit_bidder only: not_the_seller · terms_invalid · paddle_taken) ·
+ * bidder_blocked · own_auction (the bidder is the seller) · limit_exceeded, checked in this order.
+ * Events: an audit event for admit_bidder.
  *
  * Invariant: a bidder has one paddle in a sale, and no two paddles of a sale have the same number.
  * Source: docs/reference/spec.md PADDLE1, PADDLE2, PADDLE5.
@@ -62,7 +63,7 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
   return replyOf(paddle)
 }
 
-/** Somebody who holds the sale has done something with a bidder's paddle. */
+/** Publishes the audit event for a staff action on a paddle. */
 export function publishPaddleAct(
   context: ApplyContext,
   { operator, reason, requestId: request, subject: actor, type: act }: AdmitBidder | RecordDeposit,
@@ -121,7 +122,7 @@ function takeNextNumber({ changes }: DomainState, sale: Sale): number {
   return sale.lastAutomatic
 }
 
-/** Asked again, a bidder has the same paddle, as long as the sale is there. */
+/** A retry is harmless while the sale exists, because the bidder keeps the same paddle. */
 export const enterSaleRequest: RequestRules<EnterSale> = {
   content: ({ saleId }) => [saleId],
   isOwnRow: false,
@@ -130,7 +131,7 @@ export const enterSaleRequest: RequestRules<EnterSale> = {
   wasNeverAccepted: ({ sales }, { saleId }) => sales.get(saleId) !== undefined,
 }
 
-/** A decision of long ago must not undo a later one. */
+/** An old retry is never run again, because it could undo a later decision. */
 export const admitBidderRequest: RequestRules<AdmitBidder> = {
   content: ({ bidderId, limit, number, saleId, status }) => [
     saleId,

@@ -1,7 +1,7 @@
 /**
- * The reads of sales.
+ * The reads of sales. A sale is stored in the same group as its lots.
  *
- * Source: docs/reference/spec.md SALE4, LINK1. Invariant: a sale is read in the group of its lots.
+ * Source: docs/reference/spec.md SALE4, LINK1.
  */
 
 import {
@@ -38,7 +38,7 @@ import {
   saleViewCodec,
 } from './view.ts'
 
-/** Lots in one answer: each may have a long description, and may have to be read from the history. */
+/** The most lots in one response. Each may have a long description and may need a read from the archive. */
 export const lotsPerPageMax = 100
 
 const ofSale = ({ saleId }: { readonly saleId: SaleId }) => ({ auctionId: saleId as string as AuctionId })
@@ -54,7 +54,7 @@ const sale = readOfGroup({
   },
 })
 
-/** Sales of one group, those that were made first come first. */
+/** The sales of one group, oldest first. */
 const sales = readOfGroup({
   code: 113,
   args: record('sales', { groupId: count as Codec<GroupId>, after: optional(text(160)), limit: readLimit }),
@@ -143,7 +143,7 @@ const lotPaddles = readOfGroup({
   },
 })
 
-/** What bidders have paid and got back, in order, after a number. */
+/** The sale's deposit records in order, starting after the record number `after`. */
 const deposits = readOfGroup({
   code: 120,
   args: record('deposits', { saleId: id<SaleId>(), after: count, limit: readLimit }),
@@ -162,7 +162,7 @@ const deposits = readOfGroup({
   },
 })
 
-/** Who bought what, in the order of the catalogue; of one paddle, or of all. At most `limit` lots are looked at. */
+/** The sold lots in catalogue order, for one paddle or for all. At most `limit` lots are examined. */
 const purchases = readOfGroup({
   code: 117,
   args: record('purchases', {
@@ -199,7 +199,7 @@ const purchases = readOfGroup({
   },
 })
 
-/** Bidders that the house lets bid in no sale, by id. The same in every group. */
+/** The bidders who are blocked from all sales, by id. Every group has the same list. */
 const blockedBidders = readOfGroup({
   code: 118,
   args: record('blocked bidders', { after: optional(id<SubjectId>()), limit: readLimit }),
@@ -212,7 +212,7 @@ const blockedBidders = readOfGroup({
   }),
 })
 
-/** How a group has it: only while an operator changes it another one may have it otherwise. */
+/** One group's record of a bidder's block. Groups differ only while an operator is changing it. */
 const block = readOfGroup({
   code: 119,
   args: record('block', { groupId: count as Codec<GroupId>, bidderId: id<SubjectId>() }),

@@ -1,9 +1,9 @@
 /**
- * remove_sale: forgets a sale whose lots are over, with its paddles and limits.
+ * remove_sale: deletes a sale whose lots have all ended, with its paddles and limits.
  *
- * Input: sale, and its seller or an operator. Replies: sale · sale_not_found · not_the_seller · sale_not_over, checked in this order. Events: an act. Its lots stay, as auctions.
+ * Input: sale, and its seller or an operator. Replies: sale · sale_not_found · not_the_seller ·
+ * sale_not_over, checked in this order. Events: an audit event. The lots remain as ordinary auctions.
  *
- * Invariant: no lot that is open or will open is without its sale.
  * Source: docs/reference/spec.md SALE6.
  */
 import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
@@ -33,7 +33,7 @@ export function removeSale(context: ApplyContext, command: RemoveSale): Reply {
   return { ok: true, type: 'sale', saleId }
 }
 
-/** Once it is gone, nobody knows by which request. */
+/** Once the sale is gone, nothing records which request removed it. */
 export const removeSaleRequest: RequestRules<RemoveSale> = {
   content: ({ saleId }) => [saleId],
   isOwnRow: false,

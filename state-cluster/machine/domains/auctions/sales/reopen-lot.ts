@@ -1,14 +1,15 @@
 /**
- * reopen_lot: takes back the end of a lot.
- * It is open again with the bids that it had.
+ * reopen_lot: undoes the end of a lot, which opens again with its previous bids.
  *
- * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction · auction_not_found ·
- * not_the_seller · not_a_lot · state_changed (it has not ended) · bid_binding (its bids were sealed, or the price fell by the
- * clock) · sale_moved_on (another lot has opened or is over since, or it has left memory) · over_limit (of who leads again) ·
- * limit_exceeded, checked in this order. Events: lot_reopened, lot_changed; private leading and outbid; sale_undone where it was
- * sold; an act. Outbox entries: REOPENED_AUCTION.
+ * Input: the lot, and the seller, an auctioneer of its sale or an operator. Replies: auction ·
+ * auction_not_found · not_the_seller · not_a_lot · state_changed (it has not ended) · bid_binding (sealed and
+ * Dutch formats) · sale_moved_on (another lot has opened or ended since, or this one is archived) ·
+ * over_limit (for the bidder who would lead again) · limit_exceeded, checked in this order.
+ * Events: lot_reopened, lot_changed; private leading and outbid; sale_undone if it was sold; an audit event.
+ * Outbox entries: REOPENED_AUCTION.
  *
- * Invariant: all who heard of the end hear that it does not count, and nobody owes the hammer price any more.
+ * Invariant: everybody who was told of the end is told that it is void, and the hammer price is no longer
+ * owed.
  * Source: docs/reference/spec.md CLERK7 to CLERK9.
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
@@ -31,7 +32,7 @@ export function reopenLot(context: ApplyContext, command: ReopenLot): Reply {
     const sale = state.sales.ofLot(auction) as Sale
     const refusal = refuseToReopen(context, auction, sale)
     if (refusal !== undefined) return refusal
-    // The server that had it may have left since.
+    // The previous owner may have left the cluster since.
     const owner = state.servers.ownerFor(auction.owner.id, atMs)
     if (owner === undefined) return refuse('limit_exceeded')
     const isMoved = owner.id !== auction.owner.id
@@ -93,6 +94,6 @@ function takeBackEnd(context: ApplyContext, auction: Auction, sale: Sale): void 
     context.publish({ type: 'sale_undone', ...of, hammerPrice, ...chargedOn(context, auction, hammerPrice) })
   }
   notify(context, 'REOPENED_AUCTION', auction)
-  // It may have been cancelled when it was about to open.
+  // A lot that was cancelled just before it opened still has its absentee bids.
   placeAbsenteeBids(context, auction)
 }

@@ -1,11 +1,11 @@
 /**
- * The sales of a group, and the bidders who are blocked in all.
+ * The sales of a group, and the list of bidders who are blocked from all sales.
  *
- * Each has what was agreed for all its lots, the lots in order, and the paddles of its bidders.
- * A lot is an auction as any other (protocol/lots.ts). Leaves who may bid to admission.ts, and the commands to their files.
+ * A sale has terms that apply to all its lots, an ordered list of lots, and a paddle for each bidder. A lot
+ * is an ordinary auction whose id names its sale (protocol/lots.ts).
  *
- * Invariant: a paddle's `place` is its index in `paddles` + 1, and `claims` has the lots that are not over and on which it has
- * bid; they follow from the auctions, and are in no row.
+ * Invariant: a paddle's `place` is its index in `paddles` + 1. Its `claims` cover the unfinished lots on
+ * which it has bid; they are derived from the auctions and are not stored.
  * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE8.
  */
 
@@ -72,7 +72,7 @@ export const paddleRow = record('paddle', {
   hasOwnBid: added(mark),
 })
 
-/** key: lot id. Nothing but that it is one. */
+/** key: lot id. The row has no fields; it only records that the lot exists. */
 export const lotRow = record('lot of a sale', {})
 
 /** key: sale id/number */
@@ -89,7 +89,7 @@ export const depositRow = record('deposit', {
 export const blockRow = record('blocked bidder', { sinceMs: count, reason: optional(text()) })
 export type Block = ValueOf<typeof blockRow>
 
-/** Whether somebody may do what the seller may. */
+/** Whether the subject is the sale's seller or one of its auctioneers. */
 export function isLedBy(
   { sellerId, terms }: { readonly sellerId: SubjectId; readonly terms: Pick<SaleTerms, 'auctioneers'> },
   subject: SubjectId,
@@ -104,15 +104,15 @@ export class Sale extends Stored {
   readonly terms: SaleTerms
   /** How many lots have opened; absent: none. */
   opened: number | undefined
-  /** The number of the lot that was open and ended last, as long as no other has opened since. */
+  /** The number of the lot that ended last. Cleared when another lot opens. */
   lastOver: string | undefined
   /** The last paddle number that was given automatically. Absent until staff choose a number: then it is the count of paddles. */
   lastAutomatic: number | undefined
-  /** By their places (protocol/lots.ts). */
+  /** The sort keys of the lots (protocol/lots.ts). */
   readonly lots = new OrderedSet<string>()
   /** In order of registration. */
   readonly paddles: Paddle[] = []
-  /** What was paid and given back, in order. */
+  /** Deposits received, refunded and forfeited, in order. */
   readonly deposits: Deposit[] = []
   private readonly byReference = new Map<string, Deposit>()
   private readonly byBidder = new Map<SubjectId, Paddle>()
@@ -135,12 +135,12 @@ export class Sale extends Stored {
     return this.terms.charges
   }
 
-  /** Its place among all sales: those that were made first come first. */
+  /** The sale's sort key, which orders sales oldest first. */
   get place(): string {
     return `${String(this.madeMs).padStart(16, '0')}${this.id}`
   }
 
-  /** Lots in the order of the catalogue, at most `limit`, after the one of a number. */
+  /** Returns up to `limit` lots in catalogue order, starting after the lot `number`. */
   lotsAfter(number: string | undefined, limit: number): AuctionId[] {
     const after = number === undefined ? undefined : placeOfLot(number)
     return mergeAfter([this.lots], after, limit).map((place) => lotIdOf(this.id, numberAtPlace(place)))
@@ -221,15 +221,15 @@ export class Paddle extends Stored {
   /** The bidder has bid in person, but has not joined yet, because the bid may still be hidden. */
   hasOwnBid: true | undefined
   status: PaddleStatus
-  /** The most that it may owe, as hammer prices; absent: what the sale has for all. */
+  /** The most that the bidder may owe, in hammer prices. If absent, the sale's terms decide. */
   limit: Amount | undefined
   /** Hammer prices of the lots that it has won. */
   won: Amount
-  /** What it has paid and not got back: the sum of its rows. */
+  /** The balance of the bidder's deposit, summed from its deposit rows. */
   deposit: Amount = 0
-  /** What it pays at most for each of these lots if it closes now. */
+  /** The most that the bidder would pay for each lot if that lot closed now. */
   readonly claims = new Map<Auction, Amount>()
-  /** Their sum, which a limit bounds: no bid has to add up all lots. */
+  /** The sum of `claims`, kept so that a bid's limit check need not add up all lots. */
   claimed = 0
 
   constructor(sale: Sale, place: number, fields: PaddleFields) {
@@ -270,7 +270,7 @@ export class Paddle extends Stored {
 
 type DepositFacts = Omit<ValueOf<typeof depositRow>, 'paddle'>
 
-/** One step of a bidder's deposit. It never changes. */
+/** One immutable deposit record: an amount received, refunded or forfeited. */
 export class Deposit extends Stored {
   readonly paddle: Paddle
   /** 1, 2, 3 … in the sale. */
@@ -304,7 +304,7 @@ export class Deposit extends Stored {
   }
 }
 
-/** That a sale has this lot. Its auction may have left memory. */
+/** Records that a sale has this lot, even after the lot's auction is archived. */
 class LotRow extends Stored {
   readonly id: AuctionId
 
@@ -326,7 +326,7 @@ class LotRow extends Stored {
   }
 }
 
-/** That a bidder may bid in no sale of the house. */
+/** Records that a bidder is blocked from all sales. */
 class BlockRow extends Stored {
   readonly bidderId: SubjectId
   block: Block
@@ -361,7 +361,7 @@ export class Sales {
   private depositCount = 0
   private readonly blocks = new Map<SubjectId, BlockRow>()
   private readonly blockedIds = new OrderedSet<SubjectId>()
-  /** Removed rows whose removal may still wait to be saved. Cleared when they have doubled, so that each costs O(1). */
+  /** Deleted rows whose deletion may not be saved yet. Pruned when the map doubles, for amortised O(1). */
   private readonly gone = new Map<string, Stored>()
   private goneMax = 64
   private readonly changes: Changes
@@ -417,7 +417,7 @@ export class Sales {
     this.changes.touch(row)
   }
 
-  /** Forgets a sale with its paddles. Its lots stay as auctions. */
+  /** Deletes a sale with its paddles and deposits. Its lots remain as auctions. */
   remove(sale: Sale): void {
     this.byId.delete(sale.id)
     this.places.delete(sale.place)
@@ -432,7 +432,6 @@ export class Sales {
     }
   }
 
-  /** How many bidders may bid in no sale. */
   get blockedCount(): number {
     return this.blocks.size
   }
@@ -470,7 +469,7 @@ export class Sales {
     this.goneMax = Math.max(64, 2 * this.gone.size)
   }
 
-  /** The row that was removed under this name, if that is not saved yet, as the new one; or the new one. */
+  /** Reuses the object of a recently deleted row with the same key, whose deletion may not be saved yet. */
   private revived<Row extends Stored>(fresh: Row): Row {
     const former = this.gone.get(nameOf(fresh))
     if (former === undefined) return fresh
@@ -478,7 +477,7 @@ export class Sales {
     return former.refill(fresh) as Row
   }
 
-  /** Sales in order, at most `limit`, after the one at a place. */
+  /** Returns up to `limit` sales, oldest first, starting after the sort key `place`. */
   after(place: string | undefined, limit: number): Sale[] {
     return mergeAfter([this.places], place, limit).map(
       (one) => this.byId.get(one.slice(16) as SaleId) as Sale,

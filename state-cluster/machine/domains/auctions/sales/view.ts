@@ -1,7 +1,9 @@
 /**
- * What others may read of sales, as they read it.
+ * The views of sales, paddles, deposits and purchases, and their codecs.
  *
- * Invariant: a paddle's `exposure` and `openLots` are for its bidder alone, and the rest also for the staff; servers see to that.
+ * Only a paddle's bidder may see its `exposure` and `openLots`; the staff may see the other fields too. The
+ * servers enforce this.
+ *
  * Source: docs/reference/protocol.md "Sales"; docs/reference/spec.md SALE4, PADDLE4.
  */
 
@@ -48,12 +50,12 @@ export const paddleViewCodec = message('paddle', {
   status: paddleStatus,
   /** Absent: no limit. */
   limit: optional(count),
-  /** What it may owe at most as things are: all of it, and the part that it has won. */
+  /** The most that the bidder could owe now. `won` is the part that it has already won. */
   exposure: count,
   won: count,
-  /** What it has paid and not got back, where the sale asks for deposits. */
+  /** The balance of the bidder's deposit, if the sale takes deposits. */
   deposit: added(count),
-  /** Lots that are not over and on which it has bid, in order of its bids. */
+  /** The unfinished lots on which the bidder has bid, sorted by id. */
   openLots: list(id<AuctionId>()),
   /** `exposure` and `openLots` as the staff may see them (PADDLE10). Absent if the state node runs release 0.3.0. */
   publicExposure: added(count),
@@ -62,7 +64,7 @@ export const paddleViewCodec = message('paddle', {
 })
 export type PaddleView = ValueOf<typeof paddleViewCodec>
 
-/** One that the house has blocked is so in every sale, whatever was decided there. */
+/** A bidder who is blocked from all sales shows as `blocked`, whatever the paddle's own status is. */
 export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
   const { bidderId, claims, number, won } = paddle
   const status = sales.blockOf(bidderId) === undefined ? paddle.status : 'blocked'
@@ -114,7 +116,7 @@ export const purchasePageCodec = message('page of purchases', {
       paddle: count,
       bidderId: id<SubjectId>(),
       hammerPrice: count,
-      /** Where the lot has one of its own. */
+      /** Set if the lot has its own fee. */
       lotFee: added(count),
       disclosure,
     }),

@@ -1,8 +1,9 @@
 /**
- * Checks the sales of a state, for the simulator and tests.
+ * Checks the invariants of sales, for the simulator and tests. It is read-only and costs O(sales × lots).
  *
- * Limits are not checked here, because one may be lowered below what is owed: fuzz.test.ts and the simulator check each rise.
- * Invariant: a check reads the state and never changes it. Costs O(sales × lots).
+ * Spending limits are not checked here, because a limit may be lowered below what a bidder owes. Instead,
+ * fuzz.test.ts and the simulator check every increase in exposure.
+ *
  * Source: docs/reference/spec.md PADDLE3; docs/internals/design.md "What must never happen".
  */
 import type { DomainState } from '../../../domain.ts'
