@@ -127,6 +127,7 @@ export const spanish: Readonly<Record<string, string>> = {
     'Estas filas se omiten. Corrígelas y vuelve a importar el archivo; nadie se añade dos veces.',
   'This column has no heading.': 'Esta columna no tiene encabezado.',
   'This column is not imported.': 'Esta columna no se importa.',
+  'This row is not a guest and is skipped.': 'Esta fila no es un invitado y se omite.',
   'This link works only on this computer. For phones, start Martillo with --host 0.0.0.0 and open this page at this computer’s network address.':
     'Este enlace solo funciona en este equipo. Para teléfonos, inicia Martillo con --host 0.0.0.0 y abre esta página en la dirección de red de este equipo.',
   'This repeats an earlier guest, who is imported once.':

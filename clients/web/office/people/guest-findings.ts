@@ -19,6 +19,7 @@ const summaries: Readonly<Record<Finding['code'], string>> = {
   heading_missing: t`This column has no heading.`,
   heading_repeated: t`Two columns have the same heading.`,
   paddle_repeated: t`Someone else in this sale has that number.`,
+  row_skipped: t`This row is not a guest and is skipped.`,
   rows_hidden: t`The sheet has hidden rows. Check the list below.`,
   sheet_not_found: t`The file has no such sheet.`,
   sheet_skipped: t`This sheet also has data, but was not read.`,
