@@ -10,12 +10,15 @@ import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { type Cluster, type PaddleView, reads, type SaleView } from '../../state-cluster/index.ts'
-import type { OrderDesk } from '../http/after-sale-routes.ts'
+
+interface OrderSource {
+  orders(wanted: { readonly buyer: string; readonly limit: number }): Promise<readonly SaleOrderBody[]>
+}
 
 export interface DebtSources {
   readonly cluster: Cluster
   /** Absent: there are no after-sale services. It gives `undefined` while they start. */
-  readonly orderDesk?: (() => OrderDesk | undefined) | undefined
+  readonly orderDesk?: (() => OrderSource | undefined) | undefined
 }
 
 export interface Debts {
