@@ -10,7 +10,7 @@ import { momentInWords } from './base/words.ts'
 import '@fontsource-variable/inter/wght.css'
 import '@fontsource-variable/newsreader/wght.css'
 import './style/index.css'
-import { type App, connect, heedBrowser, type View } from './base/app.ts'
+import { type App, type Connected, connect, heedBrowser, type View } from './base/app.ts'
 import { askTwice } from './base/ask-twice.ts'
 import { identityStore } from './base/identity.ts'
 import { laterView } from './base/later-view.ts'
@@ -23,7 +23,11 @@ import { revealElsewhere } from './lot/reveal-elsewhere.ts'
 
 const main = document.getElementById('main') as HTMLElement
 const houseUrl = houseUrlOf(location.href)
-const identities = identityStore(localStorage, () => Date.now(), houseUrl)
+/** Whether the reader must be told that a session has ended without their signing out. */
+let hasSessionEnded = false
+const identities = identityStore(localStorage, Date.now, houseUrl, () => {
+  hasSessionEnded = true
+})
 /** An address that signs the reader in (`martillo token` prints one) is used once, and goes out of the history. */
 function takeLink(): boolean {
   const token = /^#\/sign-in\/([\w.-]+)$/.exec(location.hash)?.[1]
@@ -36,7 +40,28 @@ function takeLink(): boolean {
 }
 let isLinked = takeLink()
 
-const connected = () => connect({ url: houseUrl, identity: identities.read(), keep: localStorage })
+/** A request that will replace the current token. */
+let signingIn: Promise<unknown> | undefined
+
+function connected(): Connected {
+  const first = identities.read()
+  // This tab or another may have stored a newer token for the same account.
+  const currentToken = (): string | undefined => {
+    const stored = identities.read()
+    return stored?.id === first?.id ? stored?.token : undefined
+  }
+  const identity = first && {
+    ...first,
+    get token(): string {
+      return currentToken() ?? first.token
+    },
+  }
+  const renewToken = async (): Promise<string | undefined> => {
+    await signingIn
+    return currentToken()
+  }
+  return connect({ url: houseUrl, identity, keep: localStorage, currentToken, renewToken })
+}
 let house = connected()
 let head: Masthead
 let view: View | undefined
@@ -51,10 +76,18 @@ function app(): App {
       app().go(next ?? '#/')
       return true
     },
+    signInWith(request, next) {
+      const done = request.then(({ name, token }) => void app().signIn(token, name, next))
+      signingIn = done.catch(() => undefined)
+      return done
+    },
     signOut() {
       identities.clear()
       reconnect()
       render()
+    },
+    rename(name) {
+      app().signIn(house.identity?.token ?? '', name, location.hash)
     },
     say: toast,
     ask: askTwice,
@@ -88,11 +121,31 @@ function frame(): void {
   house.session.on('state', ({ name, reason }) => {
     if (name !== 'closed' || reason !== 'token') return
     // The house no longer accepts this token: continue without it.
-    identities.clear()
+    if (identities.read()?.id === house.identity?.id) identities.clear()
+    hasSessionEnded = true
     reconnect()
     render()
-    toast(t`You are no longer signed in. Please sign in again.`, 'bad')
   })
+  startNotices()
+}
+
+let stopNotices: (() => void) | undefined
+
+/** Visitors who have never signed in need none of this code. */
+function startNotices(): void {
+  const current = house
+  const hasEnded = hasSessionEnded && current.identity === undefined
+  hasSessionEnded = false
+  stopNotices?.()
+  stopNotices = undefined
+  if (current.identity === undefined && !hasEnded) return
+  import('./notices/index.tsx').then(
+    ({ showNotices }) => {
+      if (house === current) stopNotices = showNotices(app(), identities)
+    },
+    // Bidding works without notices. The page of each lot still shows the bidder's standing.
+    () => undefined,
+  )
 }
 
 /** Pages that most readers begin with are in the first file; the others come when they are asked for. */
@@ -138,7 +191,7 @@ function viewOf(route: Route): View {
       return laterView(t`Sell`, async () => (await import('./office/sell-page.ts')).sellPage(shown))
     case 'account':
       return laterView(t`Your account`, async () =>
-        (await import('./account/account-page.ts')).accountPage(shown),
+        (await import('./account/account-page.tsx')).accountPage(shown),
       )
     case 'order':
       return laterView(t`Order`, async () =>

@@ -353,12 +353,12 @@ test.runIf(here)(
     const { token } = await http.registerBuyer({ name: 'Wim' })
     const page = await open('#/account', token)
     await page.getByText('Webhooks').click()
-    await page.getByLabel('Address').fill(`${receiver}/hook`)
+    await page.getByLabel('Address', { exact: true }).fill(`${receiver}/hook`)
     await buttonOf(page, 'Add webhook').click()
     await sees(page, 'Signing secret')
     await page.getByLabel('Interests').fill('maps')
     await buttonOf(page, 'Save').click()
-    await sees(page.locator('.toast'), 'Saved.')
+    await sees(page, 'Saved.')
     receiverStatus = 410
     await http.createAuction({ ...sampleLot(1), tags: ['maps'] })
     await until('it is given up', async () => (await http.deadLetters()).letters.length === 1)
@@ -403,6 +403,7 @@ test.runIf(here)(
   })`)
     expect(shown).toMatchObject(['You have been outbid', { body: title, tag: auctionId }])
     await buttonOf(page, 'Sign out').click()
+    await buttonOf(page.getByRole('dialog'), 'Sign out').click()
     await until('it is removed', async () => (await http.endpoints(buyerId)).endpoints.length === 0)
   },
 )

@@ -1,32 +1,26 @@
 /**
- * A buyer's own panels: the cost of its wins, its profile, its webhooks.
+ * What a buyer's wins cost in each sale.
  *
  * Invariant: amounts of different currencies are never added up.
  */
 
-import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
-import { nameLengthMax } from '../../../protocol/limits.ts'
+import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { addCapped } from '../../../protocol/money.ts'
-import type { BuyerProfileBody } from '../../../protocol/page-answers.ts'
 import type { PurchasesBody } from '../../../protocol/sale-answers.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { h, show } from '../base/dom.ts'
-import { field, textInput } from '../base/field.ts'
 import type { Identity } from '../base/identity.ts'
 import { money } from '../base/money-text.ts'
-import { allPages, form, hint, loaded, panel, table } from '../base/panels.ts'
+import { allPages, hint, loaded, panel, table } from '../base/panels.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { tagsOf } from '../office/sell-form.ts'
 import { ownResults } from './own-results.ts'
-import { pushSwitch } from './push.ts'
-import { webhooksOf } from './webhooks.ts'
 
 const salesMax = 20
 
-function ifMissing(error: unknown): undefined {
+export function ifMissing(error: unknown): undefined {
   if (!(error instanceof ProblemError && error.problem.status === 404)) throw error
 }
 
@@ -71,52 +65,4 @@ export function costsPanel(app: App, { id: buyerId }: Identity) {
     void list.reload()
   })
   return { element, leave: own.leave }
-}
-
-export function profilePanel(app: App, identity: Identity): HTMLElement {
-  const { element } = loaded(async () => {
-    // A bidder who came by a link or by single sign-on has no profile until it saves one.
-    const buyer = await app.http.buyer(identity.id as SubjectId).catch(ifMissing)
-    return [
-      profileForm(app, identity, buyer),
-      buyer && (await pushSwitch(app, buyer.id)),
-      buyer &&
-        h(
-          'details',
-          { class: 'details' },
-          h('summary', {}, t`Webhooks`),
-          h('div', { class: 'stack' }, ...webhooksOf(app, buyer.id, buyer.endpoint)),
-        ),
-    ]
-  })
-  return panel(t`Profile and notifications`, element)
-}
-
-function profileForm(app: App, identity: Identity, buyer: BuyerProfileBody | undefined): HTMLElement {
-  const value = buyer?.name ?? identity.name ?? ''
-  const name = field(
-    'profile-name',
-    t`Your name`,
-    textInput({ required: true, maxlength: nameLengthMax, value }),
-  )
-  const interests = field(
-    'profile-interests',
-    t`Interests`,
-    textInput({ value: buyer?.interests.join(', ') ?? '' }),
-    {
-      optional: true,
-      hint: t`Separate tags with commas. We will notify you of matching auctions.`,
-    },
-  )
-  return form(t`Save`, [name.element, interests.element], async () => {
-    const saved = await app.http.registerBuyer({
-      name: name.control.value.trim(),
-      interests: tagsOf(interests.control.value),
-      ...(buyer?.endpoint !== undefined && { endpoint: buyer.endpoint }),
-    })
-    // The token in the answer has only the role of a bidder, so the reader keeps its own.
-    app.signIn(identity.token, saved.name, '#/account')
-    app.say(t`Saved.`, 'good')
-    return ''
-  })
 }

@@ -45,6 +45,10 @@ export function ownBids(app: App): OwnBids {
     (sentence) => setText(note, sentence),
   )
 
+  // The account's stream has no event for the reader's own bid from a notice.
+  const afterOwnBid = (): void => void askAgain()
+  document.addEventListener('noticebid', afterOwnBid)
+
   /** What happened to one bid may have happened to more: one question answers for all that came meanwhile. */
   async function askAgain(): Promise<void> {
     isStale = true
@@ -94,6 +98,7 @@ export function ownBids(app: App): OwnBids {
     leave() {
       hasLeft = true
       own.leave()
+      document.removeEventListener('noticebid', afterOwnBid)
     },
   }
 }

@@ -4,6 +4,7 @@
  * Source: docs/reference/protocol.md, "Streams".
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
+import type { FollowListener, Session } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { noteResult, type OwnResult } from '../browse/own-mark.ts'
 
@@ -14,6 +15,26 @@ export interface OwnResults {
   /** Those that changed last come last. */
   readonly results: ReadonlyMap<AuctionId, OwnResult>
   leave(): void
+}
+
+/** A session follows a stream for only one listener, so the panels of a page share one follower. */
+const followers = new WeakMap<
+  Session,
+  { readonly listeners: Set<FollowListener>; readonly stop: () => void }
+>()
+
+function followAccount(session: Session, listener: FollowListener, since: string): () => void {
+  const listeners = followers.get(session)?.listeners ?? new Set()
+  listeners.add(listener)
+  if (listeners.size === 1) {
+    const tell: FollowListener = (heard) => {
+      for (const each of listeners) each(heard)
+    }
+    followers.set(session, { listeners, stop: session.follow('account', tell, since) })
+  }
+  return () => {
+    if (listeners.delete(listener) && listeners.size === 0) followers.get(session)?.stop()
+  }
 }
 
 /** `changed` is called once all is read, and at each event after that; `failed` with a sentence where it cannot be read. */
@@ -36,8 +57,8 @@ export function ownResults(
       if (isEnd) break
     }
     changed()
-    stop = session.follow(
-      'account',
+    stop = followAccount(
+      session,
       (heard) => {
         if (heard.type !== 'event') return
         noteResult(results, heard.event)

@@ -32,6 +32,11 @@ async function idOf(
   return endpoints.find(({ url }) => subscriptionOf(url)?.endpoint === own.endpoint)?.id
 }
 
+/** Ends the subscription in the browser only, for an account that the server has already erased. */
+export async function dropPush(): Promise<void> {
+  await (await subscribed())?.unsubscribe()
+}
+
 export async function stopPush(app: App, buyerId: SubjectId): Promise<void> {
   const own = await subscribed()
   await own?.unsubscribe()

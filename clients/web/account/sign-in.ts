@@ -7,6 +7,7 @@
 import type { OidcStartedBody } from '../../../protocol/page-answers.ts'
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
+import { identityOf, maySell } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 
 const pendingKey = `martillo.oidc:${new URL('.', location.href).pathname}`
@@ -17,7 +18,8 @@ const isRefused = (error: unknown): boolean => error instanceof ProblemError && 
 
 export async function redeemCode(app: App, code: string): Promise<void> {
   try {
-    app.signIn((await app.http.redeemSignInCode(code)).token, undefined, '#/office')
+    const { name, token } = await app.http.redeemSignInCode(code)
+    app.signIn(token, name, maySell(identityOf(token)) ? '#/office' : '#/')
     app.say(t`You are signed in.`, 'good')
   } catch (error) {
     const used = t`This sign-in link has expired, has already been used or only works on another computer. Please ask for a new one.`

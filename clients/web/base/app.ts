@@ -31,7 +31,17 @@ export interface App {
   readonly cameFrom?: string | undefined
   /** Signs in with a token and goes to `next`, by default `cameFrom`; `false` where it is no token. */
   signIn(token: string, name?: string, next?: string): boolean
+  /**
+   * Signs in with the result of a request that may end the current session, as the first verification of an address does.
+   * That session's end is not reported to the reader.
+   */
+  signInWith(
+    request: Promise<{ readonly token: string; readonly name?: string }>,
+    next?: string,
+  ): Promise<void>
   signOut(): void
+  /** Changes the name that the pages show for the reader. */
+  rename(name: string): void
   /** A line that appears for a few seconds and is read out. */
   say(text: string, tone: Tone): void
   /** Asks before what cannot be taken back; resolves with whether the deed is wanted. */
@@ -40,7 +50,7 @@ export interface App {
 }
 
 /** What shows one auction needs no more, so that it can be in somebody else's page. */
-export type LotApp = Omit<App, 'signIn' | 'signOut'>
+export type LotApp = Omit<App, 'signIn' | 'signInWith' | 'signOut' | 'rename'>
 
 /** A view that is on the page; `leave` ends its watches and timers. */
 export interface View {
@@ -57,10 +67,12 @@ export interface HouseOptions {
   readonly keep: Keep
   /** Gives another token of the same reader when the house no longer accepts the last one; absent: it has to sign in again. */
   readonly renewToken?: () => Promise<string | undefined>
+  /** The latest token of the same reader, if it can be renewed before the server refuses it. */
+  readonly currentToken?: () => string | undefined
 }
 
 /** The parts of an `App` that belong to one identity. */
-export function connect({ identity, keep, renewToken, url }: HouseOptions) {
+export function connect({ currentToken, identity, keep, renewToken, url }: HouseOptions) {
   let token = identity?.token
   const renew = async (): Promise<boolean> => {
     const next = await renewToken?.()
@@ -68,7 +80,7 @@ export function connect({ identity, keep, renewToken, url }: HouseOptions) {
     token = next
     return true
   }
-  const { http, session } = connectTo(url, { token: () => token, renewToken: renew })
+  const { http, session } = connectTo(url, { token: () => currentToken?.() ?? token, renewToken: renew })
   const ticker = new Ticker(
     platformClock,
     () => session.serverNowMs(),

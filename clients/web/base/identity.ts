@@ -11,6 +11,8 @@ export interface Identity {
   readonly roles: readonly string[]
   /** Epoch ms; absent: it does not expire. */
   readonly expiresAtMs?: number
+  /** Epoch ms. */
+  readonly issuedAtMs?: number
   /** As the buyer gave it when it registered. */
   readonly name?: string
 }
@@ -36,12 +38,13 @@ export function identityOf(token: string, name?: string): Identity | undefined {
   const roles = Array.isArray(claims['roles'])
     ? claims['roles'].filter((role): role is string => typeof role === 'string')
     : []
-  const expires = claims['exp']
+  const { exp: expires, iat: issued } = claims
   return {
     token: trimmed,
     id: claims['sub'],
     roles,
     ...(typeof expires === 'number' ? { expiresAtMs: expires * 1_000 } : {}),
+    ...(typeof issued === 'number' ? { issuedAtMs: issued * 1_000 } : {}),
     ...(name === undefined || name === '' ? {} : { name }),
   }
 }
@@ -64,6 +67,7 @@ export function identityStore(
   storage: Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>,
   nowMs: () => number,
   houseUrl = '',
+  onExpired?: () => void,
 ): IdentityStore {
   const [, path = ''] = /^https?:\/\/[^/]+\/(.+)$/i.exec(houseUrl) ?? []
   const storageKey = path === '' ? storageKeyAtRoot : `${storageKeyAtRoot}:/${path}`
@@ -76,6 +80,7 @@ export function identityStore(
       if (identity !== undefined && (identity.expiresAtMs ?? Number.POSITIVE_INFINITY) > nowMs())
         return identity
       storage.removeItem(storageKey)
+      if (identity !== undefined) onExpired?.()
       return undefined
     },
     write(token, name) {

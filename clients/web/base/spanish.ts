@@ -65,7 +65,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Additional charges': 'Gastos adicionales',
   Address: 'Dirección',
   Administration: 'Administración',
-  'Advanced: webhooks': 'Avanzado: webhooks',
   'After the sale': 'Después de la venta',
   All: 'Todas',
   'All auctions': 'Todas las subastas',
@@ -201,7 +200,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Choose at most {0} pictures.': 'Elige {0} fotos como máximo.',
   Clerks: 'Asistentes',
   'clocks, brass': 'relojes, latón',
-  'clocks, maps': 'relojes, mapas',
   Close: 'Cerrar',
   'Close and open the bids': 'Cerrar y abrir las pujas',
   'Close bidding now': 'Cerrar las pujas ahora',
@@ -401,7 +399,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'No bids yet': 'Aún sin pujas',
   'No bids yet. Bidding starts at the opening bid.':
     'Aún no hay pujas. La subasta empieza en la puja inicial.',
-  'No expiry': 'Sin caducidad',
   'No failed notifications.': 'No hay notificaciones fallidas.',
   'No logs from {0}: {1}.': 'Sin registros de {0}: {1}.',
   'No lots have closed yet.': 'Aún no ha cerrado ningún lote.',
@@ -488,8 +485,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'Los pedidos aparecerán aquí, con el estado del pago y de la entrega.',
   'Other bidders see only their own rank, not your bid.':
     'Los demás postores solo ven su propia posición, no tu puja.',
-  'Other bidders see only your bidder number, never your name.':
-    'Los demás postores solo ven tu número de postor, nunca tu nombre.',
   'Out of date': 'Sin actualizar',
   'Out of service': 'Fuera de servicio',
   'Outage threshold (seconds)': 'Umbral de interrupción (segundos)',
@@ -530,8 +525,7 @@ export const spanish: Readonly<Record<string, string>> = {
   premium: 'comisión',
   Premium: 'Comisión',
   'Premium only': 'Solo la comisión',
-  'Press “Watch” on a lot to keep it here, in this browser.':
-    'Pulsa «Seguir» en un lote para guardarlo aquí, en este navegador.',
+  'Press “Watch” on a lot to keep it here.': 'Pulsa «Seguir» en un lote para guardarlo aquí.',
   Preview: 'Vista previa',
   'Previous picture': 'Foto anterior',
   Price: 'Precio',
@@ -540,7 +534,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Price now': 'Precio ahora',
   'Price per unit': 'Precio por unidad',
   'Print invoice': 'Imprimir la factura',
-  'Profile and notifications': 'Perfil y notificaciones',
   Provenance: 'Procedencia',
   'Public details: {0}.': 'Datos públicos: {0}.',
   'Publish “{0}”': 'Publicar «{0}»',
@@ -564,7 +557,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Register as a buyer': 'Regístrate como comprador',
   'Register or sign in': 'Regístrate o inicia sesión',
   'Register to bid': 'Regístrate para pujar',
-  'Register to place a bid. All you need is a name.': 'Regístrate para pujar. Solo necesitas un nombre.',
+  'Register to place a bid. It only takes a moment.': 'Regístrate para pujar. Es solo un momento.',
   'Registered with {0}': 'Registrado con {0}',
   'This person may already be registered.': 'Puede que esta persona ya esté registrada.',
   'Registration is closed. Please contact the auction house for an account.':
@@ -640,7 +633,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Server {0}: bids waited up to {1} ms, and its clock was off by up to {2} ms.':
     'Servidor {0}: las pujas esperaron hasta {1} ms y su reloj se desvió hasta {2} ms.',
   'Servers and groups': 'Servidores y grupos',
-  'Session expires': 'La sesión caduca',
   'Set trusted keys': 'Indicar claves de confianza',
   Settings: 'Ajustes',
   'Shortcuts: press the letter shown on a button, a digit to enter a paddle, A to set the asking bid or M to make an announcement':
@@ -918,7 +910,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Webhook: 'Webhook',
   Webhooks: 'Webhooks',
   'Webhooks of a buyer': 'Webhooks de un comprador',
-  'Welcome, {0}. You can bid now.': 'Te damos la bienvenida, {0}. Ya puedes pujar.',
   'Who wins': 'Quién gana',
   'Why your bid did not win': 'Por qué no ganó tu puja',
   'With your receipt and the auction house’s public keys, anyone can verify your bid independently. The receipt shows your maximum bid.':

@@ -1,5 +1,5 @@
 /**
- * The auctions that a reader watches, kept in this browser.
+ * The auctions that a visitor watches, kept in this browser. A bidder's list is in account-watch-list.ts.
  *
  * Invariant: the list has at most `watchedMax` valid ids, the newest first, whatever the storage holds.
  */

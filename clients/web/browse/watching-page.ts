@@ -7,8 +7,8 @@ import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor, type View } from '../base/app.ts'
 import { h, setText, show } from '../base/dom.ts'
 import { t } from '../base/text.ts'
+import { changeWatchList, readWatchList } from './account-watch-list.ts'
 import { LiveCards } from './live-cards.ts'
-import { setWatched, watchedIds } from './watch-list.ts'
 
 export function watchingPage(app: App): View {
   const title = t`Watch list`
@@ -16,24 +16,28 @@ export function watchingPage(app: App): View {
   const notice = h(
     'p',
     { class: 'empty', role: 'status', hidden: true },
-    t`Press “Watch” on a lot to keep it here, in this browser.`,
+    t`Press “Watch” on a lot to keep it here.`,
   )
   let hasLeft = false
-  const asked = watchedIds().map((id) =>
-    app.http.auction(id).catch((error: unknown) => {
-      if (error instanceof ProblemError && [404, 410].includes(error.problem.status)) setWatched(id, false)
-      else {
-        setText(notice, sentenceFor(error))
-        show(notice, true)
-      }
-      return []
-    }),
-  )
-  void Promise.all(asked).then((found) => {
+  function fail(error: unknown): never[] {
+    setText(notice, sentenceFor(error))
+    show(notice, true)
+    return []
+  }
+  async function load(): Promise<void> {
+    const asked = (await readWatchList(app).catch(fail)).map((id) =>
+      app.http.auction(id).catch(async (error: unknown) => {
+        if (!(error instanceof ProblemError && [404, 410].includes(error.problem.status))) return fail(error)
+        await changeWatchList(app, id, false).catch(fail)
+        return []
+      }),
+    )
+    const found = await Promise.all(asked)
     if (hasLeft) return
     if (!cards.add(found.flat())) show(notice, true)
     cards.arrange()
-  })
+  }
+  void load()
   return {
     element: h(
       'section',

@@ -53,7 +53,7 @@ export interface BidBox {
 export function barrierFor(identity: Identity | undefined): Barrier | undefined {
   if (identity === undefined)
     return {
-      text: t`Register to place a bid. All you need is a name.`,
+      text: t`Register to place a bid. It only takes a moment.`,
       label: t`Register to bid`,
     }
   if (identity.roles.includes('bidder')) return undefined

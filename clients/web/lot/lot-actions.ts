@@ -4,7 +4,7 @@
  * Invariant: the shared address is the one with a link preview. Source: docs/reference/spec.md PAGE1.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
-import type { App } from '../base/app.ts'
+import { type App, sentenceFor } from '../base/app.ts'
 import { button, h, icon } from '../base/dom.ts'
 import { houseUrlOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -19,10 +19,29 @@ export function lotActions(app: App, id: AuctionId, watchers: HTMLElement): HTML
     icon('star'),
   )
 
+  // Changes are sent one after another, so that the last tap wins.
+  let changing: Promise<void> | undefined
+  const accountList = () => import('../browse/account-watch-list.ts')
+  if (app.identity !== undefined)
+    accountList()
+      .then(async ({ readWatchList }) => {
+        const ids = await readWatchList(app)
+        if (changing === undefined) watch.ariaPressed = String(ids.includes(id))
+      })
+      // The masthead shows a lost connection, and the button still works.
+      .catch(() => undefined)
+
   function toggle(): void {
     const isWatched = watch.ariaPressed !== 'true'
-    setWatched(id, isWatched)
     watch.ariaPressed = String(isWatched)
+    if (app.identity === undefined) setWatched(id, isWatched)
+    else
+      changing = Promise.all([accountList(), changing])
+        .then(([{ changeWatchList }]) => changeWatchList(app, id, isWatched))
+        .catch((error: unknown) => {
+          watch.ariaPressed = String(!isWatched)
+          app.say(sentenceFor(error), 'bad')
+        })
   }
 
   async function share(): Promise<void> {

@@ -43,6 +43,7 @@ export function Form({ submit, onSubmit, buttons, children }: FormProps): JSX.El
       const control = error instanceof FieldError && form.elements.namedItem(error.fieldName)
       if (error instanceof FieldError && control instanceof HTMLElement) {
         fieldError.value = error
+        control.closest('details')?.setAttribute('open', '')
         control.focus()
       } else
         message.value = { text: error instanceof FieldError ? error.message : messageOf(error), tone: 'bad' }
@@ -143,6 +144,7 @@ export function TextField(props: TextFieldProps): JSX.Element {
     required,
     maxLength,
     inputMode,
+    ...(inputMode === 'email' && { autocapitalize: 'none' as const, spellcheck: false }),
     onInput: (event: { readonly currentTarget: { readonly value: string } }): void => {
       value.value = event.currentTarget.value
     },

@@ -1,0 +1,183 @@
+/** The account page: registration and sign-in for a visitor, and the bids, orders and settings of a signed-in user. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/page-answers.ts'
+import type { App, View } from '../base/app.ts'
+import { type Identity, identityOf } from '../base/identity.ts'
+import { nameOf } from '../base/shell.ts'
+import { termsList } from '../base/terms-list.ts'
+import { t } from '../base/text.ts'
+import { ActionButton, FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { Loaded, useLoad } from '../base/ui/load.tsx'
+import { Embedded, preactView, useApp } from '../base/ui/mount.tsx'
+import { ordersPanel, sidesOf } from '../orders/orders-panel.ts'
+import { costsPanel, ifMissing } from './buyer-panels.ts'
+import { ContactPanel, DataPanel, NotificationsPanel, UnconfirmedEmail } from './buyer-settings.tsx'
+import { awaitCode } from './code-prompt.tsx'
+import { ownBids } from './own-bids.ts'
+import { stopPush } from './push.ts'
+import { secondChances } from './second-chances.ts'
+import { WaysIn } from './ways-in.tsx'
+import './account.css'
+
+export function accountPage(app: App): View {
+  const { identity } = app
+  return preactView(
+    app,
+    t`Account`,
+    <section class="page page-narrow stack account">
+      <div class="page-head">
+        <h1>{identity === undefined ? t`Register or sign in` : (nameOf(identity) ?? t`Your account`)}</h1>
+      </div>
+      {identity === undefined ? <Visitor /> : <SignedIn identity={identity} />}
+      <StaffSignIn />
+    </section>,
+  )
+}
+
+function Visitor(): JSX.Element {
+  const { http } = useApp()
+  const methods = useLoad(() => http.signInMethods())
+  return <Loaded from={methods}>{(offered) => <WaysIn methods={offered} />}</Loaded>
+}
+
+interface Account {
+  readonly methods: SignInMethodsBody
+  readonly buyer: BuyerProfileBody | undefined
+}
+
+/** An operator who registers a buyer creates another one, so it has no profile of its own. */
+const isBuyer = ({ roles }: Identity): boolean => roles.includes('bidder') && !roles.includes('operator')
+
+function SignedIn({ identity }: { readonly identity: Identity }): JSX.Element {
+  const app = useApp()
+  const account = useLoad(async (): Promise<Account> => {
+    const [methods, buyer] = await Promise.all([
+      app.http.signInMethods(),
+      isBuyer(identity) ? app.http.buyer(identity.id as SubjectId).catch(ifMissing) : undefined,
+    ])
+    return { methods, buyer }
+  })
+  const known = account.data
+  const unconfirmed = known?.methods.email && known.buyer?.emailStatus === 'unverified' && known.buyer.email
+  return (
+    <>
+      <SessionPanel identity={identity} account={known} />
+      {unconfirmed && <UnconfirmedEmail email={unconfirmed} />}
+      {identity.roles.includes('bidder') && (
+        <>
+          <Embedded create={() => secondChances(app)} />
+          <Embedded create={() => ownBids(app)} />
+          <Embedded create={() => costsPanel(app, identity)} />
+        </>
+      )}
+      {sidesOf(identity).map((side) => (
+        <Embedded key={side} create={() => ordersPanel(app, identity, side)} />
+      ))}
+      {isBuyer(identity) && (
+        <Loaded from={account}>
+          {({ buyer, methods }) => (
+            <>
+              <ContactPanel buyer={buyer} methods={methods} reload={account.reload} />
+              {buyer && <NotificationsPanel buyer={buyer} methods={methods} reload={account.reload} />}
+              {buyer && <DataPanel id={buyer.id} />}
+            </>
+          )}
+        </Loaded>
+      )}
+    </>
+  )
+}
+
+/** Returns undefined if the reader can sign in again without help. */
+function warnOfSignOut(identity: Identity, account: Account | undefined): string | undefined {
+  if (identity.id.startsWith('ext:')) return undefined
+  if (!isBuyer(identity)) return t`To sign in again, you will need a new sign-in link. Sign out?`
+  if (!account?.methods.email || account.buyer?.email === undefined)
+    return t`To get back to your paddle and bids, you will have to ask a member of staff for a QR code. Sign out?`
+  if (account.buyer.emailStatus !== 'unverified') return undefined
+  return t`You have not confirmed ${account.buyer.email}. If that address is wrong, you will need a member of staff to sign in again. Sign out?`
+}
+
+function SessionPanel({
+  identity,
+  account,
+}: {
+  readonly identity: Identity
+  readonly account: Account | undefined
+}): JSX.Element {
+  const app = useApp()
+  async function signOut(): Promise<void> {
+    const warning = warnOfSignOut(identity, account)
+    if (warning !== undefined && !(await app.ask(warning, t`Sign out`))) return
+    // Signing out must not depend on the network; the browser drops its subscription first.
+    stopPush(app, identity.id as SubjectId).catch(() => undefined)
+    awaitCode()
+    app.signOut()
+  }
+  const rights = identity.roles.map(
+    (role) => ({ bidder: t`bid`, seller: t`sell`, operator: t`manage the site` })[role] ?? role,
+  )
+  return (
+    <div class="panel stack">
+      <Embedded create={() => termsList([[t`You can`, rights.join(', ') || t`watch`]])} />
+      <div class="actions">
+        <a class="button" href="#/watching">{t`Watch list`}</a>
+        {identity.roles.some((role) => role === 'operator' || role === 'auditor') && (
+          <>
+            <a class="button" href="#/audit">{t`Audit`}</a>
+            <a class="button" href="#/logs">{t`Logs`}</a>
+            <a class="button" href="#/reports">{t`Reports`}</a>
+          </>
+        )}
+        <ActionButton label={t`Sign out`} class="button button-danger" onPress={signOut} />
+      </div>
+    </div>
+  )
+}
+
+/** Everything about tokens sits in a closed disclosure, because guests do not need it. */
+function StaffSignIn(): JSX.Element {
+  const app = useApp()
+  const own = app.identity
+  const token = useSignal('')
+  async function signIn(): Promise<void> {
+    const identity = identityOf(token.value)
+    if (identity === undefined)
+      throw new FieldError('token', t`This token is not valid. Check that you copied all of it.`)
+    if ((identity.expiresAtMs ?? Number.POSITIVE_INFINITY) <= Date.now())
+      throw new FieldError('token', t`This token has expired.`)
+    app.signIn(identity.token)
+    app.say(t`Signed in as ${nameOf(identity) ?? identity.id}.`, 'good')
+  }
+  async function copy({ token: text }: Identity): Promise<void> {
+    try {
+      await navigator.clipboard.writeText(text)
+      app.say(t`Copied. Keep it private: anyone who has it can use your account.`, 'good')
+    } catch {
+      // Over plain HTTP there is no clipboard, so the reader copies it from the field.
+      token.value = text
+      app.say(t`The browser does not allow copying here.`, 'bad')
+    }
+  }
+  return (
+    <details class="panel details">
+      <summary>{t`Staff sign-in`}</summary>
+      {own && <Embedded create={() => termsList([[t`Account`, own.id]])} />}
+      <Form
+        submit={t`Sign in`}
+        onSubmit={signIn}
+        buttons={own && <ActionButton label={t`Copy my access token`} onPress={() => copy(own)} />}
+      >
+        <TextField
+          label={t`Token`}
+          name="token"
+          value={token}
+          rows={3}
+          hint={t`Paste the access token that your administrator gave you.`}
+        />
+      </Form>
+    </details>
+  )
+}

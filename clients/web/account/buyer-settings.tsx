@@ -1,0 +1,164 @@
+/** A buyer's own record: contact details, notifications, export and erasure. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/page-answers.ts'
+import { h } from '../base/dom.ts'
+import type { Identity } from '../base/identity.ts'
+import { loaded } from '../base/panels.ts'
+import { language, t } from '../base/text.ts'
+import { Dialog } from '../base/ui/dialog.tsx'
+import { ActionButton, Form, TextField } from '../base/ui/form.tsx'
+import { Embedded, useApp } from '../base/ui/mount.tsx'
+import { download } from '../proofs/parts.ts'
+import { ifMissing } from './buyer-panels.ts'
+import { awaitCode, CodeDialog } from './code-prompt.tsx'
+import { ContactFields, readContactForm, useContactForm } from './contact-fields.tsx'
+import { dropPush, pushSwitch } from './push.ts'
+import { interestsHint, readInterests } from './registration.tsx'
+import { webhooksOf } from './webhooks.ts'
+
+interface SettingsProps {
+  readonly buyer: BuyerProfileBody
+  readonly methods: SignInMethodsBody
+  readonly reload: () => Promise<void>
+}
+
+/** `buyer` is absent for a bidder who came by a token or single sign-on and has not saved any details yet. */
+export function ContactPanel(
+  props: Omit<SettingsProps, 'buyer'> & { readonly buyer: BuyerProfileBody | undefined },
+): JSX.Element {
+  const { buyer, methods, reload } = props
+  const app = useApp()
+  const identity = app.identity as Identity
+  const form = useContactForm(buyer ?? { name: identity.name ?? '' })
+
+  async function save(): Promise<string> {
+    const details = readContactForm(form, methods.required, buyer)
+    const changes = { ...details, language }
+    if (buyer === undefined) await app.http.registerBuyer(changes)
+    else
+      await app.http.changeBuyer(buyer.id, changes).catch((error: unknown) => {
+        // Until an upgraded deployment switches contact details on, only registering again can change a name.
+        if (Object.keys(details).length > 1) throw error
+        ifMissing(error)
+        const { endpoint, interests } = buyer
+        return app.http.registerBuyer({
+          ...details,
+          interests: [...interests],
+          ...(endpoint && { endpoint }),
+        })
+      })
+    if (methods.email && changes.email !== undefined) awaitCode(identity.id, changes.email)
+    if (changes.name === identity.name) await reload()
+    else {
+      app.rename(changes.name)
+      app.say(t`Saved.`, 'good')
+    }
+    return t`Saved.`
+  }
+
+  return (
+    <section class="panel stack" aria-label={t`Contact details`}>
+      <h2>{t`Contact details`}</h2>
+      <Form submit={t`Save contact details`} onSubmit={save}>
+        <ContactFields form={form} methods={methods} showsAll />
+      </Form>
+    </section>
+  )
+}
+
+export function UnconfirmedEmail({ email }: { readonly email: string }): JSX.Element {
+  const isOpen = useSignal(false)
+  const toggle = (): void => {
+    isOpen.value = !isOpen.value
+  }
+  return (
+    <div class="panel actions">
+      <p>{t`${email} is not confirmed yet, so it gets no alerts.`}</p>
+      <button type="button" class="button" onClick={toggle}>{t`Enter code`}</button>
+      {isOpen.value && <CodeDialog email={email} onClose={toggle} />}
+    </div>
+  )
+}
+
+export function NotificationsPanel({ buyer, methods, reload }: SettingsProps): JSX.Element {
+  const app = useApp()
+  const { endpoint, id, mailOptOut, name } = buyer
+  const interests = useSignal(buyer.interests.join(', '))
+
+  async function switchMail(): Promise<void> {
+    await app.http.changeBuyer(id, { mailOptOut: !mailOptOut })
+    await reload()
+  }
+  async function saveInterests(): Promise<string> {
+    await app.http.registerBuyer({
+      name,
+      interests: readInterests(interests.value),
+      ...(endpoint && { endpoint }),
+    })
+    return t`Saved.`
+  }
+
+  return (
+    <section class="panel stack" aria-label={t`Notifications`}>
+      <h2>{t`Notifications`}</h2>
+      {methods.email && buyer.email !== undefined && (
+        <div class="actions">
+          <ActionButton
+            label={mailOptOut ? t`Turn on e-mail alerts` : t`Turn off e-mail alerts`}
+            onPress={switchMail}
+          />
+          <p class="hint" role="status">
+            {mailOptOut
+              ? t`E-mail alerts are off. You still get sign-in codes.`
+              : t`We e-mail you when you are outbid or win, and when a lot that you watch is closing.`}
+          </p>
+        </div>
+      )}
+      <Embedded create={() => loaded(async () => [await pushSwitch(app, id)]).element} />
+      <Form submit={t`Save`} onSubmit={saveInterests}>
+        <TextField label={t`Interests`} name="interests" value={interests} optional hint={interestsHint} />
+      </Form>
+      <details class="details">
+        <summary>{t`Webhooks`}</summary>
+        <Embedded create={() => h('div', { class: 'stack' }, ...webhooksOf(app, id, endpoint))} />
+      </details>
+    </section>
+  )
+}
+
+export function DataPanel({ id }: { readonly id: SubjectId }): JSX.Element {
+  const app = useApp()
+  const isAsking = useSignal(false)
+  const toggle = (): void => {
+    isAsking.value = !isAsking.value
+  }
+  async function exportData(): Promise<void> {
+    const data = await app.http.get(`/buyers/${encodeURIComponent(id)}/export`)
+    download('my-data.json', [JSON.stringify(data, null, 2)])
+  }
+  async function erase(): Promise<void> {
+    await app.http.removeBuyer(id)
+    dropPush().catch(() => undefined)
+    awaitCode()
+    app.signOut()
+    app.say(t`Your account has been erased.`, 'good')
+  }
+  return (
+    <section class="panel stack" aria-label={t`Your data`}>
+      <h2>{t`Your data`}</h2>
+      <div class="actions">
+        <ActionButton label={t`Export my data`} onPress={exportData} />
+        <button type="button" class="button button-danger" onClick={toggle}>{t`Erase my account`}</button>
+      </div>
+      {isAsking.value && (
+        <Dialog title={t`Erase your account?`} onClose={toggle}>
+          <p>{t`Your name, contact details and watch list are erased, and you get no more messages. You cannot undo this or sign in again.`}</p>
+          <p>{t`Your bids still stand, and stay on record without your name. If you have an unpaid purchase, the organisers keep the details that they need until it is settled.`}</p>
+          <Form submit={t`Erase permanently`} onSubmit={erase} />
+        </Dialog>
+      )}
+    </section>
+  )
+}

@@ -1,0 +1,90 @@
+/** Takes the mailed code and continues with the account that it signs in to, which may be an older one. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useLayoutEffect, useRef } from 'preact/hooks'
+import { ProblemError } from '../../core/index.ts'
+import type { App } from '../base/app.ts'
+import { InputError, messageOf } from '../base/panels.ts'
+import { t } from '../base/text.ts'
+import { ActionButton, FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+
+const isLimited = (error: unknown): boolean => error instanceof ProblemError && error.problem.status === 429
+
+export async function requestCode({ http }: App, email: string): Promise<void> {
+  try {
+    await http.startEmailSignIn(email)
+  } catch (error) {
+    if (!isLimited(error)) throw error
+    throw new InputError(
+      t`Too many codes were requested. Use the newest one, try again later, or ask a member of staff.`,
+    )
+  }
+}
+
+interface CodeFormProps {
+  readonly email: string
+  /** Where to go afterwards. Default: where the reader was before the account page. */
+  readonly next?: string
+  readonly onConfirmed?: () => void
+}
+
+export function CodeForm({ email, next, onConfirmed }: CodeFormProps): JSX.Element {
+  const app = useApp()
+  const code = useSignal('')
+  const note = useSignal('')
+  const box = useRef<HTMLDivElement>(null)
+  useLayoutEffect(() => box.current?.querySelector('input')?.focus(), [])
+
+  async function confirm(): Promise<void> {
+    note.value = ''
+    const digits = code.value.normalize('NFKC').replace(/\D/g, '')
+    if (!/^\d{6,8}$/.test(digits))
+      throw new FieldError('code', t`Enter all the digits of the code in the e-mail.`)
+    const request = app.http.finishEmailSignIn(email, digits).then((account) => {
+      onConfirmed?.()
+      return account
+    })
+    try {
+      await app.signInWith(request, next)
+    } catch (error) {
+      if (!(error instanceof ProblemError) || error.problem.code !== 'token_invalid') throw error
+      throw new FieldError(
+        'code',
+        t`This code is wrong or has expired. Check the newest e-mail, or ask for a new code.`,
+      )
+    }
+    app.say(app.identity === undefined ? t`You are signed in.` : t`Your e-mail address is confirmed.`, 'good')
+  }
+
+  async function resend(): Promise<void> {
+    note.value = ''
+    code.value = ''
+    note.value = await requestCode(app, email).then(
+      () => t`A new code was requested. Only the newest one works.`,
+      messageOf,
+    )
+  }
+
+  return (
+    <div class="stack" ref={box}>
+      <Form
+        submit={t`Confirm`}
+        onSubmit={confirm}
+        buttons={<ActionButton label={t`Send a new code`} onPress={resend} />}
+      >
+        <TextField
+          label={t`Code`}
+          name="code"
+          value={code}
+          inputMode="numeric"
+          autocomplete="one-time-code"
+          hint={t`Look in the inbox of ${email}, and in its spam folder.`}
+        />
+      </Form>
+      <p class="message" role="status">
+        {note.value}
+      </p>
+    </div>
+  )
+}

@@ -1,0 +1,57 @@
+/** A quiet prompt for the code that was mailed at registration. It stays on the device where the address was entered. */
+import { signal, useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { houseUrlOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { Dialog } from '../base/ui/dialog.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+import { DismissButton } from '../notices/notice-list.tsx'
+import { CodeForm } from './code-form.tsx'
+
+const storageKey = `martillo.unconfirmed:${houseUrlOf(location.href)}`
+
+/** The account's id and its unconfirmed address, separated by a space. */
+const awaited = signal(localStorage.getItem(storageKey) ?? '')
+
+/** Shows the prompt to this account. Without an address, removes the prompt. */
+export function awaitCode(accountId?: string, email?: string): void {
+  awaited.value = email ? `${accountId} ${email}` : ''
+  if (email) localStorage.setItem(storageKey, awaited.value)
+  else localStorage.removeItem(storageKey)
+}
+
+export function CodeDialog({
+  email,
+  onClose,
+}: {
+  readonly email: string
+  readonly onClose: () => void
+}): JSX.Element {
+  return (
+    <Dialog title={t`Confirm your e-mail`} onClose={onClose}>
+      <CodeForm email={email} next={location.hash || '#/'} onConfirmed={awaitCode} />
+    </Dialog>
+  )
+}
+
+export function CodePrompt({ isHidden }: { readonly isHidden: boolean }): JSX.Element | null {
+  const { identity } = useApp()
+  const isOpen = useSignal(false)
+  const setOpen = (value: boolean) => (): void => {
+    isOpen.value = value
+  }
+  const [accountId, email] = awaited.value.split(' ')
+  if (accountId !== identity?.id || email === undefined) return null
+  return (
+    <>
+      {!isHidden && (
+        <div class="notice notice-quiet">
+          <p class="notice-text">{t`Confirm your e-mail to get alerts.`}</p>
+          <button type="button" class="button button-small" onClick={setOpen(true)}>{t`Enter code`}</button>
+          <DismissButton about={t`Confirm your e-mail`} onPress={() => awaitCode()} />
+        </div>
+      )}
+      {isOpen.value && <CodeDialog email={email} onClose={setOpen(false)} />}
+    </>
+  )
+}

@@ -1,0 +1,81 @@
+/** The registration form. The guest can bid straight away, and enters the mailed code later. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
+import type { RequestId } from '../../../protocol/ids.ts'
+import { endpointLengthMax, interestsMax, tagLengthMax } from '../../../protocol/limits.ts'
+import type { SignInMethodsBody } from '../../../protocol/page-answers.ts'
+import { newId, ProblemError } from '../../core/index.ts'
+import { language, t } from '../base/text.ts'
+import { FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+import { tagsOf } from '../office/sell-form.ts'
+import { awaitCode } from './code-prompt.tsx'
+import { ContactFields, readContactForm, useContactForm } from './contact-fields.tsx'
+
+export const interestsHint = t`Separate tags with commas. We will notify you of matching auctions.`
+
+/** Throws `FieldError` for the field named `interests`. */
+export function readInterests(text: string): string[] {
+  const tags = tagsOf(text)
+  if (tags.length > interestsMax) throw new FieldError('interests', t`Use up to ${interestsMax} tags.`)
+  if (tags.some((tag) => tag.length > tagLengthMax))
+    throw new FieldError('interests', t`Each tag can have up to ${tagLengthMax} characters.`)
+  return [...tags]
+}
+
+function readEndpoint(text: string): { readonly endpoint?: string } {
+  const endpoint = text.trim()
+  if (endpoint === '') return {}
+  if (!/^https?:\/\/\S+$/.test(endpoint) || endpoint.length > endpointLengthMax)
+    throw new FieldError('endpoint', t`Enter an address that starts with http:// or https://.`)
+  return { endpoint }
+}
+
+export function Registration({ methods }: { readonly methods: SignInMethodsBody }): JSX.Element {
+  const app = useApp()
+  const contact = useContactForm()
+  const interests = useSignal('')
+  const endpoint = useSignal('')
+  const unanswered = useRef<{ readonly content: string; readonly key: RequestId } | undefined>(undefined)
+
+  async function register(): Promise<void> {
+    const details = readContactForm(contact, methods.required)
+    const body = {
+      ...details,
+      interests: readInterests(interests.value),
+      ...readEndpoint(endpoint.value),
+      language,
+    }
+    // Sending the same details again after a lost response uses the same key, so it creates one account.
+    const content = JSON.stringify(body)
+    if (unanswered.current?.content !== content) unanswered.current = { content, key: newId() as RequestId }
+    const buyer = await app.http.registerBuyer(body, unanswered.current.key).catch((error: unknown) => {
+      if (error instanceof ProblemError) unanswered.current = undefined
+      throw error
+    })
+    if (methods.email) awaitCode(buyer.id, details.email)
+    app.signIn(buyer.token, buyer.name)
+    app.say(t`Welcome, ${buyer.name}.`, 'good')
+  }
+
+  return (
+    <section class="panel stack">
+      <h2>{t`Register as a buyer`}</h2>
+      <Form submit={t`Register`} onSubmit={register}>
+        <ContactFields form={contact} methods={methods} />
+        <details class="details">
+          <summary>{t`More options`}</summary>
+          <TextField label={t`Interests`} name="interests" value={interests} optional hint={interestsHint} />
+          <TextField
+            label={t`Webhook`}
+            name="endpoint"
+            value={endpoint}
+            optional
+            hint={t`If you run a webhook receiver, notifications are posted to this address.`}
+          />
+        </details>
+      </Form>
+    </section>
+  )
+}

@@ -1,0 +1,87 @@
+/** The account page of a visitor: registration, and the ways to sign in that this deployment offers. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { SignInMethodsBody } from '../../../protocol/page-answers.ts'
+import { t } from '../base/text.ts'
+import { Form } from '../base/ui/form.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+import { CodeForm, requestCode } from './code-form.tsx'
+import { awaitCode } from './code-prompt.tsx'
+import { EmailField, readContactField } from './contact-fields.tsx'
+import { Registration } from './registration.tsx'
+import { startOidc } from './sign-in.ts'
+
+export function WaysIn({ methods }: { readonly methods: SignInMethodsBody }): JSX.Element {
+  const app = useApp()
+  const isSigningIn = useSignal(
+    !methods.registration || (methods.email && Boolean(sessionStorage.getItem(pendingKey))),
+  )
+  const toggle = (): void => {
+    isSigningIn.value = !isSigningIn.value
+  }
+  return (
+    <>
+      {methods.oidc && (
+        <section class="panel stack" aria-label={t`Single sign-on`}>
+          <h2>{t`Single sign-on`}</h2>
+          <Form submit={t`Continue to your provider`} onSubmit={() => startOidc(app)} />
+        </section>
+      )}
+      {methods.registration && methods.email && (
+        <p class="actions">
+          {isSigningIn.value ? t`First time here?` : t`Already registered or invited?`}
+          <button type="button" class="button" onClick={toggle}>
+            {isSigningIn.value ? t`Create an account` : t`Sign in with e-mail`}
+          </button>
+        </p>
+      )}
+      {!methods.email && (
+        <p>{t`Already registered or invited? Ask a member of staff for a QR code that signs you in with your paddle and bids.`}</p>
+      )}
+      {isSigningIn.value ? methods.email && <EmailSignIn /> : <Registration methods={methods} />}
+    </>
+  )
+}
+
+/** A phone may reload the page while its owner reads the e-mail, so the address is kept for the tab. */
+const pendingKey = `martillo.signing-in:${location.pathname}`
+
+function EmailSignIn(): JSX.Element {
+  const app = useApp()
+  const sentTo = useSignal(sessionStorage.getItem(pendingKey) ?? '')
+  const email = useSignal(sentTo.peek())
+  function waitFor(address: string): void {
+    sentTo.value = address
+    sessionStorage.setItem(pendingKey, address)
+  }
+  async function start(): Promise<void> {
+    const address = readContactField('email', email.value, true)
+    await requestCode(app, address)
+    waitFor(address)
+  }
+  function finish(): void {
+    sessionStorage.removeItem(pendingKey)
+    awaitCode()
+  }
+  return (
+    <section class="panel stack">
+      <h2>{t`Sign in with e-mail`}</h2>
+      {sentTo.value === '' ? (
+        <Form submit={t`Send me a code`} onSubmit={start}>
+          <EmailField value={email} />
+        </Form>
+      ) : (
+        <>
+          <p>{t`If this address has an account, a code is on its way.`}</p>
+          <CodeForm email={sentTo.value} onConfirmed={finish} />
+          <button
+            type="button"
+            class="button button-quiet"
+            onClick={() => waitFor('')}
+          >{t`Use another address`}</button>
+        </>
+      )}
+      <p class="hint">{t`No access to your e-mail? Ask a member of staff for a QR code that signs you in.`}</p>
+    </section>
+  )
+}

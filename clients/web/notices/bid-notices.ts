@@ -1,0 +1,184 @@
+/**
+ * Tracks the lots on which the bidder is outbid or has won.
+ *
+ * Private events only trigger a read of the server's current state, so a missed or late event cannot leave a wrong notice.
+ * Other people's bids on a lot cause no private event, so the asking bid is polled while an outbid notice exists. A watch
+ * would be shared with the page, and would hand it a standing from long ago.
+ */
+import { signal } from '@preact/signals'
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { AuctionsBody } from '../../../protocol/http-answers.ts'
+import type { AuctionId } from '../../../protocol/ids.ts'
+import { ProblemError } from '../../core/index.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { allPages } from '../base/panels.ts'
+import { houseUrlOf, routeOf } from '../base/route.ts'
+
+const pollMs = 3_000
+/** The shortest time between two reads during a bidding war. */
+const readGapMs = 250
+/** How far back a page that has just loaded looks for wins. */
+const recentWinMs = 7 * 86_400_000
+const winsPerRead = 50
+const rememberedDismissals = 500
+
+export interface BidNotice {
+  readonly kind: 'outbid' | 'won'
+  readonly auction: AuctionView
+  /** Differs each time that the bidder is outbid, so that dismissing one notice does not hide the next. */
+  readonly key: string
+}
+
+function toNotices(auction: AuctionView): readonly BidNotice[] {
+  const { id, status, you } = auction
+  if (status === 'open' && you?.status === 'outbid')
+    return [{ kind: 'outbid', auction, key: `${id}/${you.maxBid}` }]
+  return status === 'sold' && you?.status === 'won' ? [{ kind: 'won', auction, key: `${id}/won` }] : []
+}
+
+/** A lot's own page shows the bidder's standing and the bid form, so that lot needs no notice. */
+function shownLot(): string | undefined {
+  const route = routeOf(location.hash)
+  return route.page === 'auction' ? route.id : undefined
+}
+
+export class BidNotices {
+  /** Newest first. */
+  readonly notices = signal<readonly BidNotice[]>([])
+  readonly #app: App
+  readonly #storageKey: string
+  readonly #wins = new Map<AuctionId, AuctionView>()
+  /** Lots that may have been won or reopened since the last read. */
+  readonly #winsToCheck = new Set<AuctionId>()
+  readonly #ends: readonly (() => void)[]
+  #needsWinHistory = true
+  #isDue = false
+  #isReading = false
+  #hasStopped = false
+  #lot = shownLot()
+
+  constructor(app: App) {
+    this.#app = app
+    this.#storageKey = `martillo.dismissed:${houseUrlOf(location.href)}:${app.identity?.id}`
+    const timer = window.setInterval(() => {
+      const isNeeded = this.#isDue || this.notices.value.some(({ kind }) => kind === 'outbid')
+      if (isNeeded && !document.hidden && app.session.isLive) this.refresh()
+    }, pollMs)
+    const navigated = (): void => this.#navigated()
+    window.addEventListener('hashchange', navigated)
+    this.#ends = [
+      () => window.clearInterval(timer),
+      () => window.removeEventListener('hashchange', navigated),
+      app.session.on('hello', () => {
+        this.#needsWinHistory = true
+        this.refresh()
+      }),
+      app.session.on('private', ({ auctionId, type }) => {
+        if (type === 'won' || this.#wins.has(auctionId)) this.#winsToCheck.add(auctionId)
+        if (type === 'won' || auctionId !== this.#lot) this.refresh()
+      }),
+    ]
+    if (app.session.state.name === 'open') this.refresh()
+  }
+
+  refresh(): void {
+    this.#isDue = true
+    if (!this.#isReading) void this.#readWhileDue()
+  }
+
+  /** Hides notices in this browser, also after a reload. */
+  dismiss(notices: readonly BidNotice[]): void {
+    if (notices.length === 0) return
+    const keys = notices.map(({ key }) => key)
+    const kept = [...new Set([...keys, ...this.#dismissed()])].slice(0, rememberedDismissals)
+    localStorage.setItem(this.#storageKey, kept.join(' '))
+    for (const { auction } of notices) this.#wins.delete(auction.id)
+    this.notices.value = this.notices.value.filter(({ key }) => !keys.includes(key))
+  }
+
+  /** Takes a notice away before the next read confirms that it is no longer true. */
+  remove(id: AuctionId): void {
+    this.notices.value = this.notices.value.filter(({ auction }) => auction.id !== id)
+  }
+
+  stop(): void {
+    this.#hasStopped = true
+    for (const end of this.#ends) end()
+  }
+
+  #dismissed(): readonly string[] {
+    return localStorage.getItem(this.#storageKey)?.split(' ') ?? []
+  }
+
+  #navigated(): void {
+    const hasLeftLot = this.#lot !== undefined
+    this.#lot = shownLot()
+    this.#show(this.notices.value)
+    if (hasLeftLot) this.refresh()
+  }
+
+  async #readWhileDue(): Promise<void> {
+    this.#isReading = true
+    try {
+      while (this.#isDue && !this.#hasStopped) {
+        this.#isDue = false
+        const [pages] = await Promise.all([
+          allPages<string, AuctionsBody>((query) => this.#app.http.ownBids(query)),
+          this.#readWins(),
+        ])
+        this.#show([...pages.flatMap(({ auctions }) => auctions), ...this.#wins.values()].flatMap(toNotices))
+        await new Promise((resolve) => setTimeout(resolve, readGapMs))
+      }
+    } catch (error) {
+      // The masthead shows a lost connection, and the timer retries. `sentenceFor` rethrows programming errors.
+      this.#isDue = true
+      sentenceFor(error)
+    } finally {
+      this.#isReading = false
+    }
+  }
+
+  async #readWins(): Promise<void> {
+    const { http, session } = this.#app
+    if (this.#needsWinHistory) {
+      const query = {
+        type: 'won',
+        from: Math.round(session.serverNowMs() - recentWinMs),
+        limit: 1_000,
+      } as const
+      const dismissed = this.#dismissed()
+      for (let after: string | undefined = '0'; after !== undefined; ) {
+        const page = await http.stream('account', { ...query, after })
+        for (const { event } of page.events)
+          if (event.type === 'won' && !dismissed.includes(`${event.auctionId}/won`))
+            this.#winsToCheck.add(event.auctionId)
+        after = page.isEnd ? undefined : page.next
+      }
+      this.#needsWinHistory = false
+    }
+    const ids = [...this.#winsToCheck].slice(-winsPerRead)
+    const auctions = await Promise.all(ids.map((id) => http.auction(id).catch(ignoreRemoved)))
+    for (const [at, id] of ids.entries()) {
+      const auction = auctions[at]
+      this.#winsToCheck.delete(id)
+      if (auction?.you?.status === 'won') this.#wins.set(id, auction)
+      else this.#wins.delete(id)
+    }
+  }
+
+  #show(current: readonly BidNotice[]): void {
+    if (this.#hasStopped) return
+    const isOnPage = ({ auction }: BidNotice): boolean => auction.id === this.#lot
+    this.dismiss(current.filter((notice) => notice.kind === 'won' && isOnPage(notice)))
+    const dismissed = this.#dismissed()
+    const order = this.notices.value.map(({ key }) => key)
+    // A new notice is not in `order`, so it sorts first.
+    this.notices.value = current
+      .filter((notice) => !isOnPage(notice) && !dismissed.includes(notice.key))
+      .sort((one, other) => order.indexOf(one.key) - order.indexOf(other.key))
+  }
+}
+
+function ignoreRemoved(error: unknown): undefined {
+  if (!(error instanceof ProblemError && [404, 410].includes(error.problem.status))) throw error
+}

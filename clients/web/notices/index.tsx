@@ -1,0 +1,82 @@
+/** Everything that accompanies a session on every page: notices, the prompt for the mailed code, and token renewal. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useLayoutEffect } from 'preact/hooks'
+import { CodePrompt } from '../account/code-prompt.tsx'
+import { keepSignedIn } from '../account/renewal.ts'
+import type { App } from '../base/app.ts'
+import type { IdentityStore } from '../base/identity.ts'
+import { type Route, routeOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { mount } from '../base/ui/mount.tsx'
+import { mergeWatchList } from '../browse/account-watch-list.ts'
+import { BidNotices } from './bid-notices.ts'
+import { DismissButton, NoticeList } from './notice-list.tsx'
+import './notices.css'
+
+/** Without an identity, says that the session has ended. Returns a function that stops everything. */
+export function showNotices(app: App, identities: IdentityStore): () => void {
+  const { identity } = app
+  const tracker = identity?.roles.includes('bidder') ? new BidNotices(app) : undefined
+  const stopRenewing = identity && keepSignedIn(app, identities)
+  void mergeWatchList(app)
+  const { element, leave } = mount(app, <Notices hasEnded={identity === undefined} tracker={tracker} />)
+  document.getElementById('notices')?.replaceChildren(element)
+  return () => {
+    tracker?.stop()
+    stopRenewing?.()
+    leave()
+  }
+}
+
+function usePage(): Route['page'] {
+  const page = useSignal(routeOf(location.hash).page)
+  useLayoutEffect(() => {
+    const update = (): void => {
+      page.value = routeOf(location.hash).page
+    }
+    window.addEventListener('hashchange', update)
+    return () => window.removeEventListener('hashchange', update)
+  }, [])
+  return page.value
+}
+
+function Notices({
+  hasEnded,
+  tracker,
+}: {
+  readonly hasEnded: boolean
+  readonly tracker: BidNotices | undefined
+}): JSX.Element {
+  const page = usePage()
+  return (
+    // The saleroom display is seen by everybody in the room.
+    <section class="notice-stack" aria-label={t`Notices`} hidden={page === 'room'}>
+      {hasEnded && <SessionEnded isOnAccountPage={page === 'account'} />}
+      {tracker && <NoticeList tracker={tracker} />}
+      {tracker && <CodePrompt isHidden={page === 'account' || tracker.notices.value.length > 0} />}
+    </section>
+  )
+}
+
+function SessionEnded({ isOnAccountPage }: { readonly isOnAccountPage: boolean }): JSX.Element | null {
+  const isDismissed = useSignal(false)
+  if (isDismissed.value) return null
+  return (
+    <div class="notice" data-kind="outbid" role="alert">
+      <p class="notice-text">
+        <strong>{t`You have been signed out`}</strong>{' '}
+        {t`Your session expired or was ended from another device. Any bids you placed still stand.`}
+      </p>
+      <DismissButton
+        about={t`You have been signed out`}
+        onPress={() => {
+          isDismissed.value = true
+        }}
+      />
+      {!isOnAccountPage && (
+        <a class="button button-primary notice-action" href="#/account">{t`Sign in again`}</a>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,13 @@
+/** The Spanish texts of the notices. */
+export const spanish: Readonly<Record<string, string>> = {
+  'Another bidder is still ahead of you.': 'Otro postor sigue por delante de ti.',
+  'Dismiss all': 'Descartar todo',
+  'Dismiss: {0}': 'Descartar: {0}',
+  Notices: 'Avisos',
+  'Show fewer': 'Ver menos',
+  'Show {0} more': 'Ver {0} más',
+  'Sign in again': 'Volver a entrar',
+  'You won at {0}': 'Ganaste por {0}',
+  'Your session expired or was ended from another device. Any bids you placed still stand.':
+    'Tu sesión caducó o se cerró desde otro dispositivo. Las pujas que hiciste siguen en pie.',
+}
