@@ -34,4 +34,6 @@ export const featureNumbers = {
   first_run_fixes: 11,
   /** Contact details, sign-in codes, watch lists, the organisation's details, chosen paddle numbers, and notices by e-mail. */
   people: 12,
+  /** Draft sales, edits of lots and sales with their versions, private fields of lots, and the schedule of a sale. */
+  catalogue: 13,
 } as const satisfies Readonly<Record<string, number>>
