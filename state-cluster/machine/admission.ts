@@ -1,12 +1,11 @@
 /**
- * Tells whether a command may be repeated, and what the log has of it.
+ * Decides whether a command is safe to retry, and whether it may enter the log.
  *
- * `apply` ends a replica at a command that it does not know, because going on would let it differ from the others. In
- * the log such a command would end the replica again at every start. So a command, or a field of one, that a feature
- * brought is applied only while that feature is on: then no replica is of an older build. Until then the log has its
- * refusal, so that all leaders answer it alike. Leaves rejections by the state to `apply`, and the bytes to the replica.
+ * `apply` stops a replica on an unknown command, because continuing would make it diverge from the others,
+ * and the logged command would stop it again at every restart. So a command or field that a feature
+ * introduced is applied only once that feature is on, when no older replica remains. Until then the leader
+ * logs a refusal in its place, so that every later leader gives the same response.
  *
- * Invariant: a command that may not be repeated has no request id, and is not one that changes nothing the second time.
  * Source: docs/reference/spec.md HOUSE2, LINK6, STORE18, COMPAT7, COMPAT8.
  */
 import { isIdText } from '../../lib/wire/codec.ts'
@@ -16,7 +15,7 @@ import { digestOf } from './request-memory.ts'
 import type { RefusedRequest } from './requested.ts'
 import { definitionOf } from './tables.ts'
 
-/** Whether it counts once however often it is proposed. Those that do not travel alone. */
+/** Whether proposing the command twice is harmless. Any other command is sent in a batch of its own. */
 export function mayRepeat(command: Command): boolean {
   const definition = definitionOf(command.type)
   return definition?.request !== undefined || definition?.mayRepeat === true
@@ -33,7 +32,7 @@ export function isApplicable(command: Command, group: Pick<Group, 'has'>): boole
   return definition?.isComputable?.(command) !== false && (feature === undefined || group.has(feature))
 }
 
-/** What the log has in the place of a command that not every replica can apply. */
+/** The `refuse_command` that is logged in place of a command that not every replica can apply. */
 export function refusalOf(command: Command): Command {
   const definition = definitionOf(command.type)
   if (definition?.request === undefined) return refusal(undefined)
@@ -42,7 +41,7 @@ export function refusalOf(command: Command): Command {
   return refusal({ subject, requestId, digestA, digestB })
 }
 
-/** The same for a command that only a newer version knows. Two ids at its beginning are taken for those of a request. */
+/** Like `refusalOf`, for a newer release's command. Two leading ids are taken as subject and request id. */
 export function refusalOfNewer(tuple: unknown): Command {
   const [, subject, requestId] = tuple as readonly unknown[]
   const isRequest = isIdText(subject) && isIdText(requestId)

@@ -1,9 +1,7 @@
 /**
- * What one entry works on and produces: events, outbox entries, replies to known requests.
+ * The context in which one log entry is applied. It collects the entry's events, in order of publication,
+ * queues its outbox entries and looks up the replies to known requests.
  *
- * Leaves the order of events to the commands, and whether an outbox entry is queued to outbox.ts.
- *
- * Invariant: events leave in the order in which they were published.
  * Source: docs/reference/spec.md ENTRY3, OUTBOX1, REQUEST1, REQUEST2, REQUEST7, TIME8, TIMELINE1, TRACE3.
  */
 
@@ -20,7 +18,7 @@ import type { State } from './state.ts'
 
 const noServers: readonly ServerId[] = []
 const noTraces: readonly string[] = []
-/** To look at so many items takes about as long as an event does, with its history, its hash and its way to the servers. */
+/** Scanning this many items costs about as much as storing, hashing and sending one event. */
 const itemsPerEvent = 32
 
 export class EntryContext implements ApplyContext {
@@ -28,12 +26,12 @@ export class EntryContext implements ApplyContext {
   atMs: number
   readonly events: StreamEvent[] = []
   outboxCount = 0
-  /** Shared by all entries by which no server gains anything: nearly all. */
+  /** The servers that gained work. Nearly all entries have none, and share one empty array. */
   gained: readonly ServerId[] = noServers
   /** Trace contexts of this entry: mostly none. */
   traces: readonly string[] = noTraces
   traced: TracedEvent[] | undefined = undefined
-  /** That of the command under way, and that of the next one. */
+  /** The trace contexts of the current command and of the next one. */
   private trace: string | undefined
   private nextTrace: string | undefined
   private searchedItems = 0
@@ -52,7 +50,7 @@ export class EntryContext implements ApplyContext {
     this.searchedItems += items
   }
 
-  /** What the entry has done so far, in events. */
+  /** The work that the entry has done so far, measured in events. */
   get work(): number {
     return this.events.length + Math.floor(this.searchedItems / itemsPerEvent)
   }
@@ -62,7 +60,7 @@ export class EntryContext implements ApplyContext {
     if (this.state.outbox.add(trace === undefined ? facts : { ...facts, trace })) this.outboxCount++
   }
 
-  /** Another command, or the end of the entry: what was said of the one before does not hold for it. */
+  /** Switches the trace context. Called before each command and at the end of the entry. */
   beginCommand(): void {
     this.trace = this.nextTrace
     this.nextTrace = undefined
@@ -102,7 +100,7 @@ export class EntryContext implements ApplyContext {
     for (const domain of domains) domain.beginTimeline?.(this, firstEpoch)
   }
 
-  /** The reply to a known request: its first one, or that its content is another. `idHashA`: of `idHash`. */
+  /** A known request's original reply, or a rejection if its content differs. `idHashA` is from `idHash`. */
   knownReply(
     request: RequestedCommand | Pick<RefusedRequest, 'subject' | 'requestId'>,
     idHashA: number,
@@ -127,7 +125,7 @@ export class EntryContext implements ApplyContext {
   }
 }
 
-/** Whether a known request has the content of this digest. Where one of two leaders could not read it, their refusal holds. */
+/** Whether a known request matches this digest. If either leader could not decode it, the refusal stands. */
 function hasContent({ digestA, digestB, reply }: RequestRecord, { a, b }: Lanes): boolean {
   if (digestA === a && digestB === b) return true
   const isUnread = (digestA === 0 && digestB === 0) || (a === 0 && b === 0)

@@ -1,8 +1,8 @@
 /**
- * The trunk of the auction machine: applies one committed entry to the state.
+ * The core of the state machine: applies one committed log entry to the state.
  *
- * It answers each command in order, and makes a repeated request count once. Leaves the rules of a command to its file
- * in domains/, whose header lists replies, events and outbox entries.
+ * It runs the commands in order and deduplicates retried requests. Each command's rules are in a file under
+ * domains/, whose header lists its replies, events and outbox entries.
  *
  * Invariant: the result depends on the state, the entry and what earlier entries published (past.ts), so replicas that
  * applied the same entries are equal.
@@ -32,9 +32,9 @@ const atBeginOfEntry = domains.flatMap(({ beginEntry }) => (beginEntry === undef
 const atEndOfEntry = domains.flatMap(({ endEntry }) => (endEntry === undefined ? [] : [endEntry]))
 
 /**
- * Applies one entry and changes `state`. Replies are in order of the commands, events in order of happening.
- * Throws `InvariantError` for an unknown version, feature or command and for a stamp before the last one:
- * the state must not be used after that.
+ * Applies one entry, mutating `state`. Replies are in command order, and events in the order of publication.
+ * Throws `InvariantError` for an unknown version, feature or command, or for a timestamp earlier than the
+ * last one. The state must not be used after that.
  */
 export function apply(state: State, entry: MachineEntry): Applied {
   const { atMs } = entry
@@ -60,15 +60,19 @@ export function apply(state: State, entry: MachineEntry): Applied {
 }
 
 /**
- * Answers commands until the entry has done its share of work. The leader proposes the others again. Entries that it had
- * proposed in that lane before it knew of the cut run no command, so none overtakes another.
+ * Runs commands until the entry has used its work budget, then cuts the entry short. The leader proposes the
+ * remaining commands again. Entries that it proposed in the same lane before it learned of the cut run
+ * nothing, so commands keep their order.
  */
 function answerInOrder(context: EntryContext, { bounded, commands }: MachineEntry): readonly Reply[] {
   const { group, limits } = context.state
   const replies: Reply[] = []
   if (bounded !== undefined && bounded.cuts < group.cutsIn(bounded.lane)) return replies
   let last: Command | undefined
-  /** Before the commands of the last subject. They have a share of their own, so that others do not cut a batch of orders. */
+  /**
+   * The work done before the current subject's commands. They get their own budget, so that other clients'
+   * work does not cut a batch of orders.
+   */
   let workBefore = 0
   for (const command of commands) {
     const { work } = context
@@ -90,7 +94,7 @@ function isOfOneSubject(one: Command, other: Command): boolean {
   return 'subject' in one && 'subject' in other && one.subject === other.subject
 }
 
-/** Commands with a request id count once. The others carry an epoch, or may be repeated without harm. */
+/** Commands with a request id are deduplicated. The others carry an epoch, or are harmless to repeat. */
 function answer(context: EntryContext, command: Command): Reply {
   const definition = definitionOf(command.type) ?? fail('the command is known', { type: command.type })
   const { request: rules } = definition
@@ -123,7 +127,9 @@ function answerOnce(
   return reply
 }
 
-/** Names a request within its row: its id and its content, and the subject where others may write the row too. */
+/**
+ * The key that a row stores for a request: a hash of its id, its content and, in shared rows, its subject.
+ */
 function keyOf(
   command: RequestedCommand,
   { isOwnRow }: RequestRules<Command>,
@@ -135,9 +141,10 @@ function keyOf(
 }
 
 /**
- * Whether an unknown request may be one that was answered and is forgotten: it was sent before, so long ago that an
- * accepted one is not remembered for certain, and the rows do not show that it never was. Beyond the window refusals are
- * forgotten too: who was refused must not see the request count later.
+ * Whether an unknown request may have been answered and then forgotten. That holds for a retry that is old
+ * enough to have been evicted, unless the rows prove that it was never accepted. Past the deduplication
+ * window that proof is not enough, because rejections are forgotten too, and a rejected request must not
+ * succeed later.
  */
 function mayBeForgotten(
   { atMs, state }: EntryContext,

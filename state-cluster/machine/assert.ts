@@ -1,8 +1,8 @@
 /**
- * Assertions of the auction machine, always on, with facts for the post-mortem.
+ * Assertions for the state machine. They are always on, and their errors carry details for debugging.
  *
- * After a broken invariant the state cannot be trusted. Code that catches an `InvariantError` may report it and must
- * not continue with that state: the process ends and starts again from the log. Leaves the end of the process to main.
+ * After a broken invariant the state cannot be trusted. Code that catches an `InvariantError` may report it,
+ * but must not keep using that state: the process exits and recovers from the log.
  *
  * Invariant: the facts of an error never contain a reserve or a maximum bid.
  * Source: docs/internals/style.md "Errors" 3.
@@ -19,7 +19,7 @@ export class InvariantError extends Error {
   }
 }
 
-/** Throws. Hot paths test the condition themselves, so that the facts cost nothing while it holds. */
+/** Throws `InvariantError`. Callers test the condition, so `facts` is built only on failure. */
 export function fail(rule: string, facts: Readonly<Record<string, string | number | undefined>> = {}): never {
   throw new InvariantError(rule, facts)
 }

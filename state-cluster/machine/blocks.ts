@@ -1,8 +1,8 @@
 /**
- * Numbered records, stored 64 to a row; the outbox keeps its entries in them.
+ * A log of numbered records, stored 64 to a row. The outbox keeps its entries in one.
  *
- * Outbox entries come and go at the rate of bids, and a row for each would cost the disk more than the bids do.
- * Leaves the meaning of a record to its codec.
+ * Outbox entries come and go at the rate of bids, and a row for each would cost more disk writes than the
+ * bids do.
  *
  * Invariant: numbers rise by one and are never reused; a block without live records has no row.
  * Source: docs/reference/spec.md OUTBOX1, HASH3.

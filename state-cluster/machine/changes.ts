@@ -1,12 +1,12 @@
 /**
- * Tracks which rows changed since the last checkpoint, and hashes all rows.
+ * Tracks which rows have changed since the last checkpoint, and maintains a hash of all rows.
  *
- * Costs are O(changes): an object remembers its own hash, so a change is one subtraction and one addition. Leaves a
- * row's layout to its class, and writing to the replica.
+ * The state hash is the sum of the row hashes. Each object caches its own hash, so a change costs one
+ * subtraction and one addition.
  *
- * Invariant: between entries, the hash is the sum over all rows, in whatever order they came, and `take` gives each
- * changed row once. For that, code that changes a stored object calls `touch` or `drop` in the same entry. If a dropped
- * key comes back before the next `take`, then with the same object.
+ * Code that changes a stored object must call `touch` or `drop` in the same entry. If a dropped key is added
+ * again before the next `take`, it must reuse the same object.
+ *
  * Source: docs/reference/spec.md HASH1–HASH3.
  */
 
@@ -31,14 +31,14 @@ const unhashedFlag = 1
 const unsavedFlag = 2
 const savedFlag = 4
 const goneFlag = 8
-/** The object has changed again since it came to the unhashed ones. */
+/** The object has changed again since it was queued for hashing. */
 const againFlag = 16
-/** All that a change sets: most objects that change have them already. */
+/** The flags that `touch` sets. Most touched objects already have them. */
 const touchedFlags = unhashedFlag | unsavedFlag | againFlag
 
 /**
- * Beyond so many unhashed objects the oldest are hashed with each entry, so that no call of `hash` has to hash more.
- * Those that change with every bid go to the end of the queue instead: they would be hashed for each.
+ * Above this many unhashed objects, each entry hashes the oldest ones, which limits the work of `hash`.
+ * Objects that keep changing go to the back of the queue instead, so that they are not hashed for every bid.
  */
 const unhashedMax = 8_192
 
@@ -47,7 +47,7 @@ export abstract class Stored {
   declare flags: number
   declare laneA: number
   declare laneB: number
-  /** Its places among the objects that wait to be hashed and to be saved, while it is there. */
+  /** The object's indexes in the queues for hashing and for saving. */
   declare unhashedAt: number
   declare unsavedAt: number
 
@@ -65,7 +65,7 @@ export abstract class Stored {
   abstract rowKey(): string
   abstract rowValue(): readonly Plain[]
 
-  /** Called when `take` gives the row. */
+  /** Called when `take` returns the row. */
   rowTaken(): void {}
 
   /** Whether `take` will ask for the row's value. */
@@ -73,7 +73,7 @@ export abstract class Stored {
     return (this.flags & unsavedFlag) !== 0
   }
 
-  /** Takes the fields of another row of the same kind and key, but remains known to `Changes` as it is. */
+  /** Copies the fields of another row with the same kind and key, keeping this object's tracking fields. */
   refill(other: this): this {
     const { flags, laneA, laneB, unhashedAt, unsavedAt } = this
     return Object.assign(this, other, { flags, laneA, laneB, unhashedAt, unsavedAt })
@@ -81,13 +81,14 @@ export abstract class Stored {
 }
 
 /**
- * Objects in the order in which they came. Each knows its place, so it can leave at once: what comes and goes between two
- * checkpoints, as most orders of a book do, is not kept in memory, where the garbage collector would copy it.
+ * A FIFO queue from which any object can be removed in O(1), because each stores its index. Objects that come
+ * and go between two checkpoints, as most orders do, are freed early, so the garbage collector need not copy
+ * them.
  */
 class Queue {
   private readonly at: 'unhashedAt' | 'unsavedAt'
   private objects: (Stored | undefined)[] = []
-  /** Places before this one are empty. */
+  /** All slots before this index are empty. */
   private from = 0
   length = 0
 
@@ -97,7 +98,7 @@ class Queue {
 
   push(object: Stored): void {
     const place = this.objects.push(object) - 1
-    // Spelled out: a computed name makes the field slow.
+    // Branching is faster here than a computed property name.
     if (this.at === 'unsavedAt') object.unsavedAt = place
     else object.unhashedAt = place
     this.length++
@@ -123,7 +124,7 @@ class Queue {
     if (objects.length > 1_024 && objects.length > 2 * this.length) this.close()
   }
 
-  /** Leaves out the empty places. */
+  /** Compacts the array. */
   private close(): void {
     const { objects } = this
     this.objects = []
@@ -139,10 +140,10 @@ export class Changes {
   /** Exactly the objects with `unhashedFlag`, and those with `unsavedFlag`. */
   private readonly unhashed = new Queue('unhashedAt')
   private readonly unsaved = new Queue('unsavedAt')
-  /** Objects that will hardly change again soon. */
+  /** Objects that are unlikely to change again soon. */
   private readonly finished = new Set<Stored>()
 
-  /** The object is new or has changed, or is part of the state again. O(1). */
+  /** Marks an object as new, changed or restored to the state. O(1). */
   touch(object: Stored): void {
     const { flags } = object
     if ((flags & (touchedFlags | goneFlag)) === touchedFlags) return
@@ -152,12 +153,12 @@ export class Changes {
     object.flags = (flags & ~goneFlag) | unhashedFlag | unsavedFlag | (isUnhashed ? againFlag : 0)
   }
 
-  /** The object will hardly change again soon: `takeFinished` gives it before the others. */
+  /** Marks an object as unlikely to change again soon, so that `takeFinished` can save it early. */
   finish(object: Stored): void {
     if ((object.flags & unsavedFlag) !== 0) this.finished.add(object)
   }
 
-  /** The object is no longer part of the state. */
+  /** Removes an object from the state. */
   drop(object: Stored): void {
     const { flags } = object
     if ((flags & unhashedFlag) !== 0) this.unhashed.remove(object)
@@ -178,13 +179,13 @@ export class Changes {
     return (object.flags & unsavedFlag) !== 0
   }
 
-  /** The object was read from a saved row: it is part of the hash, but not a change. */
+  /** Registers an object that was read from a saved row. It counts in the hash, but is not a change. */
   load(object: Stored): void {
     this.rehash(object, object.rowValue())
     object.flags = savedFlag
   }
 
-  /** Keeps few objects unhashed. Only between entries: within one, an object that was touched may still change. */
+  /** Hashes the backlog. Call only between entries, because a touched object may still change within one. */
   endEntry(): void {
     while (this.unhashed.length > unhashedMax) {
       const object = this.unhashed.shift() as Stored
@@ -200,7 +201,7 @@ export class Changes {
     return this.unsaved.length
   }
 
-  /** Rows that have changed since they were last taken, those first that have waited longest; at most `limit`. */
+  /** Takes up to `limit` changed rows, oldest change first. */
   take(limit = Number.POSITIVE_INFINITY): RowChange[] {
     const changes: RowChange[] = []
     while (changes.length < limit) {
@@ -211,7 +212,7 @@ export class Changes {
     return changes
   }
 
-  /** Changed rows that will hardly change again soon. */
+  /** Takes the changed rows that were marked with `finish`. */
   takeFinished(): RowChange[] {
     const changes: RowChange[] = []
     for (const object of this.finished) {
@@ -223,14 +224,14 @@ export class Changes {
     return changes
   }
 
-  /** 16 hexadecimal digits: equal states have equal ones. O(changes since the last call), and bounded by `unhashedMax`. */
+  /** The state hash, as 16 hexadecimal digits. O(changes since the last call), limited by `unhashedMax`. */
   hash(): string {
     for (let object = this.unhashed.shift(); object !== undefined; object = this.unhashed.shift())
       this.hashOne(object)
     return hexOf({ a: this.sumA, b: this.sumB })
   }
 
-  /** Of an object that has left the unsaved ones. */
+  /** Builds the change for an object that was just removed from the unsaved queue. */
   private changeOf(object: Stored): RowChange {
     const { flags } = object
     const [kind, key] = [object.rowKind(), object.rowKey()]
@@ -248,7 +249,7 @@ export class Changes {
     return { kind, key, value }
   }
 
-  /** An object that has left the unhashed ones. */
+  /** Hashes an object that was just removed from the unhashed queue. */
   private hashOne(object: Stored): void {
     object.flags &= ~(unhashedFlag | againFlag)
     this.rehash(object, object.rowValue())

@@ -1,7 +1,7 @@
 /**
- * Log entries: the commands of one turn, stamped by the leader.
+ * Encodes and decodes log entries. An entry is a batch of commands with the leader's timestamp.
  *
- * Nothing else changes the replicated state. Leaves the bytes to the replica, and whether a command is allowed to `apply`.
+ * Entries are the only way to change the replicated state.
  *
  * Invariant: `decodeEntry(encodeEntry(entry))` equals `entry`, except that −0 becomes 0. Data that does not fit throws
  * `CodecError`; half a command is never returned.
@@ -12,17 +12,17 @@ import type { Command } from './domain.ts'
 import { laneCodec } from './group.ts'
 import { commandCodec } from './tables.ts'
 
-/** One Raft entry. `atMs` never falls from entry to entry but after a `shift_clock`. */
+/** One Raft entry. `atMs` never decreases from entry to entry, except after a `shift_clock`. */
 export interface MachineEntry {
   /** Format of the entry's commands; this version writes 1. */
   readonly version: number
   readonly atMs: number
   readonly commands: readonly Command[]
-  /** Absent: all of its commands run, however much work they are. */
+  /** Set if the entry may be cut short by the work limit. If absent, all its commands run. */
   readonly bounded?: Bounded
 }
 
-/** The lane of an entry that may be cut, and how many cuts in it the leader knew of. */
+/** The lane of an entry that may be cut short, and the number of cuts in that lane known to the leader. */
 export const entryBounded = record('bounded', { lane: laneCodec, cuts: count })
 export type Bounded = ValueOf<typeof entryBounded>
 
@@ -54,7 +54,7 @@ export function decodeEntry(value: unknown): MachineEntry {
   return { version, atMs, commands: all, bounded: entryBounded.decode(value[4]) }
 }
 
-/** The time on the way from server to leader, added to the age that the sender of a request gave. */
+/** Adds the time spent between server and leader to the age that each request's sender reported. */
 function aged(all: readonly Command[], ages: ValueOf<typeof entryAges>): readonly Command[] {
   if (ages.length === 0) return all
   const result = [...all]

@@ -1,8 +1,8 @@
 /**
  * The interface of a domain: what one folder in domains/ adds to the machine.
  *
- * The trunk (entries, requests, changes, hash, outbox, restore) joins the domains of domains/registry.ts and names none
- * of them. A domain declares its types by `declare module`, as members of the interfaces below.
+ * The core (entries, requests, changes, hash, outbox, restore) combines the domains listed in
+ * domains/registry.ts. A domain adds its types to the interfaces below with `declare module`.
  *
  * Invariant: a domain's codes are within its own range, and a released code keeps its meaning for ever.
  * Source: docs/internals/design.md "Domains"; docs/reference/spec.md ENTRY1.
@@ -24,7 +24,7 @@ import type { RefusedRequest } from './requested.ts'
 export interface CommandTypes {}
 /** Accepted replies by type. */
 export interface ReplyTypes {
-  /** The command was carried out, and there is nothing more to say. */
+  /** The command succeeded and has no result. */
   readonly done: { readonly ok: true; readonly type: 'done' }
 }
 /** Kinds of streams. */
@@ -74,14 +74,14 @@ export type StreamEvent =
 export type RejectionCode = keyof RejectionTypes
 export type OutboxKind = keyof OutboxKinds
 
-/** A lawful refusal, with the facts that the sender needs where they apply. */
+/** A rejection of a command, with any details that help the sender to react. */
 export interface Rejected {
   readonly ok: false
   readonly code: RejectionCode
   readonly askingBid?: number
   readonly closesAt?: number
   readonly seq?: number
-  /** Of `outcome_unknown`: there was no time to look, and a repeat may be decided (ARCHIVE9). */
+  /** With `outcome_unknown`: the archive was too busy to check, so a retry may get a result (ARCHIVE9). */
   readonly isBusy?: true
 }
 
@@ -107,7 +107,7 @@ export function accepted<Type extends string, S extends Shape>(
 
 // ── What commands work on ────────────────────────────────────────────────────────────────────────────────
 
-/** One thing to publish, as it waits for its owner. */
+/** A notification that waits in the outbox for its owning server to publish it. */
 export interface OutboxFacts {
   readonly owner: ServerId
   readonly kind: OutboxKind
@@ -116,16 +116,16 @@ export interface OutboxFacts {
   readonly seq: number | undefined
   readonly recipient: SubjectId | undefined
   readonly price: number | undefined
-  /** The trace context of the request that caused it, where that is followed. */
+  /** The trace context of the request that caused the notification, if that request is traced. */
   readonly trace?: string | undefined
 }
 
 /** What domains need of the outbox (outbox.ts). */
 export interface OutboxPort {
   lengthOf(owner: ServerId): number
-  /** The stamp of the entry that waits for longest; `Infinity` where none does. */
+  /** The timestamp of the oldest waiting entry, or `Infinity` if there is none. */
   oldestMs(): number
-  /** Whether only the latest of a recipient and auction is wanted. */
+  /** Whether a newer entry of this kind replaces one for the same recipient and auction. */
   isReplaceable(kind: OutboxKind): boolean
   acknowledge(owner: ServerId, positions: readonly number[]): void
   move(from: ServerId, limit: number, to: (entry: OutboxFacts) => ServerId | undefined): number
@@ -133,13 +133,13 @@ export interface OutboxPort {
 
 /** Events that earlier entries published (past.ts). */
 export interface PastPort {
-  /** All of one stream, in order. */
+  /** All events of one stream, in order. */
   eventsOf(kind: keyof StreamKinds, key: string): readonly StreamEvent[]
-  /** The first stream of a kind whose key is not before `from`. For reads alone: replicas may differ in empty ones. */
+  /** The first stream key at or after `from`. Use it only in reads: replicas may differ in empty streams. */
   keyFrom(kind: keyof StreamKinds, from: string): string | undefined
 }
 
-/** The state as domains see it; state.ts has the rest of the trunk. */
+/** The state as domains see it. state.ts adds the parts that only the core uses. */
 export interface DomainState extends StateParts {
   readonly limits: Limits
   readonly past: PastPort
@@ -151,34 +151,34 @@ export interface DomainState extends StateParts {
 /** What one entry works on and produces. */
 export interface ApplyContext {
   readonly state: DomainState
-  /** The entry's stamp, or what a `shift_clock` made of it. */
+  /** The entry's timestamp, or the new time after a `shift_clock`. */
   readonly atMs: number
   /** Events of this entry, in order of happening. */
   readonly events: readonly StreamEvent[]
   publish(event: StreamEvent): void
-  /** Notes that so many items were looked at. It counts against the bound of the entry, as events do. */
+  /** Counts scanned items towards the entry's work limit, to which events count too. */
   searched(items: number): void
   /** An outbox entry, for its owner to publish. */
   queue(facts: OutboxFacts): void
-  /** What the next command puts into the outbox has this trace context. */
+  /** Attaches this trace context to the next command's events and outbox entries. */
   followNext(trace: string): void
   /** Notes how many outbox entries got another owner. */
   moved(outboxEntries: number): void
   /** Notes that the server owns more than before. */
   gain(serverId: ServerId): void
-  /** House time is another from here on; every domain moves what it counts by it. */
+  /** Sets cluster time to `toMs`, and lets every domain adjust its deadlines and timestamps. */
   shiftTo(toMs: number): void
   /** The highest epoch or token of all domains. */
   highestEpoch(): number
-  /** Every domain begins anew at `firstEpoch`. */
+  /** Restarts every domain's epochs at `firstEpoch`. */
   beginTimeline(firstEpoch: number): void
-  /** Refuses a request that is not known, now and whenever a copy of it comes; a known one gets its reply. */
+  /** Rejects a new request and remembers that for its retries. A known request gets its original reply. */
   refuseRequest(request: RefusedRequest): Reply
 }
 
 // ── What a domain is made of ─────────────────────────────────────────────────────────────────────────────
 
-/** How many codes of each table a domain has, from its first one. */
+/** The size of a domain's range of codes in each table, starting at its `firstCode`. */
 export const codesPerDomain = 16
 
 export interface Domain {
@@ -187,28 +187,28 @@ export interface Domain {
   readonly commands: readonly CommandDefinition[]
   readonly replies: readonly Variant<Accepted>[]
   readonly streams?: Readonly<Partial<Record<keyof StreamKinds, StreamRules>>>
-  /** By the kind of stream that they belong to, which another domain may have. */
+  /** The domain's events by kind of stream. The stream may belong to another domain. */
   readonly events?: Readonly<Partial<Record<keyof StreamKinds, readonly Variant<StreamEvent>[]>>>
   readonly rejections?: Readonly<Record<string, Rejection>>
   readonly outboxKinds?: Readonly<Record<string, OutboxKindRules>>
-  /** Its part of a new state, which has the parts of the domains before it already. */
+  /** Creates the domain's part of a new state, which already has the parts of earlier domains. */
   parts(state: DomainState): Partial<StateParts>
   /** Its rows, in a fixed order. */
   rows(state: DomainState): Iterable<Stored>
-  /** Takes the saved rows of its kinds; `kinds` are their codes. */
+  /** The codes of the row kinds that `loader` receives. */
   readonly rowKinds: readonly number[]
   loader(state: DomainState): RowLoader
-  /** Before the commands of each entry. `silentMs`: since the stamp of the one before. */
+  /** Runs before each entry's commands. `silentMs` is the time since the previous entry. */
   beginEntry?(context: ApplyContext, silentMs: number): void
   /** At the end of each entry. */
   endEntry?(context: ApplyContext): void
-  /** House time was `fromMs`, and is `context.atMs` from now on. */
+  /** Runs when cluster time jumps from `fromMs` to `context.atMs`. */
   shiftClock?(context: ApplyContext, fromMs: number): void
-  /** The highest epoch or token that it has given out. */
+  /** The highest epoch or lease token that the domain has issued. */
   highestEpoch?(state: DomainState): number
-  /** The house is another one from now on: no epoch or token that it had counts any more, all begin at `firstEpoch`. */
+  /** Runs after a restore or recovery. Invalidates all epochs and tokens; new ones start at `firstEpoch`. */
   beginTimeline?(context: ApplyContext, firstEpoch: number): void
-  /** What is wrong in its part of the state, in words; for the simulator and tests. O(state). */
+  /** Describes the broken invariants in the domain's state, for the simulator and tests. O(state). */
   violations?(state: DomainState): string[]
 }
 
@@ -217,11 +217,13 @@ export interface CommandDefinition<C extends Command = Command> extends Variant<
   run(context: ApplyContext, command: C): Reply
   /** Whether `apply` can compute it in this build; a leader refuses any other. Absent: always. */
   isComputable?(command: C): boolean
-  /** The feature that brought this command, or a field that it has: until it is on, older replicas may have to apply it. */
+  /** The feature that introduced this command or one of its fields. The command is refused until it is on. */
   feature?(command: C): FeatureName | undefined
-  /** For commands with a request id, which count once however often they are proposed. */
+  /** The deduplication rules of a command that has a request id. */
   readonly request?: RequestRules<C>
-  /** Of a command without a request id: proposed again, it does no harm. Absent: it is proposed once, alone in its batch. */
+  /**
+   * Marks a command without a request id as safe to retry. Otherwise it is proposed once, in its own batch.
+   */
   readonly mayRepeat?: true
   /** Absent: 0. */
   readonly lane?: Lane
@@ -231,21 +233,21 @@ export interface CommandDefinition<C extends Command = Command> extends Variant<
 export type RequestedCommand = Extract<Command, { readonly requestId: unknown }>
 
 /**
- * What the rows know of the last accepted request: it is answered from there for ever, whatever the memory of requests
- * has forgotten.
+ * A command's deduplication rules. A row can remember its last accepted request, so that a retry gets the
+ * original reply even after `RequestMemory` has forgotten it.
  */
 export interface RequestRules<C> {
-  /** What makes a repeat the same request, as plain data: neither its sender nor the server that it came by. */
+  /** The fields that must match for a retry to be the same request. Excludes the sender and the server. */
   content(command: C): Plain
-  /** Only its own subject writes the row that remembers the request. */
+  /** Whether only the request's subject writes the row that remembers the request. */
   readonly isOwnRow: boolean
-  /** The reply of the last accepted request in its row, if this is it. */
+  /** Returns the original reply if this request is the last one that its row accepted. */
   lastReply(context: ApplyContext, command: C, key: Lanes): Reply | undefined
   /** Writes an accepted request into its row. */
   noteLast(state: DomainState, command: C, key: Lanes, reply: Accepted): void
   /** Whether the rows show that this request was never accepted. */
   wasNeverAccepted(state: DomainState, command: C): boolean
-  /** Whether what it would make is there: then it makes nothing, and says so, however often it comes. */
+  /** Whether the object that the command creates already exists, which makes running it again harmless. */
   isMade?(state: DomainState, command: C): boolean
 }
 
@@ -255,38 +257,42 @@ export interface StreamRules {
   /** The field of its events that has the key. Absent: there is one stream, and its key is empty. */
   readonly key?: 'auctionId' | 'bidderId' | 'bookId' | 'page' | 'saleId' | 'trailId' | 'transferId'
   /**
-   * Who may read it: anybody (`all`: its events have a `seq` and go to all who watch the auction; `readers`: they are read in
-   * the stream alone), the subject that is its key, or operators alone. `house`: the machine itself, from the history
-   * (past.ts). Such events come at the end of an entry, and no server gets them.
+   * Who may read the stream:
+   * - `all`: anybody. The events have a `seq` and are pushed to everybody who watches the auction.
+   * - `readers`: anybody, but only by reading the stream.
+   * - `subject`: the subject whose id is the stream's key.
+   * - `operators`: operators only.
+   * - `house`: internal, read from the history (past.ts). These events come last in an entry and are not sent
+   * in the feed to servers.
    */
   readonly audience: 'all' | 'readers' | 'subject' | 'operators' | 'house'
-  /** Events after which hardly any others come. */
+  /** Events after which the stream is unlikely to grow. */
   readonly lastEvents?: readonly StreamEvent['type'][]
 }
 
 export interface Rejection {
   readonly code: number
   /**
-   * Whether a late copy of the same request could be accepted: then the refusal is remembered (REQUEST7). A feature: it is
-   * remembered once that is on.
+   * Whether a late copy of the rejected request could be accepted. If so, the rejection is remembered
+   * (REQUEST7). A feature name means that it is remembered once that feature is on.
    */
   readonly mayTurn: boolean | FeatureName
 }
 
 export interface OutboxKindRules {
   readonly code: number
-  /** Only the latest of a recipient and subject is wanted; they repeat with each bid. */
+  /** A newer entry replaces a waiting one for the same recipient and auction. Used for per-bid notices. */
   readonly isReplaceable: boolean
-  /** It is counted, and not queued, while the outbox is full. */
+  /** While the outbox is full, entries of this kind are counted and dropped. */
   readonly isDroppable: boolean
 }
 
 export interface RowLoader {
   /**
-   * Takes one row. `false`: it needs another one that was not read yet, and comes again with `isLast` after all rows, in
-   * order of kinds. Throws `CodecError`.
+   * Loads one row. Returns `false` if it depends on a row that has not been read; it is then offered again
+   * with `isLast`, after all other rows and in order of kind. Throws `CodecError`.
    */
   load(row: Row, isLast: boolean): boolean
-  /** Puts together what the rows gave, in steps of about one row each. */
+  /** Assembles the loaded rows, yielding after about each row. */
   finish(): Iterable<void>
 }

@@ -1,10 +1,9 @@
 /**
- * What applying an entry gives: replies, events, outbox entries; and events as tuples.
+ * The result of applying a log entry, and the encoding of events as tuples.
  *
- * The history of a stream is stored in them, and the feed sends them between processes. Leaves the bytes to storage and
- * wire, and each event to its domain. Data that does not fit throws `CodecError`.
+ * The tuples are stored in stream histories and sent between processes in the feed. Malformed data throws
+ * `CodecError`.
  *
- * Invariant: a decoded event equals the one that was encoded.
  * Source: docs/reference/spec.md AUCTION3, ENTRY3.
  */
 
@@ -15,16 +14,16 @@ import { eventCodec, streamRulesOf, streamRulesOfTuple } from './tables.ts'
 
 /** The result of applying one entry. */
 export interface Applied {
-  /** One for each command that ran, in order. The others are for the leader to propose again (ENTRY5). */
+  /** One reply for each command that ran, in order. The leader proposes the rest again (ENTRY5). */
   readonly replies: readonly Reply[]
-  /** Their positions in the history of the group follow each other, from `firstPosition` on. */
+  /** The events have consecutive positions in the group's history, starting at `firstPosition`. */
   readonly events: readonly StreamEvent[]
   readonly firstPosition: number
   /** How many outbox entries this entry put in the outbox, or moved to another server's part of it. */
   readonly outboxCount: number
   /** Servers that own more auctions or outbox entries after this entry; mostly none. */
   readonly gained: readonly ServerId[]
-  /** Trace contexts of the requests that are followed; mostly none. */
+  /** The trace contexts of traced requests; usually none. */
   readonly traces: readonly string[]
   /** The events that those requests caused. */
   readonly traced?: readonly TracedEvent[] | undefined
@@ -35,7 +34,7 @@ export interface TracedEvent {
   readonly event: StreamEvent
 }
 
-/** An ordered list of events with no end: `kind` is the code of its kind, `key` says whose it is. */
+/** Identifies a stream, which is an append-only list of events, by the code of its kind and its key. */
 export interface StreamId {
   readonly kind: number
   readonly key: string
@@ -74,7 +73,7 @@ export function decodeHistory({ key, kind }: StreamId, value: unknown): StreamEv
   return eventCodec.decode(value, fieldOf(rules, key))
 }
 
-/** An event for a link between processes of the house. */
+/** Encodes an event, with its stream key, for sending between cluster processes. */
 export function encodeEvent(event: StreamEvent): readonly Plain[] {
   return [keyOfEvent(event), eventCodec.encode(event)]
 }
@@ -87,14 +86,14 @@ export function decodeEvent(value: unknown): StreamEvent {
   return eventCodec.decode(tuple, fieldOf(rules, streamKey.decode(key)))
 }
 
-/** What the feed brings to servers of the events of an entry: all but those for the house itself, which come last. */
+/** The events that the feed sends to servers: all except the internal ones, which come last. */
 export function fedPartOf(events: readonly StreamEvent[]): readonly StreamEvent[] {
   let end = events.length
   while (end > 0 && streamRulesOf(events[end - 1] as StreamEvent).audience === 'house') end--
   return end === events.length ? events : events.slice(0, end)
 }
 
-/** For answers and frames. */
+/** The codec of an event with its position, for responses and frames. */
 export const placedEvent: Codec<PlacedEvent> = record('placed event', {
   position: count,
   event: { encode: encodeEvent, decode: decodeEvent } as Codec<StreamEvent>,

@@ -1,13 +1,13 @@
 /**
  * The table of numbered features: name → number, 1 to 65535.
  *
- * Leaves to features.ts what a feature is and how it is switched on. A test may put a table of its own in place of this file.
+ * features.ts explains how features work. A test may replace this file with its own table.
  *
  * Invariant: a released number keeps its meaning for ever and is never used again.
  * Source: docs/reference/spec.md HOUSE2.
  */
 export const featureNumbers = {
-  /** Formats beside the English one, with terms of their own, and bids that are withdrawn, for many units, or commitments. */
+  /** Formats other than the English one, with their terms, bid withdrawal, quantities and commitments. */
   auction_formats: 1,
   /** Sales with lots, paddles, limits and charges. */
   sales: 2,
@@ -21,11 +21,11 @@ export const featureNumbers = {
   ledger: 6,
   /** A Dutch auction that opens too late to reach its floor gets its whole duration. */
   dutch_floor: 7,
-  /** Refusals that a retracted bid could turn are remembered. */
+  /** Rejections that a retracted bid could reverse are remembered for retries. */
   lasting_refusals: 8,
   /** An entry stops when it has done much work, and the leader proposes its other commands again. */
   bounded_entries: 9,
-  /** Commands on archived auctions get a share of the time; beyond it they are to be sent again. */
+  /** Commands on archived auctions are rate-limited, and must be retried when over the limit. */
   paced_archive: 10,
   /**
    * Absentee bids left before a lot opens are resolved together, so the highest one wins. Commands of a sale's staff are

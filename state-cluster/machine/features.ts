@@ -1,12 +1,13 @@
 /**
  * Numbered features: changes of behaviour that a committed entry switches on.
  *
- * What `apply` computes from an entry never changes for entries that are already in a log. New behaviour therefore gets
- * a number, and the old code runs until a committed `configure_house` switches the number on. It stays on. A new group
- * begins with all features of its build; in an existing one the operator switches them on.
- * Leaves the table itself to feature-numbers.ts.
+ * The result of `apply` must never change for entries that are already in a log. So new behaviour gets a
+ * number (feature-numbers.ts), and the old code runs until a committed `configure_house` switches that number
+ * on for good. A new group starts with all the features of its build; in an existing group the operator
+ * switches them on.
  *
- * Invariant: a replica that meets an unknown number ends, because it cannot compute what the others do.
+ * Invariant: a replica that meets an unknown number exits, because it cannot compute the same state as the
+ * others.
  * Source: docs/reference/spec.md HOUSE2, HOUSE3; docs/internals/style.md "Adding things".
  */
 import { InvariantError } from './assert.ts'
@@ -30,7 +31,7 @@ export function featureNameOf(feature: number): string {
   return found === undefined ? `feature_${feature}` : found[0]
 }
 
-/** The operator solves this by an upgrade, and the message says so. */
+/** Thrown for a feature of a newer release. The message tells the operator to upgrade. */
 export class FeatureUnknownError extends InvariantError {
   readonly code = 'feature_unknown'
 

@@ -1,8 +1,6 @@
 /**
- * The row of facts about the whole group that the trunk itself needs.
- *
- * It has the last stamp, the running numbers of events, requests and outbox entries, and the features that are on. Leaves the
- * house's settings to domains/house.
+ * The row of group-wide state that the core needs: the last timestamp, the counters of events, requests and
+ * outbox entries, and the features that are on. The settings are in domains/house.
  *
  * Invariant: the running numbers only rise, and `lastAtMs` falls by `shift_clock` alone.
  * Source: docs/reference/spec.md ENTRY2, ENTRY5, HOUSE2, OUTBOX1, REQUEST4.
@@ -11,7 +9,7 @@ import { added, type Codec, count, integer, list, type Plain, record } from '../
 import { Stored } from './changes.ts'
 import { type FeatureName, featureNumberOf } from './features.ts'
 
-/** Commands of one lane keep their order. Those of the other may pass them, so neither waits behind the other's work. */
+/** Commands keep their order within a lane. The two lanes may overtake each other, so neither blocks. */
 export type Lane = 0 | 1
 export const laneCodec = integer(0, 1) as Codec<Lane>
 
@@ -33,24 +31,24 @@ const row = record('group', {
 })
 
 export class Group extends Stored {
-  /** Stamp of the last applied entry; 0 before the first. */
+  /** The timestamp of the last applied entry; 0 before the first. */
   lastAtMs = 0
   /** The position of the last event in the history of the group. */
   eventsMade = 0
   requestsMade = 0
-  /** Stamp of the newest accepted request that made room for another one, before its window was over. */
+  /** The timestamp of the newest accepted request that was evicted before its window was over. */
   requestsForgottenMs = 0
   refusalsMade = 0
   outboxEntriesMade = 0
   /** Entries that found the outbox full. */
   outboxEntriesDropped = 0
-  /** How often house time was shifted: what was said of it before counts no more. */
+  /** Counts the shifts of cluster time. A shift invalidates earlier estimates of that time. */
   shifts = 0
   /** Switched on, in rising order. */
   features: readonly number[] = []
-  /** By lane: how many entries stopped before their last command. Empty before the first. */
+  /** The number of entries that were cut short, by lane. Empty before the first cut. */
   cuts: readonly number[] = []
-  /** When the commands on archived auctions so far are paid for, in house time (archive-pace.ts); 0 before the first. */
+  /** The cluster time until which the archive's rate limit is used up (archive-pace.ts); initially 0. */
   archiveBusyUntilMs = 0
 
   /** Whether a change of behaviour is switched on. */
@@ -75,7 +73,7 @@ export class Group extends Stored {
     return 'group'
   }
 
-  /** Every entry changes it, so it is spelled out. */
+  /** Every entry changes this row, so it is encoded by hand. */
   rowValue(): readonly Plain[] {
     const value = [
       this.lastAtMs,

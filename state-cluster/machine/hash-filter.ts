@@ -1,10 +1,9 @@
 /**
- * Which hashes may be among those of a collection: a counting filter.
+ * A counting Bloom filter with one hash function, which rules out most missing hashes with a single lookup.
  *
- * A miss costs one look instead of a search. It doubles with the collection, so that a quarter of its counters are in
- * use at most.
+ * It doubles as the collection grows, so at most a quarter of its counters are in use. `mayHave` has no false
+ * negatives, and a false positive only costs time.
  *
- * Invariant: `mayHave` is true for every hash that was added and not removed; what else it is true for decides nothing.
  * Source: L. Fan et al., "Summary cache", 2000.
  */
 const slotsMin = 1_024
@@ -14,7 +13,7 @@ export class HashFilter {
   private counts = new Uint8Array(slotsMin)
   private size = 0
 
-  /** `all`: the hashes that are there before this one, to count them again where it grows. 32-bit integers. */
+  /** Adds a 32-bit hash. `all` lists the hashes added so far, for rebuilding the filter when it grows. */
   add(hash: number, all: () => Iterable<number>): void {
     if (this.size >= this.counts.length >> 2) this.grow(all())
     this.size++
@@ -25,7 +24,7 @@ export class HashFilter {
     this.size--
     const slot = hash & (this.counts.length - 1)
     const count = this.counts[slot] as number
-    // One that was full may stand for more than it can count, and stays until the filter grows.
+    // A saturated counter may have overflowed, so it stays until the filter is rebuilt.
     if (count > 0 && count < countMax) this.counts[slot] = count - 1
   }
 

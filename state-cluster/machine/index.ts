@@ -4,9 +4,9 @@
  *   state = emptyState(), or the result of restoring(rows)     apply(state, entry) → replies, events
  *   takeDirty(state) → rows to store                           stateHash(state) → 16 hexadecimal digits
  *
- * Leaves the log, the disk and the clock to its callers.
+ * Callers provide the log, the disk and the clock. Nothing exported here reads a clock, uses randomness or
+ * does I/O.
  *
- * Invariant: nothing that is exported here reads a clock, draws a random number or does I/O.
  * Source: docs/internals/design.md "Two pure cores and one shell"; docs/internals/style.md "Purity".
  */
 

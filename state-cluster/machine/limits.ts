@@ -1,77 +1,76 @@
 /**
- * Every bound of the auction machine, by name.
+ * All limits of the state machine.
  *
- * Production uses `limits` as it is; only tests lower them, to reach a bound cheaply. Leaves the behaviour at a bound
- * to the code that checks it.
+ * Production uses `limits` unchanged. Only tests lower them, to reach a limit cheaply.
  *
  * Invariant: all replicas of a group apply with the same limits, because results depend on them.
  * Source: docs/reference/spec.md LIMIT1–LIMIT4, ARCHIVE1, ARCHIVE2, ARCHIVE5, ARCHIVE7, REQUEST3, REQUEST4, REQUEST7, REQUEST8, OWNER3, OWNER7, OUTBOX4; docs/internals/design.md, "bounded".
  */
 const dayMs = 86_400_000
 
-/** The last stamp that is accepted (epoch ms), so that every sum of a stamp and durations is still a date. */
+/** The latest accepted timestamp (epoch ms). Adding any duration to it still gives a valid date. */
 export const stampMsMax = 4_000_000_000_000_000
 
 export interface Limits {
-  /** Events of one entry, and searches that take as long. Once it has done so much, its other commands wait for the next one. */
+  /** The work budget of one entry, in events or equivalent searches. Further commands wait for the next. */
   readonly workPerEntryMax: number
 
-  /** Auctions of a group in memory. At the bound `create_auction` is refused: `limit_exceeded`. */
+  /** Auctions in memory per group. At the limit, `create_auction` is rejected with `limit_exceeded`. */
   readonly auctionsMax: number
-  /** So many of them may have ended. With more, those that ended first are archived before their time … */
+  /** Ended auctions in memory. Above this, those that ended first are archived early. */
   readonly endedAuctionsMax: number
-  /** … by at least so many rows with each entry, and as many as ended in it. */
+  /** Rows that one entry may archive, in addition to as many rows as ended in it. */
   readonly archivedRowsPerEntry: number
-  /** A page of auctions ends when its archived ones have so many rows. */
+  /** A page of auctions ends once it has read this many archived rows. */
   readonly archivedRowsPerPage: number
-  /** Commands may read so many rows of archived auctions in a millisecond of house time: about a tenth of a processor … */
+  /** Archived rows that commands may read per millisecond of cluster time: about a tenth of a CPU. */
   readonly archiveRowsPerMs: number
-  /** … and those of so many milliseconds at once. */
+  /** The burst that `archiveRowsPerMs` allows, in milliseconds' worth of rows. */
   readonly archiveBurstMs: number
-  /** At the bound a new buyer displaces one that never bid, or is refused: `limit_exceeded`. */
+  /** At the limit, a new buyer evicts one that never bid, or is rejected with `limit_exceeded`. */
   readonly buyersMax: number
-  /** So many of them are for operators: registrations by others meet the bound earlier. */
+  /** The part of `buyersMax` that is reserved for registrations by operators. */
   readonly buyersReserved: number
-  /** A buyer that never bid and was not seen for this long may be displaced … */
+  /** A buyer that never bid and was not seen for this long may be evicted. */
   readonly displacedAfterMs: number
-  /** … at most so many by one registration … */
+  /** The most buyers that one registration evicts. */
   readonly displacedPerCommandMax: number
-  /** … and is forgotten after this long. */
+  /** A buyer that never bid is deleted after being idle for this long. */
   readonly idleBuyerMsMax: number
-  /** At the bound a new server is refused: `limit_exceeded`. */
+  /** At the limit, a new server is rejected with `limit_exceeded`. */
   readonly serversMax: number
-  /** Distinct tags in use by auctions and interests. At the bound a command that brings a new one is refused. */
+  /** Distinct tags in auctions and interests. At the limit, a command that adds a new tag is rejected. */
   readonly distinctTagsMax: number
-  /** So many of them are kept free of interests, but for those that operators register. */
+  /** The part of `distinctTagsMax` that interests cannot use, unless an operator registers them. */
   readonly tagsReserved: number
-  /** Bidders of one auction. At the bound a bid of a new bidder is refused: `limit_exceeded`. */
+  /** Bidders per auction. At the limit, a new bidder is rejected with `limit_exceeded`. */
   readonly biddersMax: number
-  /** The same where many units are sold … */
+  /** Bidders per multi-unit auction. */
   readonly unitBiddersMax: number
-  /** … and bids of one of them, each at another price. */
+  /** Bids per bidder in a multi-unit auction, each at a different price. */
   readonly offersMax: number
-  /** Bidders of one auction where each sees its rank: a bid may change the rank of all of them. */
+  /** Bidders per rank-only auction, where one bid may change everybody's rank. */
   readonly rankedBiddersMax: number
 
-  /** Sales of a group. At the bound `create_sale` is refused: `limit_exceeded`. */
+  /** Sales per group. At the limit, `create_sale` is rejected with `limit_exceeded`. */
   readonly salesMax: number
-  /** Lots of a sale, and its paddles. At the bounds a further one is refused: `limit_exceeded`. */
+  /** Lots per sale. A further lot, like a paddle above `paddlesPerSaleMax`, gets `limit_exceeded`. */
   readonly lotsPerSaleMax: number
-  /** The same where soft close of a lot moves the later ones (`closesEveryMs`), which it does once in so long a time at most. */
+  /** Lots per sale with `closesEveryMs`, where a soft close moves all later lots up to once per step. */
   readonly movedLotsMax: number
   readonly closesEveryMsMin: number
   readonly paddlesPerSaleMax: number
-  /** Bidders with a maximum on a lot before it opens: all of them bid in the entry that opens it. */
+  /** Absentee bidders per lot. All their bids are placed in the entry that opens the lot. */
   readonly absenteeBidsMax: number
-  /** The same of lots and paddles of all sales of a group. */
+  /** Lots, paddles and deposits of all sales in a group. */
   readonly saleRowsMax: number
-  /** Of a sale. At the bound `record_deposit` is refused: `limit_exceeded`. */
+  /** Deposit records per sale. At the limit, `record_deposit` is rejected with `limit_exceeded`. */
   readonly depositsPerSaleMax: number
-  /** Of a house. At the bound `block_bidder` is refused: `limit_exceeded`. */
+  /** Blocked bidders per deployment. At the limit, `block_bidder` is rejected with `limit_exceeded`. */
   readonly blockedBiddersMax: number
-  /** Beyond these `create_sale` and `announce` are refused: `terms_invalid`. */
+  /** Auctioneers per sale. More, like an announcement that is too long, gives `terms_invalid`. */
   readonly auctioneersMax: number
-  /** Accounts related to who consigned a lot. Beyond it `create_auction` is refused: `terms_invalid`. */
+  /** Accounts related to a lot's consignor. With more, `create_auction` gets `terms_invalid`. */
   readonly relatedMax: number
   readonly announcementLengthMax: number
 
@@ -82,7 +81,7 @@ export interface Limits {
   readonly titleLengthMax: number
   readonly nameLengthMax: number
   readonly endpointLengthMax: number
-  /** Of a buyer, beside the one of its registration. A further one is refused: `limit_exceeded`. */
+  /** Webhooks per buyer, besides the one in its registration. A further one gets `limit_exceeded`. */
   readonly endpointsMax: number
   /** Lots on one watch list, and on all of them together. A further one is refused: `limit_exceeded`. */
   readonly watchedLotsMax: number
@@ -108,16 +107,16 @@ export interface Limits {
   readonly softCloseMsMax: number
   /** One `extend_auction`. */
   readonly extendMsMax: number
-  /** House settings: threshold and minimum extension. */
+  /** The largest value of the settings `outageThresholdMs` and `outageExtensionMinMs`. */
   readonly outageMsMax: number
-  /** House setting: how long an ended auction stays in memory. */
+  /** The largest value of the setting `archiveAfterMs`. */
   readonly archiveAfterMsMax: number
-  /** House setting: for how long the history of an ended auction is kept, unless it is for ever. */
+  /** The range of the setting `historyForMs`. */
   readonly historyForMsMin: number
   readonly historyForMsMax: number
-  /** What is removed goes together with all of so long a time … */
+  /** History is removed in batches that span at least this much time. */
   readonly historyStepMs: number
-  /** … and waits for at most so long for notifications that are not published. */
+  /** The longest time for which unpublished notifications delay the removal of history. */
   readonly historyHeldMsMax: number
   /** The last deadline (epoch ms); an extension that would pass it is `limit_exceeded`. */
   readonly closesAtMsMax: number
@@ -127,17 +126,17 @@ export interface Limits {
   /** … and stops early once it has made this many events. */
   readonly conductEventsMax: number
 
-  /** A command that hands over moves at most this many outbox entries; for auctions, `conductBatchMax` holds. */
+  /** Outbox entries that one hand-over command moves. `conductBatchMax` limits its auctions. */
   readonly moveOutboxMax: number
-  /** An owner with a close this near pulses more often … */
+  /** An owner sends heartbeats more often while a close is this near. */
   readonly outageNearMs: number
-  /** … and its pulse timeout is at least this, if the house's threshold is not shorter. */
+  /** The shortest heartbeat timeout near a close, unless `outageThresholdMs` is shorter. */
   readonly outageNearThresholdMs: number
   /** A monitor's lease: shortest and longest. */
   readonly leaseMsMin: number
   readonly leaseMsMax: number
 
-  /** How long a request id is remembered, by stamps. */
+  /** How long a request id is remembered, in cluster time. */
   readonly requestWindowMs: number
   /** The number of latest request ids that are remembered of one subject … */
   readonly requestsPerSubjectMax: number
@@ -148,39 +147,44 @@ export interface Limits {
   readonly refusalsMax: number
   /** A command that was repeated is applied at most this long after its sender measured `ageMs`. */
   readonly requestTransitMs: number
-  /** The same where only later requests of its own sender can displace it: they mostly come after it, in order. */
+  /**
+   * Like `requestTransitMs`, for eviction by the sender's own later requests, which mostly arrive in order.
+   */
   readonly requestOwnTransitMs: number
 
-  /** Of a group. At the bound `create_market` and `create_book` are refused: `limit_exceeded`. */
+  /** Markets and books per group. A further one is rejected with `limit_exceeded`. */
   readonly marketsMax: number
   readonly booksMax: number
   readonly assetsPerMarketMax: number
-  /** Accounts of all markets. Operators open them; at the bound a further one is refused: `limit_exceeded`. */
+  /** Accounts in all markets. Operators open them; a further one is rejected with `limit_exceeded`. */
   readonly accountsMax: number
   readonly sessionsPerAccountMax: number
-  /** Orders that rest, of one account and of the group. At the bound a further one is refused: `limit_exceeded`. */
+  /** Resting orders per account and per group. A further one is rejected with `limit_exceeded`. */
   readonly ordersPerAccountMax: number
   readonly ordersMax: number
   /**
-   * Orders that one order may meet: it trades with them, or they end. One that would meet more is refused: `limit_exceeded`. An
-   * auction continues with the next entry; where stops meet more after a trade, and each of them counts too, the book halts.
+   * Resting orders that one incoming order may trade with or remove. An order that would exceed this is
+   * rejected with `limit_exceeded`. A call auction continues in the next entry instead. If triggered stop
+   * orders exceed the limit (each stop counts too), the book halts.
    */
   readonly meetingsPerCommandMax: number
-  /** Orders whose time or gateway is over that one entry removes. */
+  /** The most orders that one entry removes because they expired or their gateway is gone. */
   readonly ordersEndedPerEntry: number
-  /** Of a book. At the bound `plan_phases` is refused: `limit_exceeded`. */
+  /** Planned phases per book. With more, `plan_phases` is rejected with `limit_exceeded`. */
   readonly plannedPhasesMax: number
-  /** A silence of the group is no outage for its books up to this length: without bids and orders, servers pulse once a second. */
+  /** The longest gap between entries that is not an outage for books. Idle servers send one per second. */
   readonly quietMsMax: number
 
-  /** Subjects whose tokens are revoked singly. At the bound a further one is refused: `limit_exceeded`. */
+  /** Subjects with individually revoked tokens. A further one is rejected with `limit_exceeded`. */
   readonly revokedSubjectsMax: number
   /** How long a revocation is kept: no token lives longer. */
   readonly tokenLifeMsMax: number
 
   /** With this many outbox entries waiting, NEW_BID and OUTBID are counted and no longer queued. */
   readonly outboxMax: number
-  /** MATCHING_AUCTIONS, NEW_BID and OUTBID that wait for one recipient. At the bound the oldest makes room, and is counted. */
+  /**
+   * Waiting MATCHING_AUCTIONS, NEW_BID and OUTBID entries per recipient. The oldest is dropped and counted.
+   */
   readonly outboxPerSubjectMax: number
 }
 

@@ -1,17 +1,18 @@
 /**
  * A sorted set, for pages in a stable order.
  *
- * Sorted chunks of at most 128 values are in a sorted list. Insert, remove and "first after" cost O(log n) comparisons
- * and one move within a chunk; a set of one value costs one small array. Leaves what the values mean to its callers.
+ * The values are kept in a sorted list of sorted chunks of at most 128. Insert, remove and `firstAfter` cost
+ * O(log n) comparisons and one move within a chunk. A set of one value costs one small array.
  *
- * Invariant: no chunk is empty, chunks rise, and two neighbours together hold more than half a chunk. Numbers and strings
- * need no order of their own: strings compare by UTF-16 units, never by locale. Where the values are objects, what their order depends
- * on stays as it is while they are in a set.
+ * Numbers and strings need no comparator; strings compare by UTF-16 units, never by locale. An object's sort
+ * key must not change while it is in a set.
+ *
+ * Invariant: no chunk is empty, and two neighbours together hold more than half a chunk.
  * Source: docs/reference/spec.md AUCTION5, BUYER1.
  */
 const chunkMax = 128
 
-/** Whether one value comes before another. Of two values neither of which does, a set has one. */
+/** Whether `one` sorts before `other`. If neither sorts first, the set treats them as the same value. */
 export type IsBefore<T> = (one: T, other: T) => boolean
 
 const isLess = (one: unknown, other: unknown): boolean => (one as number) < (other as number)

@@ -1,13 +1,13 @@
 /**
- * The outbox: entries that are still to be published to buyers.
+ * The outbox: notifications that have yet to be published to buyers.
  *
- * There is one queue per owner, in order of position. Of MATCHING_AUCTIONS, NEW_BID and OUTBID the latest alone waits for
- * a recipient and auction, and so many at most for a recipient. The other kinds are bounded by the number of auctions.
- * Leaves recipients and messages to the server that publishes.
+ * Each owning server has a queue, in order of position. For MATCHING_AUCTIONS, NEW_BID and OUTBID, only the
+ * latest entry per recipient and auction is kept, up to a limit per recipient. The number of auctions limits
+ * the other kinds.
  *
- * Invariant: positions rise by one in the group and never repeat; an entry stays until its owner acknowledges it, or a
- * later one of the same kind, recipient and auction replaces it. Entries that are gone, which only memory has, count
- * nowhere.
+ * Invariant: positions rise by one in the group and never repeat. An entry stays until its owner acknowledges
+ * it, or it is replaced or evicted as above. Such entries may linger in memory (`isGone`), but are never
+ * counted or stored.
  * Source: docs/reference/spec.md OUTBOX1–OUTBOX7; docs/internals/design.md "Notifications".
  */
 
@@ -31,14 +31,11 @@ const facts = {
   seq: optional(count),
   recipient: optional(id<SubjectId>()),
   price: optional(count),
-  /** Of the request that caused it, where that is followed (W3C `traceparent`). */
+  /** The W3C `traceparent` of the request that caused the entry, if that request is traced. */
   trace: added(text(55)),
 }
 
-/**
- * One thing to publish. The owner expands it to recipients, where it names none: those that the domain's page of the
- * kind says.
- */
+/** One notification. If it names no recipient, the owner finds the recipients from its kind. */
 export const outboxEntry = record('outbox entry', {
   /** 1, 2, 3 … in a group. */
   position: count,
@@ -52,7 +49,7 @@ const row = record('outbox entry', { number: count, owner: id<ServerId>(), ...fa
 export interface OutboxRecord extends Numbered, OutboxFacts {
   /** The position. */
   readonly number: number
-  /** Replaced or dropped: still in its queue, until that is rid of such. In memory only. */
+  /** The record was replaced or dropped, and stays in its queue until compaction. Not stored. */
   isGone: boolean
 }
 
@@ -60,8 +57,8 @@ const rulesOf = (kind: OutboxKind): OutboxKindRules =>
   outboxKinds.get(kind) ?? fail('the kind of an outbox entry is known', { kind })
 
 /**
- * The entries of one recipient that a later one about the same auction replaces, by kind. At the rate of bids no key is
- * made of both.
+ * One recipient's replaceable entries, by kind and auction. Nested maps avoid building a composite key for
+ * every bid.
  */
 class Waiting {
   size = 0
@@ -87,7 +84,7 @@ class Waiting {
     if (this.byKind.get(kind)?.delete(auctionId) === true) this.size--
   }
 
-  /** The one with the smallest number. Each kind has its records in order. */
+  /** Returns the record with the smallest number. Each kind's map is in insertion order. */
   oldest(): OutboxRecord | undefined {
     let oldest: OutboxRecord | undefined
     for (const ofKind of this.byKind.values()) {
@@ -102,7 +99,7 @@ class Waiting {
   }
 }
 
-/** Written at the rate of bids, so it is spelled out. */
+/** Outbox records are on the hot path, so they are encoded by hand. */
 function encodeRecord(record: OutboxRecord): readonly Plain[] {
   const tuple = [
     record.number,
@@ -143,7 +140,7 @@ interface Queue {
   records: OutboxRecord[]
   /** Index of the first record that is not acknowledged. */
   head: number
-  /** Records from there on that are gone. */
+  /** The number of records from `head` on that have `isGone` set. */
   gone: number
 }
 
@@ -165,7 +162,7 @@ export class Outbox implements OutboxPort {
     return this.log.size
   }
 
-  /** Queues an outbox entry; `false` when it was only counted. The caller touches the group's row. */
+  /** Queues an entry, or returns `false` if it was dropped. The caller must touch the group's row. */
   add(facts: OutboxFacts): boolean {
     const { kind, owner } = facts
     this.makeRoom(facts)
@@ -258,7 +255,7 @@ export class Outbox implements OutboxPort {
     return count
   }
 
-  /** The stamp of the entry that waits for longest; `Infinity` where none does. Amortised O(1). */
+  /** The timestamp of the oldest waiting entry, or `Infinity` if there is none. Amortised O(1). */
   oldestMs(): number {
     return this.log.first()?.atMs ?? Number.POSITIVE_INFINITY
   }
@@ -289,7 +286,6 @@ export class Outbox implements OutboxPort {
     return page
   }
 
-  /** Whether only the latest of a recipient and auction is wanted. */
   isReplaceable(kind: OutboxKind): boolean {
     return rulesOf(kind).isReplaceable
   }
@@ -299,7 +295,8 @@ export class Outbox implements OutboxPort {
     const records: OutboxRecord[] = []
     for (const item of value) {
       if (item === null) continue
-      // Spelled out, in the order of `add`: a spread gives each record a hidden class of its own.
+      // The fields are listed in the same order as in `add`. A spread would give each record its own hidden
+      // class.
       const { atMs, auctionId, kind, number, owner, price, recipient, seq, trace } = row.decode(item)
       records.push({ number, owner, kind, atMs, auctionId, seq, recipient, price, trace, isGone: false })
     }
@@ -330,7 +327,7 @@ export class Outbox implements OutboxPort {
     waiting.set(record)
   }
 
-  /** Before an entry that replaces another, or is one too many for its recipient, that other or the oldest goes. */
+  /** Removes the entry that a new one replaces, or the recipient's oldest if it is at its limit. */
   private makeRoom(facts: Pick<OutboxRecord, 'kind' | 'recipient' | 'auctionId'>): void {
     const { kind, recipient } = facts
     if (recipient === undefined || !rulesOf(kind).isReplaceable) return
@@ -359,7 +356,7 @@ export class Outbox implements OutboxPort {
     if (recipient === undefined || !rulesOf(kind).isReplaceable) return
     const waiting = this.byRecipient.get(recipient)
     if (waiting?.get(record) !== record) fail('a waiting entry is known by its recipient', { kind })
-    // The place in the order stays where another record stands for it.
+    // Overwriting the key keeps the record's place in the map's order.
     if (next !== undefined) waiting.set(next)
     else if (waiting.size > 1) waiting.delete(record)
     else this.byRecipient.delete(recipient)

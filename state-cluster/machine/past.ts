@@ -1,22 +1,21 @@
 /**
- * What earlier entries published, for what has left memory.
+ * Gives domains read access to the events of earlier entries, for data that has left memory.
  *
- * The history of the group keeps every event on the disk; a domain that needs one again reads it here. Leaves the history
- * to the replica, which connects it, and what the events mean to their domain.
+ * The replica connects this module to the group's history on disk.
  *
- * Invariant: it ends with the last entry, also where the disk has later events from before a crash. So at one entry all
- * replicas read the same.
+ * Invariant: reads stop at the last applied entry, even if the disk has later events from before a crash. So
+ * all replicas read the same events at the same entry.
  * Source: docs/reference/spec.md ARCHIVE3.
  */
 import type { PastPort, StreamEvent, StreamKinds } from './domain.ts'
 import type { PlacedEvent, StreamId } from './events.ts'
 import { streamCodes } from './tables.ts'
 
-/** The history as far as the state goes. */
+/** The history up to the last applied entry. */
 interface PastHistory {
   /** No event beyond `eventsMade` of the group. */
   eventsAfter(stream: StreamId, position: number, limit: number): readonly PlacedEvent[]
-  /** The first key of a kind of stream that is not before `from`. A stream may have later events alone. */
+  /** The first stream key at or after `from`. That stream may hold only events that are not yet applied. */
   keyFrom(kind: number, from: string): string | undefined
 }
 
@@ -25,7 +24,7 @@ const nothing: PastHistory = { eventsAfter: () => [], keyFrom: () => undefined }
 export class Past implements PastPort {
   private history = nothing
 
-  /** Without a history nothing has happened. */
+  /** Until a history is connected, all streams read as empty. */
   connect(history: PastHistory): void {
     this.history = history
   }

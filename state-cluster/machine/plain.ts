@@ -1,11 +1,11 @@
 /**
- * Plain values, of which rows, log entries and digests are made, and their hash.
+ * Hashes the plain values that make up rows, log entries and request digests.
  *
- * The hash has 64 bits in two 32-bit lanes. It finds accidents, not attackers. Rows hold safe integers only; other
- * numbers are hashed in digests of requests that will be refused.
+ * The hash has 64 bits in two 32-bit lanes. It detects accidental differences and is not cryptographic. Rows
+ * hold only safe integers; other numbers occur only in requests that will be rejected.
  *
- * Invariant: equal values have equal hashes on every machine. Types and lengths are marked, so different values are
- * never mixed as the same words.
+ * Invariant: equal values have equal hashes on every machine. Types and lengths are hashed too, so different
+ * values never produce the same input words.
  * Source: docs/reference/spec.md HASH2; the mixing steps are those of MurmurHash3 (public domain).
  */
 import { integer, type Plain } from '../../lib/wire/codec.ts'
@@ -16,7 +16,7 @@ export interface Lanes {
   b: number
 }
 
-/** One of them, as a field of a row. */
+/** The codec of one lane. */
 export const lane = integer(-(2 ** 31), 2 ** 31 - 1)
 
 const markNull = 0x11
@@ -39,7 +39,7 @@ function mix(lanes: Lanes, word: number): void {
   lanes.b = (Math.imul((b << 17) | (b >>> 15), 5) + 0x561ccd1b) | 0
 }
 
-/** Mixes two characters as one word. Nearly all that is hashed is text, so the lanes stay in registers: the steps of `mix`. */
+/** Mixes two characters per word. Most input is text, so `mix` is inlined to keep the lanes in registers. */
 function mixText(lanes: Lanes, text: string): void {
   const { length } = text
   let { a, b } = lanes
@@ -80,7 +80,7 @@ function mixPlain(lanes: Lanes, value: Plain): void {
   } else {
     mix(lanes, markArray)
     mix(lanes, value.length)
-    // By index: an iterator makes an object for every item, and all that changes is hashed.
+    // An iterator would allocate an object per item, and this runs for every changed row.
     for (let at = 0; at < value.length; at++) mixPlain(lanes, value[at] as Plain)
   }
 }

@@ -1,10 +1,10 @@
 /**
- * Reads of the applied state, as the cluster answers them to servers, monitors and tools.
+ * The interface of reads, which query the applied state for servers, monitors and tools.
  *
- * A domain lists its own in `reads`. Whether the answer comes from this process or from another one is left to the
- * callers, and so is how fresh it must be.
+ * Each domain lists its reads in its own reads.ts. The caller decides which replica serves a read and how
+ * fresh the result must be.
  *
- * Invariant: a read never changes the state, and sees it at one moment. A code keeps its meaning.
+ * Invariant: a read sees the state at one moment and never changes it. A released code keeps its meaning.
  * Source: docs/reference/spec.md LINK1, LINK2.
  */
 
@@ -15,7 +15,7 @@ import type { LedgerReader } from './domains/ledger/view.ts'
 import type { PlacedEvent, StreamId } from './events.ts'
 import type { State } from './state.ts'
 
-/** How much one answer may have. */
+/** The codec of a read's `limit` argument. */
 export const readLimit = integer(0, 100_000)
 
 /** A read has an argument that is out of range. Only that read fails, and a retry does not help. */
@@ -49,13 +49,13 @@ export interface ReadSource {
   eventsAfter(stream: StreamId, position: number, limit: number): readonly PlacedEvent[]
 }
 
-/** The groups whose state an answer depends on. */
+/** The groups that a read needs. */
 export type ReadScope = { readonly auctionId: AuctionId } | { readonly groupId: GroupId } | 'first' | 'all'
 
 export interface Read<Args, Answer> {
   readonly code: number
   readonly args: Codec<Args>
-  /** An answer of `undefined` means that there is nothing of this name. */
+  /** A result of `undefined` means "not found". */
   readonly answer: Codec<Answer>
   scope(args: Args): ReadScope
   /** `sources`: those of the scope, in order of their groups. */
@@ -74,7 +74,7 @@ interface GroupRead<Args, Answer> {
   run(source: ReadSource, args: NoInfer<Args>): NoInfer<Answer>
 }
 
-/** A read of one group: that of an auction, that of a number, or the first one. */
+/** Defines a read of a single group: an auction's group, a numbered group, or the first one. */
 export function readOfGroup<Args, Answer>(read: GroupRead<Args, Answer>): Read<Args, Answer> {
   return { ...read, run: ([source], args) => read.run(source as ReadSource, args) }
 }

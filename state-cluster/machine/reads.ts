@@ -1,9 +1,8 @@
 /**
- * All reads of the cluster by name, and the one of a code.
+ * The registry of all reads, by name and by code.
  *
- * Leaves each read to its domain; those of the outbox and of streams are the trunk's.
+ * The outbox and stream reads are defined here. Add any other read to the reads.ts of its domain.
  *
- * Invariant: a new read is an entry in the `reads` of its domain.
  * Source: docs/reference/spec.md LINK1; CONTRIBUTING.md.
  */
 
@@ -37,7 +36,7 @@ import { outboxEntry, outboxPage } from './outbox.ts'
 import { type Read, readLimit, readOfGroup } from './read.ts'
 import { streamCodes } from './tables.ts'
 
-/** Events in one answer. */
+/** The most events in one response. */
 const streamEventsMax = 10_000
 
 /** Unpublished outbox entries of auctions (or registrations) that this server owns, in order of position. */
@@ -55,10 +54,11 @@ const outbox = readOfGroup({
 })
 
 /**
- * Events of one stream after a position, in order: fewer than `limit` where those are all up to `end`, the position of the
- * last event of the group. Without `after` there are none, and `end` says where a reader of later ones begins.
- * `removedUntilMs`: what was after `after` until then (epoch ms) is removed by age.
- * `undefined`: the group has no event `after`, so the position is of another timeline, or none.
+ * Reads a stream's events after a position, in order. Fewer than `limit` events mean that the reader has
+ * reached `end`, the position of the group's last event. Without `after`, only `end` is returned, as a
+ * starting point.
+ * `removedUntilMs` (epoch ms) is set if retention has removed events after `after`.
+ * The result is `undefined` if `after` is beyond `end`, so it is invalid or from another timeline.
  */
 const stream = readOfGroup({
   code: 1,
@@ -75,7 +75,7 @@ const stream = readOfGroup({
       end: count,
       timeline: count,
       removedUntilMs: optional(count),
-      /** How often house time was shifted: later events may have earlier stamps. Absent from nodes of before. */
+      /** Counts clock shifts, after which timestamps may be earlier. Absent in responses from older nodes. */
       shifts: added(count),
     }),
   ),

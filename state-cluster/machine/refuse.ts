@@ -1,7 +1,5 @@
 /**
- * Makes rejections, with the facts that the caller may react to.
- *
- * The commands decide when to refuse, and in which order.
+ * Builds rejections, with the details that a client needs in order to react.
  *
  * Invariant: a rejection carries an asking bid, a deadline or a seq at most, and nothing secret.
  * Source: `Rejected` in domain.ts.
@@ -16,12 +14,12 @@ export function refuse(code: RejectionCode): Rejected {
   return { ok: false, code }
 }
 
-/** For an id under which no auction can be read. One whose history was removed has ended. */
+/** Rejects an auction id that cannot be read. An auction whose history was removed counts as closed. */
 export function refuseMissing({ auctions }: DomainState, id: AuctionId): Rejected {
   return refuse(auctions.endOfRemoved(id) === undefined ? 'auction_not_found' : 'auction_closed')
 }
 
-/** For a bid that is too low or changes nothing: adds the asking bid, that of all unless given. */
+/** Rejects a bid that is too low or changes nothing. Includes the asking bid, by default the public one. */
 export function refuseBid(
   code: RejectionCode,
   auction: Auction,

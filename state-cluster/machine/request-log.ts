@@ -1,12 +1,11 @@
 /**
- * Remembered requests in order of their running number, 64 to a row.
+ * Stores remembered requests for request-memory.ts, in order of their running number, 64 to a row.
  *
- * All but the newest block are kept as one JSON text each. Half a million objects of a dozen words would cost three
- * times the memory, and the garbage collector would walk over all of them. Leaves to request-memory.ts whose the
- * requests are and how long they are remembered.
+ * Every block except the newest is kept as one JSON string. Half a million small objects would take three
+ * times the memory, and the garbage collector would have to scan them all.
  *
- * Invariant: rows do not depend on how a block is kept. Numbers rise by one, a block without live requests has no row,
- * and one that lost most of its requests frees their text by the next checkpoint.
+ * Invariant: a row's value does not depend on the block's in-memory form. Numbers rise by one, a block
+ * without live requests has no row, and a mostly empty block shrinks its string by the next checkpoint.
  * Source: docs/reference/spec.md REQUEST1, REQUEST4, HASH1.
  */
 import type { Plain } from '../../lib/wire/codec.ts'
@@ -19,11 +18,11 @@ import { type Changes, Stored } from './changes.ts'
  *                                                   atMs, reply], `null` where there is none
  */
 
-/** As a row holds it. */
+/** A request in its stored form. */
 export type RequestTuple = readonly Plain[]
 
 const requestsPerBlock = 64
-/** A text is built again when only this part of its requests is live. */
+/** A block's string is rebuilt when no more than this fraction of its requests is live. */
 const keptPart = 1 / 4
 
 const numberOf = (tuple: RequestTuple): number => tuple[0] as number
@@ -38,18 +37,18 @@ export const requestRowKinds = { requests: 1, refusals: 2 } as const
 class RequestBlock extends Stored {
   readonly kind: RequestKind
   readonly at: number
-  /** No request in it has an earlier stamp. */
+  /** No request in the block has an earlier timestamp. */
   fromMs: number
   live = 0
-  /** Places that are live, a bit each. */
+  /** A 64-bit bitmap of the live slots. */
   private low = 0
   private high = 0
-  /** Absent while only the text is there. */
+  /** The parsed requests. Absent while the block is kept only as a string. */
   private tuples: (RequestTuple | null)[] | undefined = []
-  /** All tuples that were live when it was made, as JSON. Absent while the block takes new ones. */
+  /** The JSON of the tuples that were live when it was written. Absent while the block is being filled. */
   private text: string | undefined = undefined
   private liveInText = 0
-  /** Its tuples stay in memory only until its row is taken. */
+  /** If set, the parsed tuples are freed as soon as the row is saved. */
   private isReleased = false
 
   constructor(kind: RequestKind, at: number, fromMs: number) {
@@ -101,7 +100,7 @@ class RequestBlock extends Stored {
     this.live++
   }
 
-  /** Gives every request another stamp. */
+  /** Changes the timestamp of every request. */
   restamp(stampOf: (atMs: number) => number): void {
     this.tuples = this.open().map((tuple) =>
       tuple === null ? null : tuple.map((field, at) => (at === stampAt ? stampOf(field as number) : field)),
@@ -116,7 +115,7 @@ class RequestBlock extends Stored {
     if (this.tuples !== undefined) this.tuples[place] = null
   }
 
-  /** Takes no new tuples for now: the text is enough, once the row was hashed and taken, for which it would be parsed. */
+  /** Frees the parsed tuples. If the row is unsaved, this waits until it is saved, to avoid parsing again. */
   release(): void {
     if (this.isUnsaved) this.isReleased = true
     else this.close()
@@ -197,12 +196,12 @@ export class RequestLog {
     return this.firstBlock() && this.get(this.lowest)
   }
 
-  /** No live request has a stamp before this. Parses no text. */
+  /** A lower limit for the timestamps of live requests, found without parsing any JSON. */
   get fromMs(): number {
     return this.firstBlock()?.fromMs ?? Number.POSITIVE_INFINITY
   }
 
-  /** Gives every request another stamp; the order of stamps must stay. O(requests). */
+  /** Changes the timestamp of every request. `stampOf` must preserve their order. O(requests). */
   restamp(stampOf: (atMs: number) => number): void {
     for (const block of this.blocks.values()) {
       block.restamp(stampOf)
@@ -231,7 +230,7 @@ export class RequestLog {
     return [...this.blocks.values()].sort((x, y) => x.at - y.at)
   }
 
-  /** The block of the first live request, whose number is `lowest` then. */
+  /** Finds the block of the first live request, and sets `lowest` to that request's number. */
   private firstBlock(): RequestBlock | undefined {
     if (this.count === 0) return undefined
     for (let number = this.lowest; number <= this.highest; ) {

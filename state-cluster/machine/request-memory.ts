@@ -1,12 +1,12 @@
 /**
- * Remembers requests with their first reply, so that a retry counts once.
+ * The deduplication cache: remembers each request's first reply, so that a retry is not applied twice.
  *
- * The key is subject and request id; the value has a digest of the content and the reply. Accepted and refused requests
- * have a memory each, so refusals never displace what was accepted. Expired requests are unknown at once, and leave
- * memory a few per entry, oldest first. Leaves rows to request-log.ts, and keeps only each subject's numbers here.
+ * The key is the subject and request id, and the value is a digest of the content plus the reply. Accepted
+ * and rejected requests have separate caches, so rejections never evict accepted requests. An expired request
+ * counts as unknown immediately, and is freed later, a few per entry. request-log.ts stores the rows.
  *
- * Invariant: exactly those requests are known that are not older than the window, and among the latest of their subject
- * and of the group up to the bounds.
+ * Invariant: a request is known exactly if it is within the time window, and among the latest of its subject
+ * and of the group, up to their limits.
  * Source: docs/reference/spec.md REQUEST1–REQUEST5, REQUEST7, REQUEST8; docs/reference/protocol.md "Retries".
  */
 
@@ -35,7 +35,7 @@ export type RequestRecord = ValueOf<typeof row>
 /** Names a request. */
 type Identity = Pick<RequestRecord, 'requestId' | 'subject'>
 
-/** A request with its first answer. */
+/** A request with its first reply. */
 interface Answered {
   readonly subject: SubjectId
   readonly requestId: RequestId
@@ -50,7 +50,7 @@ const none: readonly number[] = []
 /** The hash by which a request id is found; computed once for all that look it up. */
 export const idHash = (requestId: RequestId): Lanes => hashPlain(0, requestId)
 
-/** Names the content of a request: a repeat with another one is another request. */
+/** Hashes a request's content, to detect a request id that is reused with different content. */
 export const digestOf = (
   { code }: CommandDefinition,
   { content }: RequestRules<Command>,
@@ -61,7 +61,7 @@ export class RequestMemory {
   private readonly log: RequestLog
   /** Per subject, in order of arrival: number, hash of the id, number, hash … */
   private readonly bySubject = new Map<SubjectId, number[]>()
-  /** The hashes of all of them: nearly every request is new. */
+  /** A filter over all id hashes. It saves most searches, because nearly every request is new. */
   private readonly filter = new HashFilter()
   /** The last `find`: the hash of its id, and the number of an expired request with that id. */
   private readonly lastFind: { hash: number; stale: number | undefined } = { hash: 0, stale: undefined }
@@ -100,23 +100,23 @@ export class RequestMemory {
     if (own.length > 2 * this.perSubjectMax) this.forget(own[0] as number, subject)
   }
 
-  /** The newest stamp of a request that the window has forgotten, whatever its answer was. */
+  /** The newest timestamp that has left the time window. */
   expiredUntilMs(atMs: number): number {
     return atMs - this.windowMs - 1
   }
 
-  /** The newest stamp of a request that the window or the group's bound may have forgotten. */
+  /** The newest timestamp of a request that may have expired or been evicted by the group's limit. */
   forgottenUntilMs(atMs: number): number {
     return Math.max(this.expiredUntilMs(atMs), this.group.requestsForgottenMs)
   }
 
-  /** The newest stamp of a request that the subject's own bound may have forgotten; 0: none. */
+  /** The newest timestamp of a request that the subject's own limit may have evicted; 0 if none. */
   ownForgottenUntilMs(subject: SubjectId): number {
     const own = this.bySubject.get(subject) ?? none
     return own.length >= 2 * this.perSubjectMax ? atMsOf(this.log.get(own[0] as number)) : 0
   }
 
-  /** House time was `fromMs` and is `toMs`: requests keep their age, up to the window. */
+  /** Adjusts timestamps when cluster time jumps from `fromMs` to `toMs`, so that requests keep their age. */
   shift(fromMs: number, toMs: number): void {
     const ageMax = this.windowMs + 1
     const shifted = (atMs: number): number => Math.max(0, toMs - Math.min(ageMax, Math.max(0, fromMs - atMs)))

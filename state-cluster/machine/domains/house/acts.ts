@@ -1,11 +1,8 @@
 /**
- * Acts of people on the house and its auctions.
+ * Audit events ("acts"): who did what, and why. They are stored in the `house` stream.
  *
- * The stream of the house keeps who did what, and why.
+ * A command publishes one each time it succeeds. Rejected commands and deduplicated retries publish none.
  *
- * Leaves the acts themselves to the commands, which publish one each time they are carried out.
- *
- * Invariant: a refused command, and the repeat of a request, leave no act.
  * Source: docs/reference/spec.md STREAM3.
  */
 
@@ -24,10 +21,10 @@ import {
 import type { RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../domain.ts'
 
-/** Characters of a reason, at the most. */
+/** The longest reason, in characters. */
 export const reasonLengthMax = 500
 
-/** Why it was done, in the words of who did it. */
+/** The actor's stated reason. */
 export const reason = added(text(reasonLengthMax))
 
 export const actFields = {
@@ -35,7 +32,7 @@ export const actFields = {
   act: text(64),
   /** What it was done to: an auction, a subject, a node. */
   object: optional(text(128)),
-  /** Absent: the house itself. */
+  /** Absent if the cluster itself acted. */
   actor: optional(id<SubjectId>()),
   role: word({ operator: 1, seller: 2, house: 3 }),
   /** The id of its request. */
@@ -46,7 +43,7 @@ export const actFields = {
 const actFacts = record('act', actFields)
 export type ActFacts = ValueOf<typeof actFacts>
 
-/** Who sends a command that has no subject of its own. */
+/** The sender of a command that has no `subject` field. */
 export const sender = record('sender', {
   subject: id<SubjectId>(),
   request: optional(id<RequestId>()),
@@ -67,8 +64,8 @@ export function publishAct(context: ApplyContext, act: ActFacts): void {
 }
 
 /**
- * An act of an operator, by a command without a subject of its own. A change of the whole house goes to every group, and
- * names its sender in the first one alone: without it there is no act.
+ * Publishes the audit event of an operator's command that has no `subject` field. A deployment-wide change
+ * goes to every group, but only the first group gets `by`, so only that group publishes the event.
  */
 export function publishOperatorAct(
   context: ApplyContext,
@@ -80,7 +77,7 @@ export function publishOperatorAct(
   publishAct(context, { ...act, role: 'operator', actor, ...rest })
 }
 
-/** The creation of an auction or a sale, whose sender is its seller. An act only since the ledger. */
+/** Publishes the audit event for a seller's new auction or sale, if the ledger is open. */
 export function publishCreation(
   context: ApplyContext,
   command: { readonly type: string; readonly subject: SubjectId; readonly requestId: RequestId },

@@ -1,12 +1,15 @@
 /**
- * begin_timeline: a restored or recovered house becomes another than the one that was copied.
+ * begin_timeline: fences a restored or recovered cluster from the cluster that it was copied from.
  *
- * Input: the timeline, and whether it is an act. Replies: done. Events: act_done. Every epoch and every token of a lease
- * is raised beyond all that the other house can have given out. What was open or scheduled goes on under the new epochs,
- * and the lease is free. An ended auction stays as it is: views and positions show the timeline's first epoch for it.
+ * Input: the timeline id, and whether to publish an audit event. Replies: done. Events: act_done.
  *
- * Invariant: two timelines that begin from one state share no epoch, but for one chance in a million; a timeline that
- * has begun is not begun again.
+ * All epochs and lease tokens jump beyond any value that the original cluster could have issued. Unfinished
+ * auctions continue under the new epoch, and the monitor's lease is freed. Ended auctions stay unchanged;
+ * views and positions report the timeline's first epoch for them.
+ *
+ * Two timelines that start from the same state share no epoch, except by a one-in-a-million chance. Repeating
+ * the command has no effect.
+ *
  * Source: docs/reference/spec.md TIMELINE1, TIMELINE2.
  */
 import { epochsPerTimeline, timelineOf } from '../../../../protocol/ids.ts'
@@ -15,9 +18,9 @@ import { hashPlain } from '../../plain.ts'
 import { publishAct } from './acts.ts'
 import type { BeginTimeline } from './commands.ts'
 
-/** Their epochs are safe integers. */
+/** Keeps all epochs within the safe integers. */
 const timelinesMax = 2 ** 29
-/** A timeline's number is drawn from so large a part of those that are left, so that they last for thousands. */
+/** A new timeline's number is picked from 1/256 of the remaining range, so thousands of restores fit. */
 const partOfRest = 256
 
 export function beginTimeline(context: ApplyContext, { isAct, timeline, type: act }: BeginTimeline): Reply {
@@ -32,11 +35,11 @@ export function beginTimeline(context: ApplyContext, { isAct, timeline, type: ac
   return { ok: true, type: 'done' }
 }
 
-/** Above every epoch and token of this state, by a distance that the timeline decides. */
+/** Picks an epoch above every existing epoch and token, by an offset derived from the timeline id. */
 function firstEpochOf(context: ApplyContext, timeline: string): number {
   const highest = Math.max(context.highestEpoch(), context.state.house.timelineEpoch)
   const left = timelinesMax - 1 - timelineOf(highest)
-  // Only thousands of restores in a row come here: what was there is fenced, and no more.
+  // Only thousands of restores in a row use up the range. Then only the copied epochs are fenced.
   if (left < 1) return highest + 1
   const drawn = hashPlain(0, timeline).a >>> 0
   const number = timelineOf(highest) + 1 + (drawn % Math.max(1, Math.floor(left / partOfRest)))

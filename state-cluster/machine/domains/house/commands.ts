@@ -1,9 +1,8 @@
 /**
- * The commands of the house as a whole: their fields and stable codes.
+ * The deployment-wide commands, with their fields and stable codes.
  *
- * Leaves the rules to the files of the commands, which index.ts lists.
+ * A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, HOUSE1 to HOUSE9, COMPAT8.
  */
 
@@ -50,17 +49,17 @@ const incrementsByCurrency: Codec<IncrementsByCurrency> = mapped(
   },
 )
 
-/** Settings of the house that `apply` depends on, so they are in the log. */
+/** Deployment-wide settings. They are in the log because `apply` depends on them. */
 export const houseSettings = record('settings', {
-  /** An affected auction is extended by at least this. Default 5000. */
+  /** After an outage, an affected auction has at least this much time left. Default: 5000. */
   outageExtensionMinMs: number,
-  /** A conductor's silence longer than this counts as an outage. Default 2000. */
+  /** A longer gap between an owner's heartbeats counts as an outage. Default: 2000. */
   outageThresholdMs: number,
-  /** Tables by currency, for new auctions that bring none; absent where there is none. */
+  /** Default increment tables by currency, for new auctions that specify none. */
   increments: optional(incrementsByCurrency),
-  /** An auction that ended longer ago is archived. Absent: 30 days. */
+  /** Auctions are archived this long after they end. Default: 30 days. */
   archiveAfterMs: added(number),
-  /** The history of an auction that ended longer ago is removed. Absent: none is. */
+  /** An auction's history is removed this long after it ends. Default: never. */
   historyForMs: added(number),
   organisationName: added(text(120)),
   /** An IANA name. The server validates it, because replicas may have different time zone databases. Absent: UTC. */
@@ -74,48 +73,45 @@ export const configureHouse = variant('configure_house', 16, {
   settings: houseSettings,
   /** Numbers of features to switch on; those already on stay on. */
   features: list(count),
-  /** The version of the settings for which it is meant (`settingsVersion`); with any other nothing is done. */
+  /** A precondition: the command is rejected unless the current `settingsVersion` is this one. */
   expected: optional(text(64)),
   by: optional(sender),
 })
 
 /**
- * House time is another from this entry on: an operator's way out where stamps are far from true time. Only this command
- * lets stamps fall.
+ * Sets cluster time, so that an operator can correct timestamps that are far from the true time. This is the
+ * only command that can move timestamps backwards.
  */
 export const shiftClock = variant('shift_clock', 17, {
-  /** The new house time (epoch ms), so that a repetition does not shift again. */
+  /** The new cluster time (epoch ms). It is absolute, so that repeating the command does not shift twice. */
   toMs: number,
   by: optional(sender),
 })
 
-/** Repeated, it has the same effect, but for tokens that were issued in between. */
+/** Safe to repeat, except that a repeat may also revoke tokens issued in between. */
 export const revokeTokens = variant('revoke_tokens', 18, {
-  /** Absent: of every subject. */
+  /** If absent, the tokens of all subjects are revoked. */
   subject: optional(id<SubjectId>()),
-  /** Epoch ms; absent or later: the stamp of the entry. Tokens issued until then count no more. */
+  /** Revokes tokens issued up to this time (epoch ms). Default and maximum: the entry's timestamp. */
   untilMs: optional(count),
   by: optional(sender),
 })
 
 /**
- * The house was restored or recovered: from here on it is another than the one whose state it has. The leader proposes
- * it before everything else. Repeated, it has no effect.
+ * Starts a new timeline after a restore or recovery. The leader proposes this command before any other.
+ * Repeating it has no effect.
  */
 export const beginTimeline = variant('begin_timeline', 19, {
-  /** Drawn at random when the folder was made. */
+  /** A random id, picked when the data folder was created. */
   timeline: id(),
-  /** In the first group alone: the house begins it in every group, and that is one act. */
+  /** Set only for the first group, so that exactly one audit event is published. */
   isAct: added(mark),
 })
 
-/** Keeps what was done outside the log. */
+/** Records an audit event for something that was done outside the log. */
 export const noteAct = variant('note_act', 20, actFields)
 
-/**
- * What the log has in the place of a command that not every replica can apply. The leader puts it there. Repeated, it has
- * the same effect.
- */
+/** The leader logs this in place of a command that not every replica can apply. It is safe to repeat. */
 export const refuseCommand = variant('refuse_command', 21, {
   /** Absent: the command had no request id. */
   request: optional(refusedRequest),

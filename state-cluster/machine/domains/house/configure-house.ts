@@ -1,11 +1,11 @@
 /**
- * configure_house: changes the house's settings and switches features on.
+ * configure_house: changes the deployment-wide settings and switches features on.
  *
- * Input: all settings (tables of increments are optional), numbers of features, and the version that it expects, or
- * none. Replies: done · terms_invalid (a setting out of range) · state_changed (the settings are of another version),
- * in this order. Events: act_done.
- * Throws `InvariantError` for a feature that this build does not know: a replica that continued without it would
- * differ from the others. Leaves the meaning of features to features.ts.
+ * Input: all settings, feature numbers, and optionally the expected settings version. Replies: done ·
+ * terms_invalid (a setting is out of range) · state_changed (the version differs), in this order. Events:
+ * act_done.
+ * Throws `InvariantError` for a feature that this build does not know, because the replica would diverge from
+ * the others if it continued.
  *
  * Invariant: a feature that is on stays on.
  * Source: docs/reference/spec.md HOUSE1, HOUSE2, HOUSE9.
@@ -45,7 +45,7 @@ function historyForFault(
   return `historyForMs must be at least archiveAfterMs, which is ${archiveAfterMs}: an auction leaves memory first`
 }
 
-/** Names settings by their content: equal ones, and with near certainty only these, have one version. */
+/** The version of the settings, which is a hash of their content. */
 export function settingsVersion(settings: HouseSettings): string {
   return hexOf(hashPlain(0, houseSettings.encode(settings)))
 }

@@ -1,9 +1,8 @@
 /**
- * What the house has decided: settings, revoked tokens, and which timeline this is.
+ * The row of deployment-wide state: settings, revoked tokens and the current timeline.
  *
- * Leaves the checks of a change to the commands.
+ * The row exists from the first change on.
  *
- * Invariant: there is one row, from the first change on.
  * Source: docs/reference/spec.md HOUSE1, HOUSE7, TIMELINE1.
  */
 
@@ -14,7 +13,7 @@ import { type HouseSettings, houseSettings } from './commands.ts'
 
 export const houseKind = 16
 
-/** Subjects, each with the moment (epoch ms) until which its tokens were issued that count no more. */
+/** Pairs of a subject and the time (epoch ms) up to which its issued tokens are revoked. */
 export const revokedSubjects = list(pair(id<SubjectId>(), count))
 
 /** key: house */
@@ -28,16 +27,16 @@ const row = record('house', {
 
 const defaultSettings: HouseSettings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
 
-/** An auction that ended longer ago is archived, unless the house has a time of its own. */
+/** The default time from an auction's end until it is archived. */
 export const archiveAfterMsDefault = 30 * 86_400_000
 
 export class House extends Stored {
   settings: HouseSettings = defaultSettings
-  /** Tokens issued until then count no more; 0: none was revoked so. */
+  /** All tokens issued up to this time are revoked; 0 if there has been no such revocation. */
   revokedAllMs = 0
-  /** The same of single subjects, by subject; only moments after `revokedAllMs`. */
+  /** Revocations of single subjects that are later than `revokedAllMs`, sorted by subject. */
   revoked: ValueOf<typeof revokedSubjects> = []
-  /** Which timeline this is, drawn by the restore or recovery that began it; empty in the first one. */
+  /** The random id from the latest restore or recovery. Empty in the original timeline. */
   timeline = ''
   /** No epoch of this timeline is below it. */
   timelineEpoch = 0

@@ -1,7 +1,7 @@
 /**
- * The domain of the house as a whole: settings, features, time, tokens, timelines.
+ * The `house` domain holds deployment-wide state: settings, features, cluster time, token revocations and
+ * timelines. Each group has its own copy, in one row.
  *
- * Invariant: there is one house in a group, with one row.
  * Source: docs/reference/spec.md HOUSE1 to HOUSE9, TIME8, TIMELINE1.
  */
 import type { ApplyContext, CommandDefinition, Domain } from '../../domain.ts'
@@ -18,7 +18,7 @@ import { shiftClock as runShiftClock } from './shift-clock.ts'
 
 declare module '../../domain.ts' {
   interface StreamKinds {
-    /** What people did, and the house itself. */
+    /** Audit events. */
     readonly house: true
   }
   interface StateParts {
@@ -64,7 +64,7 @@ export const house: Domain = {
   shiftClock,
 }
 
-/** Tokens are dated by the clocks of servers: a moment ahead of house time would revoke those still to be issued. */
+/** Clamps revocation times. A revocation dated in the future would reject tokens not yet issued. */
 function shiftClock({ atMs: toMs, state }: ApplyContext): void {
   const { changes, house } = state
   house.revokedAllMs = Math.min(house.revokedAllMs, toMs)

@@ -1,9 +1,8 @@
 /**
- * note_act: keeps an act that was done outside the log.
+ * note_act: records an audit event for something done outside the log, such as issuing a token.
  *
- * Such as an issued token. Input: the facts of the act. Replies: done. Events: act_done.
+ * Input: the event's fields. Replies: done. Events: act_done.
  *
- * Invariant: it changes nothing but the stream of the house.
  * Source: docs/reference/spec.md STREAM3.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'

@@ -1,7 +1,7 @@
 /**
- * The read of the house as one group has it.
+ * Reads one group's copy of the deployment-wide state, which contains no secrets.
  *
- * Source: docs/reference/spec.md HOUSE1, LINK1. Invariant: it has no secret.
+ * Source: docs/reference/spec.md HOUSE1, LINK1.
  */
 
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'

@@ -1,10 +1,12 @@
 /**
  * refuse_command: refuses a command that not every replica can apply.
  *
- * Input: the request, unless the command had no id. Replies: terms_invalid; to a known request what that gets in any case.
- * Events: none. Leaves to admission.ts which commands are refused so.
+ * Input: the request, if the command had an id. Replies: terms_invalid, or a known request's usual reply.
+ * Events: none.
  *
- * Invariant: what was refused so does not count later, when every replica can apply it.
+ * admission.ts decides which commands to refuse. The refusal is remembered, so that a retry does not succeed
+ * later, when every replica can apply the command.
+ *
  * Source: docs/reference/spec.md REQUEST7, COMPAT8.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'

@@ -1,10 +1,11 @@
 /**
- * revoke_tokens: from now on, tokens that were issued until a moment count no more.
+ * revoke_tokens: revokes the tokens that were issued up to a given time.
  *
- * Input: a subject, or none for everybody, and the moment, or none for now. Replies: done · limit_exceeded (too many
- * subjects). Events: act_done. Leaves the refusal of tokens to the servers, which read the house's facts.
+ * Input: a subject (default: everybody) and a time (default: now). Replies: done · limit_exceeded (too many
+ * subjects). Events: act_done. Servers read the revocations and enforce them.
  *
- * Invariant: a moment never goes back, and none lies after the stamp.
+ * This command never moves a revocation time back, or past the entry's timestamp.
+ *
  * Source: docs/reference/spec.md HOUSE7.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
@@ -19,7 +20,7 @@ export function revokeTokens(
   const { changes, house, limits } = context.state
   const moment = Math.min(untilMs ?? context.atMs, context.atMs)
   if (subject === undefined) house.revokedAllMs = Math.max(house.revokedAllMs, moment)
-  // No token lives longer than `tokenLifeMsMax`: what was issued before has expired by itself.
+  // Older revocations can be dropped, because no token lives longer than `tokenLifeMsMax`.
   const horizonMs = Math.max(house.revokedAllMs, context.atMs - limits.tokenLifeMsMax)
   const revoked = new Map(house.revoked.filter(([, ms]) => ms > horizonMs))
   if (subject !== undefined && moment > horizonMs) {

@@ -1,10 +1,9 @@
 /**
- * shift_clock: makes house time another, and moves what is counted by it.
+ * shift_clock: sets cluster time and adjusts all deadlines. No other command can move timestamps backwards.
  *
- * Input: the new house time. Replies: done · terms_invalid (no date). Events: those of the domains, which move their own
- * times: an open auction keeps the time that it had left; then act_done.
+ * Input: the new cluster time. Replies: done · terms_invalid (not a valid date). Events: those of each
+ * domain's adjustment (an open auction keeps its remaining time), then act_done.
  *
- * Invariant: no other command lets stamps fall.
  * Source: docs/reference/spec.md TIME8.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'

@@ -1,7 +1,6 @@
 /**
- * What others may read of the house as one group has it.
+ * The view of one group's deployment-wide state: settings, features and revoked tokens.
  *
- * Invariant: nothing here changes the state.
  * Source: docs/reference/spec.md HOUSE1, HOUSE2, HOUSE7.
  */
 import { added, count, list, mark, message, type ValueOf } from '../../../../lib/wire/codec.ts'
@@ -10,11 +9,11 @@ import { houseSettings } from './commands.ts'
 import { revokedSubjects } from './house.ts'
 
 const revokedTokens = message('revoked tokens', {
-  /** Of every subject, those issued until then (epoch ms); 0: none. */
+  /** All tokens issued up to this time (epoch ms) are revoked; 0 if none are. */
   allUntilMs: count,
   subjects: revokedSubjects,
 })
-/** Tokens that count no more, by the moment of their issue. */
+/** The revoked tokens, identified by their time of issue. */
 export type RevokedTokens = ValueOf<typeof revokedTokens>
 
 /** The operator's settings, as one group has them. */

@@ -1,10 +1,10 @@
 /**
- * The events that an audit needs beside the public ones, and the secrets of all.
+ * The extra events that an audit needs, and the split of any event into public and secret parts.
  *
- *   dossier/AUCTION   its terms, its sealed bids once they are opened, and where its acts are; removed with the auction
- *   trail/ID          where the acts of an actor, a request, or any object but an auction are
+ *   dossier/AUCTION   its terms, its opened sealed bids, and pointers to its audit events; removed with it
+ *   trail/ID          pointers to the audit events of an actor, a request, or an object that is not an auction
  *
- * Invariant: no reserve or amount that others may not see is in the open part of an event of an auction or its dossier.
+ * Invariant: the public part of an auction or dossier event contains no reserve or hidden amount.
  * Source: docs/reference/spec.md LEDGER3, LEDGER4.
  */
 
@@ -33,7 +33,7 @@ const termsRecorded = ofAuction('terms_recorded', 176, {
   item: optional(text()),
 })
 
-/** The bid that a bidder had at the close. `order`: its place in time among those of the auction. */
+/** A bidder's sealed bid as it stood at the close. `order` is its arrival order within the auction. */
 const bidUnsealed = ofAuction('bid_unsealed', 177, {
   bidder: alias,
   order: count,
@@ -68,9 +68,9 @@ declare module '../../domain.ts' {
 /** An event has both secrets or neither. */
 interface Split {
   readonly open: object
-  /** Who it was. */
+  /** The secret identity of the bidder or seller. */
   readonly party?: object
-  /** How far they would go. */
+  /** The secret amount: a bid or the reserve. */
   readonly amount?: object
 }
 

@@ -1,7 +1,8 @@
 /**
- * The domain of the ledger: where it begins, and the records that an audit needs.
+ * The ledger domain, which marks where the ledger starts and writes the extra records that an audit needs.
  *
- * Invariant: no rule and no reply depends on it. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER4.
+ * No auction rule or reply depends on it.
+ * Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER4.
  */
 import type { Domain } from '../../domain.ts'
 import { dossierEvents, trailEvents } from './events.ts'

@@ -1,7 +1,8 @@
 /**
  * open_ledger: from this entry on, every event of the group is in its ledger.
  *
- * Input: a secret seed, which the leader draws. Replies: done. Events: none. The tree itself is built outside the machine.
+ * Input: a random secret seed from the leader. Replies: done. Events: none. The Merkle tree is built outside
+ * the state machine.
  * Invariant: a ledger is opened once and never closed. Source: docs/reference/spec.md LEDGER1.
  */
 import { count, type Plain, record, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
@@ -25,7 +26,7 @@ declare module '../../domain.ts' {
 }
 
 export class LedgerOpening extends Stored {
-  /** The salts of all leaves follow from it. It never leaves the state nodes. */
+  /** The salts of all leaves are derived from this seed. It never leaves the state nodes. */
   seed = ''
   /** The position of the last event that is not in the ledger. */
   base = 0

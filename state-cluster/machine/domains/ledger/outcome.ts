@@ -1,7 +1,8 @@
 /**
  * Finds a bidder's last bid in an auction, and the event that decided against it.
  *
- * Invariant: the rule follows from public events and the bidder's own bid, so it tells nothing of another maximum.
+ * The rule that it names is derived from public events and the bidder's own bid, so it reveals no other
+ * maximum.
  * Source: docs/reference/spec.md LEDGER8.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
@@ -12,7 +13,7 @@ import type { Auction } from '../auctions/auction.ts'
 import type { BidPlaced } from '../auctions/events.ts'
 import { standingIn } from '../auctions/visibility.ts'
 
-/** How far from a bid its rival is looked for. Beyond that, the last bid of the high bidder stands for it. */
+/** How many events are searched for the rival bid. Beyond that, the high bidder's last bid is used. */
 const searchedMax = 256
 
 interface Outcome {
@@ -21,13 +22,13 @@ interface Outcome {
   readonly decidedBy?: PlacedEvent
 }
 
-/** `seq`: 1 to that of the auction. */
+/** Reads a public event with its position. `seq` must be between 1 and the auction's `seq`. */
 export function placedAt(source: ReadSource, { id }: Auction, seq: number): PlacedEvent {
   const stream = { kind: streamCodes.auction, key: id }
   return source.eventsAfter(stream, source.positionOf(id, seq) - 1, 1)[0] as PlacedEvent
 }
 
-/** `undefined`: the journal has no bid of this bidder, or not yet. */
+/** Returns `undefined` if the journal has no bid of this bidder yet. */
 export function outcomeOf(source: ReadSource, auction: Auction, bidderId: SubjectId): Outcome | undefined {
   const { format, highBidder, id, seq, status } = auction
   const bidder = auction.bidderOf(bidderId)

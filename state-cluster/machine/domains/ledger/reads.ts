@@ -1,7 +1,7 @@
 /**
  * The reads of the ledger: heads, proofs and tiles.
  *
- * Invariant: whatever is outside the ledger is answered with `undefined`, and one read hashes a bounded number of tiles.
+ * A request outside the ledger's range returns `undefined`. Each read hashes a limited number of tiles.
  * Source: docs/reference/spec.md LEDGER7, LINK1.
  */
 

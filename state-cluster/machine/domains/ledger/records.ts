@@ -1,5 +1,5 @@
 /**
- * Writes dossiers and trails, from the other events of an entry.
+ * Derives the audit records of a log entry (dossiers and trails, see events.ts) from its other events.
  *
  * Invariant: nothing is written while the ledger is not open, and nothing of a sealed bid before `bids_opened`.
  * Source: docs/reference/spec.md LEDGER4, SEALED2.
@@ -22,7 +22,7 @@ export function recordEntry(context: ApplyContext): void {
   }
 }
 
-/** One that ends while too many have may leave memory with the same entry. */
+/** Also finds an auction that this entry archived, which happens when too many have ended. */
 function auctionOf({ state: { auctions } }: ApplyContext, id: AuctionId): Auction | undefined {
   return auctions.inMemory(id) ?? auctions.justArchived.get(id)
 }
@@ -39,12 +39,12 @@ function fileAct(context: ApplyContext, facts: ActFacts, actAt: number): void {
     if (isId(trailId)) context.publish({ type: 'act_indexed', trailId, atMs, actAt })
 }
 
-/** The ids under which an act is found, beside its auction. */
+/** The ids under which an audit event is indexed, in addition to its auction. */
 function idsOf({ act, actor, object, request }: ActFacts, auction: Auction | undefined): readonly unknown[] {
   // The object of an act on a paddle is `SALE/NUMBER`.
   if (auction === undefined) return [actor, request, object?.split('/')[0]]
   if (act === 'create_auction') return [actor, lotOfId(auction.id)?.saleId]
-  // Who led a cancelled auction has nothing of it in its account.
+  // A cancellation leaves no event in the leader's account stream, so it is indexed under that bidder.
   return [actor, request, act === 'cancel_auction' && auction.highBidder?.id]
 }
 

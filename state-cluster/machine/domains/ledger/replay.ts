@@ -1,9 +1,11 @@
 /**
  * Runs a recorded auction again from its terms and bids, and compares every result.
  *
- * The rules are those of its format, which the house itself decides by. What an operator, an auctioneer or an outage did
- * is taken as recorded; what follows from rules (prices, who leads, soft close, the hammer) is computed.
- * Invariant: it needs nothing but the events of the auction, its dossier and its acts. Source: docs/reference/spec.md LEDGER10.
+ * The replay uses the same format code as the state machine. Actions of operators and auctioneers, and
+ * outages, are taken as recorded. Prices, the leader, soft close and the result are recomputed. It needs only
+ * the auction's events, its dossier and its audit events.
+ *
+ * Source: docs/reference/spec.md LEDGER10.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
@@ -24,7 +26,7 @@ export type Replayed =
       readonly winner?: string
       readonly hammerPrice?: number
     }
-  /** `seq`: of the first event that is not as the rules have it. */
+  /** `seq` identifies the first event that breaks the rules. */
   | { readonly ok: false; readonly seq: number; readonly fault: string }
 
 /** `events`: all of one auction in the order of the journal, with their secrets. */
@@ -72,7 +74,7 @@ class Replay implements AuctionFacts {
   private softExtensions = 0
   /** When the auction opened, or reopened; cleared by the first bid that is not an absentee bid. */
   private absenteeBidsAt: number | undefined
-  /** The last bid has bought it. */
+  /** Set if the last bid ended the auction. */
   private bought: Hammer | undefined
   private undoLastBid: (() => void) | undefined
 
@@ -172,7 +174,7 @@ class Replay implements AuctionFacts {
       isAbsentee,
       bidder: this.byId.get(bidderId),
     })
-    // A falling price stands still during an outage, and no event says so until that is over (DUTCH4).
+    // A Dutch price is frozen during an outage, and no event records that until the outage ends (DUTCH4).
     const highest = Math.min(amount, this.clock?.schedule.price ?? -1)
     return decision.isAccepted && decision.price < price && price <= highest ? buys : decision
   }

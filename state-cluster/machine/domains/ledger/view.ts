@@ -1,7 +1,8 @@
 /**
- * What is read of a ledger, and the port by which a replica answers.
+ * The results of ledger reads, and the interface through which a replica serves them.
  *
- * Invariant: a leaf comes with all its secrets; the server decides which of them a client gets.
+ * A leaf includes all its secrets. The server decides which of them a client receives.
+ *
  * Source: docs/reference/spec.md LEDGER7.
  */
 import { count, list, message, optional, text, type ValueOf } from '../../../../lib/wire/codec.ts'
@@ -34,6 +35,6 @@ export interface LedgerReader {
   readonly size: number
   prove(placed: PlacedEvent, size: number): ProvenLeaf
   consistency(oldSize: number, size: number): readonly string[]
-  /** `undefined`: the tree is not so large. */
+  /** Returns `undefined` if the tile is beyond the end of the tree. */
   tile(level: number, index: number, width: number): Uint8Array | undefined
 }

@@ -1,10 +1,11 @@
 /**
  * acknowledge_positions: removes the outbox entries that their owner has published.
  *
- * Input: server, its epoch, and positions in rising order. Replies: done · stale_epoch. Events: none. A position that
- * the owner does not have is passed over, so a repeated command changes nothing. Leaves publishing to the server.
+ * Input: server, its epoch, and positions in rising order. Replies: done · stale_epoch. Events: none.
  *
- * Invariant: an entry leaves only by its own position; entries between the named ones stay.
+ * Only the listed positions are removed; entries between them stay. Unknown positions are ignored, so the
+ * command is safe to repeat.
+ *
  * Source: docs/reference/spec.md OWNER1, OUTBOX3, OUTBOX5.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'

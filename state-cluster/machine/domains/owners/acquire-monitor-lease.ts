@@ -1,8 +1,8 @@
 /**
  * acquire_monitor_lease: takes the monitor's lease when it is free, or renews it.
  *
- * Input: the monitor's name and `ttlMs`. Replies: lease, which names the present holder, also when that is another
- * monitor · terms_invalid (`ttlMs` out of range). Events: none. Leaves to reassign.ts what the holder may do.
+ * Input: the monitor's name and `ttlMs`. Replies: lease (it names the current holder, which may be another
+ * monitor) · terms_invalid (`ttlMs` out of range). Events: none. Only the holder may send `reassign`.
  *
  * Invariant: the token rises each time a free lease is taken, beyond all of an earlier timeline; a renewal keeps the
  * token and never shortens the lease.

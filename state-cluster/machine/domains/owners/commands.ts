@@ -1,9 +1,8 @@
 /**
- * The commands of owners and of the monitor, with their stable codes.
+ * The commands of auction owners (servers) and of the monitor, with their stable codes.
  *
- * Leaves the rules to the files of the commands, which index.ts lists.
+ * A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, OWNER1 to OWNER10, MONITOR1 to MONITOR3.
  */
 
@@ -24,20 +23,21 @@ import { accepted } from '../../domain.ts'
 const enlisted = { serverId: id<ServerId>(), epoch: count }
 
 /**
- * A server starts, for the first time or again. It gets a new epoch, and commands with an older one are refused. It is
- * live: auctions are assigned to it until it is released or found dead.
+ * Registers a server at each start. It gets a new epoch, and commands with an older one are rejected.
+ * Auctions are assigned to it until it is released or declared dead.
  */
 export const enlistServer = variant('enlist_server', 48, {
   serverId: id<ServerId>(),
   /**
-   * What it publishes reaches webhooks alone, and all buyers are in this group: a buyer without a webhook needs no
-   * NEW_BID, OUTBID or MATCHING_AUCTIONS. Absent: a queue takes all of them, or buyers live in another group.
+   * Set if the server delivers only to webhooks and all buyers are in this group. NEW_BID, OUTBID and
+   * MATCHING_AUCTIONS can then be skipped for buyers who cannot receive them (wanted.ts).
    */
   webhooksOnly: added(mark),
 })
 
 /**
- * The owner's pulse: its auctions that are due at the entry's `atMs` are opened, closed or extended.
+ * The owner's heartbeat ("pulse"). It opens, closes or extends the auctions that are due at the entry's
+ * `atMs`.
  * At most `conductBatchMax` auctions per command; the reply says whether more are due.
  */
 export const conduct = variant('conduct', 49, enlisted)
@@ -53,19 +53,20 @@ export const acknowledgePositions = variant('acknowledge_positions', 51, {
 })
 
 /**
- * Asks to be the group's one acting monitor from the entry's stamp on. The holder renews the lease under the same token;
- * a monitor that takes it over gets the next one.
+ * Acquires or renews the lease that makes a monitor the group's only active one. A renewal keeps the lease
+ * token, and a takeover increments it.
  */
 export const acquireMonitorLease = variant('acquire_monitor_lease', 52, {
-  /** Names one start of one monitor process. */
+  /** Identifies one run of one monitor process. */
   monitorId: id(),
   /** 100 to 60,000. */
   ttlMs: count,
 })
 
 /**
- * The acting monitor found a server dead: it is fenced, and a batch of its auctions and outbox entries goes to live ones.
- * `epoch` is the server's as the monitor knew it: a server that enlisted since is not touched.
+ * Sent by the active monitor for a dead server. Fences the server and moves a batch of its auctions and
+ * outbox entries to live servers. `epoch` is the one the monitor saw, so a server that has registered again
+ * is not affected.
  */
 export const reassign = variant('reassign', 53, { monitorId: id(), token: count, ...enlisted })
 
@@ -74,13 +75,13 @@ export const serverEnlisted = accepted('server', 48, { epoch: count })
 export const conducted = accepted('conducted', 49, {
   /** When the next auction of this server falls due; absent: none is scheduled or open. */
   nextDueMs: optional(count),
-  /** More auctions are due: propose again at once. */
+  /** More auctions are due, so the server should propose again immediately. */
   more: flag,
-  /** The pulse's stamp, so that a conductor needs no wall clock. */
+  /** The heartbeat's timestamp, so that the server needs no wall clock. */
   atMs: count,
 })
 
-/** The acting monitor until `untilMs` (epoch ms, by stamps); it may be another one than asked. */
+/** The lease's holder until `untilMs` (cluster time), which may not be the monitor that asked. */
 export const lease = accepted('lease', 50, {
   monitorId: id(),
   /** Rises with each new holder; commands of an acting monitor contain it. */
@@ -92,7 +93,7 @@ export const lease = accepted('lease', 50, {
 export const reassigned = accepted('reassigned', 51, {
   auctions: count,
   outboxEntries: count,
-  /** There is more to hand over, and a live server to take it: propose again at once. */
+  /** There is more to move and a live server to take it, so the sender should propose again immediately. */
   more: flag,
 })
 

@@ -1,13 +1,13 @@
 /**
- * conduct: an owner's pulse, which opens and closes its auctions that are due.
+ * conduct: an owner's heartbeat, which opens and closes its auctions that are due.
  *
- * Input: server and its epoch. Replies: conducted · stale_epoch. Events: auction_extended (outage), auction_opened,
- * auction_sold or auction_passed, private won and lost. Outbox entries: those of the closes. One pulse handles a
- * batch of auctions at most; the reply says whether more are due. Leaves outages to outage.ts. An auction whose price falls by
- * the clock is due at each price.
+ * Input: server and its epoch. Replies: conducted · stale_epoch. Events: auction_extended (outage),
+ * auction_opened, auction_sold or auction_passed, private won and lost. Outbox entries: those of the closes.
+ * One heartbeat handles one batch of auctions, and the reply says whether more are due. A Dutch auction is
+ * due at every price step.
  *
- * Invariant: after an outage, nothing is opened or closed before every affected auction has been extended, even if
- * that takes several pulses.
+ * Invariant: after an outage, nothing is opened or closed until every affected auction has been extended,
+ * even if that takes several heartbeats.
  * Source: docs/reference/spec.md CLOSE1, OPEN2, OPEN3, OUTAGE1–OUTAGE5, OUTAGE8, OWNER3.
  */
 

@@ -1,16 +1,15 @@
 /**
- * Names the servers that have a new deadline after an entry.
+ * Finds the servers whose auctions got a new deadline in a log entry, so that a server can set its timer
+ * without reading each auction's owner.
  *
- * So no server reads an auction to learn who owns it. Leaves the timers to the server's conductor.
+ * Each server is listed once, with its earliest new deadline. Ownership is as of the end of the entry.
  *
- * Invariant: a server is named once, with the earliest close that the entry's events gave to one of its auctions; the
- * owner is the one in the state after the entry.
  * Source: docs/reference/spec.md CONDUCT3.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
 import type { DomainState, StreamEvent } from '../../domain.ts'
 
-/** An auction of this server closes at `atMs`, by the stamps of the log. */
+/** An auction of this server closes at `atMs` (cluster time). */
 export interface Deadline {
   readonly serverId: ServerId
   readonly atMs: number

@@ -1,8 +1,8 @@
 /**
  * A heap of items by the time at which they fall due.
  *
- * A binary min-heap ordered by (dueMs, ordinal). Each item knows its place, so insert, move and remove are O(log n),
- * and a million open auctions need no scan. Leaves what happens to an item that is due to conduct.ts.
+ * It is a binary min-heap ordered by (dueMs, ordinal). Each item stores its index, so insert, move and remove
+ * are O(log n), and a million open auctions need no scan.
  *
  * Invariant: an item's `dueIndex` is its place in the one heap that holds it, and −1 in none. The order in which items
  * come out depends on due times and ordinals alone.

@@ -1,11 +1,10 @@
 /**
- * enlist_server: makes a server live under a new epoch.
+ * enlist_server: registers a server as live, under a new epoch that fences its earlier runs.
  *
- * Input: server, and whether webhooks alone get what it publishes. Replies: server (its epoch) · limit_exceeded. Events: auction_extended (outage). If the server still
- * owns auctions, nobody has conducted them since its last pulse: that is an outage, however short.
- * Leaves the measure of outages to outage.ts.
+ * Input: server, and whether it delivers only to webhooks. Replies: server (its epoch) · limit_exceeded.
+ * Events: auction_extended (outage).
+ * If the server still owns auctions, the time since its last heartbeat counts as an outage, however short.
  *
- * Invariant: each enlistment raises the epoch, so commands of an earlier start are refused.
  * Source: docs/reference/spec.md OWNER1, OWNER4, OUTAGE7.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'

@@ -1,7 +1,8 @@
 /**
- * The highest epoch of a server whose row is gone, as one row.
+ * The row that remembers the highest epoch of any deleted server.
  *
- * Invariant: it only rises, and a new row of a server begins above it, so no epoch is given out twice.
+ * A new server row starts above this value, so no epoch is issued twice.
+ *
  * Source: docs/reference/spec.md OWNER10.
  */
 import { count, type Plain, record } from '../../../../lib/wire/codec.ts'

@@ -1,8 +1,8 @@
 /**
  * Moves the auctions and outbox entries of a stopped server to live servers.
  *
- * Each auction goes to the least loaded server, and each outbox entry to the owner of its auction. `reassign` and
- * `release_server` call it, a batch at a time. Leaves to them when a server counts as stopped.
+ * Each auction goes to the least loaded server, and each outbox entry to the owner of its auction. `reassign`
+ * and `release_server` call this module, one batch at a time.
  *
  * Invariant: a moved auction has the next epoch, which its later events carry. Without a live server nothing moves and
  * nothing is lost.
@@ -16,7 +16,7 @@ import type { Reassigned } from './commands.ts'
 import { Batch, extendBy, extendForOutage, measureOutage } from './outage.ts'
 import type { Server } from './servers.ts'
 
-/** One batch. `gapMs`: the time without a conductor; `undefined` after a planned stop. */
+/** Moves one batch. `gapMs` is the time since the last heartbeat, or `undefined` after a planned stop. */
 export function handOver(context: ApplyContext, from: Server, gapMs: number | undefined): Reassigned {
   const { outbox, servers } = context.state
   if (from.standing === 'live') fail('a server that hands over is not live', { id: from.id })
@@ -34,7 +34,7 @@ function moveAuctions(context: ApplyContext, from: Server, gapMs: number | undef
   const { changes, house, servers } = context.state
   const nearMs = context.atMs + house.settings.outageExtensionMinMs
   const batch = new Batch(context)
-  /** Receivers whose silence was measured by this command. */
+  /** The receivers that this command has already checked for an outage. */
   const receivers = new Set<Server>()
   let count = 0
   for (;;) {
@@ -57,7 +57,7 @@ function moveAuctions(context: ApplyContext, from: Server, gapMs: number | undef
     to.schedule(auction)
     changes.touch(auction)
     context.gain(to.id)
-    // An earlier outage of the former owner whose extensions are not all made is lost time too.
+    // The previous owner may have had an outage whose extensions are not finished. That time counts too.
     const isAffected = gapMs !== undefined || from.outageGapMs > 0
     if (isAffected && auction.status === 'open' && auction.dueMs < nearMs)
       extendBy(context, auction, (gapMs ?? 0) + from.outageGapMs)
@@ -65,7 +65,7 @@ function moveAuctions(context: ApplyContext, from: Server, gapMs: number | undef
   }
 }
 
-/** Ends the receiver's silence here: it affects the auctions that it had, not those that it gets now (OUTAGE9). */
+/** Settles the receiver's own outage first, so that it does not extend the incoming auctions (OUTAGE9). */
 function countSilenceFromNow(context: ApplyContext, receiver: Server, batch: Batch): void {
   measureOutage(context, receiver)
   receiver.lastConductedMs = context.atMs
@@ -78,7 +78,7 @@ function moveOutbox(context: ApplyContext, from: Server): number {
   const receiver = servers.leastLoaded() ?? fail('a server is live', { id: from.id })
   const ownerOf = (outboxEntry: OutboxFacts): Owner | undefined => {
     const auction = outboxEntry.auctionId === undefined ? undefined : auctions.get(outboxEntry.auctionId)
-    // By id: the row of an ended auction's owner may have gone and come again.
+    // Owners are compared by id, because an ended auction's owner may have been deleted and re-created.
     if (auction === undefined) return receiver
     return auction.owner.id === from.id
       ? lastOwner(auction, receiver)
@@ -93,12 +93,12 @@ function moveOutbox(context: ApplyContext, from: Server): number {
   return count
 }
 
-/** For an entry whose auction is another server's, or that has none: the auction's owner if live, else the receiver. */
+/** Picks the auction's owner if that server is live, and otherwise the receiver. */
 function ownerNow(owner: Server | undefined, receiver: Server): Owner {
   return owner?.isLive ? owner : receiver
 }
 
-/** An ended auction never moves, so the receiver gets its entries. Entries of one that is still to move wait for it. */
+/** An ended auction never moves, so the receiver takes its entries. Others wait for their auction to move. */
 function lastOwner(auction: Auction, receiver: Server): Server | undefined {
   return auction.hasEnded ? receiver : undefined
 }

@@ -1,7 +1,7 @@
 /**
- * The domain of owners: servers that conduct auctions, and their monitor.
+ * The owners domain: the servers that open and close auctions on time, and the monitor that watches them.
  *
- * Invariant: an epoch or a token is given out once, so a former holder is recognized.
+ * Invariant: each epoch and lease token is issued once, so a command from a former holder can be rejected.
  * Source: docs/reference/spec.md OWNER1 to OWNER10, MONITOR1 to MONITOR3, OUTAGE1 to OUTAGE9.
  */
 import type { ServerId } from '../../../../protocol/ids.ts'
@@ -73,7 +73,7 @@ export const owners: Domain = {
       .map(({ id }) => `${id} is not live, has no work, and has a row`),
 }
 
-/** Outages are not measured across a shift. A lease keeps the time that it had left. */
+/** A clock shift does not count as an outage, and the lease keeps its remaining time. */
 function shiftClock({ atMs: toMs, state }: ApplyContext, fromMs: number): void {
   const { changes, lease, limits, servers } = state
   for (const server of servers.sorted()) {
@@ -87,7 +87,7 @@ function shiftClock({ atMs: toMs, state }: ApplyContext, fromMs: number): void {
   changes.touch(lease)
 }
 
-/** All are fenced, and the lease is free. */
+/** Fences all servers and frees the monitor's lease. */
 function beginTimeline({ atMs, state }: ApplyContext, firstEpoch: number): void {
   const { changes, epochs, lease, servers } = state
   epochs.gone = firstEpoch

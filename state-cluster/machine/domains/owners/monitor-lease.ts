@@ -1,7 +1,6 @@
 /**
- * The lease of the group's acting monitor, as one row.
- *
- * There is no row before the first monitor asked. Leaves taking and renewing to acquire-monitor-lease.ts.
+ * The row that holds the lease of the group's active monitor. It exists once a monitor has acquired the
+ * lease.
  *
  * Invariant: the token rises with every new holder, so a late command of a former holder is recognized.
  * Source: docs/reference/spec.md MONITOR1–MONITOR3; docs/internals/design.md "Owners, the monitor, and fencing".
@@ -18,7 +17,7 @@ export class MonitorLease extends Stored {
   monitorId = ''
   /** 0: no monitor has held it yet. */
   token = 0
-  /** Epoch ms, by stamps; from then on any monitor may take it. */
+  /** When the lease expires, in cluster time (epoch ms). */
   untilMs = 0
 
   /** Whether this monitor, by this token, may act now. */

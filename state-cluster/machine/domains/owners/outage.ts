@@ -1,11 +1,10 @@
 /**
- * Measures outages of a conductor and gives the lost time back to auctions.
+ * Detects outages of an owning server and gives the lost time back to its auctions.
  *
- * Only auctions near their close are extended. `conduct`, `enlist_server` and hand-over.ts call it. Leaves the move of a
- * deadline to lifecycle.ts.
+ * Only auctions near their close are extended. `conduct`, `enlist_server` and hand-over.ts call this module.
  *
- * Invariant: an outage is measured between stamps and extends each auction once, before anything is opened or closed. A
- * closed auction never reopens.
+ * Invariant: an outage is measured between log timestamps, and extends each auction once, before anything is
+ * opened or closed. It never reopens a closed auction.
  * Source: docs/reference/spec.md OUTAGE1–OUTAGE9.
  */
 import { nextFallAfter, type PriceSchedule } from '../../../../protocol/price-schedule.ts'
@@ -21,7 +20,7 @@ import type { Server } from './servers.ts'
  *                           │◄──── least ──►│              max(closesAt + gap, now + least)
  */
 
-/** How much one command may still do: a number of auctions, and of events. */
+/** The work limit of one command, in auctions and in events. */
 export class Batch {
   private readonly context: ApplyContext
   private auctions = 0
@@ -40,7 +39,7 @@ export class Batch {
   }
 }
 
-/** A silence above the pulse timeout is an outage. It adds to an earlier one whose extensions are not all made. */
+/** Counts a heartbeat gap above the timeout as an outage, added to any outage not yet settled. */
 export function measureOutage(context: ApplyContext, server: Server): void {
   const gapMs = context.atMs - server.lastConductedMs
   if (gapMs > server.pulseTimeoutMs) beginOutage(context, server, gapMs)
@@ -53,9 +52,10 @@ export function beginOutage(context: ApplyContext, server: Server, gapMs: number
 }
 
 /**
- * Sets the timeout for the next pulse, after one that came `gapMs` after the last. A server pulses four times a second
- * while a close is near, so there two missed pulses are an outage. Under load, pulses may always be that slow, and
- * closes must still happen: hence twice the last gap. Without a close nearby, the house's threshold is the timeout.
+ * Sets the timeout for the next heartbeat; `gapMs` is the gap before the latest one. Near a close a server
+ * sends four heartbeats per second, so two missed ones are an outage. Under load heartbeats may always be
+ * that slow, and auctions must still close, so the timeout grows to twice the last gap. Otherwise it is
+ * `outageThresholdMs`.
  */
 export function setPulseTimeout(context: ApplyContext, server: Server, gapMs: number): void {
   const { house, limits } = context.state
@@ -65,7 +65,7 @@ export function setPulseTimeout(context: ApplyContext, server: Server, gapMs: nu
   server.pulseTimeoutMs = isNear ? Math.min(outageThresholdMs, nearMs) : outageThresholdMs
 }
 
-/** Extends the auctions of the present outage, as many as the batch takes. */
+/** Extends the auctions affected by the current outage, until the batch is full. */
 export function extendForOutage(context: ApplyContext, server: Server, batch: Batch): void {
   if (server.outageGapMs === 0) return
   for (;;) {
@@ -78,7 +78,7 @@ export function extendForOutage(context: ApplyContext, server: Server, batch: Ba
   server.outageHorizonMs = 0
 }
 
-/** Gives an open auction back the time of an outage: at least the house's minimum from now. */
+/** Extends an open auction by an outage, to at least `outageExtensionMinMs` from now. */
 export function extendBy(context: ApplyContext, auction: Auction, gapMs: number): void {
   if (auction.clock !== undefined) {
     extendClocked(context, auction, auction.clock.schedule, gapMs)
@@ -88,7 +88,7 @@ export function extendBy(context: ApplyContext, auction: Auction, gapMs: number)
   extend(context, auction, Math.max(auction.closesAtMs + gapMs, leastMs), 'outage')
 }
 
-/** A price that fell by the clock meanwhile is that of before, and stands for the time that it had left. */
+/** Rewinds a Dutch auction to its price at the start of the outage, with the time that price had left. */
 function extendClocked(
   context: ApplyContext,
   auction: Auction,

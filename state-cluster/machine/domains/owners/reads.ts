@@ -1,7 +1,7 @@
 /**
- * The read of owners.
+ * Reads a group's servers, sorted by id, and its monitor's lease.
  *
- * Source: docs/reference/spec.md OWNER1, LINK1. Invariant: servers come in order of id.
+ * Source: docs/reference/spec.md OWNER1, LINK1.
  */
 
 import { type Codec, count, record } from '../../../../lib/wire/codec.ts'
@@ -11,7 +11,6 @@ import { ownersView, ownersViewCodec } from './view.ts'
 
 const groupId = count as Codec<GroupId>
 
-/** Who owns the group's auctions, and who acts as its monitor. */
 const owners = readOfGroup({
   code: 48,
   args: record('owners', { groupId }),

@@ -1,11 +1,13 @@
 /**
  * reassign: fences a dead server and gives a batch of its auctions to live ones.
  *
- * Input: monitor, its lease's token, server, and the server's epoch as the monitor knew it. Replies: reassigned ·
- * stale_epoch (the monitor does not hold the lease, or the server has another epoch). Events: auction_extended
- * (outage). Leaves the moves to hand-over.ts and the detection of dead servers to the monitor.
+ * Input: monitor, its lease token, server, and the server's epoch as the monitor saw it. Replies: reassigned
+ * · stale_epoch (the monitor does not hold the lease, or the server has another epoch). Events:
+ * auction_extended (outage).
  *
- * Invariant: a server is fenced in the same command that finds it dead, and one that enlisted since is left alone.
+ * One command both declares the server dead and fences it. A server that has registered again is not
+ * affected.
+ *
  * Source: docs/reference/spec.md MONITOR3, OWNER7, OWNER8, OUTAGE6.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'

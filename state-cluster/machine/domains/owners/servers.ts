@@ -1,8 +1,7 @@
 /**
- * The servers that own auctions, with their epochs, pulses and outages.
+ * The servers that own auctions, with their epochs, heartbeats and outages.
  *
- * Each server has three heaps of its auctions, so the next one that is due is found without a scan. Leaves the measure
- * of outages to outage.ts.
+ * Each server has three heaps of its auctions, so the next due auction is found without a scan.
  *
  * Invariant: a scheduled auction is in its owner's `openings`, an open one in `running`, a paused one in `paused`, and an
  * ended one in none.
@@ -20,7 +19,7 @@ import type { Epochs } from './epochs.ts'
 /*
  * standing   left ──enlist──► live ──release──► left      an auction may name a server that never enlisted:
  *            dead ──enlist──► live ──reassign─► dead      it begins as `left`
- * The row of one that is left or dead goes at the end of the entry in which it has no auction and no outbox entry.
+ * The row of a server that is left or dead is deleted once it has no auctions and no outbox entries.
  */
 
 export const serverKind = 48
@@ -43,21 +42,21 @@ const row = record('server', {
 
 export class Server extends Stored implements Owner {
   readonly id: ServerId
-  /** Rises with each enlistment. One that was only named by an auction has one that no server acts under. */
+  /** Rises with each registration. A server that never registered has an epoch that no process holds. */
   epoch = 0
   standing: ServerStanding = 'left'
   /** Set at each enlistment. */
   webhooksOnly = false
   lastConductedMs: number
-  /** A longer silence until the next pulse is an outage. Set at each pulse. */
+  /** A longer gap until the next heartbeat is an outage. Set at each heartbeat. */
   pulseTimeoutMs = 0
-  /** Length of the outage whose extensions are not all made yet; 0 when there is none. */
+  /** The length of the outage whose extensions are still being applied; 0 if there is none. */
   outageGapMs = 0
   /** Open auctions that close before this are extended by the outage. */
   outageHorizonMs = 0
   readonly openings = new DueHeap<Auction>()
   readonly running = new DueHeap<Auction>()
-  /** They do not fall due, but they count as load and move with the others. */
+  /** Paused auctions never fall due, but they count as load and move with the others. */
   readonly paused = new DueHeap<Auction>()
 
   constructor(id: ServerId, lastConductedMs: number) {
@@ -70,7 +69,7 @@ export class Server extends Stored implements Owner {
     return this.standing === 'live'
   }
 
-  /** Auctions that have not ended. */
+  /** The number of its auctions that have not ended. */
   get load(): number {
     return this.openings.size + this.running.size + this.paused.size
   }
@@ -103,7 +102,7 @@ export class Server extends Stored implements Owner {
     return Math.min(this.openings.peekDueMs(), this.running.peekDueMs())
   }
 
-  /** As one that was never heard of. */
+  /** Resets the server to its initial state. */
   reset(): void {
     this.epoch = 0
     this.standing = 'left'
@@ -132,18 +131,20 @@ export function serverOf(id: ServerId, value: readonly unknown[]): Server {
   return Object.assign(new Server(id, lastConductedMs), rest)
 }
 
-/** The server where an auction is created owns it unless its load exceeds the least one by more than this … */
+/**
+ * A new auction stays on the server that created it, unless that server's load exceeds the lowest load by
+ * more than both this many auctions and 1/`localityPart` of the lowest load.
+ */
 const localitySlack = 16
-/** … and by more than one part in this many. */
 const localityPart = 4
 
 export class Servers {
   private readonly byId = new Map<ServerId, Server>()
   /** In order of id. */
   private live: Server[] = []
-  /** Those that are not live. */
+  /** The servers that are not live. */
   private readonly resting = new Set<Server>()
-  /** Rows that are gone and whose deletion is not saved: one that comes back before that is the same object. */
+  /** Deleted rows whose deletion may not be saved yet. A server that returns must reuse its object. */
   private readonly gone = new Map<ServerId, Server>()
   private readonly changes: Changes
   private readonly epochs: Epochs
@@ -167,7 +168,7 @@ export class Servers {
     return this.byId.get(id)
   }
 
-  /** The server, made when it is new; `undefined` at the bound. */
+  /** Finds or creates a server. Returns `undefined` if `serversMax` is reached. */
   getOrAdd(id: ServerId, atMs: number): Server | undefined {
     const known = this.byId.get(id)
     if (known !== undefined) return known
@@ -176,7 +177,7 @@ export class Servers {
     this.gone.delete(id)
     server.lastConductedMs = atMs
     const { gone } = this.epochs
-    // No epoch that a server of this name ever had is given again, not even to one that has not enlisted.
+    // Start above every deleted server's epoch, so that none is reused even before this server registers.
     server.epoch = gone === 0 ? 0 : gone + 1
     this.byId.set(id, server)
     this.resting.add(server)

@@ -1,7 +1,6 @@
 /**
- * What others may read of a group's servers and its monitor.
+ * The view of a group's servers and its monitor's lease.
  *
- * Invariant: nothing here changes the state.
  * Source: docs/reference/spec.md OWNER1, MONITOR1.
  */
 
@@ -15,7 +14,7 @@ const ownerView = message('owner', {
   serverId: id<ServerId>(),
   epoch: count,
   standing: serverStanding,
-  /** Stamp of its last pulse (epoch ms). */
+  /** The timestamp of its last heartbeat (epoch ms). */
   lastConductedMs: count,
   /** Auctions that have not ended. */
   auctions: count,
@@ -26,7 +25,7 @@ export type OwnerView = ValueOf<typeof ownerView>
 
 /** Who owns a group's auctions, and who acts as its monitor. */
 export const ownersViewCodec = message('owners', {
-  /** Stamp of the last applied entry. */
+  /** The timestamp of the last applied entry. */
   atMs: count,
   /** In order of id. */
   servers: list(ownerView),

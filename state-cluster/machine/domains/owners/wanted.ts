@@ -1,7 +1,6 @@
 /**
- * Decides whether an outbox entry that repeats with each bid is wanted.
+ * Skips per-bid notifications that the recipient has no way to receive. Other kinds are always queued.
  *
- * Invariant: entries that do not repeat are always wanted.
  * Source: docs/reference/spec.md OUTBOX8.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'

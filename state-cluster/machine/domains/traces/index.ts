@@ -1,10 +1,10 @@
 /**
- * The domain of traces: which request of a client a notification comes from.
+ * The traces domain, which links a notification to the client request that caused it.
  *
- * `mark_trace` stands before a command that is followed. What that command puts into the outbox has its trace context, so that
- * one trace goes from the client's request to the webhook. Spans are written by the processes.
+ * A `mark_trace` command precedes each traced command, whose outbox entries then carry its trace context. One
+ * trace therefore spans from the client's request to the webhook. The processes record the spans. The domain
+ * has no rows, and no rule or reply depends on it.
  *
- * Invariant: no rule and no reply depends on it; it keeps nothing of its own.
  * Source: docs/reference/spec.md TRACE3; W3C Trace Context, "traceparent".
  */
 import { corrupt, text, type VariantOf, variant } from '../../../../lib/wire/codec.ts'
