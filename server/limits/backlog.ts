@@ -1,48 +1,49 @@
 /**
- * Decides whether another bid may wait for its outcome.
+ * Admission control for bids: decides whether another bid may queue for its result.
  *
- * The bound is on waiting time, at the rate at which the house has lately answered. A burst may form a long queue, because
- * that drains by itself. A queue that stands is kept short: its length would add delay and no throughput. While nothing is
- * answered (a new leader is elected, a majority is away), more bids wait for the house to come back.
+ * The limit is on the expected wait at the cluster's recent response rate. A burst may form a long queue,
+ * because it drains by itself. A standing queue is kept short, because its length adds delay but no
+ * throughput. While there are no responses (during an election or without a quorum), more bids may wait for
+ * the cluster to return.
  *
- * Invariant: the queue is bounded, however slow the house has been.
+ * Invariant: the queue has a limited length, however slow the cluster has been.
  * Source: docs/reference/spec.md LOAD1 to LOAD3; CoDel (RFC 8289) for the difference between a burst and a standing queue.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 
-/** A queue is long when a bid would wait this long. In a standing queue no bid waits longer. */
+/** A queue is long if a bid would wait this long. A standing queue is held to this wait. */
 const standingWaitMsMax = 200
-/** A queue stands when it has been long for this time … */
+/** A queue that has been long for this time is a standing queue. */
 const standingMs = 2_000
-/** … without being short for this time. */
+/** A queue must be short for this time before it stops counting as long. */
 const calmMs = 250
-/** How long a bid of a burst may wait. Up to `burstBids`, twice as long. */
+/** How long a bid may wait in a burst. A burst of up to `burstBids` may wait twice as long. */
 const burstMsMax = 500
 const burstBids = 4_000
-/** So many may wait in any case. */
+/** This many bids may always wait. */
 const waitingMin = 256
-/** Answers a millisecond, before anything was measured. */
+/** The initial rate estimate, in responses per millisecond. */
 const firstRate = 4
 const windowMs = 100
-/** Part of a window's rate in the next estimate. */
+/** The weight of the latest window in the moving average. */
 const weight = 0.2
-/** Nothing was answered for so long: that is no slow house, but one without a leader. */
+/** After this long without a response, the cluster is assumed to have no leader, not to be slow. */
 const silenceMs = 250
-/** During a silence a bid may wait for so long. */
+/** The longest expected wait that is accepted during such a silence. */
 const silentWaitMsMax = 2_000
 
 /** All times are monotonic ms. */
 export class Backlog {
   readonly #clock: Clock
   #waiting = 0
-  /** Answers a millisecond that the house is capable of. */
+  /** The cluster's estimated capacity, in responses per millisecond. */
   #rate = firstRate
   #windowFromMs = 0
   #answered = 0
   #hadSilence = false
-  /** Of the last answer, or when the first of those that wait came. */
+  /** The time of the last response, or when the queue last became non-empty. */
   #heardMs = 0
-  /** Since when the queue has been long, and when it was last seen so. */
+  /** When the queue became long, and when it was last seen to be long. */
   #longFromMs = 0
   #longMs = Number.NEGATIVE_INFINITY
 
@@ -60,19 +61,20 @@ export class Backlog {
     const waitMs = isStanding
       ? standingWaitMsMax
       : Math.max(burstMsMax, Math.min(burstBids / rate, 2 * burstMsMax))
-    // The room grows no faster than the house answers: a long turn of this process looks like a silence too.
+    // The limit grows only at the cluster's response rate, because a stalled event loop also looks like
+    // silence.
     const silentMs = nowMs - this.#heardMs
     const extraMs = silentMs >= silenceMs ? silentMs : 0
     return this.#waiting >= rate * Math.min(waitMs + extraMs, silentWaitMsMax)
   }
 
-  /** A bid waits. */
+  /** Counts a bid that starts waiting. */
   add(): void {
     if (this.#waiting === 0) this.#heardMs = this.#clock.monotonicMs()
     this.#waiting += 1
   }
 
-  /** So many were answered at once. */
+  /** Counts a batch of bids that got their responses. */
   remove(count: number): void {
     const nowMs = this.#clock.monotonicMs()
     if (this.#isLong) this.#noteLong(nowMs)

@@ -1,18 +1,19 @@
 /**
- * Bounds what clients hold at the same time.
+ * Limits how much of a resource (request slots, bytes in memory, sockets) clients hold concurrently.
  *
- * So much of one holder, so much of all together, and of the addresses of one network half of that. A holder is an
- * address, or a subject once a token says so. Slots of requests, bytes in memory and sockets are counted alike. Invariant:
- * the amounts held are within all bounds, except for holders that are exempt; a holder that holds nothing costs nothing.
+ * There is a limit per holder and a total limit, and one network may use half of the total. A holder is an IP
+ * address, or a subject once its token is verified. Exempt holders are not counted, and a holder that holds
+ * nothing uses no memory.
+ *
  * Source: docs/reference/spec.md RATE13, RATE17.
  */
 import { KeyedCounts } from '../../lib/runtime/keyed-counts.ts'
 
-/** Who pays: a key of its own, and whether the bounds do not apply (an operator). */
+/** The client that is charged. Operators are exempt from the limits. */
 export interface Holder {
   readonly key: string
   readonly isExempt: boolean
-  /** Of an address: who has one often has all of its network. */
+  /** The network of an IP address. Whoever controls one address often controls its whole network. */
   readonly network?: string
 }
 
@@ -32,12 +33,12 @@ export class Budget {
     this.#networkMax = Math.max(bounds.perHolderMax, bounds.totalMax / 2)
   }
 
-  /** What all holders hold that are not exempt. */
+  /** The amount held by all holders that are not exempt. */
   get total(): number {
     return this.#held.total
   }
 
-  /** Takes the amount, to be given back by `release`; false: it is not there, and nothing was taken. */
+  /** Reserves the amount until `release`. Returns false, reserving nothing, if a limit would be exceeded. */
   hold(holder: Holder, amount = 1): boolean {
     if (holder.isExempt) return true
     const { key, network } = holder

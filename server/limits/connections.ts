@@ -1,22 +1,23 @@
 /**
- * Bounds how many connections without a request an address, or a network, has open.
+ * Limits the idle connections that one address or network can keep open.
  *
- * Each takes one of the files that a process may have open. A carrier ends it after ten seconds without a request, but who
- * opens them faster, or asks now and then, leaves none for others. What connections are used for is bounded in
- * `admission.ts`; WebSockets count there.
- * Invariant: nobody is refused while a quarter of the files that WebSockets leave is free, however fast connections come
- * and go; beyond that, who has opened most of them waits, and no connection outlives its answer. Source: docs/reference/spec.md
- * RATE18.
+ * Each connection uses a file descriptor. The transport closes it after ten seconds without a request, but a
+ * client that opens them faster, or sends an occasional request, could use them all up. `admission.ts` limits
+ * requests and WebSockets.
+ *
+ * Nobody is refused while a quarter of the descriptors not used by WebSockets is free. Beyond that, the
+ * clients that opened the most connections are refused, and connections are closed after their response.
+ * Source: docs/reference/spec.md RATE18.
  */
 import { readFileSync } from 'node:fs'
 import { KeyedBuckets } from '../../lib/runtime/token-bucket.ts'
 
-/** For the state, webhooks, and connections within the house. */
+/** File descriptors reserved for state, webhooks and connections within the cluster. */
 const otherFiles = 256
-/** So long a connection without a request can stay, with the carrier's own precision. */
+/** How long an idle connection can last, allowing for the transport's coarse timer. */
 const staySeconds = 14
 
-/** Who opens a connection: its address, or /64, and the network that this is of. */
+/** The source of a connection: its address (or IPv6 /64), and the network that contains it. */
 export interface Opener {
   readonly key: string
   readonly network: string
@@ -28,7 +29,7 @@ export class Connections {
   readonly #openedOfNetwork: KeyedBuckets
   #open = 0
 
-  /** `filesMax`: what the process may have open; `keysMax`: of so many addresses the rate is kept. */
+  /** `filesMax` is the process's descriptor limit. Rates are tracked for at most `keysMax` addresses. */
   constructor(filesMax: number, keysMax: number) {
     this.#files = Math.max(8, filesMax - otherFiles)
     const shareOf = (files: number) =>
@@ -37,14 +38,14 @@ export class Connections {
     this.#openedOfNetwork = shareOf(this.#files / 2)
   }
 
-  /** Those that are open and are no WebSockets. */
+  /** The number of open connections that are not WebSockets. */
   get open(): number {
     return this.#open
   }
 
   /**
-   * Counts a new connection; false: it has to be closed, which `closed` counts. `nowMs` is monotonic, `sockets` how many
-   * WebSockets there are.
+   * Counts a new connection. If it returns false, close the connection, and still call `closed`. `nowMs` is
+   * monotonic, and `sockets` is the number of WebSockets.
    */
   opened({ key, network }: Opener, nowMs: number, sockets: number): boolean {
     this.#open += 1
@@ -53,12 +54,12 @@ export class Connections {
     return (ofAddressMs === 0 && ofNetworkMs === 0) || !this.isCrowded(sockets)
   }
 
-  /** Whether more than three quarters of the files are taken that so many WebSockets leave. */
+  /** Whether more than three quarters of the descriptors not used by WebSockets are taken. */
   isCrowded(sockets: number): boolean {
     return this.#open > ((this.#files - sockets) * 3) / 4
   }
 
-  /** One has ended, or has become a WebSocket. */
+  /** Call when a connection ends or becomes a WebSocket. */
   closed(): void {
     this.#open = Math.max(0, this.#open - 1)
   }

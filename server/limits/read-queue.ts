@@ -1,10 +1,12 @@
 /**
- * Bounds the reads that clients cause.
+ * Limits the concurrent cluster reads that clients cause.
  *
- * Anybody may ask for pages of history on thousands of sockets. Sent on at once, they would fill the link that bids take too.
- * So a few are under way at a time, and askers take turns. The server's own duties do not use this queue.
+ * Anybody can request pages of history on thousands of sockets. Forwarded all at once, those reads would fill
+ * the link that also carries bids. So only a few are in flight, and clients are served round-robin: a client
+ * waits for one read of each other client, however many they have queued. The server's background jobs bypass
+ * this queue.
  *
- * Invariant: an asker waits for one read of each other asker, however many those have queued. Source: docs/reference/spec.md LOAD6.
+ * Source: docs/reference/spec.md LOAD6.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { FairQueue } from '../../lib/runtime/fair-queue.ts'
@@ -12,24 +14,25 @@ import { KeyedCounts } from '../../lib/runtime/keyed-counts.ts'
 import { type Cluster, ClusterError, type Read, reads } from '../../state-cluster/index.ts'
 
 /**
- * For reads that are under way. One takes a slot for so many items that it asks for, and at most `slotsPerReadMax`. An asker
- * gets further ones only while it holds fewer than are free, so those whose reads are slow leave some to the others.
+ * The size of the semaphore for in-flight reads. A read takes one slot per `itemsPerSlot` requested items, up
+ * to `slotsPerReadMax`. A client gets more slots only while it holds fewer than are free, so slow readers
+ * leave some for others.
  */
 export const readSlotsMax = 128
 const slotsPerReadMax = 16
 const itemsPerSlot = 64
-/** Of a read of one thing. All slots together are half of what a link has in progress. */
+/** Slots used by a single-item read. The pool is sized to half of the link's in-flight request limit. */
 const slotsOfOne = 1 / 4
-/** With so many waiting, only askers with fewer than `ownQueuedReadsMax` get a place. */
+/** With this many reads queued, only clients with fewer than `ownQueuedReadsMax` may add more. */
 export const queuedReadsMax = 20_000
 const ownQueuedReadsMax = 64
 export const queuedReadMsMax = 5_000
 
 interface Queued {
-  /** Monotonic ms. */
+  /** The read's deadline, in monotonic ms. */
   readonly untilMs: number
   readonly slots: number
-  /** The same for all reads of an asker. */
+  /** Which end of the client's queue is served first. The same for all of a client's reads. */
   readonly first: 'newest' | 'oldest'
   readonly run: () => Promise<void>
   readonly reject: (error: ClusterError) => void
@@ -49,14 +52,17 @@ export class ReadQueue {
   }
 
   /**
-   * As `Cluster.read`, for the sockets of a client. Its newest read goes first, so that its followers catch up one at a
-   * time: served evenly, all would fall behind together.
+   * A queued `Cluster.read` for a client's sockets. The newest read goes first, so that the client's
+   * subscriptions catch up one at a time. Served evenly, they would all fall behind together.
    */
   readOf(client: string): Cluster['read'] {
     return this.#reading('newest', `sockets ${client}`)
   }
 
-  /** The cluster for the requests of a client, whose reads keep their order. Without one, each kind of read is an asker. */
+  /**
+   * A cluster whose reads are queued in order for one client. Without a client, each kind of read queues
+   * apart.
+   */
   clusterOf(client?: string): Cluster {
     const cluster = this.#cluster
     const { groups, presence } = cluster
@@ -117,16 +123,16 @@ export class ReadQueue {
   }
 }
 
-/** A read that says how much it wants may want much. */
+/** A read with a `limit` argument returns a page, which may be large. */
 function isOfPage(args: unknown): args is { readonly limit: number; readonly first?: number } {
   return typeof args === 'object' && args !== null && 'limit' in args
 }
 
 function slotsOf<Args>({ code, shrink }: Read<Args, unknown>, args: Args): number {
-  // Every bidder of a dead server asks for its own events at once, and few have any.
+  // After a server dies, all its bidders request their own events together, and few have any.
   if (code === reads.ownSince.code) return 1
   if (!isOfPage(args)) return slotsOfOne
-  // Where an answer can be too long, its items are whole auctions or rows of reports.
+  // Reads that can shrink return large items: whole auctions or report rows.
   const items = (args.first ?? args.limit) * (shrink === undefined ? 1 : 8)
   return Math.min(slotsPerReadMax, Math.ceil(items / itemsPerSlot) || 1)
 }

@@ -1,17 +1,19 @@
 /**
  * Verifies the tokens of new sockets a few at a time.
  *
- * The bidders of a dead server all bring a token that is new here. Verified as they come, they would hold up bids for seconds.
- * Invariant: a token waits for a few of each other network, however many those have sent; what waits counts among the bytes
- * that its address holds. Source: docs/reference/spec.md AUTH19.
+ * When a server dies, all its bidders arrive with tokens that this server has not cached. Verifying them all
+ * immediately would delay bids for seconds. A token waits for only a few tokens of each other network, and
+ * counts towards its address's memory budget while it waits.
+ *
+ * Source: docs/reference/spec.md AUTH19.
  */
 import pLimit, { type LimitFunction } from 'p-limit'
 import type { TokenCheck, Tokens } from '../auth/auth.ts'
 import type { Budget, Holder } from './budget.ts'
 
-/** Under way at a time; also how many of one network wait among those of all. */
+/** The most concurrent checks, and the most tokens that one network may have in the shared queue. */
 const checksMax = 16
-/** Of a waiting socket, beside its token. */
+/** The memory of a waiting socket, excluding its token. */
 const waitingBytes = 512
 
 const noRoom: TokenCheck = {
@@ -31,7 +33,7 @@ export class TokenQueue {
     this.#heldBytes = heldBytes
   }
 
-  /** As `Tokens.verify`. Not for tokens of an authority: one that hangs would hold up all others. */
+  /** A queued `Tokens.verify`. Not for identity providers' tokens: a hung provider would block the queue. */
   async verify(token: string, holder: Holder): Promise<TokenCheck> {
     const bytes = token.length + waitingBytes
     if (!this.#heldBytes.hold(holder, bytes)) return noRoom

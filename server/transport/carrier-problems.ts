@@ -1,8 +1,8 @@
 /**
- * Answers that a carrier gives by itself, as problem documents.
+ * The error responses that a transport ("carrier") sends by itself, before any route is known.
  *
- * Invariant: an answer given before any route is known has the shape and the headers of every other problem, and
- * ends the connection. Source: docs/reference/protocol.md, "Problems"; RFC 9457.
+ * They have the same shape and headers as all other problem documents, and they close the connection.
+ * Source: docs/reference/protocol.md, "Problems"; RFC 9457.
  */
 import { type ProblemCode, problem, problemContentType, problems } from '../../protocol/problems.ts'
 import type { HttpAnswer } from './socket.ts'

@@ -1,12 +1,13 @@
 /**
- * Says which requests end where everybody agrees that they end.
+ * Detects requests with an ambiguous length, to prevent request smuggling.
  *
- * A proxy and a server that read two lengths differently take the end of one request for the start of another.
- * Invariant: a request with a length that is no number, with two, or with any transfer coding but `chunked` is refused,
- * and its connection ends. Source: RFC 9112, 6.3 and 11.2; docs/reference/spec.md EDGE16.
+ * If a proxy and a server disagree about a length, one of them takes the end of a request for the start of
+ * another. So a request with a non-numeric length, two lengths, or any transfer coding but `chunked` is
+ * rejected, and its connection is closed.
+ * Source: RFC 9112, 6.3 and 11.2; docs/reference/spec.md EDGE16.
  */
 
-/** Whether one line of a header leaves the end of its request open. `value` may be all lines as one list. */
+/** Whether a header makes the request's length ambiguous. `value` may join repeated header lines. */
 export function isMisframed(name: string, value: string): boolean {
   if (name === 'content-length') return !/^\d{1,15}$/.test(value.trim())
   return name === 'transfer-encoding' && value.trim().toLowerCase() !== 'chunked'

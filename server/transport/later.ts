@@ -1,9 +1,9 @@
 /**
- * Holds work back until no callback of a carrier is running.
+ * Defers work until no transport callback is running.
  *
- * uWebSockets.js ends the process when a socket is ended, or its subscriptions change, inside some of its callbacks.
- * Invariant: work runs in the order it was given, each in a turn of ours with no callback below it on the stack; work
- * that throws stops no other work. Source: docs/reference/spec.md EDGE8.
+ * uWebSockets.js crashes the process if a socket is closed, or its subscriptions change, inside some of its
+ * callbacks. Deferred work runs in order from `setImmediate`, and work that throws does not stop the rest.
+ * Source: docs/reference/spec.md EDGE8.
  */
 export class Later {
   readonly #fault: (error: unknown, where: string) => void
@@ -29,7 +29,7 @@ export class Later {
     }
   }
 
-  /** Runs the work in a later turn. */
+  /** Runs the work after the current callbacks have returned. */
   run(work: () => void): void {
     this.#work.push(work)
     if (this.#work.length === 1) setImmediate(() => this.#runAll())

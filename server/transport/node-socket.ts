@@ -1,10 +1,13 @@
 /**
- * One WebSocket of the node carrier, and the topics that sockets subscribe to.
+ * A WebSocket of the `node` transport, and the topics that sockets subscribe to.
  *
- * `ws` reads: it joins fragments, checks masks and lengths, and answers a close. Frames of ours are written straight
- * to the stream, so that a published message is encoded once for all. Invariant: published messages leave at the end
- * of the turn, or before a message that is sent directly to the same socket; a socket over its bound gets no message,
- * and of published ones the rest of the turn is dropped and the first is reported. Source: RFC 6455; spec EDGE7, EDGE8.
+ * The `ws` package does the reading: it joins fragments, checks masks and lengths, and responds to a close.
+ * Outgoing frames are written straight to the stream, so a published message is encoded only once.
+ *
+ * Published messages are written at the end of the event-loop iteration, or before a direct message to the
+ * same socket. A socket over its buffer limit gets nothing: the rest of that iteration's published messages
+ * are dropped, and the first one is reported.
+ * Source: RFC 6455; spec EDGE7, EDGE8.
  */
 import type { Socket as Connection } from 'node:net'
 import type { WebSocket } from 'ws'
@@ -23,7 +26,7 @@ const offeredBytesMax = 64 * 1024
 /** How long a client may take to answer our close frame before the connection is dropped. */
 const closeGraceMs = 5000
 
-/** A frame of a server: final and without a mask. */
+/** Encodes a server frame, which is unfragmented and unmasked. */
 export function encodeFrame(opcode: number, payload: string | Uint8Array): Buffer {
   const length = typeof payload === 'string' ? Buffer.byteLength(payload) : payload.length
   const headLength = length < 126 ? 2 : length < 65_536 ? 4 : 10
@@ -43,7 +46,7 @@ interface Published {
   readonly frame: Buffer
 }
 
-/** Who subscribed to what. Sweeps at the end of each turn in which something was published. */
+/** Subscriptions by topic. Published messages are flushed at the end of the event-loop iteration. */
 export class Topics<SocketSession> {
   readonly #socketsOf = new Map<string, Set<NodeSocket<SocketSession>>>()
   #waiting: NodeSocket<SocketSession>[] = []
@@ -98,9 +101,9 @@ export class NodeSocket<SocketSession> implements Socket {
   #isEnding = false
   #isClosed = false
   #corks = 0
-  /** Written since the stream was corked, and not offered to the network. */
+  /** Bytes written since the stream was corked, which the network has not been offered yet. */
   #corkedBytes = 0
-  /** Bytes wait in the stream: the client is to be reported when it has read some. */
+  /** Bytes are waiting in the stream, so `drain` must be reported once the client reads. */
   #isBehind = false
   #isDrainDue = false
   /** When something last came from the client (monotonic ms). */
@@ -138,7 +141,7 @@ export class NodeSocket<SocketSession> implements Socket {
       this.#isComplete(this.#completeBytes + controlBytes(payload))
       this.#call('pong', () => handlers.pong(session))
     })
-    // A breach of the protocol: `ws` has sent the close frame that says so.
+    // A protocol violation. `ws` has already sent the close frame.
     ws.on('error', () => this.#finish(1006))
     ws.on('close', (code) => this.#closed(code))
   }
@@ -149,7 +152,7 @@ export class NodeSocket<SocketSession> implements Socket {
 
   get bufferedBytes(): number {
     const bytes = this.#isClosed ? 0 : this.#stream.writableLength
-    // Bytes that were not offered yet do not wait for the client, unless others do before them.
+    // Corked bytes do not count as backpressure, unless other bytes are waiting before them.
     return bytes === this.#corkedBytes ? 0 : bytes
   }
 
@@ -205,7 +208,7 @@ export class NodeSocket<SocketSession> implements Socket {
     })
   }
 
-  /** Ends the socket when a message of its client is not complete after the time for it. Called now and then. */
+  /** Closes the socket if a client's message stays incomplete for too long. Called periodically. */
   tend(nowMs: number, messageTimeoutMs: number): void {
     if (this.#isEnding || this.#stream.bytesRead <= this.#completeBytes) return
     this.#unfinishedSinceMs ??= nowMs
@@ -217,7 +220,7 @@ export class NodeSocket<SocketSession> implements Socket {
     if (this.#completeBytes === this.#stream.bytesRead) this.#unfinishedSinceMs = undefined
   }
 
-  /** Takes a published message for the end of the turn; whether it is the first that waits. */
+  /** Queues a published message until the next flush. Returns whether the queue was empty. */
   enqueue(published: Published): boolean {
     return this.#pending.push(published) === 1
   }
@@ -295,7 +298,7 @@ export class NodeSocket<SocketSession> implements Socket {
     }
   }
 
-  /** Calls the handler of its opening. */
+  /** Calls the `open` handler. */
   opened(): void {
     this.#call('open', () => this.#context.handlers.open(this.session, this))
   }
@@ -309,7 +312,7 @@ export class NodeSocket<SocketSession> implements Socket {
     return true
   }
 
-  /** Ends the connection once everything is written, and in any case after the grace. */
+  /** Ends the connection once everything is written, or after `closeGraceMs` at the latest. */
   #finish(code: number): void {
     this.#stream.end()
     const cancel = this.#context.clock.setTimer(closeGraceMs, () => this.#stream.destroy())

@@ -1,10 +1,12 @@
 /**
- * Implements the ports of `socket.ts` with `node:http` and `ws`.
+ * Implements the interfaces of `socket.ts` with `node:http` and `ws`.
  *
- * It runs wherever Node does, at a higher cost a message than uWebSockets.js (`npm run bench -- carrier` says how much).
- * It also does what that cannot: HTTP/1.0, absolute-form targets, pipelined requests, and problem documents for bytes
- * that are no request. WebSockets are in `node-socket.ts`. Invariant: whatever a handler does (throw, reject, answer
- * late, answer a client that is gone), the process keeps running; a request has at most `headerBytesMax` of headers.
+ * It runs wherever Node does, but uses more CPU per message than uWebSockets.js (see `npm run bench --
+ * carrier`). It also supports HTTP/1.0, absolute-form targets, pipelining, and problem documents for
+ * malformed requests. WebSockets are in `node-socket.ts`.
+ *
+ * Invariant: the process keeps running if a handler throws, rejects, responds late or responds to a client
+ * that is gone. A request has at most `headerBytesMax` of headers.
  * Source: docs/reference/spec.md EDGE; RFC 9112.
  */
 import { createServer, type IncomingMessage, type Server, ServerResponse } from 'node:http'
@@ -34,7 +36,7 @@ import {
 } from './socket.ts'
 import type { TlsPair } from './tls-files.ts'
 
-/** A request's head must be here after this time; an idle connection is kept this long. As uWebSockets.js does. */
+/** The timeout for a request's headers and for idle connections, the same as in uWebSockets.js. */
 const headTimeoutMs = 10_000
 /** How long a client that closes may take to end its connection. */
 const closeTimeoutMs = 2000
@@ -42,7 +44,7 @@ const closeTimeoutMs = 2000
 const streamIdleMs = 120_000
 /** How long a connection may linger after an answer that ends it. */
 const lingerMs = 2000
-/** Requests of a connection that wait for the answers before them. One that sends more is ended. */
+/** The most pipelined requests that may wait on a connection. A client that sends more is disconnected. */
 const waitingMax = 256
 
 function requestOf(message: IncomingMessage): HttpRequest {
@@ -144,7 +146,7 @@ class NodeExchange implements HttpExchange {
       return
     }
     const isBare = status === 204 || status === 304
-    // A request that is not here as a whole would be read as the next one.
+    // The unread rest of a body would be parsed as the next request.
     const isClosing = isLast || (hasBody(this.#message) && !this.#message.complete)
     if (isClosing) response.shouldKeepAlive = false
     response.writeHead(status, isBare ? headers : { ...headers, 'Content-Length': Buffer.byteLength(body) })
@@ -168,9 +170,11 @@ class NodeEdge<SocketSession> implements Edge {
   readonly #upgrader: WebSocketServer
   readonly #context: NodeSocketContext<SocketSession>
   readonly #sockets = new Set<NodeSocket<SocketSession>>()
-  /** What ends the count of a connection, by its name: the socket of TLS has that of the one below it. */
+  /**
+   * Callbacks that stop counting a connection, keyed by `nameOf` so that a TLS socket finds its TCP socket's.
+   */
   readonly #counted = new Map<string, () => void>()
-  /** Of connections with a request that has no answer yet: what came after it. */
+  /** The pipelined requests of each connection that has a response pending. */
   readonly #waiting = new WeakMap<Duplex, (() => void)[]>()
   #cancelTending: CancelTimer = () => undefined
   /** When sockets were checked last (monotonic ms). */
@@ -185,10 +189,10 @@ class NodeEdge<SocketSession> implements Edge {
       noServer: true,
       clientTracking: false,
       perMessageDeflate: false,
-      // Pongs are ours: a client that does not read them must not be fed without end.
+      // We send pongs ourselves, so that they cannot pile up for a client that does not read.
       autoPong: false,
       maxPayload: options.messageBytesMax,
-      // Its types do not know this one yet.
+      // The type definitions of `ws` lack this option.
       closeTimeout: closeTimeoutMs,
     }
     this.#upgrader = new WebSocketServer(upgraderOptions)
@@ -201,7 +205,7 @@ class NodeEdge<SocketSession> implements Edge {
     }
     const serverOptions = {
       maxHeaderSize: headerBytesMax,
-      // Refused below, as a problem.
+      // A missing Host header is rejected below, with a problem document.
       requireHostHeader: false,
       joinDuplicateHeaders: true,
       headersTimeout: headTimeoutMs,
@@ -223,7 +227,7 @@ class NodeEdge<SocketSession> implements Edge {
     const answer = (message: IncomingMessage, response: ServerResponse, options?: AnswerOptions): void =>
       this.#inTurn(message.socket, () => this.#answer(message, response, options))
     server.on('connection', (socket) => {
-      // Node takes its own listener away at an upgrade, and an error that nobody hears ends the process.
+      // Node removes its own listener at an upgrade, and an unhandled error would crash the process.
       socket.on('error', () => undefined)
       this.#count(socket)
     })
@@ -258,7 +262,7 @@ class NodeEdge<SocketSession> implements Edge {
         resolve()
       })
     })
-    // A connection that fails while it is accepted is that client's loss.
+    // A failed accept affects only that client, so it is just reported.
     this.#server.on('error', (error) => this.#handlers.fault(error, 'listen'))
     this.port = (this.#server.address() as AddressInfo).port
     this.#tend()
@@ -285,7 +289,7 @@ class NodeEdge<SocketSession> implements Edge {
     for (const socket of this.#sockets) socket.terminate()
   }
 
-  /** Does what a callback of Node's is for. What it throws would end the process; it ends the connection. */
+  /** Runs work from a Node callback. An exception closes the connection instead of crashing the process. */
   #guard(socket: Duplex, work: () => void): void {
     try {
       work()
@@ -312,11 +316,11 @@ class NodeEdge<SocketSession> implements Edge {
   }
 
   /**
-   * Answers a request after those that came before it. Node hands over at once all that came in one piece, and would keep
-   * every answer until its client reads.
+   * Handles pipelined requests one at a time. Node emits all the requests of a chunk together, and would
+   * buffer every response until the client reads.
    */
   #inTurn(socket: Duplex, work: () => void): void {
-    // It came after a request whose answer was the last one.
+    // An earlier response has closed the connection.
     if (!socket.writable) return
     const waiting = this.#waiting.get(socket)
     if (waiting === undefined) this.#guard(socket, work)
@@ -324,11 +328,11 @@ class NodeEdge<SocketSession> implements Edge {
     else socket.destroy()
   }
 
-  /** A request has its answer, or its connection is gone. */
+  /** Starts the next pipelined request after a response is finished or its connection is gone. */
   #answered(socket: Duplex): void {
     const [next, ...waiting] = this.#waiting.get(socket) ?? []
     this.#waiting.delete(socket)
-    // A connection that ends with the answer before takes nothing more.
+    // The previous response may have closed the connection.
     if (next === undefined || !socket.writable) return
     this.#waiting.set(socket, waiting)
     this.#guard(socket, next)
@@ -374,7 +378,7 @@ class NodeEdge<SocketSession> implements Edge {
       return
     }
     const { session, subprotocol } = decision
-    // The choice is made: what was offered is not to be read again.
+    // The subprotocol is already chosen, so `ws` must not negotiate again.
     delete message.headers['sec-websocket-protocol']
     delete message.headers['sec-websocket-extensions']
     if (subprotocol !== '') message.headers['sec-websocket-protocol'] = subprotocol
@@ -397,7 +401,7 @@ class NodeEdge<SocketSession> implements Edge {
     }
   }
 
-  /** Answers a request that asks to upgrade to anything else: as if it had not asked. Node leaves its body unread. */
+  /** Serves an upgrade to any other protocol as a plain request. Node leaves its body unread. */
   #answerUpgrade(message: IncomingMessage, socket: Duplex, head: Buffer): void {
     const length = Number(message.headers['content-length'] ?? 0)
     if (message.headers['transfer-encoding'] !== undefined || !Number.isSafeInteger(length)) {
@@ -411,23 +415,23 @@ class NodeEdge<SocketSession> implements Edge {
     this.#answer(message, response, { body: bodyAfterUpgrade(socket, head, length) })
   }
 
-  /** Bytes that are no request, or not in time. */
+  /** Responds to a malformed or timed-out request. */
   #refuse(error: Error & { readonly code?: string }, socket: Duplex): void {
     socket.on('error', () => undefined)
     const isAnswering = this.#waiting.has(socket)
-    // An error of TLS: nothing that is written would be read.
+    // After a TLS error, the client could not read a response.
     const isHttp = /^(HPE|ERR_HTTP)_/.test(error.code ?? '')
     if (!isHttp || !socket.writable || isAnswering) socket.destroy()
     else writeAnswer(socket, problemOfParser(error.code ?? ''), this.#options.clock)
   }
 
-  /** Drops connections without a sign of life, and those that leave a message unfinished. The gateway's own heartbeat comes first. */
+  /** Drops silent connections and those with an unfinished message. The gateway's heartbeat acts earlier. */
   #tend(): void {
     const { clock, idleTimeoutSeconds, messageTimeoutMs } = this.#options
     const idleMs = idleTimeoutSeconds * 1000
     const everyMs = Math.min(idleMs, messageTimeoutMs) / 4
     const nowMs = clock.monotonicMs()
-    // While this process stood still it read nothing: what clients sent in time still waits.
+    // If this process was stalled, messages that clients sent in time may still be unread.
     const stoodStill = nowMs - this.#tendedMs > 2 * everyMs
     this.#tendedMs = nowMs
     for (const socket of this.#sockets)
@@ -438,7 +442,7 @@ class NodeEdge<SocketSession> implements Edge {
   }
 }
 
-/** The same for both sockets of a TLS connection, and for no other connection that is open. */
+/** A key that is unique to an open connection, and equal for its TCP and TLS sockets. */
 function nameOf({ remoteAddress, remotePort, localAddress }: Socket): string {
   return `${remoteAddress} ${remotePort} ${localAddress}`
 }

@@ -1,10 +1,9 @@
 /**
- * Chooses the carrier.
+ * Chooses the transport ("carrier"). The default is uWebSockets.js if it loads, and otherwise `node:http` and
+ * `ws`.
  *
- * Unless one is set: uWebSockets.js where it loads, Node's own HTTP and `ws` otherwise.
- *
- * Invariant: a carrier other than the fast one is never taken in silence; one that was named is taken or refused, never
- * replaced. Source: docs/reference/spec.md EDGE1.
+ * Using the slower transport always logs a warning. A transport that was chosen explicitly never falls back.
+ * Source: docs/reference/spec.md EDGE1.
  */
 import { openNodeEdge } from './node.ts'
 import type { Edge, EdgeHandlers, EdgeOptions } from './socket.ts'
@@ -12,7 +11,7 @@ import { EdgeUnavailableError, loadNative, type Native, openNativeEdge } from '.
 
 export type Carrier = 'auto' | 'uws' | 'node'
 
-/** What the warning says. */
+/** The content of the warning about the slower transport. */
 export interface CarrierCost {
   readonly reason: string
   readonly cost: string
@@ -20,7 +19,7 @@ export interface CarrierCost {
 
 export interface CarrierChoice {
   readonly carrier: Carrier
-  /** The slower carrier is taken. */
+  /** Called when the slower transport is used. */
   readonly warn: (cost: CarrierCost) => void
   /** Replaced by tests. */
   readonly load?: () => Promise<Native>

@@ -1,10 +1,13 @@
 /**
- * The ports to the carrier: HTTP exchanges and WebSockets as the server sees them.
+ * The interfaces between the server and its transport ("carrier"): HTTP exchanges and WebSockets.
  *
- * `uws.ts` implements them on the network; tests bring their own. Invariant: a `Socket` or `HttpExchange` may be used
- * after its end; calls then do nothing. The carrier calls each handler from its own event-loop turn. A handler may
- * throw or reject: the carrier answers for it and keeps running. What a handler does to sockets never happens inside
- * a callback of the carrier that cannot bear it. Source: docs/reference/spec.md EDGE.
+ * `uws.ts` and `node.ts` implement them, and tests have their own implementations. Every implementation
+ * guarantees:
+ * - Calls on a `Socket` or `HttpExchange` that has ended do nothing.
+ * - A handler may throw or reject. The transport responds in its place and keeps running.
+ * - A handler's operations on sockets never run inside a native callback in which they are unsafe.
+ *
+ * Source: docs/reference/spec.md EDGE.
  */
 import type { Readable } from 'node:stream'
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -17,13 +20,13 @@ export interface Socket {
   readonly isClosed: boolean
   /** Sends one message: text as a text message, bytes as a binary one. False: it was not taken. */
   send(message: string | Uint8Array): boolean
-  /** Sends of `write` leave in one system call. */
+  /** Combines everything that `write` sends into one system call. */
   cork(write: () => void): void
   /** From the next `publish` on, messages of the topic reach this socket. */
   subscribe(topic: string): void
   unsubscribe(topic: string): void
   ping(): void
-  /** Sends a close frame, then ends. The `close` handler is called before this returns. */
+  /** Sends a close frame, then closes. The `close` handler is called later, not within this call. */
   end(code: number, reason: string): void
   /** Drops the connection without a close frame. */
   terminate(): void
@@ -37,11 +40,11 @@ export interface HttpRequest {
   readonly path: string
   /** Without the question mark. */
   readonly query: string
-  /** Of the connection itself, in text; a proxy's address where there is one. */
+  /** The address of the TCP peer, which may be a proxy. */
   readonly peerAddress: string
   /** The value of one of `keptHeaders`, or '' when it was not sent. */
   header(name: KeptHeader): string
-  /** Whether it was sent, be it empty. */
+  /** Whether the header was sent, even if empty. */
   has(name: KeptHeader): boolean
 }
 
@@ -110,7 +113,7 @@ export type UpgradeDecision<SocketSession> =
 export interface EdgeHandlers<SocketSession> {
   /** Every HTTP request that is not a WebSocket upgrade of `socketPath`. */
   http(exchange: HttpExchange): HttpAnswer | Promise<HttpAnswer>
-  /** Decides synchronously: a socket must be opened in the turn of its request (see `uws.ts`). */
+  /** Must decide synchronously, because the socket has to open in the same iteration (see `uws.ts`). */
   upgrade(request: HttpRequest): UpgradeDecision<SocketSession>
   open(session: SocketSession, socket: Socket): void
   /** `bytes` are valid only until the handler returns. */
@@ -118,9 +121,9 @@ export interface EdgeHandlers<SocketSession> {
   /** The client read some of the waiting bytes. */
   drain(session: SocketSession): void
   /**
-   * A message did not fit this socket's buffer; later ones of the same turn may be missing too. Called in the middle
-   * of the carrier's work: it may note, and nothing else. `bytes` are mostly a published message, but may be the
-   * answer to a ping, which is what the client wrote.
+   * A message did not fit this socket's buffer, and later ones of the same iteration may be missing too. This
+   * runs inside the transport's own work, so it may only record the fact. `bytes` is usually a published
+   * message, but may be a pong with client-chosen content.
    */
   dropped(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void
   /** A ping came; the carrier answers it, if there is room. */
@@ -153,11 +156,11 @@ export interface EdgeOptions {
   readonly connections?: ConnectionGate
 }
 
-/** Looks at connections as they come; must not throw. */
+/** Admission control for new connections. Its methods must not throw. */
 export interface ConnectionGate {
-  /** Whether a new one may stay; otherwise it is closed at once. */
+  /** Returns whether a new connection may stay. If not, it is closed immediately. */
   opened(peerAddress: string): boolean
-  /** One of them has ended, or has become a WebSocket. */
+  /** A connection has ended or become a WebSocket. */
   closed(): void
 }
 
@@ -166,9 +169,9 @@ export interface Edge {
   readonly carrier: 'uws' | 'node'
   readonly host: string
   readonly port: number
-  /** To every socket subscribed to the topic, once per event-loop turn and socket, in order. */
+  /** Sends to all subscribers of the topic, in order, with one write per socket and event-loop iteration. */
   publish(topic: string, message: string | Uint8Array): void
-  /** New connections get this certificate; open ones stay. Only for an edge that has one. Rejects where it cannot. */
+  /** Serves this certificate to new connections; open ones stay. Requires TLS, and rejects on failure. */
   renew(tls: TlsPair): Promise<void>
   /** Accepts no new connections; open ones stay. */
   stopListening(): void

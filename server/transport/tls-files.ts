@@ -1,14 +1,15 @@
 /**
- * The server's own certificate, read and checked.
+ * Reads and validates the server's TLS certificate and key, so that an unusable pair never reaches a
+ * transport.
  *
- * When it is read again is `server.ts`'s matter. Invariant: a pair that cannot be served never reaches a
- * carrier, however the files were written. Source: docs/reference/spec.md TLS1, TLS2.
+ * `server.ts` decides when to reload them.
+ * Source: docs/reference/spec.md TLS1, TLS2.
  */
 import { readSmallFile } from '../../lib/runtime/bounded-file.ts'
 import { checkCertificates } from '../../lib/runtime/certificates.ts'
 
 export interface TlsFiles {
-  /** PEM: the certificate, and those between it and the authority. */
+  /** The certificate and its intermediates, in PEM format. */
   readonly certFile: string
   /** PEM. */
   readonly keyFile: string

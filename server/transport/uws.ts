@@ -1,11 +1,17 @@
 /**
- * Implements the ports of `socket.ts` with uWebSockets.js.
+ * Implements the interfaces of `socket.ts` with uWebSockets.js.
  *
- * Only this file imports it. Two versions are installed under aliases, because no version runs on every supported
- * Node. Invariant: whatever a handler does (throw, reject, answer late, answer a client that is gone), the process
- * keeps running. uWebSockets.js itself ends the process at an exception, at an exchange without an abort handler, and
- * at an idle timeout of 1 to 7 seconds. A port that is in use is an error, not a second listener. A socket is opened
- * in the turn of its request: when opened later, version 20.51 sometimes takes it for an HTTP connection and drops it.
+ * Only this file imports the library. Two versions are installed under aliases, because no version runs on
+ * every supported Node.
+ *
+ * Invariant: the process keeps running if a handler throws, rejects, responds late or responds to a client
+ * that is gone. The library itself would crash it on an exception, an exchange without an abort handler, or
+ * an idle timeout of 1 to 7 seconds.
+ *
+ * A port that is in use is an error, not a second listener. A socket is opened in the same event-loop
+ * iteration as its request, because version 20.51 sometimes drops one that is opened later, taking it for an
+ * HTTP connection.
+ *
  * Source: docs/reference/spec.md EDGE; the documentation of uWebSockets.js.
  */
 import { STATUS_CODES } from 'node:http'
@@ -150,7 +156,7 @@ class NativeSocket<SocketSession> implements Socket {
     this.#later.run(() => this.#native?.close())
   }
 
-  /** Reports room in a later turn, once for all room made until then. */
+  /** Reports a drain later, combining all drain events until then. */
   drained(report: () => void): void {
     if (this.#isDrainDue) return
     this.#isDrainDue = true
@@ -201,7 +207,7 @@ const framingHeaders = ['content-length', 'transfer-encoding'] as const
 /** One HTTP request and its answer. `request` is a copy: the native one is gone when the handler returns. */
 class NativeExchange<SocketSession> implements HttpExchange {
   readonly request: HttpRequest
-  /** It is being refused: nobody can say where it ends. */
+  /** Set if the request is rejected because its length is ambiguous. */
   readonly isRefused: boolean = false
   readonly #handlers: EdgeHandlers<SocketSession>
   readonly #clock: Clock
@@ -223,7 +229,7 @@ class NativeExchange<SocketSession> implements HttpExchange {
       this.#response = undefined
       this.#onAborted?.()
     })
-    // Asked by name, only the first of a header that came more than once would be given.
+    // A lookup by name would return only the first of a repeated header.
     const headers: Partial<Record<string, string>> = {}
     request.forEach((name, value) => {
       if (kept.has(name)) headers[name] = headers[name] === undefined ? value : `${headers[name]}, ${value}`
@@ -238,7 +244,8 @@ class NativeExchange<SocketSession> implements HttpExchange {
     }
     if (framingHeaders.some((name) => headers[name] !== undefined && isMisframed(name, headers[name]))) {
       this.isRefused = true
-      // What follows it at once would be read as a request after an answer; without one, it ends the connection.
+      // Respond later, so that any bytes sent with this request close the connection instead of being parsed
+      // as a request.
       setImmediate(() => this.answer(carrierProblem(400)))
     }
   }
@@ -248,8 +255,8 @@ class NativeExchange<SocketSession> implements HttpExchange {
   }
 
   /**
-   * Leaves what follows on the connection unread until this request has its answer. A next request that came in one
-   * piece with this one is read all the same, and ends the connection, before the turn is over.
+   * Stops reading from the connection until this request has its response. A pipelined request in the same
+   * chunk is still read, and closes the connection in this event-loop iteration.
    */
   hold(): void {
     const response = this.#response
@@ -260,12 +267,12 @@ class NativeExchange<SocketSession> implements HttpExchange {
     response.pause()
   }
 
-  /** Holds the connection, but not one whose body is still to come. */
+  /** Like `hold`, unless the request's body is still being read. */
   holdUnlessReading(): void {
     if (!this.#isReading) this.hold()
   }
 
-  /** What acts on the body runs after this turn: only then is it certain that an answer can follow. */
+  /** Resolves only after this event-loop iteration, when it is certain that a response can be sent. */
   readBody(bytesMax: number, deadlineMs: number): Promise<BodyRead> {
     this.#isReading = true
     return new Promise((resolve) => {
@@ -349,8 +356,8 @@ class NativeExchange<SocketSession> implements HttpExchange {
 }
 
 /**
- * Ends a response as its client reads. A client that sends its next request before it has read this answer loses its
- * connection: `end` would keep every answer in memory.
+ * Sends a response as fast as the client reads, because `end` would buffer every response in memory. A client
+ * that sends its next request before reading this response is disconnected.
  */
 function sendAsRead(response: NativeResponse, body: string | Uint8Array, length: number): void {
   const from = response.getWriteOffset()
@@ -391,10 +398,10 @@ function sendStream(response: NativeResponse, stream: Readable): void {
     .on('close', () => finish(() => response.close()))
 }
 
-/** Requests of one address that are answered in the turn in which they came; further ones wait for the next. */
+/** Requests per address that are served in one event-loop iteration. Further GET and HEAD requests wait. */
 const requestsPerTurnMax = 256
 
-/** Counts requests of this turn by address, so that no one's requests, sent all at once, keep others waiting. */
+/** Counts this iteration's requests by address, so that one client's burst cannot delay the others. */
 class PerTurn {
   readonly #counts = new Map<string, number>()
 
@@ -413,7 +420,7 @@ interface Generation {
   sockets: number
 }
 
-/** How often apps of earlier certificates are looked at, and how long one is kept at least. */
+/** How often the apps of replaced certificates are checked, and the minimum time that one is kept. */
 const retireMs = 60_000
 
 class NativeEdge<SocketSession> implements Edge {
@@ -446,7 +453,8 @@ class NativeEdge<SocketSession> implements Edge {
     const generation = this.#newGeneration(tls)
     let listener = this.#listen(generation.app)
     if (tls !== undefined && listener !== undefined && this.port === 0) {
-      // A port that the system chose cannot be listened on again while it has connections, and `renew` has to.
+      // `renew` must listen again, which fails on an auto-assigned port that has connections. So bind it
+      // explicitly.
       this.port = this.#native.us_socket_local_port(listener as us_socket)
       this.#native.us_listen_socket_close(listener)
       listener = this.#listen(generation.app)
@@ -464,7 +472,7 @@ class NativeEdge<SocketSession> implements Edge {
     const [current] = this.#generations
     if (this.#isClosed || this.#listener === undefined || current === undefined) return
     const next = this.#newGeneration(tls)
-    // One port has one listener: between the two, in this turn, no connection is accepted.
+    // A port has only one listener, so no connection is accepted during this synchronous swap.
     this.#native.us_listen_socket_close(this.#listener)
     this.#listener = this.#listen(next.app)
     if (this.#listener === undefined) {
@@ -549,7 +557,8 @@ class NativeEdge<SocketSession> implements Edge {
           (settled) => exchange.answer(settled),
         )
       const { method, peerAddress } = exchange.request
-      // A body must be read from its own turn on. The next request of a connection ends it while this one waits.
+      // A body must be read in this iteration, so only requests without one wait. A pipelined request closes
+      // a waiting connection.
       const mayWait = method === 'GET' || method === 'HEAD'
       if (method === 'DELETE') this.#later.run(() => exchange.isGone || answer())
       else if (mayWait && this.#perTurn.isBeyond(peerAddress)) this.#later.run(answer)

@@ -1,10 +1,8 @@
 /**
- * What a bid is answered.
+ * Builds the response to a bid frame from the outcome of its command.
  *
- * Leaves the wait for its outcome to commands.ts, and whether it may be proposed to frame-handlers.ts.
- *
- * Invariant: a rejection is `bid_rejected`; an `error` says that nothing is known to be decided. Source: docs/reference/protocol.md,
- * "WebSocket".
+ * A rejected bid gets `bid_rejected`. An `error` frame means that no decision is known.
+ * Source: docs/reference/protocol.md, "WebSocket".
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -33,7 +31,7 @@ export function bidAnswer({ clock, metrics }: CommandContext): Answer<BidFrame> 
     } else if (outcome.code === 'outcome_unknown') {
       refuse(session, id, { code: outcome.code, message: forgotten, final: true })
     } else session.send(encodeServerFrame(rejectedFrame(id, requestId, auctionId, outcome)))
-    // Counted, they would tell how many sealed bids there are.
+    // Sealed bids are not counted, because the metrics would reveal how many there are.
     if (isSealedBid(outcome)) return
     metrics.bids.add(1, { outcome: outcome.ok ? 'accepted' : outcome.code })
     metrics.bidSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)

@@ -1,14 +1,17 @@
 /**
- * Shows the best levels of books to the sockets that watch them.
+ * Sends the top price levels of order books to the sockets that watch them.
  *
  *   reading ──► live       reading: pages of orders come in, and events wait
- *      ▲  ◄──────┘         live: after a turn with events, what has changed is computed once for each depth
- *                          and swept to the watchers; what changes meanwhile is in the next sweep
+ *      ▲  ◄──────┘         live: after new events, the change is computed once for each depth and sent to the
+ *                          watchers by an incremental task ("sweep"); later changes go in the next one
  *
- * Every order of a watched book is in memory here, so that levels need no read. It stays for a while when nobody watches any
- * more: a stranger who comes and goes does not have it read each time. Who needs every event follows the stream of the book
- * (stream-readers.ts). Invariant: a socket that has read all has the same levels as this server; one that reads slowly
- * gets the latest levels in place of what it missed. Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER4, FLOW14.
+ * Every order of a watched book is kept in memory, so computing levels needs no read. A book stays cached for
+ * a while after its last watcher leaves, so that a client cannot force a full read by resubscribing. Clients
+ * that need every event follow the book's stream instead (stream-readers.ts).
+ *
+ * Invariant: a socket that has read everything has the same levels as this server. A slow socket gets the
+ * latest levels in place of the updates that it missed.
+ * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER4, FLOW14.
  */
 import type { FrameId } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
@@ -27,18 +30,18 @@ import { refuse } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 import { type Sweep, type Sweeps, socketCost } from './sweeps.ts'
 
-/** Orders of one read. */
+/** Orders per read. */
 const pageOrders = 4_096
-/** Events that wait for a book to be read. With more, it is read anew. */
+/** The most events buffered while a book loads. With more, loading restarts. */
 const waitingMax = 100_000
-/** Before a book is read again. */
+/** The delay before a book is read again. */
 const retryMs = 50
 /** How long a book that nobody watches stays in memory. */
 const unwatchedMsMax = 60_000
-/** Trades of one frame: the latest. */
+/** The most trades in one frame. Only the latest are sent. */
 const tradesMax = 100
 const changesPerChecksum = 100
-/** Frames that wait in the session, in bytes, before it is seen whether the client reads. */
+/** Once this many bytes are queued, the session is flushed to check for backpressure. */
 const flushedBytes = 4 * 1024
 
 export interface BooksContext {
@@ -49,17 +52,17 @@ export interface BooksContext {
   readonly sleep: (ms: number) => Promise<void>
   readonly nowMs: () => number
   readonly monotonicMs: () => number
-  /** A read failed: answers the frame, or ends the session where that was answered before. */
+  /** Reports a failed read in the response to the frame, or ends the session if that was already sent. */
   readonly readFailed: (session: SocketSession, replyTo: FrameId | undefined, error: unknown) => void
 }
 
 interface Watcher {
   depth: number
-  /** Frames without an answer yet. */
+  /** The `subscribe_book` frames that have no response yet. */
   asked: FrameId[]
-  /** It does not read: it gets the latest levels once it does. */
+  /** The client is not reading. It gets the latest levels once it does. */
   isBehind: boolean
-  /** `Shown.changes` of the levels that it has; -1: it needs them whole. */
+  /** The `Shown.changes` count that this watcher has received, or -1 if it needs a snapshot. */
   changes: number
 }
 
@@ -69,10 +72,10 @@ interface Top extends Pick<OrderBook, 'lastPrice' | 'phase' | 'seq'> {
   asks: Levels
 }
 
-/** What all who read well have of one depth, once the sweep is over. */
+/** The levels at one depth that every up-to-date watcher has after the current sweep. */
 interface Shown extends Top {
   changes: number
-  /** The last of them. */
+  /** The frame of the latest change. */
   change?: EncodedFrame
   watchers: number
 }
@@ -81,12 +84,12 @@ interface Watched {
   readonly id: string
   readonly groupId: GroupId
   readonly watchers: Map<SocketSession, Watcher>
-  /** When the last one went (monotonic ms). */
+  /** When the last watcher left (monotonic ms). */
   unwatchedMs: number
   readonly shown: Map<number, Shown>
   book: OrderBook
   isLive: boolean
-  /** Since the last frame. */
+  /** Whether the phase has changed since the last frame. */
   hasNewPhase: boolean
   trades: [number, number, Side][]
   isDue: boolean
@@ -107,7 +110,7 @@ export class Books {
   subscribe(session: SocketSession, replyTo: FrameId, bookId: string, depth: number): void {
     const known = this.#books.get(bookId)
     const watched = known ?? this.#begin(bookId)
-    // What is due belongs to those who watched already.
+    // Send pending changes to the existing watchers first.
     this.#publish(watched)
     const before = watched.watchers.get(session)
     if (before !== undefined) forgetDepth(watched, before.depth)
@@ -205,7 +208,7 @@ export class Books {
 
   #take(watched: Watched, event: BookEvent): void {
     const { book, isLive, trades } = watched
-    // The pages had it already.
+    // The pages that were read may already include this event.
     const isNew = event.seq > book.seq
     if (!book.see(event) || book.waitingCount > waitingMax) {
       this.#readAgain(watched)
@@ -246,7 +249,7 @@ export class Books {
         isEnd = page.isEnd
         const last = page.orders.at(-1)
         after = last && placeOf(last)
-        // A node may answer that is behind the feed: what it lacks would never come.
+        // The node that served the read may be behind the feed, and the events in between would never arrive.
         const isStale = isFirst && page.position < fed
         if (!isStale && book.add({ ...page, orders: page.orders.map(restingOrder) }, isEnd)) continue
         await this.#context.sleep(retryMs)
@@ -259,7 +262,7 @@ export class Books {
     }
   }
 
-  /** Those who have no answer yet get the error; the others wait for the next attempt. */
+  /** Sends the error to watchers who await a response. The others wait for a retry, if one is possible. */
   async #failed(watched: Watched, error: unknown): Promise<void> {
     const mayRepeat = error instanceof ClusterError && error.retryable
     for (const [session, watcher] of [...watched.watchers]) {
@@ -292,7 +295,7 @@ export class Books {
     }
   }
 
-  /** Once the book is as it was at one moment, all who watch get it. */
+  /** Sends a snapshot to all watchers once the loaded book is consistent. */
   #goLive(watched: Watched): void {
     const { book, shown, watchers } = watched
     if (watched.isLive || !book.isReady) return
@@ -304,7 +307,7 @@ export class Books {
     this.#publish(watched)
   }
 
-  /** The levels of the last sweep, after the answers that are due. */
+  /** Sends any pending responses, then a snapshot of the levels as of the last sweep. */
   #show({ id: bookId, shown }: Watched, session: SocketSession, watcher: Watcher): void {
     const { asked, depth } = watcher
     for (const replyTo of asked)
@@ -318,7 +321,7 @@ export class Books {
     session.send(encodeServerFrame({ type: 'book_snapshot', ...of, bids: copyOf(bids), asks: copyOf(asks) }))
   }
 
-  /** What has changed since the last time, to all who watch and read well. */
+  /** Starts a sweep that sends pending changes to the watchers, unless one is running. */
   #publish(watched: Watched): void {
     if (!watched.isDue || watched.isSwept) return
     watched.isSwept = true
@@ -359,7 +362,7 @@ export class Books {
     return socketCost + 1
   }
 
-  /** Brings one depth up to the book. */
+  /** Updates one depth from the book, and encodes its change frame. */
   #change(watched: Watched, depth: number, shown: Shown): void {
     const { book, hasNewPhase, id: bookId } = watched
     const trades = watched.trades.slice(-tradesMax)

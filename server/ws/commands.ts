@@ -1,11 +1,11 @@
 /**
- * Commands of sockets that wait for their outcome.
+ * Tracks the commands from sockets that are waiting for their outcome.
  *
- * They travel with the other commands of their turn, and one promise serves all of a batch: each is answered by its place
- * in it. Whether one may be proposed, and what its answer says, is left to bids.ts and orders.ts.
+ * Commands of one event-loop iteration are proposed as a batch with a single promise, and each finds its
+ * outcome by its index. bids.ts and orders.ts build the responses.
  *
- * Invariant: every command is answered once, whatever happens to another one. Source: docs/reference/protocol.md, "WebSocket";
- * docs/reference/spec.md LINK15.
+ * Invariant: every command gets exactly one response, even if another command fails.
+ * Source: docs/reference/protocol.md, "WebSocket"; docs/reference/spec.md LINK15.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -48,7 +48,7 @@ interface Waiting extends Asked<ClientFrame> {
 
 export class Commands {
   readonly #context: CommandContext
-  /** Of the batches that have no outcome yet. */
+  /** The waiting commands of each batch that has no outcome yet. */
   readonly #waiting = new Map<Batch, Waiting[]>()
 
   constructor(context: CommandContext) {
@@ -65,7 +65,7 @@ export class Commands {
     const { backlog, clock, pending } = this.#context
     const isWaiting = isBatch(added)
     const at = isWaiting ? added.count - 1 : 0
-    // It gets the frame that it came with.
+    // The cast is safe because `answer` is only ever called with this frame.
     const ofFrame = answer as unknown as Answer<ClientFrame>
     const one: Waiting = { session, frame, sinceMs: clock.monotonicMs(), at, answer: ofFrame }
     session.commandCount += 1

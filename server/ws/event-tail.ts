@@ -1,9 +1,10 @@
 /**
  * Keeps the last events of one watched auction in memory.
  *
- * With them, clients that come back from another server are resumed without a read. Older events are left to reads.
- * Invariant: the events after `base` have no gap, and neither the feed nor a read has given a newer one. Source:
- * docs/reference/spec.md FLOW12.
+ * It lets clients that reconnect from another server resume without a read.
+ *
+ * Invariant: the events after `base` have no gap, and neither the feed nor a read has given a newer one.
+ * Source: docs/reference/spec.md FLOW12.
  *
  *   base ── event ── event ── … ── newest        at most `eventsMax` events; the oldest becomes the base
  */

@@ -1,12 +1,13 @@
 /**
- * Delivers the events of the feed to the sockets that watch.
+ * Delivers auction events from the feed to the sockets that are subscribed to them.
  *
- * A subscription becomes live between two events, never during a read, so nothing is buffered for it and nothing is
- * sent twice. `subscription.ts` draws its stages; sockets and their queues are in `socket-session.ts`, and
- * `sections.ts` decides in which turn a socket gets an event. Invariant:
- * after its snapshot, or after a `since` that was resumed, a subscription gets every public event once, in order of
- * `seq`; a `resync` replaces the events that a slow reader does not get. Source: docs/reference/protocol.md, "WebSocket";
- * docs/reference/spec.md FLOW.
+ * A subscription becomes live between two events, never during a read, so nothing is buffered for it or sent
+ * twice. `subscription.ts` has a diagram of its stages, and `sections.ts` spreads large audiences over
+ * event-loop iterations.
+ *
+ * Invariant: after its snapshot or resume point, a subscription gets every public event once, in order of
+ * `seq`. A `resync` frame replaces the events that a slow reader misses.
+ * Source: docs/reference/protocol.md, "WebSocket"; docs/reference/spec.md FLOW.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -48,7 +49,7 @@ const replayPageMax = 256
 export interface FanOutContext extends Omit<SectionsContext, 'settleDropped'> {
   /** For reads that all watchers of an auction share. */
   readonly cluster: Cluster
-  /** For those of one session, which wait for the turn of this holder. */
+  /** For the reads of one session, which are queued fairly per client. */
   readonly clusterFor: (holder: Holder) => Pick<Cluster, 'read'>
   readonly clock: Clock
   readonly subscriptionsMax: number
@@ -84,7 +85,7 @@ export class FanOut {
     return this.#subscriptionCount >= this.#context.subscriptionsMax
   }
 
-  /** The session begins: it gets its bidder's private frames. */
+  /** Registers a new session to receive its bidder's private frames. */
   enter(session: SocketSession): void {
     const { identity } = session
     if (identity === undefined) return
@@ -183,7 +184,7 @@ export class FanOut {
     return true
   }
 
-  /** What a bidder that comes back is owed: its standing, and its private events from the last one that it saw. */
+  /** Reads a resuming bidder's standing, and its private events since the last event that it saw. */
   #own(
     session: SocketSession,
     auctionId: AuctionId,
@@ -257,7 +258,7 @@ export class FanOut {
           return cluster.read(reads.eventsSince, all)
         throw error
       })
-    // Events since the beginning may be of an earlier timeline, whose positions the tail must not take for its own.
+    // Events read from `seq` 0 may belong to an earlier timeline, so their positions must not enter the tail.
     if (missed !== undefined && since.seq > 0) {
       const [before, latest] = [missed.slice(0, -eventsMax).at(-1), missed.slice(-eventsMax)]
       topic.tail.read(before ?? since, latest.map(tailEvent))
@@ -295,7 +296,7 @@ export class FanOut {
     this.#sections.sweep()
   }
 
-  /** The carrier dropped a published message of this session, and maybe later ones of the same sweep. */
+  /** The transport dropped a published message for this session, and perhaps later ones of the same flush. */
   dropped(session: SocketSession, first: Published): void {
     if (!this.#dropped.has(session)) this.#dropped.set(session, first)
   }
@@ -444,7 +445,7 @@ export class FanOut {
     this.#publishFrame(topic, frame, expected)
   }
 
-  /** Called right before `event` is published, which is then the first that the carrier brings here. */
+  /** Called just before `event` is published, so that it is the first event the transport delivers here. */
   #goLive(joiner: Subscription, event: PublicEvent): void {
     const { session, topic } = joiner
     if (event.seq !== joiner.fromSeq + 1) this.#resync(joiner, before(event))
@@ -495,7 +496,7 @@ export class FanOut {
     const { session, topic } = subscription
     session.section ??= this.#sections.seat()
     const { section } = session
-    // What waits there is older than this subscription.
+    // Flush the section first, because its waiting messages are older than this subscription.
     section.release()
     const name = topicName(subscription)
     const audience = topic.audiences.get(name) ?? { section, isJson: isJson(session), count: 0 }
@@ -515,9 +516,9 @@ export class FanOut {
   }
 
   /**
-   * Stops slow readers from being live before anything more is published, so that no event after a dropped one
-   * reaches them first. The carrier delivers in order of publication, reports the first message that it dropped, and
-   * drops all later ones of that sweep: messages before that one arrived, that one and the later ones did not.
+   * Unsubscribes slow readers before anything more is published, so that they never get an event after a
+   * dropped one. The transport delivers in order, reports the first message that it drops, and drops the rest
+   * of that flush. So everything before the reported message arrived, and nothing from it onwards did.
    */
   #settleDropped(): void {
     if (this.#dropped.size === 0) return
@@ -530,7 +531,7 @@ export class FanOut {
         this.#stopLive(subscription)
         subscription.stage = 'lagging'
         const firstMissed = missed.find(({ auctionId }) => auctionId === topic.auctionId)
-        // Events published before it was live are not for it.
+        // Events published before the subscription went live do not count as missed.
         const receivedSeq = firstMissed === undefined ? topic.lastSeq : firstMissed.seq - 1
         subscription.fromSeq = Math.max(subscription.fromSeq, receivedSeq)
       }
@@ -548,14 +549,14 @@ function before({ epoch, seq }: Position): Position {
   return { epoch, seq: seq - 1 }
 }
 
-/** The feed, or a read, has shown an event while this was not live. */
+/** Records the newest event that the feed or a read has shown while the subscription was not live. */
 function see(subscription: Subscription, event: Position | undefined): void {
   if (event !== undefined && event.seq > (subscription.seen?.seq ?? 0)) subscription.seen = event
 }
 
 const isJson = (session: SocketSession): boolean => session.subprotocol === jsonSubprotocol
 
-/** Of a session that has a seat. */
+/** The transport's topic for a subscription. The session must have a section. */
 function topicName({ session, topic }: Subscription): string {
   return `${(session.section as Section).number}${isJson(session) ? 'j' : 'm'}${topic.auctionId}`
 }

@@ -1,9 +1,11 @@
 /**
  * The handlers of client frames, one for each type.
  *
- * The rules of auctions and orders are left to the machine; the gateway decodes frames and limits their rate. Invariant: each
- * frame with an `id` gets exactly one answer with that `replyTo`, while its socket lives; a bid is made by the token's
- * subject, never by a field. Source: docs/reference/protocol.md, "WebSocket".
+ * The gateway has already decoded and rate-limited the frames, and the state machine applies the rules.
+ *
+ * Invariant: while its socket is open, each frame with an `id` gets exactly one response with that `replyTo`.
+ * The bidder is always the token's subject, never a field of the frame.
+ * Source: docs/reference/protocol.md, "WebSocket".
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -48,13 +50,15 @@ export interface FrameContext extends CommandContext {
   readonly limits: { readonly subscriptionsPerSocketMax: number; readonly commandsPerSocketMax: number }
 }
 
-/** The rate at which another server takes in the sessions of this one, and still answers its own bidders. */
+/** The rate at which another server can accept this server's sessions and still serve its own bidders. */
 const returnsPerSecond = 4_000
-/** Clients spread over so long without being asked. */
+/** Clients spread their reconnects over this long by default. */
 const spreadMsMin = 50
 const spreadMsMax = 10_000
 
-/** Only the client can pace its return: a server reads all waiting connections before anything else goes on. */
+/**
+ * The time over which clients should spread reconnects. A server cannot pace them, as it reads all at once.
+ */
 function spreadOf(sessionCount: number): { readonly spreadMs?: number } {
   const spreadMs = Math.min(spreadMsMax, Math.round((1_000 * sessionCount) / returnsPerSecond))
   return spreadMs > spreadMsMin ? { spreadMs } : {}
@@ -120,7 +124,7 @@ export function frameHandlers(
   }
 }
 
-/** Those of a bidder, each of which is a command. */
+/** The handlers of a bidder's frames, each of which becomes a command. */
 function bidHandlers(
   context: FrameContext,
 ): Pick<ClientFrameHandlers<SocketSession, void>, BidFrame['type']> {
@@ -181,7 +185,7 @@ function exchangeHandlers(
   }
 }
 
-/** No auction has this id. */
+/** A stream's key for `inTurn`. The slash keeps it apart from auction ids. */
 const turnOf = (stream: string): string => `/${stream}`
 
 async function followStream(
@@ -241,7 +245,7 @@ function bid(context: FrameContext, answer: Answer<BidFrame>, session: SocketSes
   }
 }
 
-/** The same answer, which ends the span of its request. */
+/** Wraps a response callback so that it also ends the request's span. */
 function followed(answer: Answer<BidFrame>, span: Span): Answer<BidFrame> {
   return (asked, outcome) => {
     answer(asked, outcome)

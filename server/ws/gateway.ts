@@ -1,9 +1,11 @@
 /**
  * Runs WebSocket sessions: upgrade, token, rates, incoming frames, heartbeats, close.
  *
- * What a frame does is in `frame-handlers.ts`; who gets which event is in `fan-out.ts`. Invariant: every message is
- * bounded, counted and decoded before anything is done for it; when the server ends a session, it closes it with a
- * code of the contract. Source: docs/reference/protocol.md, "WebSocket"; RFC 6455; docs/reference/spec.md RATE, FLOW, AUTH.
+ * `frame-handlers.ts` handles the frames, and `fan-out.ts` delivers events.
+ *
+ * Invariant: every message is size-checked, counted and decoded before it is acted on. The server closes a
+ * session only with a close code that the protocol defines.
+ * Source: docs/reference/protocol.md, "WebSocket"; RFC 6455; docs/reference/spec.md RATE, FLOW, AUTH.
  */
 import { randomBytes } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -58,7 +60,9 @@ export interface GatewayContext extends Omit<SessionContext, 'closing'>, FaultCo
   readonly handlers: ClientFrameHandlers<SocketSession, void | Promise<void>>
 }
 
-/** Frames beyond the rate are answered up to this second rate; beyond it the session is closed with 4429. */
+/**
+ * Frames over the rate limit get an error response up to this rate. Beyond it, the session closes with 4429.
+ */
 const strikeRate = { perSecond: 10, burst: 200 }
 /** How long a client may take to read enough to make room for the close frame. */
 const closeGraceMs = 5000
@@ -206,7 +210,7 @@ export class Gateway {
     if (session.refusalCount !== refusalCount && !isOperator) this.#shedder.charge(session, nowMs)
   }
 
-  /** `waitMs`: by how much the frame is beyond the rate. */
+  /** Handles or rejects a frame. `waitMs` is above 0 if the frame exceeds the rate limit. */
   #answer(session: SocketSession, bytes: Uint8Array, isBinary: boolean, waitMs: number): void {
     const { backlog, config, isEnding } = this.#context
     const isFull = backlog.isFull || session.commandCount >= config.commandsPerSocketMax
@@ -219,7 +223,7 @@ export class Gateway {
     } else this.#refuseFrame(session, read)
   }
 
-  /** Milliseconds to wait before a frame of so many bytes is handled; 0: now. */
+  /** Charges a frame to the rate limits. Returns the milliseconds to wait, or 0 if it is allowed. */
   #take(session: SocketSession, bytes: number, nowMs: number): number {
     const waitMs = session.frames.take(nowMs)
     return waitMs > 0 ? waitMs : this.#context.admission.received(session.holder, bytes, nowMs)
@@ -237,7 +241,7 @@ export class Gateway {
     session.early?.push({ bytes: bytes.slice(), isBinary })
   }
 
-  /** Gives back what a waiting session held; whether it was waiting. */
+  /** Releases what a session held during token verification. Returns whether it was waiting. */
   #endWaiting(session: SocketSession): boolean {
     if (!this.#waiting.delete(session)) return false
     const { waiting, heldBytes } = this.#context.admission
@@ -256,8 +260,8 @@ export class Gateway {
   }
 
   /**
-   * The carrier dropped a message because the buffer was full. Only published events are replaced. The message may be
-   * the answer to a ping, which holds whatever the client wrote.
+   * Handles a message that the transport dropped because the buffer was full. Only published events are
+   * replaced. The message may be a pong, whose content the client chose.
    */
   dropped(session: SocketSession, bytes: Uint8Array, isBinary: boolean): void {
     const event = isBinary ? readMsgpack(bytes) : readJson(text.decode(bytes))
@@ -286,7 +290,7 @@ export class Gateway {
     this.#open.remove()
   }
 
-  /** The session gets nothing more of what it watches and follows, and what ends with it ends. */
+  /** Removes all of the session's subscriptions, and cancels the orders that are tied to it. */
   #leave(session: SocketSession): void {
     const { books, fanOut, orders, streams } = this.#context
     this.#paced.leave(session)
@@ -303,7 +307,7 @@ export class Gateway {
   tend(): void {
     const { config, clock, tokens } = this.#context
     const nowMs = clock.monotonicMs()
-    // While this process stood still it read nothing: what clients sent in time still waits.
+    // If this process was stalled, messages that clients sent in time may still be unread.
     const stoodStill = nowMs - this.#tendedMs > config.heartbeatMs
     this.#tendedMs = nowMs
     for (const session of this.#sessions) {
@@ -433,8 +437,8 @@ export class Gateway {
 }
 
 /**
- * Which event a published frame carries, or the first that it replaces; `undefined` for anything else. Of our frames
- * only public ones have a `serverTime` and an auction, and no `you`.
+ * Identifies the event in a published frame (for a `resync`, the first event that it replaces). Returns
+ * `undefined` for any other frame. Only public frames have a `serverTime` and an auction but no `you`.
  */
 function publishedOf(value: unknown): Published | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined

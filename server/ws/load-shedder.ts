@@ -1,12 +1,13 @@
 /**
- * Refuses bids without room, and bounds the time that all refusals take.
+ * Rejects bids cheaply during overload, and limits the CPU time spent on rejections.
  *
- * uWebSockets.js cannot pause a WebSocket, so every frame must be read. If frames arrive faster than they can be refused, each
- * turn of the event loop is longer than the last, and nothing else runs. So refusing has a share of the thread; beyond it,
- * sockets that send many frames at once are closed with 1013, and their clients come back later.
+ * uWebSockets.js cannot pause a WebSocket, so every frame must be read. If frames arrive faster than they can
+ * be rejected, each event-loop iteration takes longer than the last and nothing else runs. So rejections get
+ * a time budget. Once it is used up, sockets that send many frames at once are closed with 1013, and their
+ * clients reconnect later.
  *
- * Invariant: a refused frame is not proposed. A client that waits for its answers is never closed, nor is one that floods
- * alone: the rate of its socket bounds it.
+ * Invariant: a rejected frame is not proposed. A client that waits for its responses is never closed, and
+ * neither is a single flooding client, which its socket's rate limit already restrains.
  * Source: docs/reference/spec.md LOAD1, LOAD4.
  */
 
@@ -20,13 +21,15 @@ import type { ServerMetrics } from '../metrics.ts'
 import { tooBusy } from './refuse.ts'
 import type { SocketSession } from './socket-session.ts'
 
-/** Milliseconds of refusing. The burst keeps a turn well below the 500 ms after which a link counts as silent. */
+/**
+ * The time budget in ms. The burst keeps an iteration well below the 500 ms at which a link counts as silent.
+ */
 const refusalTime = { perSecond: 350, burst: 100 }
-/** A longer gap between two refusals is other work, or a pause. */
+/** A longer gap between two rejections is not charged, because it was other work or idle time. */
 const otherWorkMs = 0.1
-/** Frames of one socket in one read that show that it does not wait for answers. */
+/** This many frames in one read show that a client does not wait for responses. */
 const floodFrames = 8
-/** No more than this counts of one socket's read, so it takes a crowd to use the time up. */
+/** The most time charged for one socket's read, so that only many sockets together exhaust the budget. */
 const runMsMax = 5
 
 const text = new TextDecoder()
@@ -66,7 +69,7 @@ export class LoadShedder {
     this.#run.count += 1
     if (!follows || nowMs - this.#run.fromMs > runMsMax) return
     const isOver = this.#time.take(nowMs, tookMs) > 0
-    // Commands under way keep their socket: their work is done in any case.
+    // A socket with commands in flight stays open, because their work is done either way.
     if (isOver && this.#run.count >= floodFrames && session.commandCount === 0) session.close(1013)
   }
 }

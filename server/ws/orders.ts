@@ -1,11 +1,10 @@
 /**
- * Orders of sockets: their commands, their answers, and what ends with the socket.
+ * Handles order frames: proposes their commands, sends the responses, and cancels orders on disconnect.
  *
- * The rules of an order are left to the machine, the wait for its outcome to commands.ts.
- *
- * Invariant: an order is placed by the token's subject, never by a field. What a session of a socket has placed is cancelled
- * once the socket is gone: by this server, and where that dies by the machine. Source: docs/guides/exchange.md; docs/reference/spec.md ORDER5,
- * ORDER6.
+ * Invariant: the trader is always the token's subject, never a field of the frame. Orders of a trading
+ * session that a socket opened are cancelled when the socket closes, by this server or, if it dies, by the
+ * state machine.
+ * Source: docs/guides/exchange.md; docs/reference/spec.md ORDER5, ORDER6.
  */
 
 import { InvariantError } from '../../lib/runtime/assert.ts'
@@ -38,14 +37,14 @@ export interface OrderContext extends CommandContext {
   readonly cluster: Pick<Cluster, 'add' | 'groupOf' | 'propose'>
   readonly admission: Pick<Admission, 'worked'>
   readonly serverId: ServerId
-  /** Under which this server acts in a group; `undefined` until it has enlisted there. */
+  /** This server's epoch in a group, or `undefined` until it has registered there. */
   readonly epochOf: (groupId: GroupId) => number | undefined
 }
 
 type OpenSession = ClientFrameOf<'open_session'>
 type BatchFrame = ClientFrameOf<'batch_orders'>
 
-/** Between attempts to end a session, doubled with each. */
+/** The first backoff delay between attempts to end a session. It doubles with each attempt. */
 const retryMs = 100
 const retryMsMax = 5_000
 
@@ -65,7 +64,7 @@ export class Orders {
     this.#commands.wait(session, frame, added, this.#answer)
   }
 
-  /** All of a batch are in one log entry: they are taken together or not at all, also where the socket goes meanwhile. */
+  /** Proposes a batch in one log entry, so that all or none of it is logged, even if the socket closes. */
   askTogether(session: SocketSession, subject: SubjectId, frame: BatchFrame): void {
     const { cluster } = this.#context
     const { bookId, requests, session: ofSession } = frame
@@ -86,7 +85,7 @@ export class Orders {
     }
   }
 
-  /** From its answer on, what the socket places in the session ends with the socket. */
+  /** Opens a trading session. After the response, its orders are cancelled when the socket closes. */
   open(session: SocketSession, subject: SubjectId, frame: OpenSession): void {
     const { cluster, epochOf, serverId } = this.#context
     const { marketId, session: number } = frame
@@ -125,7 +124,7 @@ export class Orders {
         return
       } catch (error) {
         if (!(error instanceof ClusterError)) return fault(error, 'end_session')
-        // This server stops, and its sessions end with it.
+        // This server is shutting down, which ends its sessions anyway.
         if (!error.retryable) return
         await sleep(clock, waitMs)
       }
@@ -216,7 +215,7 @@ export class Orders {
       const { epoch, last } = outcome
       session.tradingEpochs.set(keyOf(marketId, number), epoch)
       session.send(encodeServerFrame({ type: 'session_opened', replyTo, marketId, session: number, last }))
-      // The socket went while this was decided.
+      // The socket may have closed while the command was in flight.
       if (!session.isOpen) this.leave(session)
     } else throw new InvariantError(`${outcome.type} is no reply to open_session`)
   }

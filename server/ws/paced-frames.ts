@@ -1,19 +1,22 @@
 /**
- * Spreads frames that are no bids or orders across turns of the event loop.
+ * Spreads subscription and time frames across event-loop iterations.
  *
- * uWebSockets.js reads all that its sockets have sent in one turn. A few hundred sockets that each subscribe to thousands of
- * auctions would make that turn last for seconds. Bids and orders pass by: backlog.ts bounds them.
- * Invariant: the paced frames of a session are handled in their order, and sessions take turns. Source: docs/reference/spec.md LOAD7.
+ * uWebSockets.js reads everything that its sockets have sent in one iteration. A few hundred sockets that
+ * each subscribe to thousands of auctions would make that iteration last for seconds. Bids and orders bypass
+ * this queue, because backlog.ts limits them.
+ *
+ * A session's frames keep their order, and sessions are served round-robin.
+ * Source: docs/reference/spec.md LOAD7.
  */
 import { FairQueue } from '../../lib/runtime/fair-queue.ts'
 import type { ClientFrame } from '../../protocol/client-frames.ts'
 import type { SocketSession } from './socket-session.ts'
 import type { Sweep, Sweeps } from './sweeps.ts'
 
-/** Of all sessions. Beyond, one that has `ownPacedFramesMax` waiting is closed. */
+/** The most queued frames in total. Beyond it, a session with `ownPacedFramesMax` queued is closed. */
 export const pacedFramesMax = 50_000
 export const ownPacedFramesMax = 64
-/** Of a subscription with its answer, in the units of sweeps.ts. */
+/** The cost of a subscription and its response, in the units of sweeps.ts. */
 const frameCost = 16
 
 const pacedTypes: ReadonlySet<ClientFrame['type']> = new Set([
@@ -42,7 +45,7 @@ export class PacedFrames {
     this.#handle = handle
   }
 
-  /** Handles the frame within this call, unless it is paced and the turn has no room. */
+  /** Handles the frame immediately, unless it is of a paced type and this iteration's budget is used up. */
   take(session: SocketSession, frame: ClientFrame): void {
     if (!pacedTypes.has(frame.type)) {
       this.#handle(session, frame)

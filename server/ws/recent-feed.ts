@@ -1,14 +1,14 @@
 /**
- * The latest batches of the feeds, for followers that are reading pages.
+ * Buffers the latest feed batches for stream followers that are catching up page by page.
  *
- * In a busy group the feed is further on by the time a page arrives. Without these, a follower would never reach it, and
- * would read one page after the other for ever. Nothing is kept while nobody reads.
- * Invariant: `after` gives all that the feed has brought after a position, or nothing. Source: docs/reference/spec.md STREAM7.
+ * In a busy group the feed has moved on by the time a page arrives, so without this buffer a follower would
+ * never catch up. Nothing is buffered while nobody is catching up.
+ * Source: docs/reference/spec.md STREAM7.
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import type { FeedBatch } from '../../state-cluster/index.ts'
 
-/** Of a group, besides its latest batch. */
+/** The most events buffered per group, in addition to its latest batch. */
 export const recentEventsMax = 16_384
 
 interface OfGroup {
@@ -23,7 +23,7 @@ const endOf = ({ events, firstPosition }: FeedBatch): number => firstPosition + 
 export class RecentFeed {
   readonly #groups = new Map<GroupId, OfGroup>()
 
-  /** The next batch of its group; it has events. `isWanted`: somebody is reading. */
+  /** Adds a group's next batch, which must have events. `isWanted` means that a follower is catching up. */
   add(batch: FeedBatch, isWanted: boolean): void {
     const { firstPosition, groupId } = batch
     const group = this.#groups.get(groupId) ?? { floor: firstPosition - 1, end: 0, batches: [] }

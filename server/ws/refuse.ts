@@ -29,7 +29,7 @@ export interface FaultContext {
   readonly fault: (error: unknown, where: string) => void
 }
 
-/** The server failed at a frame: it is answered, and the error reported. */
+/** Responds to a frame whose handler failed with an `internal` error, and reports the failure. */
 export function refuseByFault(
   { metrics, fault }: FaultContext,
   session: SocketSession,

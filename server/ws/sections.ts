@@ -1,21 +1,22 @@
 /**
- * Spreads the sweep over a large audience across turns of the event loop.
+ * Spreads the fan-out to a large audience across event-loop iterations.
  *
- * Writing one event to 10,000 sockets takes some 70 ms, and bids must not wait for that. So sessions sit in sections, each
- * with carrier topics of its own, and a turn publishes to about one full section. A section gets all that came since its
- * last turn, in one write for each socket.
+ * Writing one event to 10,000 sockets takes about 70 ms, and bids must not wait for that. So sessions are
+ * split into shards ("sections"), each with its own transport topics, and one iteration publishes to about
+ * one full section. A section gets everything that has accumulated, in one write per socket.
  *
- * Invariant: a socket gets its frames in the order that it would without sections, because its section is released before
- * anything else is sent to it, unless it is being closed. Source: docs/reference/spec.md FLOW13.
+ * Invariant: sharding does not reorder a socket's frames, because its section is flushed ("released") before
+ * anything else is sent to it, unless the socket is being closed.
+ * Source: docs/reference/spec.md FLOW13.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
 
-/** Sockets of a section, and of a turn: about a millisecond of writing. */
+/** Sockets per section and per iteration, which is about a millisecond of writing. */
 export const sectionSockets = 128
-/** A section with so many messages does not wait for its turn: where watchers cannot keep up, bids slow down instead. */
+/** A section with this many messages is flushed immediately, so bids slow down if fan-out cannot keep up. */
 export const waitingMessages = 32
 
-/** A message to a topic, by its event, or by the first event that a `resync` replaces. */
+/** Identifies a published message by its event, or by the first event that a `resync` replaces. */
 export interface Published {
   readonly auctionId: AuctionId
   readonly seq: number
@@ -38,15 +39,15 @@ export interface SectionsContext {
 }
 
 export interface Section {
-  /** Begins the names of its topics. */
+  /** The prefix of the section's topic names. */
   readonly number: number
-  /** Publishes what waits for it. */
+  /** Publishes the section's waiting messages. */
   readonly release: () => void
   size: number
   waiting: Publication[]
   /** Subscribers of the waiting messages; a socket counts for each. */
   deliveries: number
-  /** What the carrier may still hold, oldest first: from before the last sweep, and since. */
+  /** Messages that the transport may still hold, oldest first: from before its last flush, and since. */
   leaving: Published[]
   published: Published[]
 }
@@ -54,10 +55,10 @@ export interface Section {
 export class Sections {
   readonly #context: SectionsContext
   readonly #withRoom = new Set<Section>()
-  /** Those for which something waits, the longest first. */
+  /** The sections with waiting messages, longest-waiting first. */
   readonly #due = new Set<Section>()
   readonly #overdue = new Set<Section>()
-  /** Those of which the carrier may hold something. */
+  /** The sections whose messages the transport may still hold. */
   readonly #unswept = new Set<Section>()
   #count = 0
   #isTurnDue = false
@@ -67,7 +68,7 @@ export class Sections {
     this.#context = context
   }
 
-  /** A seat for one session. Sections are used again, so there are no more than the most sessions have needed. */
+  /** Assigns a session to a section. Sections are reused, so their number follows the peak session count. */
   seat(): Section {
     const [section = this.#open()] = this.#withRoom
     section.size += 1
@@ -80,7 +81,7 @@ export class Sections {
     this.#withRoom.add(section)
   }
 
-  /** Adds a message for so many subscribers. `sweep` must follow in this turn. */
+  /** Queues a message for `subscribers` sockets. Call `sweep` in the same event-loop iteration. */
   add(section: Section, publication: Publication, subscribers: number): void {
     section.waiting.push(publication)
     section.deliveries += subscribers

@@ -1,8 +1,8 @@
 /**
- * One read for all that need its answer at the same time.
+ * Shares one read among concurrent callers.
  *
- * When a sale begins, a thousand watchers join at once, and all of them need the same snapshot. Invariant: an answer is never
- * older than the question, so who asks during a read gets the answer of the next one.
+ * When a sale begins, a thousand watchers join at once and all need the same snapshot. A result is never
+ * older than its request, so a caller that arrives during a read gets the result of the next read.
  */
 export class SharedRead<Answer> {
   readonly #read: () => Promise<Answer>

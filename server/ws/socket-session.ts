@@ -1,10 +1,12 @@
 /**
  * The session of one WebSocket: its identity, its subscriptions, and its unsent frames.
  *
- * Published events do not pass through here; `fan-out.ts` handles them. Invariant: answers and private frames are sent
- * in order and none is left out. While the client does not read they wait here; beyond `queuedBytesMax` the session is
- * closed with 4413. The frames of one turn are sent in one system call. Source: docs/reference/protocol.md, "WebSocket";
- * docs/reference/spec.md FLOW.
+ * Published events bypass this class (`fan-out.ts`).
+ *
+ * Invariant: responses and private frames are sent in order, and none is dropped. They are queued here while
+ * the client does not read; beyond `queuedBytesMax` the session is closed with 4413. The frames of one
+ * event-loop iteration are sent in one system call.
+ * Source: docs/reference/protocol.md, "WebSocket"; docs/reference/spec.md FLOW.
  */
 
 import type { TokenBucket } from '../../lib/runtime/token-bucket.ts'
@@ -35,9 +37,9 @@ export interface SessionStart {
   readonly subprotocol: Subprotocol
   /** The client's address, by the trusted proxies. */
   readonly address: string
-  /** Pays for it until its token is verified. */
+  /** The client that is charged for the session until its token is verified. */
   readonly holder: Holder
-  /** Its token may wait for the keys of an outside authority. Default: no. */
+  /** Whether verifying the token may have to wait for an identity provider's keys. Default: false. */
   readonly asksAuthority?: boolean
   /** The check of the token; a promise while it is verified. Absent: there is no token. */
   readonly check?: TokenCheck | Promise<TokenCheck>
@@ -50,7 +52,7 @@ export class SocketSession {
   readonly id: string
   readonly subprotocol: Subprotocol
   readonly address: string
-  /** Pays for what the session holds and sends. */
+  /** The client that is charged for the session's memory and traffic. */
   holder: Holder
   readonly asksAuthority: boolean
   readonly check: TokenCheck | Promise<TokenCheck> | undefined
@@ -64,7 +66,9 @@ export class SocketSession {
   /** Limits the frames beyond the rate that are still answered. */
   readonly strikes: TokenBucket
   readonly subscriptions = new Map<AuctionId, SubscriptionOf<SocketSession>>()
-  /** From its first live subscription on. Released before anything is sent here, so that nothing overtakes an event. */
+  /**
+   * Its shard, from the first live subscription on. Flushed before any direct send, to keep frames in order.
+   */
   section: Section | undefined
   /** Commands in progress. */
   commandCount = 0
@@ -119,7 +123,7 @@ export class SocketSession {
     return this.#books
   }
 
-  /** Of each market and session in which its orders end with it: the epoch. */
+  /** The epoch of each trading session that ends with this socket, by market and session number. */
   get tradingEpochs(): Map<string, number> {
     this.#tradingEpochs ??= new Map()
     return this.#tradingEpochs
@@ -145,7 +149,7 @@ export class SocketSession {
     return this.#queue.length > 0 || (this.#socket?.bufferedBytes ?? 0) > 0
   }
 
-  /** Of the frames that wait here. */
+  /** The size of the queued frames. */
   get queuedBytes(): number {
     return this.#queuedBytes
   }
@@ -173,7 +177,10 @@ export class SocketSession {
     })
   }
 
-  /** As `send`, without the queue where it is empty. For answers from within a read, which the carrier gathers itself. */
+  /**
+   * Like `send`, but bypasses an empty queue. Use it in a message callback, where the transport batches
+   * writes.
+   */
   answerNow(frame: EncodedFrame): void {
     const socket = this.#socket
     if (socket === undefined || !this.isOpen) return

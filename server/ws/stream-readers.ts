@@ -4,9 +4,11 @@
  *   reading ──► live        reading: pages are read from the cursor on, as fast as the client takes them
  *      ▲  ◄──────┘          live: events of the feed are sent; back to reading where the client, or this server, is slow
  *
- * A stream with few followers is sent at once, one with many by a sweep. Leaves who may read what, and pages, to
- * `http/stream-pages.ts`. Invariant: a follower gets every event after its cursor once, those of a group in their order. It
- * becomes live only when its last page and recent-feed.ts reach as far as the feed has come.
+ * Events for a stream with few followers are sent immediately, and for one with many by an incremental task
+ * (sweeps.ts). `http/stream-pages.ts` checks access and reads pages.
+ *
+ * Invariant: a follower gets every event after its cursor once, and each group's events in order. It becomes
+ * live only when its last page plus recent-feed.ts reach the feed's current position.
  * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM5, STREAM7, FLOW14.
  */
 import type { FrameId } from '../../protocol/client-frames.ts'
@@ -35,24 +37,24 @@ import { RecentFeed } from './recent-feed.ts'
 import type { SocketSession } from './socket-session.ts'
 import { type Sweep, type Sweeps, socketCost } from './sweeps.ts'
 
-/** Events of a page. */
+/** Events per page. */
 const pageEvents = 256
-/** Events that wait in the session, in bytes, before it is seen whether the client reads. */
+/** Once this many bytes are queued, the session is flushed to check for backpressure. */
 const flushedBytes = 4 * 1024
-/** Before a read is repeated that the cluster did not answer. */
+/** The delay before a failed read is retried. */
 const retryMs = 500
 /** A stream with more followers is sent by a sweep. */
 const fewFollowers = 4
-/** Events that wait for sweeps. Beyond, the followers of a stream read them from the cluster. */
+/** The most events that wait for sweeps. Beyond it, a stream's followers read them from the cluster. */
 export const unsweptEventsMax = 65_536
 
 const noPlace = { code: 'cursor_unknown', message: cursorUnknown } as const
 
 export interface StreamReadersContext {
-  /** For the reads of one holder, which take turns with those of others. */
+  /** Returns a cluster whose reads are queued fairly per client. */
   readonly clusterFor: (holder: Holder) => Pick<Cluster, 'read'>
   readonly sweeps: Sweeps
-  /** Resolves when others have had their turns: a read of this process takes none by itself. */
+  /** Yields to the event loop, which an in-process read would not do by itself. */
   readonly pause: () => Promise<void>
   readonly sleep: (ms: number) => Promise<void>
   /** A read failed: answers the frame, or ends the session where that was answered before. */
@@ -65,10 +67,10 @@ interface Follower {
   readonly name: string
   readonly stream: Stream
   places: Place[]
-  /** Until when (epoch ms) the client knows that what it missed is removed. */
+  /** The client has been told that events up to this time (epoch ms) were removed. */
   removedUntilMs: number
   stage: 'reading' | 'blocked' | 'live' | 'ended'
-  /** While it is live: how many of the events that waited in its audience are behind it. */
+  /** While live: how many of its audience's queued events it has already received. */
   swept: number
 }
 
@@ -77,14 +79,14 @@ interface Fed {
   readonly groupId: GroupId
   readonly position: number
   readonly event: StreamEvent
-  /** The last frame that was made of it: most followers get the same. */
+  /** The last frame encoded for this event, cached because most followers get the same one. */
   sent?: { readonly name: string; readonly cursor: string; readonly frame: EncodedFrame }
 }
 
 /** The followers of one stream. */
 interface Audience {
   readonly followers: Set<Follower>
-  /** Events that some have yet to get, and how many have waited here before them. */
+  /** The events that some followers have yet to get. `dropped` counts those that were queued before them. */
   waiting: Fed[]
   dropped: number
   isSwept: boolean
@@ -136,7 +138,7 @@ export class StreamReaders {
     const cluster = this.#context.clusterFor(session.holder)
     try {
       const missing = await missingStream(cluster, stream)
-      // One event tells whether the house has this place.
+      // Reading one event checks that the cursor is valid in this cluster.
       const next = after === undefined ? undefined : await readPage(cluster, stream, after, 1)
       const places = after ?? (await endOf(cluster, stream))
       if (hasEnded(follower)) return
@@ -269,7 +271,9 @@ export class StreamReaders {
     }
   }
 
-  /** The next events. Followers wait for a cluster without a leader: all of them would come back at once. */
+  /**
+   * Reads the next page, retrying while there is no leader. Disconnected followers would all return at once.
+   */
   async #page(follower: Follower): ReturnType<typeof readPage> {
     for (;;)
       try {
@@ -282,7 +286,7 @@ export class StreamReaders {
       }
   }
 
-  /** Sends what the feed has brought beyond the last page. False: that is no longer here, and must be read. */
+  /** Sends the feed's events since the last page. Returns false if they are no longer buffered. */
   #goLive(follower: Follower): boolean {
     const { places, stream } = follower
     const missed = stream.groups.map((groupId, at) => this.#recent.after(groupId, places[at]?.position ?? 0))
@@ -360,7 +364,7 @@ interface Removed {
   readonly removedUntil?: number
 }
 
-/** What a frame says of events before it that were removed, unless an earlier one has said it. */
+/** The `removedUntil` field for a frame, unless an earlier frame has already reported it. */
 function removedSince(follower: Follower, removedUntilMs: number): Removed {
   if (removedUntilMs <= follower.removedUntilMs) return {}
   follower.removedUntilMs = removedUntilMs

@@ -31,9 +31,9 @@ export interface SubscriptionOf<Session> {
   fromSeq: number
   /** The last event that the feed, or a read, has shown while this was not live. */
   seen: Position | undefined
-  /** Of a bidder that comes back: what its `resumed` says … */
+  /** A resuming bidder's standing, for its `resumed` frame. */
   own: OwnSince | undefined
-  /** … and its private events that follow, each after its public one. */
+  /** A resuming bidder's missed private events. Each is sent after its public event. */
   owed: PrivateEvent[]
 }
 
@@ -56,7 +56,7 @@ export interface TopicOf<Session> {
   lastSeq: number
   lastEpoch: number
   readonly tail: EventTail
-  /** The auction as it is, for those who join. */
+  /** The shared read of the auction's current view, for new subscribers. */
   readonly snapshot: SharedRead<AuctionView | undefined>
   /** A read in progress that will fill the tail. */
   reading: Promise<unknown> | undefined

@@ -1,23 +1,25 @@
 /**
- * Spreads work for many sockets across turns of the event loop.
+ * Runs incremental tasks ("sweeps") over many sockets, spread across event-loop iterations.
  *
- * Strangers decide how many follow a stream, watch a book or subscribe, and bids must not wait for that. Watchers of auctions have sections.ts.
- * Invariant: a turn costs about `turnCost`, and sweeps take turns, so a small one does not wait for the end of a large one.
+ * Anonymous clients decide how many sockets follow a stream, watch a book or subscribe, and bids must not
+ * wait for that work. Each iteration spends about `turnCost`. Sweeps run round-robin, so a small one does not
+ * wait for a large one to finish. Auction events use sections.ts instead.
+ *
  * Source: docs/reference/spec.md FLOW14.
  */
 
 /** Yields the cost of each step, in frames. */
 export type Sweep = Iterator<number, void>
 
-/** The system call of a socket, in frames. */
+/** The cost of one socket's system call, in frames. */
 export const socketCost = 8
-/** Sweeps that a turn has room for at least. */
+/** The minimum number of sweeps that can run in one iteration. */
 const slicesPerTurn = 4
 
 export class Sweeps {
   readonly #afterTurn: (work: () => void) => void
   readonly #turnCost: number
-  /** Whose turn it is comes first. */
+  /** In round-robin order. */
   readonly #sweeps = new Set<Sweep>()
   #spent = 0
   #isRunning = false
@@ -29,7 +31,7 @@ export class Sweeps {
     this.#afterTurn = afterTurn
   }
 
-  /** Begins within this call, if the turn has room. */
+  /** Adds a sweep, and starts it immediately if this iteration has budget left. */
   add(sweep: Sweep): void {
     this.#sweeps.add(sweep)
     if (!this.#isRunning) this.#run()
@@ -40,7 +42,7 @@ export class Sweeps {
     try {
       for (const sweep of this.#sweeps) {
         if (this.#spent >= this.#turnCost) break
-        // To the end of the set, where this loop meets it again.
+        // Move the sweep to the end of the set, where this loop will reach it again.
         this.#sweeps.delete(sweep)
         if (this.#slice(sweep)) this.#sweeps.add(sweep)
       }

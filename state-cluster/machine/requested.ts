@@ -1,10 +1,8 @@
 /**
- * The fields of commands with a request id, which count once.
+ * The fields shared by all commands that are deduplicated by request id.
  *
- * Also those of the refusal that takes the place of one. Leaves the memory of requests to request-memory.ts.
- *
- * Invariant: the fields stand first and last in a command's tuple, around its own. So a leader finds them in one that only
- * a newer version knows.
+ * Invariant: the subject and request id come first in a command's tuple, so a leader can find them even in a
+ * command that only a newer release knows.
  * Source: docs/reference/spec.md REQUEST1, REQUEST8, COMPAT8.
  */
 
@@ -17,8 +15,8 @@ export const requested = { subject: id<SubjectId>(), requestId: id<RequestId>() 
 
 export const resent = {
   /**
-   * Present when the command was sent before: how long ago at least, by the sender's monotonic clock. So no clock is
-   * compared with another one.
+   * Set on a retry: the minimum time since the first attempt, by the sender's monotonic clock. Sending an age
+   * avoids comparing clocks of different machines.
    */
   ageMs: added(count),
 }
@@ -26,7 +24,7 @@ export const resent = {
 /** A request that not every replica can apply. */
 export const refusedRequest = record('refused request', {
   ...requested,
-  /** Of its content (`digestOf`); both 0: its leader could not read that, and the refusal holds for any. */
+  /** The content's `digestOf`. Both are 0 if the leader could not decode it; then any content matches. */
   digestA: lane,
   digestB: lane,
 })

@@ -1,11 +1,10 @@
 /**
- * Builds a state from the rows of a checkpoint, in any order of rows.
+ * Rebuilds a state from the rows of a checkpoint, which may come in any order. Costs O(rows log rows).
  *
- * It works in steps, so that a replica can do other work between them. Throws `CodecError` for rows that do not belong
- * together, and `FeatureUnknownError` for a feature that this build does not know. Costs O(rows log rows). Leaves the rows
- * of a domain to its loader, and layouts to the classes of the rows.
+ * Throws `CodecError` for inconsistent rows, and `FeatureUnknownError` for a feature that this build does not
+ * know.
  *
- * Invariant: the state has the hash of the one whose rows they are, and behaves like it.
+ * Invariant: the restored state has the same hash and behaviour as the one that was saved.
  * Source: docs/reference/spec.md HASH1, HASH4, HOUSE2, SNAP4.
  */
 import { corrupt } from '../../lib/wire/codec.ts'
@@ -23,10 +22,9 @@ import { emptyState, type State } from './state.ts'
 export const restoreStepRows = 1_024
 
 /**
- * The state whose rows these are, built in steps so that a caller can do other work between them. Rows are taken from
- * `rows` as they are needed. A step takes `restoreStepRows`, and what the last row had beyond that; each yields how
- * many it took. Limits as for `emptyState`. A store that gives rows by kind, in order of the kinds' codes, needs no
- * more memory than the state. Throws `CodecError` on rows that this version did not write.
+ * Builds the state in steps, so that the caller can do other work in between. Each step reads about
+ * `restoreStepRows` from `rows` and yields the number that it read. If the rows come in order of their kind
+ * codes, none is buffered. `limits` is as for `emptyState`. Throws `CodecError` on malformed rows.
  */
 export function* restoring(rows: Iterable<Row>, limits?: Limits): Generator<number, State> {
   const state = emptyState(limits)
@@ -84,7 +82,7 @@ function trunkLoader(state: State): RowLoader {
 const one = (): number => 1
 const nothing = (): void => undefined
 
-/** A row of requests or outbox entries has many of them. */
+/** Counts a block of requests or outbox entries by its number of records. */
 function weightOf({ kind, value }: Row): number {
   const isBlock =
     kind === requestRowKinds.requests || kind === requestRowKinds.refusals || kind === outboxRowKind

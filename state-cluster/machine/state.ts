@@ -1,9 +1,8 @@
 /**
  * The replicated state of one group: all that `apply` reads and writes.
  *
- * The trunk's part is here, the domains add theirs. Indexes, heaps and queues are derived from rows; what has left
- * memory is in the history (past.ts). Leaves rows to changes.ts, bounds to limits.ts, and reads to the views of the
- * domains.
+ * This file defines the core's part, and the domains add theirs. Indexes, heaps and queues are derived from
+ * the rows. Data that has left memory is in the history (past.ts).
  *
  * Invariant: two states built from the same entries, or restored from the same rows, behave the same for ever and have
  * equal hashes.
@@ -22,9 +21,9 @@ interface Trunk {
   readonly limits: Limits
   readonly changes: Changes
   readonly group: Group
-  /** Requests that were accepted … */
+  /** Accepted requests, for deduplication. */
   readonly requests: RequestMemory
-  /** … and some that were refused. */
+  /** Rejected requests whose retry could otherwise succeed. */
   readonly refusals: RequestMemory
   readonly outbox: Outbox
   readonly past: Past
@@ -58,7 +57,7 @@ export function takeDirty(state: State, limit?: number): RowChange[] {
   return state.changes.take(limit)
 }
 
-/** Changed rows that will hardly change again soon, which take less memory once they are taken. */
+/** Takes the changed rows that are unlikely to change again soon. They use less memory once saved. */
 export function takeFinished(state: State): RowChange[] {
   return state.changes.takeFinished()
 }

@@ -1,8 +1,8 @@
 /**
- * The tables of all domains, joined by type and by code.
+ * Merges the tables of all domains, with lookup by type and by code.
  *
- * Leaves the content to the domains. Everything that names a command, reply, event, rejection or kind of outbox entry by
- * its code comes through here: log entries, rows, history, links between processes.
+ * Log entries, rows, the history and links between processes all use these codes for commands, replies,
+ * events, rejections and kinds of outbox entries.
  *
  * Invariant: a code means one thing in its table, and is in the range of its domain.
  * Source: docs/reference/spec.md ENTRY1; domain.ts.
@@ -41,16 +41,16 @@ import {
 import { domains } from './domains/registry.ts'
 import type { Group } from './group.ts'
 
-/** The trunk's own rejections. */
+/** The core's own rejections. */
 const rejections: Readonly<Record<string, Rejection>> = {
-  // Says nothing of the request.
+  // Remembering these would not help a retry.
   duplicate_request_differs: { code: 0, mayTurn: false },
   stale_epoch: { code: 1, mayTurn: false },
-  /** A repeat of which the first sending may have been accepted: it was not carried out again. */
+  /** The first attempt of this retry may have been accepted, so it was not run again. */
   outcome_unknown: { code: 2, mayTurn: false },
-  // Judged by the request itself.
+  // This rejection depends only on the request.
   terms_invalid: { code: 3, mayTurn: false },
-  // Others act, and a limit is free again.
+  // A retry may succeed once other clients have changed the state.
   limit_exceeded: { code: 4, mayTurn: true },
   state_changed: { code: 5, mayTurn: true },
 }
@@ -107,7 +107,7 @@ export function definitionOf(type: string): CommandDefinition | undefined {
   return definitions.get(type)
 }
 
-/** Whether a late copy of a request that was refused so could be accepted. */
+/** Whether a late copy of a request that was rejected with this code could be accepted. */
 export function mayTurn(code: RejectionCode, group: Pick<Group, 'has'>): boolean {
   const rule = rejectionRules.get(code)?.mayTurn ?? false
   return typeof rule === 'boolean' ? rule : group.has(rule)
@@ -115,7 +115,7 @@ export function mayTurn(code: RejectionCode, group: Pick<Group, 'has'>): boolean
 
 export const commandCodec: Codec<Command> = union('command', commands)
 
-/** The code of a refusal in the place of an accepted reply's. */
+/** The reply code that marks a rejection. */
 const refusedCode = 1
 const rejected = record('rejection', {
   code: codesOf<RejectionCode>(rejectionRules),
@@ -129,7 +129,7 @@ const acceptedCodec = union('reply', [
   ...joined<Variant<Accepted>>((domain) => domain.replies),
 ])
 
-/** `[1, code, askingBid, closesAt, seq, isBusy]` refused, or `[code, …]` by the accepted reply's own. */
+/** A rejection is `[1, code, askingBid, closesAt, seq, isBusy]`, and an accepted reply is `[code, …]`. */
 export const replyCodec: Codec<Reply> = {
   encode(reply) {
     return reply.ok ? acceptedCodec.encode(reply) : rejected.encode(reply, refusedCode)
@@ -172,7 +172,7 @@ export function streamKindOf(event: StreamEvent): keyof StreamKinds {
   return kindByType.get(event.type) as keyof StreamKinds
 }
 
-/** The rules of its kind. */
+/** The rules of the event's kind of stream. */
 export function streamRulesOf(event: StreamEvent): StreamRules {
   return rulesByType.get(event.type) as StreamRules
 }

@@ -32,7 +32,7 @@ function untouchedRows(state: State): string[] {
   return violations
 }
 
-/** Of what can be replaced the latest alone waits, and so many for a recipient. */
+/** Checks that replaceable entries are unique per recipient and auction, and within the recipient's limit. */
 function outboxViolations({ limits, outbox }: State): string[] {
   const violations: string[] = []
   const keys = new Set<string>()

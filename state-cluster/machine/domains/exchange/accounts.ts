@@ -1,12 +1,18 @@
 /**
- * configure_account, move_funds: accounts of a market, and what comes in and goes out.
+ * configure_account opens or changes an account in a market. move_funds deposits or withdraws an asset.
  *
- * Input of the first: market, subject, group, whether it is suspended; what is absent stays. Replies: done · market_not_found ·
- * limit_exceeded. Its orders end with the suspension, in the same command. Input of the second: an outside name, asset, amount, direction. Replies:
- * market_not_found · account_not_found · asset_not_found · done (repeated) · duplicate_request_differs · terms_invalid ·
- * funds_insufficient · limit_exceeded · done. Events: act_done, order_ended, funds_moved, transfer_made.
+ * configure_account. Input: market, subject, group, and whether it is suspended; omitted fields stay
+ * unchanged. Replies: done · market_not_found · limit_exceeded. Suspending an account ends its orders in the
+ * same command.
  *
- * Invariant: a transfer counts once, however long ago it was: its name is in the history. What orders hold cannot be withdrawn.
+ * move_funds. Input: an external transfer id, asset, amount, direction. Replies: market_not_found ·
+ * account_not_found · asset_not_found · done (a retry) · duplicate_request_differs · terms_invalid ·
+ * funds_insufficient · limit_exceeded · done.
+ *
+ * Events: act_done, order_ended, funds_moved, transfer_made.
+ *
+ * Invariant: a transfer is applied once, however late its retry, because its id stays in the history. Funds
+ * held by orders cannot be withdrawn.
  * Source: docs/reference/spec.md FUNDS1, FUNDS4, MARKET2.
  */
 import type { ApplyContext, Reply, StreamEvent } from '../../domain.ts'
@@ -66,7 +72,7 @@ export function moveFunds(context: ApplyContext, command: MoveFunds): Reply {
   return done
 }
 
-/** Whether it was made before: in this entry, or in an earlier one. */
+/** Finds an earlier transfer with this id, in this entry or in the history. */
 function transferOf({ events, state }: ApplyContext, transferId: string): StreamEvent | undefined {
   return (
     events.find((event) => event.type === 'transfer_made' && event.transferId === transferId) ??

@@ -1,7 +1,5 @@
 /**
- * The book of one instrument: buyers, sellers, stops that wait, and its phase.
- *
- * Leaves to matching.ts and uncross.ts who trades, and to phases.ts what a change of phase does.
+ * The order book of one instrument: bids, asks, waiting stop orders, and the trading phase.
  *
  * Invariant: an order that is not over is in exactly one of the four ladders.
  * Source: docs/reference/spec.md BOOK1, STOP1, BAND1.
@@ -44,18 +42,20 @@ export class Book extends Stored {
   readonly feePpmMax: number
   readonly bids = new Ladder<Order>('highest')
   readonly asks = new Ladder<Order>('lowest')
-  /** Buyers wait for a price to rise to theirs, sellers for one to fall. */
+  /**
+   * A buy stop triggers when the price rises to its stop price, and a sell stop when the price falls to it.
+   */
   private readonly buyStops = new Ladder<Order>('lowest')
   private readonly sellStops = new Ladder<Order>('highest')
-  /** Those that end when the book closes, in order of time. */
+  /** The orders that end when the book closes, oldest first. */
   readonly dayOrders = new Set<Order>()
   phase: Phase = 'closed'
   seq = 0
-  /** Of the last trade; 0 before the first. */
+  /** The price of the last trade; 0 before the first. */
   lastPrice = 0
-  /** Of the last auction, or from the operator; 0: there is none. */
+  /** The reference price, from the last call auction or from the operator; 0 if there is none. */
   reference = 0
-  /** The range of trades since all stops that they reach were released; 0: there was none. */
+  /** The price range traded since triggered stops were last fully released; 0 if there was no trade. */
   lowest = 0
   highest = 0
   /** When a volatility auction ends (epoch ms); 0: there is none. */
@@ -65,7 +65,7 @@ export class Book extends Stored {
   nextPhase: Phase = 'closed'
   /** Changes of phase to come. */
   plan: readonly PlannedPhase[] = []
-  /** For one command: trades outside of it are not made. */
+  /** The dynamic price band for the current command. No trade is made outside it. */
   private bandLow = 0
   private bandHigh = Number.MAX_SAFE_INTEGER
 
@@ -123,7 +123,7 @@ export class Book extends Stored {
     return [this.bids, this.asks, this.buyStops, this.sellStops]
   }
 
-  /** Where an order stands. */
+  /** The ladder that holds this order. */
   ladderOf(order: Order): Ladder<Order> {
     return order.rules.stopPrice === 0 ? this.side(order) : this.stops(order)
   }
@@ -140,8 +140,8 @@ export class Book extends Stored {
   }
 
   /**
-   * Whether the last price has reached a stop price already, or a trade whose stops are still to be released: only trades to
-   * come may reach a stop that waits.
+   * Whether the last price, or a trade whose stops are still to be released, has already reached a stop
+   * price. Only future trades may trigger a new stop order.
    */
   isPast(stopPrice: number, isBuy: boolean): boolean {
     const { highest, lastPrice, lowest } = this
@@ -159,7 +159,7 @@ export class Book extends Stored {
     return sell !== undefined && sell.price >= this.lowest ? sell.first : undefined
   }
 
-  /** Each command measures from the last price before it. */
+  /** Centres the dynamic band on the last price. Called at the start of each command. */
   setBand(): void {
     const { dynamicBandPpm } = this.terms
     if (dynamicBandPpm === 0 || this.lastPrice === 0) return

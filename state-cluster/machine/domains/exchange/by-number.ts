@@ -1,15 +1,15 @@
 /**
  * The orders of one session of an account, sorted by number.
  *
- * It knows the highest number that was used. Most searches are for one of the latest, so they begin at the end. However a
- * trader chooses its numbers, it slows down nobody: a hash table would have let it. Leaves to its user that numbers differ.
+ * Most lookups are for recent orders, so searches start at the end. It is a sorted array because a trader
+ * could choose numbers that collide in a hash table and slow everybody down. The caller keeps numbers unique.
  *
- * Invariant: `entries` has the number of each item in the place before it, and at most as many holes as items.
+ * Invariant: `entries` alternates numbers and items, and has no more holes than items.
  * Source: docs/reference/spec.md ORDER1.
  */
 import { fail } from '../../assert.ts'
 
-/** An item further from the end leaves a hole: to close it each time makes a mass cancel quadratic. */
+/** Removing an item further from the end leaves a hole. Shifting would make a mass cancel quadratic. */
 const shiftedMax = 16
 
 interface Numbered {
@@ -19,7 +19,7 @@ interface Numbered {
 export class ByNumber<Item extends Numbered> {
   /** The highest number that was used; 0: none. */
   last = 0
-  /** number, item, number, item …: side by side, because a search waits for memory most of its time. */
+  /** Numbers and items, interleaved because cache misses dominate the time of a search. */
   private readonly entries: (number | Item | undefined)[] = []
   private holes = 0
 

@@ -1,11 +1,14 @@
 /**
- * cancel_order, cancel_orders: end orders that rest.
+ * cancel_order and cancel_orders: cancel resting orders, in any phase.
  *
- * Input of the first: book, session and number. Replies: book_not_found · account_not_found · order_not_found (also: it is
- * over) · orders_cancelled. Input of the second: market, session and the highest number; a book or a side. Replies:
- * market_not_found · account_not_found · orders_cancelled. Events: order_ended, order_removed. In any phase.
+ * cancel_order. Input: book, session and number. Replies: book_not_found · account_not_found ·
+ * order_not_found (also if it has ended) · orders_cancelled.
+ * cancel_orders. Input: market, session, the highest number, and optionally a book or a side. Replies:
+ * market_not_found · account_not_found · orders_cancelled.
+ * Events: order_ended, order_removed.
  *
- * Invariant: both may be repeated: an order that came later has a higher number.
+ * Both are safe to retry, because later orders have higher numbers.
+ *
  * Source: docs/reference/spec.md ORDER4.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
@@ -47,7 +50,7 @@ export function cancelOrders(context: ApplyContext, command: CancelOrders): Repl
   return { ok: true, type: 'orders_cancelled', count }
 }
 
-/** Ends those of an account's orders that are meant, in order of time. Returns how many. */
+/** Ends the account's orders that match `isMeant`, oldest first. Returns how many it ended. */
 export function endOrders(
   context: ApplyContext,
   account: Account,

@@ -1,10 +1,9 @@
 /**
  * The commands and replies of the exchange: their fields and stable codes.
  *
- * Orders have no request id: a client numbers them upward in each of its sessions, and a number counts once. Leaves the
- * rules to the files of the commands, which index.ts lists.
+ * Orders have no request id. Instead, a client gives them rising numbers in each session, and each number is
+ * applied once. A released code never changes its meaning, and a new field is appended with `added`.
  *
- * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, ORDER1.
  */
 
@@ -44,49 +43,49 @@ export const phaseWord: Codec<Phase> = word<Phase>({
 })
 
 /**
- * For how long an order counts: until it is cancelled, until the book closes, until a moment, or only at once: as much as
- * can be had (`ioc`), or all of it or nothing (`fok`).
+ * Time in force: good till cancelled (`gtc`), until the book closes (`day`), good till date (`gtd`),
+ * immediate or cancel (`ioc`), or fill or kill (`fok`).
  */
 export type Force = keyof typeof forceCodes
 export const forceCodes = { gtc: 0, day: 1, gtd: 2, ioc: 3, fok: 4 } as const
 const forces: readonly Force[] = ['gtc', 'day', 'gtd', 'ioc', 'fok']
 
-/** What happens in the place of a trade of one party with itself. `decrement`: both lose what they would have traded. */
+/** The self-trade prevention mode. `decrement` reduces both orders by the quantity that would have traded. */
 export type SelfTrade = keyof typeof selfTradeCodes
 export const selfTradeCodes = { cancel_newest: 0, cancel_oldest: 1, cancel_both: 2, decrement: 3 } as const
 
 const asset = text(16)
 
-/** What the operator decides of a book. Parts are in ppm; a part of 0 is none. */
+/** The operator's terms for a book. Fractions are in parts per million (ppm); 0 turns one off. */
 export const bookTerms = record('book terms', {
   /** The asset that is traded, and the one that pays for it. */
   base: asset,
   quote: asset,
-  /** Prices are multiples of it: minor units of `quote` a lot. */
+  /** The tick size, in minor units of `quote` per lot. Prices must be multiples of it. */
   tick: count,
   /** Minor units of `base` in a lot. */
   lotUnits: count,
-  /** Fees, in `quote`: of the order that rested, and of the one that came in. */
+  /** Fees in `quote`, for the resting (maker) and the incoming (taker) order. */
   makerPpm: count,
   takerPpm: count,
-  /** Limits are at most so far from the reference price … */
+  /** The largest distance of a limit price from the reference price. */
   staticBandPpm: count,
-  /** … and trades so far from the last price; a further one becomes an auction … */
+  /** The largest distance of a trade from the last price. Beyond it a volatility auction starts. */
   dynamicBandPpm: count,
-  /** … of this length. */
+  /** The length of a volatility auction. */
   volatilityMs: count,
-  /** How far an order without a limit may go from the best price. */
+  /** How far a market order may trade from the best price. */
   protectionPpm: count,
 })
 export type BookTerms = ValueOf<typeof bookTerms>
 
 const by = optional(sender)
 
-/** When a book goes into which phase, in order of time. */
+/** A book's scheduled phase changes, in time order. */
 export const phasePlan = list(record('planned phase', { atMs: count, phase: phaseWord }), 1_000)
 export type PlannedPhase = ValueOf<typeof phasePlan>[number]
 
-/** Repeated, it has the same effect. */
+/** Safe to repeat. */
 export const createMarket = variant('create_market', 96, {
   /** Books are `market:name`, so a market is in one group. */
   marketId: id(),
@@ -102,13 +101,13 @@ export const changePhase = variant('change_phase', 98, {
   reference: optional(count),
   by,
 })
-/** Changes of phase to come, in place of those that were planned. */
+/** Replaces a book's scheduled phase changes. */
 export const planPhases = variant('plan_phases', 107, {
   bookId: id(),
   plan: phasePlan,
   by,
 })
-/** Opens an account, or changes what is given. One that is suspended has no orders. */
+/** Opens an account or changes the given fields. Suspending an account ends its orders. */
 export const configureAccount = variant('configure_account', 99, {
   marketId: id(),
   subject: id<SubjectId>(),
@@ -119,7 +118,7 @@ export const configureAccount = variant('configure_account', 99, {
 })
 /** A deposit or a withdrawal. Repeated, it has no effect. */
 export const moveFunds = variant('move_funds', 100, {
-  /** Names it outside, and in the group: it counts once. */
+  /** The external id of the transfer. Each id is applied once per group. */
   transferId: id(),
   marketId: id(),
   subject: id<SubjectId>(),
@@ -130,13 +129,13 @@ export const moveFunds = variant('move_funds', 100, {
   by,
 })
 
-/** Whose order it is, and its number: higher than that of any order before it in the session. */
+/** Identifies an order by trader, book, session and number. Numbers must rise within a session. */
 const numbered = { subject: id<SubjectId>(), bookId: id(), session: count, number: count }
 
 const placeOrderFields = record('place_order', {
   ...numbered,
   isBuy: flag,
-  /** Minor units of the quote asset a lot; 0: as the market is, within the book's protection. */
+  /** Minor units of the quote asset per lot. 0 is a market order, limited by the book's `protectionPpm`. */
   price: count,
   /** Lots. */
   quantity: count,
@@ -153,7 +152,7 @@ export type PlaceOrder = { readonly type: 'place_order' } & ValueOf<typeof place
 const placeOrderCode = 101
 const commonLength = 8
 
-/** Orders come at their own rate, so the common case is spelled out. */
+/** Orders are the hot path, so the common case is decoded by hand. */
 export const placeOrder: Variant<PlaceOrder> = {
   type: 'place_order',
   code: placeOrderCode,
@@ -197,18 +196,18 @@ export const placeOrder: Variant<PlaceOrder> = {
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0
 
-/** Less of the same price keeps its place; anything else goes behind all others. */
+/** Reducing the quantity at the same price keeps time priority. Any other change loses it. */
 export const replaceOrder = variant('replace_order', 102, {
   ...numbered,
-  /** The number of the order that it changes, which keeps it. */
+  /** The number of the order to change. The order keeps this number. */
   order: count,
   price: count,
-  /** Lots in all, with those that are filled. */
+  /** The new total quantity in lots, including those already filled. */
   quantity: count,
 })
-/** Repeated, it has no effect: numbers do not come back. */
+/** Safe to repeat, because order numbers are never reused. */
 export const cancelOrder = variant('cancel_order', 103, { ...numbered })
-/** Ends all orders of a session up to a number, on one side or in one book where it says so. */
+/** Cancels a session's orders up to a number, optionally only on one side or in one book. */
 export const cancelOrders = variant('cancel_orders', 104, {
   marketId: id(),
   subject: id<SubjectId>(),
@@ -222,7 +221,7 @@ export const openSession = variant('open_session', 105, {
   marketId: id(),
   subject: id<SubjectId>(),
   session: count,
-  /** Holds the connection: the session ends with it, also where it dies. */
+  /** The server that holds the connection. The session ends if that server stops or dies. */
   gateway: optional(record('gateway', { serverId: id<ServerId>(), epoch: count })),
 })
 /** Ends the orders that were placed under this epoch or an older one, and no other. Repeated, it has no effect. */
@@ -233,9 +232,9 @@ export const endSession = variant('end_session', 106, {
   epoch: count,
 })
 
-/** `left`: lots that rest now, under this id; 0: nothing does. */
+/** `left` is the number of lots that now rest under `orderId`, or 0 if none do. */
 export const orderTaken = accepted('order', 96, { orderId: count, left: count })
-/** The number was used before, and nothing was done. What rests of its order now; the account has what became of it. */
+/** The number was already used, so nothing was done. `left` is what still rests of that order. */
 export const orderKnown = accepted('order_known', 97, { orderId: count, left: count })
 /** `last`: the highest number that was used. */
 export const sessionOpened = accepted('session', 98, { epoch: count, last: count })

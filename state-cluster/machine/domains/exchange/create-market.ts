@@ -1,8 +1,9 @@
 /**
- * create_market, create_book: make places to trade.
+ * create_market and create_book: create a market, and an order book within it.
  *
- * Input: ids, the account that gets the fees, the terms of a book. Replies: done (also where it is there already, as asked for) ·
- * exists_already (with other terms) · market_not_found · terms_invalid · limit_exceeded. Events: act_done.
+ * Input: ids, the account that receives fees, the terms of a book. Replies: done (also if it already exists
+ * with the same terms) · exists_already (with other terms) · market_not_found · terms_invalid ·
+ * limit_exceeded. Events: act_done.
  *
  * Invariant: a market and its terms never change. A new book is closed.
  * Source: docs/reference/spec.md MARKET1.
@@ -18,7 +19,7 @@ import { Account } from './order.ts'
 
 const done: Reply = { ok: true, type: 'done' }
 
-/** Fees and bands beyond it are faults of who wrote them. */
+/** A larger fee or band is assumed to be a mistake. */
 const ppmMax = 500_000
 
 export function createMarket(context: ApplyContext, command: CreateMarket): Reply {

@@ -1,12 +1,13 @@
 /**
  * The events of the exchange, with stable codes.
  *
- *   book/ID           for all: what rests, what goes, what is traded; by the ids of orders, never by names
- *   account/SUBJECT   for one trader: what became of each of its orders, by its own numbers, and its money
- *   transfer/ID       for the machine: that a transfer was made, so that it counts once
+ *   book/ID           public: added and removed orders, and trades, identified by order id
+ *   account/SUBJECT   private: one trader's orders, by its own numbers, and its funds
+ *   transfer/ID       for deduplication: records that a transfer was made
  *
- * Leaves to settlement.ts when they happen. Invariant: `seq` is 1, 2, 3 … without a gap, in a book and in an account of a
- * market; the public events name no trader. Source: docs/reference/spec.md TRADER1, TRADER2.
+ * Invariant: `seq` is 1, 2, 3 … without a gap, in each book and in each account of a market. Public events
+ * name no trader.
+ * Source: docs/reference/spec.md TRADER1, TRADER2.
  */
 
 import {
@@ -23,7 +24,7 @@ import type { SubjectId } from '../../../../protocol/ids.ts'
 import { phaseWord } from './commands.ts'
 import type { EndReason } from './matching.ts'
 
-/** The key is where an event is stored or sent, so the tuples do not have it. */
+/** Adds the stream's key to an event's type. The encoded tuple omits it. */
 type Keyed<V, Key extends string, Id = string> = Variant<VariantOf<V> & { readonly [Name in Key]: Id }>
 const ofBook = <V>(one: V): Keyed<V, 'bookId'> => one as unknown as Keyed<V, 'bookId'>
 const ofTrader = <V>(one: V): Keyed<V, 'bidderId', SubjectId> =>
@@ -34,12 +35,12 @@ const place = { seq: count, atMs: count }
 const orderAdded = ofBook(
   variant('order_added', 96, { ...place, orderId: count, isBuy: flag, price: count, quantity: count }),
 )
-/** `orderId`: the order that rested; `isBuy`: the one that came in. */
+/** `orderId` is the resting order, and `isBuy` is the side of the incoming order. */
 const tradeMade = ofBook(
   variant('trade_made', 97, { ...place, orderId: count, price: count, quantity: count, isBuy: flag }),
 )
 const orderRemoved = ofBook(variant('order_removed', 98, { ...place, orderId: count }))
-/** Lots that are left; the place stays. */
+/** The order now has `left` lots and keeps its time priority. */
 const orderReduced = ofBook(variant('order_reduced', 99, { ...place, orderId: count, left: count }))
 const phaseChanged = ofBook(variant('phase_changed', 100, { ...place, phase: phaseWord, price: count }))
 
@@ -68,7 +69,9 @@ const endReason = word<EndReason>({
   suspended: 7,
 })
 const orderEnded = ofTrader(variant('order_ended', 103, { ...own, reason: endReason, left: count }))
-/** `replacement`: the number that changed it. 0: it lost lots that it would have traded with itself, or its stop price was reached. */
+/**
+ * `replacement` is the number of the replace request, or 0 after a self-trade decrement or a stop trigger.
+ */
 const orderChanged = ofTrader(
   variant('order_changed', 104, { ...own, orderId: count, price: count, left: count, replacement: count }),
 )

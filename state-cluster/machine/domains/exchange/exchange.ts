@@ -1,10 +1,8 @@
 /**
- * What the state has of the exchange: markets, books, and the orders that rest.
+ * The exchange's part of the state: markets, books and resting orders.
  *
- * Leaves matching to matching.ts, money to settlement.ts, and queues to the books.
- *
- * Invariant: an order that rests is in the queue of its book, in the list of its account, among `orders`, and with the heap
- * or set by which it ends; an order that does not is in none of them.
+ * Invariant: a resting order is in its book's queue, its account's list, `orders`, and the heap or set that
+ * expires it. Any other order is in none of them.
  * Source: docs/reference/spec.md BOOK3, ORDER1, HASH1.
  */
 import { count, type Plain, record } from '../../../../lib/wire/codec.ts'
@@ -50,7 +48,7 @@ export class Exchange {
   readonly orders = new Orders(this.markets)
   readonly sessions = new Sessions()
   accountCount = 0
-  /** Orders that end at a moment. */
+  /** Good-till-date orders, by expiry. */
   readonly due = new DueHeap<Order>()
   /** Books that have something to do at the end of an entry (phases.ts). */
   readonly busy = new Set<Book>()
@@ -70,14 +68,14 @@ export class Exchange {
     this.accountCount++
   }
 
-  /** The order rests from now on. Its place in a queue is given by the book. */
+  /** Indexes a resting order. The book puts it in its price queue. */
   keep(order: Order): void {
     this.orders.add(order)
     if (order.rules.force === 'gtd') this.due.set(order, order.rules.untilMs)
     else if (order.rules.force === 'day') (order.book as Book).dayOrders.add(order)
   }
 
-  /** The order is over, or another one takes its place. */
+  /** Removes an order that has ended or is being replaced. */
   drop(order: Order): void {
     this.orders.remove(order)
     if (order.rules.force === 'gtd') this.due.remove(order)

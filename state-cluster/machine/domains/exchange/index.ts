@@ -27,7 +27,7 @@ declare module '../../domain.ts' {
     readonly exchange: Exchange
   }
   interface StreamKinds {
-    /** What rests and is traded in a book, for all. */
+    /** A book's public orders and trades. */
     readonly book: true
     /** Deposits and withdrawals, so that each counts once. */
     readonly transfer: true
@@ -49,10 +49,11 @@ declare module '../../domain.ts' {
   }
 }
 
-/** Of every command. */
+/** The feature and lane of every exchange command. */
 const ofExchange = { feature: () => 'exchange' as const, lane: 1 } as const
 const mayRepeat = { ...ofExchange, mayRepeat: true } as const
-// No command here has a request id, so no refusal is remembered. `quantity_invalid` is that of auctions.
+// No command here has a request id, so no rejection is remembered. The auction domain defines
+// `quantity_invalid`.
 const mayTurn = false
 
 function inOrder<T extends { readonly ordinal: number }>(all: Iterable<T>): T[] {
@@ -111,7 +112,7 @@ export const exchange: Domain = {
   loader: (state) => new ExchangeLoader(state),
   beginEntry,
   endEntry: endOfEntry,
-  /** An auction lasts as long as it would have. Dates of orders and plans stay. */
+  /** A volatility auction keeps its remaining time. Order expiry dates and phase plans are unchanged. */
   shiftClock({ atMs, state }, fromMs) {
     for (const book of state.exchange.books.values()) {
       if (book.reopensAtMs === 0) continue

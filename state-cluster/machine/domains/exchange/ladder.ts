@@ -1,11 +1,10 @@
 /**
  * One side of a book: price levels in order, each with its queue.
  *
- * The best level is the last item of a sorted array, because most of what comes and goes is near it. Beyond 128 levels the
- * array is cut into several, so that no insertion moves more than one of them, however many levels there are. Leaves to
- * matching.ts who trades with whom.
+ * The best level is the last item of a sorted array, because most changes happen near it. Beyond 128 levels
+ * the array is split into chunks, so an insertion moves at most one chunk.
  *
- * Invariant: a level is there exactly while it has orders, and `quantity` is the sum of what is left of them.
+ * Invariant: a level exists exactly while it has orders, and `quantity` is the sum of their unfilled lots.
  * Source: docs/reference/spec.md BOOK1, BOOK2.
  */
 /*
@@ -14,11 +13,11 @@
  */
 const chunkMax = 128
 
-/** What stands in a queue. */
+/** An order as a node in a level's doubly linked queue. */
 export interface Queued<Item> {
   /** Lots that are not filled yet. */
   left: number
-  /** Absent while it stands in none, as are those before and after it at the ends. */
+  /** Absent while the order is in no queue. */
   level: Level<Item> | undefined
   before: Item | undefined
   after: Item | undefined
@@ -36,7 +35,7 @@ export class Level<Item> {
   }
 }
 
-/** Neighbours, and their prices beside them: a search that reads each level waits for memory most of its time. */
+/** Adjacent levels, with their prices in a parallel array so that a search avoids cache misses. */
 interface Chunk<Item> {
   readonly prices: number[]
   readonly levels: Level<Item>[]
@@ -74,7 +73,7 @@ export class Ladder<Item extends Queued<Item>> {
     this.count++
   }
 
-  /** Takes an order out, wherever it stands. */
+  /** Removes an order from anywhere in its queue. */
   remove(order: Item): void {
     const { after, before } = order
     const level = order.level as Level<Item>

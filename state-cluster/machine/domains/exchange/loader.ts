@@ -1,7 +1,8 @@
 /**
- * Puts the exchange together from saved rows, whatever order they come in.
+ * Rebuilds the exchange from saved rows, which arrive in any order.
  *
- * Invariant: queues, lists and heaps are those of the state that was saved, because an order's ordinal is its place in time.
+ * An order's ordinal is its time priority, so sorting by ordinal restores every queue exactly.
+ *
  * Source: docs/reference/spec.md HASH1, BOOK9.
  */
 import { corrupt } from '../../../../lib/wire/codec.ts'

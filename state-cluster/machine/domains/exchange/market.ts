@@ -1,7 +1,7 @@
 /**
  * A market: assets, and the accounts of those who trade in its books.
  *
- * Invariant: of each asset, the accounts have together what was deposited and not withdrawn.
+ * Invariant: for each asset, the accounts' balances add up to deposits minus withdrawals.
  * Source: docs/reference/spec.md FUNDS1.
  */
 
@@ -17,7 +17,7 @@ export const marketRow = record('market', {
   id: id(),
   feesTo: id<SubjectId>(),
   assets: list(text()),
-  /** Of each asset: what the accounts have together. */
+  /** The sum of all accounts' balances, for each asset. */
   totals: list(count),
 })
 
@@ -41,7 +41,7 @@ export class Market extends Stored {
     return this.accounts.get(this.feesTo) as Account
   }
 
-  /** The place of an asset, which is a new one if there was none. */
+  /** Returns the index of an asset, adding the asset if it is new. */
   assetOf(name: string): number {
     const at = this.assets.indexOf(name)
     if (at !== -1) return at

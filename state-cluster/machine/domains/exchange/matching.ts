@@ -1,10 +1,11 @@
 /**
- * Matches an order that comes in with those that rest.
+ * Matches an incoming order against resting orders in continuous trading.
  *
- * The price of a trade is that of the order that rested. Whatever can be refused is found before anything changes
- * (`refusalOf`). Leaves money, events and rows to its caller, through the port `Clearing`, and auctions to uncross.ts.
+ * A trade is made at the resting order's price. `refusalOf` finds every reason to reject an order before
+ * anything changes. The caller's `Clearing` handles funds, events and rows, and uncross.ts runs call
+ * auctions.
  *
- * Invariant: after a command in continuous trading no buyer offers what a seller asks, and nobody trades with itself.
+ * Invariant: after a command in continuous trading the book is not crossed, and nobody trades with itself.
  * Source: docs/reference/spec.md BOOK1, BOOK3 to BOOK7, STOP1, STOP2, BAND1.
  */
 import type { Book } from './book.ts'
@@ -12,7 +13,7 @@ import type { Ladder } from './ladder.ts'
 import type { Account, Order } from './order.ts'
 import type { Phase } from './phase.ts'
 
-/** Why an order is over with something left of it. */
+/** Why an order ended without being filled completely. */
 export type EndReason =
   | 'cancelled'
   | 'expired'
@@ -22,25 +23,25 @@ export type EndReason =
   | 'disconnected'
   | 'suspended'
 
-/** What follows from matching, as it happens. */
+/** The callbacks through which matching reports its results. */
 export interface Clearing {
   readonly atMs: number
-  /** Orders that one order may meet, whether it trades with them or they end; and as many again with the stops that follow. */
+  /** The most resting orders that one order may trade with or remove. Triggered stops get as many again. */
   readonly meetingsMax: number
   meetingsLeft: number
-  /** Whether orders may be there whose time is over. */
+  /** Whether the book may still hold expired orders. */
   readonly hasExpired: boolean
-  /** So many orders were looked at without a change. */
+  /** Counts orders that were examined but not changed. */
   searched(orders: number): void
-  /** Neither order has the quantity any more. One that is filled is in no queue. */
+  /** Reports a trade. Both quantities are already reduced, and a filled order is out of its queue. */
   trade(taker: Order, maker: Order, price: number, quantity: number): void
-  /** The order rests from now on: in the book, or until its stop price. */
+  /** The order now rests in the book, or waits for its stop price. */
   rest(order: Order): void
-  /** It is in no queue any more; `left` is what is given up. */
+  /** The order has left its queue. Its `left` is the unfilled quantity. */
   end(order: Order, reason: EndReason): void
-  /** It has lost this quantity without a trade, and keeps its place. */
+  /** The order was reduced without a trade, and keeps its time priority. */
   reduce(order: Order, by: number): void
-  /** The same order with the next place in time; the old one is no more. */
+  /** Replaces the order with a copy that has a new time priority. */
   renew(order: Order): Order
   phase(book: Book, phase: Phase): void
 }
@@ -48,7 +49,7 @@ export interface Clearing {
 /** Why an order cannot come in as it is. */
 export type MatchingRefusal = 'book_not_open' | 'would_take' | 'not_filled' | 'limit_exceeded'
 
-/** What speaks against an order, before anything has changed. The first thing that a command asks of a book. */
+/** Finds a reason to reject an order. Call it first in a command, because it also sets the price band. */
 export function refusalOf(book: Book, order: Order, clearing: Clearing): MatchingRefusal | undefined {
   const { phase } = book
   book.setBand()
@@ -72,12 +73,14 @@ function refusalOfTaker(book: Book, order: Order, clearing: Clearing): MatchingR
   return order.rules.force === 'fok' && !isWhole ? 'not_filled' : undefined
 }
 
-/** Whether that is certain at once: a trade is of one lot at least, and what else it meets are orders of its own account. */
+/** A cheap proof that the order stays within the limit: each match fills a lot or hits its own account. */
 function meetsFew({ account, left }: Order, { hasExpired, meetingsLeft }: Clearing): boolean {
   return !hasExpired && account.group === 0 && left + account.orderCount <= meetingsLeft
 }
 
-/** How many orders an order would meet, one more than it may at most, and whether they fill it. */
+/**
+ * A dry run that counts the orders a taker would meet (up to the limit plus one), and whether they fill it.
+ */
 function survey(
   book: Book,
   taker: Order,
@@ -104,7 +107,7 @@ function survey(
   return { meetings, isWhole: false }
 }
 
-/** Takes an order in, and then those whose stop price is reached by that. */
+/** Enters an order, and then any stop orders that its trades trigger. */
 export function enter(clearing: Clearing, book: Book, order: Order): void {
   if (order.rules.stopPrice !== 0) {
     book.stops(order).add(order, order.rules.stopPrice)
@@ -115,7 +118,7 @@ export function enter(clearing: Clearing, book: Book, order: Order): void {
   releaseStops(clearing, book)
 }
 
-/** Trades what can be traded now; the rest finds its place, or ends. */
+/** Matches an order, then rests or cancels the remainder. */
 function take(clearing: Clearing, book: Book, order: Order): void {
   if (book.phase === 'continuous') trade(clearing, book, order)
   if (order.left === 0) return
@@ -162,7 +165,7 @@ export function fill(ladder: Ladder<Order>, order: Order, quantity: number): voi
   order.left -= quantity
 }
 
-/** Orders whose stop price was reached come in, in order of price and time. */
+/** Enters the triggered stop orders, in order of price and time. */
 export function releaseStops(clearing: Clearing, book: Book): void {
   clearing.meetingsLeft = clearing.meetingsMax
   while (book.phase === 'continuous') {
@@ -188,7 +191,7 @@ export function releaseStops(clearing: Clearing, book: Book): void {
   }
 }
 
-/** Ends an order, wherever it stands. */
+/** Ends an order and removes it from its queue, if it is in one. */
 export function end(clearing: Clearing, order: Order, reason: EndReason): void {
   if (order.level !== undefined) order.book.ladderOf(order).remove(order)
   clearing.end(order, reason)
@@ -203,7 +206,7 @@ export function isOneParty(one: Account, other: Account): boolean {
   return one === other || (one.group !== 0 && one.group === other.group)
 }
 
-/** In the place of a trade between two orders of one party. The newer one decides. */
+/** Prevents a trade between two orders of one party, using the newer order's mode. */
 export function preventSelfTrade(clearing: Clearing, newer: Order, older: Order): void {
   const { selfTrade } = newer.rules
   if (selfTrade === 'decrement') {
