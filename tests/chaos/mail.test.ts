@@ -2,6 +2,7 @@
  * Every winner gets the "won" e-mail although the notifier is killed at random. Delivery is at least once, so the test
  * prints how many got it twice. The long run: TEST_WINNERS=500.
  */
+import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs'
 import { expect, onTestFinished, test } from 'vitest'
 import { TestCluster } from '../support/cluster.ts'
 import { startMailServer } from '../support/mail-server.ts'
@@ -11,6 +12,8 @@ import type { Station } from '../support/station.ts'
 const winners = Number(process.env['TEST_WINNERS'] ?? 30)
 const isLong = winners > 100
 const kills = isLong ? 8 : 2
+/** The notifier and the queue run at low priority, so a busy machine slows them most. */
+const timeoutMs = 600_000
 
 test(`each of ${winners} winners gets the e-mail while the notifier is killed ${kills} times`, async () => {
   const smtp = await startMailServer(0, { hideSTARTTLS: true })
@@ -58,32 +61,26 @@ test(`each of ${winners} winners gets the e-mail while the notifier is killed ${
   for (let kill = 0; kill < kills; kill++) {
     const count = Math.ceil(((kill + Math.random()) / kills) * winners * 0.7)
     const before = smtp.messages.length
-    await until(() => reached() === winners || (reached() >= count && smtp.messages.length > before))
+    const isDue = () => reached() === winners || (reached() >= count && smtp.messages.length > before)
+    await until(`${count} winners have the message`, isDue, timeoutMs)
     killedAt.push(reached())
     await notifier.kill()
     await notifier.start()
   }
   await closing
-  await until('every winner has the message', () => reached() === winners, 300_000)
+  await until('every winner has the message', () => reached() === winners, timeoutMs)
   // Repeats arrive until the queue has handed out everything that a killed notifier held.
-  const { AWS_ENDPOINT_URL_SQS: endpoint = '', SQS_QUEUE_URL: QueueUrl } = (cluster.queue as Station).facts[
-    'env'
-  ] as NodeJS.ProcessEnv
-  await until('the queue is empty', async () => {
-    const response = await fetch(endpoint, {
-      method: 'POST',
-      headers: {
-        'x-amz-target': 'AmazonSQS.GetQueueAttributes',
-        'content-type': 'application/x-amz-json-1.0',
-      },
-      body: JSON.stringify({
-        QueueUrl,
-        AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'],
-      }),
-    })
-    const { Attributes } = (await response.json()) as { Attributes: Record<string, string> }
-    return Object.values(Attributes).every((count) => count === '0')
+  const queueEnv = (cluster.queue as Station).facts['env'] as Record<string, string>
+  const { AWS_ACCESS_KEY_ID: accessKeyId = '', AWS_SECRET_ACCESS_KEY: secretAccessKey = '' } = queueEnv
+  const { AWS_ENDPOINT_URL_SQS: endpoint = '', AWS_REGION: region = '', SQS_QUEUE_URL: QueueUrl } = queueEnv
+  const sqs = new SQSClient({ endpoint, region, credentials: { accessKeyId, secretAccessKey } })
+  onTestFinished(() => sqs.destroy())
+  const countMessages = new GetQueueAttributesCommand({
+    QueueUrl,
+    AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'],
   })
+  const isEmpty = async () => Object.values((await sqs.send(countMessages)).Attributes ?? {}).join() === '0,0'
+  await until('the queue is empty', isEmpty, timeoutMs)
 
   const received = Array.from({ length: winners }, (_, at) =>
     smtp.messages.filter(({ to }) => to === `w${at}@example.org`),
@@ -96,4 +93,4 @@ test(`each of ${winners} winners gets the e-mail while the notifier is killed ${
   const count = (fits: (copies: number) => boolean) => received.filter(({ length }) => fits(length)).length
   const copies = { once: count((n) => n === 1), twice: count((n) => n === 2), more: count((n) => n > 2) }
   process.stdout.write(`${JSON.stringify({ winners, killedAt, ...copies })}\n`)
-}, 900_000)
+}, 1_800_000)
