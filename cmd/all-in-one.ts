@@ -1,8 +1,11 @@
 /**
- * `martillo start`: the whole house on one machine, in this process.
- * State, notifier, server and, where it is asked for, what follows a sale start in that order and stop in the reverse one.
- * Invariant: nobody is served before the state is loaded, and the state is closed after all that uses it. A start
- * that fails leaves nothing running and nothing locked. Source: docs/internals/design.md, "Processes".
+ * `martillo start` runs a whole deployment in this process.
+ *
+ * The state, the notifier, the server and the optional after-sale services start in that order, and stop in
+ * reverse. So no client is served before the state is loaded, and the state closes after everything that uses
+ * it. A failed start leaves nothing running or locked.
+ *
+ * Source: docs/internals/design.md, "Processes".
  */
 
 import { existsSync } from 'node:fs'

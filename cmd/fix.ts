@@ -1,7 +1,10 @@
 /**
- * `martillo fix`: traders reach the exchange by FIX 4.4.
- * It is a client of the house: any server may be behind it, and each trader acts with its own token.
- * Invariant: what it must not lose is in the house; its folder has the numbers of its sessions.
+ * `martillo fix` runs a FIX 4.4 gateway to the exchange.
+ *
+ * The gateway is an ordinary client: it can connect to any server, and each trader uses its own token.
+ * Everything that must not be lost is in the cluster. Its data folder holds the sequence numbers of its
+ * sessions.
+ *
  * Source: docs/guides/fix.md.
  */
 import { join } from 'node:path'

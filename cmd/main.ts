@@ -1,10 +1,13 @@
 #!/usr/bin/env node
 /**
- * `martillo`: the one command.
- * Client verbs come from clients/cli, the verbs of the roles from wiring/. No other file of the process reads the
- * environment, handles signals or exits.
- * Invariant: the exit code is one of the contract (0 done, 1 refused or failed, 2 wrong usage, 3 no house answers),
- * or 128 and the signal's number when a signal comes before there is anything to stop, or twice.
+ * The entry point of the `martillo` command.
+ *
+ * Client commands come from clients/cli, and the commands that run roles from wiring/. No other file in the
+ * process reads the environment, handles signals or exits.
+ *
+ * Exit codes: 0 done, 1 refused or failed, 2 wrong usage, 3 no server responds. A signal that arrives during
+ * startup, or a second signal, exits with 128 plus the signal's number.
+ *
  * Source: docs/reference/protocol.md, "Command line".
  */
 import { readFileSync } from 'node:fs'
@@ -15,12 +18,12 @@ import { runInBackground } from '../lib/runtime/background.ts'
 import { ProcessOutput } from '../lib/runtime/process-output.ts'
 import { registerRoleVerbs, roleNames, type Shell } from './wiring/index.ts'
 
-// Its warning about Node versions is for those who update dependencies, not for those who run a sale.
+// The AWS SDK's warning about Node versions is for maintainers, not for users.
 process.env['AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED'] ??= 'true'
 
 const argv = process.argv.slice(2)
 const stopping = new AbortController()
-/** Whether a signal is left to the verb. A role that still starts has nothing to stop: the signal ends it at once. */
+/** Whether the command handles a signal itself. A role that is still starting exits immediately. */
 let stopsItself = !(roleNames as readonly string[]).includes(argv[0] ?? '')
 let isServing = false
 let isExiting = false

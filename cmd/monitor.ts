@@ -1,7 +1,10 @@
 /**
- * `martillo monitor`: one of two or more monitors, of which one acts.
- * Its page for operators, with `/status` as JSON, is on the health port.
- * Invariant: it keeps nothing on a disk and serves no client. Without any monitor, auctions that run keep running.
+ * `martillo monitor` runs a monitor, which reassigns the auctions of failed servers. Of several monitors, one
+ * is active.
+ *
+ * The health port serves its page for operators, and `/status` as JSON. It stores nothing and serves no
+ * clients. Running auctions continue without any monitor.
+ *
  * Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
 import { randomBytes } from 'node:crypto'

@@ -1,8 +1,10 @@
 /**
  * `martillo notifier`: posts notifications from the queue to the buyers' webhooks.
- * All notifiers and servers need the same key for signatures: MARTILLO_WEBHOOK_KEY_FILE, or else it follows from
- * MARTILLO_JWT_SECRET. Any number of notifiers share one queue.
- * Invariant: it keeps nothing that it could lose; what it did not finish is still in the queue.
+ *
+ * Any number of notifiers can share one queue, and unfinished work stays in the queue. All notifiers and
+ * servers need the same signing key: MARTILLO_WEBHOOK_KEY_FILE, or else a key derived from
+ * MARTILLO_JWT_SECRET.
+ *
  * Source: docs/internals/design.md, "Notifications".
  */
 
@@ -48,13 +50,13 @@ export const notifierRole = defineRole({
   },
   logLevel: 'info',
   async start({ config, clock, logger, logs, metrics }) {
-    // Where it shares a machine with servers, bids go before webhooks.
+    // Lower the priority, so that bids come before webhooks on a machine shared with servers.
     setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL))
     const { sqsQueueUrl: queueUrl } = config.notifier
     if (queueUrl === undefined)
       throw new ConfigError(['SQS_QUEUE_URL is missing: it names the queue that the servers publish to'])
     const key = sharedWebhookKey(config.notifier, config.tokens.jwtSecret)
-    /** Until then the process is alive, but not ready. */
+    /** Until this is set, the process reports itself as alive but not ready. */
     let hasStarted = false
     const { started, stop } = await startServices({ clock, logger }, async (start) => {
       const { inUse } = await start(keysService(() => followSecrets(config.secret, { clock, logger })))
@@ -99,7 +101,7 @@ export const notifierRole = defineRole({
       hasStarted = true
       return health
     })
-    // A program that starts roles waits for a line with a `url`: that of what the role listens to.
+    // Launchers wait for a line with a `url`. Without a health port, the queue's URL is used.
     return {
       facts: { url: started?.url ?? queueUrl, queueUrl, ...(started && { healthUrl: started.url }) },
       stop,

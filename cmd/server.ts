@@ -1,10 +1,13 @@
 /**
- * `martillo server`: one server of a house in several processes.
- * All servers need one secret for tokens: MARTILLO_JWT_SECRET, or one data folder's jwt.secret copied to each.
- * Where it knows the webhook key (notifier.ts), it gives buyers the secret that verifies their webhooks.
- * Probes and scrapes have a port of their own where one is set, which opens before all else.
- * Invariant: it serves after a state node has answered. Without a queue, notifications stay in the outbox, and the
- * log says so. Source: docs/internals/design.md, "Processes"; docs/reference/spec.md HEALTH6.
+ * `martillo server` runs one server of a multi-process deployment.
+ *
+ * All servers need the same token secret: MARTILLO_JWT_SECRET, or a copy of one data folder's jwt.secret. A
+ * server that knows the webhook key (notifier.ts) gives buyers the secret that verifies their webhooks.
+ *
+ * The health port, if set, opens first. Clients are served once a state node has responded. Without a queue,
+ * notifications stay in the outbox and a warning is logged.
+ *
+ * Source: docs/internals/design.md, "Processes"; docs/reference/spec.md HEALTH6.
  */
 
 import { randomBytes } from 'node:crypto'
@@ -90,7 +93,7 @@ export const serverRole = defineRole({
     const { started, stop } = await startServices({ clock, logger }, async (start) => {
       const { inUse: tcp } = await start(keysService(() => followClusterKeys(config, options)))
       warnIfOpen(logger, tcp)
-      /** Until then the process is alive, but not ready. */
+      /** Until this is set, the process reports itself as alive but not ready. */
       let server: RunningServer | undefined
       await start(healthService(options, tcp, () => server))
       server = await startParts(start, options, { nodes, tcp })
@@ -101,7 +104,7 @@ export const serverRole = defineRole({
   },
 })
 
-/** Clients cannot reach it where only their port is open to them, nor fill it. */
+/** Probes get a separate port, so that clients of the public port can neither reach nor exhaust it. */
 function healthService(
   { config, logs, metrics }: Options,
   tcp: TcpOptions,
@@ -197,7 +200,7 @@ async function startParts(
   return server
 }
 
-/** Counts what the link to the state nodes sends again, and what it never hears of. */
+/** Counts the commands that were resent to the state nodes, and those whose outcome is unknown. */
 function linkCounter(metrics: Metrics): CountLink {
   const repeats = metrics.counter({
     name: 'martillo_server_link_repeats_total',

@@ -1,7 +1,8 @@
 /**
- * `martillo state`: one node of the state cluster.
- * Invariant: it listens only after its folder is open and its state is loaded. It hands over what it leads before
- * it stops. Source: docs/internals/design.md, "Processes"; docs/reference/spec.md NODE1 to NODE3.
+ * `martillo state` runs one node of the state cluster.
+ *
+ * The node listens only after its state is loaded, and transfers leadership before it stops.
+ * Source: docs/internals/design.md, "Processes"; docs/reference/spec.md NODE1 to NODE3.
  */
 
 import {
@@ -44,7 +45,7 @@ import {
 } from './wiring/settings.ts'
 import { logSpans, openTraces, tracesSection } from './wiring/traces.ts'
 
-/** Longer than any pause between two dials of a peer. */
+/** Longer than the longest backoff delay between attempts to connect to a peer. */
 const birthWaitMs = 1_500
 const nodeIdMax = 2 ** 31 - 1
 
@@ -123,7 +124,7 @@ function isMember(entry: string): boolean {
   return memberOf(entry) !== undefined
 }
 
-/** Members that their section has checked. */
+/** Parses members that the settings have already validated. */
 function membersOf(checked: readonly string[]): [nodeId: number, address: Address][] {
   return checked.map((entry) => memberOf(entry) as [number, Address])
 }
@@ -149,7 +150,7 @@ export class NodeEndError extends Error {
   }
 }
 
-/** The error with the command that repairs the node, where the other nodes can do that. */
+/** Adds the rebuild command to the error's message, if the other nodes can repair this node. */
 function withAdvice(
   error: unknown,
   { nodeId, members, dataDir }: ConfigOf<typeof stateNodeSection.settings>,
@@ -236,7 +237,7 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
     facts: { url, nodeId, clusterId, host, port, dataDir, ...(health && { healthUrl: health.url }) },
     async stop() {
       await backup?.stop()
-      // The health port stays open during the hand-over: a node that stops is alive.
+      // The health port stays open during the leadership transfer, because a stopping node is still alive.
       await resuming.close()
       await traces.close()
       health?.close()
@@ -248,7 +249,7 @@ async function startNode(options: Options, keys: Followed<TcpOptions>): Promise<
 
 type Note = Parameters<typeof openStateNode>[0]['note']
 
-/** What a node's own settings do not say. */
+/** The node's options that do not come from its settings. */
 interface OwnOptions {
   readonly tcp: TcpOptions
   readonly port: number

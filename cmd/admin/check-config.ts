@@ -1,7 +1,9 @@
 /**
- * `martillo check-config`: every setting of a role with its meaning and value.
- * Where the settings are wrong, it reports all their faults.
- * Invariant: it lists the declarations that the role itself loads, and prints no secret.
+ * `martillo check-config` prints every setting of a role with its meaning and value, or all validation
+ * errors.
+ *
+ * It uses the same declarations as the role itself, and prints no secrets.
+ *
  * Source: docs/reference/spec.md CONFIG5, CONFIG6.
  */
 import { describeConfig, loadConfig } from '../../lib/runtime/config.ts'

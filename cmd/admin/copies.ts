@@ -1,7 +1,9 @@
 /**
- * `martillo state backup | restore | recover | drop-entry`: copies of a node, and last resorts.
- * Invariant: a backup file appears under its name only when it is whole and durable; nothing that exists is
- * overwritten. Source: docs/reference/spec.md BACKUP1, BACKUP2, MEMBER5, STORE18.
+ * `martillo state backup`, `restore`, `recover` and `drop-entry`: node backups, and last-resort repairs.
+ *
+ * A backup file gets its final name only when it is complete and durable, and never overwrites an existing
+ * file.
+ * Source: docs/reference/spec.md BACKUP1, BACKUP2, MEMBER5, STORE18.
  */
 import { createReadStream, existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
@@ -33,7 +35,7 @@ export async function backUp(options: {
   readonly folder: string
   /** Health addresses of nodes, separated by commas. */
   readonly healthUrls: string
-  /** Of the health port. */
+  /** The health token. */
   readonly token: string | undefined
 }): Promise<{ readonly path: string; readonly bytes: number }> {
   const { folder, healthUrls, token } = options

@@ -1,7 +1,9 @@
 /**
- * `martillo state members | join | leave | replace | rebuild`: the verbs that change members.
- * They read what the operator wrote and connect; `MembershipClient` makes the changes.
- * Invariant: each verb may be repeated, and continues where the last run ended.
+ * The subcommands of `martillo state` that manage membership: members, join, leave, replace and rebuild.
+ *
+ * This file parses the arguments and connects, and `MembershipClient` makes the changes. Each subcommand can
+ * be run again, and continues where the last run stopped.
+ *
  * Source: docs/reference/spec.md MEMBER1 to MEMBER4, REBUILD1.
  */
 import { randomBytes } from 'node:crypto'
@@ -41,7 +43,7 @@ export type MemberVerb =
   | { readonly verb: 'join'; readonly member: string }
   | { readonly verb: 'leave'; readonly nodeId: string }
   | { readonly verb: 'replace'; readonly nodeId: string; readonly member: string }
-  /** `at`: `host:port`, where the node is no member any more. */
+  /** `at` is the node's `host:port`, needed if it is no longer a member. */
   | {
       readonly verb: 'rebuild'
       readonly nodeId: string
@@ -52,7 +54,9 @@ export type MemberVerb =
 /** What the certificate of an operator's command must name. */
 const toolPrincipal = 'tool:members'
 
-/** Nodes that start or stop refuse for a moment; beyond it, the operator has to change something. */
+/**
+ * A starting or stopping node refuses connections briefly. A longer refusal needs the operator's attention.
+ */
 const refusedMsMax = 2_000
 
 /** Resolves with the members as they are then. Rejects with MembershipError, ConfigError or ClusterError. */
@@ -75,7 +79,7 @@ export async function runMemberVerb(
   const client = new MembershipClient({ cluster, timing: systemTiming, say, by })
   try {
     if (verb.verb === 'join') await client.join(newMember(verb.member))
-    // The old one leaves by the change that makes the new one a voter, unless that had been added before.
+    // Promoting the new node also removes the old one, unless the new node was already a member.
     if (verb.verb === 'replace') {
       await client.join({ ...newMember(verb.member), replaces: nodeIdOf(verb.nodeId) })
     }
@@ -87,7 +91,7 @@ export async function runMemberVerb(
   }
 }
 
-/** `user@machine`, as an id: who the stream of the house names. */
+/** The actor for audit events: `user@machine`, as a valid id. */
 function personHere(): SubjectId {
   const name = `${nameOfUser()}@${hostname()}`
   return name.replaceAll(/[^A-Za-z0-9._:@-]/g, '_').slice(0, idLengthMax) as SubjectId

@@ -1,6 +1,8 @@
 /**
- * `martillo monitor status`: what the page of a monitor shows, as lines.
- * Invariant: it only reads; a monitor that does not answer within 5 s is exit code 3.
+ * `martillo monitor status` prints the monitor's page as text.
+ *
+ * It exits with code 3 if the monitor does not respond within 5 s.
+ *
  * Source: docs/reference/protocol.md, "Command line".
  */
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'

@@ -1,6 +1,7 @@
 /**
- * `martillo notifications …`: what an operator does with notifications by hand.
- * Invariant: registering them loads nothing of the notifier. Source: docs/reference/spec.md NOTE25 to NOTE27.
+ * Registers the subcommands of `martillo notifications`. The notifier's code is loaded only when one runs.
+ *
+ * Source: docs/reference/spec.md NOTE25 to NOTE27.
  */
 import type { Command } from 'commander'
 import type { AttemptOptions, LetterOptions, TestOptions } from './notifications.ts'

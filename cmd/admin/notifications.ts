@@ -1,6 +1,9 @@
 /**
- * Goes through dead letters for an operator, and tries webhooks.
- * Invariant: nothing is retried or dropped that the options do not name. Source: docs/reference/spec.md NOTE25 to NOTE27.
+ * Implements `martillo notifications`: lists, retries and drops dead letters, lists attempts, and tests
+ * webhooks.
+ *
+ * Only the dead letters that the options select are retried or dropped.
+ * Source: docs/reference/spec.md NOTE25 to NOTE27.
  */
 import { CliFailure, exitCodes } from '../../clients/cli/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
@@ -55,7 +58,7 @@ function limitOf({ limit = String(limitDefault) }: { readonly limit?: string }):
   return Number(limit)
 }
 
-/** Its further webhooks have names that begin with its id. */
+/** A buyer's additional webhooks are named `BUYER/…`, so only the first segment is compared. */
 const isTo = (recipient: string, buyer: string | undefined): boolean =>
   buyer === undefined || recipient.split('/')[0] === buyer
 
@@ -66,7 +69,7 @@ async function open(options: CommonOptions, shell: Shell): Promise<ByHand> {
   return await openByHand({ config: notifier, dataFolder: server.dataDir, clock: systemClock, ...given })
 }
 
-/** What is said of a letter, on one line. */
+/** Formats a dead letter as one line. */
 function lineOf({ became, detail, letter }: Visited): string {
   const { atMs, id, kind, reason, recipient } = letter
   const what = `${new Date(atMs).toISOString()}  ${id || 'no id'}  ${kind || 'no event'}  to ${recipient}`

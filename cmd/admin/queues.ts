@@ -1,7 +1,9 @@
 /**
- * `martillo create-queues`: makes the queue of notifications and its dead-letter queue.
- * Where the processes themselves may not make queues, this runs once, with rights of its own.
- * Invariant: a queue that exists keeps its settings, so the command may be repeated. Source: docs/reference/spec.md NOTE23.
+ * `martillo create-queues` creates the notification queue and its dead-letter queue.
+ *
+ * It is for deployments whose processes lack the permission to create queues. An existing queue keeps its
+ * settings, so the command is safe to repeat.
+ * Source: docs/reference/spec.md NOTE23.
  */
 
 import { loadConfig } from '../../lib/runtime/config.ts'

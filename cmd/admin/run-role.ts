@@ -1,8 +1,9 @@
 /**
- * Runs one role until its process is asked to stop.
- * It is the verb `martillo start`, `state`, `server`, `monitor` or `notifier`.
- * Invariant: its first output says where it listens; it resolves only after the role has stopped, and fails when a
- * part of it did not stop. Source: docs/reference/protocol.md, "Command line".
+ * Runs one role, such as `martillo start`, `state` or `server`, until the process is asked to stop.
+ *
+ * Its first output says where the role listens. It resolves only after the role has stopped, and fails if a
+ * part did not stop.
+ * Source: docs/reference/protocol.md, "Command line".
  */
 import { CliFailure, exitCodes, type Io, operatorLink, playDemo } from '../../clients/cli/index.ts'
 import { systemClock } from '../../lib/runtime/clock.ts'
@@ -12,7 +13,7 @@ import type { RoleFacts, RunningRole } from '../wiring/role.ts'
 import { knownVariables, type RoleName, roles } from '../wiring/table.ts'
 import type { Shell } from './shell.ts'
 
-/** A start within this time needs no words. */
+/** Startup progress is printed only after this long, and then at most this often. */
 const quietMs = 1_000
 
 /** `overrides` are settings that options of the command line gave, by key. */
@@ -32,7 +33,7 @@ export async function runRole(
         metrics: createMetrics({ withProcess: true }),
         onProgress: progressLine(shell),
         onFatal(error) {
-          // The disk's contents are uncertain now: to answer or to write more could only make it worse.
+          // The disk's contents are uncertain now, so responding or writing more could only do harm.
           io.stderr.write(`martillo: stopped: ${error.message}\n`)
           shell.exit(exitCodes.refused)
         },
@@ -64,7 +65,7 @@ async function startWithOrders(start: (more?: object) => Promise<RunningRole>, i
   }
 }
 
-/** A fault of the demo does not end the house. */
+/** Runs the demo. If the demo fails, the server keeps running. */
 async function demoIn({ dataDir, url }: RoleFacts, isJson: boolean, io: Io): Promise<void> {
   try {
     await playDemo({ url: String(url), data: String(dataDir), ...(isJson && { json: true }) }, io)
@@ -75,7 +76,7 @@ async function demoIn({ dataDir, url }: RoleFacts, isJson: boolean, io: Io): Pro
   }
 }
 
-/** For somebody who starts a house in a terminal. */
+/** Creates a back-office sign-in link when `martillo start` runs in a terminal. */
 async function linkOf(
   name: RoleName,
   facts: RoleFacts,

@@ -1,8 +1,10 @@
 /**
- * `martillo cluster-secret` makes the secret of a cluster, `martillo health-token` prints what follows from it.
+ * `martillo cluster-secret` generates a cluster secret, and `martillo health-token` prints the token derived
+ * from it.
  *
- * The other verbs take their token from here. Invariant: a file that exists is never overwritten, and a new one is its
- * owner's alone (0600); the secret is printed only where no file was named. Source: docs/reference/spec.md PEER18, HEALTH1.
+ * A secret file is created with mode 0600 and never overwritten. The secret is printed only if no file was
+ * named.
+ * Source: docs/reference/spec.md PEER18, HEALTH1.
  */
 import { open } from 'node:fs/promises'
 import { ConfigError, loadConfig } from '../../lib/runtime/config.ts'
@@ -51,7 +53,7 @@ export async function showHealthToken(options: { readonly json?: true }, shell: 
   print(shell, options, { text: token, facts: { event: 'health_token', token } })
 }
 
-/** What opens the health ports of the cluster, by the environment; undefined where nothing is set. */
+/** The health token according to the environment, or `undefined` if none is configured. */
 export async function healthTokenOf({ io }: Shell): Promise<string | undefined> {
   const sections = { process: roleSection, secret: secretSection }
   const config = loadConfig(sections, { env: io.env, known: await knownVariables(), overrides: {} })

@@ -1,14 +1,15 @@
 /**
- * How the verbs of the roles reach their process.
- * Also: how their failures become exit codes.
- * Invariant: a failure that a user or an operator can cause is one line that says what to do, and an exit code of
- * the contract; only a bug of ours is a stack trace. Source: docs/reference/protocol.md, "Command line".
+ * The interface through which commands use their process, and the mapping from errors to exit codes.
+ *
+ * A failure that a user can cause prints one line that says what to do, and has a documented exit code. Only
+ * a bug prints a stack trace.
+ * Source: docs/reference/protocol.md, "Command line".
  */
 import { CliFailure, exitCodes, type Io } from '../../clients/cli/index.ts'
 
 export interface Shell {
   readonly io: Io
-  /** From now on a signal is left to the role, which stops by itself. */
+  /** Marks the role as started. From now on a signal triggers a graceful stop, not an immediate exit. */
   serving(): void
   /** Sets a variable in `io.env`. */
   setEnv(name: string, value: string): void
@@ -22,12 +23,12 @@ interface JsonOption {
   readonly json?: true
 }
 
-/** One line of a verb's output: the facts with `--json`, else the text. */
+/** Prints one line of output: `facts` as JSON with `--json`, and otherwise `text`. */
 export function print({ io }: Shell, options: JsonOption, line: { text: string; facts: object }): void {
   io.stdout.write(`${options.json === true ? JSON.stringify(line.facts) : line.text}\n`)
 }
 
-/** Resolves or rejects as `work`, whose foreseen errors become failures of the command. */
+/** Runs `work`, and converts its expected errors into `CliFailure`. */
 export async function asFailures<Value>(work: () => Promise<Value>): Promise<Value> {
   try {
     return await work()

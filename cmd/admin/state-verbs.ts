@@ -1,7 +1,9 @@
 /**
- * The verbs below `martillo state`: members, join, leave, replace, rebuild, backup, restore, recover, drop-entry.
- * Here are their options and their output; members.ts and copies.ts do the work and are loaded when a verb runs.
- * Invariant: each verb prints one line for each result; with `--json` it is one object with its `event`.
+ * Registers the subcommands of `martillo state`, with their options and output.
+ *
+ * members.ts and copies.ts do the work, and are loaded only when a subcommand runs. Each result is one line
+ * of output; with `--json` it is one object with an `event` field.
+ *
  * Source: docs/reference/protocol.md, "Command line".
  */
 import type { Command } from 'commander'
@@ -45,7 +47,7 @@ interface RecoverOptions extends Json {
 }
 
 export function registerStateVerbs(state: Command, shell: Shell): void {
-  // Options belong to the verb that they follow: `state members --json` is not `state --json`.
+  // Options belong to the command that they follow: `state members --json` is not `state --json`.
   state.enablePositionalOptions()
   registerMemberVerbs(state, shell)
   registerIdCommand(state, shell)

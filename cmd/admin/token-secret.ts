@@ -1,9 +1,12 @@
 /**
- * `martillo change-token-secret` replaces the key that signs tokens, `martillo webhook-key` keeps that of webhooks.
+ * `martillo change-token-secret` rotates the token signing key, and `martillo webhook-key` saves the webhook
+ * key.
  *
- * The first is for a house whose key is in its data folder. In several processes the settings change it, and where the
- * key of webhooks follows from it, the second writes that one to a file first. Invariant: no receiver of webhooks gets
- * another secret by a change of the key for tokens; a file that exists is never overwritten but by a new key for tokens.
+ * The first is for deployments whose key is in the data folder. Multi-process deployments rotate it through
+ * settings. If their webhook key is derived from it, they save that key first with the second command.
+ *
+ * Invariant: rotating the token key never changes a webhook secret. Only the token key's file is ever
+ * overwritten.
  * Source: docs/reference/spec.md AUTH16, NOTE6.
  */
 import { open } from 'node:fs/promises'

@@ -1,8 +1,10 @@
 /**
  * `martillo verify`: checks receipts, bundles, checkpoints and data folders offline.
  *
- * It is here and not among the clients because it replays auctions by the machine's rules, and opens folders.
- * Invariant: it ends with 0 only if every path is proven, and says what it could not replay. Source: docs/reference/spec.md LEDGER9 to LEDGER11.
+ * It is here and not in clients/cli because it uses the state machine to replay auctions, and opens data
+ * folders. It exits with 0 only if every path is verified, and reports what it could not replay.
+ *
+ * Source: docs/reference/spec.md LEDGER9 to LEDGER11.
  */
 import type { Stats } from 'node:fs'
 import { access, constants, stat } from 'node:fs/promises'
@@ -68,7 +70,7 @@ async function statsOf(path: string): Promise<Stats> {
 interface FileOptions {
   readonly policy: Policy
   readonly stats: Stats
-  /** Of the files before this one. */
+  /** The checkpoints from the files that were verified before this one. */
   readonly earlier: readonly SignedCheckpoint[]
 }
 
@@ -152,7 +154,7 @@ function replay(auctionId: unknown, entries: readonly OpenedEntry[], say: Say): 
   })
 }
 
-/** The machine keeps the secrets of a bid apart. */
+/** Converts a ledger event to the state machine's form, in which a bid has a `secret` field. */
 function eventOf(event: LedgerEvent): StreamEvent {
   return (event.type === 'bid_placed' ? { ...event, secret: event } : event) as unknown as StreamEvent
 }

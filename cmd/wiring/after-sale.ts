@@ -66,7 +66,7 @@ export async function startOrders(
   const { consumerNames, databaseNames, directBus, localDesk, startEmbedded } = await loadAfterSale()
   const urls = new Map(databaseNames.map((name) => [name, config[settingOfDatabase(name)]]))
   const missing = databaseNames.filter((name) => urls.get(name) === undefined)
-  // Reporting is optional, so a house with external databases does not get a server for it alone.
+  // Reporting is optional, so embedded PostgreSQL is not started for it alone.
   if (missing.some((name) => name !== 'reporting')) {
     const server = await start({
       ...deadlines,

@@ -1,8 +1,9 @@
 /**
- * The secret and the certificates of the cluster, followed while a process runs.
+ * Loads the cluster secret and certificates, and reloads them when their files change.
  *
- * What they prove is `lib/wire/`'s matter: it reads them for each new connection, and open ones stay. Invariant: keys that
- * cannot be used never replace those in use, and protection never ends because a file does. Source: docs/reference/spec.md PEER24.
+ * `lib/wire/` reads the current keys for each new connection; open connections are not affected. An unusable
+ * or missing file never replaces the keys in use, and never turns protection off.
+ * Source: docs/reference/spec.md PEER24.
  */
 import { followChanges } from '../../lib/runtime/changes.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -13,7 +14,7 @@ import type { TcpOptions } from '../../lib/wire/tcp.ts'
 import { deadlines, type KeySettings, secretsOf, tcpOptionsOf } from './settings.ts'
 
 export interface Followed<Value> {
-  /** Its fields are those of the files as they are now. */
+  /** Its fields always return the latest valid contents of the files. */
   readonly inUse: Value
   readonly end: () => void
 }
@@ -23,7 +24,9 @@ interface Parts {
   readonly logger: Logger
 }
 
-/** How this process reaches the others. Rejects with SettingFileError where the files cannot be used at the start. */
+/**
+ * The keys for connecting to other processes. Rejects with SettingFileError if they are unusable at start.
+ */
 export async function followClusterKeys(config: KeySettings, parts: Parts): Promise<Followed<TcpOptions>> {
   const read = (): Promise<TcpOptions> => tcpOptionsOf(config)
   let now = await read()
@@ -59,7 +62,7 @@ export async function followSecrets(
   return { inUse, end }
 }
 
-/** Either of them, as a part of a role that ends with it. */
+/** Wraps `followClusterKeys` or `followSecrets` as a service that stops with its role. */
 export function keysService<Value>(start: () => Promise<Followed<Value>>): Service<Followed<Value>> {
   return { ...deadlines, name: 'keys', start, stop: async ({ end }) => end() }
 }

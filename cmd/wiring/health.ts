@@ -1,10 +1,11 @@
 /**
- * The port for probes, scrapes and operators.
+ * The health port, a read-only HTTP server for probes, metrics scrapers and operators.
  *
- * It answers /livez and /readyz to everybody, /metrics to those that name it rightly, and /status, /logs, the page and
- * /backup to those that show a token too: as `Bearer`, or, for browsers, as the password of `Basic`.
- * Invariant: it changes nothing; /readyz is 200 exactly while the role reports that it can do its work; nothing of
- * the house is said without a token. Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HEALTH1 to HEALTH6.
+ * /livez and /readyz are open to everybody, and /readyz is 200 exactly while the role reports that it is
+ * ready. /metrics requires an allowed Host header. /status, /logs, /backup and the page also require the
+ * health token, as a `Bearer` token or, for browsers, as the `Basic` password.
+ *
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HEALTH1 to HEALTH6.
  */
 
 import { createHash, timingSafeEqual } from 'node:crypto'
@@ -30,18 +31,20 @@ type BackupStream = AsyncIterable<Uint8Array> | undefined
 
 export interface HealthOptions {
   readonly metrics: Metrics
-  /** Each opens what needs a token, at the moment. None: nothing does. */
+  /** Returns the tokens that are currently valid. With none, all protected routes are refused. */
   readonly tokens: () => readonly string[]
   readonly isReady: () => boolean
   /** Facts for an operator; JSON. */
   readonly status: () => unknown
   /** The same for a browser, as HTML, at `/`. Absent: there is no page. */
   readonly page?: () => string
-  /** A copy of everything that this role keeps; undefined while it has no up-to-date one. Absent: no such role. */
+  /**
+   * Streams a backup, or returns `undefined` while the node is not up to date. Absent: there is no /backup.
+   */
   readonly backup?: () => BackupStream | Promise<BackupStream>
   /** Where /logs searches. Absent: there is no /logs. */
   readonly logFolder?: string
-  /** An answer of which nothing is read for so long ends its connection. */
+  /** A connection is closed if the client reads nothing of a text or backup response for this long. */
   readonly unreadMs?: { readonly text: number; readonly copy: number }
 }
 
@@ -88,18 +91,18 @@ export async function openHealth(
   }
 }
 
-/** Probes, scrapes and a few people: beyond these the connection that waits longest for a request makes way. */
+/** Limits on idle connections. Beyond them, the connection that has been idle longest is closed. */
 const idleLimits = { inAllMax: 256, perAddressMax: 64 }
-/** With those that are being answered. */
+/** The limit on all connections, idle or not. */
 const connectionsMax = 1_024
 const headersMsMax = 5_000
-/** Who takes a copy may have a slow disk. */
+/** A client that downloads a backup may have a slow disk. */
 const unreadMsDefault = { text: 5_000, copy: 60_000 }
 const methods = 'GET, HEAD, OPTIONS'
 
 /**
- * Lets no connection without a request keep out others. One that is being answered holds no place; after its answer it
- * is as good as new.
+ * Evicts idle connections, so that they cannot lock others out. A connection does not count as idle while it
+ * is being served, and starts afresh after its response.
  */
 function makeWay(server: Server): void {
   const waiting = new Newcomers(idleLimits)
@@ -124,8 +127,8 @@ function makeWay(server: Server): void {
 }
 
 /**
- * Whether a request is the only one of its connection. Another one, sent before the answer, ends it: who asks on without
- * reading would have every answer kept in memory.
+ * Closes a connection that sends another request before its response is finished. Otherwise a client that
+ * pipelines without reading would make the server buffer every response.
  */
 function mayAnswer(
   answering: WeakSet<Socket>,
@@ -139,7 +142,7 @@ function mayAnswer(
   return true
 }
 
-/** As the pages of a server have them (server/http/pages.ts). */
+/** The same headers as on the server's pages (server/http/pages.ts). */
 const securityHeaders = {
   'cache-control': 'no-store',
   'x-content-type-options': 'nosniff',
@@ -170,7 +173,7 @@ function serve(options: Serving, request: IncomingMessage, response: ServerRespo
 async function answerTo(options: Serving, request: IncomingMessage): Promise<Answer> {
   const { metrics, isReady } = options
   const { method = '', url = '' } = request
-  // Checks of proxies ask with HEAD and OPTIONS too, name the whole address, or add a query.
+  // Proxies' health checks may use HEAD or OPTIONS, send an absolute URL, or add a query.
   const path = url.replace(/^https?:\/\/[^/?]*/i, '').replace(/\?.*$/s, '')
   if (method === 'OPTIONS') return { status: 204, body: '', headers: { allow: methods } }
   if (!['GET', 'HEAD'].includes(method))
@@ -189,7 +192,7 @@ async function answerTo(options: Serving, request: IncomingMessage): Promise<Ans
   return await privateAnswer(options, path, url)
 }
 
-/** What needs a token. */
+/** Serves the routes that require the health token. */
 async function privateAnswer(
   { backup, logFolder, page, status }: Serving,
   path: string,
@@ -213,13 +216,13 @@ async function privateAnswer(
   return json(404, { code: 'not_found' })
 }
 
-/** A page of another site cannot use a name of its own for this port, whatever that name resolves to. */
+/** Allows only known host names and IP addresses, which prevents DNS rebinding. */
 function isNamed(names: ReadonlySet<string>, header = ''): boolean {
   const host = hostIn(header)
   return isIP(host) !== 0 || names.has(host)
 }
 
-/** Undefined: the token is one of ours. */
+/** Returns an error response, or `undefined` if the token is valid. */
 function refusalOf(tokens: readonly string[], authorization = ''): Answer | undefined {
   if (tokens.length === 0) {
     const detail =
@@ -246,7 +249,7 @@ function tokenOf(authorization: string): string {
     .replace(/^[^:]*:/, '')
 }
 
-/** The page may do nothing but show itself with the style that it has. */
+/** Serves the page with a Content Security Policy that allows only its own inline style. */
 function pageAnswer(html: string): Answer {
   const [, style = ''] = /<style>([\s\S]*?)<\/style>/.exec(html) ?? []
   const hash = createHash('sha256').update(style).digest('base64')
@@ -265,6 +268,6 @@ function send({ status, type = 'application/json', body, headers }: Answer, resp
     response.end(body)
     return
   }
-  // A copy that breaks off has no end record, by which its reader knows.
+  // A reader detects a truncated backup by its missing end record.
   pipeline(Readable.from(body), response).catch(() => response.destroy())
 }

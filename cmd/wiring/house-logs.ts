@@ -1,9 +1,11 @@
 /**
- * Searches the logs of all processes of a house.
+ * Searches the logs of all processes of a deployment.
  *
  * It reads the local log folder and asks the health port of each peer. A search by request takes two rounds: the first finds
  * the request's traces, the second their lines.
- * Invariant: a peer that fails is named in the answer, and costs one time limit at most. Source: docs/reference/spec.md LOG7.
+ *
+ * A peer that fails is named in the response, and costs at most one timeout.
+ * Source: docs/reference/spec.md LOG7.
  */
 import { boundedText } from '../../lib/runtime/bounded-text.ts'
 import {

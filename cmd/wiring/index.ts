@@ -1,6 +1,8 @@
 /**
- * The door of the roles: the verbs of `martillo` that run a house.
- * Invariant: registering the verbs loads no role; its code is loaded when its verb runs.
+ * Registers the `martillo` commands that run and administer a deployment.
+ *
+ * A role's code is loaded only when its command runs.
+ *
  * Source: docs/reference/protocol.md, "Command line".
  */
 
@@ -171,7 +173,7 @@ function registerMonitorStatus(monitor: Command, shell: Shell): void {
     .action(({ page }: { readonly page: string }, verb: Command) =>
       asFailures(async () => {
         const { showMonitorStatus } = await import('../admin/monitor-status.ts')
-        // `--json` is an option of the parent verb too, which takes it first.
+        // `--json` is also an option of the parent command, which parses it first.
         await showMonitorStatus(page, verb.optsWithGlobals<JsonOption>(), shell)
       }),
     )

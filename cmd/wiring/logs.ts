@@ -48,11 +48,11 @@ export interface LogPlaces {
 interface LogOptions {
   readonly config: ConfigOf<typeof logsSection.settings>
   readonly role: string
-  /** Unique among the processes of a house. */
+  /** The process name, which is unique within a deployment. */
   readonly process: string
   /** A role without one writes files only if `logDir` is set. */
   readonly dataDir: string | undefined
-  /** Of standard error. */
+  /** The minimum level for standard error. */
   readonly level: LogLevel
   readonly clock: Clock
   readonly metrics: Metrics

@@ -1,9 +1,9 @@
 /**
- * Counts what is rare in a state node, and logs it.
+ * Counts and logs a state node's rare events, such as elections, snapshots and stalls.
  *
- * Invariant: every series is there at zero from the start, with labels of closed lists, and counts every event, also
- * those whose log line is held back; of each kind one line in a second passes. Link faults are logged by the node, which
- * knows whose they are. Source: docs/reference/spec.md RARE1, METRIC1, METRIC2, LOG4.
+ * Every metric series starts at zero and has a fixed set of labels. Every event is counted, but at most one
+ * line per second is logged for each kind. The node logs link faults itself, because it knows the peer.
+ * Source: docs/reference/spec.md RARE1, METRIC1, METRIC2, LOG4.
  */
 import { NoteLimit } from '../../lib/runtime/note-limit.ts'
 import { type NodeRareEvent, snapshotReasons, stallKinds } from '../../state-cluster/index.ts'
@@ -15,7 +15,7 @@ type Metrics = Needs['metrics']
 /** `answer_failed` is a fault of this node. */
 const linkFaultCodes = ['answer_failed', 'malformed', 'corrupt_frame', 'silent'] as const
 
-/** The most that one kind of event writes. */
+/** The minimum interval between log lines for one kind of event. */
 const noteEveryMs = 1_000
 const kindsMax = 100
 
@@ -28,7 +28,7 @@ export function rareEvents({ metrics, logger, clock }: Needs): OnRare {
   return (event, groupId) => {
     count(event)
     const { type, ...facts } = event
-    // Once for each node, and the line is the evidence.
+    // A fork is reported once per node and its line is the evidence, so it is never rate-limited.
     if (type === 'ledger_fork') return logger.error(type, { groupId, ...facts })
     const omitted = type === 'link_fault' ? undefined : limit.pass(`${type} ${groupId}`)
     if (omitted === undefined) return

@@ -1,8 +1,9 @@
 /**
- * A state node that stops while its disk is full.
- * It starts again by itself when there is space.
- * Invariant: a node stops like this only when nothing was written half; its cluster then continues with the others.
- * Every other fault ends the process (`onFatal`). At most one node is open on the folder.
+ * Wraps a state node so that it stops while its disk is full, and restarts when there is space.
+ *
+ * This happens only if the store is intact; the cluster continues with the other nodes meanwhile. Any other
+ * failure ends the process (`onFatal`). At most one node has the folder open.
+ *
  * Source: docs/reference/spec.md DISK1.
  */
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
@@ -14,7 +15,7 @@ const spaceLookMs = 1_000
 
 export interface ResumingNodeOptions {
   readonly open: (port: number, onFatal: (error: Error) => void) => Promise<StateNode>
-  /** Of the first start; 0: any free one. The node comes back where it was. */
+  /** The port for the first start; 0 picks a free one. Restarts reuse the same port. */
   readonly port: number
   readonly dataDir: string
   readonly hasRoom: (dataDir: string) => boolean
@@ -89,7 +90,7 @@ export class ResumingNode {
     }
   }
 
-  /** Rejects also with what ended the node before its opening call was over. */
+  /** Also rejects if the node fails while it is still opening. */
   async #reopen(): Promise<void> {
     let early: Error | undefined
     let isOpen = false

@@ -1,7 +1,9 @@
 /**
- * What a role is: its settings, how it starts, and what it prints then.
- * Each role is declared with `defineRole` in a file of its own; table.ts lists them by the verb that starts them.
- * Invariant: a role gets all that it uses passed in. Environment, signals and exits are main.ts's.
+ * Defines a role, which is one kind of Martillo process: its settings, its startup and its first output.
+ *
+ * Each role is declared with `defineRole` in its own file, and table.ts lists the roles by command. A role
+ * receives all its dependencies as arguments; only main.ts handles the environment, signals and exits.
+ *
  * Source: docs/internals/design.md, "Processes".
  */
 import { hostname } from 'node:os'
@@ -23,7 +25,7 @@ export interface RoleParts {
   readonly clock: Clock
   readonly metrics: Metrics
   readonly onProgress: (progress: StartProgress) => void
-  /** Nothing is answered any more: end the process. */
+  /** Called after an unrecoverable failure. It must end the process. */
   readonly onFatal: (error: Error) => void
 }
 
@@ -38,7 +40,7 @@ export type RoleFacts = Readonly<Record<string, unknown>> & { readonly url: stri
 
 export interface RunningRole {
   readonly facts: RoleFacts
-  /** Resolves with the faults of what did not stop; never rejects. */
+  /** Resolves with the errors of any parts that failed to stop. It never rejects. */
   stop(): Promise<readonly Error[]>
 }
 
@@ -46,15 +48,15 @@ export interface Role {
   readonly sections: ConfigSections
   /** Loads the settings and starts. Rejects with ConfigError, or with the error of what did not start. */
   start(sources: ConfigSources, parts: RoleParts): Promise<RunningRole>
-  /** The first output for a person. */
+  /** Formats the human-readable startup message. */
   greeting(facts: RoleFacts): string
 }
 
 export interface RoleDeclaration<All extends ConfigSections> {
-  /** In log lines. */
+  /** The role's name in log lines. */
   readonly name: string
   readonly sections: All
-  /** Where the setting `logLevel` names none. */
+  /** The default log level. */
   readonly logLevel: LogLevel
   readonly start: (options: RoleOptions<LoadedConfig<All>>) => Promise<RunningRole>
   /** Absent: one line with the facts. */
@@ -95,7 +97,7 @@ interface CommonSettings extends ConfigOf<typeof logsSection.settings> {
   readonly monitorId?: string
 }
 
-/** As `state-2`. Roles without an id are named after their machine. */
+/** A name such as `state-2`. Roles without an id are named after their machine. */
 function processName(role: string, { monitorId, nodeId, serverId }: CommonSettings): string {
   if (role === 'house') return role
   const id = String(nodeId ?? serverId ?? monitorId ?? hostname())

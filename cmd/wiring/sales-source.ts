@@ -1,9 +1,9 @@
 /**
- * Reads what the house sells, with what each lot costs its buyer.
+ * Feeds the after-sale services with the cluster's completed sales and the buyers' charges.
  *
- * Every group of the house has a part of the stream `sales`; the cursor has a place in each.
- * Invariant: after a cursor comes everything later. A house that was restored is read from its beginning again; its sales have
- * the same orders.
+ * Each group has its own part of the `sales` stream, and the cursor has a position in each. After a restore
+ * the stream is read again from the start, and the same sales map to the same orders.
+ *
  * Source: docs/reference/protocol.md, "Streams" and "Sales".
  */
 
@@ -58,7 +58,7 @@ export function salesSource(cluster: Cluster, logger: Logger): SalesSource {
   }
 }
 
-/** Those of its sale, with the lot's own fee; an auction by itself has none. */
+/** The charges of the lot's sale, with the lot's own fee. An auction outside a sale has none. */
 async function chargesOf(cluster: Cluster, auctionId: AuctionId) {
   const lot = lotOfId(auctionId)
   const sale = lot && (await cluster.read(reads.sale, { saleId: lot.saleId }))

@@ -1,7 +1,8 @@
 /**
- * Settings that several roles share, and what follows from them.
- * Invariant: a setting means the same in every role that has it. An address that cannot be one is refused before
- * anything starts. Source: docs/internals/style.md, "Configuration".
+ * Settings that several roles share, and the values derived from them.
+ *
+ * A setting means the same in every role. An invalid address is rejected before anything starts.
+ * Source: docs/internals/style.md, "Configuration".
  */
 
 import { fileURLToPath } from 'node:url'
@@ -24,7 +25,7 @@ import { type ClusterSecret, parseSecrets, secretBytesMin, tokenOfSecret } from 
 import { type Address, parseAddress } from '../../lib/wire/stream.ts'
 import { isProtected, type TcpOptions } from '../../lib/wire/tcp.ts'
 
-/** Of every role that runs as a process of its own. */
+/** Settings of every role that runs as a separate process. */
 export const roleSection = configSection('process', {
   logLevel: {
     is: choice(logLevels).optional(),
@@ -48,12 +49,12 @@ export const roleSection = configSection('process', {
   },
 })
 
-/** Of every role that keeps nothing but a few files of its own. */
+/** The data folder of roles that store only a few files. */
 export const folderSection = configSection('folder', {
   dataDir: { is: text().default('./data'), doc: 'Folder for all persistent data' },
 })
 
-/** Of every role that holds the state. */
+/** A setting of every role that holds the replicated state. */
 export const acceptClockSetting = {
   is: flag().default(false),
   doc:
@@ -101,7 +102,7 @@ export const clusterSection = configSection('cluster', {
   },
 })
 
-/** What every process of the cluster proves to every other, in place of certificates or beside them. */
+/** The shared secret with which cluster processes authenticate, instead of or in addition to certificates. */
 export const secretSection = configSection(
   'secret',
   {
@@ -150,7 +151,7 @@ export const webDir = fileURLToPath(
 /** How long a part of a role may take to start, and to stop. */
 export const deadlines = { startDeadlineMs: 60_000, stopDeadlineMs: 30_000 }
 
-/** The service `link` of a role: it may take the wait for a state node, and as long as any other after that. */
+/** Deadlines for the `link` service, whose start may take `stateWaitMs` plus half the usual deadline. */
 export function linkDeadlines({
   stateWaitMs,
 }: ConfigOf<typeof stateNodesSection.settings>): typeof deadlines {
@@ -164,12 +165,12 @@ export function stateNodesOf(link: ConfigOf<typeof stateNodesSection.settings>):
   return addressesOf(link.stateNodes)
 }
 
-/** Addresses that their section has checked. */
+/** Parses addresses that the settings have already validated. */
 export function addressesOf(checked: readonly string[]): readonly Address[] {
   return checked.map(parseAddress)
 }
 
-/** A fault of the same kind, of the same node, is logged once in so long. */
+/** The minimum interval between log lines for the same error code and node. */
 const faultNoteEveryMs = 5_000
 const faultKindsMax = 100
 
@@ -223,7 +224,7 @@ export interface KeySettings {
   readonly secret: SecretSettings
 }
 
-/** How this process reaches the others. Rejects with SettingFileError. */
+/** Loads the keys for connecting to other processes. Rejects with SettingFileError. */
 export async function tcpOptionsOf(config: KeySettings): Promise<TcpOptions> {
   const secrets = await secretsOf(config.secret)
   const { tlsCertFile, tlsKeyFile, tlsCaFile, tlsServerName } = config.tls
@@ -265,7 +266,7 @@ function isLongToken(text: string): boolean {
   return text.length >= secretBytesMin
 }
 
-/** The tokens that open the health port: the one that is set, or one of each cluster secret. */
+/** The valid health tokens: the configured one, or else one derived from each cluster secret. */
 export function healthTokensOf(
   { healthToken }: { readonly healthToken: string | undefined },
   secrets: readonly ClusterSecret[] = [],
@@ -273,7 +274,7 @@ export function healthTokensOf(
   return healthToken === undefined ? secrets.map((secret) => tokenOfSecret(secret, 'health')) : [healthToken]
 }
 
-/** Says in the log that any process of this machine may come. */
+/** Logs a warning if cluster connections are not authenticated. */
 export function warnIfOpen(logger: Logger, tcp: TcpOptions): void {
   if (isProtected(tcp)) return
   const reason = 'no cluster secret and no certificates: any process on this machine may connect'

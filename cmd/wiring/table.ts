@@ -1,14 +1,15 @@
 /**
- * The table of roles: the verb of each, its options, and where its code is.
- * Invariant: reading this table loads no role. A client verb therefore starts fast and needs no native package.
- * Left to others: what a role does (the file that it loads). Source: docs/reference/protocol.md, "Command line".
+ * The table of roles: each role's command, its options, and the module that implements it.
+ *
+ * Reading this table loads no role, so client commands start fast and need no native packages.
+ * Source: docs/reference/protocol.md, "Command line".
  */
 
 import { variablesOf } from '../../lib/runtime/config.ts'
 import type { ConsumerName } from '../../services/after-sale/index.ts'
 import type { Role } from './role.ts'
 
-/** One option of a role's verb. */
+/** One option of a role's command. */
 export interface RoleOption {
   /** As commander reads it: `--port <port>`. */
   readonly flags: string
@@ -129,7 +130,7 @@ const server: RoleEntry = {
 const monitor: RoleEntry = {
   description: 'monitor servers, and reassign the auctions of a failed server',
   options: [
-    // A monitor keeps nothing; it takes the option as the other roles do.
+    // A monitor stores nothing, but accepts the option for consistency with the other roles.
     { flags: data.flags, doc: data.doc },
     json,
     host,
@@ -200,10 +201,10 @@ export const roleNames = Object.keys(roles) as readonly RoleName[]
 /** Roles that run as processes of their own, in a cluster. */
 export const singleRoles = roleNames.filter((name) => name !== 'start')
 
-/** Variables that client verbs read; no role takes them for misspelt settings. */
+/** Variables that client commands read. Roles must not report them as misspelt settings. */
 const clientVariables = ['MARTILLO_URL', 'MARTILLO_TOKEN']
 
-/** The variables of all roles and verbs: one environment may serve several of them. */
+/** The variables of all roles and commands, because several of them may share one environment. */
 export async function knownVariables(): Promise<readonly string[]> {
   const loaded = await Promise.all(roleNames.map(async (name) => await roles[name].load()))
   return [...clientVariables, ...loaded.flatMap(({ sections }) => variablesOf(sections))]

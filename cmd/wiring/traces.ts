@@ -1,6 +1,7 @@
 /**
- * The settings of traces, and the traces that follow from them.
- * Invariant: without a collector, nothing of OpenTelemetry is loaded. Source: docs/reference/spec.md TRACE4.
+ * Tracing settings and setup. OpenTelemetry is loaded only if a collector is configured.
+ *
+ * Source: docs/reference/spec.md TRACE4.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -60,7 +61,7 @@ export async function openTraces(
   })
 }
 
-/** The same, as a part of a process that ends last. */
+/** Wraps `openTraces` as a service. Start it early, so that it stops after the services that use it. */
 export function tracesService(
   settings: ConfigOf<(typeof tracesSection)['settings']>,
   service: string,
@@ -74,7 +75,7 @@ export function tracesService(
   }
 }
 
-/** The step of a followed request in the log: from its stamp until it is applied, on each node. */
+/** Records a span on each node for a traced request, from its entry's timestamp until it is applied. */
 export function logSpans(
   traces: Traces,
   clock: Clock,

@@ -1,9 +1,8 @@
 /**
- * What orders and replacements have in common: a number that counts once.
+ * Deduplicates orders and replacements by their number.
  *
- * A client numbers them upward in each of its sessions. A number that is not higher than the last one was used: whatever
- * became of it is in the account's stream, and the reply has what rests. So nothing is remembered but the last number. Leaves
- * the rules of an order to the commands.
+ * A client uses rising numbers in each session, so only the last number is stored. A number at or below it is
+ * a retry: the reply says what still rests of that order, and the account's stream has its history.
  *
  * Invariant: a number is used whether the order is accepted or refused, and never again.
  * Source: docs/reference/spec.md ORDER1, ORDER2.
@@ -20,12 +19,12 @@ interface Numbered {
   readonly bookId: string
   readonly session: number
   readonly number: number
-  /** The order that it is about, where that is another one. */
+  /** For a replacement: the number of the order to change. */
   readonly order?: number
   readonly epoch?: number
 }
 
-/** Uses the number. A reply: there is nothing to do, or it cannot be. */
+/** Consumes the command's number. Returns a reply if the command is a retry or must be rejected. */
 export function useNumber(
   { state }: ApplyContext,
   book: Book,
@@ -52,7 +51,7 @@ export function useNumber(
   return undefined
 }
 
-/** Refuses an order whose number is used: its account knows why. */
+/** Rejects an order after its number was consumed, and records the reason in the account's stream. */
 export function refuseOrder(
   context: ApplyContext,
   account: Account,

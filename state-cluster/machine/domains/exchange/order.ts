@@ -1,11 +1,11 @@
 /**
  * An order to buy or to sell, and the account that it belongs to.
  *
- * An order's ordinal is its place in time: where it loses its place, another object with a higher one takes over. So queues
- * are put together again from the rows, in whatever order they come. Leaves queues to ladder.ts and money to settlement.ts.
+ * An order's ordinal is its time priority. An order that loses priority is replaced by a new object with a
+ * higher ordinal, so queues can be rebuilt from rows in any order.
  *
- * Invariant: among orders of one price the lower ordinal trades first. What an account holds is the sum of what its orders
- * hold.
+ * Invariant: among orders at one price, the lower ordinal trades first. An account's held funds are the sum
+ * of its orders' holds.
  * Source: docs/reference/spec.md BOOK1, BOOK3, BOOK5, FUNDS1.
  */
 
@@ -28,16 +28,16 @@ export function keyOf(ordinal: number): string {
   return (lengths[digits.length] as string) + digits
 }
 
-/** Money or goods of one kind. */
+/** An account's balance in one asset. */
 export interface Balance {
-  /** Its place among the assets of the market. */
+  /** The asset's index in the market. */
   readonly asset: number
   readonly available: number
-  /** For orders that rest. */
+  /** The amount reserved for resting orders. */
   readonly held: number
 }
 
-/** So V8 keeps numbers in it side by side, whatever their size, and not each in an object of its own. */
+/** Creates an empty array of doubles, so that V8 stores large numbers inline and does not box them. */
 function emptyFunds(): number[] {
   const funds = [0.5]
   funds.length = 0
@@ -51,7 +51,7 @@ export const accountRow = record('account', {
   group: count,
   isSuspended: flag,
   seq: count,
-  /** By session. */
+  /** The last order number used in each session. */
   numbers: list(count),
   /** Asset, available, held; asset, available, held … */
   balances: list(count),
@@ -64,12 +64,12 @@ export class Account extends Stored {
   /** Accounts with the same number do not trade with each other; 0: none. */
   group = 0
   isSuspended = false
-  /** Of its last event. */
+  /** The sequence number of its last event. */
   seq = 0
   /** As in its row: asset, available, held; asset, available, held … An order finds all of it in one place. */
   readonly funds: number[] = emptyFunds()
   orderCount = 0
-  /** Of session 0, which most traders use alone: it is a step nearer than the others. */
+  /** The orders of session 0, the only one that most traders use. A separate field saves one lookup. */
   private readonly mainOrders = new ByNumber<Order>()
   private readonly otherOrders: ByNumber<Order>[] = []
 
@@ -80,7 +80,7 @@ export class Account extends Stored {
     this.id = subject
   }
 
-  /** Adds to what it has of an asset. What was never there is made: that changes the row, too. */
+  /** Adds to the balance of an asset. A missing balance is created, which also changes the row. */
   move(asset: number, available: number, held: number): void {
     const { funds } = this
     const at = this.placeOf(asset)
@@ -101,7 +101,7 @@ export class Account extends Stored {
     ;(this.ordersOf(session) as ByNumber<Order>).last = number
   }
 
-  /** Those that rest, and the last number; `undefined`: the session was never used. */
+  /** A session's resting orders and last number, or `undefined` if the session was never used. */
   ordersOf(session: number): ByNumber<Order> | undefined {
     return session === 0 ? this.mainOrders : this.otherOrders[session - 1]
   }
@@ -127,7 +127,7 @@ export class Account extends Stored {
     return this.allOrders().map(({ last }) => last)
   }
 
-  /** Those that are meant, in order of time. */
+  /** The orders that match `isMeant`, oldest first. */
   sortedOrders(isMeant: (order: Order) => boolean = () => true): Order[] {
     const meant: Order[] = []
     for (const orders of this.allOrders())
@@ -160,19 +160,19 @@ interface Home extends Stored {
   readonly ordinal: number
   readonly id: string
   readonly terms: BookTerms
-  /** Places of its assets in the market. */
+  /** The indexes of the book's assets in the market. */
   readonly base: number
   readonly quote: number
-  /** The higher one of its fees. */
+  /** The higher of the maker and taker fees. */
   readonly feePpmMax: number
   readonly market: { readonly fees: Account }
-  /** Of its last event. */
+  /** The sequence number of its last event. */
   seq: number
   /** Where the order stands: on its side, or among the stops. */
   ladderOf(order: Order): Ladder<Order>
 }
 
-/** What its sender decides of an order. */
+/** The fields of an order that the trader chooses. */
 export interface OrderTerms {
   readonly session: number
   readonly number: number
@@ -184,7 +184,7 @@ export interface OrderTerms {
   readonly rules: OrderRules
 }
 
-/** What most orders have in common: they have one object. */
+/** An order's optional rules. Most orders share one of the `commonRules` objects. */
 export interface OrderRules {
   readonly force: Force
   readonly selfTrade: SelfTrade
@@ -192,7 +192,7 @@ export interface OrderRules {
   readonly untilMs: number
   /** It waits until there is a trade at this price or beyond it; 0: it does not wait. */
   readonly stopPrice: number
-  /** It ends with this epoch of its session; 0: it does not. */
+  /** The session epoch with which the order ends; 0 if it is not tied to a connection. */
   readonly epoch: number
   /** It is refused where it would trade at once, also as a replacement. */
   readonly isPostOnly: boolean
@@ -206,7 +206,7 @@ const rulesOf = (force: Force): OrderRules => ({
   epoch: 0,
   isPostOnly: false,
 })
-/** Of orders that say nothing but for how long they count. */
+/** Shared rules for orders that set nothing but their time in force. */
 export const commonRules = {
   gtc: rulesOf('gtc'),
   day: rulesOf('day'),
@@ -245,9 +245,9 @@ export class Order extends Stored implements Queued<Order> {
   quantity: number
   left: number
   readonly rules: OrderRules
-  /** Minor units of what it pays with. */
+  /** The funds reserved for the order, in minor units: the quote asset to buy, the base asset to sell. */
   held = 0
-  /** Millionths of a unit that its fees have left over. */
+  /** The fee remainder carried between fills, in millionths of a minor unit. */
   feeRest = 0
 
   level: Level<Order> | undefined = undefined
@@ -269,7 +269,7 @@ export class Order extends Stored implements Queued<Order> {
     this.rules = terms.rules
   }
 
-  /** What it must hold so that all that is left can be paid, with the highest fee, whatever the trades are. */
+  /** The hold that covers the unfilled quantity in the worst case, at the limit price and the highest fee. */
   get need(): number {
     const { book, left, price } = this
     if (!this.isBuy) return left * book.terms.lotUnits
@@ -285,7 +285,7 @@ export class Order extends Stored implements Queued<Order> {
     return keyOf(this.ordinal)
   }
 
-  /** As `orderRow` writes it; hashed for every order that rests, so it is spelled out. */
+  /** Must match `orderRow`. It is encoded by hand because every resting order is hashed. */
   rowValue(): readonly Plain[] {
     const { book, account, session, number, isBuy, price, quantity, left } = this
     const value = [book.ordinal, account.ordinal, session, number, isBuy, price, quantity, left]

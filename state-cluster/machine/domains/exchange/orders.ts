@@ -1,9 +1,9 @@
 /**
  * All orders that rest, found by account, session and number.
  *
- * Each account has its own, one list for each session. Leaves the lists to by-number.ts, and queues to the books.
+ * Each account stores its own orders, in one list per session (by-number.ts).
  *
- * Invariant: an order is in it exactly while it has a row. Its number was used before it comes.
+ * Invariant: an order is listed exactly while it has a row. Call `Account.useNumber` before adding an order.
  * Source: docs/reference/spec.md ORDER1.
  */
 import type { ByNumber } from './by-number.ts'

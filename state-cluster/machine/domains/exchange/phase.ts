@@ -6,8 +6,8 @@
  *                  a price outside   ▼      │ after its time
  *                  its band:       volatility_auction
  *
- * The operator halts a book at any time, and so does a cascade of stops. `uncrossing`: an auction ends, by more trades than
- * one command makes. Leaves to phases.ts what a change does.
+ * The operator can halt a book at any time, and so can a cascade of stop orders. During `uncrossing` a call
+ * auction makes its trades, which may take several log entries. phases.ts performs the changes.
  *
  * Invariant: orders trade in `continuous` and `uncrossing` alone.
  * Source: docs/reference/spec.md PHASE1.

@@ -1,15 +1,17 @@
 /**
- * change_phase, plan_phases, and what books do by themselves as time passes.
+ * change_phase and plan_phases, and the phase changes that happen as time passes.
  *
- * Input of the first: a book, its next phase, a reference price. Replies: book_not_found · terms_invalid · state_changed (the
- * book is uncrossing, or its last day is not cleared) · done. Input of the second: phases, each with its moment. Replies:
- * book_not_found · terms_invalid · limit_exceeded · done. Events: phase_changed, trade_made, order_filled, order_ended,
- * order_removed, act_done.
+ * change_phase. Input: a book, its next phase, a reference price. Replies: book_not_found · terms_invalid ·
+ * state_changed (the book is uncrossing, or still has the previous day's orders) · done.
+ * plan_phases. Input: phases with their times. Replies: book_not_found · terms_invalid · limit_exceeded ·
+ * done.
+ * Events: phase_changed, trade_made, order_filled, order_ended, order_removed, act_done.
  *
  *   into continuous, or from closing_auction into closed:   uncrossing, by so many trades an entry ─► the new phase
  *   volatility_auction:                                     into continuous after its time
  *
- * Invariant: in continuous trading no buyer offers what a seller asks. An entry ends at most `ordersEndedPerEntry` orders by time.
+ * Invariant: in continuous trading the book is not crossed. One entry expires at most `ordersEndedPerEntry`
+ * orders.
  * Source: docs/reference/spec.md PHASE1 to PHASE3, UNCROSS2.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
@@ -50,10 +52,10 @@ export function planPhases(context: ApplyContext, command: PlanPhases): Reply {
   return { ok: true, type: 'done' }
 }
 
-/** The others come by themselves. */
+/** Whether an operator may set this phase. The others start automatically. */
 const isForOperators = (phase: Phase): boolean => phase !== 'uncrossing' && phase !== 'volatility_auction'
 
-/** An auction ends first, and so do the orders of the last day. */
+/** A book cannot change phase while it is uncrossing, or reopen until its day orders have ended. */
 function mayMove({ dayOrders, phase: from }: Book, to: Phase): boolean {
   return from !== 'uncrossing' && (from !== 'closed' || to === 'closed' || dayOrders.size === 0)
 }
@@ -83,16 +85,16 @@ function settle(context: ApplyContext, book: Book, phase: Phase): void {
   releaseStops(settlement, book)
 }
 
-/** To look for another price goes through all levels: it counts as much as so many orders that are met. */
+/** Recomputing the auction price scans all levels, so it is charged as this many matched orders. */
 const meetingsPerPrice = 100
 
 function goOn(context: ApplyContext, book: Book): void {
   const settlement = new Settlement(context)
-  // Orders that ended instead of trading with themselves counted in the price: others may be left who would trade.
+  // Orders removed by self-trade prevention counted in the price, so the book may still be crossed.
   for (let price: number | undefined = book.auctionPrice; price !== undefined; price = auctionPrice(book)) {
     book.auctionPrice = price
     if (!uncross(settlement, book, price)) return
-    // One party that crosses itself trades nothing, and decides nothing.
+    // If only self-trades crossed at this price, nothing traded and the reference price stays.
     if (book.lastPrice === price) book.reference = price
     settlement.meetingsLeft = Math.max(0, settlement.meetingsLeft - meetingsPerPrice)
   }
@@ -107,8 +109,8 @@ export function hasMore({ dayOrders, phase, plan, reopensAtMs }: Book): boolean 
 }
 
 /**
- * After a silence of the house, prices elsewhere have moved: books that trade go through an auction before the first order is
- * taken. Where no server is there to break it, a silence means nothing.
+ * After a cluster outage, prices elsewhere may have moved, so books in continuous trading go through a
+ * volatility auction first. A gap between entries is not an outage if no server is live to send heartbeats.
  */
 export function beginEntry(context: ApplyContext, silentMs: number): void {
   const { exchange, house, limits, servers } = context.state
@@ -127,7 +129,8 @@ export function endOfEntry(context: ApplyContext): void {
   if (exchange.busy.size === 0) return
   const { events } = context
   const eventsMax = events.length + limits.meetingsPerCommandMax
-  // The order in which they became busy is not in the rows. Where many close at one moment, others follow with later entries.
+  // Sort for determinism, since the set's order is not stored. Books over the work limit wait for later
+  // entries.
   for (const book of [...exchange.busy].sort((x, y) => x.ordinal - y.ordinal))
     if (events.length < eventsMax) work(context, book)
 }

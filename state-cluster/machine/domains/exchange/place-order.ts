@@ -79,7 +79,7 @@ function rulesOf(book: Book, command: PlaceOrder): OrderRules {
   return { force, selfTrade, untilMs, stopPrice, epoch, isPostOnly }
 }
 
-/** Terms that exclude each other, or that no order of the book can have. */
+/** Rejects terms that contradict each other or that the book does not allow. */
 function termsFault({ atMs }: ApplyContext, book: Book, command: PlaceOrder): RejectionCode | undefined {
   const { force, isPostOnly, price, stopPrice = 0, untilMs = 0 } = command
   const isAtOnce = force === 'ioc' || force === 'fok'
@@ -96,7 +96,7 @@ export function limitFault(book: Book, price: number, quantity: number): Rejecti
   if (price === 0 || price % tick !== 0) return 'price_invalid'
   if (quantity === 0 || quantity * lotUnits > Number.MAX_SAFE_INTEGER) return 'quantity_invalid'
   const cost = price * quantity
-  // Earlier fees may have left nearly a unit over.
+  // Add one unit for the remainder that earlier fills may have carried over.
   const fee = book.feePpmMax === 0 ? 0 : partOf(cost, book.feePpmMax) + 1
   if (cost > Number.MAX_SAFE_INTEGER || fee > Number.MAX_SAFE_INTEGER - cost) return 'quantity_invalid'
   if (staticBandPpm === 0 || book.reference === 0) return undefined
@@ -104,7 +104,7 @@ export function limitFault(book: Book, price: number, quantity: number): Rejecti
   return Math.abs(price - book.reference) > width ? 'price_outside_band' : undefined
 }
 
-/** Whether the account can have the order; `held`: what an order has that it replaces. */
+/** Checks the account's order limit and funds. `held` is the hold of the order being replaced. */
 export function refusalByAccount(
   { state: { exchange, limits } }: ApplyContext,
   order: Order,
@@ -119,7 +119,7 @@ export function refusalByAccount(
   return order.need > available + held ? 'funds_insufficient' : undefined
 }
 
-/** The limit of an order that has none: from the best price, or from its stop price. 0: there is neither. */
+/** A market order's limit, derived from its stop price or else the best price; 0 if there is neither. */
 function protectedPrice(book: Book, { isBuy, stopPrice = 0 }: PlaceOrder): number {
   const { protectionPpm, tick } = book.terms
   const from = stopPrice !== 0 ? stopPrice : ((isBuy ? book.asks : book.bids).best?.price ?? 0)

@@ -7,7 +7,7 @@
 
 const million = 1_000_000
 
-/** The whole units of `value · ppm / 1,000,000`, with `rest` millionths of a unit from before (0 to 999,999). */
+/** Computes `value · ppm / 1,000,000` rounded down, plus a carried `rest` in millionths (0 to 999,999). */
 export function partOf(value: number, ppm: number, rest = 0): number {
   const millions = Math.floor(value / million)
   return millions * ppm + Math.floor(((value - millions * million) * ppm + rest) / million)

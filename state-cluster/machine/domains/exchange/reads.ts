@@ -1,10 +1,10 @@
 /**
- * The reads of the exchange: markets, books, what rests in them, accounts.
+ * The exchange reads: markets, books, resting orders and accounts. Public reads name no trader.
  *
- * Pages of orders are of different moments: each says the `seq` of its book, so that a reader who has the events since the
- * first page can put them together (protocol/order-book.ts).
+ * Each page of orders is read at a different moment and carries the book's `seq`. A reader that has the
+ * events since the first page can combine them (protocol/order-book.ts).
  *
- * Invariant: what all may read names no trader. Source: docs/reference/spec.md TRADER2, TRADER3, LINK1.
+ * Source: docs/reference/spec.md TRADER2, TRADER3, LINK1.
  */
 
 import {
@@ -51,7 +51,7 @@ const marketView = message('view of a market', {
 export type MarketView = ValueOf<typeof marketView>
 
 const sideWord = word({ buy: 1, sell: 2 })
-/** An order that was read last. */
+/** A cursor: the last order of the previous page. */
 const orderPlace = record('place of an order', { side: sideWord, price: count, orderId: count })
 export type OrderPlace = ValueOf<typeof orderPlace>
 
@@ -81,7 +81,7 @@ export type OwnOrder = ValueOf<typeof ownOrder>
 const accountView = message('view of an account', {
   group: count,
   isSuspended: flag,
-  /** Of its last event. */
+  /** The sequence number of the account's last event. */
   seq: count,
   /** The highest number that was used, by session. */
   numbers: list(count),
@@ -93,7 +93,7 @@ const accountView = message('view of an account', {
 })
 export type AccountView = ValueOf<typeof accountView>
 
-/** A market and its books are in the group that its name gives, as an auction is. */
+/** A market and its books are assigned to a group by name, in the same way as an auction. */
 const ofMarket = (name: string) => ({ auctionId: name as AuctionId })
 
 const viewOfBook = (book: Book): BookView => {
@@ -143,8 +143,8 @@ function best(side: Ladder<Order>, depth: number): [number, number][] {
 }
 
 /**
- * What rests in a book for all to see: buyers from the best price on, then sellers, each price in order of time. `seq` is
- * that of the last event of the book that counts, `position` the last one of its group.
+ * A book's public resting orders: bids from the best price, then asks, oldest first at each price. `seq` is
+ * the book's last event that the page reflects, and `position` is the group's last event.
  */
 const orders = readOfGroup({
   code: 98,

@@ -1,5 +1,5 @@
 /**
- * replace_order: gives an order that rests another price or size.
+ * replace_order: changes the price or size of a resting order.
  *
  * Input: book, session, the next number, and the number of the order, which keeps it; price, and lots in all. Replies, in this
  * order: book_not_found · account_not_found · terms_invalid (session or number) · order_known · account_suspended ·
@@ -7,7 +7,7 @@
  * not_filled · limit_exceeded · funds_insufficient · order. From account_suspended on the number is used.
  * Events: order_changed or order_refused; those of an order that comes in.
  *
- * Invariant: only less at the same price keeps its place. A refused replacement leaves the order as it is.
+ * Only a reduction at the same price keeps time priority. A rejected replacement leaves the order unchanged.
  * Source: docs/reference/spec.md ORDER3.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
@@ -54,7 +54,7 @@ export function replaceOrder(context: ApplyContext, command: ReplaceOrder): Repl
   return { ok: true, type: 'order', orderId: next.ordinal, left: next.left }
 }
 
-/** Less keeps its place. Nothing less is a change all the same: its number has an answer in the account. */
+/** Reduces an order in place. An unchanged size also publishes an event, so that the request has a result. */
 function reduceTo(settlement: Settlement, order: Order, left: number, number: number): void {
   const by = order.left - left
   if (order.level !== undefined) order.level.quantity -= by

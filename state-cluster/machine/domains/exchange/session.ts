@@ -1,7 +1,6 @@
 /**
- * Sessions whose orders end with a connection, and the gateways that hold connections.
- *
- * Leaves to sessions.ts when one begins and ends.
+ * The state of cancel-on-disconnect sessions, indexed by account and by the server ("gateway") that holds the
+ * connection. The commands are in sessions.ts.
  *
  * Invariant: an epoch of a session is given out once, and a session that is over has no orders and gets none.
  * Source: docs/reference/spec.md ORDER5, ORDER6.
@@ -50,10 +49,9 @@ export class Session extends Stored {
   }
 }
 
-/** All of them, by account and by gateway. */
 export class Sessions {
   private readonly byAccount = new Map<Account, (Session | undefined)[]>()
-  /** Those that are open, of each start of each gateway. */
+  /** The open sessions, by gateway and its epoch. */
   private readonly byName = new Map<string, Set<Session>>()
 
   get gatewayCount(): number {
@@ -77,7 +75,7 @@ export class Sessions {
     return inOrder(all.filter((session) => session !== undefined))
   }
 
-  /** To be called after a change of the session, with what it was before. */
+  /** Reindexes a session after a change. `before` is its previous `gatewayOf`. */
   move(session: Session, before: string): void {
     const old = this.byName.get(before)
     old?.delete(session)

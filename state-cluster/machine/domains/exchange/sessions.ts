@@ -1,12 +1,12 @@
 /**
- * open_session, end_session: orders that end with the connection of their trader.
+ * open_session and end_session: cancel a trader's orders when its connection ends.
  *
- * Input: market and session, for its beginning the gateway that holds the connection, for its end the epoch. Replies:
- * market_not_found · account_not_found · terms_invalid · stale_epoch (the gateway is not live under this epoch) · session
- * (opened) · orders_cancelled (ended). Events of both: order_ended, order_removed.
+ * Input: market and session, plus the gateway that holds the connection (open) or the epoch (end). Replies:
+ * market_not_found · account_not_found · terms_invalid · stale_epoch (the gateway is not live under this
+ * epoch) · session (opened) · orders_cancelled (ended). Events of both: order_ended, order_removed.
  *
- * Invariant: one connection has a session at a time. The end of an older one never touches orders of a later one, and no order
- * comes into one that is over.
+ * Invariant: a session belongs to one connection at a time. Ending an older epoch never cancels the orders of
+ * a later one, and an ended session accepts no orders.
  * Source: docs/reference/spec.md ORDER5, ORDER6.
  */
 import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
@@ -28,7 +28,7 @@ export function openSession(context: ApplyContext, command: OpenSession): Reply 
   if (gateway !== undefined && !isLive(state, gateway.serverId, gateway.epoch)) return refuse('stale_epoch')
   const session = exchange.sessions.find(account, number) ?? new Session(account, number)
   exchange.sessions.add(session)
-  // Nobody else would end them once the session has moved: the gateway of the connection before may be dead.
+  // Cancel the previous connection's orders now, because its gateway may be dead and unable to do so.
   endOrdersOf(context, account, { epoch: session.epoch, session: number })
   const before = gatewayOf(session)
   const epoch = Math.max(session.epoch, house.timelineEpoch) + 1
@@ -49,12 +49,14 @@ export function endSession(context: ApplyContext, command: EndSession): Reply {
   return { ok: true, type: 'orders_cancelled', count: endOrdersOf(context, account, command) }
 }
 
-/** Whether an order may come in under this epoch. One of an earlier timeline may have been given out again. */
+/**
+ * Whether an order may use this epoch. Epochs from an earlier timeline are refused, as they may be reused.
+ */
 export function isOpen({ house }: DomainState, session: Session | undefined, epoch: number): boolean {
   return session?.epoch === epoch && !session.isOver && epoch > house.timelineEpoch
 }
 
-/** At the end of each entry: what was placed through gateways that are gone ends, some of it in this entry. */
+/** Cancels the orders placed through gateways that are gone, a limited batch at the end of each entry. */
 export function endLostSessions(context: ApplyContext): void {
   const { exchange, limits } = context.state
   if (exchange.sessions.gatewayCount === 0) return

@@ -1,10 +1,11 @@
 /**
- * Settles what matching decides: holds, payments of both sides, fees, events.
+ * Settles the results of matching: holds, payments, fees and events.
  *
- * A buyer pays what it traded and its fee, and holds the most that is still to be paid; a seller holds the goods. Both are
- * settled with the trade, in the same command. Leaves the decision to matching.ts and uncross.ts.
+ * A buy order holds the most that it could still cost, including fees, and a sell order holds the goods. Both
+ * sides are settled in the same command as the trade.
  *
- * Invariant: no balance is ever negative. An order that is over holds nothing. What one account loses, others get.
+ * Invariant: no balance is negative, an ended order holds nothing, and trading only moves funds between
+ * accounts.
  * Source: docs/reference/spec.md FUNDS1 to FUNDS3, TRADER1, TRADER2.
  */
 import type { ApplyContext } from '../../domain.ts'
@@ -35,7 +36,7 @@ export class Settlement implements Clearing {
     this.context.searched(orders)
   }
 
-  /** Takes what the order needs out of what its account has. The caller has checked that it is there. */
+  /** Reserves the funds that the order needs. The caller has checked that they are available. */
   hold(order: Order): void {
     const { account, book, need } = order
     account.move(order.isBuy ? book.quote : book.base, -need, need)
@@ -49,7 +50,7 @@ export class Settlement implements Clearing {
     const { makerPpm, takerPpm } = book.terms
     const cost = price * quantity
     const makerFee = this.settle(maker, cost, quantity, makerPpm)
-    // In an auction nobody takes what another one offered.
+    // A call auction has no taker, so both sides pay the maker fee.
     const takerFee = this.settle(taker, cost, quantity, book.phase === 'uncrossing' ? makerPpm : takerPpm)
     if (makerFee + takerFee > 0) {
       const { fees } = book.market
@@ -70,7 +71,7 @@ export class Settlement implements Clearing {
     this.publishFill(taker, price, quantity, takerFee, false)
     if (maker.left === 0) exchange.drop(maker)
     else changes.touch(maker)
-    // Both rested before an auction; the trade names one of them.
+    // In a call auction both orders were resting, but `trade_made` names only the maker.
     if (isKept(taker)) this.noteLess(taker)
   }
 
@@ -124,7 +125,7 @@ export class Settlement implements Clearing {
     return next
   }
 
-  /** An order with the next place in time, to take over. It holds nothing yet. */
+  /** Creates the order that replaces this one, with a new time priority and no hold yet. */
   successor(order: Order, price: number, left: number, stopPrice: number): Order {
     const { isBuy, number, session } = order
     const quantity = order.quantity - order.left + left
@@ -176,7 +177,7 @@ export class Settlement implements Clearing {
     })
   }
 
-  /** An order that rests has less left. */
+  /** Records and publishes that a resting order's quantity has fallen. */
   private noteLess(order: Order): void {
     const { book, left, ordinal: orderId, rules } = order
     if (left === 0) {
@@ -189,7 +190,7 @@ export class Settlement implements Clearing {
     this.context.publish({ type: 'order_reduced', bookId: book.id, seq: ++book.seq, atMs, orderId, left })
   }
 
-  /** The order has no row any more, and others no longer see it. */
+  /** Deletes a resting order's row and publishes its removal. */
   leave(order: Order): void {
     if (!isKept(order)) return
     const { book, ordinal: orderId, rules } = order

@@ -1,11 +1,11 @@
 /**
- * Ends an auction of a book: finds the one price, and trades at it.
+ * Ends a book's call auction: finds the single clearing price and trades at it.
  *
- * The price is that at which most can be traded; then that which leaves least over; then the highest where buyers are left
- * over, and the lowest where sellers are; then the nearest to the reference price, the lower of two. Every price on a tick
- * between the best offers counts, not only those that orders name. Leaves money, events and rows to its caller.
+ * The price maximises the traded volume. Ties go to the smallest surplus; then to the highest price if buyers
+ * are left over, or the lowest if sellers are; then to the price nearest the reference price, the lower of
+ * two. Every tick between the best bid and ask is a candidate, not only the prices of orders.
  *
- * Invariant: afterwards no buyer offers what a seller asks.
+ * Invariant: afterwards the book is not crossed.
  * Source: docs/reference/spec.md UNCROSS1, UNCROSS2; the order of the rules is that of Xetra's market model.
  */
 import type { Book } from './book.ts'
@@ -13,16 +13,16 @@ import type { Level } from './ladder.ts'
 import { type Clearing, end, fill, isExpired, isOneParty, preventSelfTrade } from './matching.ts'
 import type { Order } from './order.ts'
 
-/** Prices next to each other at which the same can be traded. */
+/** A range of adjacent prices with the same tradable volume. */
 interface Span {
   readonly low: number
   readonly high: number
   readonly volume: number
-  /** What buyers have more than sellers. */
+  /** Demand minus supply. */
   readonly surplus: number
 }
 
-/** The price of the auction; `undefined`: nobody offers what another one asks. */
+/** The clearing price, or `undefined` if the book is not crossed. */
 export function auctionPrice(book: Book): number | undefined {
   let best: Span[] = []
   for (const span of spansOf(book)) {
@@ -95,7 +95,7 @@ function levelsWithin(levels: Iterable<Level<Order>>, isWithin: (price: number) 
   return found
 }
 
-/** Trades at the price of the auction. `false`: the command has met as many orders as it may, and there are more. */
+/** Trades at the clearing price. Returns `false` if the work limit was reached with orders still to match. */
 export function uncross(clearing: Clearing, book: Book, price: number): boolean {
   const { asks, bids } = book
   for (;;) {

@@ -1,7 +1,6 @@
 /**
- * Checks the exchange of a state, for the simulator and tests.
+ * Checks the invariants of the exchange, for the simulator and tests. It is read-only and costs O(state).
  *
- * Costs O(state). Invariant: a check reads the state and never changes it.
  * Source: docs/reference/spec.md FUNDS1, BOOK1; docs/internals/design.md "What must never happen".
  */
 import type { DomainState } from '../../domain.ts'
