@@ -11,6 +11,7 @@ import { assert } from '../../lib/runtime/assert.ts'
 import type { HouseBody, HouseGroup } from '../../protocol/http-answers.ts'
 import { forEver, type HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { GroupId } from '../../protocol/ids.ts'
+import { isTimeZone } from '../../protocol/local-time.ts'
 import type { IncrementTable } from '../../protocol/money.ts'
 import { contactFields, timeZoneError } from '../../protocol/organisation.ts'
 import {
@@ -94,17 +95,6 @@ export async function configureHouse(
     isMade = outcome.isMade
   }
   return problemAnswer('overloaded', { detail: 'another request is changing the settings; try again' })
-}
-
-/** Accepts the IANA names that this runtime knows. UTC offsets are refused because they ignore daylight saving time. */
-function isTimeZone(name: string): boolean {
-  if (!/^[A-Za-z]/.test(name)) return false
-  try {
-    new Intl.DateTimeFormat('en', { timeZone: name })
-    return true
-  } catch {
-    return false
-  }
 }
 
 function isEnabled(command: ConfigureHouse, view: HouseView | undefined): boolean {

@@ -1,0 +1,67 @@
+/**
+ * Converts between epoch milliseconds and the date and time that clocks show in an IANA time zone.
+ *
+ * Uses the zone rules of the runtime (`Intl`). Pages load this file, so it must not import zod.
+ */
+import { parseMoment } from './moments.ts'
+
+export interface LocalTime {
+  readonly atMs: number
+  /**
+   * Set at a clock change. `skipped`: clocks never show this time, and `atMs` is later by the length of the gap
+   * (02:30 becomes 03:30). `repeated`: clocks show it twice, and `atMs` is the first.
+   */
+  readonly clockChange?: 'skipped' | 'repeated'
+}
+
+const dayMs = 86_400_000
+
+/** Creating a formatter is slow, and a catalogue converts thousands of times in one zone. */
+let cached: { readonly zone: string; readonly format: Intl.DateTimeFormat } | undefined
+
+function offsetFormat(zone: string): Intl.DateTimeFormat {
+  if (cached?.zone !== zone)
+    cached = { zone, format: new Intl.DateTimeFormat('en', { timeZone: zone, timeZoneName: 'longOffset' }) }
+  return cached.format
+}
+
+/** Whether this is the name of a zone, such as `Europe/Madrid` or `UTC`. An offset is not. */
+export function isTimeZone(name: string): boolean {
+  if (!/^[A-Za-z]/.test(name)) return false
+  try {
+    offsetFormat(name)
+    return true
+  } catch {
+    return false
+  }
+}
+
+function offsetMsAt(atMs: number, zone: string): number {
+  const [, sign, hours = 0, minutes = 0, seconds = 0] =
+    /GMT([+−-])(\d+):(\d+)(?::(\d+))?/.exec(offsetFormat(zone).format(atMs)) ?? []
+  return (sign === '+' ? 1_000 : -1_000) * (Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds))
+}
+
+/**
+ * Reads `2027-03-06 21:30` (also with `T` and seconds) as a time in `zone`. A text with its own offset or `Z` keeps
+ * that. Returns `undefined` if the text is not a date and time. Throws a `RangeError` for an unknown zone.
+ */
+export function parseLocalTime(text: string, zone: string): LocalTime | undefined {
+  const moment = parseMoment(text.trim())
+  if (moment === undefined) return undefined
+  const shownMs = Math.round(moment.atMs)
+  if (moment.hasZone) return { atMs: shownMs }
+  const byOldOffset = shownMs - offsetMsAt(shownMs - dayMs, zone)
+  const byNewOffset = shownMs - offsetMsAt(shownMs + dayMs, zone)
+  const [first, second] = [...new Set([byOldOffset, byNewOffset])].filter(
+    (atMs) => atMs + offsetMsAt(atMs, zone) === shownMs,
+  )
+  if (first === undefined) return { atMs: byOldOffset, clockChange: 'skipped' }
+  return second === undefined ? { atMs: first } : { atMs: first, clockChange: 'repeated' }
+}
+
+/** Writes `2027-03-06 21:30`, with seconds if they are not zero. An `<input type="datetime-local">` accepts it too. */
+export function formatLocalTime(atMs: number, zone: string): string {
+  const shown = new Date(atMs + offsetMsAt(atMs, zone)).toISOString()
+  return shown.slice(0, 19).replace('T', ' ').replace(/:00$/, '')
+}
