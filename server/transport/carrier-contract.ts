@@ -1,8 +1,8 @@
 /**
- * The contract of every carrier's HTTP, as tests to be run on each.
+ * The HTTP contract tests, which run over the network against every implementation of `socket.ts`.
  *
- * Invariant: what is tested here holds on the network for every implementation of the ports in `socket.ts`; what only
- * one of them does is in its own tests. WebSockets are in `socket-contract.ts`. Source: docs/reference/spec.md EDGE.
+ * Behaviour that only one transport has is in its own tests. WebSockets are in `socket-contract.ts`.
+ * Source: docs/reference/spec.md EDGE.
  */
 import { connect } from 'node:net'
 import { Readable } from 'node:stream'

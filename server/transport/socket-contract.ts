@@ -1,8 +1,8 @@
 /**
- * The contract of every carrier's WebSockets, as tests to be run on each.
+ * The WebSocket contract tests, which run over the network against every implementation of `socket.ts`.
  *
- * Invariant: what is tested here holds on the network for every implementation of the ports in `socket.ts`; what only
- * one of them does is in its own tests. HTTP is in `carrier-contract.ts`. Source: docs/reference/spec.md EDGE; RFC 6455.
+ * Behaviour that only one transport has is in its own tests. HTTP is in `carrier-contract.ts`.
+ * Source: docs/reference/spec.md EDGE; RFC 6455.
  */
 import { describe, expect, test } from 'vitest'
 import { frameOf, opcodes, RawClient } from '../../tests/support/raw-client.ts'
