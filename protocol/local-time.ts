@@ -1,7 +1,8 @@
 /**
  * Converts between epoch milliseconds and the date and time that clocks show in an IANA time zone.
  *
- * Uses the zone rules of the runtime (`Intl`). Pages load this file, so it must not import zod.
+ * Uses the zone rules of the runtime (`Intl`), which differ between versions, so the state machine must never import this
+ * file. Pages load it, so it must not import zod.
  */
 import { parseMoment } from './moments.ts'
 
