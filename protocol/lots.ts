@@ -9,6 +9,9 @@
  */
 import type { AuctionId, SaleId } from './ids.ts'
 
+/** Entries in one request to `POST /sales/:id/lots/batch`. The body must also fit `bodyBytesMax`. */
+export const lotsPerBatchMax = 500
+
 /** 1 to 999,999, and a capital letter where one was put in later. */
 export const lotNumberShape = /^[1-9]\d{0,5}[A-Z]?$/
 
