@@ -112,6 +112,10 @@ export const auctionView = z.strictObject({
       'Rank-only auctions: all bids, best first. Visible to the seller and operators, and to everyone ' +
         'after the close if the terms allow. Included only in the HTTP view of a single auction',
     ),
+  draft: z
+    .literal(true)
+    .exactOptional()
+    .describe('Present in the preview of a lot that is not published yet'),
   you: standing.exactOptional(),
 })
 export type AuctionView = z.infer<typeof auctionView>

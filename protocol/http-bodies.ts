@@ -13,7 +13,6 @@ import {
   amount,
   auctionId,
   bidKind,
-  charges,
   commitment,
   currency,
   durationMs,
@@ -41,6 +40,7 @@ import { notificationKind, notificationKinds } from './notifications.ts'
 import { organisationChanges } from './organisation.ts'
 import type { ProblemCode } from './problems.ts'
 import { reportRun } from './reports.ts'
+import { privateFields, removableSaleTerms, saleBodies } from './sale-terms.ts'
 import { depositKinds, roles } from './server-frames.ts'
 import { signInBodies } from './sign-in.ts'
 import { isVisibleText, withoutLayout } from './visible-text.ts'
@@ -110,6 +110,7 @@ const auctionTerms = {
   format: line(40).exactOptional().describe('The auction format. Default: `english`'),
   formatTerms: formatTerms.exactOptional().describe('Format-specific terms (`formats.ts`)'),
   item: item.exactOptional(),
+  private: privateFields.exactOptional(),
 }
 
 /** Members that clients know are well formed. */
@@ -167,36 +168,7 @@ export const httpBodies = {
         .describe('Accounts related to the consignor. Their bids on this lot are rejected'),
     })
     .describe('The terms of an auction, plus the lot number'),
-  /** POST /sales */
-  createSale: z.object({
-    title: line(limits.titleLengthMax),
-    place: line(limits.titleLengthMax).exactOptional(),
-    currency: currency.exactOptional(),
-    charges: charges.exactOptional(),
-    needsApproval: z
-      .boolean({ error: 'must be true or false' })
-      .default(false)
-      .describe("Bidders need the seller's approval"),
-    limit: amount
-      .exactOptional()
-      .describe('Default limit on what a bidder may owe; it can be overridden per bidder'),
-    deposit: z
-      .object({ least: amount, multiple: integer(1, 1_000, '') }, { error: 'must be {least, multiple}' })
-      .exactOptional()
-      .describe(
-        'Bidders who have deposited at least `least` may owe `multiple` times their deposit, up to `limit`',
-      ),
-    auctioneers: z
-      .array(subjectId, { error: 'must be an array of subjects' })
-      .max(limits.auctioneersMax, { error: `must have at most ${limits.auctioneersMax} subjects` })
-      .default([])
-      .describe('Subjects who may manage the lots as the seller can'),
-    closesEveryMs: integer(limits.closesEveryMsMin, limits.softCloseMsMax, 'milliseconds')
-      .exactOptional()
-      .describe(
-        'When a soft close extends a lot, later lots move too, so that the next lot closes this long after it',
-      ),
-  }),
+  ...saleBodies,
   /** POST /sales/:id/paddle */
   enterSale: z.object({}),
   retryOrder: z.object({}),
@@ -374,7 +346,7 @@ const clearable: readonly string[] = ['email', 'phone', 'postalAddress']
 type Fields = Readonly<Record<string, unknown>>
 
 function withoutNulls(body: HttpBodyName, fields: Fields): Fields {
-  const kept = body === 'changeBuyer' ? clearable : nullable
+  const kept = body === 'changeBuyer' ? clearable : body === 'editSale' ? removableSaleTerms : nullable
   return Object.fromEntries(
     Object.entries(fields).filter(([name, value]) => value !== null || kept.includes(name)),
   )

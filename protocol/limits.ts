@@ -39,6 +39,13 @@ export const auctioneersMax = 16
 export const relatedMax = 64
 /** Lots of a sale. */
 export const lotsPerSaleMax = 10_000
+/** Characters in a sale's description, and in its conditions of sale. */
+export const saleDescriptionLengthMax = 4_000
+export const conditionsLengthMax = 32_000
+/** A lot's private fields: their number, the characters in one heading, and the characters in all headings and texts. */
+export const privateFieldsMax = 64
+export const privateHeadingLengthMax = 200
+export const privateLengthMax = 8 * 1024
 /** Of what an auctioneer says to all. */
 export const announcementLengthMax = 500
 /** Of an auction's `item`, as JSON text, in UTF-16 units. */

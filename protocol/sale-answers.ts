@@ -7,7 +7,17 @@
 import { z } from 'zod'
 import { auctionView } from './auction-view.ts'
 import { taxBases } from './charges.ts'
-import { amount, auctionId, count, currency, instantMs, list, saleId, subjectId } from './fields.ts'
+import {
+  amount,
+  auctionId,
+  count,
+  currency,
+  instantMs,
+  list,
+  saleId,
+  softClose,
+  subjectId,
+} from './fields.ts'
 import { nextPage } from './http-answers.ts'
 import { paddleStatuses } from './http-bodies.ts'
 import { depositKinds } from './server-frames.ts'
@@ -18,6 +28,17 @@ export const saleBody = z.strictObject({
   sellerId: subjectId,
   title: z.string(),
   place: z.string().exactOptional(),
+  description: z.string().exactOptional(),
+  conditions: z.string().exactOptional().describe('The conditions of sale. Omitted from lists'),
+  conditionsVersion: count.describe('Starts at 1, and rises when the conditions or the charges change'),
+  version: count.describe('Starts at 1, and rises with each edit of the sale'),
+  draft: z.boolean().describe('Only staff see a draft'),
+  unpublishedLots: count.exactOptional().describe('Present while the sale is being published'),
+  auctioneers: list(subjectId).exactOptional().describe("Only for the sale's staff"),
+  timeZone: z.string().exactOptional(),
+  opensAt: instantMs.exactOptional(),
+  closesAt: instantMs.exactOptional().describe('When the first lot closes'),
+  softClose: softClose.exactOptional(),
   currency,
   charges: z
     .strictObject({

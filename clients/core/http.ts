@@ -17,6 +17,7 @@ import type {
 } from '../../protocol/after-sale.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { WatchListBody } from '../../protocol/buyers.ts'
+import type { CatalogueBody, StaffTermsBody } from '../../protocol/catalogue-answers.ts'
 import type {
   AccountBody,
   BatchBody,
@@ -231,7 +232,36 @@ export class HouseHttp {
     return this.get(`/sales/${encodeURIComponent(saleId)}`)
   }
 
-  /** Forgets a sale whose lots are over. */
+  /** Changes the given fields; `null` removes an optional one. */
+  editSale(saleId: SaleId, changes: HttpRequestOf<'editSale'>): Promise<SaleBody> {
+    const content = { body: JSON.stringify(changes), key: this.#options.newId() as RequestId }
+    return this.#call('PATCH', `/sales/${encodeURIComponent(saleId)}`, content)
+  }
+
+  /** Publishes a draft. Calling it again is harmless, and finishes an interrupted publication. */
+  publishSale(saleId: SaleId, request: HttpRequestOf<'publishSale'> = {}): Promise<SaleBody> {
+    return this.#make(`/sales/${encodeURIComponent(saleId)}/publish`, request)
+  }
+
+  /** Deletes a lot of a draft. */
+  async deleteLot(saleId: SaleId, lot: string): Promise<void> {
+    await this.#call('DELETE', `/sales/${encodeURIComponent(saleId)}/lots/${encodeURIComponent(lot)}`)
+  }
+
+  /** A page of lots with their terms and private fields, for the sale's staff. */
+  catalogue(
+    saleId: SaleId,
+    query: { readonly after?: string; readonly limit?: number } = {},
+  ): Promise<CatalogueBody> {
+    return this.get(`/sales/${encodeURIComponent(saleId)}/catalogue`, query)
+  }
+
+  /** The terms and private fields of one lot or auction, for its staff. */
+  auctionTerms(auctionId: AuctionId): Promise<StaffTermsBody> {
+    return this.get(`/auctions/${encodeURIComponent(auctionId)}/terms`)
+  }
+
+  /** Deletes a draft, or a sale whose lots are over. */
   async removeSale(saleId: SaleId): Promise<void> {
     await this.#call('DELETE', `/sales/${encodeURIComponent(saleId)}`)
   }

@@ -5,6 +5,7 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
  */
 import { auctionView } from '../auction-view.ts'
+import { catalogueBody, staffTermsBody } from '../catalogue-answers.ts'
 import {
   blockBody,
   blocksBody,
@@ -49,10 +50,57 @@ export const saleOperations = {
     answer: saleBody,
     refusals: ['sale_not_found'],
   },
+  editSale: {
+    method: 'PATCH',
+    path: '/sales/:id',
+    summary: 'Edits a sale. After the first bid, only its texts and staff can change',
+    allow: sellers,
+    body: 'editSale',
+    status: 200,
+    answer: saleBody,
+    refusals: [...decided, ...held, 'state_changed'],
+  },
+  publishSale: {
+    method: 'POST',
+    path: '/sales/:id/publish',
+    summary: 'Publishes a draft sale with all its lots',
+    allow: sellers,
+    body: 'publishSale',
+    status: 200,
+    answer: saleBody,
+    refusals: [...decided, ...held, 'state_changed', 'auction_exists'],
+  },
+  deleteLot: {
+    method: 'DELETE',
+    path: '/sales/:id/lots/:lot',
+    summary: 'Deletes a lot of a draft sale',
+    allow: sellers,
+    status: 204,
+    refusals: [...decided, ...held, 'auction_not_found', 'state_changed'],
+  },
+  listCatalogue: {
+    method: 'GET',
+    path: '/sales/:id/catalogue',
+    summary: 'Lists the lots of a sale for its staff, with their terms and private fields',
+    allow: sellers,
+    query: 'lots',
+    status: 200,
+    answer: catalogueBody,
+    refusals: held,
+  },
+  showTerms: {
+    method: 'GET',
+    path: '/auctions/:id/terms',
+    summary: 'Returns the terms and private fields of one lot or auction, for its staff',
+    allow: sellers,
+    status: 200,
+    answer: staffTermsBody,
+    refusals: ['auction_not_found', 'history_removed', 'not_the_seller'],
+  },
   removeSale: {
     method: 'DELETE',
     path: '/sales/:id',
-    summary: 'Removes a sale whose lots have all ended',
+    summary: 'Removes a draft, or a sale whose lots have all ended',
     allow: sellers,
     status: 204,
     refusals: [...decided, ...held, 'sale_not_over'],

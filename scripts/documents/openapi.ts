@@ -9,6 +9,7 @@ import type { z } from 'zod'
 import * as afterSale from '../../protocol/after-sale.ts'
 import { auctionView } from '../../protocol/auction-view.ts'
 import { watchListBody } from '../../protocol/buyers.ts'
+import * as catalogueAnswers from '../../protocol/catalogue-answers.ts'
 import * as exchangeAnswers from '../../protocol/exchange-answers.ts'
 import { peopleBody, peopleImportedBody, personAddedBody } from '../../protocol/guests.ts'
 import * as httpAnswers from '../../protocol/http-answers.ts'
@@ -48,6 +49,7 @@ const answers = {
   StreamEvent: streamEvent,
   ...exportedSchemas(httpAnswers),
   ...exportedSchemas(saleAnswers),
+  ...exportedSchemas(catalogueAnswers),
   ...exportedSchemas(pageAnswers),
   ...exportedSchemas(personalData),
   ...exportedSchemas(signInAnswers),

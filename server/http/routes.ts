@@ -55,6 +55,7 @@ import {
   requestOf,
   senderOf,
 } from './call-parts.ts'
+import { draftHandlers } from './draft-routes.ts'
 import type { EmailSignIn } from './email-sign-in.ts'
 import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
@@ -115,6 +116,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...auctionHandlers(context),
     ...bidHandlers(context),
     ...saleHandlers(context, (call, body, lot) => createAuction(context, call, body, lot)),
+    ...draftHandlers(),
     ...lotHandlers(context),
     ...notificationHandlers(context.notifications),
     ...mailHandlers(context),

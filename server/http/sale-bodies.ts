@@ -1,7 +1,7 @@
-/** Turns the views of paddles and purchases into response bodies. Names are added separately (people/contacts.ts). */
+/** Turns the views of sales, paddles and purchases into response bodies. Names are added separately (people/contacts.ts). */
 import { billOf, chargesOn } from '../../protocol/charges.ts'
 import type { SaleId } from '../../protocol/ids.ts'
-import type { PaddleBody, PurchaseBody } from '../../protocol/sale-answers.ts'
+import type { PaddleBody, PurchaseBody, SaleBody } from '../../protocol/sale-answers.ts'
 import type { PaddleView, PurchasePage, SaleView } from '../../state-cluster/index.ts'
 
 /** For sellers, auctioneers and operators: at public prices. An older state node reports none, so only what was won counts. */
@@ -31,4 +31,19 @@ export function purchaseBody(sale: SaleView, purchase: PurchasePage['purchases']
   const bill = billOf(chargesOn(sale.terms.charges, lotFee), hammerPrice)
   const { fee = 0, premium = 0, tax = 0, total = 0 } = bill ?? {}
   return { lot, paddle, bidderId, hammerPrice, premium, tax, fee, total }
+}
+
+/** Only the staff learn who the auctioneers are. */
+export function saleBody(sale: SaleView, isForStaff = false): SaleBody {
+  const { conditionsVersion = 1, id, lots, paddles, sellerId, stage, version = 1 } = sale
+  const { auctioneers, closesAtMs, opensAtMs, ...terms } = sale.terms
+  return {
+    id,
+    sellerId,
+    ...terms,
+    ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
+    ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
+    ...(isForStaff && { auctioneers }),
+    ...{ draft: stage === 'draft', version, conditionsVersion, lots, paddles },
+  }
 }

@@ -40,7 +40,7 @@ import { isPeopleOn } from './people-feature.ts'
 import { maySeePerson } from './person-access.ts'
 import { firstGroup } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
-import { ownPaddleBody, purchaseBody, staffPaddleBody } from './sale-bodies.ts'
+import { ownPaddleBody, purchaseBody, saleBody, staffPaddleBody } from './sale-bodies.ts'
 
 interface SaleContext extends DebtSources {
   readonly config: Pick<ServerConfig, 'defaultCurrency' | 'serverId' | 'smtpUrl'>
@@ -102,10 +102,32 @@ async function createSale(
 ): Promise<HttpAnswer> {
   const { subject } = identityOf(call)
   const saleId = saleIdOf(subject, call.requestId)
-  const terms = { currency: config.defaultCurrency, charges: noCharges, ...body }
+  const { closesAt, draft, opensAt, softClose, ...others } = body
+  const terms = {
+    currency: config.defaultCurrency,
+    charges: noCharges,
+    ...others,
+    ...(opensAt !== undefined && { opensAtMs: opensAt }),
+    ...(closesAt !== undefined && { closesAtMs: closesAt }),
+    ...(softClose !== undefined && {
+      softClose: {
+        windowMs: softClose.windowMs,
+        extensionMs: softClose.extensionMs,
+        ...(softClose.limit !== undefined && { limit: softClose.limit }),
+        ...(softClose.anyBid === true && { anyBid: true as const }),
+      },
+    }),
+  }
   const fault = saleFault(terms)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
-  const command = { type: 'create_sale', subject, ...requestOf(call), saleId, terms } as const
+  const command = {
+    type: 'create_sale',
+    subject,
+    ...requestOf(call),
+    saleId,
+    terms,
+    ...(draft === true && { isDraft: true as const }),
+  } as const
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
   const sale = await call.cluster.read(reads.sale, { saleId })
@@ -127,7 +149,7 @@ async function listSales(cluster: Cluster, call: Call<HttpQueryOf<'sales'>>): Pr
     const left = limit - sales.length
     if (left === 0) return jsonAnswer(200, { sales, next: `${groupId}.` } satisfies SalesBody)
     const page = await cluster.read(reads.sales, { groupId, limit: left, ...(after !== '' && { after }) })
-    sales.push(...page.sales.filter(isWanted).map(saleBody))
+    sales.push(...page.sales.filter(isWanted).map((sale) => saleBody(sale)))
     if (page.next !== undefined)
       return jsonAnswer(200, { sales, next: `${groupId}.${page.next}` } satisfies SalesBody)
     after = ''
@@ -348,22 +370,3 @@ function holderOf(call: Call) {
 
 /** That of all its lots. */
 const groupOf = (cluster: Cluster, saleId: SaleId): number => cluster.groupOf(saleId as string as AuctionId)
-
-/** Field by field: who the auctioneers are is nobody's business. */
-function saleBody({ id, lots, paddles, sellerId, terms }: SaleView): SaleBody {
-  const { charges, closesEveryMs, currency, deposit, limit, needsApproval, place, title } = terms
-  return {
-    id,
-    sellerId,
-    title,
-    ...(place !== undefined && { place }),
-    currency,
-    charges,
-    needsApproval,
-    ...(limit !== undefined && { limit }),
-    ...(closesEveryMs !== undefined && { closesEveryMs }),
-    ...(deposit !== undefined && { deposit }),
-    lots,
-    paddles,
-  }
-}

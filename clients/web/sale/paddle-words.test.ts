@@ -13,6 +13,9 @@ const sale: SaleBody = {
   currency: 'USD',
   charges: noCharges,
   needsApproval: true,
+  draft: false,
+  version: 1,
+  conditionsVersion: 1,
   lots: 1,
   paddles: 1,
 }

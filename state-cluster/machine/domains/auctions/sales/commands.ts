@@ -28,7 +28,7 @@ import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../prot
 import { accepted } from '../../../domain.ts'
 import { requested, resent } from '../../../requested.ts'
 import { reason } from '../../house/acts.ts'
-import { expected } from '../commands.ts'
+import { expected, softClose } from '../commands.ts'
 
 export const charges: Codec<Charges> = record('charges', {
   premium: list(record('premium', { from: number, basisPoints: number })),
@@ -57,6 +57,17 @@ export const saleTerms = record('terms of a sale', {
    */
   closesEveryMs: added(number),
   deposit: added(depositTerms),
+  description: added(text()),
+  /** The conditions of sale. */
+  conditions: added(text()),
+  /** The IANA time zone in which people enter and read the sale's times. No rule depends on it. */
+  timeZone: added(text()),
+  /** When the lots open that follow the sale's schedule (epoch ms). */
+  opensAtMs: added(number),
+  /** When the first of those lots closes (epoch ms). */
+  closesAtMs: added(number),
+  /** The soft close of the lots that have none of their own. */
+  softClose: added(softClose),
 })
 export type SaleTerms = ValueOf<typeof saleTerms>
 
@@ -74,6 +85,7 @@ export const createSale = variant('create_sale', 112, {
   saleId: id<SaleId>(),
   terms: saleTerms,
   ...resent,
+  isDraft: added(mark),
 })
 
 /** A bidder asks for a paddle. */

@@ -11,6 +11,7 @@
 import { chargesFault } from '../../../../../protocol/charges.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
+import type { FeatureName } from '../../../features.ts'
 import { isWithin, type Limits, limits } from '../../../limits.ts'
 import { refuse } from '../../../refuse.ts'
 import { publishCreation } from '../../house/acts.ts'
@@ -40,6 +41,13 @@ export function saleFault(
   return fault === undefined ? undefined : `charges: ${fault}`
 }
 
+/** The feature that must be on before this command is accepted. */
+export function featureOfSale({ isDraft, terms }: CreateSale): FeatureName {
+  const { closesAtMs, conditions, description, opensAtMs, softClose, timeZone } = terms
+  const newer = isDraft ?? closesAtMs ?? conditions ?? description ?? opensAtMs ?? softClose ?? timeZone
+  return newer === undefined ? 'sales' : 'catalogue'
+}
+
 export function createSale(context: ApplyContext, command: CreateSale): Reply {
   const { atMs, state } = context
   const { saleId, subject, terms } = command
@@ -49,7 +57,9 @@ export function createSale(context: ApplyContext, command: CreateSale): Reply {
   const made: Reply = { ok: true, type: 'sale', saleId }
   if (known !== undefined) return isSame(known, subject, terms) ? made : refuse('sale_exists')
   if (sales.size >= limits.salesMax) return refuse('limit_exceeded')
-  sales.add(new Sale(saleId, { sellerId: subject, madeMs: atMs, terms }))
+  sales.add(
+    new Sale(saleId, { sellerId: subject, madeMs: atMs, terms, ...(command.isDraft && { stage: 'draft' }) }),
+  )
   publishCreation(context, command, saleId)
   return made
 }
@@ -60,7 +70,7 @@ function isSame(sale: Sale, subject: CreateSale['subject'], terms: SaleTerms): b
 }
 
 export const createSaleRequest: RequestRules<CreateSale> = {
-  content: ({ saleId, terms }) => [saleId, saleTerms.encode(terms)],
+  content: ({ isDraft, saleId, terms }) => [saleId, saleTerms.encode(terms), ...(isDraft ? [true] : [])],
   isOwnRow: false,
   // A retry is recognised by the sale id.
   lastReply: () => undefined,

@@ -8,7 +8,7 @@ import type { Domain } from '../../../domain.ts'
 import * as auctioneer from './auctioneer.ts'
 import { blockBidder, blockBidderRequest } from './block-bidder.ts'
 import * as commands from './commands.ts'
-import { createSale, createSaleRequest } from './create-sale.ts'
+import { createSale, createSaleRequest, featureOfSale } from './create-sale.ts'
 import { recordDeposit, recordDepositRequest } from './deposits.ts'
 import { depositEvents, lotEvents, paddleEvents, saleEvents, undoneEvents } from './events.ts'
 import { SaleLoader } from './loader.ts'
@@ -52,7 +52,7 @@ export const sales: Domain = {
   name: 'sales',
   firstCode: 112,
   commands: [
-    { ...commands.createSale, run: createSale, request: createSaleRequest, feature },
+    { ...commands.createSale, run: createSale, request: createSaleRequest, feature: featureOfSale },
     { ...commands.enterSale, run: enterSale, request: enterSaleRequest, feature },
     {
       ...commands.admitBidder,

@@ -22,6 +22,7 @@ import {
   record,
   text,
   type ValueOf,
+  word,
 } from '../../../../../lib/wire/codec.ts'
 import type { Charges } from '../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
@@ -50,6 +51,9 @@ const lotNumber: Codec<string> = {
     typeof value === 'string' && isLotNumber(value) ? value : corrupt('not the number of a lot'),
 }
 
+/** A sale that has no stage is published, with all its lots. */
+export const saleStage = word({ draft: 1, publishing: 2 })
+
 /** key: sale id */
 export const saleRow = record('sale', {
   sellerId: id<SubjectId>(),
@@ -58,6 +62,11 @@ export const saleRow = record('sale', {
   opened: added(count),
   lastOver: added(lotNumber),
   lastAutomatic: added(count),
+  stage: added(saleStage),
+  /** Absent: 1. */
+  version: added(count),
+  /** Absent: 1. */
+  conditionsVersion: added(count),
 })
 
 /** key: sale id/place */
@@ -101,7 +110,13 @@ export class Sale extends Stored {
   readonly id: SaleId
   readonly sellerId: SubjectId
   readonly madeMs: number
-  readonly terms: SaleTerms
+  terms: SaleTerms
+  /** Only staff see a draft. A sale that is being published is public, but some of its lots are still drafts. */
+  stage: ValueOf<typeof saleStage> | undefined
+  /** Rises with each edit of the terms. */
+  version: number
+  /** Rises when the conditions or the charges of a published sale change. */
+  conditionsVersion: number
   /** How many lots have opened; absent: none. */
   opened: number | undefined
   /** The number of the lot that ended last. Cleared when another lot opens. */
@@ -126,6 +141,9 @@ export class Sale extends Stored {
     this.sellerId = sellerId
     this.madeMs = madeMs
     this.terms = terms
+    this.stage = row.stage
+    this.version = row.version ?? 1
+    this.conditionsVersion = row.conditionsVersion ?? 1
     this.opened = opened
     this.lastOver = lastOver
     this.lastAutomatic = lastAutomatic
@@ -194,7 +212,8 @@ export class Sale extends Stored {
   }
 
   rowValue(): readonly Plain[] {
-    const { lastAutomatic, lastOver, madeMs, opened, sellerId, terms } = this
+    const { conditionsVersion, lastAutomatic, lastOver, madeMs, opened, sellerId, stage, terms, version } =
+      this
     return saleRow.encode({
       sellerId,
       madeMs,
@@ -202,6 +221,9 @@ export class Sale extends Stored {
       ...(opened !== undefined && { opened }),
       ...(lastOver !== undefined && { lastOver }),
       ...(lastAutomatic !== undefined && { lastAutomatic }),
+      ...(stage !== undefined && { stage }),
+      ...(version > 1 && { version }),
+      ...(conditionsVersion > 1 && { conditionsVersion }),
     })
   }
 }

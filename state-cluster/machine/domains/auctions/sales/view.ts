@@ -25,7 +25,7 @@ import { isKnownToBid } from '../visibility.ts'
 import { exposureOf, limitOf, publicExposureOf } from './admission.ts'
 import { depositKind, paddleStatus, saleTerms } from './commands.ts'
 import { type Disclosure, disclosureOf } from './joining.ts'
-import type { Paddle, Sale, Sales } from './sales.ts'
+import { type Paddle, type Sale, type Sales, saleStage } from './sales.ts'
 
 export const saleViewCodec = message('sale', {
   id: id<SaleId>(),
@@ -34,11 +34,19 @@ export const saleViewCodec = message('sale', {
   terms: saleTerms,
   lots: count,
   paddles: count,
+  /** The versions are absent if the state node runs release 0.3.0. */
+  version: added(count),
+  conditionsVersion: added(count),
+  stage: added(saleStage),
 })
 export type SaleView = ValueOf<typeof saleViewCodec>
 
-export function saleView({ id, lots, madeMs, paddles, sellerId, terms }: Sale): SaleView {
-  return { id, sellerId, madeMs, terms, lots: lots.size, paddles: paddles.length }
+export function saleView(sale: Sale): SaleView {
+  const { conditionsVersion, id, lots, madeMs, paddles, sellerId, stage, terms, version } = sale
+  return {
+    ...{ id, sellerId, madeMs, terms, lots: lots.size, paddles: paddles.length, version, conditionsVersion },
+    ...(stage !== undefined && { stage }),
+  }
 }
 
 /** Absent if the state node runs release 0.3.0. */

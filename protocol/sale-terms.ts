@@ -1,0 +1,126 @@
+/**
+ * Request bodies that create, edit and publish a sale, and the private fields of a lot.
+ *
+ * Source: docs/reference/protocol.md, "Sales".
+ */
+import { z } from 'zod'
+import { amount, charges, currency, integer, line, softClose, subjectId, timestampMs } from './fields.ts'
+import * as limits from './limits.ts'
+import { timeZoneError } from './organisation.ts'
+import { visibleTextFault } from './visible-text.ts'
+
+/** Text that may span several lines. Line breaks come out as `\n`. */
+function paragraphs(lengthMin: number, lengthMax: number) {
+  const error = `must be text of ${lengthMin} to ${lengthMax} characters`
+  const findFault = (text: string): string | undefined => visibleTextFault(text.replace(/[\n\t]/g, ' '))
+  return z
+    .string({ error })
+    .overwrite((text) => text.replace(/\r\n?/g, '\n').trim())
+    .min(lengthMin, { error })
+    .max(lengthMax, { error })
+    .refine((text) => findFault(text) === undefined, {
+      error: ({ input }) => `must be text that can be read, but it ${findFault(String(input))}`,
+    })
+}
+
+export const privateFields = z
+  .record(z.string(), paragraphs(0, limits.privateLengthMax), { error: 'must be an object of texts' })
+  .superRefine((fields, context) => {
+    const fault = findPrivateFault(Object.entries(fields))
+    if (fault !== undefined) context.addIssue({ code: 'custom', message: fault })
+  })
+  .describe(
+    'Texts that only staff see, by heading: `consignor`, `donor`, `cost`, `location`, `notes` or any other. An edit replaces them all',
+  )
+
+/** Returns what is wrong with a lot's private fields, or `undefined` if they are valid. It never repeats a value. */
+function findPrivateFault(fields: readonly (readonly [string, string])[]): string | undefined {
+  const { privateFieldsMax, privateHeadingLengthMax, privateLengthMax } = limits
+  if (fields.length > privateFieldsMax) return `must have at most ${privateFieldsMax} headings`
+  const isHeading = (heading: string): boolean =>
+    heading.trim() !== '' && heading.length <= privateHeadingLengthMax && !visibleTextFault(heading)
+  if (!fields.every(([heading]) => isHeading(heading)))
+    return `must have headings of 1 to ${privateHeadingLengthMax} characters, each on one line`
+  const length = fields.reduce((sum, [heading, text]) => sum + heading.length + text.length, 0)
+  return length > privateLengthMax
+    ? `must have at most ${privateLengthMax} characters in all, headings included`
+    : undefined
+}
+
+const yesOrNo = z.boolean({ error: 'must be true or false' })
+const title = line(limits.titleLengthMax)
+const needsApproval = yesOrNo.describe("Bidders need the seller's approval")
+const auctioneers = z
+  .array(subjectId, { error: 'must be an array of subjects' })
+  .max(limits.auctioneersMax, { error: `must have at most ${limits.auctioneersMax} subjects` })
+  .describe('Subjects who may manage the lots as the seller can')
+
+/** The terms that a sale can do without. In an edit, `null` removes them. */
+const optionalTerms = {
+  place: line(limits.titleLengthMax),
+  description: paragraphs(1, limits.saleDescriptionLengthMax).describe('Introduces the sale to bidders'),
+  conditions: paragraphs(1, limits.conditionsLengthMax).describe('The conditions of sale'),
+  charges,
+  limit: amount.describe('Default limit on what a bidder may owe; it can be overridden per bidder'),
+  deposit: z
+    .object({ least: amount, multiple: integer(1, 1_000, '') }, { error: 'must be {least, multiple}' })
+    .describe(
+      'Bidders who have deposited at least `least` may owe `multiple` times their deposit, up to `limit`',
+    ),
+  closesEveryMs: integer(limits.closesEveryMsMin, limits.softCloseMsMax, 'milliseconds').describe(
+    'The time between the closes of two lots. When a soft close extends a lot, later lots move too',
+  ),
+  timeZone: z
+    .string({ error: timeZoneError })
+    .min(1, { error: timeZoneError })
+    .max(64, { error: timeZoneError })
+    .describe("The IANA time zone in which the sale's times are entered and shown"),
+  opensAt: timestampMs.describe('When the lots open that name no time of their own'),
+  closesAt: timestampMs.describe('When the first lot closes. The others follow in catalogue order'),
+  softClose: softClose.describe('The soft close of the lots that name none of their own'),
+}
+
+type OptionalTerms = typeof optionalTerms
+export const removableSaleTerms: readonly string[] = Object.keys(optionalTerms)
+
+function mapOptionalTerms(change: (schema: z.ZodType) => z.ZodType): unknown {
+  return Object.fromEntries(Object.entries(optionalTerms).map(([name, schema]) => [name, change(schema)]))
+}
+
+const mayBeAbsent = mapOptionalTerms((schema) => schema.exactOptional()) as {
+  [Name in keyof OptionalTerms]: z.ZodExactOptional<OptionalTerms[Name]>
+}
+const mayBeNull = mapOptionalTerms((schema) => schema.nullable().exactOptional()) as {
+  [Name in keyof OptionalTerms]: z.ZodExactOptional<z.ZodNullable<OptionalTerms[Name]>>
+}
+
+const version = integer(1, Number.MAX_SAFE_INTEGER, '')
+  .exactOptional()
+  .describe("The request is refused with `state_changed` unless this is the sale's current version")
+const reason = line(limits.reasonLengthMax).exactOptional()
+
+export const saleBodies = {
+  /** POST /sales */
+  createSale: z.object({
+    title,
+    currency: currency.exactOptional(),
+    needsApproval: needsApproval.default(false),
+    auctioneers: auctioneers.default([]),
+    ...mayBeAbsent,
+    draft: yesOrNo.exactOptional().describe('Only staff see the sale and its lots until it is published'),
+  }),
+  /** PATCH /sales/:id */
+  editSale: z
+    .object({
+      title: title.exactOptional(),
+      currency: currency.exactOptional(),
+      needsApproval: needsApproval.exactOptional(),
+      auctioneers: auctioneers.exactOptional(),
+      ...mayBeNull,
+      version,
+      reason,
+    })
+    .describe('Omitted fields are unchanged, and `null` removes an optional one'),
+  /** POST /sales/:id/publish */
+  publishSale: z.object({ version, reason }),
+} as const
