@@ -2,7 +2,7 @@
  * Every winner gets the "won" e-mail although the notifier is killed at random. Delivery is at least once, so the test
  * prints how many got it twice. The long run: TEST_WINNERS=500.
  */
-import { GetQueueAttributesCommand, SQSClient } from '@aws-sdk/client-sqs'
+import { GetQueueAttributesCommand, GetQueueUrlCommand, SQSClient } from '@aws-sdk/client-sqs'
 import { expect, onTestFinished, test } from 'vitest'
 import { TestCluster } from '../support/cluster.ts'
 import { startMailServer } from '../support/mail-server.ts'
@@ -72,9 +72,10 @@ test(`each of ${winners} winners gets the e-mail while the notifier is killed ${
   // Repeats arrive until the queue has handed out everything that a killed notifier held.
   const queueEnv = (cluster.queue as Station).facts['env'] as Record<string, string>
   const { AWS_ACCESS_KEY_ID: accessKeyId = '', AWS_SECRET_ACCESS_KEY: secretAccessKey = '' } = queueEnv
-  const { AWS_ENDPOINT_URL_SQS: endpoint = '', AWS_REGION: region = '', SQS_QUEUE_URL: QueueUrl } = queueEnv
+  const { AWS_ENDPOINT_URL_SQS: endpoint = '', AWS_REGION: region = '', SQS_QUEUE_URL: url = '' } = queueEnv
   const sqs = new SQSClient({ endpoint, region, credentials: { accessKeyId, secretAccessKey } })
   onTestFinished(() => sqs.destroy())
+  const { QueueUrl } = await sqs.send(new GetQueueUrlCommand({ QueueName: url.split('/').at(-1) }))
   const countMessages = new GetQueueAttributesCommand({
     QueueUrl,
     AttributeNames: ['ApproximateNumberOfMessages', 'ApproximateNumberOfMessagesNotVisible'],
