@@ -25,7 +25,7 @@ const allowed: Record<string, readonly string[]> = {
   'clients/web': ['protocol', 'clients/core'],
   'clients/conformance': ['protocol', 'clients/core'],
   'clients/fix': [...base, 'clients/core'],
-  'clients/reports': base,
+  'clients/reports': [...base, 'clients/core/tables'],
   'clients/cli': [...base, 'clients/core', 'clients/reports'],
   cmd: [
     ...base,

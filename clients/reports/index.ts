@@ -3,9 +3,10 @@
  *
  * Invariant: other rooms import this file alone.
  */
+
+export { csvField } from '../core/tables/csv-field.ts'
 export { lastPeriod, type NamedPeriod, periodAt, type Unit } from './calendar.ts'
 export { manifestSuffix } from './destinations/destination.ts'
-export { csvField } from './formats/csv.ts'
 export { checkpointFault, faultOf, type Manifest, readManifest } from './manifest.ts'
 export { formats, reports, sources } from './registry.ts'
 export { ReportError, type Terms } from './report.ts'

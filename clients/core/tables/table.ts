@@ -75,6 +75,18 @@ export interface Sheet {
   readonly rows: readonly Row[]
 }
 
+/**
+ * A cell to write. A string stays text, even `001`. `{ decimal: '1200.50' }` is a number that keeps its decimals.
+ * A date is written in UTC.
+ */
+export type OutputCell = string | number | { readonly decimal: string } | Date | undefined
+
+export interface OutputSheet {
+  readonly name: string
+  readonly headings: readonly string[]
+  readonly rows: readonly (readonly OutputCell[])[]
+}
+
 type TableErrorCode =
   | 'unsupported_format'
   | 'damaged'

@@ -6,12 +6,12 @@ import fc from 'fast-check'
 import { readSheet } from 'read-excel-file/node'
 import { extractText } from 'unpdf'
 import { expect, onTestFinished, test, vi } from 'vitest'
+import { isFormula } from '../../core/tables/csv-field.ts'
 import { formats } from '../registry.ts'
 import { columnsOf, type ReportFormat } from '../report.ts'
 import { runReport } from '../run.ts'
 import { houseOf, plan, runnerOf, soldMs } from '../testing/fixtures.ts'
 import { csv, jsonLines, parquet, pdf, xlsx } from './all.ts'
-import { isFormula } from './csv.ts'
 
 const hostile = ['=cmd()', 'two\nlines, "quoted"', '</t><f>1&2</f>', 'Часы, año 😀']
 const largest = { hammerPrice: Number.MAX_SAFE_INTEGER, currency: 'JPY', premium: 0, tax: 0, fee: 0 }
