@@ -6,6 +6,7 @@
 import { z } from 'zod'
 import { amount, charges, currency, integer, line, softClose, subjectId, timestampMs } from './fields.ts'
 import * as limits from './limits.ts'
+import { lotBatch } from './lot-batch.ts'
 import { timeZoneError } from './organisation.ts'
 import { visibleTextFault } from './visible-text.ts'
 
@@ -121,6 +122,8 @@ export const saleBodies = {
       reason,
     })
     .describe('Omitted fields are unchanged, and `null` removes an optional one'),
+  /** POST /sales/:id/lots/batch */
+  batchLots: lotBatch,
   /** POST /sales/:id/publish */
   publishSale: z.object({ version, reason }),
 } as const

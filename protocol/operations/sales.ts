@@ -6,6 +6,7 @@
  */
 import { auctionView } from '../auction-view.ts'
 import { catalogueBody, staffTermsBody } from '../catalogue-answers.ts'
+import { lotBatchBody } from '../lot-batch.ts'
 import {
   blockBody,
   blocksBody,
@@ -115,6 +116,16 @@ export const saleOperations = {
     answer: auctionView,
     headers: ['Location'],
     refusals: [...decided, ...held, 'auction_exists'],
+  },
+  batchLots: {
+    method: 'POST',
+    path: '/sales/:id/lots/batch',
+    summary: 'Adds or updates many lots; repeating it changes nothing more',
+    allow: sellers,
+    body: 'batchLots',
+    status: 200,
+    answer: lotBatchBody,
+    refusals: held,
   },
   listLots: {
     method: 'GET',

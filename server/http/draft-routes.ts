@@ -6,6 +6,7 @@ import type { Handlers } from './route.ts'
 export function draftHandlers() {
   const missing = (): HttpAnswer => problemAnswer('not_found', { detail: 'this route is not available yet' })
   return {
+    batchLots: missing,
     editSale: missing,
     publishSale: missing,
     deleteLot: missing,
