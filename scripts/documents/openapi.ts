@@ -19,6 +19,7 @@ import { idShape } from '../../protocol/ids.ts'
 import { ignoredFieldsHeader } from '../../protocol/ignored-fields.ts'
 import { ignoredFields } from '../../protocol/ignored-fields-schema.ts'
 import * as ledgerAnswers from '../../protocol/ledger/answers.ts'
+import { lotBatchBody } from '../../protocol/lot-batch.ts'
 import * as mailAnswers from '../../protocol/mail.ts'
 import {
   eventTypeOf,
@@ -53,7 +54,7 @@ const answers = {
   ...exportedSchemas(pageAnswers),
   ...exportedSchemas(personalData),
   ...exportedSchemas(signInAnswers),
-  ...exportedSchemas({ peopleBody, peopleImportedBody, personAddedBody, watchListBody }),
+  ...exportedSchemas({ lotBatchBody, peopleBody, peopleImportedBody, personAddedBody, watchListBody }),
   ...exportedSchemas(mailAnswers),
   ...exportedSchemas(afterSale),
   ...exportedSchemas(ledgerAnswers),
