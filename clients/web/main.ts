@@ -30,12 +30,14 @@ const identities = identityStore(localStorage, Date.now, houseUrl, () => {
 })
 /** An address that signs the reader in (`martillo token` prints one) is used once, and goes out of the history. */
 function takeLink(): boolean {
-  const token = /^#\/sign-in\/([\w.-]+)$/.exec(location.hash)?.[1]
+  const [, token, confirm] = /^#\/sign-in\/([\w.-]+)(\/confirm)?$/.exec(location.hash) ?? []
   if (token === undefined) return false
   history.replaceState(null, '', '#/')
   // A token has dots; a one-time code (`martillo start` prints one) has none.
   if (!token.includes('.'))
-    void import('./account/sign-in.ts').then(({ redeemCode }) => redeemCode(app(), token))
+    void import('./account/sign-in.ts').then(({ redeemCode }) =>
+      redeemCode(app(), token, confirm !== undefined),
+    )
   return identities.write(token) !== undefined
 }
 let isLinked = takeLink()

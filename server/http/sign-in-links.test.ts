@@ -137,7 +137,7 @@ test('a staff invitation is mailed, and the link is returned even if the mail is
       house.ask('/staff', { token: house.operatorToken, body: { name: 'Li', email } })
     const { mailed, code } = (await invite('li@example.org')).body
     expect(mailed).toBe(true)
-    expect((await mail.next('li@example.org')).text).toContain(code)
+    expect((await mail.next('li@example.org')).text).toContain(`${code}/confirm`)
     mail.reply = () => 550
     expect((await invite('gone@example.org')).body).toMatchObject({ mailed: false, url: expect.any(String) })
     expect(house.logLines.join()).not.toContain('@example.org')

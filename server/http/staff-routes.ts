@@ -70,7 +70,8 @@ async function inviteStaff(
   if (!reply.ok) return problemAnswer(reply.code, { detail: 'the staff list is full: remove someone first' })
   const link = await createLink(context, call, grantFor(id, body.role))
   if (!('url' in link)) return link
-  const mailed = await mailInvitation(context, body, link.url)
+  // Mail scanners open links and run their scripts, so this form of the link makes the page wait for a button.
+  const mailed = await mailInvitation(context, body, `${link.url}/confirm`)
   return jsonAnswer(201, { id, ...link, mailed } satisfies StaffInvitedBody)
 }
 

@@ -60,10 +60,7 @@ export function CodeForm({ email, next, onConfirmed }: CodeFormProps): JSX.Eleme
   async function resend(): Promise<void> {
     note.value = ''
     code.value = ''
-    note.value = await requestCode(app, email).then(
-      () => t`A new code was requested. Only the newest one works.`,
-      messageOf,
-    )
+    note.value = await requestCode(app, email).then(() => t`A new code was requested.`, messageOf)
   }
 
   return (

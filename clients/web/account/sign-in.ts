@@ -16,7 +16,8 @@ type Pending = Omit<OidcStartedBody, 'url'> & { readonly next?: string }
 
 const isRefused = (error: unknown): boolean => error instanceof ProblemError && error.problem.status <= 401
 
-export async function redeemCode(app: App, code: string): Promise<void> {
+export async function redeemCode(app: App, code: string, asksFirst: boolean): Promise<void> {
+  if (asksFirst && !(await app.ask(t`Sign in on this device? The link works only once.`, t`Sign in`))) return
   try {
     const { name, token } = await app.http.redeemSignInCode(code)
     app.signIn(token, name, maySell(identityOf(token)) ? '#/office' : '#/')

@@ -1,7 +1,8 @@
 /** The Spanish texts of registration, sign-in and the account page. */
 export const spanish: Readonly<Record<string, string>> = {
-  'A new code was requested. Only the newest one works.':
-    'Has pedido un código nuevo. Solo sirve el más reciente.',
+  'A new code was requested.': 'Has pedido un código nuevo.',
+  'Sign in on this device? The link works only once.':
+    '¿Entrar en este dispositivo? El enlace solo sirve una vez.',
   'Already registered or invited?': '¿Ya tienes cuenta o invitación?',
   'Already registered or invited? Ask a member of staff for a QR code that signs you in with your paddle and bids.':
     '¿Ya tienes cuenta o invitación? Pide al personal un código QR para entrar con tu paleta y tus pujas.',
