@@ -1,0 +1,236 @@
+/**
+ * A charity's silent auction: one volunteer with a laptop, 60 lots, and 150 guests on phones. It runs twice: with a mail
+ * server, and over plain HTTP on a local network without one. The steps run in order and build on each other.
+ */
+import { afterAll, beforeAll, describe, expect } from 'vitest'
+import { hasChromium, type Page } from '../support/browser.ts'
+import {
+  defineSteps,
+  findButton,
+  findLink,
+  findPanel,
+  findRow,
+  installMartillo,
+  Journey,
+  localNetworkHost,
+  openOfficeTab,
+  toCsvFile,
+  waitForText,
+} from '../support/journey.ts'
+import { type MailServer, startMailServer } from '../support/mail-server.ts'
+import { removeFolder, temporaryFolder } from '../support/processes.ts'
+
+const canRun = hasChromium()
+const installation = temporaryFolder()
+const saleTitle = 'Spring gala'
+const lots = Array.from({ length: 60 }, (_, at) => ({
+  number: at + 1,
+  title: ['Spa day', 'Signed football'][at] ?? `Gift basket ${at + 1}`,
+  dollars: 20 + 5 * (at % 10),
+}))
+const guests = Array.from({ length: 150 }, (_, at) => ({
+  name: at === 0 ? '李 Wei' : `Guest ${at + 1}`,
+  email: `guest${at + 1}@example.org`,
+}))
+const maya = { name: 'Maya Okafor', email: 'maya@example.org' }
+let command = ''
+
+beforeAll(async () => {
+  if (canRun) command = await installMartillo(installation)
+}, 900_000)
+afterAll(() => removeFolder(installation))
+
+describe.runIf(canRun).each([
+  { name: 'gala', hasMail: true },
+  { name: 'gala-offline', hasMail: false },
+])('$name', ({ hasMail, name }) => {
+  let journey: Journey
+  let mail: MailServer | undefined
+  let organiser: Page
+  let phone: Page
+  let rival: Page
+  let saleAddress = ''
+  let paddle = ''
+  const step = defineSteps(() => journey)
+
+  beforeAll(async () => {
+    if (hasMail) mail = await startMailServer()
+    journey = await Journey.open({
+      name,
+      command,
+      timeZone: 'America/Chicago',
+      ...(!hasMail && { host: localNetworkHost }),
+      settings: (url) => mail?.env ?? { MARTILLO_PUBLIC_URL: url },
+    })
+  })
+  afterAll(async () => {
+    await journey?.close()
+    await mail?.close()
+  })
+
+  async function readCode(address: string): Promise<string> {
+    const message = await mail?.next(address, /code/i)
+    return /\b\d{6,8}\b/.exec(message?.text ?? '')?.[0] ?? ''
+  }
+
+  /** The organiser shows a person's QR code, and a new phone opens it. */
+  async function signInByQrCode(person: string): Promise<Page> {
+    await openOfficeTab(organiser, 'People')
+    await organiser.getByLabel('Search').fill(person)
+    await findButton(organiser, `QR code ${person}`).click()
+    const link = await organiser.getByRole('dialog').getByLabel('Link').inputValue()
+    await journey.screenshot(organiser, 'sign-in-qr-code')
+    await organiser.keyboard.press('Escape')
+    const page = await journey.visit('phone', link)
+    await findLink(page, new RegExp(person)).waitFor()
+    return page
+  }
+
+  async function openLot(page: Page, title: string): Promise<void> {
+    await findLink(page, 'Sales').click()
+    await findLink(page, new RegExp(saleTitle)).click()
+    await findLink(page, new RegExp(title)).click()
+    await page.getByRole('heading', { name: title }).waitFor()
+  }
+
+  async function bid(page: Page, dollars: number): Promise<void> {
+    await page.getByRole('textbox', { name: /^Your (maximum )?bid/ }).fill(String(dollars))
+    await findButton(page, 'Place bid').click()
+    await waitForText(page, 'You are in the lead')
+  }
+
+  const readPaddle = async (page: Page): Promise<string> =>
+    /\d+/.exec(
+      (await page
+        .getByText(/paddle \d+/i)
+        .first()
+        .textContent()) ?? '',
+    )?.[0] ?? ''
+
+  step('1. start, and name the organisation', async () => {
+    organiser = await journey.visit('laptop', await journey.startServer())
+    await openOfficeTab(organiser, 'Organisation')
+    await organiser.getByLabel('Organisation name').fill('Friends of the Museum')
+    await findButton(organiser, 'Save').click()
+    await waitForText(organiser, 'Saved.')
+    await journey.screenshot(organiser, 'organisation')
+  })
+
+  step('2. create the sale', async () => {
+    await openOfficeTab(organiser, 'Sales')
+    await organiser.getByLabel('Title').fill(saleTitle)
+    await findButton(organiser, 'Create sale').click()
+    await organiser.getByRole('heading', { name: saleTitle }).waitFor()
+    await journey.screenshot(organiser, 'new-sale')
+  })
+
+  step('3. import the lots', async () => {
+    const rows = lots.map(({ dollars, number, title }) => [number, title, dollars])
+    await organiser.getByLabel('Catalogue file').setInputFiles(toCsvFile(['lot', 'title', 'opening'], rows))
+    await findButton(organiser, 'Check and import').click()
+    await findButton(organiser, 'Import').click()
+    await waitForText(organiser, 'Lots imported: 60.')
+    await journey.screenshot(organiser, 'lots-imported')
+    await findLink(organiser, 'Sales').click()
+    await findLink(organiser, new RegExp(saleTitle)).click()
+    await organiser.waitForURL(/#\/sale\//)
+    saleAddress = journey.url + new URL(organiser.url()).hash.replace(/^/, '/')
+  })
+
+  step('5. import the guest list and invite it', async () => {
+    const dialog = organiser.getByRole('dialog')
+    await openOfficeTab(organiser, 'People')
+    await findButton(organiser, 'Import a guest list').click()
+    const rows = guests.map((guest) => [guest.name, guest.email])
+    await dialog
+      .getByLabel('Guest list file')
+      .setInputFiles(toCsvFile(['Guest name', 'E-mail address'], rows))
+    await waitForText(dialog, 'To import: 150.')
+    await journey.screenshot(organiser, 'guest-list')
+    await findButton(dialog, 'Import guests').click()
+    await waitForText(dialog, 'Imported: 150.')
+    await findButton(dialog, 'Close').click()
+    if (mail === undefined) return
+    await organiser.getByLabel('Show').selectOption(saleTitle)
+    await findButton(organiser, 'Invite everyone').click()
+    await findButton(dialog, 'Send invitations').click()
+    await waitForText(dialog, 'Invitations queued for sending: 150.')
+    await findButton(dialog, 'Close').click()
+    for (const { email } of guests) expect((await mail.next(email)).text).toContain(saleAddress)
+  })
+
+  step('6. a guest registers, bids, and enters the mailed code', async () => {
+    phone = await journey.visit('phone', saleAddress)
+    expect(await phone.evaluate('isSecureContext')).toBe(hasMail)
+    await openLot(phone, 'Spa day')
+    await findLink(phone, 'Register to bid').click()
+    await phone.getByLabel('Your name').fill(maya.name)
+    await phone.getByLabel('E-mail').fill(maya.email)
+    await journey.screenshot(phone, 'register')
+    await findButton(phone, 'Register').click()
+    await findButton(phone, /paddle/).click()
+    await bid(phone, 30)
+    paddle = await readPaddle(phone)
+    expect(paddle).toBe(String(guests.length + 1))
+    await journey.screenshot(phone, 'first-bid')
+    if (mail === undefined) return
+    await findButton(phone, 'Enter code').click()
+    await phone.getByLabel('Code').fill(await readCode(maya.email))
+    await findButton(phone, 'Confirm').click()
+    await waitForText(phone, 'Your e-mail address is confirmed.')
+  })
+
+  step('the server is killed and restarted during bidding', async () => {
+    await journey.killServer()
+    await journey.startServer()
+    await openLot(phone, 'Signed football')
+  })
+
+  step('7. the guest is outbid on another page, and bids again with one tap', async () => {
+    rival = await signInByQrCode('李 Wei')
+    await openLot(rival, 'Spa day')
+    await rival.getByText('Exactly', { exact: true }).click()
+    await bid(rival, 40)
+    const again = findButton(phone, 'Bid $41.00')
+    await again.waitFor()
+    await journey.screenshot(phone, 'outbid-elsewhere')
+    if (mail !== undefined) expect((await mail.next(maya.email, /outbid/i)).text).toContain('Spa day')
+    await again.click()
+    await again.waitFor({ state: 'detached' })
+    await waitForText(rival, /outbid/i)
+  })
+
+  step('8. the guest changes phones, and has the same paddle', async () => {
+    await phone.close()
+    if (mail === undefined) phone = await signInByQrCode(maya.name)
+    else {
+      phone = await journey.visit('phone', saleAddress)
+      await findLink(phone, 'Sign in').click()
+      await findButton(phone, 'Sign in with e-mail').click()
+      await phone.getByLabel('E-mail').fill('Maya@Example.org ')
+      await findButton(phone, 'Send me a code').click()
+      await phone.getByLabel('Code').fill(await readCode(maya.email))
+      await journey.screenshot(phone, 'code')
+      await findButton(phone, 'Confirm').click()
+      await waitForText(phone, 'You are signed in.')
+    }
+    await openLot(phone, 'Spa day')
+    await waitForText(phone, 'You are in the lead')
+    expect(await readPaddle(phone)).toBe(paddle)
+    await journey.screenshot(phone, 'second-phone')
+  })
+
+  step('10. the lot closes, and the organiser sees who won it', async () => {
+    await openLot(organiser, 'Spa day')
+    await findButton(organiser, /^Close/).click()
+    await findButton(organiser.getByRole('dialog'), /^Close/).click()
+    await waitForText(phone, /You won/)
+    await journey.screenshot(phone, 'won')
+    if (mail !== undefined) expect((await mail.next(maya.email, /won/i)).text).toContain('$41.00')
+    await openOfficeTab(organiser, 'Sales')
+    await findLink(organiser, saleTitle).click()
+    const result = await findRow(findPanel(organiser, 'Results'), maya.name).innerText()
+    for (const part of [paddle, maya.email, '$41.00']) expect(result).toContain(part)
+    await journey.screenshot(organiser, 'results')
+  })
+})

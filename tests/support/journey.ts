@@ -1,0 +1,160 @@
+/**
+ * The stage for a browser journey: the installed package, started in an empty directory, and one browser context for each person.
+ *
+ * Screenshots go to .shots/NAME/. With TEST_JOURNEY_BUILD=1, or without an npm registry, the build runs instead of an
+ * installed package.
+ */
+import { type ChildProcess, spawn } from 'node:child_process'
+import { mkdirSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Locator } from 'playwright-core'
+import { expect, test } from 'vitest'
+import { type Browser, openChromium, type Page } from './browser.ts'
+import { hasRegistry, installPackage, packBuild, userEnv } from './package.ts'
+import { builtMain, collect, freePort, removeFolder, root, temporaryFolder, until } from './processes.ts'
+
+/** A name that only the test's browser resolves, to loopback. Unlike `localhost`, it is not a secure context. */
+export const localNetworkHost = 'auction.lan'
+
+const devices = {
+  laptop: { viewport: { width: 1280, height: 800 } },
+  phone: { viewport: { width: 390, height: 844 }, isMobile: true, hasTouch: true },
+} as const
+
+export const findButton = (within: Page | Locator, name: string | RegExp): Locator =>
+  within.getByRole('button', { name, exact: true })
+export const findLink = (within: Page | Locator, name: string | RegExp): Locator =>
+  within.getByRole('link', { name, exact: true }).first()
+export const findPanel = (page: Page, name: string): Locator =>
+  page.getByRole('region', { name, exact: true })
+export const waitForText = (within: Page | Locator, text: string | RegExp): Promise<void> =>
+  within.getByText(text).filter({ visible: true }).first().waitFor()
+
+export const findRow = (within: Page | Locator, text: string): Locator =>
+  within.getByRole('row').filter({ hasText: text })
+
+export async function openOfficeTab(page: Page, tab: string): Promise<void> {
+  await findLink(page, 'Office').click()
+  await findLink(page.getByRole('navigation', { name: 'Back office' }), tab).click()
+}
+
+/** A file for a file input. The cells must not contain commas. */
+export function toCsvFile(headings: readonly string[], rows: readonly (readonly unknown[])[]) {
+  const text = [headings, ...rows].map((row) => row.join(',')).join('\r\n')
+  return { name: 'list.csv', mimeType: 'text/csv', buffer: Buffer.from(text) }
+}
+
+/** Returns a function that defines one step as a test. A failed step saves screenshots, and the later steps are skipped. */
+export function defineSteps(getJourney: () => Journey): (title: string, run: () => Promise<void>) => void {
+  let hasFailed = false
+  return (title, run) =>
+    test(title, async ({ skip }) => {
+      if (hasFailed) skip()
+      try {
+        await run()
+        expect(getJourney().pageErrors).toEqual([])
+      } catch (error) {
+        hasFailed = true
+        await getJourney().screenshotAll('failed')
+        throw error
+      }
+    })
+}
+
+/** Returns the path of the command, which is installed into `folder`. */
+export async function installMartillo(folder: string): Promise<string> {
+  if (process.env['TEST_JOURNEY_BUILD'] === '1' || !hasRegistry()) return builtMain()
+  return await installPackage((await packBuild(folder)).tarball, 'globally', join(folder, 'installed'))
+}
+
+export interface JourneyOptions {
+  readonly name: string
+  readonly command: string
+  /** The host name in the address that visitors open. */
+  readonly host?: string
+  readonly timeZone: string
+  readonly settings?: (url: string) => NodeJS.ProcessEnv
+}
+
+export class Journey {
+  /** Script errors and violations of the Content-Security-Policy, from every page. */
+  readonly pageErrors: string[] = []
+  readonly url: string
+  /** The server's working directory. */
+  readonly folder = temporaryFolder()
+  readonly #options: JourneyOptions
+  readonly #port: number
+  readonly #browser: Browser
+  readonly #shots: string
+  #server: { readonly child: ChildProcess; readonly exit: Promise<unknown> } | undefined
+  #shotCount = 0
+
+  private constructor(options: JourneyOptions, port: number, browser: Browser) {
+    this.#options = options
+    this.#port = port
+    this.#browser = browser
+    this.url = `http://${options.host ?? '127.0.0.1'}:${port}`
+    this.#shots = join(root, '.shots', options.name)
+    removeFolder(this.#shots)
+    mkdirSync(this.#shots, { recursive: true })
+  }
+
+  static async open(options: JourneyOptions): Promise<Journey> {
+    const browser = await openChromium([`--host-resolver-rules=MAP ${localNetworkHost} 127.0.0.1`])
+    return new Journey(options, await freePort(), browser)
+  }
+
+  /** Runs `martillo start`, and returns the sign-in link that it prints. */
+  async startServer(): Promise<string> {
+    const { command, settings } = this.#options
+    // The link is printed only on a terminal.
+    const asTerminal = ['--import', 'data:text/javascript,process.stdout.isTTY=true']
+    const child = spawn(process.execPath, [...asTerminal, command, 'start', '--port', String(this.#port)], {
+      cwd: this.folder,
+      env: { ...userEnv, ...settings?.(this.url) },
+    })
+    const { exit, stderr, stdout } = collect(child)
+    this.#server = { child, exit }
+    const findSignInLink = (): string | undefined => /http\S+#\/sign-in\/\S+(?=\s)/.exec(stdout())?.[0]
+    await until('the server prints its sign-in link', () => {
+      if (child.exitCode !== null) throw new Error(`The server exited: ${stderr()}${stdout()}`)
+      return findSignInLink() !== undefined
+    })
+    return findSignInLink() as string
+  }
+
+  async killServer(): Promise<void> {
+    this.#server?.child.kill('SIGKILL')
+    await this.#server?.exit
+  }
+
+  /** Opens an address on a new device, which shares nothing with the others. */
+  async visit(device: keyof typeof devices, address: string): Promise<Page> {
+    const options = { ...devices[device], timezoneId: this.#options.timeZone, locale: 'en-US' }
+    const page = await this.#browser.newPage({ ...options, reducedMotion: 'reduce' })
+    page.setDefaultTimeout(Number(process.env['TEST_JOURNEY_TIMEOUT_MS'] ?? 90_000))
+    await page.addInitScript(
+      "addEventListener('securitypolicyviolation', (event) => reportError(new Error(event.violatedDirective)))",
+    )
+    page.on('pageerror', (error) => this.pageErrors.push(String(error)))
+    await page.goto(address)
+    return page
+  }
+
+  async screenshot(page: Page, name: string): Promise<void> {
+    const number = String(++this.#shotCount).padStart(2, '0')
+    await page.screenshot({ path: join(this.#shots, `${number}-${name}.png`), fullPage: true })
+  }
+
+  /** Saves what every person sees, for a step that failed. */
+  async screenshotAll(name: string): Promise<void> {
+    for (const context of this.#browser.contexts())
+      for (const page of context.pages()) await this.screenshot(page, name)
+  }
+
+  async close(): Promise<void> {
+    await this.#browser.close()
+    await this.killServer()
+    removeFolder(this.folder)
+  }
+}

@@ -1,0 +1,55 @@
+/** Packs the current build and installs it with npm, as a user would. */
+import { spawn } from 'node:child_process'
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import manifest from '../../package.json' with { type: 'json' }
+import { builtMain, collect, hasTool, root, succeeded } from './processes.ts'
+
+/** The environment without the settings that `npm test` exports, which would send a nested npm back to this checkout. */
+export const userEnv: NodeJS.ProcessEnv = Object.fromEntries(
+  Object.entries(process.env).filter(
+    ([name]) => !/^npm_(package|lifecycle|config_(local_|global_)?prefix)/.test(name),
+  ),
+)
+
+export const hasRegistry = (): boolean =>
+  hasTool('the npm registry', 'npm', ['view', 'commander', 'version', '--fetch-retries=0'])
+
+/** Returns the program's standard output, and throws if it fails. */
+export async function runProgram(command: string, args: readonly string[], cwd: string): Promise<string> {
+  const child = spawn(command, args, { cwd, env: userEnv, stdio: ['ignore', 'pipe', 'pipe'] })
+  return succeeded(await collect(child).exit).stdout
+}
+
+/** Writes the package's tarball into `folder`. */
+export async function packBuild(folder: string): Promise<{ tarball: string; files: string[] }> {
+  // A copy is packed because npm 10 runs `prepare` despite --ignore-scripts, which would replace dist/ under other tests.
+  const copy = join(folder, 'checkout')
+  const isNeeded = (path: string): boolean =>
+    !/[/\\](node_modules|\.git|\.shots|\.dist-.*|data)$/.test(path.slice(root.length - 1))
+  cpSync(dirname(dirname(builtMain())), copy, { recursive: true, filter: isNeeded })
+  for (const name of manifest.bundleDependencies)
+    cpSync(join(root, 'node_modules', name), join(copy, 'node_modules', name), { recursive: true })
+  writeFileSync(join(copy, 'scripts/prepare.mjs'), '')
+  const [packed] = Object.values<{ filename: string; files: { path: string }[] }>(
+    JSON.parse(await runProgram('npm', ['pack', '--json', '--pack-destination', folder], copy)),
+  )
+  return { tarball: join(folder, packed?.filename ?? ''), files: packed?.files.map(({ path }) => path) ?? [] }
+}
+
+/** Installs a tarball or a git URL into the new folder `place`, and returns the path of the `martillo` command. */
+export async function installPackage(
+  source: string,
+  scope: 'globally' | 'in a project',
+  place: string,
+): Promise<string> {
+  const args = ['install', source, '--prefer-offline', '--no-audit', '--no-fund']
+  mkdirSync(place)
+  if (scope === 'globally') {
+    await runProgram('npm', [...args, '--global', '--prefix', place], place)
+    return join(place, 'bin/martillo')
+  }
+  writeFileSync(join(place, 'package.json'), '{}')
+  await runProgram('npm', args, place)
+  return join(place, 'node_modules/.bin/martillo')
+}
