@@ -48,6 +48,20 @@ export type Standing = z.infer<typeof standing>
 /** `bidder` is an alias; `total` is what it pays for `quantity` units. */
 export const allocations = z.array(z.strictObject({ bidder: z.string(), quantity, total: amount }))
 
+export const correction = z
+  .strictObject({
+    version: count,
+    at: instantMs,
+    reason: z.string().nullable(),
+    fields: z.array(z.string()).describe('Names of the fields that changed'),
+    voidsBids: z
+      .literal(true)
+      .exactOptional()
+      .describe('Any sealed or absentee bid placed before this edit is void and must be placed again'),
+  })
+  .describe('An edit that bidders should know of')
+export type Correction = z.infer<typeof correction>
+
 /**
  * Amounts in minor units of `currency`, times in epoch ms. Every field is always there; what has no value is null,
  * so that a client may read any field that the contract names without asking first whether it came.
@@ -89,6 +103,8 @@ export const auctionView = z.strictObject({
   lotFee: amount
     .exactOptional()
     .describe("The lot's own fee, which its buyer pays instead of the sale's fee per lot"),
+  version: count.exactOptional().describe('1 at creation, and one more with each edit'),
+  corrections: z.array(correction).exactOptional().describe('The latest corrections, oldest first'),
   seq: count.describe("Sequence number of the auction's last event; 0 before the first"),
   epoch: count.describe('Ownership epoch'),
   owner: z.string().describe('Server that conducts the auction'),

@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod'
+import { auctionTerms, lotTerms, termsChanges, version } from './auction-terms.ts'
 import { buyerChanges } from './buyers.ts'
 import { contactFields } from './contact-fields.ts'
 import { marketBodies, orderRequests } from './exchange.ts'
@@ -17,7 +18,6 @@ import {
   currency,
   durationMs,
   firstFault,
-  formatTerms,
   increments,
   instantMs,
   integer,
@@ -25,22 +25,19 @@ import {
   lotNumber,
   nonce,
   quantity,
-  softClose,
   subjectId,
   tags,
-  timestampMs,
 } from './fields.ts'
 import { guestBodies } from './guests.ts'
 import { findIgnoredFields } from './ignored-fields.ts'
 import { readJson } from './json.ts'
 import * as limits from './limits.ts'
-import { detailsFault } from './lot-details.ts'
 import { mailBodies } from './mail.ts'
 import { notificationKind, notificationKinds } from './notifications.ts'
 import { organisationChanges } from './organisation.ts'
 import type { ProblemCode } from './problems.ts'
 import { reportRun } from './reports.ts'
-import { privateFields, removableSaleTerms, saleBodies } from './sale-terms.ts'
+import { removableSaleTerms, saleBodies } from './sale-terms.ts'
 import { depositKinds, roles } from './server-frames.ts'
 import { signInBodies } from './sign-in.ts'
 import { isVisibleText, withoutLayout } from './visible-text.ts'
@@ -76,48 +73,6 @@ const expect = z
 const reason = line(limits.reasonLengthMax).exactOptional()
 
 export const paddleStatuses = ['waiting', 'approved', 'refused', 'blocked'] as const
-
-const itemError = `must be JSON of at most ${limits.itemLengthMax} characters`
-
-const item = z
-  .json()
-  .refine((given) => JSON.stringify(given).length <= limits.itemLengthMax, { error: itemError })
-
-/** A new auction. */
-const auctionTerms = {
-  title: line(limits.titleLengthMax),
-  tags: tags(limits.tagsPerAuctionMax).default([]),
-  openingBid: amount,
-  currency: currency.exactOptional(),
-  durationMs,
-  opensAt: timestampMs.exactOptional(),
-  reserve: amount.exactOptional(),
-  reserveVisibility: z
-    .enum(['status', 'hidden'], { error: 'must be status or hidden' })
-    .exactOptional()
-    .describe(
-      '`status` shows everyone that there is a reserve and whether it is met; `hidden` shows nothing',
-    ),
-  buyNow: amount.exactOptional(),
-  increments: increments.exactOptional(),
-  bidsOnLadder: z
-    .boolean({ error: 'must be true or false' })
-    .exactOptional()
-    .describe(
-      'Prices must fall on the steps of the increment table; a maximum between two steps is rounded down',
-    ),
-  softClose: softClose.exactOptional(),
-  format: line(40).exactOptional().describe('The auction format. Default: `english`'),
-  formatTerms: formatTerms.exactOptional().describe('Format-specific terms (`formats.ts`)'),
-  item: item.exactOptional(),
-  private: privateFields.exactOptional(),
-}
-
-/** Members that clients know are well formed. */
-const itemOfLot = item.superRefine((given, context) => {
-  const fault = detailsFault(given)
-  if (fault !== undefined) context.addIssue({ code: 'custom', message: `must describe a lot: ${fault}` })
-})
 
 const randomCode = z
   .string({ error: 'must be text' })
@@ -156,18 +111,19 @@ export const httpBodies = {
   createLot: z
     .object({
       ...auctionTerms,
-      item: itemOfLot.exactOptional(),
+      ...lotTerms,
       lot: lotNumber,
-      lotFee: amount
-        .exactOptional()
-        .describe("Fee that the lot's buyer pays instead of the sale's fee per lot"),
-      related: z
-        .array(subjectId, { error: 'must be an array of subjects' })
-        .max(limits.relatedMax, { error: `must have at most ${limits.relatedMax} subjects` })
-        .exactOptional()
-        .describe('Accounts related to the consignor. Their bids on this lot are rejected'),
     })
     .describe('The terms of an auction, plus the lot number'),
+  /** PATCH /auctions/:id */
+  editAuction: z
+    .object({
+      ...termsChanges,
+      lot: lotNumber.exactOptional().describe('Renumbers a lot of a draft sale'),
+      version,
+      reason,
+    })
+    .describe('Omitted fields are unchanged, null removes an optional field, and `item` is replaced whole'),
   ...saleBodies,
   /** POST /sales/:id/paddle */
   enterSale: z.object({}),
@@ -333,6 +289,7 @@ const aliasesOf: {
 } = {
   createAuction: { basePrice: ['openingBid', 1], duration: ['durationMs', 60_000] },
   createLot: { basePrice: ['openingBid', 1], duration: ['durationMs', 60_000] },
+  editAuction: { basePrice: ['openingBid', 1], duration: ['durationMs', 60_000] },
   placeBid: { price: ['amount', 1] },
   // The contract does not name this field, so what it calls a time elsewhere will do.
   extendAuction: { durationMs: ['byMs', 1], extensionMs: ['byMs', 1], duration: ['byMs', 60_000] },
@@ -341,12 +298,16 @@ const aliasesOf: {
 /** Fields whose null is a value; of all others it says that there is none, as many a client's library writes it. */
 const nullable: readonly string[] = ['item']
 /** In a PATCH, as in a JSON merge patch, null clears these. */
-const clearable: readonly string[] = ['email', 'phone', 'postalAddress']
+const keptNulls: { readonly [Name in HttpBodyName]?: readonly string[] } = {
+  changeBuyer: ['email', 'phone', 'postalAddress'],
+  editAuction: Object.keys(termsChanges),
+  editSale: removableSaleTerms,
+}
 
 type Fields = Readonly<Record<string, unknown>>
 
 function withoutNulls(body: HttpBodyName, fields: Fields): Fields {
-  const kept = body === 'changeBuyer' ? clearable : body === 'editSale' ? removableSaleTerms : nullable
+  const kept = keptNulls[body] ?? nullable
   return Object.fromEntries(
     Object.entries(fields).filter(([name, value]) => value !== null || kept.includes(name)),
   )

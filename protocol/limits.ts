@@ -99,3 +99,6 @@ export const booksPerSocketMax = 64
 
 /** More missed events than this are not replayed: a resuming subscriber gets a snapshot instead. */
 export const resumedEventsMax = 10_000
+
+/** Corrections that an auction's view lists. Older ones remain in its history. */
+export const correctionsMax = 20

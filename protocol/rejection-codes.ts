@@ -46,6 +46,8 @@ export const rejections = {
   auction_exists: { status: 409, title: 'There is already an auction or lot with this id' },
   stale_epoch: { status: 409, title: 'Another server or session has taken over' },
   state_changed: { status: 409, title: 'The current state is not the one that the request expects' },
+  terms_locked: { status: 409, title: 'This term cannot be changed after a bid' },
+  reason_required: { status: 422, title: 'A correction after a bid needs a reason' },
   sale_not_found: { status: 404, title: 'There is no such sale' },
   sale_exists: { status: 409, title: 'There is already a sale with this id' },
   sale_not_over: { status: 409, title: 'A lot of this sale has not ended' },

@@ -5,7 +5,14 @@
  * `encode.ts`. Source: docs/reference/protocol.md, "WebSocket", spec WIRE10 to WIRE19.
  */
 import { z } from 'zod'
-import { allocations, auctionStatus, auctionView, reserveStatus, standing } from './auction-view.ts'
+import {
+  allocations,
+  auctionStatus,
+  auctionView,
+  correction,
+  reserveStatus,
+  standing,
+} from './auction-view.ts'
 import type { FrameId } from './client-frames.ts'
 import { accountEvents, bookEvents, bookFrames } from './exchange.ts'
 import { batchAnswers } from './exchange-answers.ts'
@@ -130,6 +137,27 @@ export const publicEvents = {
       buyNow: amount.exactOptional(),
     })
     .describe('A lot that had ended is open again with its previous bids, and its result is void'),
+  auction_edited: z
+    .strictObject({
+      type: z.literal('auction_edited'),
+      ...event,
+      version: count,
+      fields: z.array(z.string()).describe('Names of the fields that changed'),
+      correction: correction.exactOptional(),
+      auction: auctionView.omit({
+        id: true,
+        seq: true,
+        epoch: true,
+        owner: true,
+        sellerId: true,
+        corrections: true,
+        ranking: true,
+        you: true,
+      }),
+    })
+    .describe(
+      'The terms were edited. `auction` replaces all of the view except the fields that it cannot have',
+    ),
   auction_passed: z.strictObject({ type: z.literal('auction_passed'), ...event }),
   auction_cancelled: z.strictObject({ type: z.literal('auction_cancelled'), ...event }),
 }
@@ -175,6 +203,16 @@ const saleEvents = {
     seq: count.describe("Sequence number of the lot's event that reports this"),
     status: auctionStatus,
     hammerPrice: amount.exactOptional(),
+  }),
+  lot_edited: z.strictObject({
+    type: z.literal('lot_edited'),
+    saleId,
+    serverTime: instantMs,
+    lot: z.string(),
+    seq: count.describe("Sequence number of the lot's `auction_edited`"),
+    status: auctionStatus,
+    version: count,
+    fields: z.array(z.string()).describe('Names of the fields that changed'),
   }),
   announced: z
     .strictObject({

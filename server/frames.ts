@@ -9,7 +9,11 @@
  */
 
 import { assertNever, InvariantError } from '../lib/runtime/assert.ts'
-import type { Standing as WireStanding, AuctionView as WireView } from '../protocol/auction-view.ts'
+import type {
+  Correction,
+  Standing as WireStanding,
+  AuctionView as WireView,
+} from '../protocol/auction-view.ts'
 import type { FrameId } from '../protocol/client-frames.ts'
 import type { BidEntry } from '../protocol/http-answers.ts'
 import type { AuctionId, RequestId, SubjectId } from '../protocol/ids.ts'
@@ -66,6 +70,21 @@ export function unitsOf({ quantity }: { readonly quantity?: number | undefined }
 function allocationsOf({ allocations }: Pick<AuctionView, 'allocations'>): Pick<WireView, 'allocations'> {
   if (allocations === undefined) return {}
   return { allocations: allocations.map(({ bidder, quantity, total }) => ({ bidder, quantity, total })) }
+}
+
+function editedFrame(event: Extract<PublicEvent, { type: 'auction_edited' }>): PublicEventFrame {
+  const { correction, fields, type } = event
+  // The event's view lacks exactly the fields that are dropped here.
+  const { id, seq, epoch, owner, sellerId, corrections, ...auction } = wireView(event.auction as AuctionView)
+  const corrected = correction && { correction: wireCorrection(correction) }
+  return {
+    type,
+    ...placeOf(event),
+    version: event.auction.version ?? 1,
+    fields: [...fields],
+    ...corrected,
+    auction,
+  }
 }
 
 export function publicEventFrame(event: PublicEvent): PublicEventFrame {
@@ -130,6 +149,8 @@ export function publicEventFrame(event: PublicEvent): PublicEventFrame {
         askingBid: event.askingBid,
         ...(event.buyNow === undefined ? {} : { buyNow: event.buyNow }),
       }
+    case 'auction_edited':
+      return editedFrame(event)
     case 'auction_passed':
     case 'auction_cancelled':
       return { type: event.type, ...base }
@@ -168,6 +189,36 @@ function dealOf({
   winnerId,
 }: Extract<StreamEvent, { type: 'sale_made' | 'sale_undone' }>) {
   return { sellerId, winnerId, currency, hammerPrice }
+}
+
+function saleEventBody(
+  event: Extract<StreamEvent, { type: 'announced' | 'lot_changed' | 'lot_edited' }>,
+): StreamEventBody {
+  switch (event.type) {
+    case 'lot_changed':
+      return {
+        type: event.type,
+        saleId: event.saleId,
+        serverTime: event.atMs,
+        lot: event.number,
+        seq: event.seq,
+        status: event.status,
+        ...(event.hammerPrice === undefined ? {} : { hammerPrice: event.hammerPrice }),
+      }
+    case 'announced':
+      return {
+        type: event.type,
+        saleId: event.saleId,
+        serverTime: event.atMs,
+        lot: event.number,
+        kind: event.kind,
+        text: event.text,
+      }
+    case 'lot_edited': {
+      const { atMs: serverTime, fields, number: lot, saleId, seq, status, type, version } = event
+      return { type, saleId, serverTime, lot, seq, status, version, fields: [...fields] }
+    }
+  }
 }
 
 /** An event for readers of its stream, who may see all that the stream is for. */
@@ -215,24 +266,9 @@ export function streamEventBody(event: StreamEvent): StreamEventBody {
         positions: [event.fromPosition, event.toPosition],
       }
     case 'lot_changed':
-      return {
-        type: event.type,
-        saleId: event.saleId,
-        serverTime: event.atMs,
-        lot: event.number,
-        seq: event.seq,
-        status: event.status,
-        ...(event.hammerPrice === undefined ? {} : { hammerPrice: event.hammerPrice }),
-      }
+    case 'lot_edited':
     case 'announced':
-      return {
-        type: event.type,
-        saleId: event.saleId,
-        serverTime: event.atMs,
-        lot: event.number,
-        kind: event.kind,
-        text: event.text,
-      }
+      return saleEventBody(event)
     case 'transfer_made':
     case 'terms_recorded':
     case 'bid_unsealed':
@@ -280,6 +316,8 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...(rest.revealing === undefined ? {} : { revealing: rest.revealing }),
     extensions: rest.extensions,
     ...(rest.lotFee === undefined ? {} : { lotFee: rest.lotFee }),
+    version: rest.version ?? 1,
+    corrections: rest.corrections?.map(wireCorrection) ?? [],
     seq: rest.seq,
     epoch: rest.epoch,
     owner: rest.owner,
@@ -289,6 +327,16 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...(ranking === undefined ? {} : { ranking: ranking.map(({ amount, bidder }) => ({ bidder, amount })) }),
     ...(you === undefined ? {} : { you: wireStanding(you) }),
   }
+}
+
+function wireCorrection({
+  atMs,
+  fields,
+  reason,
+  version,
+  voidsBids,
+}: NonNullable<AuctionView['corrections']>[number]): Correction {
+  return { version, at: atMs, reason: reason ?? null, fields: [...fields], ...(voidsBids && { voidsBids }) }
 }
 
 export function wireStanding({ commitment, maxBid, offers, rank, rankAtMs, status }: Standing): WireStanding {

@@ -24,6 +24,7 @@ export {
   laneOf,
   limits,
   lotFault,
+  patchTerms,
   proofsPerReadMax,
   ReadRefusedError,
   reads,

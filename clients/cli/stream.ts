@@ -148,6 +148,8 @@ class Printer {
       }
       case 'lot_changed':
         return `${at}  lot ${plain(event.lot)}: ${event.status}`
+      case 'lot_edited':
+        return `${at}  lot ${plain(event.lot)}: edited to version ${event.version}`
       case 'announced': {
         const what = event.kind === 'fair_warning' ? 'fair warning: ' : ''
         return `${at}  lot ${plain(event.lot)}: ${what}${plain(event.text)}`

@@ -204,6 +204,10 @@ export function eventText(event: PublicEventFrame, currency: string): string {
       }
       case 'lot_reopened':
         return `reopened, closes ${momentText(event.closesAt)}`
+      case 'auction_edited': {
+        const reason = event.correction?.reason
+        return `edited to version ${event.version}: ${plain(event.fields.join(', ') || 'private terms')}${reason ? ` (${plain(reason)})` : ''}`
+      }
       case 'asking_bid_set':
         return `asking ${money(event.askingBid)}`
       case 'auction_passed':

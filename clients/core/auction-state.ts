@@ -4,6 +4,7 @@
  * with the house's own). It trusts its caller that events come in order; `Watch` sees to that.
  */
 import type { AuctionView } from '../../protocol/auction-view.ts'
+import { correctionsMax } from '../../protocol/limits.ts'
 import type { Amount } from '../../protocol/money.ts'
 import { nextFallAfter, type PriceSchedule, priceAt } from '../../protocol/price-schedule.ts'
 import type { PublicEventFrame } from '../../protocol/server-frames.ts'
@@ -85,6 +86,14 @@ export function applyEvent(view: AuctionView, event: PublicEventFrame): AuctionV
       const { askingBid, buyNow = null, closesAt } = event
       const { hammerPrice: _, winner: __, ...open } = moved
       return { ...open, status: 'open', closesAt, askingBid, buyNow }
+    }
+    case 'auction_edited': {
+      const { corrections: earlier = [], epoch, id, owner, ranking, sellerId, seq, you } = moved
+      const { auction, correction } = event
+      const corrections = correction === undefined ? earlier : [...earlier, correction].slice(-correctionsMax)
+      const kept = { ...auction, id, seq, epoch, owner, sellerId, corrections }
+      if (correction?.voidsBids) return { ...kept, ...(you && { you: { status: 'none' } }) }
+      return { ...kept, ...(ranking && { ranking }), ...(you && { you }) }
     }
     case 'asking_bid_set':
       return { ...moved, askingBid: event.askingBid }

@@ -504,6 +504,16 @@ export class HouseHttp {
     return this.#make(`/auctions/${encodeURIComponent(auctionId)}/${action}`, terms, key)
   }
 
+  /** Edits an auction or a lot. Omitted fields are unchanged, and null removes an optional field. */
+  editAuction(
+    auctionId: AuctionId,
+    changes: HttpRequestOf<'editAuction'>,
+    key?: RequestId,
+  ): Promise<AuctionView> {
+    const content = { body: JSON.stringify(changes), key: key ?? (this.#options.newId() as RequestId) }
+    return this.#call('PATCH', `/auctions/${encodeURIComponent(auctionId)}`, content)
+  }
+
   /** Gives more time to a deadline that `expect` names, so that it is given once. A number is `byMs` alone. */
   extend(
     auctionId: AuctionId,

@@ -516,6 +516,7 @@ export class Session {
       case 'bid_retracted':
       case 'asking_bid_set':
       case 'lot_reopened':
+      case 'auction_edited':
       case 'auction_sold':
       case 'auction_passed':
       case 'auction_cancelled':

@@ -85,6 +85,11 @@ export const auctionOperations = {
     answer: auctionView,
     refusals: missing,
   },
+  editAuction: {
+    ...manage('/auctions/:id', 'editAuction', 'Edits an auction or a lot'),
+    method: 'PATCH',
+    refusals: [...manageRefusals, 'terms_locked', 'reason_required'],
+  },
   listBids: {
     method: 'GET',
     path: '/auctions/:id/bids',

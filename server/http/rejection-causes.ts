@@ -17,10 +17,13 @@ import {
   type Rejected,
   reads,
 } from '../../state-cluster/index.ts'
+import { editCauses } from './edit-causes.ts'
 
 type CommandOf<Type extends Command['type']> = Extract<Command, { readonly type: Type }>
 type Reader = Pick<Cluster, 'read'>
-type Cause<C> = string | ((command: C, cluster: Reader) => string | undefined | Promise<string | undefined>)
+type Cause<C> =
+  | string
+  | ((command: C, cluster: Reader, reply: Rejected) => string | undefined | Promise<string | undefined>)
 type Causes<C> = { readonly [Code in Rejected['code']]?: Cause<C> }
 
 const notSwitchedOn =
@@ -129,6 +132,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
         : `the sale has ${limits.lotsPerSaleMax} lots (${limits.movedLotsMax} with closesEveryMs), or ${saleRowsFull}, or ${general}`
     },
   },
+  edit_auction: editCauses,
   extend_auction: {
     terms_invalid: `byMs must be from 1 to ${limits.extendMsMax}`,
     limit_exceeded: closesTooLate,
@@ -258,8 +262,9 @@ export async function causeOf(
   cluster: Reader,
   groupId: GroupId,
   command: Command,
-  { code }: Rejected,
+  reply: Rejected,
 ): Promise<string | undefined> {
+  const { code } = reply
   const cause = (causes[command.type] as Causes<Command> | undefined)?.[code]
   try {
     if (code === 'terms_invalid') {
@@ -268,7 +273,7 @@ export async function causeOf(
         return notSwitchedOn
       if (cause === undefined) return refusedEarlier
     }
-    return typeof cause === 'function' ? await cause(command, cluster) : cause
+    return typeof cause === 'function' ? await cause(command, cluster, reply) : cause
   } catch (error) {
     // The rejection stands, even if it cannot be explained.
     if (error instanceof ClusterError) return undefined

@@ -17,17 +17,9 @@ import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
-import { defaultIncrements } from '../../protocol/money.ts'
 import { isShortOfAskingBid } from '../../protocol/rejection-codes.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../protocol/streams.ts'
-import type {
-  AuctionTerms,
-  AuctionView,
-  BidPlaced,
-  Cluster,
-  Command,
-  Expected,
-} from '../../state-cluster/index.ts'
+import type { AuctionView, BidPlaced, Cluster, Command, Expected } from '../../state-cluster/index.ts'
 import { reads, termsFault } from '../../state-cluster/index.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
@@ -43,6 +35,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale-routes.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { listAuctions, listOwnBids } from './auction-lists.ts'
+import { buildTerms } from './auction-terms.ts'
 import { type BackupContext, backupHandlers } from './backup-routes.ts'
 import { blockHandlers } from './block-routes.ts'
 import { buyerHandlers } from './buyer-routes.ts'
@@ -56,6 +49,7 @@ import {
   senderOf,
 } from './call-parts.ts'
 import { draftHandlers } from './draft-routes.ts'
+import { editHandlers } from './edit-routes.ts'
 import type { EmailSignIn } from './email-sign-in.ts'
 import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
@@ -114,8 +108,9 @@ export function routes(context: RouteContext): readonly Route[] {
     ...tokenHandlers(context),
     ...houseHandlers(context),
     ...auctionHandlers(context),
+    ...editHandlers(context),
     ...bidHandlers(context),
-    ...saleHandlers(context, (call, body, lot) => createAuction(context, call, body, lot)),
+    ...saleHandlers(context, (call, body, lotId) => createAuction(context, call, body, lotId)),
     ...draftHandlers(),
     ...lotHandlers(context),
     ...notificationHandlers(context.notifications),
@@ -240,49 +235,15 @@ function auctionHandlers(context: RouteContext) {
   } satisfies Partial<Handlers>
 }
 
-/** `anyBid: false` is the same as none. */
-function softCloseOf({
-  anyBid,
-  ...times
-}: NonNullable<HttpBodyOf<'createAuction'>['softClose']>): NonNullable<AuctionTerms['softClose']> {
-  return anyBid === true ? { ...times, anyBid } : times
-}
-
 async function createAuction(
   context: RouteContext,
   call: Call,
-  body: HttpBodyOf<'createAuction'>,
-  lot: { readonly auctionId?: AuctionId; readonly lotTerms?: AuctionTerms['lotTerms'] } = {},
+  body: Parameters<typeof buildTerms>[0],
+  auctionId: AuctionId = auctionIdOf(identityOf(call).subject, call.requestId),
 ): Promise<HttpAnswer> {
   const { config, cluster } = context
   const { subject } = identityOf(call)
-  const { auctionId = auctionIdOf(subject, call.requestId), lotTerms } = lot
-  const {
-    currency = config.defaultCurrency,
-    increments,
-    bidsOnLadder = false,
-    format = 'english',
-    item,
-    opensAt,
-    reserveVisibility,
-    softClose,
-    ...rest
-  } = body
-  const terms: AuctionTerms = {
-    ...rest,
-    tags: rest.tags.toSorted(),
-    format,
-    currency,
-    ...(increments === undefined
-      ? { increments: defaultIncrements(currency), usesHouseIncrements: true }
-      : { increments }),
-    ...(bidsOnLadder && { bidsOnLadder }),
-    ...(reserveVisibility === 'hidden' && { hidesReserve: true as const }),
-    ...(opensAt === undefined ? {} : { opensAtMs: opensAt }),
-    ...(softClose === undefined ? {} : { softClose: softCloseOf(softClose) }),
-    ...(item === undefined ? {} : { item: JSON.stringify(item) }),
-    ...(lotTerms !== undefined && { lotTerms }),
-  }
+  const terms = buildTerms(body, config.defaultCurrency)
   // No log needs to hold it: the machine finds the same fault, whatever its state is.
   const fault = termsFault(terms)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })

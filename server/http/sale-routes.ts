@@ -21,7 +21,6 @@ import type {
 import {
   type Cluster,
   isLedBy,
-  type LotTerms,
   lotFault,
   reads,
   type SaleView,
@@ -49,8 +48,8 @@ interface SaleContext extends DebtSources {
 /** Creates an auction under this id. */
 type CreateAuction = (
   call: Call,
-  body: HttpBodyOf<'createAuction'>,
-  lot: { readonly auctionId: AuctionId; readonly lotTerms?: LotTerms },
+  body: Omit<HttpBodyOf<'createLot'>, 'lot'>,
+  lotId: AuctionId,
 ) => Promise<HttpAnswer>
 
 /** Lots in one answer: each has its description. */
@@ -63,16 +62,12 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     listSales: (call) => listSales(call.cluster, call),
     showSale: (call) => withSale(call.cluster, call, (sale) => jsonAnswer(200, saleBody(sale))),
     removeSale: (call) => removeSale(call.cluster, call),
-    createLot: (call, { lot, lotFee, related, ...body }) =>
+    createLot: (call, { lot, ...body }) =>
       withSale(call.cluster, call, ({ id, terms }) => {
         const { currency = terms.currency, format = 'english' } = body
         const detail = lotFault({ ...body, currency, format }, terms)
         return detail === undefined
-          ? createAuction(
-              call,
-              { ...body, currency },
-              { auctionId: lotIdOf(id, lot), ...lotTermsOf(lotFee, related) },
-            )
+          ? createAuction(call, { ...body, currency }, lotIdOf(id, lot))
           : problemAnswer('terms_invalid', { detail })
       }),
     listLots: (call) => withSale(call.cluster, call, ({ id }) => listLots(call.cluster, call, id)),
@@ -84,15 +79,6 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     listDeposits: (call) => listDeposits(sourcesOf(call), call),
     listPurchases: (call) => listPurchases(sourcesOf(call), call),
   } satisfies Partial<Handlers>
-}
-
-/** In one order, so that a repeat that names them in another one is the same request. */
-function lotTermsOf(
-  fee: number | undefined,
-  related: readonly SubjectId[] = [],
-): { readonly lotTerms?: LotTerms } {
-  if (fee === undefined && related.length === 0) return {}
-  return { lotTerms: { related: [...new Set(related)].sort(), ...(fee !== undefined && { fee }) } }
 }
 
 async function createSale(

@@ -306,6 +306,7 @@ describe('the link on the wire', () => {
       },
       consistencyProof: { groupId: group(1), from: 3, to: 9 },
       tile: { groupId: group(1), level: 1, index: 2, width: 256 },
+      auctionTerms: { auctionId: 'a1' as AuctionId },
       eventAt: { auctionId: 'a1' as AuctionId, seq: 4 },
       outcome: { auctionId: 'a1' as AuctionId, bidderId: 'bob' as SubjectId },
     } satisfies { [Name in keyof typeof reads]: ValueOf<(typeof reads)[Name]['args']> }

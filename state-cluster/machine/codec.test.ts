@@ -7,7 +7,8 @@ import { apply } from './apply.ts'
 import { InvariantError } from './assert.ts'
 import { decodeCommand, decodeEntry, encodeCommand, encodeEntry, type MachineEntry } from './commands.ts'
 import type { Command, Reply } from './domain.ts'
-import { auctionKind, bidderKind, termsKind } from './domains/auctions/auction.ts'
+import { auctionKind, bidderKind } from './domains/auctions/auction.ts'
+import { termsKind } from './domains/auctions/stored-terms.ts'
 import { exchange } from './domains/exchange/index.ts'
 import { epochsKind } from './domains/owners/epochs.ts'
 import { serverKind } from './domains/owners/servers.ts'
@@ -256,6 +257,7 @@ describe('entries', () => {
       extend_auction: 71,
       withdraw_bid: 72,
       create_sale: 112,
+      edit_auction: 224,
       enter_sale: 113,
       admit_bidder: 114,
       remove_sale: 115,

@@ -83,6 +83,8 @@ export interface Rejected {
   readonly seq?: number
   /** With `outcome_unknown`: the archive was too busy to check, so a retry may get a result (ARCHIVE9). */
   readonly isBusy?: true
+  /** The field that made an edit fail, by its name in the protocol. */
+  readonly field?: string
 }
 
 export type Accepted = ReplyTypes[keyof ReplyTypes]

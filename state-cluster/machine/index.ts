@@ -44,6 +44,7 @@ export type {
   PlaceBid,
   SoftClose,
 } from './domains/auctions/commands.ts'
+export { patchTerms, type TermsPatch } from './domains/auctions/edits/patch.ts'
 export type {
   AuctionStatus,
   BidderStatus,

@@ -19,6 +19,10 @@ export interface Limits {
   readonly auctionsMax: number
   /** Ended auctions in memory. Above this, those that ended first are archived early. */
   readonly endedAuctionsMax: number
+  /** Corrections that an auction's view lists. Older ones remain in its history. */
+  readonly correctionsMax: number
+  /** Times that a reserve may be lowered to an amount above the current bid. */
+  readonly reserveCutsMax: number
   /** Rows that one entry may archive, in addition to as many rows as ended in it. */
   readonly archivedRowsPerEntry: number
   /** A page of auctions ends once it has read this many archived rows. */
@@ -192,6 +196,8 @@ export const limits: Limits = {
   workPerEntryMax: 10_000,
   auctionsMax: 2_000_000,
   endedAuctionsMax: 300_000,
+  correctionsMax: 20,
+  reserveCutsMax: 3,
   archivedRowsPerEntry: 64,
   archivedRowsPerPage: 20_000,
   archiveRowsPerMs: 50,

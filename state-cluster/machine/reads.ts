@@ -21,6 +21,7 @@ import {
 import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
 import { accessReads } from './domains/access/reads.ts'
 import { commitmentReads } from './domains/auctions/commitments/reads.ts'
+import { editReads } from './domains/auctions/edits/reads.ts'
 import { rankReads } from './domains/auctions/ranks/reads.ts'
 import { auctionReads } from './domains/auctions/reads.ts'
 import { keptAfter, retentionReads } from './domains/auctions/retention/reads.ts'
@@ -99,6 +100,7 @@ export const reads = {
   ...ownerReads,
   ...auctionReads,
   ...rankReads,
+  ...editReads,
   ...commitmentReads,
   exportPage,
   ...saleReads,

@@ -14,6 +14,7 @@ import {
   mark,
   optional,
   record,
+  text,
   type UnionCodec,
   union,
   type Variant,
@@ -123,13 +124,14 @@ const rejected = record('rejection', {
   closesAt: optional(count),
   seq: optional(count),
   isBusy: added(mark),
+  field: added(text(64)),
 })
 const acceptedCodec = union('reply', [
   accepted('done', 0, {}),
   ...joined<Variant<Accepted>>((domain) => domain.replies),
 ])
 
-/** A rejection is `[1, code, askingBid, closesAt, seq, isBusy]`, and an accepted reply is `[code, …]`. */
+/** A rejection is `[1, code, askingBid, closesAt, seq, isBusy, field]`, and an accepted reply is `[code, …]`. */
 export const replyCodec: Codec<Reply> = {
   encode(reply) {
     return reply.ok ? acceptedCodec.encode(reply) : rejected.encode(reply, refusedCode)

@@ -99,7 +99,9 @@ function clean() {
 type Record = ReturnType<typeof clean>
 
 /** The record as plain data that a fault can be made in. */
-type Mutable<Value> = { -readonly [Key in keyof Value]: Mutable<Value[Key]> }
+type Mutable<Value> = Value extends { readonly type: 'auction_edited' }
+  ? Value
+  : { -readonly [Key in keyof Value]: Mutable<Value[Key]> }
 
 function rulesOf(make: (record: Mutable<Record>) => void): Rule[] {
   const record = structuredClone(clean()) as unknown as Mutable<Record>

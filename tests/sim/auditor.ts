@@ -374,6 +374,8 @@ export class Auditor {
       case 'retract_bid':
       case 'announce':
         return this.#lead(command)
+      case 'edit_auction':
+        throw new Error('the workload does not edit auctions')
       default:
         return this.#manage(command)
     }

@@ -10,6 +10,7 @@
 import type { Domain } from '../domain.ts'
 import { access } from './access/index.ts'
 import { commitments } from './auctions/commitments/index.ts'
+import { edits } from './auctions/edits/index.ts'
 import { auctions } from './auctions/index.ts'
 import { ranks } from './auctions/ranks/index.ts'
 import { retention } from './auctions/retention/index.ts'
@@ -34,4 +35,5 @@ export const domains: readonly Domain[] = [
   traces,
   ledger,
   access,
+  edits,
 ]

@@ -411,6 +411,8 @@ function showEvent(event: StreamEvent): string {
     case 'auction_resumed':
     case 'lot_reopened':
       return `${head} closes=${time(event.closesAt)}`
+    case 'auction_edited':
+      return `${head} version=${event.auction.version} fields=${event.fields.join(',')} closes=${time(event.auction.closesAt)}`
     case 'auction_extended':
       return `${head} closes=${time(event.closesAt)} reason=${event.reason}`
     case 'bids_opened': {

@@ -1,7 +1,7 @@
 /**
  * The in-memory form of an auction, compact enough to hold a million auctions.
  *
- * An auction is stored as three kinds of rows: `Terms` never change, `Auction` changes with every bid, and
+ * An auction is stored as three kinds of rows: `Terms` change only with an edit, `Auction` changes with every bid, and
  * each bidder has a `Bidder`. So a bid in an auction of 10,000 bidders rewrites only three small rows. The
  * rules are in formats/ and lifecycle.ts.
  *
@@ -10,19 +10,11 @@
  */
 
 import type { Plain } from '../../../../lib/wire/codec.ts'
-import type { OwnTerms } from '../../../../protocol/formats.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
-import type { Amount, IncrementTable } from '../../../../protocol/money.ts'
+import type { Amount } from '../../../../protocol/money.ts'
 import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
 import { Stored } from '../../changes.ts'
 import type { DueItem } from '../owners/due.ts'
-import {
-  type LotTerms,
-  lotTerms as lotTermsCodec,
-  ownTerms,
-  type SoftClose,
-  softClose as softCloseCodec,
-} from './commands.ts'
 import {
   type AuctionStatus,
   aliasFrom,
@@ -35,11 +27,10 @@ import {
   statusCodes,
 } from './events.ts'
 import type { Format, Offer } from './formats/format.ts'
-import { flatOf } from './interned.ts'
 import { type LotState, lotState } from './lot-state.ts'
+import type { Terms } from './stored-terms.ts'
 
 /** Row kinds. The classes below encode their rows by hand for speed, and rows.ts decodes them. */
-export const termsKind = 64
 export const auctionKind = 65
 export const bidderKind = 66
 
@@ -49,89 +40,6 @@ const scanMax = 8
 /** Whether an auction with this status has ended. */
 export const isFinal = (status: AuctionStatus): boolean =>
   status === 'sold' || status === 'passed' || status === 'cancelled'
-
-type TermsFields = Omit<Terms, keyof Stored | 'id'>
-
-export class Terms extends Stored {
-  readonly id: AuctionId
-  /** Order of creation in the group: 1, 2, 3 … */
-  readonly ordinal: number
-  readonly sellerId: SubjectId
-  readonly title: string
-  readonly tags: readonly string[]
-  readonly format: Format
-  readonly currency: string
-  readonly openingBid: Amount
-  readonly durationMs: number
-  readonly reserve: Amount | undefined
-  readonly buyNow: Amount | undefined
-  readonly increments: IncrementTable
-  readonly bidsOnLadder: boolean
-  readonly softClose: SoftClose | undefined
-  readonly item: string | undefined
-  /** The format-specific terms, with defaults filled in. Absent if the format has none. */
-  readonly own: OwnTerms | undefined
-  /** If set, the public reserve status is always `none`. */
-  readonly hidesReserve: boolean
-  /** Terms that apply only to a lot of a sale. */
-  readonly lotTerms: LotTerms | undefined
-
-  constructor(id: AuctionId, fields: TermsFields) {
-    super()
-    this.id = id
-    this.ordinal = fields.ordinal
-    this.sellerId = fields.sellerId
-    this.title = fields.title
-    this.tags = fields.tags
-    this.format = fields.format
-    this.currency = fields.currency
-    this.openingBid = fields.openingBid
-    this.durationMs = fields.durationMs
-    this.reserve = fields.reserve
-    this.buyNow = fields.buyNow
-    this.increments = fields.increments
-    this.bidsOnLadder = fields.bidsOnLadder
-    this.softClose = fields.softClose
-    this.item = fields.item
-    this.own = fields.own
-    this.hidesReserve = fields.hidesReserve
-    this.lotTerms = fields.lotTerms
-  }
-
-  rowKind(): number {
-    return termsKind
-  }
-
-  rowKey(): string {
-    return this.id
-  }
-
-  rowValue(): readonly Plain[] {
-    const { hidesReserve, lotTerms, own, softClose } = this
-    const added: Plain[] = []
-    if (own !== undefined || hidesReserve || lotTerms !== undefined)
-      added.push(own === undefined ? null : ownTerms.encode(own))
-    if (hidesReserve || lotTerms !== undefined) added.push(hidesReserve ? true : null)
-    if (lotTerms !== undefined) added.push(lotTermsCodec.encode(lotTerms))
-    return [
-      this.ordinal,
-      this.sellerId,
-      this.title,
-      this.tags,
-      this.format.name,
-      this.currency,
-      this.openingBid,
-      this.durationMs,
-      this.reserve ?? null,
-      this.buyNow ?? null,
-      flatOf(this.increments),
-      softClose === undefined ? null : softCloseCodec.encode(softClose),
-      this.item ?? null,
-      this.bidsOnLadder,
-      ...added,
-    ]
-  }
-}
 
 /** Shared by all bidders except those in multi-unit auctions. */
 const noOffers: readonly Offer[] = []

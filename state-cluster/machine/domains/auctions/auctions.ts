@@ -23,6 +23,7 @@ import { ByBidder } from './by-bidder.ts'
 import { ByOrdinal } from './by-ordinal.ts'
 import type { AuctionStatus } from './events.ts'
 import { Made } from './made.ts'
+import type { Terms } from './stored-terms.ts'
 
 /** The sort key of an open auction. */
 export type Closing = Pick<Auction, 'closesAtMs' | 'ordinal'>
@@ -139,6 +140,13 @@ export class Auctions {
         else this.byBidder.add(id, ordinal)
     auction.owner.schedule(auction)
     this.changes.touch(auction)
+  }
+
+  /** Changes the terms in place, so that they remain the same row. */
+  replaceTerms({ ordinal, status, terms }: Auction, next: Terms): void {
+    for (const tag of terms.tags) this.tags.removeAuction(tag, status, ordinal)
+    for (const tag of next.tags) this.tags.addAuction(tag, status, ordinal)
+    this.changes.touch(terms.refill(next))
   }
 
   moveClose(auction: Auction, closesAtMs: number): void {

@@ -77,16 +77,28 @@ export const ownTerms: Codec<OwnTerms> = {
 }
 
 /** Terms that apply only to a lot of a sale. */
-export const lotTerms = record('terms of a lot', {
+export const lotTermsShape = {
   /** Accounts related to the consignor, which may not bid on the lot. The list is not public. */
   related: list(id<SubjectId>()),
   /** The buyer's fee on top of premium and tax, in minor units. Default: the sale's fee. */
   fee: optional(number),
-})
+}
+const lotTerms = record('terms of a lot', lotTermsShape)
 export type LotTerms = ValueOf<typeof lotTerms>
 
+/**
+ * Terms that the state machine keeps exactly as they were given. Append a new term here: the command, the patch, the stored
+ * row and `Terms` all follow from this list.
+ */
+export const addedTerms = {
+  /** Hides whether there is a reserve and whether it is met. */
+  hidesReserve: added(mark),
+  /** Terms that apply only to a lot of a sale. */
+  lotTerms: added(lotTerms),
+}
+
 /** The seller's terms of an auction; amounts in minor units of `currency`. */
-export const auctionTerms = record('terms', {
+export const termsShape = {
   title: text(),
   /** Sorted, unique. */
   tags: list(text()),
@@ -110,10 +122,9 @@ export const auctionTerms = record('terms', {
   bidsOnLadder: added(mark),
   /** Format-specific terms (protocol/formats.ts). Omitted terms take their defaults. */
   formatTerms: added(ownTerms),
-  /** Hides whether there is a reserve and whether it is met. */
-  hidesReserve: added(mark),
-  lotTerms: added(lotTerms),
-})
+  ...addedTerms,
+}
+export const auctionTerms = record('terms', termsShape)
 export type AuctionTerms = ValueOf<typeof auctionTerms>
 
 /** The feature that must be on before these terms are accepted. A plain English auction needs none. */

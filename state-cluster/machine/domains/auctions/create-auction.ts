@@ -13,18 +13,16 @@
  * Source: docs/reference/spec.md HOUSE8, AUCTION1, AUCTION2, AUCTION6, OPEN1, OWNER2, OWNER5, LIMIT1.
  */
 
-import { completeTerms } from '../../../../protocol/formats.ts'
-import type { IncrementTable } from '../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
 import { publishCreation } from '../house/acts.ts'
-import { Auction, Terms } from './auction.ts'
+import { Auction } from './auction.ts'
 import type { CreateAuction } from './commands.ts'
-import type { Format } from './formats/format.ts'
-import { formatOf } from './formats/registry.ts'
+import { resolveIncrements } from './edits/plan-edit.ts'
 import { open } from './lifecycle.ts'
 import { notify } from './publish.ts'
 import { addLot, refuseLot } from './sales/lots.ts'
+import { Terms } from './stored-terms.ts'
 import { termsFault } from './terms.ts'
 
 export function createAuction(context: ApplyContext, command: CreateAuction): Reply {
@@ -47,7 +45,10 @@ export function createAuction(context: ApplyContext, command: CreateAuction): Re
 
   const opensAtMs = Math.max(terms.opensAtMs ?? atMs, atMs)
   const isScheduled = opensAtMs > atMs
-  const own = termsOf(state, command, auctions.made.auctions + 1, tableOf(state, command))
+  const own = Terms.of(state.interned, auctionId, resolveIncrements(state, terms), {
+    ordinal: auctions.made.auctions + 1,
+    sellerId: command.subject,
+  })
   const status = isScheduled ? 'scheduled' : 'open'
   const auction = new Auction(own, owner, { status, opensAtMs, closesAtMs: opensAtMs + terms.durationMs })
   auction.epoch = Math.max(auction.epoch, house.timelineEpoch)
@@ -60,44 +61,16 @@ export function createAuction(context: ApplyContext, command: CreateAuction): Re
   return { ok: true, type: 'auction', auctionId, seq: auction.seq }
 }
 
-/** The increments of a new auction. */
-function tableOf({ house }: DomainState, { terms }: CreateAuction): IncrementTable {
-  const ofHouse = terms.usesHouseIncrements === true ? house.settings.increments?.[terms.currency] : undefined
-  return ofHouse ?? terms.increments
-}
-
 /** The requested terms, for comparison with an existing auction. An omitted table matches any table. */
-function sameTableTerms(state: DomainState, command: CreateAuction, known: Terms): Terms {
-  const { usesHouseIncrements, increments } = command.terms
-  return termsOf(state, command, known.ordinal, usesHouseIncrements === true ? known.increments : increments)
-}
-
-function termsOf(
-  { interned }: DomainState,
-  { auctionId, subject, terms }: CreateAuction,
-  ordinal: number,
-  increments: IncrementTable,
-): Terms {
-  const own = completeTerms(terms.format, terms.formatTerms)
-  return new Terms(auctionId, {
-    ordinal,
-    sellerId: interned.text(subject),
-    title: terms.title,
-    tags: interned.tags(terms.tags),
-    format: formatOf(terms.format, own) as Format,
-    currency: interned.text(terms.currency),
-    openingBid: terms.openingBid,
-    durationMs: terms.durationMs,
-    reserve: terms.reserve,
-    buyNow: terms.buyNow,
-    increments: interned.table(increments),
-    bidsOnLadder: terms.bidsOnLadder === true,
-    softClose: terms.softClose === undefined ? undefined : interned.softClose(terms.softClose),
-    item: terms.item,
-    own,
-    hidesReserve: terms.hidesReserve === true,
-    lotTerms: terms.lotTerms,
-  })
+function sameTableTerms({ interned }: DomainState, { subject, terms }: CreateAuction, known: Terms): Terms {
+  const { increments } = terms.usesHouseIncrements === true ? known : terms
+  const { id, ordinal, revision } = known
+  return Terms.of(
+    interned,
+    id,
+    { ...terms, increments },
+    { ordinal, sellerId: subject, ...(revision && { revision }) },
+  )
 }
 
 /**

@@ -6,7 +6,7 @@
 import type { ApplyContext, CommandDefinition, Domain } from '../../domain.ts'
 import { archiveDue } from './archive-due.ts'
 import { archiveEvents, catalogueEvents } from './archive-events.ts'
-import { auctionKind, bidderKind, termsKind } from './auction.ts'
+import { auctionKind, bidderKind } from './auction.ts'
 import { Auctions } from './auctions.ts'
 import { buyNow } from './buy-now.ts'
 import { cancelAuction } from './cancel-auction.ts'
@@ -32,6 +32,7 @@ import {
 } from './requests.ts'
 import { resumeAuction } from './resume-auction.ts'
 import { notingOwnBid } from './sales/joining.ts'
+import { termsKind } from './stored-terms.ts'
 import { violationsOfAuctions } from './violations.ts'
 import { withdrawBid } from './withdraw-bid.ts'
 

@@ -163,8 +163,8 @@ function sellUnits(
 }
 
 /** The bidders whose bids have not been withdrawn or retracted. */
-export function standingBidders({ bidders, format, lot }: Auction): readonly Bidder[] {
-  return format.isSealed || lot !== undefined ? bidders.filter(hasBid) : bidders
+export function standingBidders({ bidders, format, lot, terms }: Auction): readonly Bidder[] {
+  return format.isSealed || lot !== undefined || terms.version > 1 ? bidders.filter(hasBid) : bidders
 }
 
 /** Ends an auction without a winner. */

@@ -11,9 +11,10 @@ import type { AuctionId, ServerId } from '../../../../protocol/ids.ts'
 import type { Row } from '../../changes.ts'
 import type { DomainState, RowLoader } from '../../domain.ts'
 import { Server } from '../owners/servers.ts'
-import { type Auction, auctionKind, type Bidder, isFinal, Terms, termsKind } from './auction.ts'
+import { type Auction, auctionKind, type Bidder, isFinal } from './auction.ts'
 import { madeKind } from './made.ts'
 import { auctionOf, auctionRow, bidderAt, bidderOf, termsOf } from './rows.ts'
+import { Terms, termsKind } from './stored-terms.ts'
 
 /** Stops a corrupt key from allocating a huge list of bidders. */
 const aliasMax = 1_000_000

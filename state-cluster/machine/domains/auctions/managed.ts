@@ -39,8 +39,7 @@ export function manage(
 ): AuctionChanged | Rejected {
   const auction = context.state.auctions.get(command.auctionId)
   if (auction === undefined) return refuseMissing(context.state, command.auctionId)
-  if (!command.operator && !isOfSeller(context.state, auction, command.subject))
-    return refuse('not_the_seller')
+  if (!mayManage(context.state, auction, command)) return refuse('not_the_seller')
   const { expected } = command
   if (expected !== undefined && !isAs(auction, expected))
     return { ok: false, code: 'state_changed', closesAt: auction.closesAtMs, seq: auction.seq }
@@ -59,10 +58,14 @@ export function manage(
   return { ok: true, type: 'auction', auctionId: auction.id, seq: auction.seq }
 }
 
-/** Whether the subject is the seller or, for a lot, an auctioneer of its sale. */
-function isOfSeller({ sales }: DomainState, auction: Auction, subject: SubjectId): boolean {
+/** Whether the sender is an operator, the seller or, for a lot, an auctioneer of its sale. */
+export function mayManage(
+  { sales }: DomainState,
+  auction: Auction,
+  { operator, subject }: Pick<Managed, 'operator' | 'subject'>,
+): boolean {
   const sale = sales.ofLot(auction)
-  return auction.terms.sellerId === subject || (sale !== undefined && isLedBy(sale, subject))
+  return operator || auction.terms.sellerId === subject || (sale !== undefined && isLedBy(sale, subject))
 }
 
 function isAs({ closesAtMs, seq }: Auction, expected: Expected): boolean {

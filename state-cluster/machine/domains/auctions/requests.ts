@@ -33,8 +33,9 @@ export function bidderOf(state: DomainState, { auctionId, subject }: OfBidder): 
   return state.auctions.get(auctionId)?.bidderOf(subject)
 }
 
-/** Whether a bid or the end of a lot was undone. If so, its rows do not show every accepted request. */
-const wasTakenBack = (auction: Auction | undefined): boolean => (auction?.lot?.retractions ?? 0) > 0
+/** Whether a bid or the end of a lot was undone, or an edit may have voided bids. If so, its rows do not show every accepted request. */
+const wasTakenBack = (auction: Auction | undefined): boolean =>
+  (auction?.lot?.retractions ?? 0) > 0 || auction?.terms.revision !== undefined
 
 /** The rules shared by bidders' commands. A bidder's row remembers its last accepted request. */
 export const ofBidder: Pick<RequestRules<OfBidder>, 'isOwnRow' | 'lastReply' | 'noteLast'> = {

@@ -11,7 +11,6 @@ import {
   added,
   corrupt,
   count,
-  flag,
   id,
   list,
   mark,
@@ -20,36 +19,13 @@ import {
   text,
   type ValueOf,
 } from '../../../../lib/wire/codec.ts'
-import { completeTerms } from '../../../../protocol/formats.ts'
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { lane } from '../../plain.ts'
-import { Auction, Bidder, type Owner, Terms } from './auction.ts'
-import { increments, lotTerms, ownTerms, softClose } from './commands.ts'
+import { Auction, Bidder, type Owner } from './auction.ts'
 import { allocation, auctionStatus, bidderStatus, offer, schedule } from './events.ts'
-import { formatOf } from './formats/registry.ts'
 import type { Interned } from './interned.ts'
 import { lotState } from './lot-state.ts'
-
-/** key: auction id */
-const termsRow = record('terms', {
-  ordinal: count,
-  sellerId: id<SubjectId>(),
-  title: text(),
-  tags: list(text()),
-  format: text(),
-  currency: text(),
-  openingBid: count,
-  durationMs: count,
-  reserve: optional(count),
-  buyNow: optional(count),
-  increments,
-  softClose: optional(softClose),
-  item: optional(text()),
-  bidsOnLadder: flag,
-  own: added(ownTerms),
-  hidesReserve: added(mark),
-  lotTerms: added(lotTerms),
-})
+import { Terms, termsRow } from './stored-terms.ts'
 
 /** key: auction id */
 export const auctionRow = record('auction', {
@@ -103,27 +79,7 @@ export const endPositionOf = (auction: readonly unknown[]): number => auctionRow
 export const bidderIdOf = (bidder: readonly unknown[]): SubjectId => bidderRow.decode(bidder).id
 
 export function termsOf(interned: Interned, id: AuctionId, value: readonly unknown[]): Terms {
-  const read = termsRow.decode(value)
-  const own = read.own && completeTerms(read.format, read.own)
-  return new Terms(id, {
-    ordinal: read.ordinal,
-    sellerId: interned.text(read.sellerId),
-    title: read.title,
-    tags: interned.tags(read.tags),
-    format: formatOf(read.format, own) ?? corrupt(`terms: format ${read.format} is not known`),
-    currency: interned.text(read.currency),
-    openingBid: read.openingBid,
-    durationMs: read.durationMs,
-    reserve: read.reserve,
-    buyNow: read.buyNow,
-    increments: interned.table(read.increments),
-    softClose: read.softClose === undefined ? undefined : interned.softClose(read.softClose),
-    item: read.item,
-    bidsOnLadder: read.bidsOnLadder,
-    own,
-    hidesReserve: read.hidesReserve === true,
-    lotTerms: read.lotTerms,
-  })
+  return new Terms(interned, id, termsRow.decode(value))
 }
 
 /** An auction without its bidders. */

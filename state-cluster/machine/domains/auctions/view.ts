@@ -23,9 +23,11 @@ import {
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { PrivateEvent } from '../../domain.ts'
 import { increments, ownTerms, softClose } from './commands.ts'
+import { correction } from './edits/revision.ts'
 import { allocation, auctionStatus, reserveStatus, type Standing, schedule, standing } from './events.ts'
 
-export const auctionViewCodec = message('auction', {
+/** `auction_edited` stores these fields in the history, so a new one must be `added` at the end. */
+export const viewShape = {
   id: id<AuctionId>(),
   title: text(),
   tags: list(text()),
@@ -65,7 +67,11 @@ export const auctionViewCodec = message('auction', {
   revealing: added(mark),
   /** Set if the auction is a lot with its own fee. */
   lotFee: added(count),
-})
+  /** Absent until the first edit, when it becomes 2. */
+  version: added(count),
+  corrections: added(list(correction)),
+}
+export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>
 
 /** A page of auctions in order of creation. */

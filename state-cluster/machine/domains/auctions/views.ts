@@ -20,7 +20,7 @@ export function auctionView(state: DomainState, id: AuctionId): AuctionView | un
 
 export function viewOf(state: DomainState, auction: Auction): AuctionView {
   const { format, terms, winner } = auction
-  const { item, softClose } = terms
+  const { item, revision, softClose } = terms
   const { askingBid, highBidder, price } = visibleBids(auction, state.group.lastAtMs)
   const buyNow = offeredBuyNow(auction)
   return {
@@ -55,6 +55,7 @@ export function viewOf(state: DomainState, auction: Auction): AuctionView {
     ...(auction.clock === undefined ? {} : { schedule: auction.clock.schedule }),
     ...(terms.lotTerms?.fee === undefined ? {} : { lotFee: terms.lotTerms.fee }),
     ...(auction.isRevealing && !auction.hasEnded ? { revealing: true as const } : {}),
+    ...(revision && { version: revision.version, corrections: revision.corrections }),
   }
 }
 

@@ -120,6 +120,8 @@ class Replay implements AuctionFacts {
       case 'reveal_started':
         this.status = 'open'
         return undefined
+      case 'auction_edited':
+        return this.byAct('edit_auction', event)
       case 'auction_extended':
         return undefined
     }

@@ -124,7 +124,10 @@ export interface Format {
   /** Returns a validation error (the field and what it must be) if the terms do not suit this format. */
   termsFault(terms: AuctionTerms): string | undefined
   /** The schedule by which the price falls after an opening at `atMs`. Absent if only bids move the price. */
-  schedule?(auction: AuctionFacts, atMs: number): PriceSchedule
+  schedule?(
+    auction: { readonly terms: Pick<AuctionFacts['terms'], 'openingBid' | 'own'> },
+    atMs: number,
+  ): PriceSchedule
   /** The amount that a bid must reach at `atMs` of the auction's clock. */
   askingBid(auction: AuctionFacts, atMs: number): Amount
   /**
@@ -133,6 +136,8 @@ export interface Format {
   decideBid(auction: AuctionFacts, bid: BidFacts): BidDecision
   /** At any time: whether the reserve would be met if the auction closed now. */
   reserveStatus(auction: AuctionFacts): ReserveStatus
+  /** The price, moved to the reserve if the leader's hidden limit reaches it. Defined by formats with proxy bidding. */
+  priceWithReserve?(auction: AuctionFacts): Amount | undefined
   /** Whether `buyNow`, where the terms have one, may still be taken. */
   offersBuyNow(auction: AuctionFacts): boolean
   /** The result if the auction closed now, or `undefined` if it would end unsold. */

@@ -14,7 +14,10 @@ import type { AuctionFacts, BidDecision, BidFacts, Format, Hammer } from './form
 
 const alreadyLeading: BidDecision = { isAccepted: false, code: 'already_leading' }
 
-type Bidding = Pick<Format, 'askingBid' | 'decideBid' | 'direction' | 'hammer' | 'isSealed' | 'reserveStatus'>
+type Bidding = Pick<
+  Format,
+  'askingBid' | 'decideBid' | 'direction' | 'hammer' | 'isSealed' | 'priceWithReserve' | 'reserveStatus'
+>
 
 export function proxyBidding(direction: Format['direction']): Bidding {
   const isRising = direction === 'rising'
@@ -51,6 +54,13 @@ export function proxyBidding(direction: Format['direction']): Bidding {
     // Use the first rung that meets the reserve, because a price between rungs is not a valid bid.
     const reserve = bidsOnLadder ? rungBeyond(increments, terms.reserve) : terms.reserve
     return !beats(reserve, limit) && beats(reserve, price) ? reserve : price
+  }
+
+  function priceWithReserve(auction: AuctionFacts): Amount | undefined {
+    const { highBidder, price } = auction
+    return highBidder === undefined || price === undefined
+      ? price
+      : withReserve(auction, highBidder.maxBid, price)
   }
 
   function lead(auction: AuctionFacts, maxBid: Amount, price: Amount): BidDecision {
@@ -99,6 +109,7 @@ export function proxyBidding(direction: Format['direction']): Bidding {
     isSealed: false,
     askingBid,
     decideBid,
+    priceWithReserve,
     reserveStatus,
     hammer,
   }

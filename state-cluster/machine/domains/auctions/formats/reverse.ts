@@ -43,7 +43,8 @@ const byRank: Format = {
   },
   askingBid: ({ terms }) => terms.openingBid,
   decideBid({ terms }, { amount, bidder }) {
-    const most = bidder === undefined ? terms.openingBid : stepDown(terms, bidder.maxBid)
+    const most =
+      bidder === undefined ? terms.openingBid : Math.min(terms.openingBid, stepDown(terms, bidder.maxBid))
     if (amount > most || amount === bidder?.maxBid)
       return { isAccepted: false, code: 'bid_too_high', askingBid: most }
     return { isAccepted: true, leads: false, price: terms.openingBid, maxBid: amount, ends: false }
@@ -53,7 +54,7 @@ const byRank: Format = {
     return price === undefined ? 'not_met' : 'met'
   },
   offersBuyNow: () => false,
-  hammer({ bidders, terms: { reserve = Number.MAX_SAFE_INTEGER } }) {
+  hammer({ bidders, terms: { openingBid, reserve = openingBid } }) {
     const [first] = ranking(bidders)
     return first === undefined || first.maxBid > reserve ? undefined : { winner: first, price: first.maxBid }
   },

@@ -60,7 +60,7 @@ function sealedFormat(name: string, priceOf: (first: Amount, second: Amount) => 
     termsFault,
     askingBid: ({ terms }) => terms.openingBid,
     decideBid({ terms }, { amount, bidder }) {
-      const least = bidder === undefined ? terms.openingBid : addCapped(bidder.maxBid, 1)
+      const least = Math.max(terms.openingBid, bidder === undefined ? 0 : addCapped(bidder.maxBid, 1))
       if (amount < least || amount === bidder?.maxBid)
         return { isAccepted: false, code: 'bid_too_low', askingBid: least }
       return { isAccepted: true, leads: false, price: terms.openingBid, maxBid: amount, ends: false }

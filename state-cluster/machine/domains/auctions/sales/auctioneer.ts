@@ -132,6 +132,8 @@ export function retractBid(context: ApplyContext, command: RetractBid): Reply {
     forgetLastRequest(context, bidder)
     auction.price = last.price
     auction.highBidder = leader
+    // The reserve may have been lowered since the bid.
+    if (auction.terms.version > 1) auction.price = auction.format.priceWithReserve?.(auction)
     auction.bidCount--
     noteClaims(context.state, auction, bidder, leader)
     auction.lot = { retractions: lot.retractions + 1, ...(last.floorLeads && { floorLeads: true }) }
@@ -139,7 +141,7 @@ export function retractBid(context: ApplyContext, command: RetractBid): Reply {
     context.publish({
       type: 'bid_retracted',
       ...stamp(context, auction),
-      ...(last.price !== undefined && { price: last.price }),
+      ...(auction.price !== undefined && { price: auction.price }),
       askingBid: askingBidAt(auction, context.atMs),
       bidCount: auction.bidCount,
       ...(leader !== undefined && { highBidder: aliasOf(leader) }),

@@ -31,7 +31,7 @@ function lotEvent<Type extends string, S extends Shape>(type: Type, code: number
   >
 }
 
-function saleEvent<Type extends string, S extends Shape>(type: Type, code: number, shape: S) {
+export function saleEvent<Type extends string, S extends Shape>(type: Type, code: number, shape: S) {
   return variant(type, code, { atMs: count, ...shape }) as unknown as Variant<
     { readonly type: Type; readonly saleId: SaleId; readonly atMs: number } & RecordOf<S>
   >
@@ -64,13 +64,13 @@ const leading = accountEvent('leading', 117, atPrice)
 /** Tells after-sale services that the lot's last `sale_made` is void. `seq` is that of `lot_reopened`. */
 const saleUndone = variant('sale_undone', 118, { ...saleFacts, charged })
 
-const lotChanged = saleEvent('lot_changed', 114, {
+export const lotChange = {
   number: text(8),
   /** The `seq` of the corresponding event in the lot's own stream. */
   seq: count,
   status: auctionStatus,
-  hammerPrice: optional(count),
-})
+}
+const lotChanged = saleEvent('lot_changed', 114, { ...lotChange, hammerPrice: optional(count) })
 const announced = saleEvent('announced', 115, {
   number: text(8),
   kind: word({ fair_warning: 1, note: 2 }),

@@ -1,0 +1,180 @@
+/**
+ * Decides whether an edit is allowed and what it will change, without changing anything.
+ *
+ * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
+ * Source: docs/reference/spec.md EDIT1, EDIT3 to EDIT7.
+ */
+import { chargesOn } from '../../../../../protocol/charges.ts'
+import { completeTerms } from '../../../../../protocol/formats.ts'
+import { stepsToFloor } from '../../../../../protocol/price-schedule.ts'
+import type { DomainState, Rejected, RejectionCode } from '../../../domain.ts'
+import { refuseByTime } from '../../../refuse.ts'
+import type { Auction } from '../auction.ts'
+import type { AuctionTerms } from '../commands.ts'
+import { revealForMsOf } from '../commitments/terms.ts'
+import { formatOf } from '../formats/registry.ts'
+import { isPastClose } from '../lifecycle.ts'
+import { lotFault } from '../sales/lots.ts'
+import { termsFault } from '../terms.ts'
+import { isBeyond } from '../visibility.ts'
+import { changedFields, patchTerms, type TermsPatch } from './patch.ts'
+
+export interface EditPlan {
+  readonly ok: true
+  /** The terms after the edit. */
+  readonly terms: AuctionTerms
+  /** The fields that change, by their names in the protocol. Empty if the patch changes nothing. */
+  readonly fields: readonly string[]
+  readonly opensAtMs: number
+  readonly closesAtMs: number
+  /** The price clock starts again from the opening bid. */
+  readonly restartsClock: boolean
+  /** Any sealed or absentee bid becomes void, because its bidder did not agree to the new terms. */
+  readonly voidsBids: boolean
+  /** The new reserve is tested against the leader's maximum. */
+  readonly cutsReserve: boolean
+}
+
+/** The fields that may be corrected after a bid, beside the reserve. */
+const descriptive: readonly string[] = ['title', 'item', 'tags']
+
+const refuseField = (code: RejectionCode, field: string): Rejected => ({ ok: false, code, field })
+
+/** The terms that would create this auction as it is now. */
+export function currentTerms({ opensAtMs, terms }: Auction): AuctionTerms {
+  return { ...terms.asRequested(), opensAtMs }
+}
+
+/** Whether the terms are fixed: there is a public bid, or bidding is over and bids are being revealed. */
+export const isLocked = ({ highBidder, isRevealing }: Auction): boolean =>
+  highBidder !== undefined || isRevealing
+
+/** Replaces a request for the deployment's increment table by that table. */
+export function resolveIncrements({ house }: DomainState, given: AuctionTerms): AuctionTerms {
+  if (given.usesHouseIncrements !== true) return given
+  const { usesHouseIncrements: _, ...terms } = given
+  return { ...terms, increments: house.settings.increments?.[terms.currency] ?? terms.increments }
+}
+
+/** Refused: terms_invalid · auction_closed · terms_locked · reason_required · limit_exceeded, checked in this order. */
+export function planEdit(
+  state: DomainState,
+  auction: Auction,
+  { patch, reason }: { readonly patch: TermsPatch; readonly reason?: string | undefined },
+  atMs: number,
+): EditPlan | Rejected {
+  const { limits, sales, tags } = state
+  const before = currentTerms(auction)
+  const patched = resolveIncrements(state, patchTerms(before, patch))
+  const sale = sales.ofLot(auction)
+  const fault = termsFault(patched, limits) ?? (sale && lotFault(patched, sale.terms))
+  if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
+  if (auction.lot === undefined && patched.lotTerms !== undefined)
+    return refuseField('terms_invalid', patched.lotTerms.fee === undefined ? 'related' : 'lotFee')
+  const opensAtMs = planOpening(auction, patch, atMs)
+  const terms = { ...patched, opensAtMs }
+  const fields = changedFields(before, terms)
+  const { closesAtMs: closedAtMs } = auction
+  const plan: EditPlan = {
+    ok: true,
+    terms,
+    fields,
+    opensAtMs,
+    closesAtMs: closedAtMs,
+    restartsClock: false,
+    voidsBids: false,
+    cutsReserve: false,
+  }
+  if (fields.length === 0) return plan
+  if (auction.hasEnded || isPastClose(auction, atMs)) return refuseByTime('auction_closed', auction)
+  const decided = isLocked(auction)
+    ? planCorrection(state, auction, plan, reason)
+    : planChange(state, auction, plan, atMs)
+  const hasTooManyTags = tags.size + tags.countNew(terms.tags) > limits.distinctTagsMax
+  return decided.ok && hasTooManyTags ? refuseField('limit_exceeded', 'tags') : decided
+}
+
+/** A time in the past means "now", which changes nothing if the auction has already opened. */
+function planOpening(
+  { opensAtMs, status }: Auction,
+  { opensAtMs: wantedMs }: TermsPatch,
+  atMs: number,
+): number {
+  if (wantedMs === undefined || wantedMs === opensAtMs) return opensAtMs
+  if (wantedMs !== null && wantedMs > atMs) return wantedMs
+  return status === 'scheduled' ? atMs : opensAtMs
+}
+
+/** After a public bid: only the description may change, and the reserve may be eased. */
+function planCorrection(
+  { limits }: DomainState,
+  auction: Auction,
+  plan: EditPlan,
+  reason: string | undefined,
+): EditPlan | Rejected {
+  const { price, terms: old } = auction
+  const { reserve } = plan.terms
+  const isAllowed = (field: string): boolean => {
+    if (field === 'reserveVisibility') return reserve === undefined
+    if (field !== 'reserve') return descriptive.includes(field)
+    return reserve === undefined || (old.reserve !== undefined && isBeyond(auction, old.reserve, reserve))
+  }
+  const locked = plan.fields.find((field) => !isAllowed(field))
+  if (locked !== undefined) return refuseField('terms_locked', locked)
+  if (reason === undefined || reason === '') return refuseField('reason_required', 'reason')
+  // Each such cut tells the seller whether the leader's maximum reaches it, so many small ones would find the maximum.
+  const cutsReserve =
+    reserve !== old.reserve &&
+    reserve !== undefined &&
+    price !== undefined &&
+    isBeyond(auction, reserve, price)
+  if (cutsReserve && (old.revision?.reserveCuts ?? 0) >= limits.reserveCutsMax)
+    return refuseField('limit_exceeded', 'reserve')
+  return { ...plan, cutsReserve }
+}
+
+/** Before a public bid: any term may change. */
+function planChange(state: DomainState, auction: Auction, plan: EditPlan, atMs: number): EditPlan | Rejected {
+  const { fields, opensAtMs, terms } = plan
+  const changes = (...names: readonly string[]): boolean => names.some((name) => fields.includes(name))
+  const movesOpening = changes('opensAt')
+  const restartsClock = movesOpening || changes('format', 'formatTerms', 'openingBid')
+  // A new duration keeps the extensions and pauses so far.
+  let closesAtMs = movesOpening
+    ? opensAtMs + terms.durationMs
+    : auction.closesAtMs + terms.durationMs - auction.terms.durationMs
+  if (auction.status !== 'scheduled' && !movesOpening) {
+    const nowMs = auction.pausedAtMs ?? atMs
+    if (closesAtMs <= nowMs) return refuseField('terms_invalid', 'durationMs')
+    const own = completeTerms(terms.format, terms.formatTerms)
+    const schedule = restartsClock
+      ? formatOf(terms.format, own)?.schedule?.({ terms: { openingBid: terms.openingBid, own } }, nowMs)
+      : auction.clock?.schedule
+    const floorAtMs = schedule && schedule.nextAt + (stepsToFloor(schedule) - 1) * schedule.stepMs
+    if (floorAtMs !== undefined && closesAtMs <= floorAtMs) {
+      if (restartsClock) closesAtMs = nowMs + terms.durationMs
+      else if (changes('durationMs')) return refuseField('terms_invalid', 'durationMs')
+    }
+  }
+  if (closesAtMs > state.limits.closesAtMsMax) return refuseField('limit_exceeded', 'durationMs')
+  const voidsBids = changes('format', 'formatTerms', 'currency') || costsMore(state, auction, terms)
+  return { ...plan, closesAtMs, restartsClock, voidsBids: voidsBids && mayHaveHiddenBids(auction) }
+}
+
+/** Whether a hidden bid could cost more than its bidder agreed to: a higher fee, or the deposit of a bid that cannot be revealed. */
+function costsMore({ sales }: DomainState, auction: Auction, terms: AuctionTerms): boolean {
+  if (revealForMsOf(auction) !== undefined) return terms.openingBid > auction.terms.openingBid
+  const charges = sales.ofLot(auction)?.charges
+  if (charges === undefined) return false
+  const [before, after] = [auction.terms, terms].map(
+    ({ lotTerms }) => chargesOn(charges, lotTerms?.fee).feePerLot,
+  )
+  return (after ?? 0) > (before ?? 0)
+}
+
+/** Whether the format and status allow sealed or absentee bids to exist. It does not look for any. */
+export function mayHaveHiddenBids({ format, lot, status, terms }: Auction): boolean {
+  // An edit may have moved the opening of a sealed auction into the future.
+  if (format.isSealed) return status !== 'scheduled' || terms.revision !== undefined
+  return status === 'scheduled' && lot !== undefined && format.schedule === undefined
+}
