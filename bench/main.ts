@@ -100,6 +100,11 @@ const benches: readonly Bench[] = [
     run: async (options) => (await import('./stalls.ts')).stalls(options),
   },
   {
+    name: 'import',
+    description: 'processor time of importing 5,000 lots, compared with release 0.3.0 (needs a build)',
+    run: async (options) => (await import('./import.ts')).importLots(options),
+  },
+  {
     name: 'close',
     description: 'a thousand auctions that end in one second, beside bids (needs a build)',
     run: async (options) => (await import('./close.ts')).close(options),
