@@ -7,6 +7,7 @@ import { billOf, type PremiumBand, taxBases } from '../../protocol/charges.ts'
 import { paddleStatuses } from '../../protocol/http-bodies.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { paddleNumberMax } from '../../protocol/limits.ts'
+import { formatLocalTime } from '../../protocol/local-time.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { digitsOf } from '../../protocol/money.ts'
 import type { SaleBody } from '../../protocol/sale-answers.ts'
@@ -18,11 +19,12 @@ import { type Io, printJson, printLine } from './io.ts'
 import { registerCatalogues } from './sale-catalogue.ts'
 import { registerSalePeopleVerbs } from './sale-people.ts'
 import { lotsOf, print } from './sale-shared.ts'
+import { readSaleTimes, scheduleFacts, type TimeOptions, withTimeOptions } from './sale-times.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { auctionText, clip, durationText, facts, plain, statusText, table } from './text.ts'
+import { auctionText, clip, facts, plain, statusText, table } from './text.ts'
 import { readAmount, readAuctionId, readDuration, readInteger, readSaleId } from './values.ts'
 
-interface CreateOptions extends TargetOptions {
+interface CreateOptions extends TargetOptions, TimeOptions {
   readonly title: string
   readonly place?: string
   readonly currency: string
@@ -93,9 +95,7 @@ function saleText({ charges, currency, ...sale }: SaleBody): string {
     ...(bill === undefined ? [] : [['so', `${money(example)} costs ${money(bill.total)}`] as const]),
     ['bidders', sale.needsApproval ? 'need approval' : 'register themselves'],
     ['limit', sale.limit === undefined ? 'none' : money(sale.limit)],
-    ...(sale.closesEveryMs === undefined
-      ? []
-      : [['closes', `a lot every ${durationText(sale.closesEveryMs)}`] as const]),
+    ...scheduleFacts(sale),
     ...(sale.deposit === undefined
       ? []
       : [
@@ -125,8 +125,7 @@ export function registerSaleVerbs(program: Command, io: Io): void {
 
 function registerCreate(sale: Command, io: Io): void {
   withTargetOptions(
-    sale
-      .command('create')
+    withTimeOptions(sale.command('create'))
       .description('create a sale to add lots to')
       .requiredOption('--title <text>', 'title shown to bidders')
       .option('--place <text>', 'where the sale takes place')
@@ -166,8 +165,8 @@ function registerCreate(sale: Command, io: Io): void {
         ...(closesEvery !== undefined && { closesEveryMs: readDuration(closesEvery) }),
         auctioneers: auctioneer as SubjectId[],
       }
-      const token = await target.requireManagingToken()
-      printSale(target, io, await target.http(token).createSale(wanted))
+      const http = target.http(await target.requireManagingToken())
+      printSale(target, io, await http.createSale({ ...wanted, ...(await readSaleTimes(http, options)) }))
     })
 }
 
@@ -195,8 +194,9 @@ function registerSales(sale: Command, io: Io): void {
       const target = new Target(options, io)
       const http = target.http(target.givenToken)
       const saleId = readSaleId(id)
-      printSale(target, io, await http.sale(saleId))
-      if (!target.isJson) printLots(io, await lotsOf(http, saleId))
+      const shown = await http.sale(saleId)
+      printSale(target, io, shown)
+      if (!target.isJson) printLots(io, await lotsOf(http, saleId), shown.timeZone)
     },
   )
   withTargetOptions(
@@ -209,19 +209,21 @@ function registerSales(sale: Command, io: Io): void {
   })
 }
 
-function printLots(io: Io, lots: readonly AuctionView[]): void {
+function printLots(io: Io, lots: readonly AuctionView[], zone: string | undefined): void {
   if (lots.length === 0) return
   const nowMs = systemClock.nowMs()
   const rows = lots.map((lot) => [
     lotOfId(lot.id)?.number ?? lot.id,
     formatAmount(lot.price ?? lot.openingBid, lot.currency),
     statusText(lot, nowMs),
+    ...(zone === undefined ? [] : [formatLocalTime(lot.closesAt, zone)]),
     clip(plain(lot.title), 60),
   ])
   const columns = [
     { title: 'LOT', isRight: true },
     { title: 'PRICE', isRight: true },
     { title: 'STATUS' },
+    ...(zone === undefined ? [] : [{ title: 'CLOSES' }]),
     { title: 'TITLE' },
   ]
   printLine(io, table(columns, rows))

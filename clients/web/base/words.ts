@@ -145,20 +145,32 @@ export function bidsInWords(
 }
 
 /** Made once: that costs far more than using it, and a busy lot shows its dates at every bid. */
-let momentFormat: Intl.DateTimeFormat | undefined
+const momentFormats = new Map<string | undefined, Intl.DateTimeFormat>()
 
-/** A date with its time, in the reader's own language and zone, which is named. */
-export function momentInWords(atMs: number): string {
-  momentFormat ??= new Intl.DateTimeFormat(locale, {
-    year: 'numeric',
-    month: 'short',
-    day: 'numeric',
-    hour: 'numeric',
-    minute: '2-digit',
-    timeZoneName: 'short',
-  })
+function createMomentFormat(timeZone: string | undefined): Intl.DateTimeFormat {
+  try {
+    return new Intl.DateTimeFormat(locale, {
+      year: 'numeric',
+      month: 'short',
+      day: 'numeric',
+      hour: 'numeric',
+      minute: '2-digit',
+      timeZoneName: 'short',
+      timeZone,
+    })
+  } catch (error) {
+    // An old browser may not know the zone. The text names the zone that is used instead.
+    if (timeZone === undefined) throw error
+    return createMomentFormat(undefined)
+  }
+}
+
+/** A date with its time and the name of the zone, in the reader's language. The default zone is the reader's. */
+export function momentInWords(atMs: number, timeZone?: string): string {
+  const format = momentFormats.get(timeZone) ?? createMomentFormat(timeZone)
+  momentFormats.set(timeZone, format)
   // A line may break after the date, not within the time ("7:06 p. m. UTC").
-  return momentFormat.format(atMs).replace(/\d+:\d\d.*/, (time) => time.replaceAll(' ', '\u00a0'))
+  return format.format(atMs).replace(/\d+:\d\d.*/, (time) => time.replaceAll(' ', '\u00a0'))
 }
 
 /** A time of today to the second, in the reader's own language and zone. */

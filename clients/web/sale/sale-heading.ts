@@ -45,15 +45,15 @@ export function saleHeading(): SaleHeading {
       setText(stage, stageWords[stageOf(lots)])
       setAttribute(stage, 'data-status', stageOf(lots))
       const { place } = sale
-      setText(where, [place, opensAt(lots)].filter((one) => one !== undefined).join(' · '))
+      setText(where, [place, opensAt(lots, sale.timeZone)].filter((one) => one !== undefined).join(' · '))
     },
   }
 }
 
 /** When the first lot opens, or has opened. */
-function opensAt({ all, isComplete }: SaleLots): string | undefined {
+function opensAt({ all, isComplete }: SaleLots, timeZone: string | undefined): string | undefined {
   if (!isComplete || all.length === 0) return undefined
-  return momentInWords(all.reduce((least, lot) => Math.min(least, lot.opensAt), Number.POSITIVE_INFINITY))
+  return momentInWords(all.reduce((least, lot) => Math.min(least, lot.opensAt), Number.POSITIVE_INFINITY), timeZone)
 }
 
 /** What holds for all lots, and how far they are. */
@@ -64,7 +64,7 @@ export function saleTerms(): { readonly element: HTMLElement; readonly update: S
 }
 
 function rowsOf(
-  { charges, closesEveryMs, currency, deposit, limit }: SaleBody,
+  { charges, closesAt, closesEveryMs, currency, deposit, limit, timeZone }: SaleBody,
   lots: SaleLots,
 ): readonly TermRow[] {
   const { all, isComplete, totals } = lots
@@ -75,6 +75,10 @@ function rowsOf(
     deposit !== undefined && [
       t`Deposit`,
       t`At least ${money(deposit.least, currency)}; you can bid up to ${deposit.multiple} times your deposit`,
+    ],
+    closesAt !== undefined && [
+      closesEveryMs === undefined ? t`Bidding closes` : t`First lot closes`,
+      momentInWords(closesAt, timeZone),
     ],
     closesEveryMs !== undefined && [
       t`Closing`,

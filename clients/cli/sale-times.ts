@@ -1,0 +1,73 @@
+/** The options of `sale create` and `sale edit` that set a sale's schedule, and how `sale show` prints it. */
+import type { Command } from 'commander'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import { formatLocalTime, isTimeZone, parseLocalTime } from '../../protocol/local-time.ts'
+import type { SaleBody } from '../../protocol/sale-answers.ts'
+import type { HouseHttp } from '../core/index.ts'
+import { usageFailure } from './failure.ts'
+import { durationText } from './text.ts'
+import { readDuration } from './values.ts'
+
+export interface TimeOptions {
+  readonly opensAt?: string
+  readonly closesAt?: string
+  readonly timeZone?: string
+  readonly softClose?: string
+}
+
+type SaleTimes = Pick<SaleBody, 'closesAt' | 'opensAt' | 'softClose' | 'timeZone'>
+
+export function withTimeOptions(command: Command): Command {
+  return command
+    .option('--opens-at <time>', 'when bidding opens, e.g. "2027-03-06 18:00" or +10m')
+    .option('--closes-at <time>', 'when the first lot closes; the others follow in catalogue order')
+    .option('--time-zone <zone>', "time zone of the sale, e.g. Europe/Madrid; default: the organisation's")
+    .option('--soft-close <duration>', 'a bid this close to the end extends the lot by the same time')
+}
+
+/** Returns the fields that the options set. `saleZone` is the zone that an existing sale has. */
+export async function readSaleTimes(http: HouseHttp, options: TimeOptions, saleZone?: string): Promise<SaleTimes> {
+  const { closesAt, opensAt, softClose } = options
+  const windowMs = softClose === undefined ? undefined : readDuration(softClose)
+  const soft = windowMs === undefined ? {} : { softClose: { windowMs, extensionMs: windowMs } }
+  if ((closesAt ?? opensAt ?? options.timeZone) === undefined) return soft
+  const timeZone = options.timeZone ?? saleZone ?? (await http.signInMethods()).organisation.timeZone
+  if (!isTimeZone(timeZone)) throw usageFailure(`not a time zone: ${timeZone} (write it as Europe/Madrid or UTC)`)
+  const nowMs = systemClock.nowMs()
+  return {
+    ...soft,
+    timeZone,
+    ...(opensAt !== undefined && { opensAt: readSaleTime(opensAt, timeZone, nowMs) }),
+    ...(closesAt !== undefined && { closesAt: readSaleTime(closesAt, timeZone, nowMs) }),
+  }
+}
+
+/** Reads `+10m`, or a date and time in `zone`. A time that a clock change skips or repeats is refused, not guessed. */
+export function readSaleTime(text: string, zone: string, nowMs: number): number {
+  if (text.startsWith('+')) return nowMs + readDuration(text.slice(1))
+  const time = parseLocalTime(text, zone)
+  if (time === undefined) throw usageFailure(`not a date and time: ${text} (write it as "2027-03-06 21:30" or +10m)`)
+  if (time.clockChange === 'skipped')
+    throw usageFailure(`${text} does not exist in ${zone}, because the clocks go forward: choose another time`)
+  if (time.clockChange === 'repeated') {
+    const first = `${formatLocalTime(time.atMs, 'UTC')}Z`
+    throw usageFailure(`${text} occurs twice in ${zone}, because the clocks go back: give it in UTC (the first is "${first}")`)
+  }
+  return time.atMs
+}
+
+export function scheduleFacts(sale: SaleTimes & Pick<SaleBody, 'closesEveryMs'>): (readonly [string, string])[] {
+  const { closesAt, closesEveryMs, opensAt, softClose, timeZone = 'UTC' } = sale
+  const timeText = (atMs: number): string => `${formatLocalTime(atMs, timeZone)} (${timeZone})`
+  const closes = [
+    ...(closesAt === undefined ? [] : [timeText(closesAt)]),
+    ...(closesEveryMs === undefined ? [] : [`a lot every ${durationText(closesEveryMs)}`]),
+  ]
+  const facts = {
+    'time zone': (opensAt ?? closesAt) === undefined ? sale.timeZone : undefined,
+    opens: opensAt === undefined ? undefined : timeText(opensAt),
+    closes: closes.length === 0 ? undefined : closes.join(', then '),
+    'soft close': softClose && `a bid in the last ${durationText(softClose.windowMs)} extends the lot`,
+  }
+  return Object.entries(facts).flatMap(([name, text]) => (text === undefined ? [] : [[name, text] as const]))
+}
