@@ -31,7 +31,9 @@ function catalogueOf(lots: number): string {
   const rows = Array.from({ length: lots }, (_, at) => {
     const opening = 10 + (at % 500)
     const description = `A walnut side table with one drawer; number ${at + 1} of the collection. Some wear to the top.`
-    return [at + 1, `Side table ${at + 1}`, opening, 2 * opening, 3 * opening, 'furniture', description].join(',')
+    return [at + 1, `Side table ${at + 1}`, opening, 2 * opening, 3 * opening, 'furniture', description].join(
+      ',',
+    )
   })
   return ['lot,title,opening,low,high,tags,description', ...rows, ''].join('\n')
 }
@@ -44,11 +46,16 @@ function cpuOf(pid: number | undefined): number {
 
 async function measure(main: string, dataDir: string, file: string, lots: number): Promise<Cost> {
   const run = (...args: string[]) =>
-    spawn(process.execPath, [main, ...args, '--json', '--data', dataDir], { stdio: ['ignore', 'pipe', 'pipe'] })
+    spawn(process.execPath, [main, ...args, '--json', '--data', dataDir], {
+      stdio: ['ignore', 'pipe', 'pipe'],
+    })
   const server = run('start', '--port', '0')
   const { exit } = collect(server)
   try {
-    const { url } = await listening(server, exit.then((how) => JSON.stringify(how)))
+    const { url } = await listening(
+      server,
+      exit.then((how) => JSON.stringify(how)),
+    )
     const cli = async (...args: string[]): Promise<string> =>
       succeeded(await collect(run(...args, '--url', url)).exit).stdout
     const { id } = JSON.parse(await cli('sale', 'create', '--title', 'Furniture')) as { id: string }

@@ -9,7 +9,9 @@ test("times are read in the option's zone, else the sale's, else the organisatio
     timeZone: 'America/New_York',
     closesAt: Date.parse('2027-03-07T02:30Z'),
   })
-  expect((await readSaleTimes(http, { closesAt }, 'Europe/Madrid')).closesAt).toBe(Date.parse('2027-03-06T20:30Z'))
+  expect((await readSaleTimes(http, { closesAt }, 'Europe/Madrid')).closesAt).toBe(
+    Date.parse('2027-03-06T20:30Z'),
+  )
   expect((await readSaleTimes(http, { closesAt, timeZone: 'UTC' }, 'Europe/Madrid')).closesAt).toBe(
     Date.parse('2027-03-06T21:30Z'),
   )

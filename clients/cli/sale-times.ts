@@ -26,13 +26,18 @@ export function withTimeOptions(command: Command): Command {
 }
 
 /** Returns the fields that the options set. `saleZone` is the zone that an existing sale has. */
-export async function readSaleTimes(http: HouseHttp, options: TimeOptions, saleZone?: string): Promise<SaleTimes> {
+export async function readSaleTimes(
+  http: HouseHttp,
+  options: TimeOptions,
+  saleZone?: string,
+): Promise<SaleTimes> {
   const { closesAt, opensAt, softClose } = options
   const windowMs = softClose === undefined ? undefined : readDuration(softClose)
   const soft = windowMs === undefined ? {} : { softClose: { windowMs, extensionMs: windowMs } }
   if ((closesAt ?? opensAt ?? options.timeZone) === undefined) return soft
   const timeZone = options.timeZone ?? saleZone ?? (await http.signInMethods()).organisation.timeZone
-  if (!isTimeZone(timeZone)) throw usageFailure(`not a time zone: ${timeZone} (write it as Europe/Madrid or UTC)`)
+  if (!isTimeZone(timeZone))
+    throw usageFailure(`not a time zone: ${timeZone} (write it as Europe/Madrid or UTC)`)
   const nowMs = systemClock.nowMs()
   return {
     ...soft,
@@ -46,17 +51,24 @@ export async function readSaleTimes(http: HouseHttp, options: TimeOptions, saleZ
 export function readSaleTime(text: string, zone: string, nowMs: number): number {
   if (text.startsWith('+')) return nowMs + readDuration(text.slice(1))
   const time = parseLocalTime(text, zone)
-  if (time === undefined) throw usageFailure(`not a date and time: ${text} (write it as "2027-03-06 21:30" or +10m)`)
+  if (time === undefined)
+    throw usageFailure(`not a date and time: ${text} (write it as "2027-03-06 21:30" or +10m)`)
   if (time.clockChange === 'skipped')
-    throw usageFailure(`${text} does not exist in ${zone}, because the clocks go forward: choose another time`)
+    throw usageFailure(
+      `${text} does not exist in ${zone}, because the clocks go forward: choose another time`,
+    )
   if (time.clockChange === 'repeated') {
     const first = `${formatLocalTime(time.atMs, 'UTC')}Z`
-    throw usageFailure(`${text} occurs twice in ${zone}, because the clocks go back: give it in UTC (the first is "${first}")`)
+    throw usageFailure(
+      `${text} occurs twice in ${zone}, because the clocks go back: give it in UTC (the first is "${first}")`,
+    )
   }
   return time.atMs
 }
 
-export function scheduleFacts(sale: SaleTimes & Pick<SaleBody, 'closesEveryMs'>): (readonly [string, string])[] {
+export function scheduleFacts(
+  sale: SaleTimes & Pick<SaleBody, 'closesEveryMs'>,
+): (readonly [string, string])[] {
   const { closesAt, closesEveryMs, opensAt, softClose, timeZone = 'UTC' } = sale
   const timeText = (atMs: number): string => `${formatLocalTime(atMs, timeZone)} (${timeZone})`
   const closes = [

@@ -46,6 +46,7 @@ import type { AuctionId, RequestId, SaleId, SubjectId } from '../../protocol/ids
 import { ignoredFieldsHeader, readIgnoredFields } from '../../protocol/ignored-fields.ts'
 import { readJson } from '../../protocol/json.ts'
 import { answerDepthMax } from '../../protocol/limits.ts'
+import type { LotBatchBody } from '../../protocol/lot-batch.ts'
 import type { MailStatus, TestMailResult } from '../../protocol/mail.ts'
 import type {
   BuyerProfileBody,
@@ -268,6 +269,11 @@ export class HouseHttp {
 
   createLot(saleId: SaleId, lot: HttpRequestOf<'createLot'>, key?: RequestId): Promise<AuctionView> {
     return this.#make(`/sales/${encodeURIComponent(saleId)}/lots`, lot, key)
+  }
+
+  /** Adds or updates up to `lotsPerBatchMax` lots. The request must fit `bodyBytesMax`. */
+  batchLots(saleId: SaleId, batch: HttpRequestOf<'batchLots'>): Promise<LotBatchBody> {
+    return this.#make(`/sales/${encodeURIComponent(saleId)}/lots/batch`, batch)
   }
 
   /** In the order of the catalogue, after a number. */

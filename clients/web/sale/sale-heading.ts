@@ -53,7 +53,10 @@ export function saleHeading(): SaleHeading {
 /** When the first lot opens, or has opened. */
 function opensAt({ all, isComplete }: SaleLots, timeZone: string | undefined): string | undefined {
   if (!isComplete || all.length === 0) return undefined
-  return momentInWords(all.reduce((least, lot) => Math.min(least, lot.opensAt), Number.POSITIVE_INFINITY), timeZone)
+  return momentInWords(
+    all.reduce((least, lot) => Math.min(least, lot.opensAt), Number.POSITIVE_INFINITY),
+    timeZone,
+  )
 }
 
 /** What holds for all lots, and how far they are. */
