@@ -195,9 +195,9 @@ function registerLastResorts(state: Command, shell: Shell): void {
   state
     .command('drop-entry')
     .description('replace a log entry that stops every node with an empty entry; run on each stopped node')
-    .requiredOption('--data <folder>', 'the surviving data folder; its node must be stopped')
+    .requiredOption('--data <folder>', "the node's data folder; the node must be stopped")
     .requiredOption('--index <number>', "index of the entry, from the node's error message")
-    .requiredOption('--term <number>', "index of the entry, from the node's error message")
+    .requiredOption('--term <number>', "term of the entry, from the node's error message")
     .option('--group <number>', 'Raft group of the entry', '0')
     .option('--accept-loss', 'confirm that the command in the entry is discarded')
     .option('--json', 'print machine-readable lines')
