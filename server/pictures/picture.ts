@@ -23,8 +23,12 @@ export interface PictureStore {
   remove(file: PictureFile): Promise<void>
 }
 
-/** The dimensions must be within this many bytes, which bounds the work on a crafted file. */
+/** The parser sees at most this many bytes after the metadata, which bounds its work on a crafted file. */
 const headerBytes = 256 * 1024
+
+/** The start marker and an empty comment, because the parser never takes the first segment for the frame header. */
+const jpegStart = Buffer.from('ffd8fffe0002', 'hex')
+const exifTag = Buffer.from('Exif').readUInt32BE()
 
 /** Signatures match the first 12 bytes in hex. */
 const formats = [
@@ -64,13 +68,31 @@ export async function inspect(bytes: Uint8Array): Promise<Inspected> {
   return { file: { name, mediaType: format.mediaType, byteLength: bytes.length }, width, height }
 }
 
+/** Drops the segments before the frame header, however long they are, except for EXIF, which has the orientation (ITU T.81, B.1). */
+function skipJpegMetadata(bytes: Uint8Array): Buffer {
+  const file = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  let exif: Uint8Array | undefined
+  let at = 2
+  while (at + 8 <= file.length && file[at] === 0xff) {
+    const marker = file.readUInt8(at + 1)
+    // A frame header, or the picture's data.
+    if ((marker >= 0xc0 && marker <= 0xc2) || marker === 0xda) break
+    // Any number of 0xFF bytes may pad a marker.
+    const end = marker === 0xff ? at + 1 : at + 2 + file.readUInt16BE(at + 2)
+    if (marker === 0xe1 && file.readUInt32BE(at + 4) === exifTag) exif ??= file.subarray(at, end)
+    at = end
+  }
+  return Buffer.concat([jpegStart, exif ?? new Uint8Array(), file.subarray(at, at + headerBytes)])
+}
+
 async function sizeOf(bytes: Uint8Array, type: string): Promise<{ width?: number; height?: number }> {
   const { disableTypes, imageSize, types } = await import('image-size')
   // A crafted file must not reach the parser of another format.
   disableTypes(types.filter((other) => other !== type))
   try {
-    // The parser slices as it scans: a Buffer slices without copying.
-    const { height, orientation = 1, width } = imageSize(Buffer.from(bytes.subarray(0, headerBytes)))
+    // PNG and WebP state their size first. The parser slices as it scans, and a Buffer slices without copying.
+    const header = type === 'jpg' ? skipJpegMetadata(bytes) : Buffer.from(bytes.subarray(0, headerBytes))
+    const { height, orientation = 1, width } = imageSize(header)
     // EXIF orientations 5 to 8 turn the picture by a quarter.
     return orientation > 4 ? { width: height, height: width } : { width, height }
   } catch {
