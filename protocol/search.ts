@@ -1,30 +1,72 @@
 /**
  * Matches search words against an auction or a person, the same way in server and browser.
  *
- * Invariant: case, accents and invisible characters do not count, and every word must be there, in any order. Source: docs/reference/spec.md PAGE8.
+ * Every word must be present, in any order. Case, accents, apostrophes, quotation marks and the kind of dash do not count.
  */
+import { deburr } from 'es-toolkit/string'
 import type { AuctionView } from './auction-view.ts'
 import { normaliseEmail } from './contact.ts'
 import { detailsOf } from './lot-details.ts'
 import { lotOfId } from './lots.ts'
+import { digitsOf } from './money.ts'
 
-const folded = (text: string): string =>
-  text
-    .normalize('NFD')
-    .replace(/[\p{M}\p{Default_Ignorable_Code_Point}]/gu, '')
-    .toLowerCase()
+/** Includes primes, and the accents and modifier letters that people type as apostrophes. */
+const quotes = /[\p{Quotation_Mark}`´\u02B9-\u02BF\u2032-\u2037\u05F3\u05F4]/gu
+/** U+0640 only stretches an Arabic word. */
+const marks = /[\p{M}\p{Default_Ignorable_Code_Point}\u0640]/gu
 
-/** Lot number, title, tags and description. */
-export function searchTextOf({ id, item, tags, title }: AuctionView): string {
-  const { description = '' } = detailsOf(item)
-  const texts = typeof description === 'string' ? [description] : Object.values(description)
-  return folded([lotOfId(id)?.number ?? '', title, ...tags, ...texts].join(' '))
+/** Other scripts are not transliterated, so a Chinese word does not match every word that sounds like it. */
+function fold(text: string): string {
+  if (!/[^ -~\n]/.test(text)) return text.replace(/['"`]/g, '').toLowerCase()
+  const bare = text.replace(quotes, '').normalize('NFKD').replace(marks, '').toLowerCase()
+  return bare
+    .replace(/[\u00DF-\u017F]/g, (letter) => deburr(letter))
+    .replace(/\p{Dash}/gu, '-')
+    .replaceAll('⁄', '/')
+    .replaceAll('ς', 'σ')
 }
 
-export const hasWords = (searchText: string, search: string): boolean =>
-  folded(search)
+export interface SearchText {
+  readonly text: string
+  /** In units. They match only whole, or a search for lot 10 would find every estimate of 100. */
+  readonly estimates: readonly number[]
+}
+
+/** Names are left out, or "art" would find every lot with an `artist`. A fact that is just `true` counts by its name. */
+function listValues(value: unknown): string[] {
+  if (typeof value === 'string' || typeof value === 'number') return [String(value)]
+  if (typeof value !== 'object' || value === null) return []
+  return Object.entries(value).flatMap(([name, one]) => (one === true ? name : listValues(one)))
+}
+
+/** Covers the lot number, title, tags and everything in `item` but the addresses and sizes of pictures. */
+export function searchTextOf({ currency, id, item, tags, title }: AuctionView): SearchText {
+  const { estimate, images = [] } = detailsOf(item)
+  const isRange = typeof estimate === 'object'
+  const shown =
+    typeof item === 'object'
+      ? { ...item, images: images.map(({ alt }) => alt), ...(isRange && { estimate: '' }) }
+      : item
+  return {
+    text: fold([lotOfId(id)?.number ?? '', title, ...tags, ...listValues(shown)].join(' ')),
+    estimates: isRange
+      ? [estimate.low, estimate.high].map((amount) => amount / 10 ** digitsOf(currency))
+      : [],
+  }
+}
+
+/** Takes `1200`, `$1,200.00`, `1.200,00€` and ranges such as `800-1,200`. */
+const namesEstimate = (word: string, estimates: readonly number[]): boolean =>
+  estimates.length > 0 &&
+  word.split('-').every((part) => {
+    const number = part.replace(/\p{Sc}|[.,](?=\d{3}(?!\d))/gu, '').replace(',', '.')
+    return /^[\d.]+$/.test(number) && estimates.includes(Number(number))
+  })
+
+export const hasWords = ({ estimates, text }: SearchText, search: string): boolean =>
+  fold(search)
     .split(/\s+/)
-    .every((word) => searchText.includes(word))
+    .every((word) => text.includes(word) || namesEstimate(word, estimates))
 
 interface Searchable {
   readonly name: string
@@ -35,11 +77,11 @@ interface Searchable {
 /** A person matches if every word is in the name, address or phone number. A phone number matches however it is punctuated. */
 export function matchPerson(search: string): (person: Searchable) => boolean {
   const address = normaliseEmail(search)
-  const words = folded(address.ok ? address.value : search).split(/\s+/)
-  const digits = /^[\d\s()+./-]+$/.test(search) ? search.replace(/\D/g, '') : ''
+  const words = fold(address.ok ? address.value : search).split(/\s+/)
+  const digits = /^[\d\s()+./\p{Dash}]+$/u.test(search) ? search.replace(/\D/g, '') : ''
   return ({ email = '', name, phone = '' }) => {
     if (digits !== '' && phone.replace(/\D/g, '').includes(digits)) return true
-    const text = folded(`${name} ${email} ${phone}`)
+    const text = fold(`${name} ${email} ${phone}`)
     return words.every((word) => text.includes(word))
   }
 }

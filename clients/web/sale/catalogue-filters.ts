@@ -11,7 +11,6 @@ import { field, select, textInput } from '../base/field.ts'
 import { typedAmount } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
 import type { OwnMarks } from '../browse/own-mark.ts'
-import { isFound } from './lot-search.ts'
 
 const parts = {
   all: { label: t`All lots`, empty: t`There are no lots yet.` },
@@ -34,6 +33,10 @@ function lowEstimateOf({ item, openingBid }: AuctionView): number {
   const { estimate } = detailsOf(item)
   return typeof estimate === 'object' ? estimate.low : openingBid
 }
+
+/** Stands in for the search while that is loading, or if the network fails. */
+const hasInTitle = ({ title }: AuctionView, words: string): boolean =>
+  title.toLowerCase().includes(words.toLowerCase())
 
 function controlsOf(given: URLSearchParams) {
   const input = (name: string, attributes = {}) => textInput({ value: given.get(name) ?? '', ...attributes })
@@ -83,6 +86,17 @@ export function catalogueFilters(marks: OwnMarks | undefined, changed: () => voi
     ),
   )
   element.addEventListener('input', () => choose(part))
+  let isFound: ((lot: AuctionView, words: string) => boolean) | undefined
+  q.addEventListener('focus', loadSearch)
+  q.addEventListener('input', loadSearch)
+  if (q.value !== '') void loadSearch()
+
+  async function loadSearch(): Promise<void> {
+    if (isFound !== undefined) return
+    const code = await import('./lot-search.ts').catch(() => undefined)
+    isFound = code?.isFound
+    changed()
+  }
 
   function choose(next: Part): void {
     part = next
@@ -104,7 +118,7 @@ export function catalogueFilters(marks: OwnMarks | undefined, changed: () => voi
     const most = max.value.trim() === '' ? undefined : lots[0] && typedAmount(max.value, lots[0].currency)
     maxField.fault(most?.ok === false ? (most.doubt ?? t`Enter an amount.`) : undefined)
     const found = lots
-      .filter((lot) => isInPart(lot) && (words === '' || isFound(lot, words)))
+      .filter((lot) => isInPart(lot) && (words === '' || (isFound ?? hasInTitle)(lot, words)))
       .filter(({ tags }) => tagged === '' || tags.some((one) => one.toLowerCase().startsWith(tagged)))
       .filter((lot) => most?.ok !== true || lowEstimateOf(lot) <= most.amount)
     return orders.has(sort.value) ? found.sort(orders.get(sort.value)) : found

@@ -1,13 +1,9 @@
-/**
- * Finds lots by words of their number, title and description. Pure.
- *
- * Invariant: letters count without case and accents, and every word has to be there, in any order.
- */
+/** Finds lots by the words in their public fields. The sale page loads this module when somebody first searches. */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { hasWords, searchTextOf } from '../../../protocol/search.ts'
+import { hasWords, type SearchText, searchTextOf } from '../../../protocol/search.ts'
 
-/** What was looked at before: a catalogue is searched again at every key. */
-const texts = new WeakMap<AuctionView, string>()
+/** Cached, because the catalogue is searched again at every key press. */
+const texts = new WeakMap<AuctionView, SearchText>()
 
 export function isFound(lot: AuctionView, search: string): boolean {
   const text = texts.get(lot) ?? searchTextOf(lot)
