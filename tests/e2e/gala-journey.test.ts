@@ -229,7 +229,7 @@ describe.runIf(canRun).each([
     if (mail !== undefined) expect((await mail.next(maya.email, /won/i)).text).toContain('$41.00')
     await openOfficeTab(organiser, 'Sales')
     await findLink(organiser, saleTitle).click()
-    const result = await findRow(findPanel(organiser, 'Results'), maya.name).innerText()
+    const result = await findRow(findPanel(organiser, 'Results'), maya.name).textContent()
     for (const part of [paddle, maya.email, '$41.00']) expect(result).toContain(part)
     await journey.screenshot(organiser, 'results')
   })

@@ -154,7 +154,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await openSaleInOffice(manager)
     const premium = (100 * premiumPercent) / 100
     const total = 100 + premium + (premium * taxPercent) / 100
-    expect(await findRow(findPanel(manager, 'Results'), walkIn.name).innerText()).toContain(
+    expect(await findRow(findPanel(manager, 'Results'), walkIn.name).textContent()).toContain(
       `£${total.toFixed(2)}`,
     )
     await journey.screenshot(manager, 'results')
