@@ -45,11 +45,11 @@ export function CodePrompt({ isHidden }: { readonly isHidden: boolean }): JSX.El
   return (
     <>
       {!isHidden && (
-        <div class="notice notice-quiet">
+        <section class="notice notice-quiet" aria-label={t`Confirm your e-mail`}>
           <p class="notice-text">{t`Confirm your e-mail to get alerts.`}</p>
           <button type="button" class="button button-small" onClick={setOpen(true)}>{t`Enter code`}</button>
           <DismissButton about={t`Confirm your e-mail`} onPress={() => awaitCode()} />
-        </div>
+        </section>
       )}
       {isOpen.value && <CodeDialog email={email} onClose={setOpen(false)} />}
     </>

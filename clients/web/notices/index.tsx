@@ -22,7 +22,11 @@ export function showNotices(app: App, identities: IdentityStore): () => void {
   void mergeWatchList(app)
   const { element, leave } = mount(app, <Notices hasEnded={identity === undefined} tracker={tracker} />)
   document.getElementById('notices')?.replaceChildren(element)
+  const prompt = tracker && mount(app, <Prompt />)
+  if (prompt) document.getElementById('main')?.before(prompt.element)
   return () => {
+    prompt?.leave()
+    prompt?.element.remove()
     tracker?.stop()
     stopRenewing?.()
     leave()
@@ -54,9 +58,14 @@ function Notices({
     <section class="notice-stack" aria-label={t`Notices`} hidden={page === 'room'}>
       {hasEnded && <SessionEnded isOnAccountPage={page === 'account'} />}
       {tracker && <NoticeList tracker={tracker} />}
-      {tracker && <CodePrompt isHidden={page === 'account' || tracker.notices.value.length > 0} />}
     </section>
   )
+}
+
+/** Stands above the page rather than among the notices, where it would cover a phone's bid button until dismissed. */
+function Prompt(): JSX.Element {
+  const page = usePage()
+  return <CodePrompt isHidden={page === 'account' || page === 'room'} />
 }
 
 function SessionEnded({ isOnAccountPage }: { readonly isOnAccountPage: boolean }): JSX.Element | null {
