@@ -19,6 +19,7 @@ import { encodeEvent } from './events.ts'
 import { hashPlain, hexOf } from './plain.ts'
 import { stateHash } from './state.ts'
 import { commandCodes, replyCodec } from './tables.ts'
+import { PeopleStream } from './testing/people.ts'
 import { Sale } from './testing/sale.ts'
 import { Stream } from './testing/streams.ts'
 import { TestGroup } from './testing/test-group.ts'
@@ -541,6 +542,33 @@ function proven(): EntryTuple[] {
   return [...one.entries, ...randomEntries(20_261_225, 200)]
 }
 
+/** Random commands about contact details and codes, then a member of staff who is invited, signs in and is removed. */
+function people(): EntryTuple[] {
+  const one = new Sale()
+  const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
+  one.ask({ type: 'configure_house', settings, features: [12] })
+  one.enlist()
+  const stream = new PeopleStream(12)
+  for (let at = 0; at < 200; at++) one.pass(20_000).ask(stream.next(one.atMs))
+  const [id, issuer] = ['clara' as SubjectId, 'root' as SubjectId]
+  one.ask({ type: 'add_staff', id, name: 'Clara', role: 'seller', by: { subject: issuer } })
+  for (const hash of ['replaced', 'used']) {
+    const times = { issuedAtMs: one.atMs, expiresAtMs: one.atMs + 60_000 }
+    one.ask({
+      type: 'add_sign_in_link',
+      hash,
+      holder: id,
+      roles: ['seller'],
+      issuer,
+      issuerRole: 'operator',
+      ...times,
+    })
+  }
+  for (const hash of ['replaced', 'used', 'used']) one.ask({ type: 'use_sign_in_link', hash })
+  one.ask({ type: 'remove_staff', id, by: { subject: issuer } })
+  return one.entries
+}
+
 const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-a-sale': sale,
   'v1-owners': owners,
@@ -561,6 +589,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-ranks': () => randomEntries(20_261_221, 500),
   'v1-traces': followed,
   'v1-ledger': proven,
+  'v1-people': people,
 }
 
 if (process.env['MARTILLO_REWRITE'] === '1')
