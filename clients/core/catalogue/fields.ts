@@ -1,0 +1,120 @@
+/** The fields that a column of a catalogue can fill, and the headings that people give them in English and Spanish. */
+import { foldHeading, isReserveHeading } from './private-data.ts'
+
+/**
+ * The patterns match a heading in lower case without accents, spaces or punctuation. If several columns match one field,
+ * the earlier pattern wins.
+ */
+const headings = {
+  lot: [
+    'lot',
+    'lot(no|nr|num|number|id)|(n|no|nro|num|numero)?(de|del)?lote(n|no|nro|num|numero)?',
+    '(auction|silent|live)?(item|catalog|catalogue|cat|package|basket)(no|nr|num|number)|(n|no|nro|num|numero)(de|del)?(articulo|catalogo)',
+    'n|no|nr|nro|num|number|numero',
+  ],
+  title: [
+    'title',
+    '(auction)?(lot|item|package|product|basket)(title|name)|titulo(del?(lote|articulo))?|nombre(de|del)?(lote|articulo|producto)',
+    '(auction|donated)?item|articulo|objeto|producto|product|pieza|lead|headline|shortdescription',
+    'name|nombre',
+  ],
+  opening: [
+    'opening',
+    '(opening|starting|start|initial|first)(bid|price)(amount|price)?|startat|startsat|(precio|puja|oferta|valor|monto|importe)(de)?(salida|inicial|inicio|partida|apertura|base)|salida',
+    '(min|minimum)(opening|starting)?bid(amount)?|(puja|oferta|postura)minima|baseprice',
+    'start|starting|base|price|precio',
+  ],
+  reserve: ['reserve'],
+  buynow: [
+    'buynow',
+    '(buy(it)?now|buyout|bin|instantbuy|winitnow)(price|amount)?|guaranteed(bid|purchase)|(precio)?(de)?compra(r|lo)?(ya|ahora|inmediata|directa)',
+  ],
+  fee: ['fee', 'lotfee|(tarifa|cargo)(del|por)lote'],
+  low: [
+    'low',
+    '(low|lo|lower|min|minimum)est(imate)?|est(imate)?(low|lo|min|from)|(estimacion|estimado|valorestimado)(baj[ao]|minim[ao]|min|inferior|desde)',
+  ],
+  high: [
+    'high',
+    '(high|hi|upper|max|maximum)est(imate)?|est(imate)?(high|hi|max|to)|(estimacion|estimado|valorestimado)(alt[ao]|maxim[ao]|max|superior|hasta)',
+  ],
+  estimate: ['estimate', 'est|estimates|(presale|auction|price)estimate|estimaterange|estimacion|(precio)?estimado'],
+  value: [
+    'value',
+    'fmv|(fair)?marketvalue(fmv)?|(item|retail|fair|est|estimated|estimatedretail)value(fmv)?|valuefmv|retail(price)?|rrp|msrp|valor((de)?mercado|comercial|estimado)?',
+  ],
+  description: [
+    'description',
+    '(lot|item|long|full|catalog|catalogue|package)desc(ription)?|desc|descripcion(del?(lote|articulo))?',
+    '(item)?details|detalles?',
+  ],
+  images: ['images', '(image|img|photo|picture|pic|imagen|imagene|foto|fotografia)s?(url|link|file|filename)?s?\\d{0,2}(url)?'],
+  provenance: ['provenance', 'procedencia'],
+  tags: ['tags', 'tag|keywords|(item|lot|sub)?categor(y|ies)\\d?|(sub)?categorias?|etiquetas?'],
+  related: ['related', 'relatedaccounts'],
+  consignor: ['consign[oe]r(name)?|consignedby', '(seller|vendor)(name)?|consignante|consignador|comitente|vendedor'],
+  donor: ['donor(name)?|donatedby|(nombredel)?donante|donadopor'],
+  cost: ['costs?|costprice|purchaseprice|cost[eo]|preciodecompra'],
+  location: ['storage(location)?|(warehouse|shelf|bin)location|shelf|almacen', 'location|ubicacion'],
+  notes: ['(internal|private|staff)?notes?|notas?(internas?)?'],
+} as const
+
+export type Field = keyof typeof headings
+
+export const fields = Object.keys(headings) as readonly Field[]
+/** Fields that are stored among the lot's `private` texts, under these names. */
+export const privateFields: readonly Field[] = ['consignor', 'donor', 'cost', 'location', 'notes']
+/** Fields that bidders never see. */
+export const secretFields: readonly Field[] = ['reserve', 'related', ...privateFields]
+export const amountFields: readonly Field[] = ['opening', 'reserve', 'buynow', 'fee', 'low', 'high', 'estimate']
+/** Fields that several columns can fill. Several reserves must agree. */
+export const repeatableFields: readonly Field[] = ['images', 'tags', 'reserve']
+
+const patterns = fields.flatMap((field) =>
+  headings[field].map((pattern, rank) => ({ field, rank, pattern: new RegExp(`^(${pattern})$`) })),
+)
+
+const languageNames: Readonly<Record<string, string>> = {
+  en: 'english|ingles|eng',
+  es: 'spanish|espanol|castellano|esp|spa',
+  fr: 'french|frances|francais',
+  de: 'german|aleman|deutsch',
+  it: 'italian|italiano',
+  pt: 'portuguese|portugues',
+  ca: 'catalan|catala',
+  zh: 'chinese|chino',
+}
+
+export interface HeadingMatch {
+  readonly field: Field
+  /** Lower is more certain. */
+  readonly rank: number
+  /** The language that a description's heading names, as a BCP 47 tag. */
+  readonly language?: string
+}
+
+/** Headings are the same if they differ only in case, accents, spaces and punctuation. */
+export const headingKey = (heading: string): string =>
+  foldHeading(heading.replace(/[#№]/g, ' no ').replaceAll('%', ' percent ')).replaceAll(' ', '') || heading
+
+function matchLanguage(heading: string): string | undefined {
+  const [, tag] = /^description:([a-z]{2,3}(?:-[a-z\d]{2,4}){0,2})$/i.exec(heading) ?? []
+  if (tag !== undefined) return tag.replace(/^[a-z]+/i, (language) => language.toLowerCase())
+  const [, before, after] =
+    /^(?:(\w+) )?(?:description|descripcion|desc)(?: (?:in |en )?(\w+))?$/.exec(foldHeading(heading)) ?? []
+  const word = after ?? before ?? ''
+  const named = Object.entries(languageNames).find(([code, names]) => `${code}|${names}`.split('|').includes(word))
+  return named?.[0] ?? (/\(\s*([a-z]{2})\s*\)$/i.test(heading) && word.length === 2 ? word : undefined)
+}
+
+/** A heading may also name the sale's currency or say that it is optional, as in `Starting bid (USD)`. */
+export function matchHeading(heading: string, currency: string): HeadingMatch | undefined {
+  if (heading.length > 100) return undefined
+  if (isReserveHeading(heading, currency)) return { field: 'reserve', rank: 0 }
+  const language = matchLanguage(heading)
+  if (language !== undefined) return { field: 'description', rank: 0, language }
+  const remarks = new RegExp(`\\b((in |en )?${currency}|US(?=\\$)|optional|required|opcional|obligatorio)\\b`, 'gi')
+  const key = headingKey(heading.replace(remarks, ' '))
+  const found = patterns.find(({ pattern }) => pattern.test(key))
+  return found && { field: found.field, rank: found.rank }
+}

@@ -1,0 +1,74 @@
+/** Lots as a catalogue file describes them, and as the sale has them. */
+import type { AuctionStatus } from '../../../protocol/auction-statuses.ts'
+import type { LotImage } from '../../../protocol/lot-details.ts'
+import type { Amount } from '../../../protocol/money.ts'
+
+export type Fields = Readonly<Record<string, unknown>>
+/** Texts by name. An empty text stands for an empty cell. */
+export type Texts = Readonly<Record<string, string>>
+
+/** One row of a file. A member is absent if the file has no column for it, and `null` or empty if its cell is empty. */
+export interface FileLot {
+  /** The row in the spreadsheet, or the position in a JSON list. */
+  readonly row: number
+  readonly lot: string
+  /** Set if the file has no lot numbers. `planImport` then matches the row to an existing lot by its title. */
+  readonly isNumbered?: true
+  readonly title?: string
+  readonly openingBid?: Amount
+  /** The opening bid that follows from the estimate. It applies only to a new lot. */
+  readonly suggestedOpening?: Amount
+  readonly reserve?: Amount | null
+  readonly buyNow?: Amount | null
+  readonly lotFee?: Amount | null
+  readonly estimate?: string | { readonly low: Amount; readonly high: Amount } | null
+  readonly tags?: readonly string[]
+  readonly related?: readonly string[]
+  readonly provenance?: readonly string[]
+  /** By language. The key of a column that names no language is empty. */
+  readonly descriptions?: Texts
+  /** Each `url` is an address or a file name. */
+  readonly pictures?: readonly LotImage[]
+  /** The other members of `item`, by heading. They are texts unless the file is JSON. */
+  readonly facts: Fields
+  readonly private: Texts
+  /** The other fields of a JSON entry. */
+  readonly terms?: Fields
+}
+
+/** A lot as `POST /sales/:id/lots` takes it. */
+export interface LotTerms {
+  readonly lot: string
+  readonly title: string
+  readonly openingBid: Amount
+  readonly tags?: readonly string[]
+  readonly reserve?: Amount
+  readonly buyNow?: Amount
+  readonly lotFee?: Amount
+  readonly related?: readonly string[]
+  readonly item?: unknown
+  readonly private?: Texts
+}
+
+/** An entry of `GET /sales/:id/catalogue`. */
+export interface SaleLot extends LotTerms {
+  readonly status: AuctionStatus
+  readonly hasBids: boolean
+  readonly version?: number
+}
+
+export const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+export const toText = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
+
+/** Whether a cell says the same as a stored value. Spreadsheets change line endings, and cells are read without outer spaces. */
+export const isSameText = (stored: unknown, cell: string): boolean =>
+  stored === cell || (stored !== undefined && toText(stored).replace(/\r\n?/g, '\n').trim() === cell)
+
+/** The members of a lot's `item`, which may also be a bare description. */
+export const readItem = (item: unknown): Fields =>
+  isObject(item) ? item : typeof item === 'string' ? { description: item } : {}
+
+/** The members of `item` that have a meaning of their own. All others are facts. */
+export const detailNames: readonly string[] = ['description', 'estimate', 'images', 'provenance']

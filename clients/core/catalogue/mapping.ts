@@ -1,0 +1,240 @@
+/**
+ * Proposes what each column of a catalogue becomes. The user sees the proposal, and can change it, before anything is sent.
+ *
+ * An unknown column is published only if the caller allows it, and neither its heading nor any of its values looks private.
+ */
+import { type Column, cellAt } from '../tables/table.ts'
+import type { CatalogueFile } from './catalogue-file.ts'
+import { AmountReader, type DecimalMark, readLotNumber } from './cell-values.ts'
+import { amountFields, type Field, headingKey, matchHeading, privateFields, repeatableFields, secretFields } from './fields.ts'
+import { detailNames, readItem, type SaleLot, toText } from './lots.ts'
+import { isPrivateHeading, mentionsReserve, type PrivateValue, privateValueFinder } from './private-data.ts'
+
+/**
+ * A field of the lot, or: `public`, a fact on the lot's page; `private`, a text that only staff see; `skip`, not imported;
+ * `unset`, an error until the user chooses.
+ */
+export type Target = Field | 'public' | 'private' | 'skip' | 'unset'
+
+export interface MappedColumn extends Column {
+  readonly target: Target
+  /** The language of a description, as a BCP 47 tag. */
+  readonly language?: string
+  /** Shows a reserve or a private field as a public fact too. */
+  readonly isAlsoPublic?: boolean
+  /** The first few different values, shortened. */
+  readonly samples: readonly string[]
+  /** Why the proposal is `private`, `skip` or `unset`. */
+  readonly reason?:
+    | 'unknown'
+    | 'private_heading'
+    | 'private_value'
+    | 'no_heading'
+    | 'result'
+    | 'repeated'
+    | 'extra_cells'
+    | 'unclear_reserve'
+    | 'other_currency'
+  /** The first value that looks private. It is also given for public fields, as a warning. */
+  readonly found?: { readonly kind: PrivateValue; readonly row: number }
+}
+
+export interface Mapping {
+  readonly currency: string
+  readonly columns: readonly MappedColumn[]
+  /** Settles amounts such as `1.200`. Default: what the file's other amounts show. */
+  readonly decimalMark?: DecimalMark
+  /** The opening bid of a lot that has only an estimate, as a percentage of the low estimate. Default: 50. */
+  readonly openingPercent?: number
+  /** Allows a file without titles or opening bids, which can only update lots. */
+  readonly isUpdate?: boolean
+}
+
+interface MappingOptions {
+  readonly currency: string
+  /** What an unknown column becomes if it does not look private. */
+  readonly unknown: 'private' | 'public'
+  /** The lots that the sale has, from `readSaleLots`. A column keeps the visibility that it has in them. */
+  readonly existing?: readonly SaleLot[]
+}
+
+type Proposal = Pick<MappedColumn, 'target' | 'language' | 'reason'>
+
+interface Scanned extends Column {
+  readonly values: readonly string[]
+  readonly key: string
+}
+
+const sampleCount = 3
+const sampleLength = 60
+/** An export has these columns, which a catalogue does not need. `paddle` and `name` count only after `winner`. */
+export const resultColumns: readonly string[] = ['status', 'hammer', 'winner', 'paddle', 'name']
+const checkedTargets: readonly Target[] = ['title', 'description', 'tags', 'provenance', 'value', 'public']
+
+/** `public:` or `private:` before a heading sets the column's visibility, and is not part of its name. */
+export const withoutPrefix = (heading: string): string => heading.replace(/^(public|private):\s*(?=\S)/i, '')
+
+export function proposeMapping(file: CatalogueFile, options: MappingOptions): Mapping {
+  const { currency, existing = [] } = options
+  const scanned = file.columns.map((column): Scanned => {
+    const values = file.rows.map((row) => cellAt(row, column).text)
+    return { ...column, values, key: headingKey(column.heading) }
+  })
+  const stored = new StoredNames(existing)
+  const proposals = new Map<Scanned, Proposal>()
+  if (file.json === undefined) {
+    proposeByPosition(file, scanned, currency, proposals)
+    proposeFields(scanned, options, stored, proposals)
+  } else
+    for (const column of scanned)
+      if (detailNames.includes(column.heading)) proposals.set(column, { target: column.heading as Field })
+  const hasReserve = [...proposals.values()].some(({ target }) => target === 'reserve')
+  const columns = scanned.map((column): MappedColumn => {
+    const { key: _key, values, ...place } = column
+    const known = proposals.get(column)
+    const found = known === undefined || checkedTargets.includes(known.target) ? findPrivate(file, column) : undefined
+    const proposal = known ?? proposeUnknown(column, found !== undefined, hasReserve, stored, options)
+    const samples = [...new Set(values.filter((text) => text !== '').slice(0, 50))]
+      .slice(0, sampleCount)
+      .map((text) => text.slice(0, sampleLength).replace(/\s+/g, ' '))
+    return { ...place, ...proposal, samples, ...(found && { found }) }
+  })
+  return { currency, columns, isUpdate: existing.length > 0 }
+}
+
+function findPrivate({ rows }: CatalogueFile, { heading, values }: Scanned): MappedColumn['found'] {
+  const find = privateValueFinder(heading)
+  for (const [at, value] of values.entries()) {
+    const kind = find(value)
+    if (kind !== undefined) return { kind, row: rows[at]?.number ?? 0 }
+  }
+  return undefined
+}
+
+const isFilled = ({ values }: Scanned): boolean => values.some((text) => text !== '')
+
+/** Handles the columns whose place or prefix decides: results, repeats, and columns without a heading. */
+function proposeByPosition(file: CatalogueFile, columns: readonly Scanned[], currency: string, proposals: Map<Scanned, Proposal>): void {
+  const amounts = new AmountReader(currency)
+  const winnerAt = columns.findIndex(({ key }) => key === 'winner')
+  const lastHeadingAt = columns.findLastIndex(({ heading }) => heading !== '')
+  const seen = new Map<string, Scanned>()
+  for (const [at, column] of columns.entries()) {
+    const { heading, key } = column
+    const prefix = /^(public|private):\s*\S/i.exec(heading)?.[1]?.toLowerCase() as Target | undefined
+    const name = heading.toLowerCase()
+    const earlier = seen.get(name)
+    const resultAt = resultColumns.indexOf(key)
+    if (heading === '')
+      proposals.set(
+        column,
+        file.hasExactHeader && at > lastHeadingAt ? { target: 'unset', reason: 'extra_cells' } : { target: 'private', reason: 'no_heading' },
+      )
+    else if (resultAt !== -1 && (resultAt < 3 || (winnerAt !== -1 && at > winnerAt)))
+      proposals.set(column, { target: 'skip', reason: 'result' })
+    else if (earlier !== undefined && !isFilled(column)) proposals.set(column, { target: 'skip', reason: 'repeated' })
+    else if (earlier !== undefined && isFilled(earlier)) proposals.set(column, { target: 'unset', reason: 'repeated' })
+    else {
+      if (earlier !== undefined) proposals.set(earlier, { target: 'skip', reason: 'repeated' })
+      seen.set(name, column)
+      if (prefix !== undefined) proposals.set(column, { target: prefix })
+      else if (amounts.namesOtherCurrency(heading) && isAmountHeading(heading, currency))
+        proposals.set(column, { target: 'unset', reason: 'other_currency' })
+    }
+  }
+}
+
+function isAmountHeading(heading: string, currency: string): boolean {
+  const match = matchHeading(heading.replace(/\(.*\)|\b[A-Z]{3}$/g, ''), currency)
+  return match !== undefined && amountFields.includes(match.field)
+}
+
+/** Gives each field to the column whose heading fits it best. */
+function proposeFields(
+  columns: readonly Scanned[],
+  { currency, existing = [] }: MappingOptions,
+  stored: StoredNames,
+  proposals: Map<Scanned, Proposal>,
+): void {
+  const matches = columns.flatMap((column) => {
+    const match = proposals.has(column) ? undefined : matchHeading(column.heading, currency)
+    if (match === undefined) return []
+    const isNumbers = /^(item|articulo)$/.test(column.key) && mostlyLotNumbers(column)
+    return [{ column, ...match, ...(isNumbers && { field: 'lot' as const }) }]
+  })
+  const taken = new Map<string, Scanned>()
+  for (const { column, field, language } of matches.sort((a, b) => a.rank - b.rank)) {
+    const isEssential = ['lot', 'title', 'opening', 'reserve'].includes(field)
+    const isOwnName = column.key === field && !privateFields.includes(field)
+    if (!isEssential && !isOwnName && stored.isPublic(column)) continue
+    // "Description" beside "Descripción".
+    const isSpanish = field === 'description' && taken.has(field) && column.key.startsWith('descripcion')
+    const tag = language ?? (isSpanish ? 'es' : undefined)
+    const slot = tag === undefined ? field : `${field}:${tag}`
+    if (taken.has(slot) && !repeatableFields.includes(field)) continue
+    taken.set(slot, column)
+    proposals.set(column, { target: field, ...(tag !== undefined && { language: tag }) })
+  }
+  // Many auction houses call a lot's only text its description.
+  const description = taken.get('description')
+  if (description === undefined || taken.has('title')) return
+  const texts = new Set(description.values)
+  if (existing.length === 0 || existing.some(({ title }) => texts.has(title))) proposals.set(description, { target: 'title' })
+}
+
+function mostlyLotNumbers({ values }: Scanned): boolean {
+  const filled = values.filter((text) => text !== '')
+  return 2 * filled.filter((text) => readLotNumber(text) !== undefined).length > filled.length
+}
+
+function proposeUnknown(
+  column: Scanned,
+  hasPrivateValue: boolean,
+  hasReserve: boolean,
+  stored: StoredNames,
+  { unknown }: MappingOptions,
+): Proposal {
+  const { heading, values } = column
+  if (stored.hasOnlyPublishedValues(column)) return { target: 'public' }
+  // Keeping such a column as a mere note would let the lots sell below what the consignor agreed to.
+  if (!hasReserve && mentionsReserve(heading) && !stored.isPrivate(column) && values.some((text) => /\d/.test(text)))
+    return { target: 'unset', reason: 'unclear_reserve' }
+  if (isPrivateHeading(heading)) return { target: 'private', reason: 'private_heading' }
+  if (hasPrivateValue) return { target: 'private', reason: 'private_value' }
+  if (stored.isPrivate(column)) return { target: 'private', reason: 'unknown' }
+  return unknown === 'public' || stored.isPublic(column) ? { target: 'public' } : { target: 'private', reason: 'unknown' }
+}
+
+/** The names of the facts and private texts that the sale's lots already have. */
+class StoredNames {
+  readonly #published = new Map<string, Set<string>>()
+  readonly #private = new Set<string>()
+
+  constructor(lots: readonly SaleLot[]) {
+    const facts = new Map<string, Set<string>>()
+    const privateNames = new Set(lots.flatMap((lot) => Object.keys(lot.private ?? {})))
+    for (const { item } of lots)
+      for (const [name, value] of Object.entries(readItem(item)))
+        if (!detailNames.includes(name)) facts.set(name, (facts.get(name) ?? new Set<string>()).add(toText(value).replace(/\r\n?/g, '\n').trim()))
+    for (const [name, values] of facts) this.#published.set(headingKey(name), values)
+    for (const name of privateNames) this.#private.add(headingKey(name))
+  }
+
+  isPrivate({ key }: Scanned): boolean {
+    return this.#private.has(key)
+  }
+
+  hasOnlyPublishedValues({ key, values }: Scanned): boolean {
+    const published = this.#published.get(key)
+    return published !== undefined && values.every((text) => text === '' || published.has(text))
+  }
+
+  isPublic(column: Scanned): boolean {
+    if (!this.#published.has(column.key)) return false
+    return this.hasOnlyPublishedValues(column) || !(this.isPrivate(column) || isPrivateHeading(column.heading))
+  }
+}
+
+/** Whether bidders will see the column's values. */
+export const isPublished = ({ isAlsoPublic, target }: MappedColumn): boolean =>
+  isAlsoPublic === true || !['private', 'skip', 'unset', ...secretFields].includes(target)
