@@ -1,0 +1,124 @@
+/** Compares the lots of a file with those of a sale, without asking the server. */
+import * as limits from '../../../protocol/limits.ts'
+import { placeOfLot } from '../../../protocol/lots.ts'
+import { quote } from '../tables/table.ts'
+import { AmountReader } from './cell-values.ts'
+import { type FileLot, type LotTerms, readItem, type SaleLot } from './lots.ts'
+import { missingColumn } from './mapping-checks.ts'
+import { type Difference, listDifferences, mergeLot } from './merge.ts'
+import { numberLots } from './numbering.ts'
+import { type ImportedImage, identifyPhoto, indexPhotos, matchPhotos, mergePictures, type Photo } from './photos.ts'
+import { cellProblem, type Problem } from './problems.ts'
+
+export interface PlannedLot<File extends Photo = Photo> {
+  readonly row: number
+  readonly lot: string
+  /** `refused`: the lot differs from the file, but cannot change. */
+  readonly outcome: 'added' | 'changed' | 'unchanged' | 'refused'
+  /** The lot as the file wants it. Photos that are not uploaded yet have a placeholder address. */
+  readonly terms: LotTerms
+  /** The lot as the sale has it. Absent for an added lot. */
+  readonly stored?: SaleLot
+  readonly differences: readonly Difference[]
+  /** The photos that were matched to the lot, uploaded before or not. */
+  readonly photos: readonly File[]
+  /** The problem code and the server's explanation of a refusal. */
+  readonly code?: string
+  readonly detail?: string
+}
+
+export interface Comparison<File extends Photo = Photo> {
+  /** In catalogue order. */
+  readonly lots: readonly PlannedLot<File>[]
+  /** With any of these, nothing may be imported. */
+  readonly errors: readonly Problem[]
+  readonly notices: readonly Problem[]
+  /** The numbers of the sale's lots that the file does not have. They stay as they are. */
+  readonly absent: readonly string[]
+  /** The photos that came with the import, by the `source` that their images have. */
+  readonly sources: ReadonlyMap<string, File>
+}
+
+export interface CompareOptions<File extends Photo> {
+  readonly currency: string
+  readonly existing: readonly SaleLot[]
+  readonly photos?: readonly File[] | undefined
+}
+
+export async function compareLots<File extends Photo>(
+  fileLots: readonly FileLot[],
+  { currency, existing, photos = [] }: CompareOptions<File>,
+): Promise<Comparison<File>> {
+  const numbered = fileLots[0]?.isNumbered ? numberLots(fileLots, existing) : fileLots
+  const storedLots = new Map(existing.map((lot) => [lot.lot, lot]))
+  const files = new Map(photos.map((photo) => [photo.name, photo]))
+  const names = [...files.keys()]
+  const titled = names.length === 0 ? [] : numbered.map((lot) => ({ ...lot, title: lot.title ?? storedLots.get(lot.lot)?.title }))
+  const { byLot, unmatched } = matchPhotos(names, titled)
+  const sourcesByName = new Map<string, string>()
+  for (const name of new Set([...byLot.values()].flat())) sourcesByName.set(name, await identifyPhoto(files.get(name) as File))
+  const findName = indexPhotos(names)
+  const findSource = (name: string): string | undefined => sourcesByName.get(files.has(name) ? name : (findName(name) ?? ''))
+  const amounts = new AmountReader(currency)
+  const errors: Problem[] = []
+  const withdrawn: string[] = []
+
+  function apply(lot: FileLot, stored: SaleLot | undefined): { terms: LotTerms; missing: string[] } {
+    const old = readItem(stored?.item)['images']
+    const changes = { listed: lot.pictures ?? [], matched: byLot.get(lot.lot) ?? [], findSource }
+    const { images, missing } = mergePictures(Array.isArray(old) ? old : [], changes)
+    return { terms: mergeLot(stored, lot, images, amounts), missing }
+  }
+
+  const lots = numbered.map((lot): PlannedLot<File> => {
+    let stored = storedLots.get(lot.lot)
+    let { missing, terms } = apply(lot, stored)
+    let differences = stored === undefined ? [] : listDifferences(stored, terms)
+    if (stored?.status === 'cancelled' && differences.length === 0) withdrawn.push(lot.lot)
+    else if (stored?.status === 'cancelled') {
+      // The number is used again, so nothing of the withdrawn lot is kept.
+      stored = undefined
+      differences = []
+      ;({ missing, terms } = apply(lot, undefined))
+    }
+    const outcome = stored === undefined ? 'added' : differences.length > 0 ? 'changed' : 'unchanged'
+    for (const value of missing) errors.push(cellProblem('picture_missing', { row: lot.row, value }, 'is not among the photos'))
+    if (outcome !== 'unchanged') errors.push(...checkTerms(lot, terms))
+    const matched = (byLot.get(lot.lot) ?? []).map((name) => files.get(name) as File)
+    return { row: lot.row, lot: lot.lot, outcome, terms, ...(stored && { stored }), differences, photos: matched }
+  })
+  const numbers = new Set(lots.map(({ lot }) => lot))
+  const absent = existing.flatMap(({ lot }) => (numbers.has(lot) ? [] : lot))
+  const count = lots.length + absent.length
+  if (count > limits.lotsPerSaleMax)
+    errors.push({ code: 'too_many', message: `${count} lots, but a sale can have at most ${limits.lotsPerSaleMax}: split the file into several sales`, detail: String(limits.lotsPerSaleMax) })
+  const notices = unmatched.map((value): Problem => ({ code: 'photo_unmatched', message: `photo ${quote(value)} matches no lot, or several`, value }))
+  if (withdrawn.length > 0)
+    notices.push({ code: 'lots_withdrawn', message: `these lots were withdrawn, and stay so because their rows have not changed: ${withdrawn.join(', ')}`, value: withdrawn.join(', ') })
+  return {
+    lots: lots.sort((a, b) => (placeOfLot(a.lot) < placeOfLot(b.lot) ? -1 : 1)),
+    errors,
+    notices,
+    absent,
+    sources: new Map([...sourcesByName].map(([name, source]) => [source, files.get(name) as File])),
+  }
+}
+
+/** Checks what only the whole lot shows: that it is complete, and that its parts together fit the limits. */
+function checkTerms({ lot, row }: FileLot, terms: Partial<LotTerms>): Problem[] {
+  const fail = (code: Problem['code'], cause: string, detail?: number): Problem[] => [cellProblem(code, { row }, `lot ${lot} ${cause}`, detail)]
+  if (terms.title === undefined || terms.openingBid === undefined) {
+    const missing = missingColumn(terms.title === undefined ? 'title' : 'opening')
+    return [{ ...missing, row, message: `row ${row}: lot ${lot} is new, but ${missing.message}` }]
+  }
+  const { imagesMax, itemLengthMax, privateFieldsMax, privateLengthMax } = limits
+  if (((readItem(terms.item)['images'] as ImportedImage[] | undefined)?.length ?? 0) > imagesMax)
+    return fail('too_many', `would have more than ${imagesMax} pictures`, imagesMax)
+  if (JSON.stringify(terms.item ?? null).length > itemLengthMax)
+    return fail('lot_too_large', `has more than ${itemLengthMax} characters of descriptions, facts and picture addresses`, itemLengthMax)
+  const texts = Object.entries(terms.private ?? {})
+  if (texts.length > privateFieldsMax) return fail('too_many', `has more than ${privateFieldsMax} private fields`, privateFieldsMax)
+  if (texts.flat().join('').length > privateLengthMax)
+    return fail('lot_too_large', `has more than ${privateLengthMax} characters of private fields`, privateLengthMax)
+  return []
+}

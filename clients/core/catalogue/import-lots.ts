@@ -1,0 +1,168 @@
+/**
+ * Plans an import and carries it out, over `POST /sales/:id/lots/batch`.
+ *
+ * The plan compares the file with the sale, and asks the server what it would refuse. The run sends only the added and
+ * changed lots, in catalogue order, so an interrupted import is finished by planning and running it again.
+ */
+import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
+import { bodyBytesMax, durationMsMax, lotsPerBatchMax } from '../../../protocol/limits.ts'
+import type { LotOutcome } from '../../../protocol/lot-batch.ts'
+import type { LotImage } from '../../../protocol/lot-details.ts'
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { utf8Length } from '../../../protocol/utf8.ts'
+import type { HouseHttp } from '../http.ts'
+import { addOneByOne, planAdditions } from './add-only.ts'
+import { type Comparison, compareLots, type PlannedLot } from './compare-lots.ts'
+import { type Fields, type FileLot, readItem, type SaleLot } from './lots.ts'
+import { type ImportedImage, type Photo, pendingUrl } from './photos.ts'
+import { cellProblem, type Problem } from './problems.ts'
+import { isUnsupported, readSaleLots } from './sale-lots.ts'
+
+type Batch = HttpRequestOf<'batchLots'>
+
+export interface Progress {
+  readonly step: 'check' | 'photos' | 'lots'
+  readonly done: number
+  readonly total: number
+}
+
+export interface PlanOptions<File extends Photo> {
+  /** From `readSaleLots`. Default: read now. */
+  readonly existing?: readonly SaleLot[] | undefined
+  readonly photos?: readonly File[] | undefined
+  /** The times of new lots, in a sale that has no closing time of its own. */
+  readonly defaults?: Batch['defaults']
+  /** Shown to bidders with a correction. A lot with bids cannot change without it. */
+  readonly reason?: string | undefined
+  readonly onProgress?: (progress: Progress) => void
+}
+
+export interface ImportPlan<File extends Photo = Photo> extends Comparison<File> {
+  readonly sale: SaleBody
+  readonly request: Pick<Batch, 'defaults' | 'reason'>
+  /** Set if the deployment cannot edit lots yet, so that they are only added. */
+  readonly isAddOnly?: true
+}
+
+interface RunOptions<File extends Photo> {
+  /** Uploads a photo. Required if the plan has any. */
+  readonly upload?: (photo: File) => Promise<LotImage>
+  /** Called before each request. It can throw to stop the import. */
+  readonly onProgress?: (progress: Progress) => void
+}
+
+/** Room in a request for its reason and default times. */
+const envelopeBytes = 4_096
+
+const isSent = ({ outcome }: PlannedLot): boolean => outcome === 'added' || outcome === 'changed'
+
+/** A changed lot names its version, so that an edit made since the plan is not overwritten. */
+function toEntry({ differences, lot, stored, terms }: PlannedLot): Fields {
+  if (stored === undefined) return { ...terms }
+  const names = differences.map(({ field }) => field.split('.')[0] as keyof typeof terms)
+  return { lot, version: stored.version, ...Object.fromEntries(names.map((name) => [name, terms[name] ?? null])) }
+}
+
+function splitBatches(lots: readonly PlannedLot[]): Fields[][] {
+  const batches: Fields[][] = []
+  let bytes = Number.POSITIVE_INFINITY
+  for (const entry of lots.map(toEntry)) {
+    const length = utf8Length(JSON.stringify(entry)) + 1
+    if (bytes + length > bodyBytesMax - envelopeBytes || batches.at(-1)?.length === lotsPerBatchMax) {
+      batches.push([])
+      bytes = 0
+    }
+    batches.at(-1)?.push(entry)
+    bytes += length
+  }
+  return batches
+}
+
+/** Sends the added and changed lots, and returns all lots with the server's outcomes. */
+async function send<File extends Photo>(
+  http: HouseHttp,
+  { lots, request, sale }: ImportPlan<File>,
+  step: 'check' | 'lots',
+  onProgress: RunOptions<File>['onProgress'],
+): Promise<PlannedLot<File>[]> {
+  const sent = lots.filter(isSent)
+  const outcomes = new Map<string, LotOutcome>()
+  for (const entries of splitBatches(sent)) {
+    onProgress?.({ step, done: outcomes.size, total: sent.length })
+    const batch = { ...request, lots: entries as Batch['lots'], skipRefused: true, ...(step === 'check' && { dryRun: true }) }
+    for (const outcome of (await http.batchLots(sale.id, batch)).lots) outcomes.set(outcome.lot, outcome)
+  }
+  return lots.map((lot) => {
+    const { code, detail, outcome } = outcomes.get(lot.lot) ?? {}
+    if (outcome === 'refused') return { ...lot, outcome, ...(code !== undefined && { code }), ...(detail !== undefined && { detail }) }
+    return outcome === 'unchanged' && lot.stored !== undefined ? { ...lot, outcome, differences: [] } : lot
+  })
+}
+
+/** The errors in the times that new lots would get. */
+export function checkSchedule(sale: SaleBody, count: number, { defaults = {} }: ImportPlan['request']): Problem[] {
+  const { durationMs = 0, everyMs = 0 } = defaults
+  if (sale.closesAt !== undefined || durationMs + Math.max(0, count - 1) * everyMs <= durationMsMax) return []
+  return [{ code: 'schedule_too_long', message: 'the last lot would be open for more than 366 days: choose a shorter duration, or less time between lots' }]
+}
+
+/** Changes nothing. */
+export async function planImport<File extends Photo>(
+  http: HouseHttp,
+  sale: SaleBody,
+  fileLots: readonly FileLot[],
+  { defaults, existing, onProgress, photos, reason }: PlanOptions<File> = {},
+): Promise<ImportPlan<File>> {
+  const stored = existing ?? (await readSaleLots(http, sale.id))
+  const comparison = await compareLots(fileLots, { currency: sale.currency, existing: stored, photos })
+  const request = { ...(defaults !== undefined && { defaults }), ...(reason && { reason }) }
+  const added = comparison.lots.filter(({ outcome }) => outcome === 'added')
+  const plan = { ...comparison, sale, request, errors: [...comparison.errors, ...checkSchedule(sale, added.length, request)] }
+  if (plan.errors.length > 0) return plan
+  try {
+    const lots = await send(http, plan, 'check', onProgress)
+    const errors = lots.filter(isInvalid).map(({ code, detail = code, lot, row }) => cellProblem('lot_rejected', { row }, `lot ${lot} was rejected: ${detail}`, detail))
+    return { ...plan, lots, errors }
+  } catch (error) {
+    if (!isUnsupported(error)) throw error
+    return planAdditions(plan)
+  }
+}
+
+/** A refusal is an error in the file unless the lot's bids or its end are the cause. */
+const isInvalid = ({ code, outcome, stored }: PlannedLot): boolean =>
+  outcome === 'refused' && (stored === undefined || (code === 'field_invalid' && !stored.hasBids && ['scheduled', 'open'].includes(stored.status)))
+
+const listImages = ({ terms }: PlannedLot): readonly ImportedImage[] =>
+  (readItem(terms.item)['images'] as ImportedImage[] | undefined) ?? []
+
+/** The photos that the run uploads, by their `source`. */
+export function listUploads<File extends Photo>({ lots, sources }: ImportPlan<File>): Map<string, File> {
+  const pending = lots.filter(isSent).flatMap(listImages).filter(({ url }) => url === pendingUrl)
+  return new Map(pending.map(({ source = '' }) => [source, sources.get(source) as File]))
+}
+
+/** Returns the lots with their final outcomes. They differ from the plan's only if the sale changed in between. */
+export async function runImport<File extends Photo>(
+  http: HouseHttp,
+  plan: ImportPlan<File>,
+  { onProgress, upload }: RunOptions<File> = {},
+): Promise<readonly PlannedLot<File>[]> {
+  if (plan.errors.length > 0) throw new Error('a plan with errors cannot be run')
+  const uploads = listUploads(plan)
+  const uploaded = new Map<string | undefined, ImportedImage>()
+  for (const [source, photo] of uploads) {
+    if (upload === undefined) throw new Error('a plan with photos needs `upload`')
+    onProgress?.({ step: 'photos', done: uploaded.size, total: uploads.size })
+    uploaded.set(source, await upload(photo))
+  }
+  const lots = plan.lots.map((lot) => {
+    if (!isSent(lot) || !listImages(lot).some(({ url }) => url === pendingUrl)) return lot
+    const images = listImages(lot).map((image) => {
+      const { thumbnail: _placeholder, ...rest } = image
+      return image.url === pendingUrl ? { ...rest, ...uploaded.get(image.source) } : image
+    })
+    return { ...lot, terms: { ...lot.terms, item: { ...readItem(lot.terms.item), images } } }
+  })
+  return plan.isAddOnly ? addOneByOne(http, { ...plan, lots }, onProgress) : send(http, { ...plan, lots }, 'lots', onProgress)
+}

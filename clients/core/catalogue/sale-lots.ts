@@ -1,0 +1,52 @@
+/** Reads the lots that a sale has, for comparing a file with them and for exporting them. */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { SaleId } from '../../../protocol/ids.ts'
+import { pageLimitMax } from '../../../protocol/limits.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import { ProblemError } from '../errors.ts'
+import type { HouseHttp } from '../http.ts'
+import type { SaleLot } from './lots.ts'
+
+/** Whether the server is too old for a catalogue request, or has the `catalogue` feature off. */
+export const isUnsupported = (error: unknown): boolean =>
+  error instanceof ProblemError &&
+  (['not_found', 'method_not_allowed'].includes(error.problem.code) || /\bfeature\b/.test(`${error.problem.title} ${error.problem.detail}`))
+
+async function readPages<Lot>(
+  read: (query: { after?: string; limit: number }) => Promise<{ lots: readonly Lot[]; next?: string }>,
+): Promise<Lot[]> {
+  const lots: Lot[] = []
+  let after: string | undefined
+  do {
+    const page = await read({ ...(after !== undefined && { after }), limit: pageLimitMax })
+    lots.push(...page.lots)
+    after = page.next
+  } while (after !== undefined)
+  return lots
+}
+
+export const readLotViews = (http: HouseHttp, saleId: SaleId): Promise<AuctionView[]> =>
+  readPages((query) => http.lots(saleId, query))
+
+/** What the public view shows of a lot's terms. */
+export const toSaleLot = ({ bidCount, buyNow, id, item, lotFee, openingBid, status, tags, title }: AuctionView): SaleLot => ({
+  lot: lotOfId(id)?.number ?? id,
+  title,
+  tags,
+  openingBid,
+  ...(typeof buyNow === 'number' && { buyNow }),
+  ...(lotFee !== undefined && { lotFee }),
+  ...(item !== null && { item }),
+  status,
+  hasBids: bidCount > 0,
+})
+
+/** The lots in catalogue order, for staff. A server that cannot list reserves and private fields gives the public terms. */
+export async function readSaleLots(http: HouseHttp, saleId: SaleId): Promise<SaleLot[]> {
+  try {
+    return await readPages((query) => http.catalogue(saleId, query))
+  } catch (error) {
+    if (!isUnsupported(error)) throw error
+    return (await readLotViews(http, saleId)).map(toSaleLot)
+  }
+}
