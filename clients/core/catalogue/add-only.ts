@@ -18,12 +18,25 @@ export function planAdditions<File extends Photo>(plan: ImportPlan<File>): Impor
     const { private: _texts, ...terms } = lot.terms
     if (lot.stored === undefined) return { ...lot, terms }
     const isStaffView = lot.stored.version !== undefined
-    const differences = lot.differences.filter(({ field }) => (isStaffView ? !field.startsWith('private.') : comparable.test(field)))
+    const differences = lot.differences.filter(({ field }) =>
+      isStaffView ? !field.startsWith('private.') : comparable.test(field),
+    )
     if (differences.length === 0) return { ...lot, outcome: 'unchanged', differences }
-    return { ...lot, outcome: 'refused', differences, code: 'feature_off', detail: `lots cannot be edited until ${upgrade}` }
+    return {
+      ...lot,
+      outcome: 'refused',
+      differences,
+      code: 'feature_off',
+      detail: `lots cannot be edited until ${upgrade}`,
+    }
   })
   const notices: Problem[] = plan.lots.some(({ terms }) => terms.private !== undefined)
-    ? [{ code: 'private_unsupported', message: `private columns are left out: lots have no private fields until ${upgrade}` }]
+    ? [
+        {
+          code: 'private_unsupported',
+          message: `private columns are left out: lots have no private fields until ${upgrade}`,
+        },
+      ]
     : []
   return { ...plan, lots, notices: [...plan.notices, ...notices], isAddOnly: true }
 }
@@ -34,9 +47,16 @@ export async function addOneByOne<File extends Photo>(
   { lots, request, sale }: ImportPlan<File>,
   onProgress: ((progress: Progress) => void) | undefined,
 ): Promise<readonly PlannedLot<File>[]> {
-  const { durationMs = 3_600_000, everyMs = sale.closesEveryMs ?? 0, opensAt, softClose } = request.defaults ?? {}
+  const {
+    durationMs = 3_600_000,
+    everyMs = sale.closesEveryMs ?? 0,
+    opensAt,
+    softClose,
+  } = request.defaults ?? {}
   const added = lots.filter(({ outcome }) => outcome === 'added')
-  const earlier = (await readLotViews(http, sale.id)).filter(({ status }) => status === 'open' || status === 'scheduled')
+  const earlier = (await readLotViews(http, sale.id)).filter(
+    ({ status }) => status === 'open' || status === 'scheduled',
+  )
   const startsAt = opensAt ?? Date.now()
   let nextMs = durationMs
   let passed = 0
@@ -46,8 +66,16 @@ export async function addOneByOne<File extends Photo>(
       if (placeOfLot(lotOfId(view.id)?.number ?? '') > placeOfLot(lot)) break
       nextMs = Math.max(nextMs, view.closesAt + everyMs - startsAt)
     }
-    const times = { durationMs: nextMs, ...(opensAt !== undefined && { opensAt }), ...(softClose && { softClose }) }
-    await http.createLot(sale.id, { ...times, currency: sale.currency, ...terms } as HttpRequestOf<'createLot'>)
+    const times = {
+      durationMs: nextMs,
+      ...(opensAt !== undefined && { opensAt }),
+      ...(softClose && { softClose }),
+    }
+    await http.createLot(sale.id, {
+      ...times,
+      currency: sale.currency,
+      ...terms,
+    } as HttpRequestOf<'createLot'>)
     nextMs += everyMs
   }
   return lots

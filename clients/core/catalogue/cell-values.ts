@@ -9,7 +9,10 @@ export type DecimalMark = '.' | ','
 
 export type AmountCell =
   | { readonly amount: Amount; readonly isRounded?: true }
-  | { readonly code: 'amount_invalid' | 'amount_ambiguous' | 'amount_currency' | 'amount_decimals'; readonly cause: string }
+  | {
+      readonly code: 'amount_invalid' | 'amount_ambiguous' | 'amount_currency' | 'amount_decimals'
+      readonly cause: string
+    }
 
 /** Signs that are used at home, but that `Intl` does not list. */
 const localSigns: Readonly<Record<string, readonly string[]>> = {
@@ -65,31 +68,49 @@ export class AmountReader {
   /** Whether a heading or a value has the sign or the code of another currency. */
   namesOtherCurrency(text: string): boolean {
     const rest = text.replace(this.#signs, ' ')
-    return /\p{Sc}/u.test(rest) || (rest.match(/(?<!\p{L})[A-Z]{3}(?!\p{L})/gu)?.some((code) => currencyCodes.has(code)) ?? false)
+    return (
+      /\p{Sc}/u.test(rest) ||
+      (rest.match(/(?<!\p{L})[A-Z]{3}(?!\p{L})/gu)?.some((code) => currencyCodes.has(code)) ?? false)
+    )
   }
 
   read({ kind, text }: Cell): AmountCell {
     const currency = this.#currency
     if (/^\d{1,11}$/.test(text)) return { amount: Number(text) * 10 ** this.#digits }
-    const bare = text.replace(this.#signs, ' ').trim().replace(/[.,][-–]$/, '')
+    const bare = text
+      .replace(this.#signs, ' ')
+      .trim()
+      .replace(/[.,][-–]$/, '')
     // More than three decimals come from a formula or from floating point, and cannot be a group of thousands.
     if (/^\d{1,11}[.,]\d{4,}$/.test(bare) || (kind === 'number' && /^\d{1,11}\.\d+$/.test(bare)))
       return this.#readFraction(bare)
     if (/\d/.test(bare) && this.namesOtherCurrency(text))
       return { code: 'amount_currency', cause: `is not in ${currency}, the currency of the sale` }
     const group = this.#findGroupMark(text)
-    const notation = { decimal: group === '.' ? ',' : '.', ...(group && { group }), hasGroupsOfTwo: currency === 'INR' }
+    const notation = {
+      decimal: group === '.' ? ',' : '.',
+      ...(group && { group }),
+      hasGroupsOfTwo: currency === 'INR',
+    }
     const read = parseAmount(bare, currency, notation)
     if (read.ok && (group !== undefined || !/^[1-9]\d{0,2},\d{3}$/.test(bare))) return read
     const [large, small] = (read.ok ? undefined : read.readings) ?? []
     if (large === undefined)
-      return { code: 'amount_invalid', cause: `is not an amount: write it as ${amountText(1_250 * 10 ** this.#digits, currency)}` }
-    return { code: 'amount_ambiguous', cause: `can mean ${large} or ${small} ${currency}: write it without a thousands separator, and with at most ${this.#digits} decimals` }
+      return {
+        code: 'amount_invalid',
+        cause: `is not an amount: write it as ${amountText(1_250 * 10 ** this.#digits, currency)}`,
+      }
+    return {
+      code: 'amount_ambiguous',
+      cause: `can mean ${large} or ${small} ${currency}: write it without a thousands separator, and with at most ${this.#digits} decimals`,
+    }
   }
 
   /** Reads `100-200`, `$1,000 to $1,500` and the like. */
   readRange(text: string): { readonly low: Amount; readonly high: Amount } | undefined {
-    const [low, high, ...rest] = text.split(/[-–—]|\s(?:to|a)\s/).map((part) => this.read({ text: part.trim() }))
+    const [low, high, ...rest] = text
+      .split(/[-–—]|\s(?:to|a)\s/)
+      .map((part) => this.read({ text: part.trim() }))
     if (low === undefined || high === undefined || rest.length > 0) return undefined
     return 'amount' in low && 'amount' in high && low.amount <= high.amount
       ? { low: low.amount, high: high.amount }
@@ -118,7 +139,9 @@ export class AmountReader {
 
 /** What people type to say that a lot has no such amount. */
 export const meansNone = (text: string): boolean =>
-  /^(n\/?a|n\.a\.?|none|no|nil|n\/?r|no reserve|sin reserva|no aplica|ningun[ao]|\p{Sc}? *[-–—]+ *\p{Sc}?)$/iu.test(text)
+  /^(n\/?a|n\.a\.?|none|no|nil|n\/?r|no reserve|sin reserva|no aplica|ningun[ao]|\p{Sc}? *[-–—]+ *\p{Sc}?)$/iu.test(
+    text,
+  )
 
 /** Reads `001`, `12a`, `#12`, `Lot 12-A` and `12.0`. */
 export function readLotNumber(text: string): string | undefined {

@@ -7,7 +7,14 @@ import { type FileLot, type LotTerms, readItem, type SaleLot } from './lots.ts'
 import { missingColumn } from './mapping-checks.ts'
 import { type Difference, listDifferences, mergeLot } from './merge.ts'
 import { numberLots } from './numbering.ts'
-import { type ImportedImage, identifyPhoto, indexPhotos, matchPhotos, mergePictures, type Photo } from './photos.ts'
+import {
+  type ImportedImage,
+  identifyPhoto,
+  indexPhotos,
+  matchPhotos,
+  mergePictures,
+  type Photo,
+} from './photos.ts'
 import { cellProblem, type Problem } from './problems.ts'
 
 export interface PlannedLot<File extends Photo = Photo> {
@@ -53,12 +60,17 @@ export async function compareLots<File extends Photo>(
   const storedLots = new Map(existing.map((lot) => [lot.lot, lot]))
   const files = new Map(photos.map((photo) => [photo.name, photo]))
   const names = [...files.keys()]
-  const titled = names.length === 0 ? [] : numbered.map((lot) => ({ ...lot, title: lot.title ?? storedLots.get(lot.lot)?.title }))
+  const titled =
+    names.length === 0
+      ? []
+      : numbered.map((lot) => ({ ...lot, title: lot.title ?? storedLots.get(lot.lot)?.title }))
   const { byLot, unmatched } = matchPhotos(names, titled)
   const sourcesByName = new Map<string, string>()
-  for (const name of new Set([...byLot.values()].flat())) sourcesByName.set(name, await identifyPhoto(files.get(name) as File))
+  for (const name of new Set([...byLot.values()].flat()))
+    sourcesByName.set(name, await identifyPhoto(files.get(name) as File))
   const findName = indexPhotos(names)
-  const findSource = (name: string): string | undefined => sourcesByName.get(files.has(name) ? name : (findName(name) ?? ''))
+  const findSource = (name: string): string | undefined =>
+    sourcesByName.get(files.has(name) ? name : (findName(name) ?? ''))
   const amounts = new AmountReader(currency)
   const errors: Problem[] = []
   const withdrawn: string[] = []
@@ -82,19 +94,42 @@ export async function compareLots<File extends Photo>(
       ;({ missing, terms } = apply(lot, undefined))
     }
     const outcome = stored === undefined ? 'added' : differences.length > 0 ? 'changed' : 'unchanged'
-    for (const value of missing) errors.push(cellProblem('picture_missing', { row: lot.row, value }, 'is not among the photos'))
+    for (const value of missing)
+      errors.push(cellProblem('picture_missing', { row: lot.row, value }, 'is not among the photos'))
     if (outcome !== 'unchanged') errors.push(...checkTerms(lot, terms))
     const matched = (byLot.get(lot.lot) ?? []).map((name) => files.get(name) as File)
-    return { row: lot.row, lot: lot.lot, outcome, terms, ...(stored && { stored }), differences, photos: matched }
+    return {
+      row: lot.row,
+      lot: lot.lot,
+      outcome,
+      terms,
+      ...(stored && { stored }),
+      differences,
+      photos: matched,
+    }
   })
   const numbers = new Set(lots.map(({ lot }) => lot))
   const absent = existing.flatMap(({ lot }) => (numbers.has(lot) ? [] : lot))
   const count = lots.length + absent.length
   if (count > limits.lotsPerSaleMax)
-    errors.push({ code: 'too_many', message: `${count} lots, but a sale can have at most ${limits.lotsPerSaleMax}: split the file into several sales`, detail: String(limits.lotsPerSaleMax) })
-  const notices = unmatched.map((value): Problem => ({ code: 'photo_unmatched', message: `photo ${quote(value)} matches no lot, or several`, value }))
+    errors.push({
+      code: 'too_many',
+      message: `${count} lots, but a sale can have at most ${limits.lotsPerSaleMax}: split the file into several sales`,
+      detail: String(limits.lotsPerSaleMax),
+    })
+  const notices = unmatched.map(
+    (value): Problem => ({
+      code: 'photo_unmatched',
+      message: `photo ${quote(value)} matches no lot, or several`,
+      value,
+    }),
+  )
   if (withdrawn.length > 0)
-    notices.push({ code: 'lots_withdrawn', message: `these lots were withdrawn, and stay so because their rows have not changed: ${withdrawn.join(', ')}`, value: withdrawn.join(', ') })
+    notices.push({
+      code: 'lots_withdrawn',
+      message: `these lots were withdrawn, and stay so because their rows have not changed: ${withdrawn.join(', ')}`,
+      value: withdrawn.join(', '),
+    })
   return {
     lots: lots.sort((a, b) => (placeOfLot(a.lot) < placeOfLot(b.lot) ? -1 : 1)),
     errors,
@@ -106,7 +141,9 @@ export async function compareLots<File extends Photo>(
 
 /** Checks what only the whole lot shows: that it is complete, and that its parts together fit the limits. */
 function checkTerms({ lot, row }: FileLot, terms: Partial<LotTerms>): Problem[] {
-  const fail = (code: Problem['code'], cause: string, detail?: number): Problem[] => [cellProblem(code, { row }, `lot ${lot} ${cause}`, detail)]
+  const fail = (code: Problem['code'], cause: string, detail?: number): Problem[] => [
+    cellProblem(code, { row }, `lot ${lot} ${cause}`, detail),
+  ]
   if (terms.title === undefined || terms.openingBid === undefined) {
     const missing = missingColumn(terms.title === undefined ? 'title' : 'opening')
     return [{ ...missing, row, message: `row ${row}: lot ${lot} is new, but ${missing.message}` }]
@@ -115,10 +152,19 @@ function checkTerms({ lot, row }: FileLot, terms: Partial<LotTerms>): Problem[] 
   if (((readItem(terms.item)['images'] as ImportedImage[] | undefined)?.length ?? 0) > imagesMax)
     return fail('too_many', `would have more than ${imagesMax} pictures`, imagesMax)
   if (JSON.stringify(terms.item ?? null).length > itemLengthMax)
-    return fail('lot_too_large', `has more than ${itemLengthMax} characters of descriptions, facts and picture addresses`, itemLengthMax)
+    return fail(
+      'lot_too_large',
+      `has more than ${itemLengthMax} characters of descriptions, facts and picture addresses`,
+      itemLengthMax,
+    )
   const texts = Object.entries(terms.private ?? {})
-  if (texts.length > privateFieldsMax) return fail('too_many', `has more than ${privateFieldsMax} private fields`, privateFieldsMax)
+  if (texts.length > privateFieldsMax)
+    return fail('too_many', `has more than ${privateFieldsMax} private fields`, privateFieldsMax)
   if (texts.flat().join('').length > privateLengthMax)
-    return fail('lot_too_large', `has more than ${privateLengthMax} characters of private fields`, privateLengthMax)
+    return fail(
+      'lot_too_large',
+      `has more than ${privateLengthMax} characters of private fields`,
+      privateLengthMax,
+    )
   return []
 }

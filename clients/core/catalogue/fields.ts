@@ -38,7 +38,10 @@ const headings = {
     'high',
     '(high|hi|upper|max|maximum)est(imate)?|est(imate)?(high|hi|max|to)|(estimacion|estimado|valorestimado)(alt[ao]|maxim[ao]|max|superior|hasta)',
   ],
-  estimate: ['estimate', 'est|estimates|(presale|auction|price)estimate|estimaterange|estimacion|(precio)?estimado'],
+  estimate: [
+    'estimate',
+    'est|estimates|(presale|auction|price)estimate|estimaterange|estimacion|(precio)?estimado',
+  ],
   value: [
     'value',
     'fmv|(fair)?marketvalue(fmv)?|(item|retail|fair|est|estimated|estimatedretail)value(fmv)?|valuefmv|retail(price)?|rrp|msrp|valor((de)?mercado|comercial|estimado)?',
@@ -48,11 +51,17 @@ const headings = {
     '(lot|item|long|full|catalog|catalogue|package)desc(ription)?|desc|descripcion(del?(lote|articulo))?',
     '(item)?details|detalles?',
   ],
-  images: ['images', '(image|img|photo|picture|pic|imagen|imagene|foto|fotografia)s?(url|link|file|filename)?s?\\d{0,2}(url)?'],
+  images: [
+    'images',
+    '(image|img|photo|picture|pic|imagen|imagene|foto|fotografia)s?(url|link|file|filename)?s?\\d{0,2}(url)?',
+  ],
   provenance: ['provenance', 'procedencia'],
   tags: ['tags', 'tag|keywords|(item|lot|sub)?categor(y|ies)\\d?|(sub)?categorias?|etiquetas?'],
   related: ['related', 'relatedaccounts'],
-  consignor: ['consign[oe]r(name)?|consignedby', '(seller|vendor)(name)?|consignante|consignador|comitente|vendedor'],
+  consignor: [
+    'consign[oe]r(name)?|consignedby',
+    '(seller|vendor)(name)?|consignante|consignador|comitente|vendedor',
+  ],
   donor: ['donor(name)?|donatedby|(nombredel)?donante|donadopor'],
   cost: ['costs?|costprice|purchaseprice|cost[eo]|preciodecompra'],
   location: ['storage(location)?|(warehouse|shelf|bin)location|shelf|almacen', 'location|ubicacion'],
@@ -66,7 +75,15 @@ export const fields = Object.keys(headings) as readonly Field[]
 export const privateFields: readonly Field[] = ['consignor', 'donor', 'cost', 'location', 'notes']
 /** Fields that bidders never see. */
 export const secretFields: readonly Field[] = ['reserve', 'related', ...privateFields]
-export const amountFields: readonly Field[] = ['opening', 'reserve', 'buynow', 'fee', 'low', 'high', 'estimate']
+export const amountFields: readonly Field[] = [
+  'opening',
+  'reserve',
+  'buynow',
+  'fee',
+  'low',
+  'high',
+  'estimate',
+]
 /** Fields that several columns can fill. Several reserves must agree. */
 export const repeatableFields: readonly Field[] = ['images', 'tags', 'reserve']
 
@@ -103,7 +120,9 @@ function matchLanguage(heading: string): string | undefined {
   const [, before, after] =
     /^(?:(\w+) )?(?:description|descripcion|desc)(?: (?:in |en )?(\w+))?$/.exec(foldHeading(heading)) ?? []
   const word = after ?? before ?? ''
-  const named = Object.entries(languageNames).find(([code, names]) => `${code}|${names}`.split('|').includes(word))
+  const named = Object.entries(languageNames).find(([code, names]) =>
+    `${code}|${names}`.split('|').includes(word),
+  )
   return named?.[0] ?? (/\(\s*([a-z]{2})\s*\)$/i.test(heading) && word.length === 2 ? word : undefined)
 }
 
@@ -113,7 +132,10 @@ export function matchHeading(heading: string, currency: string): HeadingMatch | 
   if (isReserveHeading(heading, currency)) return { field: 'reserve', rank: 0 }
   const language = matchLanguage(heading)
   if (language !== undefined) return { field: 'description', rank: 0, language }
-  const remarks = new RegExp(`\\b((in |en )?${currency}|US(?=\\$)|optional|required|opcional|obligatorio)\\b`, 'gi')
+  const remarks = new RegExp(
+    `\\b((in |en )?${currency}|US(?=\\$)|optional|required|opcional|obligatorio)\\b`,
+    'gi',
+  )
   const key = headingKey(heading.replace(remarks, ' '))
   const found = patterns.find(({ pattern }) => pattern.test(key))
   return found && { field: found.field, rank: found.rank }

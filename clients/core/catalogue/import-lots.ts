@@ -5,9 +5,10 @@
  * changed lots, in catalogue order, so an interrupted import is finished by planning and running it again.
  */
 import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
-import { bodyBytesMax, durationMsMax, lotsPerBatchMax } from '../../../protocol/limits.ts'
+import { bodyBytesMax, durationMsMax } from '../../../protocol/limits.ts'
 import type { LotOutcome } from '../../../protocol/lot-batch.ts'
 import type { LotImage } from '../../../protocol/lot-details.ts'
+import { lotsPerBatchMax } from '../../../protocol/lots.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { utf8Length } from '../../../protocol/utf8.ts'
 import type { HouseHttp } from '../http.ts'
@@ -60,7 +61,11 @@ const isSent = ({ outcome }: PlannedLot): boolean => outcome === 'added' || outc
 function toEntry({ differences, lot, stored, terms }: PlannedLot): Fields {
   if (stored === undefined) return { ...terms }
   const names = differences.map(({ field }) => field.split('.')[0] as keyof typeof terms)
-  return { lot, version: stored.version, ...Object.fromEntries(names.map((name) => [name, terms[name] ?? null])) }
+  return {
+    lot,
+    version: stored.version,
+    ...Object.fromEntries(names.map((name) => [name, terms[name] ?? null])),
+  }
 }
 
 function splitBatches(lots: readonly PlannedLot[]): Fields[][] {
@@ -89,21 +94,37 @@ async function send<File extends Photo>(
   const outcomes = new Map<string, LotOutcome>()
   for (const entries of splitBatches(sent)) {
     onProgress?.({ step, done: outcomes.size, total: sent.length })
-    const batch = { ...request, lots: entries as Batch['lots'], skipRefused: true, ...(step === 'check' && { dryRun: true }) }
+    const batch = {
+      ...request,
+      lots: entries as Batch['lots'],
+      skipRefused: true,
+      ...(step === 'check' && { dryRun: true }),
+    }
     for (const outcome of (await http.batchLots(sale.id, batch)).lots) outcomes.set(outcome.lot, outcome)
   }
   return lots.map((lot) => {
     const { code, detail, outcome } = outcomes.get(lot.lot) ?? {}
-    if (outcome === 'refused') return { ...lot, outcome, ...(code !== undefined && { code }), ...(detail !== undefined && { detail }) }
+    if (outcome === 'refused')
+      return { ...lot, outcome, ...(code !== undefined && { code }), ...(detail !== undefined && { detail }) }
     return outcome === 'unchanged' && lot.stored !== undefined ? { ...lot, outcome, differences: [] } : lot
   })
 }
 
 /** The errors in the times that new lots would get. */
-export function checkSchedule(sale: SaleBody, count: number, { defaults = {} }: ImportPlan['request']): Problem[] {
+export function checkSchedule(
+  sale: SaleBody,
+  count: number,
+  { defaults = {} }: ImportPlan['request'],
+): Problem[] {
   const { durationMs = 0, everyMs = 0 } = defaults
   if (sale.closesAt !== undefined || durationMs + Math.max(0, count - 1) * everyMs <= durationMsMax) return []
-  return [{ code: 'schedule_too_long', message: 'the last lot would be open for more than 366 days: choose a shorter duration, or less time between lots' }]
+  return [
+    {
+      code: 'schedule_too_long',
+      message:
+        'the last lot would be open for more than 366 days: choose a shorter duration, or less time between lots',
+    },
+  ]
 }
 
 /** Changes nothing. */
@@ -117,11 +138,20 @@ export async function planImport<File extends Photo>(
   const comparison = await compareLots(fileLots, { currency: sale.currency, existing: stored, photos })
   const request = { ...(defaults !== undefined && { defaults }), ...(reason && { reason }) }
   const added = comparison.lots.filter(({ outcome }) => outcome === 'added')
-  const plan = { ...comparison, sale, request, errors: [...comparison.errors, ...checkSchedule(sale, added.length, request)] }
+  const plan = {
+    ...comparison,
+    sale,
+    request,
+    errors: [...comparison.errors, ...checkSchedule(sale, added.length, request)],
+  }
   if (plan.errors.length > 0) return plan
   try {
     const lots = await send(http, plan, 'check', onProgress)
-    const errors = lots.filter(isInvalid).map(({ code, detail = code, lot, row }) => cellProblem('lot_rejected', { row }, `lot ${lot} was rejected: ${detail}`, detail))
+    const errors = lots
+      .filter(isInvalid)
+      .map(({ code, detail = code, lot, row }) =>
+        cellProblem('lot_rejected', { row }, `lot ${lot} was rejected: ${detail}`, detail),
+      )
     return { ...plan, lots, errors }
   } catch (error) {
     if (!isUnsupported(error)) throw error
@@ -131,14 +161,19 @@ export async function planImport<File extends Photo>(
 
 /** A refusal is an error in the file unless the lot's bids or its end are the cause. */
 const isInvalid = ({ code, outcome, stored }: PlannedLot): boolean =>
-  outcome === 'refused' && (stored === undefined || (code === 'field_invalid' && !stored.hasBids && ['scheduled', 'open'].includes(stored.status)))
+  outcome === 'refused' &&
+  (stored === undefined ||
+    (code === 'field_invalid' && !stored.hasBids && ['scheduled', 'open'].includes(stored.status)))
 
 const listImages = ({ terms }: PlannedLot): readonly ImportedImage[] =>
   (readItem(terms.item)['images'] as ImportedImage[] | undefined) ?? []
 
 /** The photos that the run uploads, by their `source`. */
 export function listUploads<File extends Photo>({ lots, sources }: ImportPlan<File>): Map<string, File> {
-  const pending = lots.filter(isSent).flatMap(listImages).filter(({ url }) => url === pendingUrl)
+  const pending = lots
+    .filter(isSent)
+    .flatMap(listImages)
+    .filter(({ url }) => url === pendingUrl)
   return new Map(pending.map(({ source = '' }) => [source, sources.get(source) as File]))
 }
 
@@ -164,5 +199,7 @@ export async function runImport<File extends Photo>(
     })
     return { ...lot, terms: { ...lot.terms, item: { ...readItem(lot.terms.item), images } } }
   })
-  return plan.isAddOnly ? addOneByOne(http, { ...plan, lots }, onProgress) : send(http, { ...plan, lots }, 'lots', onProgress)
+  return plan.isAddOnly
+    ? addOneByOne(http, { ...plan, lots }, onProgress)
+    : send(http, { ...plan, lots }, 'lots', onProgress)
 }

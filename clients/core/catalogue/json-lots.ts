@@ -3,7 +3,7 @@ import { buyNowFault, ownTermsFault } from '../../../protocol/formats.ts'
 import { readHttpBody } from '../../../protocol/http-bodies.ts'
 import { isTooDeep } from '../../../protocol/json.ts'
 import { depthMax, lotsPerSaleMax } from '../../../protocol/limits.ts'
-import { type Cell, type Row, quote, SizeLimit, TableError } from '../tables/table.ts'
+import { type Cell, quote, type Row, SizeLimit, TableError } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import { type Fields, isObject, toText } from './lots.ts'
 import { mentionsReserve } from './private-data.ts'
@@ -33,16 +33,23 @@ function parseList(text: string): readonly unknown[] {
   if (hasTooManyValues(text)) throw new TableError('too_large', `more than ${jsonValuesMax} JSON values`)
   // The list itself is one level more than a request may have.
   if (isTooDeep(text, depthMax + 1))
-    throw new TableError('too_large', `nested too deeply: a lot has at most ${depthMax} levels of arrays and objects`)
+    throw new TableError(
+      'too_large',
+      `nested too deeply: a lot has at most ${depthMax} levels of arrays and objects`,
+    )
   let list: unknown
   try {
     list = JSON.parse(text)
   } catch (error) {
     throw new TableError('damaged', `not JSON: ${error instanceof Error ? error.message : String(error)}`)
   }
-  if (!Array.isArray(list)) throw new TableError('unsupported_format', 'a JSON catalogue must be a list of lots')
+  if (!Array.isArray(list))
+    throw new TableError('unsupported_format', 'a JSON catalogue must be a list of lots')
   if (list.length > lotsPerSaleMax)
-    throw new TableError('too_large', `a sale can have at most ${lotsPerSaleMax} lots: split the file into several sales`)
+    throw new TableError(
+      'too_large',
+      `a sale can have at most ${lotsPerSaleMax} lots: split the file into several sales`,
+    )
   return list
 }
 
@@ -51,9 +58,15 @@ function checkEntry(entry: unknown, currency: string, unknownFields: Set<string>
   if (!isObject(entry)) return 'not an object'
   const hasDuration = (entry['durationMs'] ?? entry['duration'] ?? undefined) !== undefined
   // Pictures may be file names, and are checked with the lot.
-  const images = isObject(entry['item']) && Array.isArray(entry['item']['images']) ? { images: entry['item']['images'] } : undefined
+  const images =
+    isObject(entry['item']) && Array.isArray(entry['item']['images'])
+      ? { images: entry['item']['images'] }
+      : undefined
   const item = images && { item: { ...(entry['item'] as Fields), images: [] } }
-  const read = readHttpBody('createLot', JSON.stringify({ ...entry, ...item, ...(!hasDuration && { durationMs: 3_600_000 }) }))
+  const read = readHttpBody(
+    'createLot',
+    JSON.stringify({ ...entry, ...item, ...(!hasDuration && { durationMs: 3_600_000 }) }),
+  )
   if (!read.ok) return read.message
   for (const path of read.ignoredFields ?? []) unknownFields.add(path)
   const { durationMs, tags, ...body } = read.body
@@ -100,7 +113,11 @@ export function readJsonCatalogue(text: string, currency: string): CatalogueFile
   for (const heading of unknownFields) {
     const message = `${quote(heading)} is not a field of a lot`
     if (mentionsReserve(heading))
-      errors.push({ code: 'column_unset', message: `${message}, but looks like a reserve: call it "reserve", or remove it`, heading })
+      errors.push({
+        code: 'column_unset',
+        message: `${message}, but looks like a reserve: call it "reserve", or remove it`,
+        heading,
+      })
     else notices.push({ code: 'field_unknown', message: `${message} and was left out`, heading })
   }
   const columns = [...indexes].map(([heading, index]) => ({ index, letter: '', heading }))

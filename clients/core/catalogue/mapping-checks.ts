@@ -18,27 +18,39 @@ function describeUnset(file: CatalogueFile, column: MappedColumn, { currency }: 
   if (reason === 'extra_cells')
     return file.rows.flatMap((row) => {
       const value = cellAt(row, column).text
-      const cause = 'has no heading: add one, or put quotes around a value of this row that contains the separator'
-      return value === '' ? [] : cellProblem('column_unset', { row: row.number, column, value }, cause, reason)
+      const cause =
+        'has no heading: add one, or put quotes around a value of this row that contains the separator'
+      return value === ''
+        ? []
+        : cellProblem('column_unset', { row: row.number, column, value }, cause, reason)
     })
   const causes: Partial<Record<typeof reason, string>> = {
     repeated: 'has the same heading as an earlier column: rename it, or choose what it becomes',
-    unclear_reserve: 'looks like a reserve, but cannot be read as one: call it "reserve", or choose what it becomes',
+    unclear_reserve:
+      'looks like a reserve, but cannot be read as one: call it "reserve", or choose what it becomes',
     other_currency: `is not in ${currency}, the currency of the sale: convert it, or choose what it becomes`,
   }
-  return [{ ...columnProblem('column_unset', column, causes[reason] ?? 'needs a choice of what it becomes'), detail: reason }]
+  return [
+    {
+      ...columnProblem('column_unset', column, causes[reason] ?? 'needs a choice of what it becomes'),
+      detail: reason,
+    },
+  ]
 }
 
 /** Where the column's values are stored. Two columns cannot share a place. */
 function findSlot({ heading, language, letter, target }: MappedColumn): string {
   const name = withoutPrefix(heading).toLowerCase() || letter
   if (target === 'public') return detailNames.includes(name) || name === 'value' ? name : `public:${name}`
-  if (target === 'private') return ['consignor', 'donor', 'cost', 'location', 'notes'].includes(name) ? name : `private:${name}`
+  if (target === 'private')
+    return ['consignor', 'donor', 'cost', 'location', 'notes'].includes(name) ? name : `private:${name}`
   return target === 'description' && language ? `${target}:${language.toLowerCase()}` : target
 }
 
 export function checkMapping(file: CatalogueFile, mapping: Mapping): Problem[] {
-  const errors = mapping.columns.flatMap((column) => (column.target === 'unset' ? describeUnset(file, column, mapping) : []))
+  const errors = mapping.columns.flatMap((column) =>
+    column.target === 'unset' ? describeUnset(file, column, mapping) : [],
+  )
   if (file.json !== undefined) return errors
   const slots = new Map<string, MappedColumn>()
   for (const column of mapping.columns) {
@@ -47,9 +59,14 @@ export function checkMapping(file: CatalogueFile, mapping: Mapping): Problem[] {
     const slot = findSlot(column)
     const earlier = slots.get(slot)
     slots.set(slot, column)
-    if (earlier === undefined || (earlier.target === target && repeatableFields.includes(target as Field))) continue
+    if (earlier === undefined || (earlier.target === target && repeatableFields.includes(target as Field)))
+      continue
     const cause = `and ${nameColumn(earlier)} would fill the same field: rename one, or choose what it becomes`
-    errors.push({ ...columnProblem('column_repeated', column, cause), field: target, detail: earlier.heading })
+    errors.push({
+      ...columnProblem('column_repeated', column, cause),
+      field: target,
+      detail: earlier.heading,
+    })
   }
   if (mapping.isUpdate && slots.has('lot')) return errors
   if (!slots.has('title')) errors.push(missingColumn('title'))
@@ -59,6 +76,9 @@ export function checkMapping(file: CatalogueFile, mapping: Mapping): Problem[] {
 }
 
 export function missingColumn(field: 'title' | 'opening'): Problem {
-  const names = { title: 'titles, such as "Title" or "Item name"', opening: 'opening bids, such as "Opening" or "Starting bid"' }
+  const names = {
+    title: 'titles, such as "Title" or "Item name"',
+    opening: 'opening bids, such as "Opening" or "Starting bid"',
+  }
   return { code: 'column_missing', message: `there is no column of ${names[field]}`, field }
 }

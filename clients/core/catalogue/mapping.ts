@@ -6,7 +6,15 @@
 import { type Column, cellAt } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
 import { AmountReader, type DecimalMark, readLotNumber } from './cell-values.ts'
-import { amountFields, type Field, headingKey, matchHeading, privateFields, repeatableFields, secretFields } from './fields.ts'
+import {
+  amountFields,
+  type Field,
+  headingKey,
+  matchHeading,
+  privateFields,
+  repeatableFields,
+  secretFields,
+} from './fields.ts'
 import { detailNames, readItem, type SaleLot, toText } from './lots.ts'
 import { isPrivateHeading, mentionsReserve, type PrivateValue, privateValueFinder } from './private-data.ts'
 
@@ -92,7 +100,8 @@ export function proposeMapping(file: CatalogueFile, options: MappingOptions): Ma
   const columns = scanned.map((column): MappedColumn => {
     const { key: _key, values, ...place } = column
     const known = proposals.get(column)
-    const found = known === undefined || checkedTargets.includes(known.target) ? findPrivate(file, column) : undefined
+    const found =
+      known === undefined || checkedTargets.includes(known.target) ? findPrivate(file, column) : undefined
     const proposal = known ?? proposeUnknown(column, found !== undefined, hasReserve, stored, options)
     const samples = [...new Set(values.filter((text) => text !== '').slice(0, 50))]
       .slice(0, sampleCount)
@@ -114,7 +123,12 @@ function findPrivate({ rows }: CatalogueFile, { heading, values }: Scanned): Map
 const isFilled = ({ values }: Scanned): boolean => values.some((text) => text !== '')
 
 /** Handles the columns whose place or prefix decides: results, repeats, and columns without a heading. */
-function proposeByPosition(file: CatalogueFile, columns: readonly Scanned[], currency: string, proposals: Map<Scanned, Proposal>): void {
+function proposeByPosition(
+  file: CatalogueFile,
+  columns: readonly Scanned[],
+  currency: string,
+  proposals: Map<Scanned, Proposal>,
+): void {
   const amounts = new AmountReader(currency)
   const winnerAt = columns.findIndex(({ key }) => key === 'winner')
   const lastHeadingAt = columns.findLastIndex(({ heading }) => heading !== '')
@@ -128,12 +142,16 @@ function proposeByPosition(file: CatalogueFile, columns: readonly Scanned[], cur
     if (heading === '')
       proposals.set(
         column,
-        file.hasExactHeader && at > lastHeadingAt ? { target: 'unset', reason: 'extra_cells' } : { target: 'private', reason: 'no_heading' },
+        file.hasExactHeader && at > lastHeadingAt
+          ? { target: 'unset', reason: 'extra_cells' }
+          : { target: 'private', reason: 'no_heading' },
       )
     else if (resultAt !== -1 && (resultAt < 3 || (winnerAt !== -1 && at > winnerAt)))
       proposals.set(column, { target: 'skip', reason: 'result' })
-    else if (earlier !== undefined && !isFilled(column)) proposals.set(column, { target: 'skip', reason: 'repeated' })
-    else if (earlier !== undefined && isFilled(earlier)) proposals.set(column, { target: 'unset', reason: 'repeated' })
+    else if (earlier !== undefined && !isFilled(column))
+      proposals.set(column, { target: 'skip', reason: 'repeated' })
+    else if (earlier !== undefined && isFilled(earlier))
+      proposals.set(column, { target: 'unset', reason: 'repeated' })
     else {
       if (earlier !== undefined) proposals.set(earlier, { target: 'skip', reason: 'repeated' })
       seen.set(name, column)
@@ -179,7 +197,8 @@ function proposeFields(
   const description = taken.get('description')
   if (description === undefined || taken.has('title')) return
   const texts = new Set(description.values)
-  if (existing.length === 0 || existing.some(({ title }) => texts.has(title))) proposals.set(description, { target: 'title' })
+  if (existing.length === 0 || existing.some(({ title }) => texts.has(title)))
+    proposals.set(description, { target: 'title' })
 }
 
 function mostlyLotNumbers({ values }: Scanned): boolean {
@@ -197,12 +216,19 @@ function proposeUnknown(
   const { heading, values } = column
   if (stored.hasOnlyPublishedValues(column)) return { target: 'public' }
   // Keeping such a column as a mere note would let the lots sell below what the consignor agreed to.
-  if (!hasReserve && mentionsReserve(heading) && !stored.isPrivate(column) && values.some((text) => /\d/.test(text)))
+  if (
+    !hasReserve &&
+    mentionsReserve(heading) &&
+    !stored.isPrivate(column) &&
+    values.some((text) => /\d/.test(text))
+  )
     return { target: 'unset', reason: 'unclear_reserve' }
   if (isPrivateHeading(heading)) return { target: 'private', reason: 'private_heading' }
   if (hasPrivateValue) return { target: 'private', reason: 'private_value' }
   if (stored.isPrivate(column)) return { target: 'private', reason: 'unknown' }
-  return unknown === 'public' || stored.isPublic(column) ? { target: 'public' } : { target: 'private', reason: 'unknown' }
+  return unknown === 'public' || stored.isPublic(column)
+    ? { target: 'public' }
+    : { target: 'private', reason: 'unknown' }
 }
 
 /** The names of the facts and private texts that the sale's lots already have. */
@@ -215,7 +241,11 @@ class StoredNames {
     const privateNames = new Set(lots.flatMap((lot) => Object.keys(lot.private ?? {})))
     for (const { item } of lots)
       for (const [name, value] of Object.entries(readItem(item)))
-        if (!detailNames.includes(name)) facts.set(name, (facts.get(name) ?? new Set<string>()).add(toText(value).replace(/\r\n?/g, '\n').trim()))
+        if (!detailNames.includes(name))
+          facts.set(
+            name,
+            (facts.get(name) ?? new Set<string>()).add(toText(value).replace(/\r\n?/g, '\n').trim()),
+          )
     for (const [name, values] of facts) this.#published.set(headingKey(name), values)
     for (const name of privateNames) this.#private.add(headingKey(name))
   }
@@ -231,7 +261,9 @@ class StoredNames {
 
   isPublic(column: Scanned): boolean {
     if (!this.#published.has(column.key)) return false
-    return this.hasOnlyPublishedValues(column) || !(this.isPrivate(column) || isPrivateHeading(column.heading))
+    return (
+      this.hasOnlyPublishedValues(column) || !(this.isPrivate(column) || isPrivateHeading(column.heading))
+    )
   }
 }
 

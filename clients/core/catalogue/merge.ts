@@ -3,7 +3,17 @@ import type { LotImage } from '../../../protocol/lot-details.ts'
 import type { AmountReader } from './cell-values.ts'
 import { splitList } from './cell-values.ts'
 import { headingKey } from './fields.ts'
-import { detailNames, type Fields, type FileLot, isObject, isSameText, type LotTerms, readItem, type SaleLot, type Texts } from './lots.ts'
+import {
+  detailNames,
+  type Fields,
+  type FileLot,
+  isObject,
+  isSameText,
+  type LotTerms,
+  readItem,
+  type SaleLot,
+  type Texts,
+} from './lots.ts'
 import { splitTags } from './read-lots.ts'
 
 export interface Difference {
@@ -20,7 +30,10 @@ function isSame(a: unknown, b: unknown): boolean {
   if (a === b) return true
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false
   const entries = Object.entries(a)
-  return entries.length === Object.keys(b).length && entries.every(([name, value]) => isSame(value, (b as Fields)[name]))
+  return (
+    entries.length === Object.keys(b).length &&
+    entries.every(([name, value]) => isSame(value, (b as Fields)[name]))
+  )
 }
 
 /** Folding is slow, and a catalogue has few headings for its many cells. */
@@ -34,7 +47,12 @@ function keyOf(name: string): string {
 
 function findName(stored: ReadonlyMap<string, unknown>, name: string, others: Fields): string | undefined {
   if (stored.has(name)) return name
-  return [...stored.keys()].find((one) => keyOf(one) === keyOf(name) && !Object.hasOwn(others, one) && !Object.keys(others).some((other) => other !== name && other.toLowerCase() === one))
+  return [...stored.keys()].find(
+    (one) =>
+      keyOf(one) === keyOf(name) &&
+      !Object.hasOwn(others, one) &&
+      !Object.keys(others).some((other) => other !== name && other.toLowerCase() === one),
+  )
 }
 
 /** Writes cells over stored values. A stored value keeps its spelling and its type if the cell says the same. */
@@ -52,32 +70,58 @@ function mergeNamed(stored: Fields, cells: Fields, nameNew: (name: string) => st
 
 /** A column without a language is English, unless English has its own column. */
 function mergeDescription(stored: unknown, cells: Texts): unknown {
-  const texts = new Map(Object.entries(typeof stored === 'string' ? { '': stored } : isObject(stored) ? stored : {}))
+  const texts = new Map(
+    Object.entries(typeof stored === 'string' ? { '': stored } : isObject(stored) ? stored : {}),
+  )
   const { '': plain, ...translations } = cells
   const uncovered = [...texts.keys()].filter((language) => !(language in translations))
-  const plainKey = uncovered.find((language) => isSameText(texts.get(language), plain ?? '')) ?? uncovered.find((language) => language === 'en') ?? ''
-  const replacesPlain = Object.entries(translations).some(([language, text]) => text !== '' && (language === 'en' || isSameText(stored, text)))
+  const plainKey =
+    uncovered.find((language) => isSameText(texts.get(language), plain ?? '')) ??
+    uncovered.find((language) => language === 'en') ??
+    ''
+  const replacesPlain = Object.entries(translations).some(
+    ([language, text]) => text !== '' && (language === 'en' || isSameText(stored, text)),
+  )
   if (plain === undefined && replacesPlain) texts.delete('')
-  const merged = mergeNamed(Object.fromEntries(texts), { ...(plain !== undefined && { [plainKey]: plain }), ...translations }, (name) => name)
-  if (!merged.has('') || merged.size === 1) return merged.get('') ?? (merged.size === 0 ? undefined : Object.fromEntries(merged))
+  const merged = mergeNamed(
+    Object.fromEntries(texts),
+    { ...(plain !== undefined && { [plainKey]: plain }), ...translations },
+    (name) => name,
+  )
+  if (!merged.has('') || merged.size === 1)
+    return merged.get('') ?? (merged.size === 0 ? undefined : Object.fromEntries(merged))
   const language = ['en', 'es'].find((one) => !merged.has(one)) ?? 'und'
   return Object.fromEntries([...merged].map(([name, text]) => [name || language, text]))
 }
 
-function mergeItem(stored: unknown, lot: FileLot, images: readonly LotImage[], amounts: AmountReader): unknown {
+function mergeItem(
+  stored: unknown,
+  lot: FileLot,
+  images: readonly LotImage[],
+  amounts: AmountReader,
+): unknown {
   const old = readItem(stored)
   const item = mergeNamed(old, lot.facts, (name) => (lot.terms === undefined ? name.toLowerCase() : name))
   const set = (name: string, value: unknown): unknown =>
-    value === undefined || value === null || (Array.isArray(value) && value.length === 0) ? item.delete(name) : item.set(name, value)
+    value === undefined || value === null || (Array.isArray(value) && value.length === 0)
+      ? item.delete(name)
+      : item.set(name, value)
   // A column that was published by mistake is taken back by importing it as private.
   for (const [heading, text] of Object.entries(lot.private)) {
     const name = stored === undefined || text === '' ? undefined : findName(item, heading, lot.facts)
-    if (name !== undefined && !detailNames.includes(name) && !Object.keys(lot.facts).some((fact) => keyOf(fact) === keyOf(heading)))
+    if (
+      name !== undefined &&
+      !detailNames.includes(name) &&
+      !Object.keys(lot.facts).some((fact) => keyOf(fact) === keyOf(heading))
+    )
       item.delete(name)
   }
   const { descriptions, estimate, provenance } = lot
   if (descriptions !== undefined) set('description', mergeDescription(old['description'], descriptions))
-  const oldEstimate = typeof old['estimate'] === 'string' ? (amounts.readRange(old['estimate']) ?? old['estimate'].trim()) : undefined
+  const oldEstimate =
+    typeof old['estimate'] === 'string'
+      ? (amounts.readRange(old['estimate']) ?? old['estimate'].trim())
+      : undefined
   if (estimate !== undefined && !isSame(oldEstimate, estimate)) set('estimate', estimate)
   const oldOwners = Array.isArray(old['provenance']) ? splitList(old['provenance'].join('\n'), /[\r\n]/) : []
   if (provenance !== undefined && !isSame(oldOwners, provenance)) set('provenance', provenance)
@@ -87,10 +131,16 @@ function mergeItem(stored: unknown, lot: FileLot, images: readonly LotImage[], a
 }
 
 /** The lot as it will be. A new lot may still lack its title or opening bid. */
-export function mergeLot(stored: SaleLot | undefined, lot: FileLot, images: readonly LotImage[], amounts: AmountReader): LotTerms {
+export function mergeLot(
+  stored: SaleLot | undefined,
+  lot: FileLot,
+  images: readonly LotImage[],
+  amounts: AmountReader,
+): LotTerms {
   const { status, hasBids, version: _version, ...old } = stored ?? ({} as Partial<SaleLot>)
   // The public view, and so an export without a token, has no buy-now price once that is no longer offered.
-  const keepsBuyNow = lot.buyNow === null && stored !== undefined && (hasBids || (status !== 'open' && status !== 'scheduled'))
+  const keepsBuyNow =
+    lot.buyNow === null && stored !== undefined && (hasBids || (status !== 'open' && status !== 'scheduled'))
   const texts = mergeNamed(old.private ?? {}, lot.private, (name) => name)
   const changes = {
     ...lot.terms,
@@ -100,8 +150,10 @@ export function mergeLot(stored: SaleLot | undefined, lot: FileLot, images: read
     ...(lot.reserve !== undefined && { reserve: lot.reserve }),
     ...(lot.buyNow !== undefined && !keepsBuyNow && { buyNow: lot.buyNow }),
     ...(lot.lotFee !== undefined && { lotFee: lot.lotFee }),
-    ...(lot.tags && !isSame([...new Set(splitTags(old.tags?.join(';') ?? ''))], lot.tags) && { tags: lot.tags }),
-    ...(lot.related && !isSame(old.related ?? [], lot.related) && { related: lot.related.length > 0 ? lot.related : null }),
+    ...(lot.tags &&
+      !isSame([...new Set(splitTags(old.tags?.join(';') ?? ''))], lot.tags) && { tags: lot.tags }),
+    ...(lot.related &&
+      !isSame(old.related ?? [], lot.related) && { related: lot.related.length > 0 ? lot.related : null }),
     item: mergeItem(old.item, lot, images, amounts) ?? null,
     private: texts.size > 0 ? Object.fromEntries(texts) : null,
   }
@@ -119,7 +171,18 @@ function compare(prefix: string, before: Fields, after: Fields): Difference[] {
 }
 
 export function listDifferences(stored: SaleLot, merged: LotTerms): Difference[] {
-  const { item, private: texts = {}, status: _status, hasBids: _hasBids, version: _version, ...before } = stored
+  const {
+    item,
+    private: texts = {},
+    status: _status,
+    hasBids: _hasBids,
+    version: _version,
+    ...before
+  } = stored
   const { item: newItem, private: newTexts = {}, ...after } = merged
-  return [...compare('', before, after), ...compare('item.', readItem(item), readItem(newItem)), ...compare('private.', texts, newTexts)]
+  return [
+    ...compare('', before, after),
+    ...compare('item.', readItem(item), readItem(newItem)),
+    ...compare('private.', texts, newTexts),
+  ]
 }

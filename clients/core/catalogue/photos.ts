@@ -31,11 +31,16 @@ export interface ImportedImage extends LotImage {
 }
 
 /** File systems differ in case and in Unicode normalization, and a cell may have a whole path. */
-export const photoKey = (name: string): string => name.replace(/^.*[\\/]/, '').normalize().toLowerCase()
+export const photoKey = (name: string): string =>
+  name
+    .replace(/^.*[\\/]/, '')
+    .normalize()
+    .toLowerCase()
 
 const withoutExtension = (name: string): string => name.replace(/\.[a-z]\w{2,3}$/i, '')
 
-export const titleKey = (title: string): string => foldHeading(title.replaceAll('&', ' and ')).replaceAll(' ', '') || title
+export const titleKey = (title: string): string =>
+  foldHeading(title.replaceAll('&', ' and ')).replaceAll(' ', '') || title
 
 /** Finds a photo by the name in a cell, which may lack the extension. */
 export function indexPhotos(fileNames: readonly string[]): (name: string) => string | undefined {
@@ -53,7 +58,10 @@ export function matchPhotos(fileNames: readonly string[], lots: readonly NamedLo
   const byLot = new Map<string, string[]>()
   const titles = new Map<string, string | undefined>()
   for (const { lot, pictures = [], title } of lots) {
-    byLot.set(lot, pictures.flatMap(({ url }) => (isFileName(url) && find(url)) || []))
+    byLot.set(
+      lot,
+      pictures.flatMap(({ url }) => (isFileName(url) && find(url)) || []),
+    )
     if (title === undefined) continue
     const key = titleKey(title)
     titles.set(key, titles.has(key) ? undefined : lot).set(`${lot} ${key}`, lot)
@@ -121,14 +129,24 @@ export function mergePictures(
   const resolve = (name: string): ImportedImage | undefined => {
     const source = findSource(name)
     if (source === undefined) return findStored(name)
-    return stored.find((image) => image.source === source) ?? { url: pendingUrl, thumbnail: pendingUrl, width: 2_000, height: 2_000, source }
+    return (
+      stored.find((image) => image.source === source) ?? {
+        url: pendingUrl,
+        thumbnail: pendingUrl,
+        width: 2_000,
+        height: 2_000,
+        source,
+      }
+    )
   }
   const missing: string[] = []
   let images = listed.flatMap((picture): ImportedImage[] => {
     const isFile = isFileName(picture.url)
     const image = isFile ? resolve(picture.url) : stored.find(({ url }) => url === picture.url)
     if (isFile && image === undefined) missing.push(picture.url)
-    return [isFile ? { ...picture, ...image } : Object.keys(picture).length > 1 ? picture : (image ?? picture)]
+    return [
+      isFile ? { ...picture, ...image } : Object.keys(picture).length > 1 ? picture : (image ?? picture),
+    ]
   })
   const isUpload = ({ url }: LotImage): boolean => url.startsWith('/pictures/uploads/')
   if (listed.length === 0) images = [...stored]
@@ -136,7 +154,11 @@ export function mergePictures(
     const replaced = listed.flatMap(({ url }) => (isFileName(url) && findStored(url)) || [])
     images.push(...stored.filter((image) => isUpload(image) && !replaced.includes(image)))
     // The same pictures keep the order that they were dragged into.
-    if (stored.some(isUpload) && images.length === stored.length && images.every((image) => stored.some(({ url }) => url === image.url)))
+    if (
+      stored.some(isUpload) &&
+      images.length === stored.length &&
+      images.every((image) => stored.some(({ url }) => url === image.url))
+    )
       images = stored.map((old) => images.find(({ url }) => url === old.url) ?? old)
   }
   const sources = matched.map(findSource)

@@ -8,7 +8,14 @@ import { visibleTextFault, withoutLayout } from '../../../protocol/visible-text.
 import { formatAmount } from '../amounts.ts'
 import { cellAt, quote, type Row } from '../tables/table.ts'
 import type { CatalogueFile } from './catalogue-file.ts'
-import { AmountReader, findDecimalMarks, meansNone, readLotNumber, splitList, splitPictures } from './cell-values.ts'
+import {
+  AmountReader,
+  findDecimalMarks,
+  meansNone,
+  readLotNumber,
+  splitList,
+  splitPictures,
+} from './cell-values.ts'
 import { amountFields, type Field, privateFields } from './fields.ts'
 import { type FileLot, isObject, toText } from './lots.ts'
 import { type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
@@ -29,7 +36,8 @@ type Draft = { -readonly [Name in keyof FileLot]?: FileLot[Name] } & {
   private: Record<string, string>
 }
 
-const totalLabel = /^((grand|sub|gran)[ -]?)?(totals?|totales|sum|suma)( (value|general|lots|items|fmv|estimate))?\s*(\(.*\))?\s*:?$/i
+const totalLabel =
+  /^((grand|sub|gran)[ -]?)?(totals?|totales|sum|suma)( (value|general|lots|items|fmv|estimate))?\s*(\(.*\))?\s*:?$/i
 const formulaError = /^#(REF!|VALUE!|DIV\/0!|NAME\?|NUM!|N\/A|¡\p{L}+!|#{3,})$/u
 
 export function readLots(file: CatalogueFile, mapping: Mapping): FileLots {
@@ -42,7 +50,8 @@ export function readLots(file: CatalogueFile, mapping: Mapping): FileLots {
       if (lot !== undefined) lots.push(lot)
     }
   const errors = [...columnErrors, ...(file.json?.errors ?? []), ...reader.errors]
-  if (errors.length === 0 && lots.length === 0) errors.push({ code: 'no_lots', message: 'the file has no lots' })
+  if (errors.length === 0 && lots.length === 0)
+    errors.push({ code: 'no_lots', message: 'the file has no lots' })
   const notices: Problem[] = [
     // The mapping says what becomes of such columns.
     ...file.notices.filter(({ code }) => code !== 'heading_repeated' && code !== 'heading_missing'),
@@ -51,7 +60,10 @@ export function readLots(file: CatalogueFile, mapping: Mapping): FileLots {
     ...groupNotices(reader.notices),
   ]
   if (lots[0]?.isNumbered)
-    notices.push({ code: 'lots_numbered', message: 'there is no column of lot numbers, so new lots are numbered in the order of the file' })
+    notices.push({
+      code: 'lots_numbered',
+      message: 'there is no column of lot numbers, so new lots are numbered in the order of the file',
+    })
   return { lots, errors, notices }
 }
 
@@ -78,7 +90,10 @@ class RowReader {
       .flatMap((column) => file.rows.map((row) => cellAt(row, column)))
       .flatMap(({ kind, text }) => (kind === undefined ? text : []))
     const { currency, decimalMark } = mapping
-    this.#amounts = new AmountReader(currency, decimalMark === undefined ? findDecimalMarks(texts) : [decimalMark])
+    this.#amounts = new AmountReader(
+      currency,
+      decimalMark === undefined ? findDecimalMarks(texts) : [decimalMark],
+    )
   }
 
   /** Returns `undefined` for a row that has errors or is not a lot. */
@@ -91,8 +106,14 @@ class RowReader {
       const earlier = this.#rows.get(lot.lot)
       if (earlier === undefined) this.#rows.set(lot.lot, row.number)
       else {
-        const place = { row: row.number, column: this.#byField.get('lot'), value: this.#text('lot') || lot.lot }
-        this.errors.push(cellProblem('lot_repeated', place, `is already the lot number of row ${earlier}`, earlier))
+        const place = {
+          row: row.number,
+          column: this.#byField.get('lot'),
+          value: this.#text('lot') || lot.lot,
+        }
+        this.errors.push(
+          cellProblem('lot_repeated', place, `is already the lot number of row ${earlier}`, earlier),
+        )
       }
     }
     return this.errors.length === errorCount ? ({ ...lot, row: row.number } as FileLot) : undefined
@@ -103,18 +124,35 @@ class RowReader {
     return column === undefined ? '' : cellAt(this.#row, column).text
   }
 
-  #problem(code: Problem['code'], column: MappedColumn | undefined, cause: string, detail?: string | number): Problem {
+  #problem(
+    code: Problem['code'],
+    column: MappedColumn | undefined,
+    cause: string,
+    detail?: string | number,
+  ): Problem {
     const value = column && cellAt(this.#row, column).text
     return cellProblem(code, { row: this.#row.number, column, value }, cause, detail)
   }
 
-  #fail(code: Problem['code'], column: MappedColumn | undefined, cause: string, detail?: string | number): undefined {
+  #fail(
+    code: Problem['code'],
+    column: MappedColumn | undefined,
+    cause: string,
+    detail?: string | number,
+  ): undefined {
     this.errors.push(this.#problem(code, column, cause, detail))
   }
 
   /** The schema has checked a JSON entry already. The mapping decides only which members of its `item` are public. */
   #readEntry(): Draft {
-    const { item, private: texts, lot, title, openingBid, ...terms } = this.#file.json?.bodies.get(this.#row.number) ?? {}
+    const {
+      item,
+      private: texts,
+      lot,
+      title,
+      openingBid,
+      ...terms
+    } = this.#file.json?.bodies.get(this.#row.number) ?? {}
     const draft = { lot, title, openingBid, terms, facts: {}, private: { ...(texts as object) } } as Draft
     if (typeof item === 'string') draft.descriptions = { '': item }
     for (const column of this.#columns) {
@@ -132,12 +170,15 @@ class RowReader {
   #readCells(): Draft | undefined {
     if (this.#isNotALot()) {
       const value = this.#row.cells.flatMap((cell) => cell?.text ?? []).join(' ')
-      this.skipped.push(cellProblem('row_skipped', { row: this.#row.number, value }, 'is not a lot and was skipped'))
+      this.skipped.push(
+        cellProblem('row_skipped', { row: this.#row.number, value }, 'is not a lot and was skipped'),
+      )
       return undefined
     }
     const errorCount = this.errors.length
     const draft: Draft = { facts: Object.create(null), private: Object.create(null) }
-    if (!this.#byField.has('lot')) Object.assign(draft, { lot: String(this.#rows.size + 1), isNumbered: true })
+    if (!this.#byField.has('lot'))
+      Object.assign(draft, { lot: String(this.#rows.size + 1), isNumbered: true })
     for (const column of this.#columns) if (this.#isReadable(column)) this.#readCell(column, draft)
     if (this.errors.length === errorCount) this.#readEstimate(draft)
     if (this.errors.length === errorCount) this.#checkPrices(draft)
@@ -153,7 +194,8 @@ class RowReader {
     if (hasNumber) return filled.length === 1 && this.#byField.has('title')
     if (totalLabel.test(number) || totalLabel.test(title)) return true
     if (title === '' && filled.some(({ text }) => totalLabel.test(text))) return true
-    if (filled.length === 1 && this.#byField.has('lot') && /\p{L}{3}/u.test(filled[0]?.text ?? '')) return true
+    if (filled.length === 1 && this.#byField.has('lot') && /\p{L}{3}/u.test(filled[0]?.text ?? ''))
+      return true
     return number === '' && title === '' && this.#row === this.#file.rows.at(-1) && this.#isSum()
   }
 
@@ -161,7 +203,9 @@ class RowReader {
   #isSum(): boolean {
     const column = this.#byField.get('opening')
     if (column === undefined) return false
-    const amounts = this.#file.rows.map((row) => this.#amounts.read(cellAt(row, column))).map((read) => ('amount' in read ? read.amount : 0))
+    const amounts = this.#file.rows
+      .map((row) => this.#amounts.read(cellAt(row, column)))
+      .map((read) => ('amount' in read ? read.amount : 0))
     const last = amounts.pop()
     return amounts.length > 1 && last === amounts.reduce((sum, amount) => sum + amount, 0)
   }
@@ -170,8 +214,10 @@ class RowReader {
     const { kind, text } = cellAt(this.#row, column)
     if (text === '' && kind === undefined) return true
     const hidden = visibleTextFault(text.replace(/[\t\n\r]/g, ' '))
-    if (kind === 'error' || formulaError.test(text)) this.#fail('cell_error', column, 'is a formula without a result: correct it, or type the value')
-    else if (hidden !== undefined) this.#fail('text_hidden', column, `${hidden}: type the text again`, /U\+\w+/.exec(hidden)?.[0])
+    if (kind === 'error' || formulaError.test(text))
+      this.#fail('cell_error', column, 'is a formula without a result: correct it, or type the value')
+    else if (hidden !== undefined)
+      this.#fail('text_hidden', column, `${hidden}: type the text again`, /U\+\w+/.exec(hidden)?.[0])
     else return true
     return false
   }
@@ -193,7 +239,12 @@ class RowReader {
         draft.title = text.replace(/\s*[\t\n]\s*/g, ' ')
         if (text === '') this.#fail('cell_empty', column, 'is empty: every lot needs a title')
         else if (draft.title.length > limits.titleLengthMax)
-          this.#fail('text_too_long', column, `is longer than ${limits.titleLengthMax} characters`, limits.titleLengthMax)
+          this.#fail(
+            'text_too_long',
+            column,
+            `is longer than ${limits.titleLengthMax} characters`,
+            limits.titleLengthMax,
+          )
         return
       case 'opening': {
         const amount = this.#readAmount(column)
@@ -209,7 +260,8 @@ class RowReader {
       }
       case 'buynow': {
         const amount = this.#readAmount(column)
-        if (amount === 0) this.notices.push(this.#problem('read_as_empty', column, 'was read as an empty cell'))
+        if (amount === 0)
+          this.notices.push(this.#problem('read_as_empty', column, 'was read as an empty cell'))
         draft.buyNow = amount || null
         return
       }
@@ -255,41 +307,58 @@ class RowReader {
     const read = this.#amounts.read(cell)
     if ('code' in read) return this.#fail(read.code, column, read.cause, currency)
     if (read.isRounded)
-      this.notices.push(this.#problem('amount_rounded', column, `was rounded to ${formatAmount(read.amount, currency)}`))
+      this.notices.push(
+        this.#problem('amount_rounded', column, `was rounded to ${formatAmount(read.amount, currency)}`),
+      )
     return read.amount
   }
 
   #limit<Item>(column: MappedColumn, list: Item[], max: number): Item[] {
-    if (list.length > max) this.#fail('too_many', column, `has more than the ${max} entries that a lot can have`, max)
+    if (list.length > max)
+      this.#fail('too_many', column, `has more than the ${max} entries that a lot can have`, max)
     return list
   }
 
   #readTags(column: MappedColumn, earlier: readonly string[]): string[] {
     const tags = splitTags(cellAt(this.#row, column).text)
     if (tags.some((tag) => tag.length > limits.tagLengthMax))
-      this.#fail('text_too_long', column, `has a tag of more than ${limits.tagLengthMax} characters`, limits.tagLengthMax)
+      this.#fail(
+        'text_too_long',
+        column,
+        `has a tag of more than ${limits.tagLengthMax} characters`,
+        limits.tagLengthMax,
+      )
     return this.#limit(column, [...new Set([...earlier, ...tags])], limits.tagsPerAuctionMax)
   }
 
   #readPictures(column: MappedColumn): LotImage[] {
     const { text } = cellAt(this.#row, column)
     if (/^(yes|y|s[ií]|x|true|false)$/i.test(text) || meansNone(text)) {
-      this.notices.push(this.#problem('read_as_empty', column, 'names no picture and was read as an empty cell'))
+      this.notices.push(
+        this.#problem('read_as_empty', column, 'names no picture and was read as an empty cell'),
+      )
       return []
     }
     const json = text.startsWith('[') ? readJson(text) : undefined
-    const pictures: unknown[] = json?.ok && Array.isArray(json.value) ? json.value : splitPictures(text).map((url) => ({ url: encodeAddress(url) }))
+    const pictures: unknown[] =
+      json?.ok && Array.isArray(json.value)
+        ? json.value
+        : splitPictures(text).map((url) => ({ url: encodeAddress(url) }))
     const isValid = (picture: unknown): boolean =>
       isObject(picture) &&
       typeof picture['url'] === 'string' &&
-      detailsFault({ images: [isFileName(picture['url']) ? { ...picture, url: '/pictures/a.jpg' } : picture] }) === undefined
+      detailsFault({
+        images: [isFileName(picture['url']) ? { ...picture, url: '/pictures/a.jpg' } : picture],
+      }) === undefined
     if (pictures.every(isValid)) return this.#limit(column, pictures as LotImage[], limits.imagesMax)
     this.#fail('picture_invalid', column, 'is not a list of https addresses or file names')
     return []
   }
 
   #readEstimate(draft: Draft): void {
-    const [lowColumn, highColumn, column] = ['low', 'high', 'estimate'].map((field) => this.#byField.get(field))
+    const [lowColumn, highColumn, column] = ['low', 'high', 'estimate'].map((field) =>
+      this.#byField.get(field),
+    )
     if ((lowColumn ?? highColumn ?? column) === undefined) return
     const words = new Set<string>()
     const [low, high] = [lowColumn, highColumn].map((one) => {
@@ -307,14 +376,21 @@ class RowReader {
       return
     }
     draft.estimate = { low: least, high: high ?? least }
-    if (words.size > 0) this.#fail('amount_invalid', typeof low === 'number' ? highColumn : lowColumn, 'is not an amount, but the other estimate is', this.#mapping.currency)
+    if (words.size > 0)
+      this.#fail(
+        'amount_invalid',
+        typeof low === 'number' ? highColumn : lowColumn,
+        'is not an amount, but the other estimate is',
+        this.#mapping.currency,
+      )
     else if (draft.estimate.high < least) this.#failBelow(highColumn, lowColumn)
     else if (written !== undefined && JSON.stringify(written) !== JSON.stringify(draft.estimate))
       this.#fail('cells_conflict', column, 'differs from the low and high estimates')
   }
 
   #failBelow(column: MappedColumn | undefined, other: MappedColumn | undefined): void {
-    const cause = other && `is below ${quote(other.heading)}, which is ${quote(cellAt(this.#row, other).text)}`
+    const cause =
+      other && `is below ${quote(other.heading)}, which is ${quote(cellAt(this.#row, other).text)}`
     this.#fail('amount_too_low', column, cause ?? 'is too low', other?.heading)
   }
 
@@ -328,13 +404,19 @@ class RowReader {
       else if (column !== undefined || !this.#mapping.isUpdate) {
         const empty = column ?? this.#byField.get('low') ?? this.#byField.get('estimate')
         if (empty && cellAt(this.#row, empty).text !== '')
-          this.#fail('amount_invalid', empty, 'is not an amount: every lot needs an opening bid', this.#mapping.currency)
+          this.#fail(
+            'amount_invalid',
+            empty,
+            'is not an amount: every lot needs an opening bid',
+            this.#mapping.currency,
+          )
         else this.#fail('cell_empty', empty, 'is empty: every lot needs an opening bid')
       }
     }
     if (typeof buyNow !== 'number') return
     if (buyNow < (openingBid ?? 0)) this.#failBelow(this.#byField.get('buynow'), column)
-    else if (buyNow < (reserve ?? 0)) this.#failBelow(this.#byField.get('buynow'), this.#byField.get('reserve'))
+    else if (buyNow < (reserve ?? 0))
+      this.#failBelow(this.#byField.get('buynow'), this.#byField.get('reserve'))
   }
 
   #suggestOpening(low: Amount): Amount {
@@ -342,7 +424,10 @@ class RowReader {
     const unit = 10 ** digitsOf(currency)
     const amount = Math.ceil((low * openingPercent) / 100 / unit) * unit
     const cause = `has no opening bid, so a new lot opens at ${openingPercent}% of its low estimate: ${formatAmount(amount, currency)}`
-    this.notices.push({ ...this.#problem('opening_from_estimate', undefined, cause), message: `row ${this.#row.number} ${cause}` })
+    this.notices.push({
+      ...this.#problem('opening_from_estimate', undefined, cause),
+      message: `row ${this.#row.number} ${cause}`,
+    })
     return amount
   }
 }
@@ -355,4 +440,6 @@ export const isFileName = (url: string): boolean => !/^(\w{2,}:|\/pictures\/|\/\
 
 /** Browsers show addresses with spaces and accents, and people copy them that way. */
 const encodeAddress = (url: string): string =>
-  /^https:\/\/[^/]+\//i.test(url) ? url.replace(/[^!-~]+|'/g, (part) => (part === "'" ? '%27' : encodeURIComponent(part))) : url
+  /^https:\/\/[^/]+\//i.test(url)
+    ? url.replace(/[^!-~]+|'/g, (part) => (part === "'" ? '%27' : encodeURIComponent(part)))
+    : url

@@ -10,7 +10,8 @@ import type { SaleLot } from './lots.ts'
 /** Whether the server is too old for a catalogue request, or has the `catalogue` feature off. */
 export const isUnsupported = (error: unknown): boolean =>
   error instanceof ProblemError &&
-  (['not_found', 'method_not_allowed'].includes(error.problem.code) || /\bfeature\b/.test(`${error.problem.title} ${error.problem.detail}`))
+  (['not_found', 'method_not_allowed'].includes(error.problem.code) ||
+    /\bfeature\b/.test(`${error.problem.title} ${error.problem.detail}`))
 
 async function readPages<Lot>(
   read: (query: { after?: string; limit: number }) => Promise<{ lots: readonly Lot[]; next?: string }>,
@@ -29,7 +30,17 @@ export const readLotViews = (http: HouseHttp, saleId: SaleId): Promise<AuctionVi
   readPages((query) => http.lots(saleId, query))
 
 /** What the public view shows of a lot's terms. */
-export const toSaleLot = ({ bidCount, buyNow, id, item, lotFee, openingBid, status, tags, title }: AuctionView): SaleLot => ({
+export const toSaleLot = ({
+  bidCount,
+  buyNow,
+  id,
+  item,
+  lotFee,
+  openingBid,
+  status,
+  tags,
+  title,
+}: AuctionView): SaleLot => ({
   lot: lotOfId(id)?.number ?? id,
   title,
   tags,

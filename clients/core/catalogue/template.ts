@@ -6,12 +6,14 @@ import { type OutputSheet, writeCsv, writeWorkbook } from '../tables/write.ts'
 const texts = {
   en: {
     name: 'Catalogue',
-    headings: 'Lot #|Title|Description|Category|Starting bid|Reserve|Buy now|Low estimate|High estimate|Value|Pictures|Consignor|Donor|Notes',
+    headings:
+      'Lot #|Title|Description|Category|Starting bid|Reserve|Buy now|Low estimate|High estimate|Value|Pictures|Consignor|Donor|Notes',
     example: ['Example: oak chest', 'Replace this row with your first lot.', 'Furniture'],
   },
   es: {
     name: 'Catálogo',
-    headings: 'Lote|Título|Descripción|Categoría|Precio de salida|Reserva|Comprar ya|Estimación baja|Estimación alta|Valor|Fotos|Consignante|Donante|Notas',
+    headings:
+      'Lote|Título|Descripción|Categoría|Precio de salida|Reserva|Comprar ya|Estimación baja|Estimación alta|Valor|Fotos|Consignante|Donante|Notas',
     example: ['Ejemplo: arcón de roble', 'Sustituya esta fila por su primer lote.', 'Muebles'],
   },
 }
