@@ -16,7 +16,7 @@ import {
   temporaryFolder,
 } from '../tests/support/processes.ts'
 import { keptReleases, unpackRelease } from '../tests/support/releases.ts'
-import { type BenchOptions, median, type Report } from './report.ts'
+import { type BenchOptions, median } from './report.ts'
 import { cpuMsOf } from './usage.ts'
 
 const baseline = '0.3.0'
@@ -25,6 +25,18 @@ const ratioTarget = 0.5
 interface Cost {
   readonly clientMs: number
   readonly serverMs: number
+}
+
+export interface ImportFigures {
+  readonly lots: number
+  readonly rounds: number
+  readonly baseline: string
+  /** Medians over the rounds, for the baseline and for the current build. */
+  readonly before: Cost & { readonly totalMs: number }
+  readonly now: ImportFigures['before']
+  readonly ratio: number
+  readonly missed: readonly string[]
+  readonly passed: boolean
 }
 
 function catalogueOf(lots: number): string {
@@ -72,7 +84,7 @@ async function measure(main: string, dataDir: string, file: string, lots: number
   }
 }
 
-function summarise(costs: readonly Cost[]): Cost & { readonly totalMs: number } {
+function summarise(costs: readonly Cost[]): ImportFigures['now'] {
   return {
     clientMs: median(costs.map(({ clientMs }) => clientMs)),
     serverMs: median(costs.map(({ serverMs }) => serverMs)),
@@ -80,7 +92,10 @@ function summarise(costs: readonly Cost[]): Cost & { readonly totalMs: number } 
   }
 }
 
-export async function importLots({ auctions: lots = 5_000, rounds = 3 }: BenchOptions): Promise<Report> {
+export async function importLots({
+  auctions: lots = 5_000,
+  rounds = 3,
+}: BenchOptions): Promise<ImportFigures> {
   const release = keptReleases().find(({ version }) => version === baseline)
   if (release === undefined) throw new Error(`release ${baseline} is not kept`)
   const folder = temporaryFolder()
@@ -97,7 +112,8 @@ export async function importLots({ auctions: lots = 5_000, rounds = 3 }: BenchOp
     }
     const [before, now] = [summarise(old), summarise(current)]
     const ratio = Math.round((100 * now.totalMs) / before.totalMs) / 100
-    return { lots, rounds, baseline, before, now, ratio, passed: ratio <= ratioTarget }
+    const missed = ratio <= ratioTarget ? [] : [`ratio: ${ratio}, at most ${ratioTarget}`]
+    return { lots, rounds, baseline, before, now, ratio, missed, passed: missed.length === 0 }
   } finally {
     removeFolder(folder)
   }

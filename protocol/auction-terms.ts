@@ -90,7 +90,7 @@ export const termsChanges = {
   title: auctionTerms.title.exactOptional(),
   openingBid: amount.exactOptional(),
   currency: auctionTerms.currency,
-  durationMs: durationMs.exactOptional(),
+  durationMs: durationMs.nullable().exactOptional().describe("Null makes a lot follow its sale's schedule"),
 }
 
 export const version = integer(1, Number.MAX_SAFE_INTEGER, '')

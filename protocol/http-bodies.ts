@@ -113,6 +113,9 @@ export const httpBodies = {
       ...auctionTerms,
       ...lotTerms,
       lot: lotNumber,
+      durationMs: durationMs
+        .exactOptional()
+        .describe("If absent, the lot closes at its place in the sale's schedule"),
     })
     .describe('The terms of an auction, plus the lot number'),
   /** PATCH /auctions/:id */

@@ -13,6 +13,7 @@ export type { CountLink } from './link/client/retry-queue.ts'
 export type * from './machine/index.ts'
 export {
   archiveAfterMsDefault,
+  bySchedule,
   featureNameOf,
   featureNumberOf,
   isApplicable,
@@ -25,6 +26,7 @@ export {
   limits,
   lotFault,
   patchTerms,
+  placeFault,
   proofsPerReadMax,
   ReadRefusedError,
   reads,

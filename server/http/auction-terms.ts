@@ -5,7 +5,7 @@
  */
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
-import { type AuctionTerms, patchTerms, type TermsPatch } from '../../state-cluster/index.ts'
+import { type AuctionTerms, bySchedule, patchTerms, type TermsPatch } from '../../state-cluster/index.ts'
 
 export type TermsChanges = Omit<HttpBodyOf<'editAuction'>, 'lot' | 'reason' | 'version'>
 
@@ -13,6 +13,7 @@ export type TermsChanges = Omit<HttpBodyOf<'editAuction'>, 'lot' | 'reason' | 'v
 export function buildPatch(changes: TermsChanges, currency: string): TermsPatch {
   const {
     bidsOnLadder,
+    durationMs,
     format,
     increments,
     item,
@@ -26,6 +27,7 @@ export function buildPatch(changes: TermsChanges, currency: string): TermsPatch 
   } = changes
   return {
     ...same,
+    ...(durationMs !== undefined && { durationMs: durationMs ?? bySchedule }),
     ...(tags !== undefined && { tags: tags?.toSorted() ?? [] }),
     ...(related !== undefined && { related: [...new Set(related)].sort() }),
     ...(format !== undefined && { format: format ?? 'english' }),
@@ -50,10 +52,17 @@ function buildSoftClose({
 
 /** The terms of a new auction or lot. */
 export function buildTerms(
-  body: HttpBodyOf<'createAuction'> & Pick<TermsChanges, 'lotFee' | 'related'>,
+  body: Omit<HttpBodyOf<'createLot'>, 'lot'>,
   defaultCurrency: string,
 ): AuctionTerms {
-  const { currency = defaultCurrency, durationMs, increments = null, item, openingBid, title } = body
+  const {
+    currency = defaultCurrency,
+    durationMs = bySchedule,
+    increments = null,
+    item,
+    openingBid,
+    title,
+  } = body
   const required = { title, tags: [], format: 'english', currency, openingBid, durationMs, increments: [] }
   const terms = patchTerms(required, buildPatch({ ...body, increments }, currency))
   // At creation, null is an item like any other JSON value.

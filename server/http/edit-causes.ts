@@ -4,6 +4,7 @@
 import type { AuctionId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import {
+  bySchedule,
   type Cluster,
   limits,
   lotFault,
@@ -28,6 +29,8 @@ async function whyInvalid({ auctionId, patch }: Edit, cluster: Reader, { field }
   const isLot = lotOfId(auctionId) !== undefined
   const fault = termsFault(terms) ?? (isLot ? lotFault(terms, current) : undefined)
   if (fault !== undefined) return fault
+  if (terms.durationMs === bySchedule)
+    return "durationMs is required, unless the lot's sale has a closesAt that is after the lot's opening"
   if (field === 'durationMs')
     return 'durationMs is too short: it counts from the opening, and the auction would already be over, or end before its price reaches the floor'
   return isLot ? `${field} does not fit the other terms` : `${field} applies only to a lot of a sale`

@@ -129,7 +129,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
       const general = `there are ${limits.auctionsMax} auctions, or ${tagsFull}`
       return lotOfId(auctionId) === undefined
         ? general
-        : `the sale has ${limits.lotsPerSaleMax} lots (${limits.movedLotsMax} with closesEveryMs), or ${saleRowsFull}, or ${general}`
+        : `the sale has ${limits.lotsPerSaleMax} lots (${limits.movedLotsMax} with closesEveryMs but no closesAt), or ${saleRowsFull}, or ${general}`
     },
   },
   edit_auction: editCauses,

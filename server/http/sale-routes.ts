@@ -19,9 +19,11 @@ import type {
   SalesBody,
 } from '../../protocol/sale-answers.ts'
 import {
+  bySchedule,
   type Cluster,
   isLedBy,
   lotFault,
+  placeFault,
   reads,
   type SaleView,
   saleFault,
@@ -63,8 +65,11 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     showSale: (call) => withSale(call.cluster, call, (sale) => jsonAnswer(200, saleBody(sale))),
     removeSale: (call) => removeSale(call.cluster, call),
     createLot: (call, { lot, ...body }) =>
-      withSale(call.cluster, call, ({ id, terms }) => {
-        const { currency = terms.currency, format = 'english' } = body
+      withSale(call.cluster, call, (sale) => {
+        const { id, terms } = sale
+        const { currency = terms.currency, durationMs = bySchedule, format = 'english', opensAt = 0 } = body
+        const timeFault = placeFault({ durationMs, opensAtMs: opensAt }, sale)
+        if (timeFault !== undefined) return problemAnswer('field_invalid', { detail: timeFault })
         const detail = lotFault({ ...body, currency, format }, terms)
         return detail === undefined
           ? createAuction(call, { ...body, currency }, lotIdOf(id, lot))

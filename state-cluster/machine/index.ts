@@ -44,6 +44,7 @@ export type {
   PlaceBid,
   SoftClose,
 } from './domains/auctions/commands.ts'
+export { bySchedule } from './domains/auctions/commands.ts'
 export { patchTerms, type TermsPatch } from './domains/auctions/edits/patch.ts'
 export type {
   AuctionStatus,
@@ -60,6 +61,7 @@ export { removalOf } from './domains/auctions/retention/removal.ts'
 export { saleFault } from './domains/auctions/sales/create-sale.ts'
 export { lotFault } from './domains/auctions/sales/lots.ts'
 export { isLedBy } from './domains/auctions/sales/sales.ts'
+export { placeFault } from './domains/auctions/sales/schedule.ts'
 export type { PaddleView, PurchasePage, SaleView } from './domains/auctions/sales/view.ts'
 export { termsFault } from './domains/auctions/terms.ts'
 export {

@@ -60,7 +60,7 @@ export interface Limits {
   readonly salesMax: number
   /** Lots per sale. A further lot, like a paddle above `paddlesPerSaleMax`, gets `limit_exceeded`. */
   readonly lotsPerSaleMax: number
-  /** Lots per sale with `closesEveryMs`, where a soft close moves all later lots up to once per step. */
+  /** Lots that one step moves. Also the most lots of a sale that has `closesEveryMs` but no `closesAtMs`. */
   readonly movedLotsMax: number
   readonly closesEveryMsMin: number
   readonly paddlesPerSaleMax: number

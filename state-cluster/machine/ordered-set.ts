@@ -81,6 +81,15 @@ export class OrderedSet<T> {
     return index + 1 < chunk.length ? chunk[index + 1] : chunks[at + 1]?.[0]
   }
 
+  /** The greatest value less than `value`, or of all for `undefined`. */
+  lastBefore(value: T | undefined): T | undefined {
+    const { chunks } = this
+    const at = value === undefined ? chunks.length : this.chunkOf(value)
+    const chunk = chunks[at]
+    const index = chunk === undefined ? 0 : this.placeIn(chunk, value as T)
+    return index > 0 ? chunk?.[index - 1] : chunks[at - 1]?.at(-1)
+  }
+
   /** Index of the first chunk whose last value is at or above `value`; the number of chunks when there is none. */
   private chunkOf(value: T): number {
     const { chunks } = this

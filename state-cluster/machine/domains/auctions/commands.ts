@@ -76,6 +76,9 @@ export const ownTerms: Codec<OwnTerms> = {
   },
 }
 
+/** The `durationMs` of a lot that follows its sale's schedule (sales/schedule.ts). */
+export const bySchedule = 0
+
 /** Terms that apply only to a lot of a sale. */
 export const lotTermsShape = {
   /** Accounts related to the consignor, which may not bid on the lot. The list is not public. */

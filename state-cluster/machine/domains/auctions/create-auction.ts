@@ -22,17 +22,20 @@ import { resolveIncrements } from './edits/plan-edit.ts'
 import { open } from './lifecycle.ts'
 import { notify } from './publish.ts'
 import { addLot, refuseLot } from './sales/lots.ts'
+import { findClose, makeRoom, placeFault, saleOfLotId, withSaleDefaults } from './sales/schedule.ts'
 import { Terms } from './stored-terms.ts'
 import { termsFault } from './terms.ts'
 
 export function createAuction(context: ApplyContext, command: CreateAuction): Reply {
   const { atMs, state } = context
   const { auctions, house, limits, servers, tags } = state
-  const { auctionId, terms } = command
-  if (termsFault(terms, limits) !== undefined) return refuse('terms_invalid')
+  const { auctionId } = command
+  const sale = saleOfLotId(state, auctionId)
+  const terms = withSaleDefaults(command.terms, sale)
+  if ((termsFault(terms, limits) ?? placeFault(terms, sale)) !== undefined) return refuse('terms_invalid')
   const known = auctions.get(auctionId)
   if (known !== undefined)
-    return isSameAuction(known, sameTableTerms(state, command, known.terms), terms.opensAtMs)
+    return isSameAuction(known, sameTableTerms(state, { ...command, terms }, known.terms), terms.opensAtMs)
       ? { ok: true, type: 'auction', auctionId, seq: known.seq }
       : refuse('auction_exists')
   if (auctions.endOfRemoved(auctionId) !== undefined) return refuse('auction_exists')
@@ -50,10 +53,12 @@ export function createAuction(context: ApplyContext, command: CreateAuction): Re
     sellerId: command.subject,
   })
   const status = isScheduled ? 'scheduled' : 'open'
-  const auction = new Auction(own, owner, { status, opensAtMs, closesAtMs: opensAtMs + terms.durationMs })
+  const closesAtMs = findClose(state, auctionId, terms.durationMs, opensAtMs)
+  const auction = new Auction(own, owner, { status, opensAtMs, closesAtMs })
   auction.epoch = Math.max(auction.epoch, house.timelineEpoch)
   addLot(state, auction)
   auctions.add(auction)
+  makeRoom(context, auction)
   publishCreation(context, command, auctionId)
   if (!isScheduled) open(context, auction)
   if (owner.id !== command.serverId) context.gain(owner.id)

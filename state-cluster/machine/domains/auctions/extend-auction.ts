@@ -15,6 +15,7 @@ import { refuse, refuseByTime } from '../../refuse.ts'
 import type { ExtendAuction } from './commands.ts'
 import { extend, isPastClose } from './lifecycle.ts'
 import { manage } from './managed.ts'
+import { leaveSchedule } from './sales/schedule.ts'
 
 export function extendAuction(context: ApplyContext, command: ExtendAuction): Reply {
   const { limits } = context.state
@@ -25,6 +26,7 @@ export function extendAuction(context: ApplyContext, command: ExtendAuction): Re
     const closesAtMs = auction.closesAtMs + command.byMs
     if (closesAtMs > limits.closesAtMsMax) return refuse('limit_exceeded')
     extend(context, auction, closesAtMs, 'operator')
+    leaveSchedule(context, auction)
     return undefined
   })
 }

@@ -21,6 +21,7 @@ import { clockTimeOf, continueClock, startClock, stopClock } from './price-clock
 import { notify, publishPrivate, publishSale, stamp } from './publish.ts'
 import { followLot } from './sales/follow-lot.ts'
 import { laterLots } from './sales/later-lots.ts'
+import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
 import { openBids } from './sealed-bids.ts'
 import { isBeyond } from './visibility.ts'
 
@@ -72,11 +73,13 @@ export function pause(context: ApplyContext, auction: Auction): void {
   context.publish({ type: 'auction_paused', ...stamp(context, auction), ...clocked })
 }
 
-/** Gives back the time that was left when the pause began. */
+/** Gives back the time that was left when the pause began. A lot in its sale's schedule keeps its place if it can. */
 export function resume(context: ApplyContext, auction: Auction): void {
   if (auction.pausedAtMs === undefined) fail('a paused auction has the time of its pause', { id: auction.id })
   const { pausedAtMs } = auction
-  auction.closesAtMs += context.atMs - pausedAtMs
+  const leftMs = auction.closesAtMs - pausedAtMs
+  auction.closesAtMs = followsSchedule(auction) ? keepPlace(context, auction, leftMs) : context.atMs + leftMs
+  makeRoom(context, auction)
   auction.pausedAtMs = undefined
   context.state.auctions.setStatus(auction, 'open')
   const clocked = continueClock(context, auction, pausedAtMs)
@@ -198,7 +201,10 @@ export function softClose(context: ApplyContext, auction: Auction, isNews: boole
   auction.softExtensions++
   extend(context, auction, closesAtMs, 'soft_close')
   if (auction.lot === undefined) return
-  for (const [lot, laterMs] of laterLots(context, auction)) extend(context, lot, laterMs, 'soft_close')
+  const later = laterLots(context, auction)
+  for (const [lot, laterMs] of later) extend(context, lot, laterMs, 'soft_close')
+  const last = later.findLast(([lot]) => followsSchedule(lot))
+  if (last !== undefined) makeRoom(context, last[0])
 }
 
 /**

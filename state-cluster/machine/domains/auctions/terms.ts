@@ -9,7 +9,7 @@
 import { ownTermsFault } from '../../../../protocol/formats.ts'
 import { incrementTableFault, isAmount } from '../../../../protocol/money.ts'
 import { isWithin, type Limits, limits } from '../../limits.ts'
-import type { AuctionTerms, SoftClose } from './commands.ts'
+import { type AuctionTerms, bySchedule, type SoftClose } from './commands.ts'
 import { formatOf, formats } from './formats/registry.ts'
 
 /** Whether a list of tags is sorted, without repeats, not too long, and each of 1 to `tagLengthMax` units. */
@@ -47,7 +47,7 @@ export function termsFault(terms: AuctionTerms, within: Limits = limits): string
     return `item must have at most ${within.itemLengthMax} characters`
   const fault = amountsFault(terms)
   if (fault !== undefined) return fault
-  if (!isWithin(durationMs, 1, within.durationMsMax))
+  if (durationMs !== bySchedule && !isWithin(durationMs, 1, within.durationMsMax))
     return `durationMs must be an integer from 1 to ${within.durationMsMax}`
   if (opensAtMs !== undefined && !isWithin(opensAtMs, 0, within.opensAtMsMax))
     return `opensAt must be an integer from 0 to ${within.opensAtMsMax}`

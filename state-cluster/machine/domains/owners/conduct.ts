@@ -16,6 +16,7 @@ import { refuse } from '../../refuse.ts'
 import { close, open } from '../auctions/lifecycle.ts'
 import { lastPriceAtMs, moveClockOn } from '../auctions/price-clock.ts'
 import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
+import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
 import type { Conduct } from './commands.ts'
 import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage.ts'
 import type { Server } from './servers.ts'
@@ -52,8 +53,10 @@ function openScheduled(context: ApplyContext, server: Server, batch: Batch): voi
     const needsUntilMs = context.state.group.has('dutch_floor')
       ? lastPriceAtMs(auction, context.atMs)
       : context.atMs
-    if (isLate || auction.closesAtMs <= needsUntilMs)
-      auction.closesAtMs = context.atMs + auction.terms.durationMs
+    if (isLate || auction.closesAtMs <= needsUntilMs) {
+      auction.closesAtMs = closeAfterRestart(context, auction)
+      makeRoom(context, auction)
+    }
     open(context, auction)
     placeAbsenteeBids(context, auction)
   }

@@ -12,6 +12,7 @@ import type { ApplyContext } from '../../domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { extend } from '../auctions/lifecycle.ts'
 import { continueClock, moveClockOn } from '../auctions/price-clock.ts'
+import { makeRoom } from '../auctions/sales/schedule.ts'
 import type { Server } from './servers.ts'
 
 /*
@@ -86,6 +87,7 @@ export function extendBy(context: ApplyContext, auction: Auction, gapMs: number)
   }
   const leastMs = context.atMs + context.state.house.settings.outageExtensionMinMs
   extend(context, auction, Math.max(auction.closesAtMs + gapMs, leastMs), 'outage')
+  makeRoom(context, auction)
 }
 
 /** Rewinds a Dutch auction to its price at the start of the outage, with the time that price had left. */

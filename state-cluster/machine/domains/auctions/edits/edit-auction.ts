@@ -19,6 +19,7 @@ import { stamp } from '../publish.ts'
 import { noteClaims } from '../sales/admission.ts'
 import { tellSale } from '../sales/follow-lot.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
+import { makeRoom } from '../sales/schedule.ts'
 import { Terms } from '../stored-terms.ts'
 import { viewOf } from '../views.ts'
 import type { EditAuction } from './commands.ts'
@@ -54,7 +55,7 @@ export const editAuctionRequest: RequestRules<EditAuction> = {
     auctions.get(auctionId)?.terms.version === version,
 }
 
-function applyEdit(
+export function applyEdit(
   context: ApplyContext,
   auction: Auction,
   plan: EditPlan,
@@ -82,12 +83,13 @@ function applyEdit(
     reserveCuts: reserveCuts + (plan.cutsReserve ? 1 : 0),
   }
   if (plan.voidsBids || plan.fields.includes('format')) voidBids(context, auction)
-  const { ordinal, sellerId } = old
+  const { durationMs: oldDurationMs, ordinal, sellerId } = old
   state.auctions.replaceTerms(
     auction,
     Terms.of(state.interned, auction.id, plan.terms, { ordinal, sellerId, revision }),
   )
   retime(context, auction, plan)
+  if (plan.terms.durationMs !== oldDurationMs) makeRoom(context, auction)
   reprice(auction, plan)
   publishEdit(context, auction, fields, correction)
   const sale = state.sales.ofLot(auction)

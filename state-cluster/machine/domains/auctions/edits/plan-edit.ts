@@ -10,14 +10,22 @@ import { stepsToFloor } from '../../../../../protocol/price-schedule.ts'
 import type { DomainState, Rejected, RejectionCode } from '../../../domain.ts'
 import { refuseByTime } from '../../../refuse.ts'
 import type { Auction } from '../auction.ts'
-import type { AuctionTerms } from '../commands.ts'
+import { type AuctionTerms, bySchedule } from '../commands.ts'
 import { revealForMsOf } from '../commitments/terms.ts'
 import { formatOf } from '../formats/registry.ts'
 import { isPastClose } from '../lifecycle.ts'
 import { lotFault } from '../sales/lots.ts'
+import { findClose, followsSchedule, placeFault } from '../sales/schedule.ts'
 import { termsFault } from '../terms.ts'
 import { isBeyond } from '../visibility.ts'
 import { changedFields, patchTerms, type TermsPatch } from './patch.ts'
+
+interface EditRequest {
+  readonly patch: TermsPatch
+  readonly reason?: string | undefined
+  /** A new close that the sale's schedule gives the lot. */
+  readonly closesAtMs?: number
+}
 
 export interface EditPlan {
   readonly ok: true
@@ -60,27 +68,31 @@ export function resolveIncrements({ house }: DomainState, given: AuctionTerms): 
 export function planEdit(
   state: DomainState,
   auction: Auction,
-  { patch, reason }: { readonly patch: TermsPatch; readonly reason?: string | undefined },
+  { closesAtMs, patch, reason }: EditRequest,
   atMs: number,
 ): EditPlan | Rejected {
   const { limits, sales, tags } = state
   const before = currentTerms(auction)
   const patched = resolveIncrements(state, patchTerms(before, patch))
   const sale = sales.ofLot(auction)
-  const fault = termsFault(patched, limits) ?? (sale && lotFault(patched, sale.terms))
+  const opensAtMs = planOpening(auction, patch, atMs)
+  const isRetimed = opensAtMs !== auction.opensAtMs || patched.durationMs !== before.durationMs
+  const fault =
+    termsFault(patched, limits) ??
+    (sale && lotFault(patched, sale.terms)) ??
+    (isRetimed ? placeFault({ ...patched, opensAtMs: opensAtMs > atMs ? opensAtMs : 0 }, sale) : undefined)
   if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
   if (auction.lot === undefined && patched.lotTerms !== undefined)
     return refuseField('terms_invalid', patched.lotTerms.fee === undefined ? 'related' : 'lotFee')
-  const opensAtMs = planOpening(auction, patch, atMs)
   const terms = { ...patched, opensAtMs }
   const fields = changedFields(before, terms)
-  const { closesAtMs: closedAtMs } = auction
+  if (closesAtMs !== undefined && closesAtMs < auction.closesAtMs) fields.push('durationMs')
   const plan: EditPlan = {
     ok: true,
     terms,
     fields,
     opensAtMs,
-    closesAtMs: closedAtMs,
+    closesAtMs: closesAtMs ?? auction.closesAtMs,
     restartsClock: false,
     voidsBids: false,
     cutsReserve: false,
@@ -133,16 +145,24 @@ function planCorrection(
   return { ...plan, cutsReserve }
 }
 
+function planClose(state: DomainState, auction: Auction, plan: EditPlan, atMs: number): number {
+  const { fields, opensAtMs, terms } = plan
+  if (terms.durationMs === bySchedule)
+    return followsSchedule(auction) && plan.closesAtMs > opensAtMs
+      ? plan.closesAtMs
+      : findClose(state, auction.id, bySchedule, Math.max(opensAtMs, atMs))
+  if (fields.includes('opensAt') || followsSchedule(auction)) return opensAtMs + terms.durationMs
+  // A new duration keeps the extensions and pauses so far.
+  return auction.closesAtMs + terms.durationMs - auction.terms.durationMs
+}
+
 /** Before a public bid: any term may change. */
 function planChange(state: DomainState, auction: Auction, plan: EditPlan, atMs: number): EditPlan | Rejected {
-  const { fields, opensAtMs, terms } = plan
+  const { fields, terms } = plan
   const changes = (...names: readonly string[]): boolean => names.some((name) => fields.includes(name))
   const movesOpening = changes('opensAt')
   const restartsClock = movesOpening || changes('format', 'formatTerms', 'openingBid')
-  // A new duration keeps the extensions and pauses so far.
-  let closesAtMs = movesOpening
-    ? opensAtMs + terms.durationMs
-    : auction.closesAtMs + terms.durationMs - auction.terms.durationMs
+  let closesAtMs = planClose(state, auction, plan, atMs)
   if (auction.status !== 'scheduled' && !movesOpening) {
     const nowMs = auction.pausedAtMs ?? atMs
     if (closesAtMs <= nowMs) return refuseField('terms_invalid', 'durationMs')

@@ -26,6 +26,7 @@ import { askingBidAt, isBeyond, offeredBuyNow, visibleReserve } from '../visibil
 import { exceedsLimitOnRestore, noteClaims } from './admission.ts'
 import type { Announce, OpenLot, PlaceFloorBid, RetractBid, SetAskingBid } from './commands.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
+import { closeAfterRestart, makeRoom } from './schedule.ts'
 
 /** Like `manage`, but rejects auctions that are not lots. */
 export function manageLot(
@@ -53,7 +54,8 @@ export function openLot(context: ApplyContext, command: OpenLot): Reply {
   return manageLot(context, command, (auction) => {
     if (auction.status !== 'scheduled') return refuse('state_changed')
     auction.opensAtMs = context.atMs
-    auction.closesAtMs = context.atMs + auction.terms.durationMs
+    auction.closesAtMs = closeAfterRestart(context, auction)
+    makeRoom(context, auction)
     open(context, auction)
     placeAbsenteeBids(context, auction)
     return undefined

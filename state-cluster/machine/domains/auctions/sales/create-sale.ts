@@ -17,12 +17,11 @@ import { refuse } from '../../../refuse.ts'
 import { publishCreation } from '../../house/acts.ts'
 import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
 import { Sale } from './sales.ts'
+import { scheduleFault } from './schedule.ts'
 
 /** Returns a validation error (the field and what it must be), or `undefined` if the terms are valid. */
-export function saleFault(
-  { auctioneers, charges, closesEveryMs, currency, deposit, limit, place, title }: SaleTerms,
-  within: Limits = limits,
-): string | undefined {
+export function saleFault(terms: SaleTerms, within: Limits = limits): string | undefined {
+  const { auctioneers, charges, closesEveryMs, currency, deposit, limit, place, title } = terms
   for (const [name, text] of Object.entries({ title, place }))
     if (text !== undefined && (text.length === 0 || text.length > within.titleLengthMax))
       return `${name} must have 1 to ${within.titleLengthMax} characters`
@@ -38,7 +37,7 @@ export function saleFault(
   if (auctioneers.length > within.auctioneersMax)
     return `auctioneers must be at most ${within.auctioneersMax}`
   const fault = chargesFault(charges)
-  return fault === undefined ? undefined : `charges: ${fault}`
+  return fault === undefined ? scheduleFault(terms, within) : `charges: ${fault}`
 }
 
 /** The feature that must be on before this command is accepted. */

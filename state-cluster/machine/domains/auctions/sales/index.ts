@@ -5,6 +5,7 @@
  * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10, CHARGE1 to CHARGE3.
  */
 import type { Domain } from '../../../domain.ts'
+import { arrangeLots } from './arrange-lots.ts'
 import * as auctioneer from './auctioneer.ts'
 import { blockBidder, blockBidderRequest } from './block-bidder.ts'
 import * as commands from './commands.ts'
@@ -110,5 +111,6 @@ export const sales: Domain = {
   rowKinds: [saleKind, paddleKind, lotKind, depositKind, blockKind],
   rows: ({ sales }) => sales.rows(),
   loader: (state) => new SaleLoader(state),
+  endEntry: arrangeLots,
   violations: violationsOfSales,
 }

@@ -3,13 +3,14 @@
  *
  * The later lots all move by the same multiple of `closesEveryMs`, so they move once per step and not with
  * every bid. The next lot closes at least one step after the extended one. lifecycle.ts applies the
- * deadlines.
+ * deadlines. In a larger sale than `movedLotsMax`, arrange-lots.ts moves the rest.
  *
  * Source: docs/reference/spec.md SALE13.
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { ApplyContext } from '../../../domain.ts'
 import type { Auction } from '../auction.ts'
+import { followsSchedule } from './schedule.ts'
 
 /** The next unfinished lot is usually among this many, so most bids avoid a scan of all lots. */
 const nearLots = 4
@@ -22,18 +23,19 @@ export function laterLots(
   const sale = state.sales.ofLot(auction)
   const stepMs = sale?.terms.closesEveryMs
   if (sale === undefined || stepMs === undefined) return []
-  /** A paused lot's deadline moves by the length of its pause so far. */
-  const closeOf = ({ closesAtMs, pausedAtMs = atMs }: Auction): number => closesAtMs + atMs - pausedAtMs
+  /** A paused lot's deadline moves by the length of its pause so far, unless it has a place in the schedule. */
+  const closeOf = (lot: Auction): number =>
+    followsSchedule(lot) ? lot.closesAtMs : lot.closesAtMs + atMs - (lot.pausedAtMs ?? atMs)
   const laterOf = (limit: number): Auction[] =>
     sale.lotsAfter(lotOfId(auction.id)?.number, limit).flatMap((id) => {
       const lot = state.auctions.inMemory(id)
       return lot === undefined || lot.hasEnded || closeOf(lot) <= atMs ? [] : [lot]
     })
-  const next = laterOf(nearLots)[0] ?? laterOf(sale.lots.size)[0]
+  const next = laterOf(nearLots)[0] ?? laterOf(state.limits.movedLotsMax)[0]
   const lackMs = next === undefined ? 0 : auction.closesAtMs + stepMs - closeOf(next)
   if (lackMs <= 0) return []
   const byMs = Math.ceil(lackMs / stepMs) * stepMs
-  return laterOf(sale.lots.size)
+  return laterOf(state.limits.movedLotsMax)
     .map((lot) => [lot, lot.closesAtMs + byMs] as const)
     .filter(([, closesAtMs]) => closesAtMs <= state.limits.closesAtMsMax)
 }

@@ -7,6 +7,7 @@
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState, Rejected } from '../../../domain.ts'
+import type { Limits } from '../../../limits.ts'
 import { refuse } from '../../../refuse.ts'
 import type { Auction } from '../auction.ts'
 import type { AuctionTerms, CreateAuction } from '../commands.ts'
@@ -29,6 +30,11 @@ export function lotFault(
     : 'format must be one in which prices rise and a single item is sold'
 }
 
+/** Without a schedule, a soft close must move all later lots in one log entry, so the sale has fewer. */
+export function mostLots({ closesAtMs, closesEveryMs }: SaleTerms, limits: Limits): number {
+  return closesEveryMs === undefined || closesAtMs !== undefined ? limits.lotsPerSaleMax : limits.movedLotsMax
+}
+
 /** Rejects a lot that its sale cannot take. Returns `undefined` if the auction may be created. */
 export function refuseLot(
   { group, limits, sales }: DomainState,
@@ -41,8 +47,7 @@ export function refuseLot(
   if (sale === undefined) return group.has('sales') ? refuse('sale_not_found') : undefined
   if (sale.sellerId !== subject) return refuse('not_the_seller')
   if (lotFault(terms, sale.terms) !== undefined) return refuse('terms_invalid')
-  const lotsMax = sale.terms.closesEveryMs === undefined ? limits.lotsPerSaleMax : limits.movedLotsMax
-  const isFull = sale.lots.size >= lotsMax || sales.rowCount >= limits.saleRowsMax
+  const isFull = sale.lots.size >= mostLots(sale.terms, limits) || sales.rowCount >= limits.saleRowsMax
   return isFull ? refuse('limit_exceeded') : undefined
 }
 

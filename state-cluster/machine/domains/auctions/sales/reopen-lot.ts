@@ -25,6 +25,7 @@ import type { ReopenLot } from './commands.ts'
 import { tellSale } from './follow-lot.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
 import type { Sale } from './sales.ts'
+import { closeAfterRestart, makeRoom } from './schedule.ts'
 
 export function reopenLot(context: ApplyContext, command: ReopenLot): Reply {
   return manageLot(context, command, (auction) => {
@@ -63,7 +64,8 @@ function takeBackEnd(context: ApplyContext, auction: Auction, sale: Sale): void 
   state.changes.touch(state.retention)
   auction.hammerPrice = undefined
   auction.winner = undefined
-  auction.closesAtMs = atMs + terms.durationMs
+  auction.closesAtMs = closeAfterRestart(context, auction)
+  makeRoom(context, auction)
   auction.lot = { ...lot, retractions: (lot?.retractions ?? 0) + 1 }
   state.auctions.reopen(auction)
   sale.lastOver = undefined

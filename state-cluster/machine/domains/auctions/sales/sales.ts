@@ -31,6 +31,7 @@ import type { Amount } from '../../../../../protocol/money.ts'
 import { type Changes, Stored } from '../../../changes.ts'
 import { mergeAfter, OrderedSet } from '../../../ordered-set.ts'
 import type { Auction } from '../auction.ts'
+import { type Arrangement, arrangement } from './arrangement.ts'
 import {
   depositKind as depositWord,
   type PaddleStatus,
@@ -67,6 +68,7 @@ export const saleRow = record('sale', {
   version: added(count),
   /** Absent: 1. */
   conditionsVersion: added(count),
+  arrangement: added(arrangement),
 })
 
 /** key: sale id/place */
@@ -117,6 +119,8 @@ export class Sale extends Stored {
   version: number
   /** Rises when the conditions or the charges of a published sale change. */
   conditionsVersion: number
+  /** Change it only with `Sales.setArrangement`. */
+  arrangement: Arrangement | undefined
   /** How many lots have opened; absent: none. */
   opened: number | undefined
   /** The number of the lot that ended last. Cleared when another lot opens. */
@@ -144,6 +148,7 @@ export class Sale extends Stored {
     this.stage = row.stage
     this.version = row.version ?? 1
     this.conditionsVersion = row.conditionsVersion ?? 1
+    this.arrangement = row.arrangement
     this.opened = opened
     this.lastOver = lastOver
     this.lastAutomatic = lastAutomatic
@@ -224,6 +229,7 @@ export class Sale extends Stored {
       ...(stage !== undefined && { stage }),
       ...(version > 1 && { version }),
       ...(conditionsVersion > 1 && { conditionsVersion }),
+      ...(this.arrangement !== undefined && { arrangement: this.arrangement }),
     })
   }
 }
@@ -379,6 +385,8 @@ export class Sales {
   /** By `place`. */
   private readonly places = new OrderedSet<string>()
   private readonly lots = new Map<AuctionId, LotRow>()
+  /** The sales whose lots are being moved to their places. */
+  private readonly arranging = new OrderedSet<SaleId>()
   private paddleCount = 0
   private depositCount = 0
   private readonly blocks = new Map<SubjectId, BlockRow>()
@@ -443,6 +451,7 @@ export class Sales {
   remove(sale: Sale): void {
     this.byId.delete(sale.id)
     this.places.delete(sale.place)
+    this.arranging.delete(sale.id)
     this.drop(sale)
     for (const paddle of sale.paddles) this.drop(paddle)
     this.paddleCount -= sale.paddles.length
@@ -452,6 +461,19 @@ export class Sales {
       this.lots.delete(row.id)
       this.drop(row)
     }
+  }
+
+  setArrangement(sale: Sale, next: Arrangement): void {
+    sale.arrangement = next
+    if (next.work === undefined) this.arranging.delete(sale.id)
+    else this.arranging.add(sale.id)
+    this.changes.touch(sale)
+  }
+
+  /** The next sale, in order of ids, whose lots are not all in their places. */
+  nextUnarranged(after?: Sale): Sale | undefined {
+    const id = this.arranging.firstAfter(after?.id)
+    return id && this.byId.get(id)
   }
 
   get blockedCount(): number {
@@ -554,5 +576,6 @@ export class Sales {
   private index(sale: Sale): void {
     this.byId.set(sale.id, sale)
     this.places.add(sale.place)
+    if (sale.arrangement?.work !== undefined) this.arranging.add(sale.id)
   }
 }
