@@ -41,7 +41,7 @@ describe('create_auction', () => {
           { from: 0, step: 2 },
         ],
       },
-      { durationMs: 0 },
+      { durationMs: -1 },
       { durationMs: 1.5 },
       { durationMs: limits.durationMsMax + 1 },
       { opensAtMs: -1 },
