@@ -105,6 +105,9 @@ export const auctionView = z.strictObject({
     .describe("The lot's own fee, which its buyer pays instead of the sale's fee per lot"),
   version: count.exactOptional().describe('1 at creation, and one more with each edit'),
   corrections: z.array(correction).exactOptional().describe('The latest corrections, oldest first'),
+  relistedSeq: count
+    .exactOptional()
+    .describe('Events before this `seq` belong to a withdrawn lot that had the same number'),
   seq: count.describe("Sequence number of the auction's last event; 0 before the first"),
   epoch: count.describe('Ownership epoch'),
   owner: z.string().describe('Server that conducts the auction'),

@@ -318,6 +318,7 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...(rest.lotFee === undefined ? {} : { lotFee: rest.lotFee }),
     version: rest.version ?? 1,
     corrections: rest.corrections?.map(wireCorrection) ?? [],
+    ...(rest.relistedSeq === undefined ? {} : { relistedSeq: rest.relistedSeq }),
     seq: rest.seq,
     epoch: rest.epoch,
     owner: rest.owner,

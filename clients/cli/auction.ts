@@ -6,11 +6,8 @@ import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import { auctionStatuses } from '../../protocol/auction-statuses.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
-import { auctionFormats } from '../../protocol/formats.ts'
-import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
 import type { AuctionsQuery } from '../../protocol/http-queries.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
-import { readJson } from '../../protocol/json.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import {
   type AuctionAction,
@@ -20,30 +17,17 @@ import {
   formatAmount,
   type HouseHttp,
 } from '../core/index.ts'
-import { collect } from './buyer.ts'
+import { registerEditVerb } from './auction-edit.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
-import { readOwnTerms, withOwnTermOptions } from './own-terms.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
+import { readTerms, type TermOptions, withTermOptions } from './term-options.ts'
 import { auctionText, clip, plain, statusText, table } from './text.ts'
-import { readAmount, readAuctionId, readDuration, readIncrements, readInteger, readMoment } from './values.ts'
+import { readAmount, readAuctionId, readDuration, readInteger } from './values.ts'
 
-interface CreateOptions extends TargetOptions {
-  readonly title: string
-  readonly opening: string
-  readonly duration: string
-  readonly currency: string
-  readonly opensAt?: string
-  readonly reserve?: string
-  readonly hideReserve?: true
-  readonly buyNow?: string
-  readonly tag?: readonly string[]
-  readonly softClose?: string
-  readonly increments?: string
-  readonly bidsOnLadder?: true
-  readonly format: string
-  readonly item?: string
-}
+type CreateOptions = TargetOptions &
+  TermOptions &
+  Required<Pick<TermOptions, 'currency' | 'duration' | 'opening' | 'title'>>
 
 interface ListOptions extends TargetOptions {
   readonly closing?: true
@@ -52,44 +36,15 @@ interface ListOptions extends TargetOptions {
   readonly limit: string
 }
 
-/** Each format with what it is. */
-const formatsText = Object.entries(auctionFormats)
-  .map(([name, { words }]) => `${name}: ${words}`)
-  .join('; ')
-
 export function registerAuctionVerbs(program: Command, io: Io): void {
   const auction = program.command('auction').description('create, list, show and manage auctions')
-  withOwnTermOptions(
-    withTargetOptions(
+  withTargetOptions(
+    withTermOptions(
       auction
         .command('create')
         .description('create an auction that opens now or later')
-        .requiredOption('--title <text>', 'title shown to bidders')
-        .option('--opening <amount>', 'opening bid, e.g. 12.50', '1.00')
-        .option('--duration <duration>', 'how long bidding stays open, e.g. 90s, 10m, 1h30m, 7d', '10m')
-        .option('--currency <code>', 'ISO 4217 currency code, e.g. EUR', 'USD')
-        .option(
-          '--opens-at <moment>',
-          'opening time, e.g. +10m or 2026-11-20T18:00:00Z (include the time zone); default: now',
-        )
-        .option('--reserve <amount>', 'reserve price: the item is not sold for less')
-        .option('--hide-reserve', 'do not show that there is a reserve, or whether it is met')
-        .option('--buy-now <amount>', 'price at which a bidder can buy the item immediately')
-        .option('--tag <tag>', 'notify buyers who are interested in this tag; repeatable', collect)
-        .option(
-          '--soft-close <window[:extension[:any]]>',
-          'extend the auction when a bid in the last WINDOW changes the price or the leader, e.g. 1m or 1m:2m; with 1m:2m:any, every bid extends it',
-        )
-        .option(
-          '--increments <table>',
-          "custom bid increments, e.g. 0:0.50,100:5,1000:2.5%; default: the server's increments",
-        )
-        .option(
-          '--bids-on-ladder',
-          'allow only prices on the increment steps; a maximum between two steps is rounded down',
-        )
-        .option('--format <name>', formatsText, 'english')
-        .option('--item <json>', 'item details, as JSON'),
+        .requiredOption('--title <text>', 'title shown to bidders'),
+      { opening: '1.00', duration: '10m', currency: 'USD', format: 'english' },
     ),
   )
     .addHelpText(
@@ -116,6 +71,7 @@ export function registerAuctionVerbs(program: Command, io: Io): void {
     .addHelpText('after', '\nExample:\n  $ martillo auction show ID --json')
     .action((id: string, options: TargetOptions) => showAuction(new Target(options, io), id, io))
 
+  registerEditVerb(auction, io)
   registerManagingVerbs(auction, io)
 }
 
@@ -193,48 +149,15 @@ function printAuction(target: Target, view: AuctionView, io: Io): void {
   else printLine(io, auctionText(view, systemClock.nowMs()))
 }
 
-/** `1m` or `1m:2m`; without an extension, the window once more. With `:any` every bid extends. */
-function readSoftClose(text: string): { windowMs: number; extensionMs: number; anyBid?: true } {
-  const [window, extension, any, ...rest] = text.split(':')
-  if (window === undefined || rest.length > 0 || (any !== undefined && any !== 'any'))
-    throw usageFailure(`not a soft close: ${text} (write it as 1m, 1m:2m or 1m:2m:any)`)
-  const times = { windowMs: readDuration(window), extensionMs: readDuration(extension ?? window) }
-  return any === undefined ? times : { ...times, anyBid: true }
-}
-
-function readItem(text: string): NonNullable<HttpRequestOf<'createAuction'>['item']> | null {
-  const read = readJson(text)
-  if (read.ok) return read.value as ReturnType<typeof readItem>
-  if (read.code === 'too_deep') throw usageFailure(`--item is nested too deeply: ${read.message}`)
-  throw usageFailure(`not JSON: ${clip(text, 60)} (write --item as '{"year": 1968}')`)
-}
-
-function readTerms(options: CreateOptions): HttpRequestOf<'createAuction'> {
-  const { title, currency, opensAt, reserve, hideReserve, buyNow, softClose, increments, bidsOnLadder } =
-    options
-  const { format, item } = options
-  if (!/^[A-Z]{3}$/.test(currency)) throw usageFailure(`not a currency: ${currency} (write it as EUR)`)
-  return {
-    title,
-    currency,
-    tags: [...(options.tag ?? [])],
-    openingBid: readAmount(options.opening, currency),
-    durationMs: readDuration(options.duration),
-    ...(opensAt === undefined ? {} : { opensAt: readMoment(opensAt, systemClock.nowMs()) }),
-    ...(reserve === undefined ? {} : { reserve: readAmount(reserve, currency) }),
-    ...(hideReserve && { reserveVisibility: 'hidden' }),
-    ...(buyNow === undefined ? {} : { buyNow: readAmount(buyNow, currency) }),
-    ...(softClose === undefined ? {} : { softClose: readSoftClose(softClose) }),
-    ...(increments === undefined ? {} : { increments: readIncrements(increments, currency) }),
-    ...(bidsOnLadder && { bidsOnLadder }),
-    format,
-    ...readOwnTerms({ ...options }, currency),
-    ...(item === undefined ? {} : { item: readItem(item) }),
-  }
-}
-
 async function createAuction(target: Target, options: CreateOptions, io: Io): Promise<void> {
-  const terms = readTerms(options)
+  const { currency, duration, opening, title } = options
+  const terms = {
+    tags: [],
+    ...readTerms(options, currency),
+    title,
+    openingBid: readAmount(opening, currency),
+    durationMs: readDuration(duration),
+  }
   const token = await target.requireManagingToken()
   const view = await target.http(token).createAuction(terms)
   printAuction(target, view, io)

@@ -44,6 +44,19 @@ function over({ revealing: _, ...view }: AuctionView): AuctionView {
   return view
 }
 
+function edited(
+  view: AuctionView,
+  { auction, correction }: Extract<PublicEventFrame, { type: 'auction_edited' }>,
+): AuctionView {
+  const { epoch, id, owner, ranking, sellerId, seq, you } = view
+  const isNewLot = auction.relistedSeq === seq
+  const earlier = isNewLot ? [] : (view.corrections ?? [])
+  const corrections = correction === undefined ? earlier : [...earlier, correction].slice(-correctionsMax)
+  const after = { ...auction, id, seq, epoch, owner, sellerId, corrections }
+  if (isNewLot || correction?.voidsBids) return { ...after, ...(you && { you: { status: 'none' } }) }
+  return { ...after, ...(ranking && { ranking }), ...(you && { you }) }
+}
+
 /** The view after one more event. The buy-now price goes with the first bid, or when the reserve is met. */
 export function applyEvent(view: AuctionView, event: PublicEventFrame): AuctionView {
   const moved: AuctionView = { ...view, seq: event.seq, epoch: event.epoch }
@@ -87,14 +100,8 @@ export function applyEvent(view: AuctionView, event: PublicEventFrame): AuctionV
       const { hammerPrice: _, winner: __, ...open } = moved
       return { ...open, status: 'open', closesAt, askingBid, buyNow }
     }
-    case 'auction_edited': {
-      const { corrections: earlier = [], epoch, id, owner, ranking, sellerId, seq, you } = moved
-      const { auction, correction } = event
-      const corrections = correction === undefined ? earlier : [...earlier, correction].slice(-correctionsMax)
-      const kept = { ...auction, id, seq, epoch, owner, sellerId, corrections }
-      if (correction?.voidsBids) return { ...kept, ...(you && { you: { status: 'none' } }) }
-      return { ...kept, ...(ranking && { ranking }), ...(you && { you }) }
-    }
+    case 'auction_edited':
+      return edited(moved, event)
     case 'asking_bid_set':
       return { ...moved, askingBid: event.askingBid }
     case 'auction_passed':

@@ -33,7 +33,7 @@ export function pageHandlers({ admission, config, watchersOf }: PageContext) {
       if (view === undefined) return problemAnswer('auction_not_found')
       const headers = {
         'Content-Type': 'text/html; charset=utf-8',
-        'Cache-Control': 'public, max-age=300',
+        'Cache-Control': 'no-cache',
         'X-Content-Type-Options': 'nosniff',
         'Content-Security-Policy': "default-src 'none'; base-uri 'none'; frame-ancestors 'none'",
       }

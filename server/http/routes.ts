@@ -285,10 +285,10 @@ async function listBids(
   { cluster, identity, query: { after, limit } }: Call<HttpQueryOf<'bids'>>,
   auctionId: AuctionId,
 ): Promise<HttpAnswer> {
-  if ((await cluster.read(reads.auction, { auctionId })) === undefined)
-    return missingAnswer(await missingAuction(cluster, auctionId))
+  const view = await cluster.read(reads.auction, { auctionId })
+  if (view === undefined) return missingAnswer(await missingAuction(cluster, auctionId))
   const bids: BidPlaced[] = []
-  let from = after
+  let from = Math.max(after, view.relistedSeq ?? 0)
   let isAtEnd = false
   while (bids.length <= limit && !isAtEnd) {
     const events = await cluster.read(reads.events, { auctionId, afterSeq: from, limit: pageLimitMax })

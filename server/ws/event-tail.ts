@@ -13,6 +13,8 @@ import type { Position } from '../../state-cluster/index.ts'
 
 export interface TailEvent extends Position {
   readonly frame: EncodedFrame
+  /** Sent after `frame`, for clients that do not know the event (older-clients.ts). */
+  readonly prompt?: EncodedFrame | undefined
 }
 
 /** About one second of a busy auction. */

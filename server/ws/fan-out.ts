@@ -34,6 +34,7 @@ import { privateEventFrame, publicEventFrame, wireStanding, wireView } from '../
 import { missingAuction } from '../http/missing-auction.ts'
 import type { Holder } from '../limits/budget.ts'
 import { EventTail, eventsMax, type TailEvent } from './event-tail.ts'
+import { buildPrompt } from './older-clients.ts'
 import { type Published, type Section, Sections, type SectionsContext } from './sections.ts'
 import { SharedRead } from './shared-read.ts'
 import type { SocketSession } from './socket-session.ts'
@@ -123,21 +124,23 @@ export class FanOut {
     if (previous !== undefined) this.#end(previous)
     const subscription: Subscription = this.#begin(session, auctionId)
     const { topic } = subscription
+    // A client that requests an edit again on the same socket may not know that event, so it gets a snapshot.
+    const isAgain = previous !== undefined
     try {
       const own = since === undefined ? undefined : this.#own(session, auctionId, since)
       if (since !== undefined) {
         // Only a bidder's own standing needs a read.
         if (own !== undefined) this.#owe(subscription, await own)
-        if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since)) return
+        if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since, isAgain)) return
         if (topic.reading !== undefined) {
           await topic.reading
-          if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since)) return
+          if (hasEnded(subscription) || this.#resumeFromTail(subscription, replyTo, since, isAgain)) return
         }
       }
       const missed =
         since === undefined ? undefined : await this.#readFor(topic, this.#missed(subscription, since))
       if (hasEnded(subscription)) return
-      if (since !== undefined && missed !== undefined) {
+      if (since !== undefined && missed !== undefined && !(isAgain && missed[0]?.type === 'auction_edited')) {
         this.#resume(subscription, replyTo, since)
         const page = missed.slice(0, replayPageMax)
         this.#replay(subscription, page)
@@ -170,13 +173,14 @@ export class FanOut {
    * Resumes after `since` without a read: when a server dies, thousands of its clients resume here at once. `false`:
    * the tail does not have that position.
    */
-  #resumeFromTail(subscription: Subscription, replyTo: FrameId, since: Position): boolean {
+  #resumeFromTail(subscription: Subscription, replyTo: FrameId, since: Position, isAgain: boolean): boolean {
     const { session, topic } = subscription
     const missed = topic.tail.after(since)
-    if (missed === undefined) return false
+    if (missed === undefined || (isAgain && missed[0]?.prompt !== undefined)) return false
     this.#resume(subscription, replyTo, since)
-    for (const { seq, frame } of missed) {
+    for (const { seq, frame, prompt } of missed) {
       session.send(frame)
+      if (prompt !== undefined) session.send(prompt)
       subscription.fromSeq = seq
       this.#sendOwn(subscription)
     }
@@ -369,7 +373,9 @@ export class FanOut {
   #replay(subscription: Subscription, events: readonly PublicEvent[]): void {
     for (const event of events) {
       if (event.seq !== subscription.fromSeq + 1) this.#resync(subscription, before(event))
-      subscription.session.send(encodeServerFrame(publicEventFrame(event)))
+      const { frame, prompt } = tailEvent(event)
+      subscription.session.send(frame)
+      if (prompt !== undefined) subscription.session.send(prompt)
       subscription.fromSeq = event.seq
       this.#sendOwn(subscription)
     }
@@ -428,6 +434,7 @@ export class FanOut {
     const published = tailEvent(event)
     topic.tail.published(published)
     this.#publishFrame(topic, published.frame, event.seq)
+    if (published.prompt !== undefined) this.#publishFrame(topic, published.prompt, event.seq)
   }
 
   #publishFrame(topic: Topic, frame: EncodedFrame, seq: number): void {
@@ -562,7 +569,8 @@ function topicName({ session, topic }: Subscription): string {
 }
 
 function tailEvent(event: PublicEvent): TailEvent {
-  return { seq: event.seq, epoch: event.epoch, frame: encodeServerFrame(publicEventFrame(event)) }
+  const frame = encodeServerFrame(publicEventFrame(event))
+  return { seq: event.seq, epoch: event.epoch, frame, prompt: buildPrompt(event) }
 }
 
 function resumedFrame(

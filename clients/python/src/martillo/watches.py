@@ -47,6 +47,10 @@ class Refused:
 Watched = Snapshot | Event | Refused
 
 
+# A view lists this many of the latest corrections.
+_CORRECTIONS_MAX = 20
+
+
 def price_at(schedule: Frame, at_ms: float) -> int:
     """The price of a schedule at a time of the house."""
     next_at, step_ms = schedule["nextAt"], schedule["stepMs"]
@@ -58,6 +62,8 @@ def apply_event(view: Frame, event: Frame) -> Frame:
     """The view after one more event; equal to a new snapshot, but for the owner."""
     kind = event["type"]
     after = {**view, "seq": event["seq"], "epoch": event["epoch"]}
+    if kind == "auction_edited":
+        return _edited(after, event)
     if kind in ("auction_sold", "auction_passed", "auction_cancelled"):
         after.pop("revealing", None)
         return {**after, **_ended(view, event)}
@@ -89,6 +95,18 @@ def apply_event(view: Frame, event: Frame) -> Frame:
         after["schedule"] = event["schedule"]
         after["askingBid"] = price_at(event["schedule"], event["serverTime"])
     return after
+
+
+def _edited(view: Frame, event: Frame) -> Frame:
+    is_new_lot = event["auction"].get("relistedSeq") == event["seq"]
+    corrections = [] if is_new_lot else list(view.get("corrections", []))
+    if "correction" in event:
+        corrections.append(event["correction"])
+    kept = ("id", "seq", "epoch", "owner", "sellerId", "you")
+    after = {**event["auction"], **{name: view[name] for name in kept if name in view}}
+    if "you" in after and (is_new_lot or event.get("correction", {}).get("voidsBids")):
+        after["you"] = {"status": "none"}
+    return {**after, "corrections": corrections[-_CORRECTIONS_MAX:]}
 
 
 def _ended(view: Frame, event: Frame) -> Frame:

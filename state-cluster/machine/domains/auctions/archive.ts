@@ -53,9 +53,12 @@ export class Archive {
     return this.get(id) === undefined ? this.missing?.endedAtMs : undefined
   }
 
-  /** Forgets a cached miss for an auction that has just been archived. */
-  noteArchived(id: AuctionId): void {
+  /** Forgets what is cached about an auction that has just entered or left the archive. */
+  forget(id: AuctionId): void {
     if (id === this.missing?.id) this.missing = undefined
+    const cached = this.recent.get(id)
+    if (cached !== undefined) this.rowCount -= rowCountOf(cached)
+    this.recent.delete(id)
   }
 
   private keep(auction: Auction): void {
@@ -71,7 +74,9 @@ export class Archive {
   /** Returns the archived auction, or only its end time if its history was removed. */
   private read(id: AuctionId): Auction | number | undefined {
     const { interned, past } = this.state
-    const [head, ...rest] = past.eventsOf('archive', id)
+    const events = past.eventsOf('archive', id)
+    // A lot that took the number of a withdrawn one may have been archived before.
+    const [head, ...rest] = events.slice(events.findLastIndex(({ type }) => type !== 'bidders_archived'))
     if (head?.type === 'auction_removed') return head.atMs
     if (head?.type !== 'auction_archived') return undefined
     const terms = termsOf(interned, id, head.terms)

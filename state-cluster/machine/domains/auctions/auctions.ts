@@ -48,6 +48,9 @@ export class Auctions {
   readonly justEnded: Auction[] = []
   /** Archived at the end of the latest entry. The ledger records that entry afterwards, and may need them. */
   readonly justArchived = new Map<AuctionId, Auction>()
+  /** Archived lots that were withdrawn. If one returns before its deletion is saved, `Changes` needs the same objects. */
+  private readonly withdrawn = new Map<AuctionId, Auction>()
+  private withdrawnMax = 64
   private readonly archived: Archive
   private readonly group: Group
   private readonly limits: Limits
@@ -203,7 +206,30 @@ export class Auctions {
     this.changes.drop(terms)
     this.changes.drop(auction)
     for (const bidder of bidders) this.changes.drop(bidder)
-    this.archived.noteArchived(id)
+    this.archived.forget(id)
+    if (status === 'cancelled' && auction.lot !== undefined) this.noteWithdrawn(auction)
+  }
+
+  /** Pruned when the map doubles, for amortised O(1). */
+  private noteWithdrawn(auction: Auction): void {
+    this.withdrawn.set(auction.id, auction)
+    if (this.withdrawn.size < this.withdrawnMax) return
+    for (const [id, one] of this.withdrawn)
+      if (![one.terms, one, ...one.bidders].some((row) => row.isUnsaved)) this.withdrawn.delete(id)
+    this.withdrawnMax = Math.max(64, 2 * this.withdrawn.size)
+  }
+
+  /** Returns a withdrawn lot as an ended auction in memory, bringing it back from the archive if necessary. */
+  unarchive(found: Auction): Auction {
+    const { id } = found
+    if (this.byId.has(id)) return found
+    const auction = this.withdrawn.get(id) ?? found
+    this.withdrawn.delete(id)
+    this.archived.forget(id)
+    this.index(auction)
+    for (const row of [auction.terms, auction, ...auction.bidders]) this.changes.touch(row)
+    this.ended.set(auction, auction.endedAtMs)
+    return auction
   }
 
   countOf(status: AuctionStatus): number {

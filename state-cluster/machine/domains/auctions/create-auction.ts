@@ -6,7 +6,7 @@
  * order.
  * Events: act_done; auction_opened, unless scheduled. Outbox entries: NEW_AUCTION.
  *
- * An id is never reused. If the same seller sends the same terms again, the reply names the existing auction
+ * Only the id of a withdrawn lot is reused (edits/relist.ts). If the same seller sends the same terms again, the reply names the existing auction
  * and nothing changes. The deployment's increment table is copied at creation, so later changes to it do not
  * affect the auction.
  *
@@ -18,7 +18,8 @@ import { refuse } from '../../refuse.ts'
 import { publishCreation } from '../house/acts.ts'
 import { Auction } from './auction.ts'
 import type { CreateAuction } from './commands.ts'
-import { resolveIncrements } from './edits/plan-edit.ts'
+import { isWithdrawnLot, resolveIncrements } from './edits/plan-edit.ts'
+import { relist } from './edits/relist.ts'
 import { open } from './lifecycle.ts'
 import { notify } from './publish.ts'
 import { addLot, refuseLot } from './sales/lots.ts'
@@ -28,20 +29,20 @@ import { termsFault } from './terms.ts'
 
 export function createAuction(context: ApplyContext, command: CreateAuction): Reply {
   const { atMs, state } = context
-  const { auctions, house, limits, servers, tags } = state
+  const { auctions, limits, servers, tags } = state
   const { auctionId } = command
   const sale = saleOfLotId(state, auctionId)
   const terms = withSaleDefaults(command.terms, sale)
   if ((termsFault(terms, limits) ?? placeFault(terms, sale)) !== undefined) return refuse('terms_invalid')
   const known = auctions.get(auctionId)
-  if (known !== undefined)
+  if (known !== undefined && !isWithdrawnLot(state, known))
     return isSameAuction(known, sameTableTerms(state, { ...command, terms }, known.terms), terms.opensAtMs)
       ? { ok: true, type: 'auction', auctionId, seq: known.seq }
       : refuse('auction_exists')
   if (auctions.endOfRemoved(auctionId) !== undefined) return refuse('auction_exists')
   if (auctions.size >= limits.auctionsMax) return refuse('limit_exceeded')
   if (tags.size + tags.countNew(terms.tags) > limits.distinctTagsMax) return refuse('limit_exceeded')
-  const refusal = refuseLot(state, command)
+  const refusal = refuseLot(state, command, known !== undefined)
   if (refusal !== undefined) return refusal
   const owner = servers.ownerFor(command.serverId, atMs)
   if (owner === undefined) return refuse('limit_exceeded')
@@ -54,16 +55,21 @@ export function createAuction(context: ApplyContext, command: CreateAuction): Re
   })
   const status = isScheduled ? 'scheduled' : 'open'
   const closesAtMs = findClose(state, auctionId, terms.durationMs, opensAtMs)
-  const auction = new Auction(own, owner, { status, opensAtMs, closesAtMs })
-  auction.epoch = Math.max(auction.epoch, house.timelineEpoch)
-  addLot(state, auction)
-  auctions.add(auction)
+  const fresh = new Auction(own, owner, { status, opensAtMs, closesAtMs })
+  const auction = known === undefined ? add(state, fresh) : relist(context, known, fresh)
   makeRoom(context, auction)
   publishCreation(context, command, auctionId)
   if (!isScheduled) open(context, auction)
   if (owner.id !== command.serverId) context.gain(owner.id)
   notify(context, 'NEW_AUCTION', auction)
   return { ok: true, type: 'auction', auctionId, seq: auction.seq }
+}
+
+function add(state: DomainState, auction: Auction): Auction {
+  auction.epoch = Math.max(auction.epoch, state.house.timelineEpoch)
+  addLot(state, auction)
+  state.auctions.add(auction)
+  return auction
 }
 
 /** The requested terms, for comparison with an existing auction. An omitted table matches any table. */

@@ -49,7 +49,10 @@ export function auctionPage(state: DomainState, query: AuctionQuery): AuctionPag
   const { count, found } = state.auctions.page(
     ordinals.slice(0, query.limit).map((ordinal) => ids.get(ordinal) as AuctionId),
   )
-  const auctions = found.map((auction) => viewOf(state, auction))
+  // The catalogue still lists a withdrawn lot whose number a new lot has taken.
+  const matches = ({ status, terms }: Auction): boolean =>
+    (query.status ?? status) === status && (query.tag === undefined || terms.tags.includes(query.tag))
+  const auctions = found.filter(matches).map((auction) => viewOf(state, auction))
   if (count < ordinals.length) return { auctions, next: String(ordinals[count - 1]) }
   return upTo < state.auctions.made.auctions ? { auctions, next: String(upTo) } : { auctions }
 }

@@ -17,6 +17,7 @@ import {
   type PlaceBid,
   type WithdrawBid,
 } from './commands.ts'
+import { isWithdrawnLot } from './edits/plan-edit.ts'
 import { isBeyond } from './visibility.ts'
 
 export interface OfBidder {
@@ -102,8 +103,13 @@ export const createAuctionRequest: RequestRules<CreateAuction> = {
   // A retry is recognised by the auction id.
   lastReply: () => undefined,
   noteLast: () => undefined,
-  wasNeverAccepted: (state, command) => !isRemoved(state, command),
-  isMade: ({ auctions }, { auctionId }) => auctions.get(auctionId) !== undefined,
+  // An old retry must not bring back a lot that has been withdrawn since.
+  wasNeverAccepted: (state, command) =>
+    !isRemoved(state, command) && !isWithdrawnLot(state, state.auctions.get(command.auctionId)),
+  isMade(state, { auctionId }) {
+    const auction = state.auctions.get(auctionId)
+    return auction !== undefined && !isWithdrawnLot(state, auction)
+  },
 }
 
 /** The rules for management commands. The auction's row remembers the last accepted one. */

@@ -70,6 +70,8 @@ export const viewShape = {
   /** Absent until the first edit, when it becomes 2. */
   version: added(count),
   corrections: added(list(correction)),
+  /** Events before this `seq` belong to a withdrawn lot that had the same number. */
+  relistedSeq: added(count),
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

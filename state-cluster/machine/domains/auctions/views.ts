@@ -56,6 +56,7 @@ export function viewOf(state: DomainState, auction: Auction): AuctionView {
     ...(terms.lotTerms?.fee === undefined ? {} : { lotFee: terms.lotTerms.fee }),
     ...(auction.isRevealing && !auction.hasEnded ? { revealing: true as const } : {}),
     ...(revision && { version: revision.version, corrections: revision.corrections }),
+    ...(revision?.relistedSeq !== undefined && { relistedSeq: revision.relistedSeq }),
   }
 }
 
@@ -79,6 +80,9 @@ export function biddersPage(
   after: number,
   limit: number,
 ): readonly SubjectId[] {
-  const bidders = state.auctions.get(auctionId)?.bidders ?? []
+  const auction = state.auctions.get(auctionId)
+  // The result of a lot does not concern those who bid only on the withdrawn lot that had its number.
+  const isRelisted = auction?.hasEnded === true && auction.terms.revision?.relistedSeq !== undefined
+  const bidders = isRelisted ? auction.bidders.filter(({ maxBid }) => maxBid > 0) : (auction?.bidders ?? [])
   return bidders.slice(after, after + limit).map((bidder) => bidder.id)
 }

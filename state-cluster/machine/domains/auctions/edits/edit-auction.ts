@@ -78,6 +78,7 @@ export function applyEdit(
       : undefined
   const { corrections = [], reserveCuts = 0 } = old.revision ?? {}
   const revision = {
+    ...old.revision,
     version,
     corrections: correction ? [...corrections, correction].slice(-state.limits.correctionsMax) : corrections,
     reserveCuts: reserveCuts + (plan.cutsReserve ? 1 : 0),

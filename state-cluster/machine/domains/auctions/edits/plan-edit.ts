@@ -198,3 +198,8 @@ export function mayHaveHiddenBids({ format, lot, status, terms }: Auction): bool
   if (format.isSealed) return status !== 'scheduled' || terms.revision !== undefined
   return status === 'scheduled' && lot !== undefined && format.schedule === undefined
 }
+
+/** Whether a new lot may take this auction's id. */
+export function isWithdrawnLot({ group }: DomainState, auction: Auction | undefined): boolean {
+  return auction?.status === 'cancelled' && auction.lot !== undefined && group.has('catalogue')
+}

@@ -3,7 +3,16 @@
  *
  * Source: docs/reference/spec.md EDIT2.
  */
-import { count, list, mark, optional, record, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  list,
+  mark,
+  optional,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
 
 /** An edit that bidders should know of. */
 export const correction = record('correction', {
@@ -24,5 +33,7 @@ export const revision = record('revision', {
   corrections: list(correction),
   /** How often the reserve was lowered to an amount that the public price had not reached. */
   reserveCuts: count,
+  /** If the lot took the number of a withdrawn one: the `seq` of its first event. */
+  relistedSeq: added(count),
 })
 export type Revision = ValueOf<typeof revision>

@@ -31,7 +31,9 @@ const all = Number.MAX_SAFE_INTEGER
 export function removalOf(source: Source, auctionId: AuctionId, removedTo: number): Removal | undefined {
   const archive = { kind: streamCodes.archive, key: auctionId }
   const archived = source.eventsAfter(archive, 0, all)
-  const head = archived[0]?.event
+  // A new lot may have taken the number of a withdrawn one. Its end decides for both.
+  if (source.state.auctions.inMemory(auctionId) !== undefined) return undefined
+  const head = archived.findLast(({ event }) => event.type !== 'bidders_archived')?.event
   const last = archived.at(-1)
   if (head?.type !== 'auction_archived' || last === undefined) return undefined
   // A reopened lot ended again at a later position.

@@ -39,6 +39,7 @@ export function mostLots({ closesAtMs, closesEveryMs }: SaleTerms, limits: Limit
 export function refuseLot(
   { group, limits, sales }: DomainState,
   { auctionId, subject, terms }: CreateAuction,
+  isRelisted = false,
 ): Rejected | undefined {
   const lot = lotOfId(auctionId)
   if (lot === undefined) return terms.lotTerms === undefined ? undefined : refuse('terms_invalid')
@@ -48,7 +49,7 @@ export function refuseLot(
   if (sale.sellerId !== subject) return refuse('not_the_seller')
   if (lotFault(terms, sale.terms) !== undefined) return refuse('terms_invalid')
   const isFull = sale.lots.size >= mostLots(sale.terms, limits) || sales.rowCount >= limits.saleRowsMax
-  return isFull ? refuse('limit_exceeded') : undefined
+  return isFull && !isRelisted ? refuse('limit_exceeded') : undefined
 }
 
 export function addLot({ sales }: DomainState, auction: Auction): void {
