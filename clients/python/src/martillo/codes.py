@@ -32,6 +32,7 @@ PUBLIC_EVENTS = frozenset(
     {
         "asking_bid_set",
         "auction_cancelled",
+        "auction_edited",
         "auction_extended",
         "auction_opened",
         "auction_passed",
