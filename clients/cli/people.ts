@@ -6,10 +6,11 @@ import { paddleNumberMax, pageLimitMax } from '../../protocol/limits.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import type { GuestList } from '../core/tables/guest-list.ts'
 import { type ImportedGuest, importGuests } from '../core/tables/import-guests.ts'
-import { TableError, tableBytesMax } from '../core/tables/table.ts'
+import { tableBytesMax } from '../core/tables/table.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
 import { ProgressLine } from './progress-line.ts'
+import { explainTableErrors, mentionSheetOption, printNotices } from './table-file.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { clip, facts, plain, table } from './text.ts'
 import { readBytes } from './text-file.ts'
@@ -192,22 +193,10 @@ async function addPerson(options: AddOptions, io: Io): Promise<void> {
 
 async function readList(file: string, { encoding, sheet }: ImportOptions, io: Io): Promise<GuestList> {
   const { readGuestList } = await import('../core/tables/guest-list.ts')
-  const list = await readGuestList(readBytes(file, tableBytesMax), { encoding, sheet }).catch(
-    (error: unknown) => {
-      if (!(error instanceof TableError)) throw error
-      throw usageFailure(`${file}: ${error.message}${error.code === 'encoding' ? ' (--encoding NAME)' : ''}`)
-    },
+  const list = await explainTableErrors(file, () =>
+    readGuestList(readBytes(file, tableBytesMax), { encoding, sheet }),
   )
-  const counts = new Map<string, number>()
-  for (const { code, message } of [...list.notices, ...list.faults]) {
-    const count = (counts.get(code) ?? 0) + 1
-    counts.set(code, count)
-    if (count <= linesShown)
-      note(io, `${file}: ${plain(message)}${code === 'sheet_skipped' ? ' (choose one with --sheet)' : ''}`)
-  }
-  for (const [code, count] of counts)
-    if (count > linesShown)
-      note(io, `${file}: ${count - linesShown} more like these (${code.replace('_', ' ')})`)
+  printNotices(io, file, [...list.notices, ...list.faults].map(mentionSheetOption), linesShown)
   const { length } = list.faults
   if (length > 0)
     throw usageFailure(

@@ -10,25 +10,30 @@ import type { BidEntry } from '../../protocol/http-answers.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { pageLimitMax as limit } from '../../protocol/limits.ts'
 import { amountText, type HouseHttp, isEnded } from '../core/index.ts'
-import { csvField } from '../reports/index.ts'
-import { type Io, note, printJson, printLine } from './io.ts'
+import type { OutputCell } from '../core/tables/write.ts'
+import { type Io, note, printJson } from './io.ts'
+import { outputTable, type TableOutputOptions, withTableOutput } from './table-output.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { readSaleId } from './values.ts'
 import { untilEnded } from './watch.ts'
 
 const dayMs = 86_400_000
+const headings = ['auctionid', 'item', 'days', 'openbid', 'price', 'bidtime', 'bidder', 'bid'] as const
+const textColumns = new Set(['auctionid', 'item', 'bidder'])
 
 export function registerRecordVerb(program: Command, io: Io): void {
   withTargetOptions(
-    program
-      .command('record <sale>')
-      .description('wait for a sale to end, and print its sold English lots as CSV for rehearse'),
+    withTableOutput(program.command('record <sale>')).description(
+      'wait for a sale to end, and print its sold English lots as CSV for rehearse',
+    ),
   )
     .addHelpText(
       'after',
       '\nCtrl-C prints the lots sold so far.\n\nExample:\n  $ martillo record SALE > sale.csv',
     )
-    .action((id: string, options: TargetOptions) => record(new Target(options, io), readSaleId(id), io))
+    .action((id: string, options: TargetOptions & TableOutputOptions) =>
+      record(new Target(options, io), readSaleId(id), options, io),
+    )
 }
 
 async function lotsOf(http: HouseHttp, saleId: SaleId, after?: string): Promise<readonly AuctionView[]> {
@@ -36,7 +41,7 @@ async function lotsOf(http: HouseHttp, saleId: SaleId, after?: string): Promise<
   return next === undefined ? lots : [...lots, ...(await lotsOf(http, saleId, next))]
 }
 
-async function record(target: Target, saleId: SaleId, io: Io): Promise<void> {
+async function record(target: Target, saleId: SaleId, options: TableOutputOptions, io: Io): Promise<void> {
   const http = target.http()
   const running = (await lotsOf(http, saleId)).filter((lot) => !isEnded(lot)).map(({ id }) => id)
   if (running.length > 0) {
@@ -44,14 +49,18 @@ async function record(target: Target, saleId: SaleId, io: Io): Promise<void> {
     const session = target.session(undefined)
     await untilEnded(session, running, io.signal, { seen: () => undefined }).finally(() => session.close())
   }
-  if (!target.isJson) printLine(io, 'auctionid,item,days,openbid,price,bidtime,bidder,bid')
+  const rows: OutputCell[][] = []
   for (const lot of await lotsOf(http, saleId)) {
     if (lot.status !== 'sold' || lot.format !== 'english') continue
     for (const row of await rowsOf(http, lot)) {
       if (target.isJson) printJson(io, row)
-      else printLine(io, Object.values(row).map(csvField).join(','))
+      else
+        rows.push(
+          headings.map((name) => (textColumns.has(name) ? row[name] : { decimal: String(row[name]) })),
+        )
     }
   }
+  if (!target.isJson) await outputTable({ name: 'Bids', headings, rows }, options, io)
 }
 
 async function rowsOf(http: HouseHttp, lot: AuctionView) {

@@ -3,12 +3,11 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { CliFailure } from './failure.ts'
-import { readCsv } from './rehearsal/csv.ts'
+import { writeWorkbook } from '../core/tables/write.ts'
+import { readIncrementsFile } from './rehearsal/increments-file.ts'
 import { readRecordedSale } from './rehearsal/recorded-sale.ts'
 import { FakeHouse, operatorToken } from './testing/fake-house.ts'
 import { type Ran, startVerb, temporaryFolder } from './testing/harness.ts'
-import { decodeText } from './text-file.ts'
 
 const folder = temporaryFolder()
 const smallSale = fileURLToPath(new URL('testdata/small-sale.csv', import.meta.url))
@@ -31,6 +30,9 @@ const json = (text: string): Record<string, unknown>[] =>
     .trimEnd()
     .split('\n')
     .map((line) => JSON.parse(line))
+
+const readSale = async (content: string | Uint8Array, options = {}) =>
+  (await readRecordedSale(Buffer.from(content), { currency: 'USD', ...options })).auctions
 
 function fileOf(text: string | Uint8Array): string {
   const file = join(folder.path, 'sale.csv')
@@ -166,13 +168,14 @@ describe('rehearse', () => {
   })
 
   it.each([
-    ['1,000,5\n', /:1: each row needs two values/],
-    ['0,5\n"1,000",10\n', /1,000 can be read as/],
+    ['1,000,5\n', /row 1, column C: "5" is too many: each row needs two values/],
+    ['0,5\n1.000,10\n', /row 2, column A \(from\): "1.000" can mean/],
+    ['from,step\n0,5\n1,000,10\n', /row 3, column C: "10" is beyond the last heading/],
     ['5,10\n', /the first band starts at 0/],
-    ['step,from\n', /:1: the first line must name the columns from,step/],
+    ['a,b\n0,5\n', /row 1 has no column "from", "step"/],
     ['[{"from":0,"step":0.5}]', /integers in minor units/],
     ['[5', /not a table of increments/],
-    ['', /1 to 64 bands/],
+    ['', /the file is empty/],
   ])('CLI15 a faulty table exits 2: %j', async (text, words) => {
     const ran = await rehearse(smallSale, '--increments', table(text))
     expect([ran.code, ran.stdout]).toEqual([2, ''])
@@ -207,8 +210,8 @@ describe('rehearse', () => {
       '--json',
     )
     expect(ran.code).toBe(0)
-    expect(ran.stderr).toMatch(/sale\.csv:3: openbid of auction D1 differs from line 2/)
-    expect(ran.stderr).not.toContain('price of auction')
+    expect(ran.stderr).toMatch(/sale\.csv: row 3, column D \(openbid\): "5" differs from row 2/)
+    expect(ran.stderr).not.toContain('(price)')
   })
 
   it('of many such rows a few are noted, the others counted', async () => {
@@ -216,7 +219,7 @@ describe('rehearse', () => {
     const { stderr } = await rehearse(fileOf([head, ...rows].join('\n')), '--json')
     const noted = stderr.split('\n').filter((line) => line.includes('sale.csv'))
     expect(noted).toHaveLength(6)
-    expect(noted.at(-1)).toContain('and 5 more like these')
+    expect(noted.at(-1)).toContain('5 more like these')
   })
 
   it('an interrupted rehearsal reports how many auctions ran', async () => {
@@ -231,44 +234,32 @@ describe('rehearse', () => {
 
 describe('files that cannot be read', () => {
   it.each([
-    ['', /:1: the first line must name the columns/],
-    ['a,b,c\n', /:1: .*missing: auctionid, item/],
+    ['', /the file is empty/],
+    ['a,b,c\n', /row 1 has no column "auctionid", "item"/],
     [`${head}\n`, /contains no bids/],
-    [`${head},bid\nA,b,3,1,2,0.1,ann,1,2\n`, /:1: more than one column is named bid/],
-    [`${head}\nA,b,3,1,2,0.1,ann\n`, /:2: 7 fields, but the header has 8/],
-    [`${head}\nA,b,3,1,2,0.1,ann,1\nA,b,3,1,2,0.1,ann,x\n`, /:3: bid: not an amount in USD: x/],
-    [`${head}\nA,b,3,1,2,0.1,ann,1.005\n`, /:2: bid: 1\.005 can be read as 1005 USD or as 1\.005 USD/],
-    [`${head}\nA,b,3,1,2,0.1,ann,"1,000"\n`, /:2: bid: 1,000 can be read as 1000 USD or as 1\.000 USD/],
-    [`${head}\nA,b,3,"1,000",2,0.1,ann,1\n`, /:2: openbid: 1,000 can be read as/],
-    [`${head}\nA,b,3,,2,0.1,ann,1\n`, /:2: openbid: not an amount/],
-    [`${head}\nA,b,3,1,-2,0.1,ann,1\n`, /:2: price: not an amount/],
-    [`${head}\nA,b,3,1,2,noon,ann,1\n`, /:2: bidtime is not a number, .*: noon/],
-    [`${head}\nA,b,3,1,2,,ann,1\n`, /:2: bidtime is not a number/],
-    [`${head}\n,b,3,1,2,0.1,ann,1\n`, /:2: auctionid is empty/],
-    [`${head}\nA,b,3,1,2,0.1,,1\n`, /:2: bidder is empty/],
-    [`${head}\nA,"b,3,1,2,0.1,ann,1\n`, /:2: a quoted field is not closed/],
-    [`${head}\nA,"b"x,3,1,2,0.1,ann,1\n`, /:2: text after the closing quote/],
-    [`${head}\nA,b"x,3,1,2,0.1,ann,1\n`, /:2: a quote in a field that is not quoted/],
+    [`${head},bid\nA,b,3,1,2,0.1,ann,1,2\n`, /row 1: columns H and I both mean "bid"/],
+    [`${head}\nA,b,3,1,2,0.1,ann\n`, /row 2, column H \(bid\): the cell is empty/],
+    [`${head}\nA,b,3,1,2,0.1,ann,1,500\n`, /row 2, column I: "500" is beyond the last heading/],
+    [
+      `${head}\nA,b,3,1,2,0.1,ann,1\n\nA,b,3,1,2,0.1,ann,x\n`,
+      /row 4, column H \(bid\): "x" is not an amount/,
+    ],
+    [`${head}\nA,b,3,1,2,0.1,ann,1.005\n`, /row 2, column H \(bid\): "1\.005" can mean 1005 or 1\.005 USD/],
+    [`${head}\nA,b,3,€1,2,0.1,ann,1\n`, /column D \(openbid\): "€1" is not in USD/],
+    [`${head}\nA,b,3,,2,0.1,ann,1\n`, /row 2, column D \(openbid\): the cell is empty/],
+    [`${head}\nA,b,3,1,-2,0.1,ann,1\n`, /column E \(price\): "-2" is not an amount/],
+    [`${head}\nA,b,3,1,2,noon,ann,1\n`, /column F \(bidtime\): "noon" is not a number/],
+    [`${head}\nA,b,3,1,2,,ann,1\n`, /\(bidtime\): the cell is empty/],
+    [`${head}\n,b,3,1,2,0.1,ann,1\n`, /\(auctionid\): the cell is empty/],
+    [`${head}\nA,b,3,1,2,0.1,,1\n`, /\(bidder\): the cell is empty/],
+    [`${head}\nA,"b,3,1,2,0.1,ann,1\n`, /row 2: a quoted field is not closed/],
+    [`${head}\nA,"b"x,3,1,2,0.1,ann,1\n`, /row 2: text after the closing quote/],
   ])('%j', async (text, words) => {
     const auctionsBefore = house.auctions.size
     const ran = await rehearse(fileOf(text))
     expect(ran.stderr).toMatch(words)
     expect(ran.stderr.trimEnd().split('\n')).toHaveLength(1)
     expect([ran.code, ran.stdout, house.auctions.size]).toEqual([2, '', auctionsBefore])
-  })
-})
-
-describe('CSV', () => {
-  const read = (text: string) => [...readCsv(text, 'f')].map(({ line, fields }) => [line, ...fields])
-
-  it('keeps commas, quotes and line ends in quoted fields, and counts lines', () => {
-    expect(read('a,b\r\n"x,1","say ""hi"""\r\n\r\n"two\nlines",""\nend,')).toEqual([
-      [1, 'a', 'b'],
-      [2, 'x,1', 'say "hi"'],
-      [4, 'two\nlines', ''],
-      [6, 'end', ''],
-    ])
-    expect(read('')).toEqual([])
   })
 })
 
@@ -280,100 +271,138 @@ describe('CLI14 files in other forms', () => {
     'A,Müller,3,1,9,0.3,Mäller,9',
   ]
   const latin1 = Buffer.from(`${rows.join('\r\n')}\r\n`, 'latin1')
-  const biddersOf = (text: string): string[] =>
-    readRecordedSale(text, 'f', 'USD', () => {}).flatMap(({ bids }) => bids.map(({ bidder }) => bidder))
-  const decoded = (bytes: Uint8Array, encoding?: string) => decodeText(bytes, 'f', encoding)
+  const biddersOf = async (content: string | Uint8Array) =>
+    (await readSale(content)).flatMap(({ bids }) => bids.map(({ bidder }) => bidder))
 
-  it('Latin-1 exits 2 with the line, and is read when it is named', async () => {
-    const ran = await rehearse(fileOf(latin1))
-    expect([ran.code, ran.stdout]).toEqual([2, ''])
-    expect(ran.stderr).toMatch(/sale\.csv:2: not UTF-8 \(.*--encoding windows-1252\)/)
-    expect(biddersOf(decoded(latin1, 'windows-1252'))).toEqual(['Müller', 'Möller', 'Mäller'])
+  it('Latin-1 is read, with a note unless it is named', async () => {
+    expect((await rehearse(fileOf(latin1))).stderr).toContain(
+      'read as windows-1252, so line 2 reads "Müller"',
+    )
     const named = await rehearse(fileOf(latin1), '--encoding', 'latin1', '--json')
-    expect(named.code).toBe(0)
+    expect(named).toMatchObject({ code: 0, stderr: '' })
     expect(json(named.stdout)[0]).toMatchObject({
       recordedWinner: 'Mäller',
       obtainedWinner: 'Mäller',
       bids: 3,
     })
-    expect((await rehearse(fileOf(latin1), '--encoding', 'klingon')).stderr).toMatch(
-      /not an encoding: klingon/,
+    expect((await rehearse(fileOf(latin1), '--encoding', 'klingon')).stderr).toContain(
+      '"klingon" is not an encoding',
     )
   })
 
-  it('byte-order marks say the encoding', () => {
-    const text = rows.join('\n')
-    const utf16 = Buffer.from(`\uFEFF${text}`, 'utf16le')
-    for (const bytes of [Buffer.from(`\uFEFF${text}`), utf16, Buffer.from(utf16).swap16()])
-      expect(decoded(bytes)).toBe(text)
+  it.each([undefined, 'windows-1252'])(
+    'windows-1252 keeps its punctuation, with --encoding %s',
+    async (encoding) => {
+      const bytes = Buffer.from(`${head}\nA,Cook\x92s pan \x96 \x805,3,1,9,1,ann,5`, 'latin1')
+      expect(await readSale(bytes, { encoding })).toMatchObject([{ item: 'Cook’s pan – €5' }])
+    },
+  )
+
+  it('byte-order marks say the encoding', async () => {
+    const text = `\uFEFF${rows.join('\n')}`
+    const utf16 = Buffer.from(text, 'utf16le')
+    for (const bytes of [Buffer.from(text), utf16, Buffer.from(utf16).swap16()])
+      expect(await biddersOf(bytes)).toEqual(['Müller', 'Möller', 'Mäller'])
   })
 
-  it('what lost its characters before is refused', () => {
-    expect(() => decoded(Buffer.from(`${head}\nA,x,3,1,9,0.1,M\uFFFDller,5\n`))).toThrow(
-      /f:2: lost characters/,
+  it('text that lost characters earlier is refused', async () => {
+    await expect(readSale(`${head}\nA,x,3,1,9,0.1,M\uFFFDller,5\n`)).rejects.toThrow(
+      /line 2: .* lost a character/,
     )
-    expect(() => decoded(Buffer.from(rows.join('\n'), 'utf16le').subarray(0, 20))).toThrow(/is not text/)
+  })
+
+  it('reads a workbook, and CSV with a title, empty rows and formatted amounts', async () => {
+    const headings = ['Auction ID', 'Item', 'Opening bid', 'Price', 'Bid time', 'Bidder', 'Bid']
+    const cells = ['A', '12" vase', 25, 1200.5, new Date(1e12), 'ann', 1300]
+    const workbook = await writeWorkbook([{ name: 'Bids', headings, rows: [cells] }])
+    const csv = `Spring sale\n\n${headings}\n,,,\nA,12" vase,$25.00,"$1,200.50",2001-09-09 01:46:40,ann,"1,300"\n`
+    for (const content of [workbook, csv])
+      expect(await readSale(content)).toMatchObject([
+        { item: '12" vase', openingBid: 2500, price: 120_050, bids: [{ amount: 130_000, time: 1e12 }] },
+      ])
+  })
+
+  it('CLI15 reads increments from a workbook and from CSV as spreadsheets save it', async () => {
+    const workbook = await writeWorkbook([
+      {
+        name: 'Steps',
+        headings: ['From', 'Increment'],
+        rows: [
+          [0, 0.5],
+          [1000, '2.5%/20'],
+        ],
+      },
+    ])
+    const files = [
+      workbook,
+      'Increments: spring\n\nStep;From\n0,50 €;0\n2,5 %/20;1.000,00 €\n',
+      '0,0.50\r\n1000,2.5%/20\r\n',
+    ]
+    for (const content of files)
+      expect((await readIncrementsFile(Buffer.from(content), 'f', { currency: 'EUR' })).bands).toEqual([
+        { from: 0, step: 50 },
+        { from: 100_000, step: 2000, stepBasisPoints: 250 },
+      ])
   })
 
   it.each([
     [';', '0,1', '5,50'],
     ['\t', '0,1', '5,50'],
     [',', '0.1', '5.50'],
-  ])('values separated by %j, with their fractions', (separator, time, amount) => {
+  ])('values separated by %j, with their fractions', async (separator, time, amount) => {
     const form = (line: string) => line.replaceAll(',', separator)
     const row = ['A', 'x', '3', '1', amount, time, 'ann', amount].join(separator)
     const text = `${form(head)}\r\n${row}\r\n`
     for (const whole of [text, `sep=${separator}\r\n${text}`])
-      expect(readRecordedSale(whole, 'f', 'EUR', () => {})).toMatchObject([
+      expect(await readSale(whole, { currency: 'EUR' })).toMatchObject([
         { price: 550, bids: [{ time: 0.1 }] },
       ])
   })
 
-  it('a name is one in each of its normal forms', () => {
-    const names = biddersOf([head, 'A,x,3,1,9,1,Mu\u0308ller,5', 'A,x,3,1,9,2,M\u00fcller,6'].join('\n'))
+  it('a name is one in each of its normal forms', async () => {
+    const names = await biddersOf(
+      [head, 'A,x,3,1,9,1,Mu\u0308ller,5', 'A,x,3,1,9,2,M\u00fcller,6'].join('\n'),
+    )
     expect(new Set(names).size).toBe(1)
   })
 
-  const timed = (...times: string[]) =>
-    readRecordedSale(
-      [head, ...times.map((time, at) => `A,x,3,1,9,"${time}",b${at},5`)].join('\n'),
-      'f',
-      'USD',
-      () => {},
+  const timed = async (...times: string[]) =>
+    (
+      await readSale([head, ...times.map((time, at) => `A,x,3,1,9,"${time}",b${at},5`)].join('\n'))
     )[0]?.bids.map(({ bidder }) => bidder)
 
-  it('times may be dates, with a zone or without, in order of the moment', () => {
-    expect(timed('2026-11-20T18:00:00+02:00', '2026-11-20T16:30:00Z', '2026-11-20T15:00:00Z')).toEqual([
+  it('times may be dates, with a zone or without, in order of the moment', async () => {
+    expect(await timed('2026-11-20T18:00:00+02:00', '2026-11-20T16:30:00Z', '2026-11-20T15:00:00Z')).toEqual([
       'b2',
       'b0',
       'b1',
     ])
-    expect(timed('2026-11-20 18:00:00.000002', '2026-11-20 18:00:00.000001')).toEqual(['b1', 'b0'])
-    expect(timed('2,123', '0,5', '1,25')).toEqual(['b1', 'b2', 'b0'])
-    expect(timed('5e-05', '1.5')).toEqual(['b0', 'b1'])
+    expect(await timed('2026-11-20 18:00:00.000002', '2026-11-20 18:00:00.000001')).toEqual(['b1', 'b0'])
+    expect(await timed('2,123', '0,5', '1,25')).toEqual(['b1', 'b2', 'b0'])
+    expect(await timed('5e-05', '1.5')).toEqual(['b0', 'b1'])
   })
 
   it.each([
     [
       ['2026-11-20T18:00:00Z', '2026-11-20T18:00:00'],
-      /:3: bidtime must have a time zone in all rows or in none/,
+      /row 3, .* must have a time zone in all rows or in none/,
     ],
-    [['2026-11-20T18:00:00Z', '0.5'], /:3: bidtime is not a date and time/],
-    [['2026-02-30T18:00:00Z'], /:2: bidtime is not a number, or a date/],
-    [['20.11.2026 18:00'], /:2: bidtime is not a number, or a date/],
-    [['0x10'], /:2: bidtime is not a number/],
-    [['1,234', '2,345'], /:2: bidtime is ambiguous/],
-    [['1,5', '1.234'], /:2: bidtime has points in some rows and commas in others/],
-  ])('times that leave a doubt are refused: %j', (times, words) => {
-    expect(() => timed(...times)).toThrow(words)
+    [['2026-11-20T18:00:00Z', '0.5'], /row 3, .* is not a date and time/],
+    [['2026-02-30T18:00:00Z'], /row 2, .* is not a number, or a date/],
+    [['20.11.2026 18:00'], /row 2, .* is not a number, or a date/],
+    [['0x10'], /row 2, .* is not a number/],
+    [['1,234', '2,345'], /row 2, .* is ambiguous/],
+    [['1,5', '1.234'], /row 2, .* has points in some rows and commas in others/],
+  ])('times that leave a doubt are refused: %j', async (times, words) => {
+    await expect(timed(...times)).rejects.toThrow(words)
   })
 })
 
 describe('readRecordedSale', () => {
-  const sale = (...rows: string[]) => readRecordedSale([head, ...rows].join('\n'), 'f', 'USD', () => {})
+  const sale = (...rows: string[]) => readSale([head, ...rows].join('\n'))
 
-  it('CLI9 the winner bid most, the earliest at a tie, whatever the order of the file', () => {
-    const [auction] = sale(
+  it('CLI9 the winner bid most, the earliest at a tie, whatever the order of the file', async () => {
+    const [auction] = await sale(
       'A,x,3,1,9,0.9,late,9',
       'A,x,3,1,9,0.2,early,9',
       'A,x,3,1,9,0.1,low,5',
@@ -383,14 +412,8 @@ describe('readRecordedSale', () => {
     expect(auction?.bids.map((bid) => bid.bidder)).toEqual(['low', 'early', 'same', 'late'])
   })
 
-  it('columns may be in any order, with others between', () => {
+  it('columns may be in any order, with others between', async () => {
     const text = 'bid,bidder,extra,BidTime,price,openbid,item,auctionid\n5,ann,?,1,5,1,Vase,A\n'
-    expect(readRecordedSale(text, 'f', 'USD', () => {})).toMatchObject([
-      { id: 'A', winner: 'ann', item: 'Vase' },
-    ])
-  })
-
-  it('a fault is a usage failure', () => {
-    expect(() => sale('A,x,3,1,9,0.9,late')).toThrow(CliFailure)
+    expect(await readSale(text)).toMatchObject([{ id: 'A', winner: 'ann', item: 'Vase' }])
   })
 })

@@ -5,17 +5,20 @@
  */
 import { writeFileSync } from 'node:fs'
 import { type Command, Option } from 'commander'
+import { smallFileBytesMax } from '../../lib/runtime/bounded-file.ts'
+import type { IncrementTable } from '../../protocol/money.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
-import { type Io, note, printJson, printLine } from './io.ts'
+import { type Io, printJson, printLine } from './io.ts'
 import { comparisonOf, comparisonPicture, comparisonText } from './rehearsal/comparison.ts'
 import { readIncrementsFile } from './rehearsal/increments-file.ts'
 import { Progress } from './rehearsal/progress.ts'
-import { type RecordedAuction, readDays, readRecordedSale } from './rehearsal/recorded-sale.ts'
+import { type RecordedSale, readRecordedSale, recordedSaleBytesMax } from './rehearsal/recorded-sale.ts'
 import { type AuctionResult, rehearse } from './rehearsal/rehearsal.ts'
 import { auctionJson, resultsText, summaryOf } from './rehearsal/report.ts'
 import { type RuleOptions, readRules } from './rehearsal/rules.ts'
+import { explainTableErrors, mentionSheetOption, printNotices } from './table-file.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { readSmallTextFile, readTextFile } from './text-file.ts'
+import { readBytes } from './text-file.ts'
 import { readInteger } from './values.ts'
 
 interface RehearseOptions extends TargetOptions, RuleOptions {
@@ -23,22 +26,21 @@ interface RehearseOptions extends TargetOptions, RuleOptions {
   readonly picture?: string
   readonly concurrency: string
   readonly encoding?: string
+  readonly sheet?: string
   readonly exact?: true
   readonly increments?: string
 }
-
-const warningsMax = 5
 
 export function registerRehearseVerb(program: Command, io: Io): void {
   withTargetOptions(
     program
       .command('rehearse')
       .description('replay a recorded sale on the server and compare the results')
-      .argument('<file>', 'CSV: auctionid,item,days,openbid,price,bidtime,bidder,bid')
+      .argument('<file>', 'workbook or CSV: auctionid,item,days,openbid,price,bidtime,bidder,bid')
       .option('--concurrency <count>', 'number of auctions to run concurrently', '24')
       .option('--currency <code>', 'currency of the recorded amounts', 'USD')
       .option('--exact', 'place each bid for its exact amount instead of as a hidden maximum')
-      .option('--increments <file>', 'table of increments: CSV from,step in units; 0:0.50,100:5; or JSON')
+      .option('--increments <file>', 'table of increments: columns from,step in units; 0:0.50,100:5; or JSON')
       .addOption(
         new Option('--format <name>', 'use a different auction format').choices([
           'english',
@@ -57,10 +59,8 @@ export function registerRehearseVerb(program: Command, io: Io): void {
         'print totals and accept differences; implied by --format, --reserve and --soft-close',
       )
       .option('--picture <file>', 'plot recorded against rehearsed prices, as SVG')
-      .option(
-        '--encoding <name>',
-        'file encoding, e.g. windows-1252; default: UTF-8, or as given by the byte order mark',
-      ),
+      .option('--sheet <name>', 'sheet of the workbook (default: the one with these columns)')
+      .option('--encoding <name>', 'encoding of a CSV file (default: detected)'),
   )
     .addHelpText(
       'after',
@@ -79,32 +79,35 @@ export function registerRehearseVerb(program: Command, io: Io): void {
     .action((file: string, options: RehearseOptions) => runRehearsal(file, options, io))
 }
 
-/** Reads the file; the first few warnings are printed, the others counted. */
-function readSale(file: string, options: RehearseOptions, io: Io): readonly RecordedAuction[] {
-  let warnings = 0
-  const text = readTextFile(file, options.encoding)
-  const sale = readRecordedSale(text, file, options.currency, (words) => {
-    warnings += 1
-    if (warnings <= warningsMax) note(io, `martillo: ${words}`)
-  })
-  if (warnings > warningsMax) note(io, `martillo: ${file}: and ${warnings - warningsMax} more like these`)
+async function readSale(
+  file: string,
+  { currency, encoding, sheet, speed }: RehearseOptions,
+  io: Io,
+): Promise<RecordedSale> {
+  const bytes = readBytes(file, recordedSaleBytesMax)
+  const sale = await explainTableErrors(file, () =>
+    readRecordedSale(bytes, { currency, encoding, sheet, isTimed: speed !== undefined }),
+  )
+  printNotices(io, file, sale.notices.map(mentionSheetOption))
   return sale
+}
+
+async function readBands(options: RehearseOptions, io: Io): Promise<IncrementTable | undefined> {
+  const file = options.increments
+  if (file === undefined) return undefined
+  const bytes = readBytes(file, smallFileBytesMax)
+  const { bands, notices } = await explainTableErrors(file, () => readIncrementsFile(bytes, file, options))
+  printNotices(io, file, notices)
+  return bands
 }
 
 async function runRehearsal(file: string, options: RehearseOptions, io: Io): Promise<void> {
   const { currency } = options
   if (!/^[A-Z]{3}$/.test(currency)) throw usageFailure(`not a currency: ${currency} (write it as USD)`)
   const concurrency = readInteger('--concurrency', options.concurrency, 1, 1000)
-  const sale = readSale(file, options, io)
-  const increments =
-    options.increments === undefined
-      ? undefined
-      : readIncrementsFile(
-          readSmallTextFile(options.increments, options.encoding),
-          options.increments,
-          currency,
-        )
-  const rules = readRules(options, () => readDays(readTextFile(file, options.encoding), file))
+  const { auctions: sale, days } = await readSale(file, options, io)
+  const increments = await readBands(options, io)
+  const rules = readRules(options, days)
   const target = new Target(options, io)
   const operatorToken = await target.requireManagingToken()
   const progress = new Progress(sale, io)

@@ -139,6 +139,9 @@ export class ReportRuns {
     const { bytes, rows, sha256 } = manifest
     if (this.#target.isJson) printJson(this.#io, { file: location, ...manifest })
     else printLine(this.#io, `${location}: ${sizeText(manifest)}${result.isNew ? '' : ' (written earlier)'}`)
+    for (const feed of result.isNew ? plan.feeds : [])
+      for (const warning of this.cache.entryOf(feed).cached?.warnings ?? [])
+        note(this.#io, `source ${feed.source.name}: ${warning}`)
     const pending = pendingFeeds(plan, result).map(
       (feed) => `${feed.source.name} is pending (${this.cache.entryOf(feed).error ?? 'no response yet'})`,
     )

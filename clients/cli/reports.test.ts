@@ -175,7 +175,7 @@ describe('martillo reports', () => {
     })
     expect(await reports(...argv, '--source', 'rates=nowhere.json')).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('rates is pending'),
+      stderr: expect.stringContaining('source rates: nowhere.json: ENOENT'),
     })
   })
 
@@ -225,7 +225,7 @@ describe('martillo reports', () => {
 
   it.each([
     ['nothing', 'unknown report: nothing (sales, bids'],
-    ['sales --format doc', 'csv, json-lines, parquet, pdf, xlsx'],
+    ['sales --format doc', 'csv, csv-bom, json-lines, parquet, pdf, xlsx'],
     ['sales --format pdf', 'pdf applies only to statements (buyers, sellers)'],
     ['sales --month 2999-01', 'not over yet'],
     ['sales --party ann', 'does not apply'],

@@ -3,8 +3,8 @@ import type { Command } from 'commander'
 import type { SaleId } from '../../protocol/ids.ts'
 import type { PaddleBody, PurchaseBody } from '../../protocol/sale-answers.ts'
 import { formatAmount, type HouseHttp, ProblemError } from '../core/index.ts'
-import { csvField } from '../reports/index.ts'
 import { type Io, note, printJson, printLine } from './io.ts'
+import { outputTable, type TableOutputOptions, withTableOutput } from './table-output.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { bidderText, plain, table } from './text.ts'
 import { readInteger, readSaleId } from './values.ts'
@@ -38,15 +38,17 @@ export function registerSalePeopleVerbs(sale: Command, io: Io): void {
       printLine(io, purchases.length === 0 ? 'nothing has been sold yet' : purchasesText(purchases, currency))
   })
   withTargetOptions(
-    sale
-      .command('buyers <id>')
-      .description("print the contact details of a sale's buyers as CSV, e.g. for invoices"),
+    withTableOutput(sale.command('buyers <id>')).description(
+      "print the contact details of a sale's buyers as CSV, e.g. for invoices",
+    ),
   )
     .addHelpText(
       'after',
-      '\nExample:\n  $ martillo sale buyers SALE > buyers.csv\n  $ martillo reports run buyers --format pdf --source forms=buyers.csv',
+      '\nExample:\n  $ martillo sale buyers SALE > buyers.csv\n  $ martillo sale buyers SALE --output buyers.xlsx\n  $ martillo reports run buyers --format pdf --source forms=buyers.csv',
     )
-    .action((id: string, options: TargetOptions) => listBuyers(new Target(options, io), readSaleId(id), io))
+    .action((id: string, options: TargetOptions & TableOutputOptions) =>
+      listBuyers(new Target(options, io), readSaleId(id), options, io),
+    )
 }
 
 async function readPurchases(
@@ -122,7 +124,12 @@ async function listPaddles(target: Target, saleId: SaleId, io: Io): Promise<void
 }
 
 /** The columns `account`, `name` and `address` are those that the report source `forms` reads. */
-async function listBuyers(target: Target, saleId: SaleId, io: Io): Promise<void> {
+async function listBuyers(
+  target: Target,
+  saleId: SaleId,
+  options: TableOutputOptions,
+  io: Io,
+): Promise<void> {
   const purchases = await readPurchases(target.http(await target.requireManagingToken()), saleId)
   const buyers = [...new Map(purchases.map((one) => [one.paddle, one])).values()]
     .sort((a, b) => a.paddle - b.paddle)
@@ -133,7 +140,7 @@ async function listBuyers(target: Target, saleId: SaleId, io: Io): Promise<void>
     for (const one of buyers) printJson(io, one)
     return
   }
-  const heading = ['account', 'paddle', 'name', 'email', 'phone', 'address'] as const
-  const rows = buyers.map((buyer) => heading.map((column) => csvField(String(buyer[column] ?? ''))))
-  printLine(io, [heading, ...rows].map((row) => row.join(',')).join('\n'))
+  const headings = ['account', 'paddle', 'name', 'email', 'phone', 'address'] as const
+  const rows = buyers.map((buyer) => headings.map((column) => buyer[column]))
+  await outputTable({ name: 'Buyers', headings, rows }, options, io)
 }

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { PurchaseBody } from '../../protocol/sale-answers.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { readCatalogue } from '../core/catalogue/read.ts'
 import { catalogueText } from './catalogue.ts'
-import { readCsv } from './rehearsal/csv.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 const plan = { currency: 'EUR', durationMs: 60_000, everyMs: 1_000 }
@@ -85,8 +85,7 @@ describe('a catalogue', () => {
       },
     }))
     const written = catalogueText(lots as unknown as AuctionView[])
-    for (const { fields } of readCsv(written, 'c.csv'))
-      for (const field of fields) expect(field).not.toMatch(/^[=+\-@]/)
+    for (const fields of parse(written)) for (const field of fields) expect(field).not.toMatch(/^[=+\-@]/)
     const read = readCatalogue(written, 'c.csv', plan)
     expect(read.faults).toEqual([])
     expect(read.lots.map(({ title }) => title)).toEqual(titles)

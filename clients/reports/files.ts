@@ -37,11 +37,11 @@ export function parsed<T>(schema: z.ZodType<T>, text = ''): T | undefined {
 export const readText = (path: string): string | undefined =>
   existsSync(path) ? readFileSync(path, 'utf8') : undefined
 
-export function writeAtomically(path: string, text: string): void {
+export function writeAtomically(path: string, content: string | Uint8Array): void {
   mkdirSync(dirname(path), { recursive: true })
   const temporary = `${path}.${randomUUID()}.new`
   try {
-    writeFileSync(temporary, text, { flush: true, mode: fileMode })
+    writeFileSync(temporary, content, { flush: true, mode: fileMode })
     renameSync(temporary, path)
   } finally {
     rmSync(temporary, { force: true })

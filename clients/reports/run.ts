@@ -14,7 +14,7 @@ import { type Manifest, readManifest } from './manifest.ts'
 import { ReportError } from './report.ts'
 import { chunksOf, type Job, type ReadPage } from './rows.ts'
 import { type Join, snapshotSchema } from './source.ts'
-import type { Feed, SourceCache } from './source-cache.ts'
+import { type Feed, isLocal, type SourceCache } from './source-cache.ts'
 import { type House, type Status, writeReport } from './writer.ts'
 
 export const sourceWaitMs = 2_000
@@ -104,8 +104,15 @@ async function pinSources(
   const pathOf = ({ address, source }: Feed): string =>
     join(folder, 'source-cache', 'pins', `${label}-${source.name}-${sha256Of(address).slice(0, 12)}.json`)
   const pinOf = (feed: Feed) => parsed(snapshotSchema, readText(pathOf(feed)))
-  const fetches = feeds
-    .filter((feed) => pinOf(feed) === undefined)
+  const unpinned = feeds.filter((feed) => pinOf(feed) === undefined)
+  // Waiting does not repair a local file, so it is never pending.
+  for (const feed of unpinned.filter(isLocal)) {
+    const { error } = await cache.refresh(feed, period.toMs, signal)
+    if (error !== undefined)
+      throw new ReportError('bad_data', `source ${feed.source.name}: ${feed.address}: ${error}`)
+  }
+  const fetches = unpinned
+    .filter((feed) => !isLocal(feed))
     .map((feed) => cache.refresh(feed, period.toMs, signal))
   const waiting = new AbortController()
   await Promise.race([Promise.all(fetches), sleep(clock, sourceWaitMs, waiting.signal)]).finally(() =>

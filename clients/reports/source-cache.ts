@@ -7,10 +7,11 @@
  * Invariant: only a document that parses replaces the cached one, and a failure of a source is recorded, not thrown. The breaker
  * is on disk, so it holds across runs.
  */
-import { createReadStream } from 'node:fs'
+import { isUtf8 } from 'node:buffer'
+import { createReadStream, existsSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { z } from 'zod'
-import { boundedText } from '../../lib/runtime/bounded-text.ts'
+import { boundedBytes } from '../../lib/runtime/bounded-text.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { parsed, readText, sha256Of, writeAtomically } from './files.ts'
 import { ReportError } from './report.ts'
@@ -25,7 +26,17 @@ export interface Feed {
 }
 
 const entrySchema = z.object({
-  cached: z.object({ snapshot: snapshotSchema, text: z.string(), etag: z.string().optional() }).optional(),
+  cached: z
+    .object({
+      snapshot: snapshotSchema,
+      text: z.string(),
+      /** Set for a document that is not UTF-8, such as a workbook. */
+      isBase64: z.boolean().optional(),
+      etag: z.string().optional(),
+      /** The first few things that the parser skipped or guessed. */
+      warnings: z.array(z.string()).optional(),
+    })
+    .optional(),
   /** Consecutive failures, and the last one. */
   failures: z.int(),
   failedAt: z.number().optional(),
@@ -33,7 +44,12 @@ const entrySchema = z.object({
 })
 export type CacheEntry = z.infer<typeof entrySchema>
 
-const withoutBom = (text: string): string => text.replace(/^\uFEFF/, '')
+const warningsKept = 10
+
+export const isLocal = ({ address }: Feed): boolean => !/^https?:\/\//.test(address)
+
+const readCached = ({ isBase64, text }: NonNullable<CacheEntry['cached']>): Buffer =>
+  Buffer.from(text, isBase64 ? 'base64' : 'utf8')
 
 export class SourceCache {
   readonly #folder: string
@@ -45,7 +61,10 @@ export class SourceCache {
     this.#clock = clock
   }
 
-  /** Fetches a feed, unless its breaker is open or the cache is fresh and from `sinceMs` or later. Rejects if the disk fails. */
+  /**
+   * Fetches a feed, unless its breaker is open or the cache is fresh and from `sinceMs` or later. A local file is always
+   * read, so that a correction counts immediately. Rejects if the disk fails.
+   */
   refresh(feed: Feed, sinceMs: number, signal: AbortSignal): Promise<CacheEntry> {
     const path = this.#pathOf(feed)
     const fetching =
@@ -68,7 +87,7 @@ export class SourceCache {
   pin(feed: Feed, sinceMs: number): Snapshot | undefined {
     const { cached } = this.entryOf(feed)
     if (cached === undefined || cached.snapshot.fetchedAt < sinceMs) return undefined
-    writeAtomically(join(this.#folder, 'snapshots', cached.snapshot.sha256), cached.text)
+    writeAtomically(join(this.#folder, 'snapshots', cached.snapshot.sha256), readCached(cached))
     return cached.snapshot
   }
 
@@ -76,10 +95,10 @@ export class SourceCache {
   async load({ snapshot, source }: Join): Promise<Join> {
     if (snapshot === undefined) return { source }
     const path = join(this.#folder, 'snapshots', snapshot.sha256)
-    const text = readText(path)
-    if (text === undefined || sha256Of(text) !== snapshot.sha256)
+    const bytes = existsSync(path) ? readFileSync(path) : undefined
+    if (bytes === undefined || sha256Of(bytes) !== snapshot.sha256)
       throw new ReportError('damaged', `${path} is missing or changed: restore it, or use another folder`)
-    return { source, snapshot, lookup: await source.parse(withoutBom(text)) }
+    return { source, snapshot, lookup: await source.parse(bytes, () => undefined) }
   }
 
   #pathOf({ address, source }: Feed): string {
@@ -94,19 +113,22 @@ export class SourceCache {
     const isFresh =
       cached !== undefined &&
       cached.snapshot.fetchedAt >= Math.max(sinceMs, fetchedAt - feed.source.refreshMs)
-    if (isFresh || (failures >= failuresMax && fetchedAt < failedAt + openMs)) return entry
+    const isOpen = failures >= failuresMax && fetchedAt < failedAt + openMs
+    if (!isLocal(feed) && (isFresh || isOpen)) return entry
     const limit = new AbortController()
     const cancel = this.#clock.setTimer(timeoutMs, () =>
       limit.abort(new Error(`timed out after ${timeoutMs / 1_000} s`)),
     )
     try {
-      const { etag, origin, text } = await download(
-        feed.address,
-        cached,
-        AbortSignal.any([signal, limit.signal]),
-      )
-      await feed.source.parse(withoutBom(text))
-      entry = { cached: { snapshot: { origin, fetchedAt, sha256: sha256Of(text) }, text, etag }, failures: 0 }
+      const { bytes, etag, origin } = await download(feed, cached, AbortSignal.any([signal, limit.signal]))
+      const all: string[] = []
+      await feed.source.parse(bytes, (message) => all.push(message))
+      const warnings = all.slice(0, warningsKept)
+      if (all.length > warningsKept) warnings.push(`${all.length - warningsKept} more warnings`)
+      const isBase64 = !isUtf8(bytes)
+      const text = bytes.toString(isBase64 ? 'base64' : 'utf8')
+      const snapshot = { origin, fetchedAt, sha256: sha256Of(bytes) }
+      entry = { cached: { snapshot, text, isBase64, etag, warnings }, failures: 0 }
     } catch (error) {
       if (signal.aborted) return entry
       const { cause, message } = error as Error
@@ -121,12 +143,13 @@ export class SourceCache {
   }
 }
 
-async function download(address: string, cached: CacheEntry['cached'], signal: AbortSignal) {
+async function download(feed: Feed, cached: CacheEntry['cached'], signal: AbortSignal) {
   const { bytesMax } = sourceLimits
-  if (!/^https?:\/\//.test(address))
+  const { address } = feed
+  if (isLocal(feed))
     return {
       origin: resolve(address),
-      text: await boundedText(createReadStream(address, { signal }), bytesMax),
+      bytes: await boundedBytes(createReadStream(address, { signal }), bytesMax),
     }
   const url = new URL(address)
   const origin = `${url.origin}${url.pathname}`
@@ -137,11 +160,12 @@ async function download(address: string, cached: CacheEntry['cached'], signal: A
   }
   // A redirect would make the recorded origin untrue, and could lead into the house's own network.
   const response = await fetch(`${origin}${url.search}`, { headers, signal, redirect: 'error' })
-  if (response.status === 304 && cached !== undefined) return { origin, text: cached.text, etag: cached.etag }
+  if (response.status === 304 && cached !== undefined)
+    return { origin, bytes: readCached(cached), etag: cached.etag }
   if (response.status !== 200) throw new Error(`status ${response.status}`)
   return {
     origin,
-    text: await boundedText(response.body, bytesMax),
+    bytes: await boundedBytes(response.body, bytesMax),
     etag: response.headers.get('etag') ?? undefined,
   }
 }

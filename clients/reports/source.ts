@@ -26,8 +26,8 @@ export interface Source {
   readonly columns: readonly Column[]
   /** How long a fetched document counts as fresh. */
   readonly refreshMs: number
-  /** Throws if the document is malformed. */
-  parse(text: string): Lookup | Promise<Lookup>
+  /** Throws if the document is malformed. `warn` is told what was skipped or guessed. */
+  parse(bytes: Uint8Array, warn: (message: string) => void): Lookup | Promise<Lookup>
 }
 
 /** One version of a source's document. */
@@ -82,19 +82,6 @@ export function checked<T>(schema: z.ZodType<T>, value: unknown, place: string):
   throw new Error(`${place}: ${firstFault(read.error).message}`)
 }
 
-/** Indexes CSV with a heading by one column. Of two records with the same key the later one counts. */
-export async function csvLookup(text: string, key: string, fields: readonly string[]): Promise<Lookup> {
-  const { parse } = await import('csv-parse/sync')
-  const [heading = [], ...records] = parse(text, { skip_empty_lines: true })
-  if (!heading.includes(key)) throw new Error(`the header has no column "${key}"`)
-  const index = new Map<unknown, Found>()
-  for (const [at, record] of records.entries()) {
-    // As in RFC 7111, the heading is row 1.
-    const place = `row=${at + 2}`
-    const cells = fields.map((field) =>
-      checked(sourceText, record[heading.indexOf(field)], `${place}, ${field}`),
-    )
-    index.set(record[heading.indexOf(key)], { cells, place })
-  }
-  return ([id]) => index.get(id)
-}
+/** For sources in JSON. Drops a byte-order mark, and throws if the bytes are not UTF-8. */
+export const decodeDocument = (bytes: Uint8Array): string =>
+  new TextDecoder('utf-8', { fatal: true }).decode(bytes)

@@ -1,12 +1,13 @@
 /** Sources that work, hang, fail, lie and change, behind a real HTTP server. */
 import { once } from 'node:events'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type RequestListener, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import { expect, onTestFinished, test } from 'vitest'
 import { ManualClock } from '../../lib/runtime/clock.ts'
+import { writeWorkbook } from '../core/tables/write.ts'
 import { sha256Of } from './files.ts'
 import { type Result, runReport, sourceWaitMs } from './run.ts'
 import type { Source } from './source.ts'
@@ -130,8 +131,8 @@ test.each<[string, Source, (response: ServerResponse, clock: ManualClock) => unk
   ['larger than', rates, (response) => response.write(Buffer.alloc(sourceLimits.bytesMax + 1))],
   ['redirect', rates, (response) => response.writeHead(302, { location: '/' }).end()],
   ['USD', rates, (response) => response.end(ratesText.replace('1.05', '-1'))],
-  ['no column "auction"', catalogue, (response) => response.end('<html>')],
-  ['row=2, name', forms, (response) => response.end(`account,name\nann,${'x'.repeat(1_001)}`)],
+  ['no column "auction"', catalogue, (response) => response.end('Not found')],
+  ['row 2, column B (name)', forms, (response) => response.end(`account,name\nann,${'x'.repeat(1_001)}`)],
   ['line=1', provenance, (response) => response.end('{"auction":')],
 ])('a bad answer is recorded, not cached: %s', async (error, source, answer) => {
   const { cache, clock, signal } = setUp()
@@ -141,4 +142,58 @@ test.each<[string, Source, (response: ServerResponse, clock: ManualClock) => unk
     failures: 1,
     error: expect.stringContaining(error),
   })
+})
+
+const person = ['ann', 'Zoë O’Hara', '3 Quay Road', 'IE77']
+
+test.each<[string, () => string | Uint8Array | Promise<Uint8Array>]>([
+  ['capitals', () => `Account,Name,Address,Tax ID\n${person}`],
+  ['spaces', () => `account, name, address, tax_id\n${person.join(', ')}`],
+  ['semicolons and a title', () => `Clients\n\naccount;name;address;VAT number\n;;;\n${person.join(';')}`],
+  [
+    'windows-1252',
+    () => Buffer.from('account,name,address,tax_id\nann,Zo\xEB O\x92Hara,3 Quay Road,IE77', 'latin1'),
+  ],
+  [
+    'a workbook',
+    () =>
+      writeWorkbook([
+        { name: 'Clients', headings: ['Account', 'Name', 'Address', 'Tax ID'], rows: [person] },
+      ]),
+  ],
+])('a table source is read with %s', async (_, content) => {
+  const runner = setUp()
+  const address = join(runner.folder, 'clients')
+  const bytes = await content()
+  writeFileSync(address, bytes)
+  const result = await runReport({ ...plan, feeds: [{ source: forms, address }] }, runner)
+  expect(rowsOf(result)[0]).toMatchObject({
+    form_name: person[1],
+    form_address: person[2],
+    form_tax_id: 'IE77',
+  })
+  expect(result.manifest.sources[0]?.snapshot?.sha256).toBe(sha256Of(bytes))
+})
+
+test('a local source that cannot be read is an error, and counts as soon as it is corrected', async () => {
+  const runner = setUp()
+  const feed = { source: forms, address: join(runner.folder, 'clients.csv') }
+  const run = () => runReport({ ...plan, feeds: [feed] }, runner)
+  await expect(run()).rejects.toThrow(/source forms: .*clients\.csv: ENOENT/)
+  for (const [text, message] of [
+    ['client,name\nann,Ann', 'row 1 has no column "account"'],
+    ['account,who\nann,Ann', 'these are not used: "who"'],
+    ['account,name,name\nann,Ann,Bea', 'columns B and C both mean "name"'],
+    ['account,name\nann,Lee, Ann', 'row 2, column C: "Ann" is beyond the last heading'],
+  ] as const) {
+    writeFileSync(feed.address, text)
+    await expect(run()).rejects.toThrow(message)
+  }
+  expect(readdirSync(runner.folder).sort()).toEqual(['clients.csv', 'source-cache'])
+  writeFileSync(feed.address, 'account,name,Street\nann,Ann,Quay\n,Bea,')
+  expect(rowsOf(await run())[0]).toMatchObject({ form_name: 'Ann' })
+  expect(runner.cache.entryOf(feed).cached?.warnings).toEqual([
+    'row 1 has no column "address", "tax_id"; these are not used: "Street"',
+    'row 3, column A (account): the cell is empty, so the row was skipped',
+  ])
 })

@@ -1,26 +1,53 @@
 /**
- * A table of increments from a file, in one of three forms.
- * Values separated as in CSV (`from,step` in units), the command line's own form (`0:0.50,100:5`), or JSON as POST
- * /auctions takes it (minor units). Invariant: only a lawful table is returned; anything else ends the run (2).
- * Source: docs/reference/protocol.md, "Command line"; spec CLI15.
+ * Reads a table of increments from a file: a workbook or CSV (`from,step` in units), the command line's own form
+ * (`0:0.50,100:5`), or JSON as POST /auctions takes it (minor units).
  */
 import { readJson } from '../../../protocol/json.ts'
-import { type IncrementBand, type IncrementTable, incrementTableFault } from '../../../protocol/money.ts'
+import {
+  type Amount,
+  type IncrementBand,
+  type IncrementTable,
+  incrementTableFault,
+} from '../../../protocol/money.ts'
+import { AmountReader, findDecimalMarks } from '../../core/catalogue/cell-values.ts'
+import { markedEncoding } from '../../core/tables/decode.ts'
+import { cellError, checkRowLengths, NamedColumns } from '../../core/tables/named-columns.ts'
+import { readTable } from '../../core/tables/read-table.ts'
+import { type Column, cellAt, type Notice, type Row, type Table } from '../../core/tables/table.ts'
 import { usageFailure } from '../failure.ts'
-import { readAmount, readIncrements, readStep } from '../values.ts'
-import { readCsv } from './csv.ts'
+import { decodeText } from '../text-file.ts'
+import { readIncrements, readStep } from '../values.ts'
 
-/** Reads a table in units of a currency (JSON: in minor units). Throws a usage failure that names the file. */
-export function readIncrementsFile(text: string, file: string, currency: string): IncrementTable {
-  const bare = text.trim()
-  const table = bare.startsWith('[')
-    ? jsonTable(bare, file)
-    : bare.includes(':')
-      ? readIncrements(bare.replace(/[\s,;]+/g, ','), currency)
-      : csvTable(bare, file, currency)
-  const fault = incrementTableFault(table)
+const headings = new NamedColumns({
+  from: ['from price', 'price from', 'price', 'current bid', 'desde'],
+  step: ['increment', 'bid increment', 'incremento'],
+})
+
+/** Rejects with `TableError`, or with a usage failure that names the file. */
+export async function readIncrementsFile(
+  bytes: Uint8Array,
+  file: string,
+  { currency, encoding }: { readonly currency: string; readonly encoding?: string },
+): Promise<{ readonly bands: IncrementTable; readonly notices: readonly Notice[] }> {
+  const start = new TextDecoder(
+    markedEncoding(bytes) ?? (/^utf-16(le|be)?$/i.test(encoding ?? '') ? encoding : 'utf-8'),
+  )
+    .decode(bytes.subarray(0, 1024))
+    .trimStart()
+  const readText = (): string => decodeText(bytes, file, encoding).trim()
+  let bands: IncrementBand[]
+  let notices: readonly Notice[] = []
+  if (start.startsWith('[')) bands = jsonTable(readText(), file)
+  else if (/^\D{0,4}\d[\d.]*[A-Za-z]{0,3}:/.test(start))
+    bands = readIncrements(readText().replace(/[\s,;]+/g, ','), currency)
+  else {
+    const table = await readTable(bytes, { encoding, isHeading: headings.isHeading, rowsMax: 1_000 })
+    bands = readBands(table, currency)
+    notices = table.notices.filter(({ code }) => code !== 'heading_repeated')
+  }
+  const fault = incrementTableFault(bands)
   if (fault !== undefined) throw usageFailure(`${file}: not a table of increments: ${fault}`)
-  return table
+  return { bands, notices }
 }
 
 function jsonTable(text: string, file: string): IncrementBand[] {
@@ -34,17 +61,44 @@ function jsonTable(text: string, file: string): IncrementBand[] {
   throw usageFailure(`${file}: not a table of increments (e.g. [{"from": 0, "step": 50}], in minor units)`)
 }
 
-function csvTable(text: string, file: string, currency: string): IncrementBand[] {
-  const bands: IncrementBand[] = []
-  for (const { line, fields } of readCsv(text, file)) {
-    const [from = '', step = '', ...rest] = fields.map((field) => field.trim())
-    // A first line without a digit names the columns.
-    if (bands.length === 0 && !/\d/.test(from + step)) {
-      if (from.toLowerCase() === 'from') continue
-      throw usageFailure(`${file}:${line}: the first line must name the columns from,step`)
-    }
-    if (rest.length > 0) throw usageFailure(`${file}:${line}: each row needs two values, from and step`)
-    bands.push({ from: readAmount(from, currency), ...readStep(step, currency) })
+/** A file may have no header. The reader then took the first band for one. */
+function findBands(table: Table): { from: Column; step: Column; rows: readonly Row[] } {
+  const [from, step, extra] = table.columns
+  if (from === undefined || step === undefined || !/^\P{L}*\d|\d\P{L}*$/u.test(from.heading)) {
+    // Any heading will do for the second of two columns, as in `from,by`.
+    const isPair = from?.heading.toLowerCase() === 'from' && step !== undefined && extra === undefined
+    return { ...(isPair ? { from, step } : headings.find(table, ['from', 'step'])), rows: table.rows }
   }
-  return bands
+  const cells: { text: string }[] = []
+  for (const { heading, index } of table.columns) cells[index] = { text: heading }
+  const rows = [{ number: table.headerRow, cells }, ...table.rows]
+  const wide = extra && rows.find((row) => cellAt(row, extra).text !== '')
+  if (extra && wide)
+    throw cellError(wide, { ...extra, heading: '' }, 'is too many: each row needs two values, from and step')
+  return { from: { ...from, heading: 'from' }, step: { ...step, heading: 'step' }, rows }
+}
+
+function readBands(table: Table, currency: string): IncrementBand[] {
+  checkRowLengths(table)
+  const { from, rows, step } = findBands(table)
+  const texts = rows
+    .flatMap((row) => [cellAt(row, from), cellAt(row, step)])
+    .flatMap(({ kind, text }) => (kind ? [] : text))
+  const amounts = new AmountReader(currency, findDecimalMarks(texts))
+  const readAmount = (row: Row, column: Column, cell = cellAt(row, column)): Amount => {
+    const read = amounts.read(cell)
+    if ('cause' in read) throw cellError(row, column, read.cause)
+    if (read.isRounded) throw cellError(row, column, `has more decimals than ${currency} has`)
+    return read.amount
+  }
+  return rows.map((row) => {
+    const [, percent, least] =
+      /^(\d{1,3}(?:[.,]\d\d?)?)\s?%(?:\s?\/\s?(.+))?$/.exec(cellAt(row, step).text) ?? []
+    if (percent === undefined) return { from: readAmount(row, from), step: readAmount(row, step) }
+    return {
+      from: readAmount(row, from),
+      ...readStep(`${percent.replace(',', '.')}%`, currency),
+      ...(least !== undefined && { step: readAmount(row, step, { text: least }) }),
+    }
+  })
 }

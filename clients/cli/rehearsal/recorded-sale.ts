@@ -1,14 +1,20 @@
 /**
- * A recorded sale, read from CSV: auctions, bids by time, winners and prices.
- * Invariant: amounts are minor units; every row is one bid; a fault names file and line and ends the run before
- * anything was sent. Columns: `auctionid,item,days,openbid,price,bidtime,bidder,bid`, in any order; others are
- * ignored. Names are compared in Unicode normal form C. Source: docs/reference/protocol.md, "Command line".
+ * Reads a recorded sale from a workbook or CSV file: auctions, bids by time, winners and prices.
+ *
+ * Every row is one bid. Columns may be in any order, and unknown ones are ignored. Names are compared in Unicode normal form C.
  */
 import type { Amount } from '../../../protocol/money.ts'
-import { amountFault, parseAmount } from '../../core/index.ts'
-import { usageFailure } from '../failure.ts'
+import { AmountReader, findDecimalMarks } from '../../core/catalogue/cell-values.ts'
+import {
+  cellError,
+  checkRowLengths,
+  describeCell,
+  NamedColumns,
+  readCellText,
+} from '../../core/tables/named-columns.ts'
+import { type FileOptions, readTable } from '../../core/tables/read-table.ts'
+import { type Column, cellAt, type Notice, type Row, TableError } from '../../core/tables/table.ts'
 import { bidTimes } from './bid-times.ts'
-import { type CsvRecord, readCsv } from './csv.ts'
 
 export interface RecordedBid {
   readonly bidder: string
@@ -39,117 +45,135 @@ export function showsMaxima({ bids, price }: RecordedAuction): boolean {
   return price < highest
 }
 
-const columns = ['auctionid', 'item', 'openbid', 'price', 'bidtime', 'bidder', 'bid'] as const
-type Column = (typeof columns)[number]
-type Row = Readonly<Record<Column, string>> & { readonly line: number }
+export const recordedSaleBytesMax = 256 * 1024 * 1024
 
-interface Gathered {
-  readonly first: Row
-  readonly bids: RecordedBid[]
-  /** Columns that a warning was given for. */
-  readonly warned: Set<Column>
+const headings = new NamedColumns({
+  auctionid: ['auction'],
+  item: ['title'],
+  days: [],
+  openbid: ['opening bid', 'opening'],
+  price: [],
+  bidtime: [],
+  bidder: [],
+  bid: [],
+})
+const needed = ['auctionid', 'item', 'openbid', 'price', 'bidtime', 'bidder', 'bid'] as const
+type Columns = Readonly<Record<(typeof needed)[number], Column>>
+
+export interface RecordedSale {
+  readonly auctions: readonly RecordedAuction[]
+  readonly notices: readonly Notice<string>[]
+  /** The length of each auction in days, for a replay in time. Absent unless `isTimed` was set. */
+  readonly days?: ReadonlyMap<string, number>
 }
 
-/**
- * Reads a sale. `currency` says how many digits its amounts have. Throws a usage failure. Where rows of one
- * auction contradict each other about its opening bid or price, the first row counts and `warn` is called once.
- */
-export function readRecordedSale(
-  text: string,
-  file: string,
-  currency: string,
-  warn: (words: string) => void,
-): readonly RecordedAuction[] {
-  const auctions = new Map<string, Gathered>()
-  const rows = [...rowsOf(text, file)]
-  const timeOf = bidTimes(rows.map(({ bidtime }) => bidtime))
-  for (const row of rows) {
-    const at = `${file}:${row.line}`
-    const gathered = auctions.get(row.auctionid) ?? { first: row, bids: [], warned: new Set<Column>() }
-    auctions.set(row.auctionid, gathered)
-    for (const column of ['openbid', 'price'] as const) {
-      if (row[column] === gathered.first[column] || gathered.warned.has(column)) continue
-      // 5, 5.0 and 5.00 are one amount.
-      if (isSameAmount(row[column], gathered.first[column], currency)) continue
-      gathered.warned.add(column)
-      warn(
-        `${at}: ${column} of auction ${row.auctionid} differs from line ${gathered.first.line}; using the value from that line`,
-      )
+interface SaleOptions extends FileOptions {
+  readonly currency: string
+  readonly isTimed?: boolean
+}
+
+/** Rejects with `TableError`. Where the rows of an auction disagree about its opening bid or price, the first row counts. */
+export async function readRecordedSale(
+  bytes: Uint8Array,
+  { currency, isTimed, ...file }: SaleOptions,
+): Promise<RecordedSale> {
+  const table = await readTable(bytes, {
+    ...file,
+    isHeading: headings.isHeading,
+    rowsMax: Number.POSITIVE_INFINITY,
+    csvBytesMax: recordedSaleBytesMax,
+  })
+  const columns = headings.find(table, needed)
+  checkRowLengths(table)
+  const { rows } = table
+  if (rows.length === 0) throw new TableError('empty', 'the file contains no bids')
+  const notices: Notice<string>[] = table.notices.filter(({ code }) => !code.startsWith('heading_'))
+  const auctions = readAuctions(rows, columns, currency, notices)
+  if (!isTimed) return { auctions, notices }
+  return { auctions, notices, days: readDays(rows, headings.find(table, [...needed, 'days'])) }
+}
+
+function readName(row: Row, column: Column): string {
+  const text = readCellText(row, column)
+  if (text === '') throw cellError(row, column, '')
+  return text.normalize('NFC')
+}
+
+function* listAmounts(rows: readonly Row[], { bid, openbid, price }: Columns): Generator<string> {
+  for (const row of rows)
+    for (const column of [bid, openbid, price]) {
+      const { kind, text } = cellAt(row, column)
+      if (kind === undefined) yield text
     }
-    const time = timeOf(row.bidtime)
-    if (typeof time === 'string') throw usageFailure(`${at}: bidtime ${time}: ${row.bidtime}`)
-    gathered.bids.push({ bidder: row.bidder, amount: amountOf(row, 'bid', at, currency), time })
+}
+
+function readAuctions(
+  rows: readonly Row[],
+  columns: Columns,
+  currency: string,
+  notices: Notice<string>[],
+): RecordedAuction[] {
+  const amounts = new AmountReader(currency, findDecimalMarks(listAmounts(rows, columns)))
+  const readAmount = (row: Row, column: Column): Amount => {
+    const read = amounts.read(cellAt(row, column))
+    if ('cause' in read) throw cellError(row, column, read.cause)
+    if (read.isRounded)
+      notices.push({ code: 'amount_rounded', message: describeCell(row, column, 'was rounded') })
+    return read.amount
   }
-  if (auctions.size === 0) throw usageFailure(`${file}: the file contains no bids`)
-  return [...auctions].map(([id, gathered]) => auctionOf(id, gathered, file, currency))
-}
-
-function* rowsOf(text: string, file: string): Generator<Row> {
-  const records = readCsv(text, file)
-  const head: CsvRecord | undefined = records.next().value ?? undefined
-  const names = head?.fields.map((name) => name.trim().toLowerCase()) ?? []
-  const missing = columns.filter((column) => !names.includes(column))
-  if (missing.length > 0)
-    throw usageFailure(
-      `${file}:1: the first line must name the columns ${columns.join(',')}; missing: ${missing.join(', ')}`,
-    )
-  const repeated = columns.filter((column) => names.indexOf(column) !== names.lastIndexOf(column))
-  if (repeated.length > 0)
-    throw usageFailure(
-      `${file}:1: more than one column is named ${repeated.join(', ')}: rename or remove the duplicates`,
-    )
-  const places = columns.map((column) => [column, names.indexOf(column)] as const)
-  for (const { line, fields } of records) {
-    if (fields.length !== names.length)
-      throw usageFailure(`${file}:${line}: ${fields.length} fields, but the header has ${names.length}`)
-    const values = Object.fromEntries(
-      places.map(([column, place]) => [column, fields[place]?.trim().normalize('NFC') ?? '']),
-    )
-    const row = { ...(values as Record<Column, string>), line }
-    for (const column of ['auctionid', 'bidder'] as const)
-      if (row[column] === '') throw usageFailure(`${file}:${line}: ${column} is empty`)
-    yield row
+  const findDifference = ([first, ...others]: readonly [Row, ...Row[]], column: Column): void => {
+    const row = others.find((one) => {
+      const cell = cellAt(one, column)
+      if (cell.text === cellAt(first, column).text) return false
+      const read = amounts.read(cell)
+      return 'cause' in read || read.amount !== readAmount(first, column)
+    })
+    if (row === undefined) return
+    const cause = `differs from row ${first.number} of the same auction, whose value is used`
+    notices.push({ code: 'amounts_differ', message: describeCell(row, column, cause) })
   }
-}
-
-function isSameAmount(text: string, other: string, currency: string): boolean {
-  const [one, two] = [parseAmount(text, currency), parseAmount(other, currency)]
-  return one.ok && two.ok && one.amount === two.amount
-}
-
-function amountOf(row: Row, column: Column, at: string, currency: string): Amount {
-  const read = parseAmount(row[column], currency)
-  if (!read.ok) throw usageFailure(`${at}: ${column}: ${amountFault(row[column], currency, read)}`)
-  return read.amount
-}
-
-function auctionOf(id: string, { first, bids }: Gathered, file: string, currency: string): RecordedAuction {
-  const at = `${file}:${first.line}`
-  const inOrder = bids.toSorted((a, b) => a.time - b.time)
-  const highest = inOrder.reduce((best, bid) => (bid.amount > best.amount ? bid : best))
-  return {
-    id,
-    item: first.item,
-    openingBid: amountOf(first, 'openbid', at, currency),
-    price: amountOf(first, 'price', at, currency),
-    winner: highest.bidder,
-    bids: inOrder,
+  const readTime = bidTimes(rows.map((row) => cellAt(row, columns.bidtime).text))
+  const readBid = (row: Row): RecordedBid => {
+    const time = readTime(cellAt(row, columns.bidtime).text)
+    if (typeof time === 'string') throw cellError(row, columns.bidtime, time)
+    return { bidder: readName(row, columns.bidder), amount: readAmount(row, columns.bid), time }
   }
+  const byAuction = new Map<string, [Row, ...Row[]]>()
+  for (const row of rows) {
+    const id = readName(row, columns.auctionid)
+    const known = byAuction.get(id)
+    if (known === undefined) byAuction.set(id, [row])
+    else known.push(row)
+  }
+  return [...byAuction].map(([id, own]) => {
+    const [first] = own
+    const bids = own.map(readBid).sort((a, b) => a.time - b.time)
+    findDifference(own, columns.openbid)
+    findDifference(own, columns.price)
+    return {
+      id,
+      item: readCellText(first, columns.item).normalize('NFC'),
+      openingBid: readAmount(first, columns.openbid),
+      price: readAmount(first, columns.price),
+      winner: bids.reduce((best, bid) => (bid.amount > best.amount ? bid : best)).bidder,
+      bids,
+    }
+  })
 }
 
-/** The length of each auction in days, for a replay in time. Throws a usage failure where the file has no such times. */
-export function readDays(text: string, file: string): ReadonlyMap<string, number> {
-  const [head, ...records] = readCsv(text, file)
-  const names = head?.fields.map((name) => name.trim().toLowerCase()) ?? []
+function readDays(
+  rows: readonly Row[],
+  columns: Columns & { readonly days: Column },
+): ReadonlyMap<string, number> {
+  const read = (row: Row, column: Column, least: number): number => {
+    const days = Number(cellAt(row, column).text.replace(',', '.'))
+    if (days >= least && days <= 366) return days
+    throw cellError(row, column, 'is not a number of days since the opening, which --speed needs')
+  }
   return new Map(
-    records.map(({ fields, line }) => {
-      const cell = (name: string): string => fields[names.indexOf(name)]?.trim().normalize('NFC') ?? ''
-      const [days = 0, time = 0] = ['days', 'bidtime'].map((name) => Number(cell(name).replace(',', '.')))
-      if (!(days > 0 && days <= 366 && time >= 0 && time <= 366))
-        throw usageFailure(
-          `${file}:${line}: --speed needs days and bidtime as numbers of days since the opening`,
-        )
-      return [cell('auctionid'), days]
+    rows.map((row) => {
+      read(row, columns.bidtime, 0)
+      return [readName(row, columns.auctionid), read(row, columns.days, Number.MIN_VALUE)]
     }),
   )
 }

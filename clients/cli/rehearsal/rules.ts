@@ -26,15 +26,14 @@ export interface Rules {
   readonly dayTakesMs: number | undefined
 }
 
-/** `daysOf` is called only for a replay in time. */
-export function readRules(options: RuleOptions, daysOf: () => ReadonlyMap<string, number>): Rules {
+/** `days` has the length of each auction, and is given only for a replay in time. */
+export function readRules(options: RuleOptions, days: ReadonlyMap<string, number> | undefined): Rules {
   const { format, softClose } = options
   const speed = Number(options.speed ?? 1)
   if (!(speed > 0 && speed <= 1e9))
     throw usageFailure(`not a speed: ${options.speed} (60 plays a minute in a second)`)
   if (softClose !== undefined && (options.speed === undefined || (format ?? 'english') !== 'english'))
     throw usageFailure('--soft-close needs --speed and the english format')
-  const days = options.speed === undefined ? undefined : daysOf()
   const windowMs = softClose === undefined ? undefined : Math.ceil(readDuration(softClose) / speed)
   const reserveOf = readReserve(options)
   return {

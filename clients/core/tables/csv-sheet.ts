@@ -33,7 +33,7 @@ function* readRows(text: string, separator: string): Generator<Row | TableError>
     }
     const cells = record.fields.map(readCell)
     cells.length = cells.findLastIndex((cell) => cell !== undefined) + 1
-    if (cells.length > 0) yield { number, cells }
+    if (cells.length > 0) yield { number, cells, fieldCount: record.fields.length }
   }
 }
 

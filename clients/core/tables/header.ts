@@ -68,7 +68,14 @@ export function buildTable({ name, rows: all }: Sheet, { at }: Header): Omit<Tab
     if (heading !== '' || firstRows.has(index)) columns.push({ index, letter: columnLetter(index), heading })
   }
   notices.push(...columnNotices(columns, firstRows), ...hiddenNotices(rows))
-  return { ...(name !== undefined && { sheet: name }), headerRow: header.number, columns, rows, notices }
+  return {
+    ...(name !== undefined && { sheet: name }),
+    ...(header.fieldCount !== undefined && { fieldCount: header.fieldCount }),
+    headerRow: header.number,
+    columns,
+    rows,
+    notices,
+  }
 }
 
 const repeatsHeader = ({ cells }: Row, header: Row): boolean =>

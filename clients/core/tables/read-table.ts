@@ -26,11 +26,13 @@ export interface FileOptions {
   readonly sheet?: string | undefined
 }
 
-interface TableOptions extends FileOptions {
+export interface TableOptions extends FileOptions {
   /** Whether the caller knows this heading. It is used to find the header, the separator and the sheet. */
   readonly isHeading: IsHeading
   /** Filled rows below the header. */
   readonly rowsMax: number
+  /** Raises the limits on bytes and cells for CSV, which cannot expand as a workbook can. */
+  readonly csvBytesMax?: number
 }
 
 const signatures: readonly (readonly [start: string, message: string])[] = [
@@ -71,16 +73,19 @@ export async function readTable(bytes: Uint8Array, options: TableOptions): Promi
 
 async function readSheets(
   bytes: Uint8Array,
-  { encoding, isHeading, rowsMax, sheet }: TableOptions,
+  { csvBytesMax, encoding, isHeading, rowsMax, sheet }: TableOptions,
 ): Promise<{ sheets: readonly Sheet[]; notices: readonly Notice[] }> {
-  if (bytes.length > tableBytesMax)
+  const start = String.fromCharCode(...bytes.subarray(0, 8))
+  const isWorkbook = start.startsWith('PK\x03\x04')
+  const raised = isWorkbook ? undefined : csvBytesMax
+  const bytesMax = raised ?? tableBytesMax
+  if (bytes.length > bytesMax)
     throw new TableError(
       'too_large',
-      `the file is larger than ${tableBytesMax / 2 ** 20} MB: save only the table that you need`,
+      `the file is larger than ${bytesMax / 2 ** 20} MB: save only the table that you need`,
     )
-  const limit = new SizeLimit(rowsMax)
-  const start = String.fromCharCode(...bytes.subarray(0, 8))
-  if (start.startsWith('PK\x03\x04')) {
+  const limit = new SizeLimit(rowsMax, raised)
+  if (isWorkbook) {
     const { readWorkbook } = await import('./workbook.ts')
     return { sheets: readWorkbook(bytes, limit, sheet), notices: [] }
   }

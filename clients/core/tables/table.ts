@@ -20,6 +20,8 @@ export interface Row {
   /** By column index. Empty cells may be missing, so read them with `cellAt`. */
   readonly cells: readonly (Cell | undefined)[]
   readonly isHidden?: true
+  /** CSV only: the number of fields, empty ones included. */
+  readonly fieldCount?: number
 }
 
 export interface Column {
@@ -60,6 +62,8 @@ export interface Table {
   /** The names of the workbook's other sheets that have data. */
   readonly otherSheets: readonly string[]
   readonly headerRow: number
+  /** CSV only: the number of fields in the header, empty ones included. */
+  readonly fieldCount?: number
   /** Every column that has a heading or a value. Two columns can have the same heading. */
   readonly columns: readonly Column[]
   /** The rows below the header that have a value. */
@@ -136,9 +140,11 @@ export const tooManyRows = (rowsMax: number): TableError =>
 /** Stops a reader as soon as a file exceeds a limit, so that the rest never takes time or memory. */
 export class SizeLimit {
   readonly #rowsMax: number
+  readonly #cellsMax: number
   #cells = 0
 
-  constructor(rowsMax: number) {
+  constructor(rowsMax: number, cells = cellsMax) {
+    this.#cellsMax = cells
     this.#rowsMax = rowsMax
   }
 
@@ -150,10 +156,10 @@ export class SizeLimit {
 
   countCells(count: number): void {
     this.#cells += count
-    if (this.#cells > cellsMax)
+    if (this.#cells > this.#cellsMax)
       throw new TableError(
         'too_large',
-        `there are more than ${cellsMax} cells: save only the table that you need`,
+        `there are more than ${this.#cellsMax} cells: save only the table that you need`,
       )
   }
 

@@ -3,7 +3,7 @@
  *
  * Invariant: a format is one file in this folder and one line here. Heavy libraries are imported when they are used.
  */
-export { csv } from './csv.ts'
+export { csv, csvBom } from './csv.ts'
 export { jsonLines } from './json-lines.ts'
 export { parquet } from './parquet.ts'
 export { pdf } from './pdf.ts'

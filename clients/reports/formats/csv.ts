@@ -5,7 +5,8 @@ import { toSheet } from './sheet.ts'
 
 const createFormat = (name: string, hasByteOrderMark: boolean): ReportFormat => ({
   name,
-  extension: 'csv',
+  // Both formats can be written to one folder.
+  extension: hasByteOrderMark ? 'bom.csv' : 'csv',
   encode(batch) {
     const sheet = toSheet(batch)
     const text =
@@ -17,3 +18,5 @@ const createFormat = (name: string, hasByteOrderMark: boolean): ReportFormat => 
 })
 
 export const csv: ReportFormat = createFormat('csv', false)
+/** For Excel, which needs the byte-order mark to read UTF-8. */
+export const csvBom: ReportFormat = createFormat('csv-bom', true)

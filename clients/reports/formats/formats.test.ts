@@ -11,7 +11,7 @@ import { formats } from '../registry.ts'
 import { columnsOf, type ReportFormat } from '../report.ts'
 import { runReport } from '../run.ts'
 import { houseOf, plan, runnerOf, soldMs } from '../testing/fixtures.ts'
-import { csv, jsonLines, parquet, pdf, xlsx } from './all.ts'
+import { csv, csvBom, jsonLines, parquet, pdf, xlsx } from './all.ts'
 
 const hostile = ['=cmd()', 'two\nlines, "quoted"', '</t><f>1&2</f>', 'Часы, año 😀']
 const largest = { hammerPrice: Number.MAX_SAFE_INTEGER, currency: 'JPY', premium: 0, tax: 0, fee: 0 }
@@ -40,6 +40,12 @@ test('any text comes back from CSV, and none is a formula', async () => {
       for (const [cell] of records) expect(cell).not.toMatch(/^\s*[=+\-@]/)
     }),
   )
+})
+
+test('csv-bom is CSV with one byte-order mark, in a file of its own', async () => {
+  const [plain, marked] = [await write(csv), await write({ ...csvBom, batchRows: 2 })]
+  expect(readFileSync(marked.location, 'utf8')).toBe(`\uFEFF${readFileSync(plain.location, 'utf8')}`)
+  expect(marked.name).toBe(plain.name.replace('.csv', '.bom.csv'))
 })
 
 test('DuckDB reads Parquet and JSON Lines exactly', async () => {

@@ -1,16 +1,22 @@
 /**
- * A catalogue feed: CSV with the columns `auction`, `category`, `maker` and `estimate`.
+ * A catalogue feed: a table with the columns `auction`, `category`, `maker` and `estimate`.
  *
  * Invariant: other columns are ignored, and the last record of an auction counts.
  */
 import { columnsOf } from '../report.ts'
-import { csvLookup, type Source } from '../source.ts'
+import type { Source } from '../source.ts'
+import { parseTable } from '../table-source.ts'
 
 export const catalogue: Source = {
   name: 'catalogue',
-  description: 'category, maker and estimate of each lot (CSV)',
+  description: 'category, maker and estimate of each lot (workbook or CSV)',
   keys: [['auction']],
   columns: columnsOf({ category: 'text', maker: 'text', estimate: 'text' }),
   refreshMs: 3_600_000,
-  parse: (text) => csvLookup(text, 'auction', ['category', 'maker', 'estimate']),
+  parse: parseTable('auction', {
+    auction: ['auction id', 'subasta'],
+    category: ['categoría'],
+    maker: ['artist', 'autor'],
+    estimate: ['estimación'],
+  }),
 }

@@ -7,7 +7,7 @@ import { z } from 'zod'
 import { auctionId } from '../../../protocol/fields.ts'
 import { readJson } from '../../../protocol/json.ts'
 import { columnsOf } from '../report.ts'
-import { checked, type Found, type Source, sourceText } from '../source.ts'
+import { checked, decodeDocument, type Found, type Source, sourceText } from '../source.ts'
 
 const entry = z.object({
   auction: auctionId,
@@ -22,9 +22,9 @@ export const provenance: Source = {
   keys: [['auction']],
   columns: columnsOf({ register_status: 'text', register_reference: 'text', owners: 'text' }),
   refreshMs: 24 * 3_600_000,
-  parse(text) {
+  parse(bytes) {
     const index = new Map<unknown, Found>()
-    for (const [at, line] of text.split('\n').entries()) {
+    for (const [at, line] of decodeDocument(bytes).split('\n').entries()) {
       if (line.trim() === '') continue
       const place = `line=${at + 1}`
       const json = readJson(line)

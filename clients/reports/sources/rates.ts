@@ -8,7 +8,7 @@ import { z } from 'zod'
 import { currency } from '../../../protocol/fields.ts'
 import { readJson } from '../../../protocol/json.ts'
 import { columnsOf } from '../report.ts'
-import { checked, type Source } from '../source.ts'
+import { checked, decodeDocument, type Source } from '../source.ts'
 
 const dayMs = 86_400_000
 const daysBackMax = 7
@@ -23,8 +23,8 @@ export const rates: Source = {
   keys: [['time'], ['currency']],
   columns: columnsOf({ rate_base: 'text', rate: 'text' }),
   refreshMs: 6 * 3_600_000,
-  parse(text) {
-    const json = readJson(text)
+  parse(bytes) {
+    const json = readJson(decodeDocument(bytes))
     if (!json.ok) throw new Error(`the document: ${json.message}`)
     const { base, rates: byDate } = checked(series, json.value, 'the document')
     const dates = new Map(Object.keys(byDate).map((date) => [Date.parse(date) / dayMs, date]))

@@ -1,7 +1,7 @@
 /**
  * Recorded sales in other encodings and notations.
  *
- * Invariant: other bytes than UTF-8 are exit 2, or are decoded as asked; bidders whose names differ stay different; other
+ * Invariant: other encodings than UTF-8 are detected, or decoded as asked; bidders whose names differ stay different; other
  * separators, marks and line ends are read.
  */
 import type { Attack } from '../attack.ts'
@@ -28,7 +28,7 @@ export const attack: Attack = {
       return ran.code === 2 ? -1 : Number(lot?.['bidsAccepted'])
     }
     const latin = file('latin.csv', Buffer.from(text, 'latin1'))
-    scene.holds('Latin-1 is exit 2', (await bidders(latin)) === -1)
+    scene.holds('Latin-1 is detected', (await bidders(latin)) === 3)
     scene.holds('Latin-1 is read where it is named', (await bidders(latin, '--encoding', 'latin1')) === 3)
     const forms: readonly (readonly [string, string | Uint8Array])[] = [
       ['plain', text],

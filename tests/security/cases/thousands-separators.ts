@@ -27,13 +27,13 @@ export const attack: Attack = {
       [...create, '--opening', '1', '--increments', '0:1,000'],
       ['bid', id, '1,000'],
       ['bid', id, '1 000,5,0'],
-      ['rehearse', file('quoted.csv', `${head}\nA,b,3,1,2,0.1,ann,"1,000"\n`)],
-      ['rehearse', file('opening.csv', `${head}\nA,b,3,"1,000",2,0.1,ann,1\n`)],
+      ['rehearse', file('quoted.csv', `${head}\nA,b,3,1,2,0.1,ann,"1,000"\n`), '--currency', 'EUR'],
+      ['rehearse', file('opening.csv', `${head}\nA,b,3,"1,000",2,0.1,ann,1\n`), '--currency', 'EUR'],
     ]
     let refused = 0
     for (const args of attempts) {
       const { code, stderr } = await martillo(...args)
-      const isNamed = /can be read as .+ or as |not an amount|not a table/.test(stderr)
+      const isNamed = /can be read as .+ or as |can mean .+ or |not an amount|not a table/.test(stderr)
       scene.holds(
         `${args.join(' ')} is exit 2 with the reason (${code}: ${stderr.trim()})`,
         code === 2 && isNamed,
