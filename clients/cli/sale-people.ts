@@ -44,7 +44,7 @@ export function registerSalePeopleVerbs(sale: Command, io: Io): void {
   )
     .addHelpText(
       'after',
-      '\nExample:\n  $ martillo sale buyers SALE > buyers.csv\n  $ martillo sale buyers SALE --output buyers.xlsx\n  $ martillo reports run buyers --format pdf --source forms=buyers.csv',
+      '\nExample:\n  $ martillo sale buyers SALE > buyers.csv\n  $ martillo sale buyers SALE --out buyers.xlsx\n  $ martillo reports run buyers --format pdf --source forms=buyers.csv',
     )
     .action((id: string, options: TargetOptions & TableOutputOptions) =>
       listBuyers(new Target(options, io), readSaleId(id), options, io),

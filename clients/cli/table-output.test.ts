@@ -30,13 +30,13 @@ it('prints or saves CSV, with a byte-order mark only on request', async () => {
   expect(await print({})).toBe(csv)
   expect(await print({ bom: true })).toBe(`\uFEFF${csv}`)
   const output = join(folder.path, 'lots.csv')
-  expect(await print({ bom: true, output })).toBe('')
+  expect(await print({ bom: true, out: output })).toBe('')
   expect(readFileSync(output, 'utf8')).toBe(`\uFEFF${csv.replaceAll('\n', '\r\n')}`)
 })
 
 it('saves a workbook in which text is text and numbers are numbers', async () => {
   const output = join(folder.path, 'lots.xlsx')
-  await print({ output })
+  await print({ out: output })
   const data = [sheet.headings, ['001', 'Crème jug', 12.5], ['2', '=1+1', 3]]
   expect(await readWorkbook(output)).toEqual([{ sheet: 'Lots', data }])
   const both = await writeWorkbook([sheet, { ...sheet, name: 'Q&A' }])
@@ -47,7 +47,7 @@ it('saves a workbook in which text is text and numbers are numbers', async () =>
 })
 
 it.each([
-  [['record', 'sale', '--output', 'sale.xls'], '.xlsx or .csv'],
+  [['record', 'sale', '--out', 'sale.xls'], '.xlsx or .csv'],
   [['sale', 'buyers', 'sale', '--bom', '--json'], '--json'],
 ])('refuses %j before it asks the server', async (argv, words) => {
   expect(await startVerb(argv).ended).toMatchObject({ code: 2, stderr: expect.stringContaining(words) })

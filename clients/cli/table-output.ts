@@ -7,18 +7,18 @@ import { type Io, inert } from './io.ts'
 
 export interface TableOutputOptions {
   readonly bom?: true
-  readonly output?: string
+  readonly out?: string
 }
 
 function checkFileName(file: string): string {
   if (/\.(csv|xlsx)$/i.test(file)) return file
-  throw usageFailure(`--output takes a file name that ends in .xlsx or .csv, not ${file}`)
+  throw usageFailure(`--out takes a file name that ends in .xlsx or .csv, not ${file}`)
 }
 
 export const withTableOutput = (command: Command): Command =>
   command
     .addOption(
-      new Option('--output <file>', 'save to a workbook (.xlsx) or a .csv file instead of printing')
+      new Option('--out <file>', 'save to a workbook (.xlsx) or a .csv file instead of printing')
         .argParser(checkFileName)
         .conflicts('json'),
     )
@@ -30,7 +30,7 @@ export const withTableOutput = (command: Command): Command =>
 
 export async function outputTable(
   sheet: OutputSheet,
-  { bom, output }: TableOutputOptions,
+  { bom, out: output }: TableOutputOptions,
   io: Io,
 ): Promise<void> {
   if (output === undefined) {
