@@ -46,6 +46,20 @@ export interface Bill {
 const isPart = (points: number): boolean =>
   Number.isSafeInteger(points) && points >= 0 && points <= basisPointsMax
 
+/** Whether some hammer price could cost more under `after` than under `before`. It errs towards yes. */
+export function mayCostMore(before: Charges, after: Charges): boolean {
+  const rateAt = ({ premium }: Charges, price: Amount): number =>
+    premium.findLast(({ from }) => from <= price)?.basisPoints ?? 0
+  const taxesMore =
+    after.taxBasisPoints > before.taxBasisPoints ||
+    (after.taxBasisPoints > 0 && after.taxOn !== before.taxOn && before.taxOn !== 'both')
+  return (
+    taxesMore ||
+    after.feePerLot > before.feePerLot ||
+    [...before.premium, ...after.premium].some(({ from }) => rateAt(after, from) > rateAt(before, from))
+  )
+}
+
 /** The charges on one lot, which may have a fee of its own in the place of that of the sale. */
 export function chargesOn(charges: Charges, lotFee: Amount | undefined): Charges {
   return lotFee === undefined ? charges : { ...charges, feePerLot: lotFee }

@@ -204,6 +204,19 @@ const saleEvents = {
     status: auctionStatus,
     hammerPrice: amount.exactOptional(),
   }),
+  sale_edited: z
+    .strictObject({
+      type: z.literal('sale_edited'),
+      saleId,
+      serverTime: instantMs,
+      version: count,
+      conditionsVersion: count,
+      fields: z
+        .array(z.string())
+        .describe('Names of the fields that changed; `draft` when a publication is complete'),
+      reason: z.string().exactOptional(),
+    })
+    .describe('The sale has changed: read it again'),
   lot_edited: z.strictObject({
     type: z.literal('lot_edited'),
     saleId,

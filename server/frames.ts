@@ -192,7 +192,7 @@ function dealOf({
 }
 
 function saleEventBody(
-  event: Extract<StreamEvent, { type: 'announced' | 'lot_changed' | 'lot_edited' }>,
+  event: Extract<StreamEvent, { type: 'announced' | 'lot_changed' | 'lot_edited' | 'sale_edited' }>,
 ): StreamEventBody {
   switch (event.type) {
     case 'lot_changed':
@@ -214,6 +214,11 @@ function saleEventBody(
         kind: event.kind,
         text: event.text,
       }
+    case 'sale_edited': {
+      const { atMs: serverTime, conditionsVersion, fields, reason, saleId, type, version } = event
+      const why = reason === undefined ? {} : { reason }
+      return { type, saleId, serverTime, version, conditionsVersion, fields: [...fields], ...why }
+    }
     case 'lot_edited': {
       const { atMs: serverTime, fields, number: lot, saleId, seq, status, type, version } = event
       return { type, saleId, serverTime, lot, seq, status, version, fields: [...fields] }
@@ -267,6 +272,7 @@ export function streamEventBody(event: StreamEvent): StreamEventBody {
       }
     case 'lot_changed':
     case 'lot_edited':
+    case 'sale_edited':
     case 'announced':
       return saleEventBody(event)
     case 'transfer_made':

@@ -148,6 +148,8 @@ class Printer {
       }
       case 'lot_changed':
         return `${at}  lot ${plain(event.lot)}: ${event.status}`
+      case 'sale_edited':
+        return `${at}  sale edited to version ${event.version}: ${plain(event.fields.join(', '))}`
       case 'lot_edited':
         return `${at}  lot ${plain(event.lot)}: edited to version ${event.version}`
       case 'announced': {

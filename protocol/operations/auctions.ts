@@ -88,7 +88,7 @@ export const auctionOperations = {
   editAuction: {
     ...manage('/auctions/:id', 'editAuction', 'Edits an auction or a lot'),
     method: 'PATCH',
-    refusals: [...manageRefusals, 'terms_locked', 'reason_required'],
+    refusals: [...manageRefusals, 'terms_locked', 'reason_required', 'auction_exists'],
   },
   listBids: {
     method: 'GET',

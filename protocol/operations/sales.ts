@@ -59,7 +59,7 @@ export const saleOperations = {
     body: 'editSale',
     status: 200,
     answer: saleBody,
-    refusals: [...decided, ...held, 'state_changed'],
+    refusals: [...decided, ...held, 'state_changed', 'terms_locked', 'reason_required'],
   },
   publishSale: {
     method: 'POST',
@@ -69,7 +69,7 @@ export const saleOperations = {
     body: 'publishSale',
     status: 200,
     answer: saleBody,
-    refusals: [...decided, ...held, 'state_changed', 'auction_exists'],
+    refusals: [...decided, ...held, 'state_changed'],
   },
   deleteLot: {
     method: 'DELETE',
@@ -115,7 +115,7 @@ export const saleOperations = {
     status: 201,
     answer: auctionView,
     headers: ['Location'],
-    refusals: [...decided, ...held, 'auction_exists'],
+    refusals: [...decided, ...held, 'auction_exists', 'auction_not_found'],
   },
   batchLots: {
     method: 'POST',
@@ -183,7 +183,15 @@ export const saleOperations = {
     body: 'recordDeposit',
     status: 200,
     answer: paddleBody,
-    refusals: [...decided, ...held, 'not_admitted', 'deposit_short', 'over_limit', 'exists_already'],
+    refusals: [
+      ...decided,
+      ...held,
+      'not_admitted',
+      'deposit_short',
+      'over_limit',
+      'exists_already',
+      'state_changed',
+    ],
   },
   listDeposits: {
     method: 'GET',

@@ -5,7 +5,13 @@
  */
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { defaultIncrements } from '../../protocol/money.ts'
-import { type AuctionTerms, bySchedule, patchTerms, type TermsPatch } from '../../state-cluster/index.ts'
+import {
+  type AuctionTerms,
+  bySchedule,
+  type PrivateFields,
+  patchTerms,
+  type TermsPatch,
+} from '../../state-cluster/index.ts'
 
 export type TermsChanges = Omit<HttpBodyOf<'editAuction'>, 'lot' | 'reason' | 'version'>
 
@@ -18,6 +24,7 @@ export function buildPatch(changes: TermsChanges, currency: string): TermsPatch 
     increments,
     item,
     opensAt,
+    private: _private,
     private: _,
     related,
     reserveVisibility,
@@ -43,7 +50,7 @@ export function buildPatch(changes: TermsChanges, currency: string): TermsPatch 
 }
 
 /** `anyBid: false` is the same as none. */
-function buildSoftClose({
+export function buildSoftClose({
   anyBid,
   ...times
 }: NonNullable<TermsChanges['softClose']>): NonNullable<AuctionTerms['softClose']> {
@@ -67,4 +74,13 @@ export function buildTerms(
   const terms = patchTerms(required, buildPatch({ ...body, increments }, currency))
   // At creation, null is an item like any other JSON value.
   return item === null ? { ...terms, item: 'null' } : terms
+}
+
+/** The `private` field of a command, if the body names one. Empty texts are dropped. */
+export function buildPrivate({ private: given }: Pick<TermsChanges, 'private'>): {
+  readonly private?: PrivateFields
+} {
+  if (given === undefined) return {}
+  const fields = Object.entries(given ?? {}).filter(([, text]) => text !== '')
+  return { private: fields.sort(([one], [other]) => (one < other ? -1 : 1)) }
 }

@@ -1,6 +1,7 @@
 /**
  * Explains a rejected edit. The state machine checks the sender first, so these texts reach only the auction's staff.
  */
+
 import type { AuctionId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import {
@@ -14,16 +15,19 @@ import {
   type TermsPatch,
   termsFault,
 } from '../../state-cluster/index.ts'
+import { beingPublished, privateFull } from './draft-causes.ts'
 
 interface Edit {
   readonly auctionId: AuctionId
   readonly patch: TermsPatch
   readonly version?: number
+  readonly lot?: string
 }
 type Reader = Pick<Cluster, 'read'>
 
 async function whyInvalid({ auctionId, patch }: Edit, cluster: Reader, { field }: Rejected): Promise<string> {
-  const current = field === undefined ? undefined : await cluster.read(reads.auctionTerms, { auctionId })
+  const current =
+    field === undefined ? undefined : (await cluster.read(reads.staffTerms, { auctionId }))?.terms
   if (current === undefined) return 'this request was refused earlier: retry with a new Idempotency-Key'
   const terms = patchTerms(current, patch)
   const isLot = lotOfId(auctionId) !== undefined
@@ -38,18 +42,24 @@ async function whyInvalid({ auctionId, patch }: Edit, cluster: Reader, { field }
 
 export const editCauses = {
   terms_invalid: whyInvalid,
-  async state_changed({ auctionId, version }: Edit, cluster: Reader): Promise<string> {
-    const view = await cluster.read(reads.auction, { auctionId })
+  auction_exists: ({ lot }: Edit): string =>
+    `the sale already has a lot ${lot}: renumber or delete that one first`,
+  async state_changed({ auctionId, version }: Edit, cluster: Reader, { field }: Rejected): Promise<string> {
+    if (field === 'draft') return beingPublished
+    const view = await cluster.read(reads.staffTerms, { auctionId })
     return `you edited version ${version}, but the current version is ${view?.version ?? 1}: load it again and repeat your changes`
   },
   auction_closed:
     'an auction that has ended cannot be edited, because its description is the record of what was offered',
   terms_locked: (_edit: Edit, _cluster: Reader, { field }: Rejected): string =>
-    field === 'reserve'
-      ? 'reserve cannot be added or raised after a bid: it can only be lowered (raised, in a reverse auction) or removed'
-      : `${field} cannot be changed after a bid: only the title, item and tags can be corrected, and the reserve lowered`,
+    field === 'lot'
+      ? 'lot cannot be changed: only the lots of a draft sale can be renumbered'
+      : field === 'reserve'
+        ? 'reserve cannot be added or raised after a bid: it can only be lowered (raised, in a reverse auction) or removed'
+        : `${field} cannot be changed after a bid: only the title, item and tags can be corrected, and the reserve lowered`,
   reason_required: 'reason is required after a bid: bidders see it beside the correction',
   limit_exceeded(_edit: Edit, _cluster: Reader, { field }: Rejected): string {
+    if (field === 'private') return privateFull
     if (field === 'reserve')
       return `reserve has been lowered ${limits.reserveCutsMax} times since bidding began: now it can only be removed, or set to the current price or less`
     return field === 'tags'

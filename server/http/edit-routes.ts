@@ -3,19 +3,20 @@
  *
  * Source: docs/reference/protocol.md, "Editing".
  */
+
 import { assert } from '../../lib/runtime/assert.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { type AuctionId, isId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
-import { type Command, reads } from '../../state-cluster/index.ts'
+import type { Command } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
-import { wireView } from '../frames.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
-import { buildPatch } from './auction-terms.ts'
+import { buildPatch, buildPrivate } from './auction-terms.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
 import type { Call, Handlers } from './route.ts'
 import type { RouteContext } from './routes.ts'
+import { readChanged } from './sale-access.ts'
 
 type EditContext = Pick<RouteContext, 'cluster' | 'config' | 'dueAt'>
 
@@ -31,13 +32,8 @@ async function editAuction(
   const id = call.params['id']
   if (!isId(id)) return problemAnswer('auction_not_found')
   const auctionId = id as AuctionId
-  if (lot !== undefined && lot !== lotOfId(auctionId)?.number)
-    return problemAnswer('terms_locked', {
-      detail: 'lot cannot be changed: only the lots of a draft sale can be renumbered',
-    })
   const identity = identityOf(call)
-  const before =
-    changes.increments === null ? await call.cluster.read(reads.auction, { auctionId }) : undefined
+  const before = changes.increments === null ? await readChanged(call, auctionId) : undefined
   const command: Command = {
     type: 'edit_auction',
     subject: identity.subject,
@@ -47,12 +43,15 @@ async function editAuction(
     patch: buildPatch(changes, before?.currency ?? config.defaultCurrency),
     ...(version !== undefined && { version }),
     ...(reason !== undefined && { reason }),
+    ...(lot !== undefined && lot !== lotOfId(auctionId)?.number && { lot }),
+    ...buildPrivate(changes),
   }
   const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
-  const view = await call.cluster.read(reads.auction, { auctionId })
-  assert(view !== undefined, 'an auction that a reply named can be read')
-  if (view.status === 'scheduled' || view.status === 'open')
+  assert(reply.type === 'auction', 'the reply to an edit names the auction')
+  const view = await readChanged(call, reply.auctionId)
+  if (view === undefined) return problemAnswer('auction_not_found')
+  if (!view.draft && (view.status === 'scheduled' || view.status === 'open'))
     dueAt(auctionId, view.status === 'scheduled' ? view.opensAt : view.closesAt)
-  return jsonAnswer(200, wireView(view))
+  return jsonAnswer(200, view)
 }

@@ -1,4 +1,5 @@
 /** Handlers for invitations, the test message, the list of mail failures, and unsubscribing. */
+
 import { createHash } from 'node:crypto'
 import { escapeHtml, layOutMail, type MailLanguage } from '../../lib/mail/layout.ts'
 import { MailError, type Mailer } from '../../lib/mail/mailer.ts'
@@ -15,6 +16,7 @@ import { identityOf, propose } from './call-parts.ts'
 import type { Notifications } from './notification-routes.ts'
 import { maySeePerson } from './person-access.ts'
 import type { Call, Handlers } from './route.ts'
+import { findSale } from './sale-access.ts'
 
 const failuresListed = 100
 const notSetUp = 'E-mail is not set up. Set MARTILLO_SMTP_URL and MARTILLO_MAIL_FROM, and restart.'
@@ -66,7 +68,7 @@ export function mailHandlers(context: MailContext) {
       const buyerId = call.params['id'] as SubjectId
       if (!isId(buyerId)) return problemAnswer('not_found')
       const identity = identityOf(call)
-      const sale = saleId === undefined ? undefined : await call.cluster.read(reads.sale, { saleId })
+      const sale = saleId === undefined ? undefined : await findSale(call, saleId)
       if (saleId !== undefined && sale === undefined) return problemAnswer('sale_not_found')
       const [person] = await readPeople(call.cluster, [buyerId])
       const isOperator = hasRole(identity, 'operator')
@@ -74,6 +76,8 @@ export function mailHandlers(context: MailContext) {
         return problemAnswer('not_the_seller')
       if (person === undefined || !(await maySeePerson(call.cluster, identity, buyerId)))
         return problemAnswer('not_found', { detail: 'there is no such person among those you may see' })
+      if (sale?.stage === 'draft')
+        return refuse('This sale is a draft. Publish it before you send invitations.')
       if (mailer === undefined) return refuse(notSetUp)
       if (person.email === undefined) return refuse('This person has no e-mail address.')
       if (person.mailOptOut) return refuse('This person has unsubscribed from e-mail.')

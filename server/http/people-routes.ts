@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/protocol.md, "People".
  */
+
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { PeopleBody, PeopleImportedBody } from '../../protocol/guests.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
@@ -20,6 +21,7 @@ import { identityOf, invalid, propose } from './call-parts.ts'
 import { isPeopleOn, peopleOffAnswer } from './people-feature.ts'
 import { firstGroup } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
+import { findSale } from './sale-access.ts'
 
 interface PeopleContext extends EnrolmentContext {
   readonly admission: Pick<Admission, 'registration'>
@@ -54,7 +56,7 @@ export function peopleHandlers(context: PeopleContext) {
 async function withDirectory(call: Call, saleId: SaleId | undefined, use: UseDirectory): Promise<HttpAnswer> {
   const { cluster } = call
   if (!(await isPeopleOn(cluster))) return peopleOffAnswer()
-  const sale = saleId === undefined ? undefined : await cluster.read(reads.sale, { saleId })
+  const sale = saleId === undefined ? undefined : await findSale(call, saleId)
   if (saleId !== undefined && sale === undefined) return problemAnswer('sale_not_found')
   const directory = new Directory(cluster, identityOf(call), sale)
   const isAllowed = sale === undefined || directory.isOperator || isLedBy(sale, directory.caller.subject)

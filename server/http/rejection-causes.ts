@@ -4,6 +4,7 @@
  * A reply carries only a code, and many codes cover several causes. The command, and sometimes a read, tells them apart.
  * The text becomes the `detail` of the problem. It must not reveal anything that the caller could not read.
  */
+
 import type { GroupId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { isAmount } from '../../protocol/money.ts'
@@ -17,6 +18,13 @@ import {
   type Rejected,
   reads,
 } from '../../state-cluster/index.ts'
+import {
+  deleteLotCauses,
+  editSaleCauses,
+  privateFull,
+  publishLotsCauses,
+  publishSaleCauses,
+} from './draft-causes.ts'
 import { editCauses } from './edit-causes.ts'
 
 type CommandOf<Type extends Command['type']> = Extract<Command, { readonly type: Type }>
@@ -125,7 +133,8 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
         ? 'this Idempotency-Key has already created an auction with other terms: use a new key'
         : `the sale already has a lot ${lot.number}: choose another lot number`
     },
-    limit_exceeded: ({ auctionId }) => {
+    limit_exceeded: ({ auctionId }, _cluster, { field }) => {
+      if (field === 'private') return privateFull
       const general = `there are ${limits.auctionsMax} auctions, or ${tagsFull}`
       return lotOfId(auctionId) === undefined
         ? general
@@ -153,6 +162,10 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
     sale_exists: 'this Idempotency-Key has already created a sale with other terms: use a new key',
     limit_exceeded: `there are ${limits.salesMax} sales: remove finished ones`,
   },
+  edit_sale: editSaleCauses,
+  publish_sale: publishSaleCauses,
+  publish_lots: publishLotsCauses,
+  delete_lot: deleteLotCauses,
   remove_sale: { not_the_seller: 'only the seller of the sale and operators may remove it' },
   enter_sale: { own_auction: 'the seller of a sale cannot have a paddle in it', limit_exceeded: paddlesFull },
   admit_bidder: {
@@ -167,6 +180,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   },
   block_bidder: { limit_exceeded: `${limits.blockedBiddersMax} bidders are blocked: unblock some first` },
   record_deposit: {
+    state_changed: 'a draft takes no deposits: publish the sale first',
     not_the_seller: saleStaffOnly,
     async terms_invalid({ amount, saleId }, cluster) {
       const sale = await cluster.read(reads.sale, { saleId })

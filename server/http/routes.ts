@@ -35,7 +35,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { afterSaleHandlers, type OrderDesk } from './after-sale-routes.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { listAuctions, listOwnBids } from './auction-lists.ts'
-import { buildTerms } from './auction-terms.ts'
+import { buildPrivate, buildTerms } from './auction-terms.ts'
 import { type BackupContext, backupHandlers } from './backup-routes.ts'
 import { blockHandlers } from './block-routes.ts'
 import { buyerHandlers } from './buyer-routes.ts'
@@ -65,6 +65,7 @@ import { pictureHandlers } from './picture-routes.ts'
 import { profileHandlers } from './profile-routes.ts'
 import { type ReportContext, reportHandlers } from './report-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
+import { findPreview, readChanged } from './sale-access.ts'
 import { saleHandlers } from './sale-routes.ts'
 import { signInHandlers } from './sign-in-routes.ts'
 import { staffHandlers } from './staff-routes.ts'
@@ -111,7 +112,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...editHandlers(context),
     ...bidHandlers(context),
     ...saleHandlers(context, (call, body, lotId) => createAuction(context, call, body, lotId)),
-    ...draftHandlers(),
+    ...draftHandlers(context),
     ...lotHandlers(context),
     ...notificationHandlers(context.notifications),
     ...mailHandlers(context),
@@ -255,17 +256,22 @@ async function createAuction(
     auctionId,
     serverId,
     terms,
+    ...buildPrivate(body),
   }
   const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
-  const view = await viewOf(call.cluster, auctionId)
-  context.dueAt(auctionId, view.status === 'scheduled' ? view.opensAt : view.closesAt)
-  return jsonAnswer(201, wireView(view), { Location: `/auctions/${auctionId}` })
+  const view = await readChanged(call, auctionId)
+  if (view === undefined) return problemAnswer('auction_not_found')
+  if (!view.draft) context.dueAt(auctionId, view.status === 'scheduled' ? view.opensAt : view.closesAt)
+  return jsonAnswer(201, view, { Location: `/auctions/${auctionId}` })
 }
 
 async function showAuction({ cluster, identity }: Call, auctionId: AuctionId): Promise<HttpAnswer> {
   const view = await cluster.read(reads.auction, { auctionId })
-  if (view === undefined) return missingAnswer(await missingAuction(cluster, auctionId))
+  if (view === undefined) {
+    const preview = await findPreview({ cluster, identity }, auctionId)
+    return preview ? jsonAnswer(200, preview) : missingAnswer(await missingAuction(cluster, auctionId))
+  }
   const isBidder = identity !== undefined && hasRole(identity, 'bidder')
   const you = isBidder
     ? await cluster.read(reads.standing, { auctionId, bidderId: identity.subject })

@@ -1,8 +1,13 @@
-/** Turns the views of sales, paddles and purchases into response bodies. Names are added separately (people/contacts.ts). */
-import { billOf, chargesOn } from '../../protocol/charges.ts'
+/** Converts between HTTP bodies and the state machine's sales, paddles and purchases. Names are added separately (people/contacts.ts). */
+
+import { billOf, chargesOn, noCharges } from '../../protocol/charges.ts'
+import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { SaleId } from '../../protocol/ids.ts'
+import { isTimeZone } from '../../protocol/local-time.ts'
+import { timeZoneError } from '../../protocol/organisation.ts'
 import type { PaddleBody, PurchaseBody, SaleBody } from '../../protocol/sale-answers.ts'
-import type { PaddleView, PurchasePage, SaleView } from '../../state-cluster/index.ts'
+import type { PaddleView, PurchasePage, SalePatch, SaleView } from '../../state-cluster/index.ts'
+import { buildSoftClose } from './auction-terms.ts'
 
 /** For sellers, auctioneers and operators: at public prices. An older state node reports none, so only what was won counts. */
 export function staffPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
@@ -35,7 +40,7 @@ export function purchaseBody(sale: SaleView, purchase: PurchasePage['purchases']
 
 /** Only the staff learn who the auctioneers are. */
 export function saleBody(sale: SaleView, isForStaff = false): SaleBody {
-  const { conditionsVersion = 1, id, lots, paddles, sellerId, stage, version = 1 } = sale
+  const { conditionsVersion = 1, id, lots, paddles, sellerId, stage, unpublishedLots, version = 1 } = sale
   const { auctioneers, closesAtMs, opensAtMs, ...terms } = sale.terms
   return {
     id,
@@ -43,7 +48,25 @@ export function saleBody(sale: SaleView, isForStaff = false): SaleBody {
     ...terms,
     ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
     ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
+    ...(unpublishedLots !== undefined && { unpublishedLots }),
     ...(isForStaff && { auctioneers }),
     ...{ draft: stage === 'draft', version, conditionsVersion, lots, paddles },
   }
+}
+
+type SaleChanges = Omit<HttpBodyOf<'editSale'>, 'reason' | 'version'>
+
+export function buildSalePatch({ charges, closesAt, opensAt, softClose, ...same }: SaleChanges): SalePatch {
+  return {
+    ...same,
+    ...(charges !== undefined && { charges: charges ?? noCharges }),
+    ...(opensAt !== undefined && { opensAtMs: opensAt }),
+    ...(closesAt !== undefined && { closesAtMs: closesAt }),
+    ...(softClose !== undefined && { softClose: softClose && buildSoftClose(softClose) }),
+  }
+}
+
+/** The state machine cannot check a zone, because the known zones depend on the version of Node. */
+export function findTimeZoneFault({ timeZone }: SaleChanges): string | undefined {
+  return typeof timeZone === 'string' && !isTimeZone(timeZone) ? `timeZone ${timeZoneError}` : undefined
 }

@@ -6,10 +6,12 @@
  * Invariant: only the bidder sees an exposure that includes its hidden amounts; the staff get `staffPaddleBody`.
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
+
 import { noCharges } from '../../protocol/charges.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
+import { pageLimitDefault } from '../../protocol/limits.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import type {
   DepositsBody,
@@ -21,9 +23,10 @@ import type {
 import {
   bySchedule,
   type Cluster,
-  isLedBy,
   lotFault,
+  patchSale,
   placeFault,
+  placeOfSale,
   reads,
   type SaleView,
   saleFault,
@@ -41,7 +44,15 @@ import { isPeopleOn } from './people-feature.ts'
 import { maySeePerson } from './person-access.ts'
 import { firstGroup } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
-import { ownPaddleBody, purchaseBody, saleBody, staffPaddleBody } from './sale-bodies.ts'
+import { isStaff, maySeeSale, withSale } from './sale-access.ts'
+import {
+  buildSalePatch,
+  findTimeZoneFault,
+  ownPaddleBody,
+  purchaseBody,
+  saleBody,
+  staffPaddleBody,
+} from './sale-bodies.ts'
 
 interface SaleContext extends DebtSources {
   readonly config: Pick<ServerConfig, 'defaultCurrency' | 'serverId' | 'smtpUrl'>
@@ -55,17 +66,18 @@ type CreateAuction = (
 ) => Promise<HttpAnswer>
 
 /** Lots in one answer: each has its description. */
-const lotsPerPage = 100
+export const lotsPerPage = 100
 
 export function saleHandlers(context: SaleContext, createAuction: CreateAuction) {
   const sourcesOf = ({ cluster }: Call): DebtSources => ({ cluster, orderDesk: context.orderDesk })
   return {
     createSale: (call, body) => createSale(context, call, body),
     listSales: (call) => listSales(call.cluster, call),
-    showSale: (call) => withSale(call.cluster, call, (sale) => jsonAnswer(200, saleBody(sale))),
+    showSale: (call) =>
+      withSale(call, (sale) => jsonAnswer(200, saleBody(sale, isStaff(call.identity, sale)))),
     removeSale: (call) => removeSale(call.cluster, call),
     createLot: (call, { lot, ...body }) =>
-      withSale(call.cluster, call, (sale) => {
+      withSale(call, (sale) => {
         const { id, terms } = sale
         const { currency = terms.currency, durationMs = bySchedule, format = 'english', opensAt = 0 } = body
         const timeFault = placeFault({ durationMs, opensAtMs: opensAt }, sale)
@@ -75,9 +87,9 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
           ? createAuction(call, { ...body, currency }, lotIdOf(id, lot))
           : problemAnswer('terms_invalid', { detail })
       }),
-    listLots: (call) => withSale(call.cluster, call, ({ id }) => listLots(call.cluster, call, id)),
+    listLots: (call) => withSale(call, (sale) => listLots(call.cluster, call, sale)),
     enterSale: (call) => enterSale(call.cluster, call),
-    showPaddle: (call) => withSale(call.cluster, call, ({ id }) => showOwnPaddle(call, id)),
+    showPaddle: (call) => withSale(call, ({ id }) => showOwnPaddle(call, id)),
     admitBidder: (call, body) => admitBidder(sourcesOf(call), call, body, context.config),
     listPaddles: (call) => listPaddles(sourcesOf(call), call),
     recordDeposit: (call, body) => recordDeposit(sourcesOf(call), call, body),
@@ -93,23 +105,10 @@ async function createSale(
 ): Promise<HttpAnswer> {
   const { subject } = identityOf(call)
   const saleId = saleIdOf(subject, call.requestId)
-  const { closesAt, draft, opensAt, softClose, ...others } = body
-  const terms = {
-    currency: config.defaultCurrency,
-    charges: noCharges,
-    ...others,
-    ...(opensAt !== undefined && { opensAtMs: opensAt }),
-    ...(closesAt !== undefined && { closesAtMs: closesAt }),
-    ...(softClose !== undefined && {
-      softClose: {
-        windowMs: softClose.windowMs,
-        extensionMs: softClose.extensionMs,
-        ...(softClose.limit !== undefined && { limit: softClose.limit }),
-        ...(softClose.anyBid === true && { anyBid: true as const }),
-      },
-    }),
-  }
-  const fault = saleFault(terms)
+  const { auctioneers, draft, needsApproval, title, ...others } = body
+  const defaults = { title, currency: config.defaultCurrency, charges: noCharges, needsApproval, auctioneers }
+  const terms = patchSale(defaults, buildSalePatch(others))
+  const fault = saleFault(terms) ?? findTimeZoneFault(others)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const command = {
     type: 'create_sale',
@@ -124,26 +123,35 @@ async function createSale(
   const sale = await call.cluster.read(reads.sale, { saleId })
   // Its maker may have removed it since.
   if (sale === undefined) return problemAnswer('sale_not_found')
-  return jsonAnswer(201, saleBody(sale), { Location: `/sales/${saleId}` })
+  return jsonAnswer(201, saleBody(sale, true), { Location: `/sales/${saleId}` })
 }
 
 /** Sales of all groups, one group after the other: `GROUP.PLACE` is the cursor. */
 async function listSales(cluster: Cluster, call: Call<HttpQueryOf<'sales'>>): Promise<HttpAnswer> {
   const { after: cursor = '0.', limit, staffed } = call.query
-  const isWanted = (sale: SaleView): boolean =>
-    staffed === undefined || (call.identity !== undefined && holds(call, sale))
+  const { identity } = call
+  const isWanted = (sale: SaleView): boolean => (staffed === undefined ? maySeeSale : isStaff)(identity, sale)
   const dot = cursor.indexOf('.')
   const group = cursor.slice(0, dot)
   const sales: SaleBody[] = []
-  let after = cursor.slice(dot + 1)
+  let after: string | undefined = cursor.slice(dot + 1)
   for (const groupId of cluster.groups.filter((one) => one >= Number(group))) {
-    const left = limit - sales.length
-    if (left === 0) return jsonAnswer(200, { sales, next: `${groupId}.` } satisfies SalesBody)
-    const page = await cluster.read(reads.sales, { groupId, limit: left, ...(after !== '' && { after }) })
-    sales.push(...page.sales.filter(isWanted).map((sale) => saleBody(sale)))
-    if (page.next !== undefined)
-      return jsonAnswer(200, { sales, next: `${groupId}.${page.next}` } satisfies SalesBody)
-    after = ''
+    if (sales.length === limit) return jsonAnswer(200, { sales, next: `${groupId}.` } satisfies SalesBody)
+    // Pages are filled, and end with a sale that is shown, so that neither their length nor their cursor reveals a draft.
+    for (after ??= ''; after !== undefined; ) {
+      const from: { readonly after?: string } = after === '' ? {} : { after }
+      const page = await cluster.read(reads.sales, {
+        groupId,
+        limit: Math.max(limit, pageLimitDefault),
+        ...from,
+      })
+      for (const sale of page.sales.filter(isWanted)) {
+        sales.push(saleBody(sale, isStaff(identity, sale)))
+        if (sales.length === limit)
+          return jsonAnswer(200, { sales, next: `${groupId}.${placeOfSale(sale)}` } satisfies SalesBody)
+      }
+      after = page.next
+    }
   }
   return jsonAnswer(200, { sales } satisfies SalesBody)
 }
@@ -162,16 +170,20 @@ async function removeSale(cluster: Cluster, call: Call): Promise<HttpAnswer> {
 async function listLots(
   cluster: Cluster,
   { query: { after, limit } }: Call<HttpQueryOf<'lots'>>,
-  saleId: SaleId,
+  { id: saleId, stage }: SaleView,
 ): Promise<HttpAnswer> {
-  const page = await cluster.read(reads.lots, {
+  const isDraft = stage === 'draft'
+  const page = await cluster.read(isDraft ? reads.previews : reads.lots, {
     saleId,
     limit: Math.min(limit, lotsPerPage),
     ...(after !== undefined && { after }),
   })
   if (page === undefined) return problemAnswer('sale_not_found')
   const { lots, next } = page
-  return jsonAnswer(200, { lots: lots.map((view) => wireView(view)), ...(next !== undefined && { next }) })
+  return jsonAnswer(200, {
+    lots: lots.map((view) => ({ ...wireView(view), ...(isDraft && { draft: true }) })),
+    ...(next !== undefined && { next }),
+  })
 }
 
 async function enterSale(cluster: Cluster, call: Call): Promise<HttpAnswer> {
@@ -237,8 +249,8 @@ const depositInUse =
 
 function listDeposits(sources: DebtSources, call: Call<HttpQueryOf<'numbered'>>): Promise<HttpAnswer> {
   const { cluster } = sources
-  return withSale(cluster, call, async (sale) => {
-    if (!holds(call, sale)) return problemAnswer('not_the_seller')
+  return withSale(call, async (sale) => {
+    if (!isStaff(call.identity, sale)) return problemAnswer('not_the_seller')
     const { after, limit } = call.query
     const page = await cluster.read(reads.deposits, { saleId: sale.id, after, limit })
     const found = page?.deposits ?? []
@@ -255,16 +267,10 @@ function listDeposits(sources: DebtSources, call: Call<HttpQueryOf<'numbered'>>)
   })
 }
 
-/** Whether the caller is an operator, or holds this sale. */
-function holds(call: Call, sale: SaleView): boolean {
-  const { operator, subject } = holderOf(call)
-  return operator || isLedBy(sale, subject)
-}
-
 function listPaddles(sources: DebtSources, call: Call<HttpQueryOf<'paddles'>>): Promise<HttpAnswer> {
   const { cluster } = sources
-  return withSale(cluster, call, async (sale) => {
-    if (!holds(call, sale)) return problemAnswer('not_the_seller')
+  return withSale(call, async (sale) => {
+    if (!isStaff(call.identity, sale)) return problemAnswer('not_the_seller')
     const { id } = sale
     const { after, limit, lot } = call.query
     const found =
@@ -292,9 +298,9 @@ function listPaddles(sources: DebtSources, call: Call<HttpQueryOf<'paddles'>>): 
 /** All for those who hold the sale; a bidder gets what it has bought itself. */
 function listPurchases(sources: DebtSources, call: Call<HttpQueryOf<'purchases'>>): Promise<HttpAnswer> {
   const { cluster } = sources
-  return withSale(cluster, call, async (sale) => {
+  return withSale(call, async (sale) => {
     const { after, limit, paddle: asked } = call.query
-    const isHolder = holds(call, sale)
+    const isHolder = isStaff(call.identity, sale)
     const own = isHolder
       ? undefined
       : await cluster.read(reads.paddle, { saleId: sale.id, bidderId: identityOf(call).subject })
@@ -343,21 +349,12 @@ async function showPaddleToStaff(
   return jsonAnswer(200, { ...staffPaddleBody(saleId, paddle), ...pickContact(holders.get(bidderId)) })
 }
 
-async function withSale(
-  cluster: Cluster,
-  call: Call,
-  use: (sale: SaleView) => HttpAnswer | Promise<HttpAnswer>,
-): Promise<HttpAnswer> {
-  const saleId = call.params['id'] as SaleId
-  const sale = isId(saleId) ? await cluster.read(reads.sale, { saleId }) : undefined
-  return sale === undefined ? problemAnswer('sale_not_found') : use(sale)
-}
-
 /** Who does something that only those who hold a sale may do. */
-function holderOf(call: Call) {
+export function holderOf(call: Call) {
   const identity = identityOf(call)
   return { subject: identity.subject, ...requestOf(call), operator: hasRole(identity, 'operator') }
 }
 
 /** That of all its lots. */
-const groupOf = (cluster: Cluster, saleId: SaleId): number => cluster.groupOf(saleId as string as AuctionId)
+export const groupOf = (cluster: Cluster, saleId: SaleId): number =>
+  cluster.groupOf(saleId as string as AuctionId)

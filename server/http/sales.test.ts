@@ -65,6 +65,9 @@ describe('sales over HTTP', () => {
       currency: 'EUR',
       charges,
       needsApproval: false,
+      draft: false,
+      version: 1,
+      conditionsVersion: 1,
       lots: 3,
       paddles: 0,
     })

@@ -6,12 +6,14 @@
  * their order, but for what is removed by age, which the page says; nobody reads the account of another, and only operators and auditors read sales and acts.
  * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM4, STREAM5.
  */
+
 import type { AuctionId, GroupId, SaleId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import { firstCursor, type Place, readCursor, type StreamName } from '../../protocol/streams.ts'
 import { type Cluster, reads, type StreamEvent } from '../../state-cluster/index.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
+import { findSale } from './sale-access.ts'
 
 /** A stream, and the groups that have a part of it. */
 export interface Stream {
@@ -51,7 +53,7 @@ export async function missingStream(
   cluster: Pick<Cluster, 'read'>,
   { key, kind }: Stream,
 ): Promise<Missing | undefined> {
-  if (kind === 'sale' && (await cluster.read(reads.sale, { saleId: key as SaleId })) === undefined)
+  if (kind === 'sale' && (await findSale({ cluster, identity: undefined }, key as SaleId)) === undefined)
     return { code: 'sale_not_found', message: 'there is no such sale' }
   if (kind === 'book') {
     const book = await cluster.read(reads.book, { bookId: key, depth: 0 })

@@ -52,7 +52,7 @@ export function isSettled({ path, state }: SaleOrderBody): boolean {
   return state === 'cancelled' || path.some(({ event }) => event === 'PaymentTaken')
 }
 
-/** The person's paddles in the sales of all groups. */
+/** The person's paddles in the published sales of all groups. */
 export async function readPaddles(
   cluster: Cluster,
   bidderId: SubjectId,
@@ -66,7 +66,7 @@ export async function readPaddles(
         limit: pageLimitMax,
         ...from,
       })
-      paddles.push(...page)
+      paddles.push(...page.filter(({ sale }) => sale.stage !== 'draft'))
       if (page.length < pageLimitMax) break
       from = { after: page.at(-1)?.place }
     }

@@ -306,7 +306,10 @@ describe('the link on the wire', () => {
       },
       consistencyProof: { groupId: group(1), from: 3, to: 9 },
       tile: { groupId: group(1), level: 1, index: 2, width: 256 },
-      auctionTerms: { auctionId: 'a1' as AuctionId },
+      staffTerms: { auctionId: 'a1' as AuctionId },
+      preview: { auctionId: 'spring:1' as AuctionId },
+      previews: { saleId: 'spring' as SaleId, after: '12A', limit: 100 },
+      catalogue: { saleId: 'spring' as SaleId, limit: 100 },
       eventAt: { auctionId: 'a1' as AuctionId, seq: 4 },
       outcome: { auctionId: 'a1' as AuctionId, bidderId: 'bob' as SubjectId },
     } satisfies { [Name in keyof typeof reads]: ValueOf<(typeof reads)[Name]['args']> }

@@ -267,3 +267,33 @@ export class Changes {
     object.laneB = b
   }
 }
+
+const nameOf = (row: Stored): string => `${row.rowKind()} ${row.rowKey()}`
+
+/** Remembers deleted rows until their deletion is saved, because a key that comes back must reuse its object. */
+export class DroppedRows {
+  /** Pruned when the map doubles, for amortised O(1). */
+  private readonly gone = new Map<string, Stored>()
+  private pruneAt = 64
+  private readonly changes: Changes
+
+  constructor(changes: Changes) {
+    this.changes = changes
+  }
+
+  drop(row: Stored): void {
+    this.changes.drop(row)
+    this.gone.set(nameOf(row), row)
+    if (this.gone.size < this.pruneAt) return
+    for (const [name, one] of this.gone) if (!this.changes.isUnsaved(one)) this.gone.delete(name)
+    this.pruneAt = Math.max(64, 2 * this.gone.size)
+  }
+
+  /** Returns `fresh`, or the recently deleted object with the same key, filled with the fields of `fresh`. */
+  revive<Row extends Stored>(fresh: Row): Row {
+    const former = this.gone.get(nameOf(fresh))
+    if (former === undefined) return fresh
+    this.gone.delete(nameOf(fresh))
+    return former.refill(fresh) as Row
+  }
+}

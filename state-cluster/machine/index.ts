@@ -42,6 +42,7 @@ export type {
   Expected,
   LotTerms,
   PlaceBid,
+  PrivateFields,
   SoftClose,
 } from './domains/auctions/commands.ts'
 export { bySchedule } from './domains/auctions/commands.ts'
@@ -59,8 +60,11 @@ export { auctionPage } from './domains/auctions/page.ts'
 export type { BidAccepted } from './domains/auctions/replies.ts'
 export { removalOf } from './domains/auctions/retention/removal.ts'
 export { saleFault } from './domains/auctions/sales/create-sale.ts'
+export type { SalePatch } from './domains/auctions/sales/drafts/commands.ts'
+export { patchSale } from './domains/auctions/sales/drafts/edit-sale.ts'
+export type { StaffTerms } from './domains/auctions/sales/drafts/reads.ts'
 export { lotFault } from './domains/auctions/sales/lots.ts'
-export { isLedBy } from './domains/auctions/sales/sales.ts'
+export { isLedBy, placeOfSale } from './domains/auctions/sales/sales.ts'
 export { placeFault } from './domains/auctions/sales/schedule.ts'
 export type { PaddleView, PurchasePage, SaleView } from './domains/auctions/sales/view.ts'
 export { termsFault } from './domains/auctions/terms.ts'

@@ -63,6 +63,10 @@ export interface Limits {
   /** Lots that one step moves. Also the most lots of a sale that has `closesEveryMs` but no `closesAtMs`. */
   readonly movedLotsMax: number
   readonly closesEveryMsMin: number
+  /** The lots that one command publishes. It takes a few milliseconds, so bids need not wait. */
+  readonly publishedLotsPerStep: number
+  /** Characters in the private fields of all lots and auctions of a group. More are rejected with `limit_exceeded`. */
+  readonly privateTotalMax: number
   readonly paddlesPerSaleMax: number
   /** Absentee bidders per lot. All their bids are placed in the entry that opens the lot. */
   readonly absenteeBidsMax: number
@@ -218,6 +222,8 @@ export const limits: Limits = {
   lotsPerSaleMax: 10_000,
   movedLotsMax: 1_000,
   closesEveryMsMin: 1_000,
+  publishedLotsPerStep: 100,
+  privateTotalMax: 200_000_000,
   paddlesPerSaleMax: 10_000,
   absenteeBidsMax: 1_000,
   saleRowsMax: 1_000_000,

@@ -21,10 +21,10 @@ import {
 import { type GroupId, idLengthMax, type ServerId, timelineOf } from '../../protocol/ids.ts'
 import { accessReads } from './domains/access/reads.ts'
 import { commitmentReads } from './domains/auctions/commitments/reads.ts'
-import { editReads } from './domains/auctions/edits/reads.ts'
 import { rankReads } from './domains/auctions/ranks/reads.ts'
 import { auctionReads } from './domains/auctions/reads.ts'
 import { keptAfter, retentionReads } from './domains/auctions/retention/reads.ts'
+import { draftReads } from './domains/auctions/sales/drafts/reads.ts'
 import { saleReads } from './domains/auctions/sales/reads.ts'
 import { buyerReads } from './domains/buyers/reads.ts'
 import { exchangeReads } from './domains/exchange/reads.ts'
@@ -100,10 +100,10 @@ export const reads = {
   ...ownerReads,
   ...auctionReads,
   ...rankReads,
-  ...editReads,
   ...commitmentReads,
   exportPage,
   ...saleReads,
+  ...draftReads,
   ...exchangeReads,
   ...ledgerReads,
   ...accessReads,

@@ -102,6 +102,10 @@ const unsimulated = [
   'finish_erasure',
   'queue_mail',
   'note_mail',
+  'edit_sale',
+  'publish_sale',
+  'publish_lots',
+  'delete_lot',
 ] as const
 
 function isUnsimulated(

@@ -14,6 +14,7 @@ import { edits } from './auctions/edits/index.ts'
 import { auctions } from './auctions/index.ts'
 import { ranks } from './auctions/ranks/index.ts'
 import { retention } from './auctions/retention/index.ts'
+import { drafts } from './auctions/sales/drafts/index.ts'
 import { sales } from './auctions/sales/index.ts'
 import { buyers } from './buyers/index.ts'
 import { exchange } from './exchange/index.ts'
@@ -34,6 +35,7 @@ export const domains: readonly Domain[] = [
   ranks,
   traces,
   ledger,
+  drafts,
   access,
   edits,
 ]

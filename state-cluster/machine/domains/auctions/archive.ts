@@ -81,7 +81,7 @@ export class Archive {
     if (head?.type !== 'auction_archived') return undefined
     const terms = termsOf(interned, id, head.terms)
     const row = auctionRow.decode(head.auction)
-    const auction = auctionOf(terms, formerOwner(row.ownerId), row)
+    const auction = auctionOf(terms, placeholderOwner(row.ownerId), row)
     for (const event of rest)
       if (event.type === 'bidders_archived')
         for (const value of event.bidders)
@@ -92,8 +92,8 @@ export class Archive {
   }
 }
 
-/** A placeholder for the server that owned the auction when it ended. */
-function formerOwner(id: ServerId): Owner {
+/** The owner of an auction that no server conducts: an archived one, or a preview. */
+export function placeholderOwner(id: ServerId): Owner {
   return {
     id,
     isLive: false,

@@ -20,6 +20,7 @@ import {
   mark,
   number,
   optional,
+  pair,
   record,
   spelled,
   text,
@@ -142,6 +143,10 @@ export function featureOfTerms({
   return isOfBefore ? undefined : 'auction_formats'
 }
 
+/** Headings with their texts, sorted by heading. Only staff see them (sales/drafts/private-fields.ts). */
+export const privateFields = list(pair(text(), text()))
+export type PrivateFields = ValueOf<typeof privateFields>
+
 export const createAuction = variant('create_auction', 64, {
   ...requested,
   /** The server that received the request. It becomes the owner unless another has a much lower load. */
@@ -150,6 +155,7 @@ export const createAuction = variant('create_auction', 64, {
   auctionId: id<AuctionId>(),
   terms: auctionTerms,
   ...resent,
+  private: added(privateFields),
 })
 export type CreateAuction = VariantOf<typeof createAuction>
 

@@ -4,7 +4,8 @@
  * Input: seller, auction id, terms, and the server where it is created. Replies: auction · terms_invalid ·
  * auction_exists · limit_exceeded, and for a lot also sale_not_found and not_the_seller, checked in this
  * order.
- * Events: act_done; auction_opened, unless scheduled. Outbox entries: NEW_AUCTION.
+ * Events: act_done; auction_opened, unless scheduled. Outbox entries: NEW_AUCTION. A lot of a draft sale
+ * becomes a draft instead (sales/drafts/draft-lots.ts).
  *
  * Only the id of a withdrawn lot is reused (edits/relist.ts). If the same seller sends the same terms again, the reply names the existing auction
  * and nothing changes. The deployment's increment table is copied at creation, so later changes to it do not
@@ -16,60 +17,44 @@
 import type { ApplyContext, DomainState, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
 import { publishCreation } from '../house/acts.ts'
-import { Auction } from './auction.ts'
+import type { Auction } from './auction.ts'
 import type { CreateAuction } from './commands.ts'
-import { isWithdrawnLot, resolveIncrements } from './edits/plan-edit.ts'
-import { relist } from './edits/relist.ts'
-import { open } from './lifecycle.ts'
-import { notify } from './publish.ts'
-import { addLot, refuseLot } from './sales/lots.ts'
-import { findClose, makeRoom, placeFault, saleOfLotId, withSaleDefaults } from './sales/schedule.ts'
+import { isWithdrawnLot } from './edits/plan-edit.ts'
+import { addAuction, hasCapacity } from './new-auction.ts'
+import { addDraftLot, findDraftSale } from './sales/drafts/draft-lots.ts'
+import { hasPrivate, refusePrivate } from './sales/drafts/private-fields.ts'
+import { refuseLot } from './sales/lots.ts'
+import { placeFault, saleOfLotId, withSaleDefaults } from './sales/schedule.ts'
 import { Terms } from './stored-terms.ts'
 import { termsFault } from './terms.ts'
 
 export function createAuction(context: ApplyContext, command: CreateAuction): Reply {
   const { atMs, state } = context
-  const { auctions, limits, servers, tags } = state
+  const { auctions, limits, privates, servers } = state
   const { auctionId } = command
   const sale = saleOfLotId(state, auctionId)
   const terms = withSaleDefaults(command.terms, sale)
   if ((termsFault(terms, limits) ?? placeFault(terms, sale)) !== undefined) return refuse('terms_invalid')
+  const draftSale = findDraftSale(state, auctionId)
+  if (draftSale !== undefined) return addDraftLot(context, draftSale, command)
   const known = auctions.get(auctionId)
   if (known !== undefined && !isWithdrawnLot(state, known))
-    return isSameAuction(known, sameTableTerms(state, { ...command, terms }, known.terms), terms.opensAtMs)
+    return isSameAuction(known, sameTableTerms(state, { ...command, terms }, known.terms), terms.opensAtMs) &&
+      hasPrivate(state, auctionId, command.private)
       ? { ok: true, type: 'auction', auctionId, seq: known.seq }
       : refuse('auction_exists')
   if (auctions.endOfRemoved(auctionId) !== undefined) return refuse('auction_exists')
-  if (auctions.size >= limits.auctionsMax) return refuse('limit_exceeded')
-  if (tags.size + tags.countNew(terms.tags) > limits.distinctTagsMax) return refuse('limit_exceeded')
-  const refusal = refuseLot(state, command, known !== undefined)
+  if (!hasCapacity(state, 1, terms.tags)) return refuse('limit_exceeded')
+  const refusal = refuseLot(state, command, known !== undefined) ?? refusePrivate(state, auctionId, command.private)
   if (refusal !== undefined) return refusal
   const owner = servers.ownerFor(command.serverId, atMs)
   if (owner === undefined) return refuse('limit_exceeded')
 
-  const opensAtMs = Math.max(terms.opensAtMs ?? atMs, atMs)
-  const isScheduled = opensAtMs > atMs
-  const own = Terms.of(state.interned, auctionId, resolveIncrements(state, terms), {
-    ordinal: auctions.made.auctions + 1,
-    sellerId: command.subject,
-  })
-  const status = isScheduled ? 'scheduled' : 'open'
-  const closesAtMs = findClose(state, auctionId, terms.durationMs, opensAtMs)
-  const fresh = new Auction(own, owner, { status, opensAtMs, closesAtMs })
-  const auction = known === undefined ? add(state, fresh) : relist(context, known, fresh)
-  makeRoom(context, auction)
-  publishCreation(context, command, auctionId)
-  if (!isScheduled) open(context, auction)
+  const audit = (): void => publishCreation(context, command, auctionId)
+  const auction = addAuction(context, command, owner, audit, known)
+  privates.set(auctionId, command.private ?? [])
   if (owner.id !== command.serverId) context.gain(owner.id)
-  notify(context, 'NEW_AUCTION', auction)
   return { ok: true, type: 'auction', auctionId, seq: auction.seq }
-}
-
-function add(state: DomainState, auction: Auction): Auction {
-  auction.epoch = Math.max(auction.epoch, state.house.timelineEpoch)
-  addLot(state, auction)
-  state.auctions.add(auction)
-  return auction
 }
 
 /** The requested terms, for comparison with an existing auction. An omitted table matches any table. */

@@ -86,7 +86,8 @@ const create: CommandDefinition<commands.CreateAuction> = {
   ...commands.createAuction,
   run: createAuction,
   request: createAuctionRequest,
-  feature: ({ terms }) => commands.featureOfTerms(terms),
+  feature: (command) =>
+    command.private === undefined ? commands.featureOfTerms(command.terms) : 'catalogue',
   // An unknown format may come from a newer release.
   isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
 }

@@ -6,6 +6,7 @@
  *
  * Source: docs/reference/spec.md REQUEST6, REQUEST8.
  */
+
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import type { DomainState, RequestRules } from '../../domain.ts'
 import type { Auction, Bidder } from './auction.ts'
@@ -18,6 +19,7 @@ import {
   type WithdrawBid,
 } from './commands.ts'
 import { isWithdrawnLot } from './edits/plan-edit.ts'
+import { findDraftSale } from './sales/drafts/draft-lots.ts'
 import { isBeyond } from './visibility.ts'
 
 export interface OfBidder {
@@ -98,15 +100,23 @@ export const withdrawBidRequest: RequestRules<WithdrawBid> = {
 }
 
 export const createAuctionRequest: RequestRules<CreateAuction> = {
-  content: ({ auctionId, terms }) => [auctionId, auctionTerms.encode(terms)],
+  content: ({ auctionId, private: fields, terms }) => [
+    auctionId,
+    auctionTerms.encode(terms),
+    ...(fields ? [fields] : []),
+  ],
   isOwnRow: false,
   // A retry is recognised by the auction id.
   lastReply: () => undefined,
   noteLast: () => undefined,
-  // An old retry must not bring back a lot that has been withdrawn since.
-  wasNeverAccepted: (state, command) =>
-    !isRemoved(state, command) && !isWithdrawnLot(state, state.auctions.get(command.auctionId)),
+  // An old retry must not bring back a lot that has been withdrawn since, or a draft that was renumbered or deleted.
+  wasNeverAccepted(state, command) {
+    const { auctionId } = command
+    if (findDraftSale(state, auctionId) !== undefined) return state.sales.draftOf(auctionId) !== undefined
+    return !isRemoved(state, command) && !isWithdrawnLot(state, state.auctions.get(auctionId))
+  },
   isMade(state, { auctionId }) {
+    if (state.sales.draftOf(auctionId) !== undefined) return true
     const auction = state.auctions.get(auctionId)
     return auction !== undefined && !isWithdrawnLot(state, auction)
   },

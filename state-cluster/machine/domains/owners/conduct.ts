@@ -4,7 +4,7 @@
  * Input: server and its epoch. Replies: conducted · stale_epoch. Events: auction_extended (outage),
  * auction_opened, auction_sold or auction_passed, private won and lost. Outbox entries: those of the closes.
  * One heartbeat handles one batch of auctions, and the reply says whether more are due. A Dutch auction is
- * due at every price step.
+ * due at every price step. A heartbeat also takes one step of a sale that is being published.
  *
  * Invariant: after an outage, nothing is opened or closed until every affected auction has been extended,
  * even if that takes several heartbeats.
@@ -15,6 +15,7 @@ import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
 import { close, open } from '../auctions/lifecycle.ts'
 import { lastPriceAtMs, moveClockOn } from '../auctions/price-clock.ts'
+import { continuePublishing } from '../auctions/sales/drafts/publish-sale.ts'
 import { placeAbsenteeBids } from '../auctions/sales/opening-bids.ts'
 import { closeAfterRestart, makeRoom } from '../auctions/sales/schedule.ts'
 import type { Conduct } from './commands.ts'
@@ -36,8 +37,9 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
     openScheduled(context, server, batch)
     closeDue(context, server, batch)
   }
+  const hasPublished = continuePublishing(context, server.id)
   const nextDueMs = server.nextDueMs()
-  const more = server.outageGapMs > 0 || nextDueMs <= context.atMs
+  const more = hasPublished || server.outageGapMs > 0 || nextDueMs <= context.atMs
   setPulseTimeout(context, server, gapMs)
   const reply = { ok: true, type: 'conducted', more, atMs: context.atMs } as const
   return nextDueMs === Number.POSITIVE_INFINITY ? reply : { ...reply, nextDueMs }

@@ -3,10 +3,21 @@
  *
  * Source: docs/reference/spec.md EDIT1.
  */
-import { count, flag, id, optional, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'
+
+import {
+  added,
+  count,
+  flag,
+  id,
+  optional,
+  text,
+  type VariantOf,
+  variant,
+} from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { requested, resent } from '../../../requested.ts'
 import { reason } from '../../house/acts.ts'
+import { privateFields } from '../commands.ts'
 import { termsPatch } from './patch.ts'
 
 export const editAuction = variant('edit_auction', 224, {
@@ -18,6 +29,10 @@ export const editAuction = variant('edit_auction', 224, {
   version: optional(count),
   ...resent,
   reason,
+  /** Replaces all private fields. They are not terms, so they make no public version. */
+  private: added(privateFields),
+  /** The new number of a draft lot. */
+  lot: added(text(8)),
 })
 export type EditAuction = VariantOf<typeof editAuction>
 

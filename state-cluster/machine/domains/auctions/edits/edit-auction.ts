@@ -8,6 +8,7 @@
  *
  * Source: docs/reference/spec.md EDIT1 to EDIT7.
  */
+
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import { nextFallAfter } from '../../../../../protocol/price-schedule.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
@@ -17,6 +18,8 @@ import { open } from '../lifecycle.ts'
 import { manage, mayManage } from '../managed.ts'
 import { stamp } from '../publish.ts'
 import { noteClaims } from '../sales/admission.ts'
+import { editDraftLot, findDraftSale } from '../sales/drafts/draft-lots.ts'
+import { editPrivate, refusePrivate } from '../sales/drafts/private-fields.ts'
 import { tellSale } from '../sales/follow-lot.ts'
 import { placeAbsenteeBids } from '../sales/opening-bids.ts'
 import { makeRoom } from '../sales/schedule.ts'
@@ -30,13 +33,17 @@ import type { Correction } from './revision.ts'
 export function editAuction(context: ApplyContext, command: EditAuction): Reply {
   const { atMs, state } = context
   const { auctionId, version } = command
+  const draftSale = findDraftSale(state, auctionId)
+  if (draftSale !== undefined) return editDraftLot(context, draftSale, command)
   const auction = state.auctions.get(auctionId)
   if (auction === undefined) return refuseMissing(state, auctionId)
   if (!mayManage(state, auction, command)) return { ok: false, code: 'not_the_seller' }
   if (version !== undefined && version !== auction.terms.version)
     return { ok: false, code: 'state_changed', seq: auction.seq }
-  const plan = planEdit(state, auction, command, atMs)
+  if (command.lot !== undefined) return { ok: false, code: 'terms_locked', field: 'lot' }
+  const plan = refusePrivate(state, auctionId, command.private) ?? planEdit(state, auction, command, atMs)
   if (!plan.ok) return plan
+  editPrivate(state, auctionId, command.private)
   if (plan.fields.length === 0) return { ok: true, type: 'auction', auctionId, seq: auction.seq }
   return manage(context, command, () => {
     applyEdit(context, auction, plan, command.reason)
@@ -45,14 +52,20 @@ export function editAuction(context: ApplyContext, command: EditAuction): Reply 
 }
 
 export const editAuctionRequest: RequestRules<EditAuction> = {
-  content: ({ auctionId, patch, version }) => [auctionId, termsPatch.encode(patch), version ?? null],
+  content: ({ auctionId, lot, patch, private: fields, version }) => [
+    auctionId,
+    termsPatch.encode(patch),
+    version ?? null,
+    fields ?? null,
+    lot ?? null,
+  ],
   isOwnRow: false,
   // No row records the request, because an edit that changes nothing may name an archived auction.
   lastReply: () => undefined,
   noteLast: () => undefined,
   // If the version has not moved, the edit was not applied. An old retry must not undo somebody else's later edit.
-  wasNeverAccepted: ({ auctions }, { auctionId, version = 1 }) =>
-    auctions.get(auctionId)?.terms.version === version,
+  wasNeverAccepted: ({ auctions }, { auctionId, private: fields, version = 1 }) =>
+    fields === undefined && auctions.get(auctionId)?.terms.version === version,
 }
 
 export function applyEdit(

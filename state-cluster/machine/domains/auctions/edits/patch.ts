@@ -5,9 +5,10 @@
  *
  * Source: docs/reference/spec.md EDIT1.
  */
-import { any, type Codec, list, mapped, pair, type RecordOf, word } from '../../../../../lib/wire/codec.ts'
+import type { Codec, RecordOf } from '../../../../../lib/wire/codec.ts'
 import { completeTerms } from '../../../../../protocol/formats.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { type Patch, patchCodec } from '../../../patch-codec.ts'
 import { type AuctionTerms, type LotTerms, lotTermsShape, termsShape } from '../commands.ts'
 
 const { lotTerms: _, ...ofAuction } = termsShape
@@ -18,23 +19,12 @@ type FlatTerms = Omit<RecordOf<typeof patchShape>, 'related'> & { readonly relat
 type TermName = keyof FlatTerms
 
 /** The terms to change. `null` removes an optional term. */
-export type TermsPatch = {
-  readonly [Name in TermName]?: FlatTerms[Name] | (undefined extends FlatTerms[Name] ? null : never)
-}
+export type TermsPatch = Patch<FlatTerms>
 
 const names = Object.keys(patchShape) as readonly TermName[]
 const codecOf = (name: TermName): Codec<unknown> => patchShape[name]
-const termName = word(Object.fromEntries(names.map((name, at) => [name, at])) as Record<TermName, number>)
 
-/** Pairs of a term's position in `patchShape` and its value. New terms are appended, so positions never change. */
-export const termsPatch: Codec<TermsPatch> = mapped(list(pair(termName, any)), {
-  to: (patch) =>
-    names
-      .filter((name) => patch[name] !== undefined)
-      .map((name) => [name, codecOf(name).encode(patch[name] ?? undefined)] as const),
-  from: (pairs) =>
-    Object.fromEntries(pairs.map(([name, value]) => [name, codecOf(name).decode(value) ?? null])),
-})
+export const termsPatch = patchCodec<FlatTerms>(patchShape)
 
 function flatten({ lotTerms: ofLot, ...terms }: AuctionTerms): FlatTerms {
   return {

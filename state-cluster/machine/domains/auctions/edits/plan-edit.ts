@@ -4,6 +4,7 @@
  * Invariant: the decision reads no maximum, absentee bid or sealed bid, so it is the same with and without them.
  * Source: docs/reference/spec.md EDIT1, EDIT3 to EDIT7.
  */
+
 import { chargesOn } from '../../../../../protocol/charges.ts'
 import { completeTerms } from '../../../../../protocol/formats.ts'
 import { stepsToFloor } from '../../../../../protocol/price-schedule.ts'
@@ -14,6 +15,7 @@ import { type AuctionTerms, bySchedule } from '../commands.ts'
 import { revealForMsOf } from '../commitments/terms.ts'
 import { formatOf } from '../formats/registry.ts'
 import { isPastClose } from '../lifecycle.ts'
+import type { SaleTerms } from '../sales/commands.ts'
 import { lotFault } from '../sales/lots.ts'
 import { findClose, followsSchedule, placeFault } from '../sales/schedule.ts'
 import { termsFault } from '../terms.ts'
@@ -25,6 +27,8 @@ interface EditRequest {
   readonly reason?: string | undefined
   /** A new close that the sale's schedule gives the lot. */
   readonly closesAtMs?: number
+  /** The terms that the lot's sale is about to get. */
+  readonly saleTerms?: SaleTerms
 }
 
 export interface EditPlan {
@@ -68,7 +72,7 @@ export function resolveIncrements({ house }: DomainState, given: AuctionTerms): 
 export function planEdit(
   state: DomainState,
   auction: Auction,
-  { closesAtMs, patch, reason }: EditRequest,
+  { closesAtMs, patch, reason, saleTerms }: EditRequest,
   atMs: number,
 ): EditPlan | Rejected {
   const { limits, sales, tags } = state
@@ -79,7 +83,7 @@ export function planEdit(
   const isRetimed = opensAtMs !== auction.opensAtMs || patched.durationMs !== before.durationMs
   const fault =
     termsFault(patched, limits) ??
-    (sale && lotFault(patched, sale.terms)) ??
+    (sale && lotFault(patched, saleTerms ?? sale.terms)) ??
     (isRetimed ? placeFault({ ...patched, opensAtMs: opensAtMs > atMs ? opensAtMs : 0 }, sale) : undefined)
   if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
   if (auction.lot === undefined && patched.lotTerms !== undefined)

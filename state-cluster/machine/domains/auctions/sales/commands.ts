@@ -40,7 +40,8 @@ export const charges: Codec<Charges> = record('charges', {
 /** A bidder who has deposited at least `least` may owe `multiple` times the deposit. */
 const depositTerms = record('terms of deposits', { least: number, multiple: number })
 
-export const saleTerms = record('terms of a sale', {
+/** Append new terms: their positions are stored. */
+export const saleTermsShape = {
   title: text(),
   place: optional(text()),
   /** The currency of every lot: ISO 4217, three capital letters. */
@@ -68,7 +69,8 @@ export const saleTerms = record('terms of a sale', {
   closesAtMs: added(number),
   /** The soft close of the lots that have none of their own. */
   softClose: added(softClose),
-})
+}
+export const saleTerms = record('terms of a sale', saleTermsShape)
 export type SaleTerms = ValueOf<typeof saleTerms>
 
 export type PaddleStatus = 'waiting' | 'approved' | 'refused' | 'blocked'

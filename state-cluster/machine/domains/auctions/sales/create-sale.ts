@@ -4,7 +4,6 @@
  * Input: seller, sale id, terms. Replies: sale · terms_invalid · sale_exists · limit_exceeded, checked in this order.
  * Events: none.
  *
- * Invariant: the terms of a sale never change, so the charges that a bidder has read hold for all its lots.
  * Source: docs/reference/spec.md SALE1, CHARGE3.
  */
 
@@ -59,7 +58,7 @@ export function createSale(context: ApplyContext, command: CreateSale): Reply {
   sales.add(
     new Sale(saleId, { sellerId: subject, madeMs: atMs, terms, ...(command.isDraft && { stage: 'draft' }) }),
   )
-  publishCreation(context, command, saleId)
+  publishCreation(context, command.isDraft ? { ...command, type: 'create_draft' } : command, saleId)
   return made
 }
 

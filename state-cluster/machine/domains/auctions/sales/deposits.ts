@@ -23,9 +23,11 @@ import { Deposit, isLedBy, type Paddle, type Sale } from './sales.ts'
 export function recordDeposit(context: ApplyContext, command: RecordDeposit): Reply {
   const { state } = context
   const { amount, bidderId, kind, operator, reference, saleId, subject: actor } = command
-  const sale = state.sales.get(saleId)
+  const sale = state.sales.getFor(saleId, command)
   if (sale === undefined) return refuse('sale_not_found')
   if (!operator && !isLedBy(sale, actor)) return refuse('not_the_seller')
+  // A deposit is reported to the after-sale services, and fixes the currency.
+  if (sale.stage === 'draft') return refuse('state_changed')
   const { currency, deposit } = sale.terms
   if (deposit === undefined || !isAmount(amount) || amount === 0 || !isReference(reference))
     return refuse('terms_invalid')

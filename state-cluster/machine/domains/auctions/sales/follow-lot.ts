@@ -6,10 +6,12 @@
  *
  * Source: docs/reference/spec.md SALE5, PADDLE3.
  */
+
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import type { ApplyContext } from '../../../domain.ts'
 import type { Auction } from '../auction.ts'
+import { visibleCount } from '../visibility.ts'
 import { dropClaim } from './admission.ts'
 import { join } from './joining.ts'
 import type { Sale } from './sales.ts'
@@ -32,6 +34,7 @@ export function followLot(context: ApplyContext, auction: Auction): void {
     sale.opened = (sale.opened ?? 0) + 1
     sale.lastOver = undefined
   } else if (opensAtMs <= atMs) sale.lastOver = lotOfId(auctionId)?.number
+  if (auction.hasEnded && visibleCount(auction) > 0 && state.group.has('catalogue')) sale.hadBids = true
   state.changes.touch(sale)
   if (!auction.hasEnded) return
   for (const { id } of bidders) {

@@ -4,6 +4,7 @@
  * Invariant: the lots of a sale are auctions of the same group.
  * Source: docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE9, CLERK1 to CLERK10, CHARGE1 to CHARGE3.
  */
+
 import type { Domain } from '../../../domain.ts'
 import { arrangeLots } from './arrange-lots.ts'
 import * as auctioneer from './auctioneer.ts'
@@ -13,10 +14,11 @@ import { createSale, createSaleRequest, featureOfSale } from './create-sale.ts'
 import { recordDeposit, recordDepositRequest } from './deposits.ts'
 import { depositEvents, lotEvents, paddleEvents, saleEvents, undoneEvents } from './events.ts'
 import { SaleLoader } from './loader.ts'
+import { lotKind } from './lot-row.ts'
 import { admitBidder, admitBidderRequest, enterSale, enterSaleRequest } from './paddles.ts'
 import { removeSale, removeSaleRequest } from './remove-sale.ts'
 import { reopenLot } from './reopen-lot.ts'
-import { blockKind, depositKind, lotKind, paddleKind, Sales, saleKind } from './sales.ts'
+import { blockKind, depositKind, paddleKind, Sales, saleKind } from './sales.ts'
 import { violationsOfSales } from './violations.ts'
 
 declare module '../../../domain.ts' {

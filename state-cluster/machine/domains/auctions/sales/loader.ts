@@ -12,13 +12,13 @@ import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { Row } from '../../../changes.ts'
 import type { DomainState, RowLoader } from '../../../domain.ts'
 import { noteClaims } from './admission.ts'
+import { LotRow, lotRow } from './lot-row.ts'
 import {
   blockKind,
   blockRow,
   Deposit,
   depositKind,
   depositRow,
-  lotRow,
   Paddle,
   paddleKind,
   paddleRow,
@@ -92,11 +92,11 @@ export class SaleLoader implements RowLoader {
   }
 
   private loadLot(id: AuctionId, value: Row['value']): boolean {
-    lotRow.decode(value)
-    const { number, saleId } = lotOfId(id) ?? corrupt('rows: a lot without a number')
+    const { draft } = lotRow.decode(value)
+    const { saleId } = lotOfId(id) ?? corrupt('rows: a lot without a number')
     const sale = this.state.sales.get(saleId)
     if (sale === undefined) return false
-    this.state.sales.loadLot(sale, number, id)
+    this.state.sales.loadLot(sale, new LotRow(id, draft))
     return true
   }
 }

@@ -5,6 +5,7 @@
  *
  * Source: docs/reference/spec.md SALE2, SALE3.
  */
+
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState, Rejected } from '../../../domain.ts'
 import type { Limits } from '../../../limits.ts'
@@ -57,5 +58,5 @@ export function addLot({ sales }: DomainState, auction: Auction): void {
   const sale = lot === undefined ? undefined : sales.get(lot.saleId)
   if (lot === undefined || sale === undefined) return
   auction.lot = newLot
-  sales.addLot(sale, lot.number, auction.id)
+  sales.setLot(sale, auction.id)
 }

@@ -23,7 +23,7 @@ import { isLedBy, Paddle, type Sale } from './sales.ts'
 
 export function enterSale({ state }: ApplyContext, { saleId, subject }: EnterSale): Reply {
   const sale = state.sales.get(saleId)
-  if (sale === undefined) return refuse('sale_not_found')
+  if (sale === undefined || sale.stage === 'draft') return refuse('sale_not_found')
   const refusal = refuseBlocked(state, subject)
   if (refusal !== undefined) return refusal
   const paddle = paddleFor(state, sale, subject, sale.terms.needsApproval ? 'waiting' : 'approved')
@@ -35,7 +35,7 @@ export function enterSale({ state }: ApplyContext, { saleId, subject }: EnterSal
 export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply {
   const { state } = context
   const { bidderId, isKnown, limit, number, operator, saleId, status, subject: actor } = command
-  const sale = state.sales.get(saleId)
+  const sale = state.sales.getFor(saleId, command)
   if (sale === undefined) return refuse('sale_not_found')
   if (!operator && !isLedBy(sale, actor)) return refuse('not_the_seller')
   if (limit !== undefined && !isAmount(limit)) return refuse('terms_invalid')
@@ -58,7 +58,7 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
   state.changes.touch(paddle)
   publishPaddleAct(context, command, paddle)
   const { mailThrough: through } = command
-  if (isNewlyApproved && through !== undefined)
+  if (isNewlyApproved && through !== undefined && sale.stage !== 'draft')
     queueMailEntry(context, { kind: 'PADDLE_APPROVED', recipient: bidderId, about: saleId, through })
   return replyOf(paddle)
 }

@@ -30,6 +30,7 @@ import {
   blockCodec,
   blockPageCodec,
   depositPageCodec,
+  listedSaleView,
   lotPageCodec,
   paddleView,
   paddleViewCodec,
@@ -41,7 +42,9 @@ import {
 /** The most lots in one response. Each may have a long description and may need a read from the archive. */
 export const lotsPerPageMax = 100
 
-const ofSale = ({ saleId }: { readonly saleId: SaleId }) => ({ auctionId: saleId as string as AuctionId })
+export const ofSale = ({ saleId }: { readonly saleId: SaleId }) => ({
+  auctionId: saleId as string as AuctionId,
+})
 
 const sale = readOfGroup({
   code: 112,
@@ -64,12 +67,12 @@ const sales = readOfGroup({
     const found = state.sales.after(after, Math.min(limit, 1_000))
     const last = found.at(-1)
     const isFull = limit > 0 && found.length === Math.min(limit, 1_000)
-    return { sales: found.map(saleView), ...(isFull && last !== undefined && { next: last.place }) }
+    return { sales: found.map(listedSaleView), ...(isFull && last !== undefined && { next: last.place }) }
   },
 })
 
 /** The lots of a page, and the number of the last one where there may be more. */
-function pageOf({ auctions }: DomainState, sale: Sale, after: string | undefined, limit: number) {
+export function pageOf({ auctions }: DomainState, sale: Sale, after: string | undefined, limit: number) {
   const ids = sale.lotsAfter(after, limit)
   const { count, found } = auctions.page(ids)
   const last = count === limit || count < ids.length ? lotOfId(ids[count - 1] as AuctionId) : undefined
@@ -261,7 +264,11 @@ const paddlesOfBidder = readOfGroup({
       .after(after, sales.size)
       .flatMap((sale) => sale.paddleOf(bidderId) ?? [])
       .slice(0, Math.min(limit, 1_000))
-      .map((one) => ({ place: one.sale.place, sale: saleView(one.sale), paddle: paddleView(sales, one) })),
+      .map((one) => ({
+        place: one.sale.place,
+        sale: listedSaleView(one.sale),
+        paddle: paddleView(sales, one),
+      })),
 })
 
 export const saleReads = {

@@ -1,35 +1,29 @@
 /**
- * remove_sale: deletes a sale whose lots have all ended, with its paddles and limits.
+ * remove_sale: deletes a draft, or a sale whose lots have all ended, with its paddles and limits.
  *
  * Input: sale, and its seller or an operator. Replies: sale · sale_not_found · not_the_seller ·
- * sale_not_over, checked in this order. Events: an audit event. The lots remain as ordinary auctions.
+ * sale_not_over, checked in this order. Events: an audit event. Published lots remain as ordinary auctions.
  *
  * Source: docs/reference/spec.md SALE6.
  */
 import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
 import { refuse } from '../../../refuse.ts'
-import { publishAct } from '../../house/acts.ts'
 import type { RemoveSale } from './commands.ts'
+import { publishSaleAct } from './sale-acts.ts'
 
 export function removeSale(context: ApplyContext, command: RemoveSale): Reply {
-  const { operator, reason, requestId: request, saleId, subject: actor } = command
-  const { auctions, sales } = context.state
-  const sale = sales.get(saleId)
+  const { operator, saleId, subject } = command
+  const { auctions, privates, sales } = context.state
+  const sale = sales.getFor(saleId, command)
   if (sale === undefined) return refuse('sale_not_found')
-  if (!operator && sale.sellerId !== actor) return refuse('not_the_seller')
+  if (!operator && sale.sellerId !== subject) return refuse('not_the_seller')
   const isOver = sale
     .lotsAfter(undefined, sale.lots.size)
     .every((id) => auctions.inMemory(id)?.hasEnded !== false)
-  if (!isOver) return refuse('sale_not_over')
+  if (!isOver || sale.stage === 'publishing') return refuse('sale_not_over')
+  for (const id of sale.firstDrafts(sale.drafts.size)) privates.set(id, [])
   sales.remove(sale)
-  publishAct(context, {
-    act: command.type,
-    object: saleId,
-    actor,
-    role: operator ? 'operator' : 'seller',
-    request,
-    ...(reason !== undefined && { reason }),
-  })
+  publishSaleAct(context, command.type, command)
   return { ok: true, type: 'sale', saleId }
 }
 

@@ -28,7 +28,7 @@ import type { Charges } from '../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
 import { isLotNumber, lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../../protocol/lots.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
-import { type Changes, Stored } from '../../../changes.ts'
+import { type Changes, DroppedRows, Stored } from '../../../changes.ts'
 import { mergeAfter, OrderedSet } from '../../../ordered-set.ts'
 import type { Auction } from '../auction.ts'
 import { type Arrangement, arrangement } from './arrangement.ts'
@@ -39,10 +39,10 @@ import {
   type SaleTerms,
   saleTerms,
 } from './commands.ts'
+import { type Draft, LotRow } from './lot-row.ts'
 
 export const saleKind = 112
 export const paddleKind = 113
-export const lotKind = 114
 export const depositKind = 115
 export const blockKind = 116
 
@@ -68,6 +68,7 @@ export const saleRow = record('sale', {
   version: added(count),
   /** Absent: 1. */
   conditionsVersion: added(count),
+  hadBids: added(mark),
   arrangement: added(arrangement),
 })
 
@@ -82,9 +83,6 @@ export const paddleRow = record('paddle', {
   hasJoined: added(flag),
   hasOwnBid: added(mark),
 })
-
-/** key: lot id. The row has no fields; it only records that the lot exists. */
-export const lotRow = record('lot of a sale', {})
 
 /** key: sale id/number */
 export const depositRow = record('deposit', {
@@ -108,6 +106,16 @@ export function isLedBy(
   return sellerId === subject || terms.auctioneers.includes(subject)
 }
 
+/** A sale's sort key, which orders sales oldest first. */
+export function placeOfSale({ id, madeMs }: { readonly id: SaleId; readonly madeMs: number }): string {
+  return `${String(madeMs).padStart(16, '0')}${id}`
+}
+
+interface Sender {
+  readonly subject: SubjectId
+  readonly operator: boolean
+}
+
 export class Sale extends Stored {
   readonly id: SaleId
   readonly sellerId: SubjectId
@@ -119,6 +127,8 @@ export class Sale extends Stored {
   version: number
   /** Rises when the conditions or the charges of a published sale change. */
   conditionsVersion: number
+  /** A lot has ended that had a public bid. */
+  hadBids: true | undefined
   /** Change it only with `Sales.setArrangement`. */
   arrangement: Arrangement | undefined
   /** How many lots have opened; absent: none. */
@@ -129,6 +139,8 @@ export class Sale extends Stored {
   lastAutomatic: number | undefined
   /** The sort keys of the lots (protocol/lots.ts). */
   readonly lots = new OrderedSet<string>()
+  /** The sort keys of those lots that are not published yet. */
+  readonly drafts = new OrderedSet<string>()
   /** In order of registration. */
   readonly paddles: Paddle[] = []
   /** Deposits received, refunded and forfeited, in order. */
@@ -146,6 +158,7 @@ export class Sale extends Stored {
     this.madeMs = madeMs
     this.terms = terms
     this.stage = row.stage
+    this.hadBids = row.hadBids
     this.version = row.version ?? 1
     this.conditionsVersion = row.conditionsVersion ?? 1
     this.arrangement = row.arrangement
@@ -158,15 +171,23 @@ export class Sale extends Stored {
     return this.terms.charges
   }
 
-  /** The sale's sort key, which orders sales oldest first. */
   get place(): string {
-    return `${String(this.madeMs).padStart(16, '0')}${this.id}`
+    return placeOfSale(this)
   }
 
   /** Returns up to `limit` lots in catalogue order, starting after the lot `number`. */
   lotsAfter(number: string | undefined, limit: number): AuctionId[] {
     const after = number === undefined ? undefined : placeOfLot(number)
     return mergeAfter([this.lots], after, limit).map((place) => lotIdOf(this.id, numberAtPlace(place)))
+  }
+
+  /** Returns the first `limit` lots that are not published yet. */
+  firstDrafts(limit: number): AuctionId[] {
+    return mergeAfter([this.drafts], undefined, limit).map((place) => lotIdOf(this.id, numberAtPlace(place)))
+  }
+
+  hasStaff({ operator, subject }: Sender): boolean {
+    return operator || isLedBy(this, subject)
   }
 
   paddleOf(bidderId: SubjectId): Paddle | undefined {
@@ -229,6 +250,7 @@ export class Sale extends Stored {
       ...(stage !== undefined && { stage }),
       ...(version > 1 && { version }),
       ...(conditionsVersion > 1 && { conditionsVersion }),
+      ...(this.hadBids && { hadBids: true }),
       ...(this.arrangement !== undefined && { arrangement: this.arrangement }),
     })
   }
@@ -332,28 +354,6 @@ export class Deposit extends Stored {
   }
 }
 
-/** Records that a sale has this lot, even after the lot's auction is archived. */
-class LotRow extends Stored {
-  readonly id: AuctionId
-
-  constructor(id: AuctionId) {
-    super()
-    this.id = id
-  }
-
-  rowKind(): number {
-    return lotKind
-  }
-
-  rowKey(): string {
-    return this.id
-  }
-
-  rowValue(): readonly Plain[] {
-    return lotRow.encode({})
-  }
-}
-
 /** Records that a bidder is blocked from all sales. */
 class BlockRow extends Stored {
   readonly bidderId: SubjectId
@@ -378,7 +378,7 @@ class BlockRow extends Stored {
   }
 }
 
-const nameOf = (row: Stored): string => `${row.rowKind()} ${row.rowKey()}`
+const placeOfId = (id: AuctionId): string => placeOfLot(id.slice(id.indexOf(':') + 1))
 
 export class Sales {
   private readonly byId = new Map<SaleId, Sale>()
@@ -391,13 +391,14 @@ export class Sales {
   private depositCount = 0
   private readonly blocks = new Map<SubjectId, BlockRow>()
   private readonly blockedIds = new OrderedSet<SubjectId>()
-  /** Deleted rows whose deletion may not be saved yet. Pruned when the map doubles, for amortised O(1). */
-  private readonly gone = new Map<string, Stored>()
-  private goneMax = 64
+  /** The places of the sales that are being published. */
+  private readonly publishing = new OrderedSet<string>()
+  private readonly dropped: DroppedRows
   private readonly changes: Changes
 
   constructor(changes: Changes) {
     this.changes = changes
+    this.dropped = new DroppedRows(changes)
   }
 
   get size(): number {
@@ -419,14 +420,37 @@ export class Sales {
     return found === undefined ? undefined : this.byId.get(found.saleId)
   }
 
+  /** Like `get`, but a draft is found only for its staff. */
+  getFor(id: SaleId, sender: Sender): Sale | undefined {
+    const sale = this.byId.get(id)
+    return sale?.stage === 'draft' && !sale.hasStaff(sender) ? undefined : sale
+  }
+
+  /** `undefined` unless the lot exists and is not published yet. */
+  draftOf(id: AuctionId): Draft | undefined {
+    return this.lots.get(id)?.draft
+  }
+
+  setStage(sale: Sale, stage: Sale['stage']): void {
+    sale.stage = stage
+    if (stage === 'publishing') this.publishing.add(sale.place)
+    else this.publishing.delete(sale.place)
+    this.changes.touch(sale)
+  }
+
+  /** Oldest first. */
+  beingPublished(): Sale[] {
+    return mergeAfter([this.publishing], undefined, this.publishing.size).map((place) => this.at(place))
+  }
+
   add(fresh: Sale): void {
-    const sale = this.revived(fresh)
+    const sale = this.dropped.revive(fresh)
     this.index(sale)
     this.changes.touch(sale)
   }
 
   addPaddle(fresh: Paddle): Paddle {
-    const paddle = this.revived(fresh)
+    const paddle = this.dropped.revive(fresh)
     paddle.sale.addPaddle(paddle)
     this.paddleCount++
     this.changes.touch(paddle)
@@ -434,17 +458,26 @@ export class Sales {
   }
 
   addDeposit(fresh: Deposit): void {
-    const deposit = this.revived(fresh)
+    const deposit = this.dropped.revive(fresh)
     deposit.paddle.sale.addDeposit(deposit)
     this.depositCount++
     this.changes.touch(deposit)
   }
 
-  addLot(sale: Sale, number: string, id: AuctionId): void {
-    sale.lots.add(placeOfLot(number))
-    const row = this.revived(new LotRow(id))
-    this.lots.set(id, row)
+  /** Adds a lot, or replaces its draft. Without a draft, the lot must be an auction. */
+  setLot(sale: Sale, id: AuctionId, draft?: Draft): void {
+    const row = this.lots.get(id) ?? this.dropped.revive(new LotRow(id))
+    row.draft = draft
+    this.indexLot(sale, row)
     this.changes.touch(row)
+  }
+
+  /** Deletes a draft lot. */
+  deleteLot(sale: Sale, id: AuctionId): void {
+    sale.lots.delete(placeOfId(id))
+    sale.drafts.delete(placeOfId(id))
+    this.dropped.drop(this.lots.get(id) as LotRow)
+    this.lots.delete(id)
   }
 
   /** Deletes a sale with its paddles and deposits. Its lots remain as auctions. */
@@ -452,14 +485,14 @@ export class Sales {
     this.byId.delete(sale.id)
     this.places.delete(sale.place)
     this.arranging.delete(sale.id)
-    this.drop(sale)
-    for (const paddle of sale.paddles) this.drop(paddle)
+    this.dropped.drop(sale)
+    for (const paddle of sale.paddles) this.dropped.drop(paddle)
     this.paddleCount -= sale.paddles.length
-    for (const deposit of sale.deposits) this.drop(deposit)
+    for (const deposit of sale.deposits) this.dropped.drop(deposit)
     this.depositCount -= sale.deposits.length
     for (const row of this.lotsOf(sale)) {
       this.lots.delete(row.id)
-      this.drop(row)
+      this.dropped.drop(row)
     }
   }
 
@@ -490,7 +523,7 @@ export class Sales {
   }
 
   block(bidderId: SubjectId, block: Block): void {
-    const row = this.blocks.get(bidderId) ?? this.revived(new BlockRow(bidderId, block))
+    const row = this.blocks.get(bidderId) ?? this.dropped.revive(new BlockRow(bidderId, block))
     row.block = block
     this.blocks.set(bidderId, row)
     this.blockedIds.add(bidderId)
@@ -502,30 +535,16 @@ export class Sales {
     if (row === undefined) return
     this.blocks.delete(bidderId)
     this.blockedIds.delete(bidderId)
-    this.drop(row)
-  }
-
-  private drop(row: Stored): void {
-    this.changes.drop(row)
-    this.gone.set(nameOf(row), row)
-    if (this.gone.size < this.goneMax) return
-    for (const [name, one] of this.gone) if (!this.changes.isUnsaved(one)) this.gone.delete(name)
-    this.goneMax = Math.max(64, 2 * this.gone.size)
-  }
-
-  /** Reuses the object of a recently deleted row with the same key, whose deletion may not be saved yet. */
-  private revived<Row extends Stored>(fresh: Row): Row {
-    const former = this.gone.get(nameOf(fresh))
-    if (former === undefined) return fresh
-    this.gone.delete(nameOf(fresh))
-    return former.refill(fresh) as Row
+    this.dropped.drop(row)
   }
 
   /** Returns up to `limit` sales, oldest first, starting after the sort key `place`. */
   after(place: string | undefined, limit: number): Sale[] {
-    return mergeAfter([this.places], place, limit).map(
-      (one) => this.byId.get(one.slice(16) as SaleId) as Sale,
-    )
+    return mergeAfter([this.places], place, limit).map((one) => this.at(one))
+  }
+
+  private at(place: string): Sale {
+    return this.byId.get(place.slice(16) as SaleId) as Sale
   }
 
   *rows(): Generator<Stored> {
@@ -559,10 +578,8 @@ export class Sales {
     this.changes.load(deposit)
   }
 
-  loadLot(sale: Sale, number: string, id: AuctionId): void {
-    sale.lots.add(placeOfLot(number))
-    const row = new LotRow(id)
-    this.lots.set(id, row)
+  loadLot(sale: Sale, row: LotRow): void {
+    this.indexLot(sale, row)
     this.changes.load(row)
   }
 
@@ -577,5 +594,14 @@ export class Sales {
     this.byId.set(sale.id, sale)
     this.places.add(sale.place)
     if (sale.arrangement?.work !== undefined) this.arranging.add(sale.id)
+    if (sale.stage === 'publishing') this.publishing.add(sale.place)
+  }
+
+  private indexLot(sale: Sale, row: LotRow): void {
+    const place = placeOfId(row.id)
+    sale.lots.add(place)
+    if (row.draft === undefined) sale.drafts.delete(place)
+    else sale.drafts.add(place)
+    this.lots.set(row.id, row)
   }
 }

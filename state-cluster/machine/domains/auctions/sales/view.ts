@@ -38,6 +38,8 @@ export const saleViewCodec = message('sale', {
   version: added(count),
   conditionsVersion: added(count),
   stage: added(saleStage),
+  /** How many lots are still drafts, while the sale is being published. */
+  unpublishedLots: added(count),
 })
 export type SaleView = ValueOf<typeof saleViewCodec>
 
@@ -46,7 +48,14 @@ export function saleView(sale: Sale): SaleView {
   return {
     ...{ id, sellerId, madeMs, terms, lots: lots.size, paddles: paddles.length, version, conditionsVersion },
     ...(stage !== undefined && { stage }),
+    ...(stage === 'publishing' && { unpublishedLots: sale.drafts.size }),
   }
+}
+
+/** Leaves out the conditions, which are too long for a list. */
+export function listedSaleView(sale: Sale): SaleView {
+  const { conditions: _, ...terms } = sale.terms
+  return { ...saleView(sale), terms }
 }
 
 /** Absent if the state node runs release 0.3.0. */

@@ -1,0 +1,81 @@
+/** Explains rejected commands on drafts and sales. The state machine checks the sender first, so only staff get these texts. */
+import type { SaleId } from '../../protocol/ids.ts'
+import {
+  type Cluster,
+  limits,
+  patchSale,
+  type Rejected,
+  reads,
+  type SalePatch,
+  saleFault,
+} from '../../state-cluster/index.ts'
+
+interface OfSale {
+  readonly saleId: SaleId
+  readonly version?: number
+}
+type Reader = Pick<Cluster, 'read'>
+
+export const beingPublished = 'the sale is being published: try again in a moment'
+export const privateFull =
+  'there is no capacity for more private fields: clear those of finished lots, or remove old history (historyForMs)'
+const staffOnly = 'only the seller of the sale, its auctioneers and operators may do this'
+const refusedEarlier = 'this request was refused earlier: retry with a new Idempotency-Key'
+const noCapacity = `the lots do not fit: there can be ${limits.auctionsMax} auctions and ${limits.distinctTagsMax} different tags`
+
+async function whyStale({ saleId, version }: OfSale, cluster: Reader, { field }: Rejected): Promise<string> {
+  if (field === 'draft') return beingPublished
+  const sale = await cluster.read(reads.sale, { saleId })
+  return `you saw version ${version} of the sale, but the current version is ${sale?.version ?? 1}: load it again and check the changes`
+}
+
+export const editSaleCauses = {
+  not_the_seller: (_edit: OfSale, _cluster: Reader, { field }: Rejected): string =>
+    field === undefined ? staffOnly : 'only the seller of the sale and operators may change its auctioneers',
+  state_changed: whyStale,
+  async terms_invalid(
+    { patch, saleId }: OfSale & { readonly patch: SalePatch },
+    cluster: Reader,
+    { field }: Rejected,
+  ): Promise<string> {
+    const sale = field === undefined ? undefined : await cluster.read(reads.sale, { saleId })
+    if (sale === undefined) return refusedEarlier
+    const fault = saleFault(patchSale(sale.terms, patch))
+    if (fault !== undefined || field !== 'closesAt') return fault ?? `${field} does not fit the other terms`
+    return patch.closesAtMs === null
+      ? "closesAt cannot be removed while lots follow the sale's schedule"
+      : 'closesAt has already passed: choose a later time'
+  },
+  limit_exceeded: `a sale with closesEveryMs and no closesAt can have at most ${limits.movedLotsMax} lots`,
+  terms_locked(_edit: OfSale, _cluster: Reader, { field }: Rejected): string {
+    if (field === 'currency')
+      return 'currency cannot be changed after a bid or a deposit, or once a lot has ended'
+    if (field === 'deposit')
+      return 'deposit cannot be changed after a bid, or removed once a deposit is recorded'
+    return `${field} cannot be changed after a bid: only the title, place, description, conditions, time zone and auctioneers can`
+  },
+  reason_required: 'reason is required after the first bid in the sale: bidders see it with the change',
+}
+
+export const publishSaleCauses = {
+  not_the_seller: staffOnly,
+  state_changed: whyStale,
+  terms_invalid(_request: OfSale, _cluster: Reader, { field }: Rejected): string {
+    if (field === undefined) return refusedEarlier
+    if (field === 'durationMs')
+      return 'some lots have no closing time: give the sale a closesAt, or each lot a durationMs, then publish'
+    return field === 'closesAt'
+      ? "the sale's closing time has already passed: set a later closesAt, then publish"
+      : `the closing time of lot ${field} has already passed, or is before its opening: change its opensAt or durationMs, then publish`
+  },
+  limit_exceeded: noCapacity,
+}
+
+export const publishLotsCauses = {
+  limit_exceeded: `the sale is partly published, and the rest follows as soon as there is capacity; ${noCapacity}`,
+}
+
+export const deleteLotCauses = {
+  not_the_seller: staffOnly,
+  state_changed: 'a published lot cannot be deleted: withdraw it with POST /auctions/:id/cancel',
+}
