@@ -1,9 +1,19 @@
-/** The catalogue import, for the sale's page. */
+/** The catalogue import, for the sale's page. The readers and the later steps are loaded once a file is chosen. */
+import '../no-eval.ts'
+import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { App } from '../../base/app.ts'
-import { Embedded } from '../../base/ui/mount.tsx'
-import { importPanel } from '../import.ts'
+import { InputError } from '../../base/panels.ts'
+import { language, t } from '../../base/text.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { download } from '../../proofs/parts.ts'
+import { Name, Panel } from '../parts.tsx'
+import { FileDrop } from './file-drop.tsx'
+import type { Choices, StepsProps } from './steps.tsx'
+import './import.css'
 
 interface CatalogueImportProps {
   readonly app: App
@@ -12,12 +22,134 @@ interface CatalogueImportProps {
   readonly onImported: () => unknown
 }
 
+function failToLoad(): never {
+  throw new InputError(t`This part of the page could not be loaded.`)
+}
+
+const isPhoto = ({ name, type }: File): boolean =>
+  type.startsWith('image/') || /\.(jpe?g|png|webp|avif|hei[cf])$/i.test(name)
+
 /** A panel with its own heading. Render it inside `mount` or `preactView`. */
-export function CatalogueImport({ app, sale, onImported }: CatalogueImportProps): JSX.Element {
-  function create() {
-    const stop = new AbortController()
-    const element = importPanel(app, sale, stop.signal, async () => void (await onImported()))
-    return { element, leave: () => stop.abort() }
+export function CatalogueImport({ sale, onImported }: CatalogueImportProps): JSX.Element {
+  /** `turn` tells a corrected file from the earlier one with the same name. */
+  const chosen = useSignal<{ readonly file?: File; readonly turn: number }>({ turn: 0 })
+  const photos = useSignal<readonly File[]>([])
+  const isBusy = useSignal(false)
+  const result = useSignal<readonly string[]>([])
+  const choices = useRef<Choices>(new Map()).current
+  const status = useRef<HTMLDivElement>(null)
+  const { file, turn } = chosen.value
+
+  /** Either box takes both kinds of file, so that a whole folder's contents can be dropped at once. */
+  function take(files: readonly File[], isCatalogueBox: boolean): void {
+    if (isBusy.value) return
+    result.value = []
+    const others = files.filter((one) => !isPhoto(one))
+    const table = others.find(({ name }) => /\.(xlsx|csv|tsv)$/i.test(name)) ?? (isCatalogueBox && others[0])
+    if (table) chosen.value = { file: table, turn: turn + 1 }
+    const added = files.filter((one) => (table ? isPhoto(one) : !/^(\.|thumbs\.db$)/i.test(one.name)))
+    if (added.length > 0)
+      photos.value = [...new Map([...photos.value, ...added].map((one) => [one.name, one])).values()]
   }
-  return <Embedded create={create} />
+  function removeFile(): void {
+    chosen.value = { turn: turn + 1 }
+  }
+  function removePhotos(): void {
+    photos.value = []
+  }
+  function finish(lines: readonly string[]): void {
+    removeFile()
+    removePhotos()
+    result.value = lines
+    status.current?.focus()
+  }
+
+  return (
+    <Panel title={t`Import a catalogue`}>
+      <fieldset class="import-step field-pair" disabled={isBusy.value}>
+        <FileDrop
+          label={t`Catalogue file`}
+          name="import-file"
+          hint={t`Your own spreadsheet, as Excel (.xlsx) or CSV, with one row for each lot. Import it again to update the lots.`}
+          accept=".xlsx,.csv,.tsv,.txt,.json"
+          choose={t`Choose a file`}
+          onFiles={(files) => take(files, true)}
+        >
+          {file === undefined ? (
+            <Templates currency={sale.currency} />
+          ) : (
+            <Chosen name={file.name} remove={t`Remove the file`} onRemove={removeFile} />
+          )}
+        </FileDrop>
+        <FileDrop
+          label={t`Photos`}
+          name="import-photos"
+          hint={t`Name each after its lot’s number or title: 12.jpg, 12_2.jpg, Spa day.jpg. You can also add them later, without the spreadsheet.`}
+          accept="image/jpeg,image/png,image/webp,image/avif"
+          multiple
+          choose={t`Choose photos`}
+          onFiles={(files) => take(files, false)}
+        >
+          {photos.value.length > 0 && (
+            <Chosen
+              name={t`Photos chosen: ${photos.value.length}`}
+              remove={t`Remove the photos`}
+              onRemove={removePhotos}
+            />
+          )}
+        </FileDrop>
+      </fieldset>
+      {(file !== undefined || photos.value.length > 0) && (
+        <LaterSteps
+          key={turn}
+          {...{ sale, file, choices, isBusy, onImported }}
+          photos={photos.value}
+          onFinished={finish}
+        />
+      )}
+      <div class="import-result" role="status" tabIndex={-1} ref={status}>
+        {result.value.map((line) => (
+          <p key={line}>{line}</p>
+        ))}
+      </div>
+    </Panel>
+  )
+}
+
+function Templates({ currency }: { readonly currency: string }): JSX.Element {
+  async function saveTemplate(format: 'xlsx' | 'csv'): Promise<void> {
+    const { makeTemplate } = await import('../../../core/catalogue/template.ts').catch(failToLoad)
+    const content = await makeTemplate(format, { currency, language })
+    download(`${t`Catalogue`.toLowerCase()}.${format}`, [new Blob([content])])
+  }
+  return (
+    <div class="actions">
+      <ActionButton
+        class="button button-small"
+        label={t`Excel template`}
+        onPress={() => saveTemplate('xlsx')}
+      />
+      <ActionButton class="button button-small" label={t`CSV template`} onPress={() => saveTemplate('csv')} />
+    </div>
+  )
+}
+
+function Chosen(props: {
+  readonly name: string
+  readonly remove: string
+  readonly onRemove: () => void
+}): JSX.Element {
+  return (
+    <div class="actions">
+      <Name name={props.name} />
+      <button type="button" class="button button-small button-quiet" onClick={props.onRemove}>
+        {props.remove}
+      </button>
+    </div>
+  )
+}
+
+function LaterSteps(props: StepsProps): JSX.Element {
+  const module = useLoad(() => import('./steps.tsx').catch(failToLoad))
+  return <Loaded from={module}>{({ Steps }) => <Steps {...props} />}</Loaded>
 }

@@ -5,13 +5,14 @@ import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { GuestList } from '../../../core/tables/guest-list.ts'
 import { type ImportedGuest, importGuests } from '../../../core/tables/import-guests.ts'
-import { TableError, tableBytesMax } from '../../../core/tables/table.ts'
+import { TableError } from '../../../core/tables/table.ts'
 import { InputError } from '../../base/panels.ts'
 import { t } from '../../base/text.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Field, Form } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useApp } from '../../base/ui/mount.tsx'
+import { Findings, readTableBytes } from '../findings.tsx'
 import { Contact, Name, SelectField } from '../parts.tsx'
 import { Table } from '../table.tsx'
 import { type SaleChoice, SaleField, useSaleId } from './fields.tsx'
@@ -21,14 +22,8 @@ async function readFile(file: File, sheet: string): Promise<GuestList> {
   const { readGuestList } = await import('../../../core/tables/guest-list.ts').catch(() => {
     throw new InputError(t`This part of the page could not be loaded.`)
   })
-  // One byte over the limit is enough for the reader to refuse the file.
-  const bytes = await file
-    .slice(0, tableBytesMax + 1)
-    .arrayBuffer()
-    .catch(() => {
-      throw new InputError(t`The file has changed. Choose it again.`)
-    })
-  return await readGuestList(new Uint8Array(bytes), sheet === '' ? {} : { sheet }).catch((error: unknown) => {
+  const bytes = await readTableBytes(file)
+  return await readGuestList(bytes, sheet === '' ? {} : { sheet }).catch((error: unknown) => {
     throw error instanceof TableError ? new InputError(describeFinding(error)) : error
   })
 }
@@ -163,26 +158,6 @@ function Rows({ list, saleId }: { readonly list: GuestList; readonly saleId: str
         )
       }}
     </Loaded>
-  )
-}
-
-function Findings({
-  title,
-  lines,
-}: {
-  readonly title: string
-  readonly lines: readonly string[]
-}): JSX.Element | null {
-  if (lines.length === 0) return null
-  return (
-    <details class="office-warning" open={lines.length <= 10}>
-      <summary>{`${title} (${lines.length})`}</summary>
-      <ul>
-        {lines.map((line) => (
-          <li key={line}>{line}</li>
-        ))}
-      </ul>
-    </details>
   )
 }
 

@@ -1,0 +1,107 @@
+/** Shows one lot of the file as bidders will see it, with its staff-only fields apart. */
+import { useSignal } from '@preact/signals'
+import { Fragment, type JSX } from 'preact'
+import { detailsOf } from '../../../../protocol/lot-details.ts'
+import type { PlannedLot } from '../../../core/catalogue/compare-lots.ts'
+import { readItem } from '../../../core/catalogue/lots.ts'
+import { pendingUrl } from '../../../core/catalogue/photos.ts'
+import { h } from '../../base/dom.ts'
+import { money } from '../../base/money-text.ts'
+import { t } from '../../base/text.ts'
+import { Embedded } from '../../base/ui/mount.tsx'
+import { descriptionOf } from '../../lot/lot-description.ts'
+import { LocalPhoto, type NamedPhoto } from './photos.tsx'
+import { namePrivateField } from './words.ts'
+
+interface LotPreviewProps {
+  readonly lots: readonly PlannedLot<NamedPhoto>[]
+  readonly currency: string
+}
+
+export function LotPreview({ lots, currency }: LotPreviewProps): JSX.Element | null {
+  const position = useSignal(0)
+  const at = Math.min(position.value, lots.length - 1)
+  const planned = lots[at]
+  if (planned === undefined) return null
+  const { photos, terms: lot } = planned
+  const images = detailsOf(lot.item).images?.filter(({ url }) => url !== pendingUrl)
+  const item = { ...readItem(lot.item), images }
+  const step = (by: number) => (): void => {
+    position.value = (at + by + lots.length) % lots.length
+  }
+  const amount = (value: number | undefined): string | undefined =>
+    value === undefined ? undefined : money(value, currency)
+  return (
+    <section class="stack" aria-label={t`Preview of a lot`}>
+      <h3>{t`Preview of a lot`}</h3>
+      {lots.length > 1 && (
+        <div class="actions">
+          <button type="button" class="button button-small" onClick={step(-1)}>{t`Previous lot`}</button>
+          <button type="button" class="button button-small" onClick={step(1)}>{t`Next lot`}</button>
+          <span class="hint" aria-live="polite">{t`${at + 1} of ${lots.length}`}</span>
+        </div>
+      )}
+      <div class="field-pair">
+        <section class="import-card" aria-label={t`Bidders see`}>
+          <h4>{t`Bidders see`}</h4>
+          <p class="import-title">
+            {t`Lot ${lot.lot}`} · <bdi>{lot.title}</bdi>
+          </p>
+          {photos.length > 0 && (
+            <div class="import-photos">
+              {photos.map(({ file }) => (
+                <LocalPhoto key={file.name} file={file} width={320} />
+              ))}
+            </div>
+          )}
+          <Terms
+            rows={[
+              [t`Opening bid`, amount(lot.openingBid)],
+              [t`Buy now`, amount(lot.buyNow)],
+              [t`Fee`, amount(lot.lotFee)],
+              [t`Tags`, lot.tags?.join(', ')],
+            ]}
+          />
+          <Embedded
+            key={JSON.stringify(item)}
+            create={() => h('div', { class: 'lot-description' }, ...descriptionOf({ currency, item }))}
+          />
+        </section>
+        <section class="import-card import-staff" aria-label={t`Only staff see`}>
+          <h4>{t`Only staff see`}</h4>
+          <Terms
+            empty={t`This lot has no private details.`}
+            rows={[
+              [t`Reserve`, amount(lot.reserve)],
+              [t`Accounts that may not bid`, lot.related?.join(', ')],
+              ...Object.entries(lot.private ?? {}).map(
+                ([name, text]) => [namePrivateField(name), text] as const,
+              ),
+            ]}
+          />
+        </section>
+      </div>
+    </section>
+  )
+}
+
+function Terms({
+  rows,
+  empty,
+}: {
+  readonly rows: readonly (readonly [name: string, text: string | undefined])[]
+  readonly empty?: string
+}): JSX.Element | null {
+  const filled = rows.filter(([, text]) => text)
+  if (filled.length === 0) return empty === undefined ? null : <p class="hint">{empty}</p>
+  return (
+    <dl class="terms">
+      {filled.map(([name, text]) => (
+        <Fragment key={name}>
+          <dt>{name}</dt>
+          <dd>{text}</dd>
+        </Fragment>
+      ))}
+    </dl>
+  )
+}

@@ -1,0 +1,159 @@
+/** Puts the catalogue reader's fields, problems and differences into the page's language. */
+import type { PlannedLot } from '../../../core/catalogue/compare-lots.ts'
+import { type Field, privateFields } from '../../../core/catalogue/fields.ts'
+import { isObject, toText } from '../../../core/catalogue/lots.ts'
+import type { MappedColumn, Mapping } from '../../../core/catalogue/mapping.ts'
+import type { Difference } from '../../../core/catalogue/merge.ts'
+import { pendingUrl } from '../../../core/catalogue/photos.ts'
+import type { Problem } from '../../../core/catalogue/problems.ts'
+import { TableError } from '../../../core/tables/table.ts'
+import { money } from '../../base/money-text.ts'
+import { language, t } from '../../base/text.ts'
+import { formatFinding, tableSummaries } from '../findings.tsx'
+
+export const fieldNames: Readonly<Record<Field, string>> = {
+  lot: t`Lot number`,
+  title: t`Title`,
+  opening: t`Opening bid`,
+  reserve: t`Reserve`,
+  buynow: t`Buy now`,
+  fee: t`Fee`,
+  low: t`Low estimate`,
+  high: t`High estimate`,
+  estimate: t`Estimate`,
+  value: t`Value`,
+  description: t`Description`,
+  images: t`Pictures`,
+  provenance: t`Provenance`,
+  tags: t`Tags`,
+  related: t`Accounts that may not bid`,
+  consignor: t`Consignor`,
+  donor: t`Donor`,
+  cost: t`Cost`,
+  location: t`Storage location`,
+  notes: t`Notes`,
+}
+
+export const namePrivateField = (name: string): string =>
+  privateFields.includes(name as Field) ? fieldNames[name as Field] : name
+
+export const nameColumn = ({ heading, letter }: MappedColumn): string => heading || t`column ${letter}`
+
+export const nameDescription = (tag: string): string =>
+  `${t`Description`} (${new Intl.DisplayNames([language], { type: 'language' }).of(tag) ?? tag})`
+
+export function describePrivateValue({ kind, row }: NonNullable<MappedColumn['found']>): string {
+  return {
+    email: t`Row ${row} seems to contain an e-mail address.`,
+    phone: t`Row ${row} seems to contain a phone number.`,
+    bank: t`Row ${row} seems to contain bank details.`,
+    address: t`Row ${row} seems to contain a postal address.`,
+    reserve: t`Row ${row} seems to contain a reserve.`,
+  }[kind]
+}
+
+type Code = Problem['code'] | TableError['code']
+
+const unsetCauses: Readonly<Record<string, string>> = {
+  extra_cells: t`This value has no heading. Add one, or put quotes around the values that contain the separator.`,
+  repeated: t`Two columns have the same heading.`,
+  unclear_reserve: t`This looks like a reserve.`,
+  other_currency: t`This is not in the currency of the sale.`,
+}
+
+const summaries: Readonly<Record<Code, string | ((detail: string, field: string) => string)>> = {
+  ...tableSummaries,
+  empty: t`The file has no lots.`,
+  no_lots: t`The file has no lots.`,
+  column_missing: (_, field) => t`Choose the column for “${field}”.`,
+  column_repeated: (other) => t`This column and “${other}” fill the same field. Change one of them.`,
+  column_unset: (cause) => `${unsetCauses[cause] ?? ''} ${t`Choose what this column becomes.`}`.trim(),
+  schedule_too_long: t`The last lot would be open for more than 366 days. Choose shorter times.`,
+  cell_empty: t`This cell is empty, but every lot needs it.`,
+  cell_error: t`This formula has no result. Correct it, or type the value.`,
+  lot_invalid: t`This is not a lot number such as 12 or 12A.`,
+  lot_repeated: (row) => t`Row ${row} already has this lot number.`,
+  amount_invalid: (currency) => t`This is not an amount in ${currency}.`,
+  amount_ambiguous: t`This amount can be read in two ways. Choose above how amounts are written.`,
+  amount_currency: t`This is not in the currency of the sale.`,
+  amount_decimals: (currency) => t`This has too many decimals for ${currency}.`,
+  amount_too_low: (other) => t`This must not be lower than “${other}”.`,
+  cells_conflict: t`This contradicts another column of the same row.`,
+  text_too_long: (limit) => t`This is longer than ${limit} characters.`,
+  text_hidden: t`This contains a hidden character. Type the text again.`,
+  too_many: (limit) => t`There are more entries than the limit of ${limit}.`,
+  account_invalid: t`This is not a list of account ids.`,
+  picture_invalid: t`This is not a list of https addresses or file names.`,
+  picture_missing: t`This file is not among the chosen photos.`,
+  lot_too_large: (limit) => t`The lot’s texts are longer than ${limit} characters in all.`,
+  lot_rejected: (detail) => t`The request failed: ${detail}.`,
+  row_skipped: t`This row is not a lot and is skipped.`,
+  lots_numbered: t`There is no column of lot numbers, so new lots are numbered in the order of the file.`,
+  opening_from_estimate: (rows) =>
+    t`The opening bid is worked out from the low estimate. Rows affected: ${rows}.`,
+  read_as_empty: (rows) => t`This is read as an empty cell. Rows affected: ${rows}.`,
+  amount_rounded: (rows) => t`This amount is rounded. Rows affected: ${rows}.`,
+  field_unknown: t`Lots do not have this field.`,
+  photo_unmatched: t`No photo matches a lot.`,
+  lots_withdrawn: t`These lots stay withdrawn, because their rows have not changed.`,
+  private_unsupported: t`Private columns are left out until the operator finishes the upgrade.`,
+}
+
+export function describeProblem(problem: Problem | TableError, mapping?: Mapping): string {
+  const summary = summaries[problem.code]
+  const { detail = '', field = 'title' } = problem instanceof TableError ? {} : problem
+  const text = typeof summary === 'string' ? summary : summary(detail, fieldNames[field as Field])
+  const column = mapping?.columns.find(({ target }) => target === 'images')
+  if (problem.code !== 'picture_missing' || column === undefined) return formatFinding(problem, text)
+  const message = problem.message.replace(':', `, column ${column.letter} "${column.heading}":`)
+  return formatFinding({ ...problem, message, column: column.letter, heading: column.heading }, text)
+}
+
+export function describeRefusal({ code, detail = '', stored }: PlannedLot): string {
+  if (code === 'feature_off') return t`Lots cannot be edited until the operator finishes the upgrade.`
+  if (code === 'state_changed') return t`Someone changed this lot in the meantime. Import again.`
+  if (stored !== undefined && stored.status !== 'open' && stored.status !== 'scheduled')
+    return t`Bidding on this lot has ended.`
+  if (code === 'terms_locked')
+    return t`This lot has bids, so you can only correct its text and pictures, or lower its reserve.`
+  return t`The request failed: ${detail}.`
+}
+
+const amountTerms: Readonly<Record<string, Field>> = {
+  openingBid: 'opening',
+  reserve: 'reserve',
+  buyNow: 'buynow',
+  lotFee: 'fee',
+}
+
+function formatValue(field: string, value: unknown, currency: string): string {
+  if (value === undefined || (Array.isArray(value) && value.length === 0)) return t`none`
+  if (typeof value === 'number' && field in amountTerms) return money(value, currency)
+  if (Array.isArray(value))
+    return field === 'item.images' ? String(value.length) : value.map(toText).join(', ')
+  if (!isObject(value)) return toText(value)
+  const parts = Object.values(value)
+  return field === 'item.estimate'
+    ? parts.map((amount) => money(Number(amount), currency)).join(' – ')
+    : parts.map(toText).join(' / ')
+}
+
+/** Long texts are cut to the part around their first difference. */
+function shorten(before: string, after: string): readonly string[] {
+  let same = 0
+  while (same < before.length && before[same] === after[same]) same += 1
+  const start = Math.max(before.length, after.length) > 90 ? Math.max(0, same - 25) : 0
+  return [before, after].map(
+    (text) => `${start > 0 ? '…' : ''}${text.slice(start, start + 90)}${text.length > start + 90 ? '…' : ''}`,
+  )
+}
+
+export function describeDifference({ after, before, field }: Difference, currency: string): string {
+  const key = amountTerms[field] ?? field.replace(/^(item|private)\./, '')
+  const name = Object.hasOwn(fieldNames, key) ? fieldNames[key as Field] : key
+  const [from, to] = shorten(formatValue(field, before, currency), formatValue(field, after, currency))
+  const fresh =
+    field === 'item.images' && Array.isArray(after) ? after.filter(({ url }) => url === pendingUrl) : []
+  const remark = field.startsWith('private.') ? ` (${t`private`})` : ''
+  return `${name}${remark}: ${from} → ${to}${fresh.length > 0 ? ` (${t`new photos: ${fresh.length}`})` : ''}`
+}
