@@ -17,6 +17,7 @@ import { laterView } from './base/later-view.ts'
 import { houseUrlOf, type Route, routeOf } from './base/route.ts'
 import { applyTheme, footer, type Masthead, masthead, toast } from './base/shell.ts'
 import { language, t } from './base/text.ts'
+import { askToDiscard, unsavedForms } from './base/unsaved.ts'
 import { listPage } from './browse/list-page.ts'
 import { lotPage } from './lot/lot-page.ts'
 import { revealElsewhere } from './lot/reveal-elsewhere.ts'
@@ -186,6 +187,7 @@ function viewOf(route: Route): View {
     case 'office':
     case 'house':
     case 'manage':
+    case 'edit':
       return laterView(t`Back office`, async () =>
         (await import('./office/index.ts')).officeView(shown, route),
       )
@@ -254,7 +256,11 @@ render()
 // The first use of `Intl` loads locale data. Do that while the first requests are on their way, not when they are answered.
 money(0, 'USD')
 momentInWords(0)
-window.addEventListener('hashchange', () => {
+window.addEventListener('hashchange', async () => {
+  if (unsavedForms.size > 0 && !(await askToDiscard())) {
+    history.pushState(null, '', lastHash)
+    return
+  }
   isLinked = takeLink()
   if (isLinked) reconnect()
   render()

@@ -10,7 +10,7 @@
  *   #/desk/ID                   leads a sale       #/room/ID      its screen for the room
  *   #/office, #/house           back office        #/manage/ID    one sale in it
  *   #/office/people[/SALE], #/office/staff, #/office/organisation
- *   #/watching                  the watch list
+ *   #/watching                  the watch list     #/edit/ID      edits a lot or an auction
  */
 
 import { type AuctionStatus, auctionStatuses } from '../../../protocol/auction-statuses.ts'
@@ -37,7 +37,7 @@ export type Route =
   | { readonly page: 'room'; readonly id: string }
   | { readonly page: 'sell' | 'watching' | 'house' }
   | { readonly page: 'office'; readonly section?: (typeof officeSections)[number]; readonly saleId?: string }
-  | { readonly page: 'manage'; readonly id: string }
+  | { readonly page: 'manage' | 'edit'; readonly id: string }
   | { readonly page: 'logs' | 'reports' }
   | { readonly page: 'account' }
   | { readonly page: 'order'; readonly id: string }
@@ -46,7 +46,7 @@ export type Route =
   | { readonly page: 'audit' | 'receipt'; readonly id: string }
   | { readonly page: 'book'; readonly id: string }
 
-const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order', 'manage', 'audit', 'receipt'] as const
+const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order', 'manage', 'edit', 'audit', 'receipt'] as const
 const withoutId = ['sales', 'markets', 'sell', 'account', 'watching', 'office', 'house', 'verify'] as const
 
 const tagLengthMax = 64

@@ -96,7 +96,7 @@ function textsOf(description: NonNullable<LotDetails['description']>): readonly 
 }
 
 /** In the language itself: it is for those who speak it. */
-function languageName(tag: string): string {
+export function languageName(tag: string): string {
   return new Intl.DisplayNames([tag], { type: 'language' }).of(tag) ?? tag
 }
 

@@ -9,6 +9,7 @@ import { lotOfId } from '../../../protocol/lots.ts'
 import { isEnded } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { button, h, show } from '../base/dom.ts'
+import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 
 export interface SellerDesk {
@@ -85,11 +86,12 @@ export function sellerDesk(app: App, auctionId: AuctionId): SellerDesk {
     t`The lot has been reopened.`,
     t`Reopen this lot? Its result will be cancelled and everyone who bid will be notified.`,
   )
+  const edit = h('a', { class: 'button', href: hashOf({ page: 'edit', id: auctionId }) }, t`Edit`)
   const element = h(
     'section',
     { class: 'panel desk', 'aria-labelledby': 'desk-title' },
     h('h2', { id: 'desk-title' }, t`Auctioneer’s controls`),
-    h('div', { class: 'desk-buttons' }, close, extend, pause, resume, cancel, reopen),
+    h('div', { class: 'desk-buttons' }, edit, close, extend, pause, resume, cancel, reopen),
   )
   return {
     element,

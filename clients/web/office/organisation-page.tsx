@@ -9,7 +9,7 @@ import { Checkbox, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { useApp } from '../base/ui/mount.tsx'
 import { MailPanel } from './mail-panel.tsx'
-import { PageHead, Panel, SelectField } from './parts.tsx'
+import { listTimeZones, PageHead, Panel, SelectField } from './parts.tsx'
 
 export function OrganisationPage(): JSX.Element {
   const { http } = useApp()
@@ -43,8 +43,6 @@ function SettingsForm({
     ['phone', t`Phone`, useSignal(isRequired('phone'))],
     ['postalAddress', t`Postal address`, useSignal(isRequired('postalAddress'))],
   ] as const
-  // The browser's list lacks UTC and aliases, which the setting may hold.
-  const zones = [...new Set([zone.value, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort()
   async function save(): Promise<string> {
     await http.configureHouse({
       organisationName: name.value.trim(),
@@ -68,7 +66,7 @@ function SettingsForm({
           label={t`Time zone`}
           name="timeZone"
           value={zone}
-          options={zones.map((one) => [one, one.replaceAll('_', ' ')])}
+          options={listTimeZones(zone.value)}
           hint={
             settings.timeZone === undefined
               ? t`Suggested by your browser. E-mail uses UTC until you save.`

@@ -1,10 +1,9 @@
 /** The page frame and small components that the office pages share. */
-import type { Signal } from '@preact/signals'
 import type { ComponentChildren, JSX } from 'preact'
 import type { SignInLinkBody } from '../../../protocol/sign-in.ts'
 import { hashOf, type Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { Field } from '../base/ui/form.tsx'
+import { type Bound, Field } from '../base/ui/form.tsx'
 import { useApp } from '../base/ui/mount.tsx'
 import { QrCode } from '../base/ui/qr-code.tsx'
 import { momentInWords } from '../base/words.ts'
@@ -48,6 +47,14 @@ export function PageHead({ title, children }: Partial<Titled>): JSX.Element {
   )
 }
 
+export function Link({ to, label }: { readonly to: Route; readonly label: string }): JSX.Element {
+  return (
+    <a class="button" href={hashOf(to)}>
+      {label}
+    </a>
+  )
+}
+
 export function Panel({ title, children }: Titled): JSX.Element {
   return (
     <section class="panel form stack" aria-label={title}>
@@ -61,16 +68,18 @@ interface SelectFieldProps {
   readonly label: string
   readonly name: string
   readonly hint?: string
-  readonly value: Signal<string>
+  readonly value: Bound<string>
+  readonly disabled?: boolean
   readonly options: readonly (readonly [value: string, label: string])[]
 }
 
-export function SelectField({ value, options, ...field }: SelectFieldProps): JSX.Element {
+export function SelectField({ value, options, disabled = false, ...field }: SelectFieldProps): JSX.Element {
   return (
     <Field {...field}>
       {(control) => (
         <select
           {...control}
+          disabled={disabled}
           value={value.value}
           onChange={(event) => {
             value.value = event.currentTarget.value
@@ -85,6 +94,12 @@ export function SelectField({ value, options, ...field }: SelectFieldProps): JSX
       )}
     </Field>
   )
+}
+
+/** Returns the options for choosing a time zone. The browser's list lacks UTC and aliases, so `current` is added. */
+export function listTimeZones(current: string): SelectFieldProps['options'] {
+  const zones = new Set([current, 'UTC', ...Intl.supportedValuesOf('timeZone')])
+  return [...zones].sort().map((zone) => [zone, zone.replaceAll('_', ' ')])
 }
 
 /** A one-time sign-in link, as a QR code and as text to copy. */

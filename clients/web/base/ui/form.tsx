@@ -1,5 +1,5 @@
 /** Forms, labelled fields and buttons that send a request. Each runs one request at a time and shows its failure. */
-import { type Signal, useSignal } from '@preact/signals'
+import { useSignal } from '@preact/signals'
 import { type ComponentChildren, createContext, type JSX } from 'preact'
 import { useContext, useId } from 'preact/hooks'
 import { messageOf } from '../panels.ts'
@@ -125,9 +125,15 @@ export function Field(
   )
 }
 
+/** A signal, or anything else that a control can read and write. */
+export interface Bound<Value> {
+  value: Value
+}
+
 interface TextFieldProps extends Labelled {
-  readonly value: Signal<string>
-  readonly type?: 'text' | 'email' | 'tel' | 'search'
+  readonly value: Bound<string>
+  readonly type?: 'text' | 'email' | 'tel' | 'search' | 'datetime-local'
+  readonly readOnly?: boolean
   readonly inputMode?: 'numeric' | 'decimal' | 'email' | 'tel'
   readonly autocomplete?: string
   readonly required?: boolean
@@ -142,6 +148,7 @@ export function TextField(props: TextFieldProps): JSX.Element {
     value: value.value,
     autocomplete,
     required,
+    readOnly: props.readOnly,
     maxLength,
     inputMode,
     ...(inputMode === 'email' && { autocapitalize: 'none' as const, spellcheck: false }),
@@ -165,15 +172,18 @@ export function TextField(props: TextFieldProps): JSX.Element {
 export function Checkbox({
   label,
   checked,
+  disabled = false,
 }: {
   readonly label: string
-  readonly checked: Signal<boolean>
+  readonly checked: Bound<boolean>
+  readonly disabled?: boolean
 }): JSX.Element {
   return (
     <label class="check">
       <input
         type="checkbox"
         checked={checked.value}
+        disabled={disabled}
         onChange={(event) => {
           checked.value = event.currentTarget.checked
         }}

@@ -1,0 +1,39 @@
+/** Loads a sale with all its lots, as its staff see them. */
+import type { AuctionView } from '../../../../protocol/auction-view.ts'
+import type { CatalogueBody, CatalogueEntry } from '../../../../protocol/catalogue-answers.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import type { LotsBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { App } from '../../base/app.ts'
+import { allPages } from '../../base/panels.ts'
+import { numberOf } from '../../sale/sale-lots.ts'
+
+export interface Lot {
+  readonly terms: CatalogueEntry
+  /** What bidders see, with the price and the closing time. */
+  readonly view: AuctionView
+}
+
+export interface Catalogue {
+  readonly sale: SaleBody
+  readonly lots: readonly Lot[]
+  readonly showsReserves: boolean
+}
+
+export const loadTerms = ({ http }: App, id: SaleId): Promise<readonly CatalogueBody[]> =>
+  allPages<string, CatalogueBody>((query) => http.catalogue(id, query))
+
+export async function loadCatalogue(app: App, id: SaleId): Promise<Catalogue> {
+  const [sale, termPages, viewPages] = await Promise.all([
+    app.http.sale(id),
+    loadTerms(app, id),
+    allPages<string, LotsBody>((query) => app.http.lots(id, query)),
+  ])
+  const views = new Map(viewPages.flatMap(({ lots }) => lots).map((view) => [numberOf(view), view]))
+  const lots = termPages
+    .flatMap((page) => page.lots)
+    .flatMap((terms) => {
+      const view = views.get(terms.lot)
+      return view === undefined ? [] : [{ terms, view }]
+    })
+  return { sale, lots, showsReserves: termPages[0]?.showsReserves === true }
+}

@@ -1,0 +1,201 @@
+/** Adds a lot to a sale, and edits a lot or a standalone auction. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { AuctionView } from '../../../../protocol/auction-view.ts'
+import type { CatalogueEntry, StaffTermsBody } from '../../../../protocol/catalogue-answers.ts'
+import type { HttpRequestOf } from '../../../../protocol/http-bodies.ts'
+import type { AuctionId } from '../../../../protocol/ids.ts'
+import { lotOfId } from '../../../../protocol/lots.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { App } from '../../base/app.ts'
+import { zoneName } from '../../base/local-moment.ts'
+import { InputError } from '../../base/panels.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
+import { Link, PageHead } from '../parts.tsx'
+import { isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
+import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
+import { hasEnded, PrivateFields, PublicFields } from './lot-fields.tsx'
+import { formatLot, listChangedFields, needsReason, readLotChanges, readLotNumber, suggestLotNumber } from './lot-values.ts'
+import { formatTimeField, formatZone, readTimeField, suggestClosing } from './typed-values.ts'
+
+/** The page at `#/edit/ID`, which the seller's controls on a lot's page link to. */
+export function EditPage({ id }: { readonly id: AuctionId }): JSX.Element {
+  const app = useApp()
+  const saleId = lotOfId(id)?.saleId
+  function finish(saved: AuctionView): void {
+    app.go(hashOf(saved.draft && saleId !== undefined ? { page: 'manage', id: saleId } : { page: 'auction', id }))
+  }
+  return (
+    <>
+      <PageHead title={saleId === undefined ? t`Edit the auction` : t`Edit lot ${lotOfId(id)?.number ?? ''}`}>
+        <Link to={{ page: 'auction', id }} label={t`Public page`} />
+      </PageHead>
+      <div class="panel">
+        <LotEditor id={id} zone={zoneName()} onSaved={finish} />
+      </div>
+    </>
+  )
+}
+
+interface LotEditorProps {
+  readonly id: AuctionId
+  readonly zone: string
+  readonly unsaved?: Bound<boolean>
+  readonly onSaved: (saved: AuctionView) => void
+}
+
+interface StoredLot {
+  readonly terms: StaffTermsBody
+  readonly view: AuctionView
+}
+
+async function loadLot({ http }: App, id: AuctionId): Promise<StoredLot> {
+  const [terms, view] = await Promise.all([http.auctionTerms(id), http.auction(id)])
+  return { terms, view }
+}
+
+export function LotEditor(props: LotEditorProps): JSX.Element {
+  const app = useApp()
+  const lot = useLoad(() => loadLot(app, props.id))
+  return <Loaded from={lot}>{(first) => <EditForm {...props} first={first} />}</Loaded>
+}
+
+/** Clerks are not told reserves. */
+const seesReserve = ({ identity }: App, sellerId: string): boolean =>
+  identity?.id === sellerId || identity?.roles.includes('operator') === true
+
+function checkUploads(uploads: Bound<number>): void {
+  if (uploads.value > 0) throw new InputError(t`Pictures are still being uploaded. Try again in a moment.`)
+}
+
+function ClosingField({ value, zone, isLocked = false }: { readonly value: Bound<string>; readonly zone: string; readonly isLocked?: boolean }): JSX.Element {
+  const hint = isLocked ? t`Locked, because there are bids.` : t`Time zone: ${formatZone(zone)}.`
+  return <TextField label={t`Closes`} name="closesAt" type="datetime-local" value={value} readOnly={isLocked} hint={hint} />
+}
+
+function readDuration(closesAt: string, zone: string, opensAt: number, nowMs: number): number {
+  const atMs = readTimeField('closesAt', closesAt, zone)
+  if (atMs === null || atMs <= nowMs) throw new FieldError('closesAt', t`Choose a time in the future.`)
+  if (atMs <= opensAt) throw new FieldError('closesAt', t`Choose a time after bidding opens.`)
+  return Math.round(atMs - opensAt)
+}
+
+function EditForm({ id, zone, unsaved, onSaved, first }: LotEditorProps & { readonly first: StoredLot }): JSX.Element {
+  const app = useApp()
+  const stored = useSignal(first)
+  const reason = useSignal('')
+  const uploads = useSignal(0)
+  const { terms, view } = stored.value
+  const edits = useEdits({ ...formatLot(terms), closesAt: formatTimeField(view.closesAt, zone) }, unsaved)
+  const isOver = !view.draft && hasEnded(terms)
+
+  /** Takes over what is stored now. Throws if someone else has edited the lot. */
+  async function refresh(): Promise<StaffTermsBody> {
+    stored.value = await loadLot(app, id)
+    const current = stored.value.terms
+    const fields = listChangedFields(terms, current)
+    if (fields !== '' || current.version !== terms.version) throw new InputError(describeConflict(fields))
+    return current
+  }
+
+  async function save(): Promise<void> {
+    checkUploads(uploads)
+    const { closesAt, ...changes } = edits.changes
+    // The version does not cover private fields or the first bid, so the lot is read again.
+    const current = await refresh()
+    const patch = readLotChanges(current, changes)
+    if (closesAt !== undefined) patch['durationMs'] = readDuration(closesAt, zone, view.opensAt, app.session.serverNowMs())
+    let saved = view
+    if (!isEmpty(patch)) {
+      const request = { ...patch, version: current.version, ...readReason(reason.value, needsReason(current, patch)) }
+      saved = await app.http.editAuction(id, request).catch(async (error: unknown) => {
+        if (isConflict(error)) await refresh()
+        throw error
+      })
+      app.say(t`Saved.`, 'good')
+    }
+    edits.clear()
+    onSaved(saved)
+  }
+
+  return (
+    <Form submit={t`Save`} onSubmit={save}>
+      {isOver && <p class="office-warning">{t`Bidding has ended, so only the staff’s fields can change.`}</p>}
+      {!isOver && terms.hasBids && (
+        <p class="office-warning">{t`This lot has bids. You can correct its text and pictures, and lower its reserve. The bidders are told about corrections.`}</p>
+      )}
+      {(!isOver || !hasEnded(first.terms)) && (
+        <PublicFields
+          terms={terms}
+          edits={edits}
+          canRenumber={view.draft === true}
+          showsReserve={seesReserve(app, view.sellerId)}
+          uploads={uploads}
+        />
+      )}
+      {!isOver && !view.draft && terms.durationMs !== undefined && (
+        <ClosingField value={edits.bind('closesAt')} zone={zone} isLocked={terms.hasBids && !('closesAt' in edits.changes)} />
+      )}
+      <PrivateFields edits={edits} />
+      {!isOver && !view.draft && <ReasonField reason={reason} isRequired={terms.hasBids} />}
+    </Form>
+  )
+}
+
+interface NewLotProps {
+  readonly sale: SaleBody
+  readonly lots: readonly CatalogueEntry[]
+  readonly zone: string
+  readonly unsaved: Bound<boolean>
+  readonly onSaved: () => void
+}
+
+export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps): JSX.Element {
+  const app = useApp()
+  const uploads = useSignal(0)
+  const createOnce = useCreateOnce()
+  const blank: StaffTermsBody = {
+    lot: suggestLotNumber(lots.map(({ lot }) => lot)),
+    title: '',
+    tags: [],
+    openingBid: 0,
+    currency: sale.currency,
+    format: 'english',
+    version: 1,
+    status: 'scheduled',
+    hasBids: false,
+  }
+  const closesAt = suggestClosing(app.session.serverNowMs(), zone)
+  const edits = useEdits({ ...formatLot(blank), openingBid: '', closesAt }, unsaved)
+
+  async function add(): Promise<void> {
+    checkUploads(uploads)
+    const { values } = edits
+    const lot = readLotNumber(values.lot)
+    if (lots.some((one) => one.lot === lot && one.status !== 'cancelled'))
+      throw new FieldError('lot', t`The sale already has a lot ${lot}. Choose another number.`)
+    const fields = Object.entries(readLotChanges(blank, values)).filter(([, value]) => value !== null)
+    const nowMs = app.session.serverNowMs()
+    const body = {
+      ...Object.fromEntries(fields),
+      ...(sale.closesAt === undefined && { durationMs: readDuration(values.closesAt, zone, Math.max(nowMs, sale.opensAt ?? 0), nowMs) }),
+    } as HttpRequestOf<'createLot'>
+    await createOnce(body, (key) => app.http.createLot(sale.id, body, key))
+    app.say(t`Lot ${lot} was added.`, 'good')
+    edits.clear()
+    onSaved()
+  }
+
+  return (
+    <Form submit={t`Add lot`} onSubmit={add}>
+      {!sale.draft && <p class="office-warning">{t`This sale is published, so bidders will see the lot as soon as you add it.`}</p>}
+      <PublicFields terms={blank} edits={edits} canRenumber showsReserve={seesReserve(app, sale.sellerId)} uploads={uploads} />
+      {sale.closesAt === undefined && <ClosingField value={edits.bind('closesAt')} zone={zone} />}
+      <PrivateFields edits={edits} />
+    </Form>
+  )
+}

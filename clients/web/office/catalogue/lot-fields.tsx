@@ -1,0 +1,163 @@
+/** The fields of the lot form. */
+import type { JSX } from 'preact'
+import type { StaffTermsBody } from '../../../../protocol/catalogue-answers.ts'
+import { titleLengthMax } from '../../../../protocol/limits.ts'
+import { t } from '../../base/text.ts'
+import { type Bound, TextField } from '../../base/ui/form.tsx'
+import { languageName } from '../../lot/lot-description.ts'
+import type { Edits } from './edits.ts'
+import { Section } from './form-parts.tsx'
+import { formatLot, type LotText, type LotValues, lotLabels, type Pair } from './lot-values.ts'
+import { PictureList } from './picture-list.tsx'
+
+interface LotFieldsProps {
+  readonly terms: StaffTermsBody
+  readonly edits: Pick<Edits<LotValues>, 'bind'>
+  readonly canRenumber: boolean
+  readonly showsReserve: boolean
+  readonly uploads: Bound<number>
+}
+
+export const hasEnded = ({ status }: StaffTermsBody): boolean =>
+  status === 'sold' || status === 'passed' || status === 'cancelled'
+
+type Options = Partial<Parameters<typeof TextField>[0]>
+
+const bindText =
+  ({ bind }: LotFieldsProps['edits']) =>
+  (name: LotText, options: Options = {}): JSX.Element => (
+    <TextField label={lotLabels[name]} name={name} value={bind(name)} {...options} />
+  )
+
+export function PublicFields({ terms, edits, canRenumber, showsReserve, uploads }: LotFieldsProps): JSX.Element {
+  const text = bindText(edits)
+  const descriptions = edits.bind('descriptions')
+  const amount = { inputMode: 'decimal', optional: true } as const
+  // A value that was typed before the first bid arrived stays editable, so that it can be put back.
+  const lock = (name: LotText): Options =>
+    terms.hasBids ? { readOnly: edits.bind(name).value === formatLot(terms)[name], hint: t`Locked, because there are bids.` } : {}
+  const numberHint = canRenumber ? t`Use a letter, as in 12A, to put a lot between two others.` : t`Locked, because the lot is published.`
+  const reserveHint = terms.hasBids
+    ? t`This lot has bids, so its reserve can only be lowered.`
+    : t`Hidden from bidders. The item is not sold unless this price is reached.`
+  return (
+    <>
+      <div class="field-pair">
+        {terms.lot !== undefined && text('lot', { readOnly: !canRenumber, hint: numberHint })}
+        {text('title', { maxLength: titleLengthMax })}
+      </div>
+      {descriptions.value.map(([language], at) => (
+        <TextField
+          key={language}
+          label={language === '' ? t`Description` : `${t`Description`} (${languageName(language)})`}
+          name={`description-${at}`}
+          value={bindPair(descriptions, at, 1)}
+          rows={4}
+          optional
+        />
+      ))}
+      <Section title={t`Amounts in ${terms.currency}`}>
+        <div class="field-pair">
+          {text('openingBid', { inputMode: 'decimal', ...lock('openingBid') })}
+          {showsReserve && text('reserve', { ...amount, hint: reserveHint })}
+          {terms.format === 'english' && text('buyNow', { ...amount, ...lock('buyNow') })}
+        </div>
+        <div class="field-pair">
+          {text('low', amount)}
+          {text('high', amount)}
+          {formatLot(terms).estimateWords !== '' && text('estimateWords', { optional: true })}
+        </div>
+      </Section>
+      <Section title={t`Pictures`}>
+        <PictureList images={edits.bind('images')} uploads={uploads} />
+      </Section>
+      <Section title={t`Public facts`} hint={t`Everyone sees these on the lot’s page.`}>
+        <div class="field-pair">
+          {text('tags', { optional: true, hint: t`Separated by commas. Buyers who follow one of them are notified.` })}
+          {text('provenance', { optional: true, rows: 2, hint: t`One former owner on each line.` })}
+        </div>
+        <PairList name="facts" pairs={edits.bind('facts')} add={t`Add a fact`} label={(number) => t`Fact ${number}`} />
+      </Section>
+    </>
+  )
+}
+
+export function PrivateFields({ edits }: Pick<LotFieldsProps, 'edits'>): JSX.Element {
+  const text = bindText(edits)
+  return (
+    <Section title={t`Staff only`} hint={t`Bidders never see these fields.`} isPrivate>
+      <div class="field-pair">
+        {text('consignor')}
+        {text('donor')}
+      </div>
+      <div class="field-pair">
+        {text('cost')}
+        {text('location')}
+      </div>
+      {text('notes', { rows: 2 })}
+      <PairList
+        name="otherPrivate"
+        pairs={edits.bind('otherPrivate')}
+        add={t`Add a private field`}
+        label={(number) => t`Private field ${number}`}
+      />
+    </Section>
+  )
+}
+
+function bindPair(pairs: Bound<readonly Pair[]>, at: number, side: 0 | 1): Bound<string> {
+  return {
+    get value() {
+      return pairs.value[at]?.[side] ?? ''
+    },
+    set value(text) {
+      pairs.value = pairs.value.map((pair, place) => (place !== at ? pair : side === 0 ? [text, pair[1]] : [pair[0], text]))
+    },
+  }
+}
+
+interface PairListProps {
+  readonly name: string
+  readonly pairs: Bound<readonly Pair[]>
+  readonly add: string
+  readonly label: (number: number) => string
+}
+
+function PairList({ name, pairs, add, label }: PairListProps): JSX.Element {
+  return (
+    <>
+      {pairs.value.map(([, text], at) => (
+        <div key={at} class="pair-row">
+          <TextField label={t`${label(at + 1)}: name`} name={`${name}-${at}`} value={bindPair(pairs, at, 0)} />
+          <TextField
+            label={t`${label(at + 1)}: value`}
+            name={`${name}-${at}-text`}
+            value={bindPair(pairs, at, 1)}
+            {...(text.includes('\n') && { rows: 2 })}
+          />
+          <button
+            type="button"
+            class="button"
+            aria-label={`${t`Remove`} ${label(at + 1)}`}
+            onClick={() => {
+              pairs.value = pairs.value.filter((_, place) => place !== at)
+            }}
+          >{t`Remove`}</button>
+        </div>
+      ))}
+      <div class="actions">
+        <button
+          type="button"
+          class="button button-small"
+          onClick={({ currentTarget: { form } }) => {
+            const added = `[name="${name}-${pairs.value.length}"]`
+            pairs.value = [...pairs.value, ['', '']]
+            requestAnimationFrame(() => form?.querySelector<HTMLElement>(added)?.focus())
+          }}
+        >
+          {add}
+        </button>
+      </div>
+    </>
+  )
+}

@@ -1,0 +1,119 @@
+/** The lots of a sale: search, a list with an action for each lot, and the switch to editing in a table. */
+import { useSignal, useSignalEffect } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useMemo } from 'preact/hooks'
+import { searchLengthMax } from '../../../../protocol/limits.ts'
+import { detailsOf, thumbnailOf } from '../../../../protocol/lot-details.ts'
+import { hasWords, searchTextOf } from '../../../../protocol/search.ts'
+import { money } from '../../base/money-text.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { ActionButton, TextField } from '../../base/ui/form.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
+import { headline, statusInWords } from '../../browse/auction-card.ts'
+import { pictureAddress } from '../../lot/lot-picture.ts'
+import { Panel } from '../parts.tsx'
+import { Table } from '../table.tsx'
+import type { Catalogue, Lot } from './catalogue.ts'
+import { hasEnded } from './lot-fields.tsx'
+import { LotGrid } from './lot-grid.tsx'
+import { Pager, takePage } from './pager.tsx'
+import { formatMoment } from './typed-values.ts'
+
+interface LotsPanelProps {
+  readonly catalogue: Catalogue
+  readonly zone: string
+  reload(): Promise<void>
+  onAdd(): Promise<void>
+  onEdit(lot: Lot): void
+}
+
+/** Staff also find a lot by its private fields. */
+const searchTextFor = ({ terms, view }: Lot): string =>
+  searchTextOf({ ...view, tags: [...view.tags, ...Object.values(terms.private ?? {})] })
+
+export function LotsPanel(props: LotsPanelProps): JSX.Element {
+  const { catalogue, reload, onAdd } = props
+  const { lots } = catalogue
+  const search = useSignal('')
+  const page = useSignal(0)
+  const isGrid = useSignal(false)
+  const isSearching = search.value.trim() !== ''
+  const texts = useMemo(() => (isSearching ? lots.map(searchTextFor) : []), [lots, isSearching])
+  const found = isSearching ? lots.filter((_, at) => hasWords(texts[at] ?? '', search.value)) : lots
+  useSignalEffect(() => {
+    if (search.value !== '') page.value = 0
+  })
+  const showGrid = (isShown: boolean) => async (): Promise<void> => {
+    isGrid.value = isShown
+  }
+  return (
+    <Panel title={t`Lots`}>
+      {!isGrid.value && (
+        <div class="actions">
+          <ActionButton class="button button-primary" label={t`Add a lot`} onPress={onAdd} />
+          {lots.length > 0 && <ActionButton label={t`Edit in a table`} onPress={showGrid(true)} />}
+        </div>
+      )}
+      {lots.length > 0 && <TextField label={t`Search lots`} name="lot-search" type="search" value={search} maxLength={searchLengthMax} />}
+      {isGrid.value ? (
+        <LotGrid catalogue={catalogue} found={found} page={page} reload={reload} onDone={showGrid(false)} />
+      ) : (
+        <>
+          <LotList {...props} rows={takePage(found, page.value)} />
+          <Pager page={page} count={found.length} />
+        </>
+      )}
+    </Panel>
+  )
+}
+
+function LotList({ catalogue, rows, zone, reload, onEdit }: LotsPanelProps & { readonly rows: readonly Lot[] }): JSX.Element {
+  const app = useApp()
+  const { sale, lots } = catalogue
+
+  async function withdraw({ terms, view }: Lot): Promise<void> {
+    if (await app.ask(t`Withdraw lot ${terms.lot}? Its bids will no longer count.`, t`Withdraw`))
+      await app.http.manage(view.id, 'cancel', { expect: { seq: view.seq } }).finally(reload)
+  }
+  async function remove({ terms }: Lot): Promise<void> {
+    if (await app.ask(t`Delete lot ${terms.lot}? This cannot be undone.`, t`Delete`))
+      await app.http.deleteLot(sale.id, terms.lot).finally(reload)
+  }
+  function actions(lot: Lot): JSX.Element {
+    const button = (label: string, press: (lot: Lot) => unknown): JSX.Element => (
+      <ActionButton class="button button-small" label={label} about={lot.terms.lot} onPress={async () => await press(lot)} />
+    )
+    return (
+      <div class="actions">
+        {button(t`Edit`, onEdit)}
+        {lot.view.draft ? button(t`Delete`, remove) : !hasEnded(lot.terms) && button(t`Withdraw`, withdraw)}
+      </div>
+    )
+  }
+  return (
+    <Table
+      rows={rows}
+      keyOf={({ terms }) => terms.lot}
+      empty={lots.length === 0 ? t`There are no lots yet. Add one, or import a spreadsheet below.` : t`No lot matches this search.`}
+      columns={[
+        [t`Lot`, ({ terms }) => terms.lot],
+        [t`Title`, (lot) => <LotTitle {...lot} />],
+        !sale.draft && [t`Status`, ({ view: { status } }) => <span class="pill" data-status={status}>{statusInWords(status)}</span>],
+        [t`Closes`, ({ view }) => view.status !== 'cancelled' && formatMoment(view.closesAt, zone)],
+        [sale.draft ? t`Opening bid` : t`Price`, ({ view }) => money(headline(view, false).amount, view.currency), 'end'],
+        [t`Actions`, actions, 'end'],
+      ]}
+    />
+  )
+}
+
+function LotTitle({ view: { id, item, title, draft } }: Lot): JSX.Element {
+  const image = detailsOf(item).images?.[0]
+  return (
+    <a class="table-lot office-name" href={draft ? undefined : hashOf({ page: 'auction', id })}>
+      {image && <img src={pictureAddress(thumbnailOf(image))} alt="" loading="lazy" />}
+      {title}
+    </a>
+  )
+}

@@ -1,0 +1,93 @@
+/** Summarises a draft, and publishes it after a confirmation. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { detailsOf } from '../../../../protocol/lot-details.ts'
+import { InputError } from '../../base/panels.ts'
+import { t } from '../../base/text.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { Form } from '../../base/ui/form.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
+import type { Catalogue } from './catalogue.ts'
+import { isConflict } from './edits.ts'
+import { formatMoment, formatZone } from './typed-values.ts'
+
+const progressEveryMs = 500
+
+interface ScheduleProps {
+  readonly catalogue: Catalogue
+  readonly zone: string
+}
+
+export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JSX.Element {
+  const closes = lots.filter(({ view }) => view.status !== 'cancelled').map(({ view }) => view.closesAt)
+  const format = (atMs: number | undefined): string | undefined => (atMs === undefined ? undefined : formatMoment(atMs, zone))
+  const facts = [
+    [t`Lots`, String(closes.length)],
+    [t`Bidding opens`, format(sale.opensAt) ?? (sale.draft ? t`When you publish` : undefined)],
+    [t`First lot closes`, format(closes.length > 0 ? Math.min(...closes) : sale.closesAt)],
+    [t`Last lot closes`, format(closes.length > 1 ? Math.max(...closes) : undefined)],
+    [t`Time zone`, formatZone(zone)],
+  ]
+  return (
+    <dl class="sale-facts">
+      {facts.map(
+        ([name, text]) =>
+          text !== undefined && (
+            <div key={name}>
+              <dt>{name}</dt>
+              <dd>{text}</dd>
+            </div>
+          ),
+      )}
+    </dl>
+  )
+}
+
+export function PublishDialog({ catalogue, zone, onClose }: ScheduleProps & { readonly onClose: () => void }): JSX.Element {
+  const { http, say } = useApp()
+  const { sale, lots } = catalogue
+  const published = useSignal<number | undefined>(undefined)
+  const withoutPicture = lots.filter(({ terms }) => (detailsOf(terms.item).images ?? []).length === 0).length
+
+  async function readProgress(): Promise<void> {
+    // A failure here only delays the progress bar. The request that publishes reports its own.
+    const left = (await http.sale(sale.id).catch(() => undefined))?.unpublishedLots
+    if (left !== undefined && published.value !== undefined) published.value = lots.length - left
+  }
+
+  async function publish(): Promise<void> {
+    published.value = 0
+    const timer = setInterval(() => void readProgress(), progressEveryMs)
+    try {
+      let current = await http.publishSale(sale.id, sale.draft ? { version: sale.version } : {})
+      while (current.unpublishedLots !== undefined) current = await http.publishSale(sale.id)
+      say(t`The sale is published.`, 'good')
+      onClose()
+    } catch (error) {
+      if (isConflict(error) && (await http.sale(sale.id)).version !== sale.version)
+        throw new InputError(t`Someone else has just changed this sale. Close this window, check the sale, and publish again.`)
+      throw error
+    } finally {
+      clearInterval(timer)
+      published.value = undefined
+    }
+  }
+
+  return (
+    <Dialog title={t`Publish this sale?`} onClose={onClose}>
+      <Schedule catalogue={catalogue} zone={zone} />
+      {lots.length === 0 && <p class="office-warning">{t`There are no lots yet.`}</p>}
+      {withoutPicture > 0 && <p class="office-warning">{t`Lots without a picture: ${withoutPicture}.`}</p>}
+      {sale.conditions === undefined && <p class="office-warning">{t`The sale has no conditions of sale.`}</p>}
+      <Form submit={t`Publish now`} onSubmit={publish}>
+        <p>{t`Everyone will see the sale, and it cannot become a draft again. You can still add lots and correct them.`}</p>
+        {published.value !== undefined && (
+          <label>
+            {t`Published lots: ${published.value} of ${lots.length}`}
+            <progress max={lots.length} value={published.value} />
+          </label>
+        )}
+      </Form>
+    </Dialog>
+  )
+}

@@ -1,0 +1,186 @@
+/** The forms that create and edit a sale. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { HttpRequestOf } from '../../../../protocol/http-bodies.ts'
+import { conditionsLengthMax, saleDescriptionLengthMax, titleLengthMax } from '../../../../protocol/limits.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { InputError } from '../../base/panels.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { type Bound, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
+import { listTimeZones, SelectField, useIsOperator } from '../parts.tsx'
+import { type Edits, findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
+import { describeConflict, ReasonField, readReason, Section } from './form-parts.tsx'
+import { formatSale, readSaleChanges, type SaleTerms, type SaleText, type SaleValues, saleLabels, splitClerks } from './sale-values.ts'
+import { suggestClosing } from './typed-values.ts'
+
+const newSale: SaleTerms = {
+  title: '',
+  draft: true,
+  currency: 'USD',
+  charges: { premium: [], taxBasisPoints: 0, taxOn: 'premium', feePerLot: 0 },
+  needsApproval: false,
+  closesEveryMs: 30_000,
+  softClose: { windowMs: 120_000, extensionMs: 120_000 },
+}
+
+export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
+  const app = useApp()
+  const createOnce = useCreateOnce()
+  const edits = useEdits({ ...formatSale(newSale, zone), closesAt: suggestClosing(app.session.serverNowMs(), zone) })
+  async function create(): Promise<void> {
+    const fields = Object.entries(readSaleChanges(newSale, edits.values, edits.values, app.session.serverNowMs()))
+    const body = { ...Object.fromEntries(fields.filter(([, value]) => value !== null)), draft: true } as HttpRequestOf<'createSale'>
+    const { id } = await createOnce(body, (key) => app.http.createSale(body, key))
+    edits.clear()
+    app.go(hashOf({ page: 'manage', id }))
+  }
+  return (
+    <Form submit={t`Create sale`} onSubmit={create}>
+      <p class="hint">{t`A new sale is a draft. Only staff see it until you publish it, and you can change all of this later.`}</p>
+      <SaleFields sale={newSale} edits={edits} hasBids={false} />
+    </Form>
+  )
+}
+
+interface EditSaleProps {
+  readonly sale: SaleBody
+  readonly zone: string
+  readonly hasBids: boolean
+  readonly unsaved: Bound<boolean>
+  readonly onSaved: () => void
+}
+
+export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: EditSaleProps): JSX.Element {
+  const app = useApp()
+  const stored = useSignal(first)
+  const reason = useSignal('')
+  const sale = stored.value
+  const edits = useEdits(formatSale(sale, zone), unsaved)
+  async function save(): Promise<void> {
+    const patch = readSaleChanges(sale, edits.values, edits.changes, app.session.serverNowMs())
+    if (!isEmpty(patch)) {
+      const isPublic = Object.keys(patch).some((name) => name !== 'auctioneers')
+      const request = { ...patch, version: sale.version, ...readReason(reason.value, hasBids && isPublic) }
+      await app.http.editSale(sale.id, request).catch(async (error: unknown) => {
+        if (isConflict(error)) stored.value = await app.http.sale(sale.id)
+        if (stored.value.version === sale.version) throw error
+        const names = Object.keys(findChanges(formatSale(sale, zone), formatSale(stored.value, zone)))
+        throw new InputError(describeConflict(names.map((name) => saleLabels[name as SaleText]).join(', ')))
+      })
+      app.say(t`Saved.`, 'good')
+    }
+    edits.clear()
+    onSaved()
+  }
+  return (
+    <Form submit={t`Save`} onSubmit={save}>
+      <SaleFields sale={sale} edits={edits} hasBids={hasBids} />
+      {!sale.draft && <ReasonField reason={reason} isRequired={hasBids} />}
+    </Form>
+  )
+}
+
+interface SaleFieldsProps {
+  readonly sale: SaleTerms
+  readonly edits: Edits<SaleValues>
+  readonly hasBids: boolean
+}
+
+function SaleFields({ sale, edits, hasBids }: SaleFieldsProps): JSX.Element {
+  const field = (name: SaleText) => ({ label: saleLabels[name], name, value: edits.bind(name) })
+  const locked = hasBids ? t`Locked, because there are bids.` : undefined
+  const time = { type: 'datetime-local', readOnly: hasBids } as const
+  const number = { inputMode: 'decimal', readOnly: hasBids } as const
+  const currencies = [...new Set([sale.currency, ...Intl.supportedValuesOf('currency')])].sort()
+  const hasTiers = sale.charges.premium.length > 1
+  return (
+    <>
+      <div class="field-pair">
+        <TextField {...field('title')} maxLength={titleLengthMax} />
+        <TextField {...field('place')} maxLength={titleLengthMax} optional />
+      </div>
+      <TextField {...field('description')} maxLength={saleDescriptionLengthMax} rows={2} optional />
+      <TextField
+        {...field('conditions')}
+        maxLength={conditionsLengthMax}
+        rows={4}
+        optional
+        hint={t`For example, when to pay and how to collect.`}
+      />
+      <Section title={t`Schedule`} hint={locked}>
+        <div class="field-pair">
+          <TextField {...field('opensAt')} {...time} optional hint={t`Leave it empty to open when you publish.`} />
+          <TextField {...field('closesAt')} {...time} hint={t`The other lots follow in catalogue order.`} />
+          <SelectField {...field('timeZone')} disabled={hasBids} options={listTimeZones(edits.values.timeZone)} />
+        </div>
+        <div class="field-pair">
+          <TextField {...field('every')} {...number} hint={t`With 0, all lots close together.`} />
+          <TextField {...field('softClose')} {...number} hint={t`A late bid leaves the others this long to respond. 0 turns it off.`} />
+        </div>
+      </Section>
+      <Section title={t`Amounts`} hint={locked}>
+        <div class="field-pair">
+          <SelectField {...field('currency')} disabled={hasBids} options={currencies.map((code) => [code, code])} />
+          <TextField
+            {...field('premium')}
+            {...number}
+            hint={hasTiers ? t`The premium has tiers. Entering one rate replaces them all.` : t`Added to the winning bid.`}
+          />
+          <TextField {...field('limit')} {...number} optional />
+        </div>
+        <div class="field-pair">
+          <TextField {...field('tax')} {...number} />
+          <SelectField
+            {...field('taxOn')}
+            disabled={hasBids}
+            options={[
+              ['premium', t`Premium only`],
+              ['hammer', t`Hammer price only`],
+              ['both', t`Both`],
+            ]}
+          />
+        </div>
+      </Section>
+      <Section title={t`People`}>
+        <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} disabled={hasBids} />
+        <ClerkFields clerks={edits.bind('clerks')} />
+      </Section>
+    </>
+  )
+}
+
+/** Invited clerks get a checkbox, because nobody knows their account names. Only an operator may list them. */
+function ClerkFields({ clerks }: { readonly clerks: Bound<string> }): JSX.Element {
+  const { http } = useApp()
+  const isOperator = useIsOperator()
+  const invited = useLoad(async () => (isOperator ? (await http.staff()).staff.filter(({ role }) => role === 'seller') : []))
+  const bindClerk = (id: string): Bound<boolean> => ({
+    get value() {
+      return splitClerks(clerks.value).includes(id)
+    },
+    set value(isChosen) {
+      const others = splitClerks(clerks.value).filter((one) => one !== id)
+      clerks.value = (isChosen ? [...others, id] : others).join(', ')
+    },
+  })
+  return (
+    <>
+      <Loaded from={invited}>
+        {(staff) =>
+          staff.length > 0 && (
+            <fieldset class="office-choices">
+              <legend class="field-label">{t`Staff who work on this sale`}</legend>
+              {staff.map(({ id, name }) => (
+                <Checkbox key={id} label={name} checked={bindClerk(id)} />
+              ))}
+            </fieldset>
+          )
+        }
+      </Loaded>
+      <TextField label={saleLabels.clerks} name="clerks" value={clerks} optional hint={t`Account names, separated by commas.`} />
+    </>
+  )
+}

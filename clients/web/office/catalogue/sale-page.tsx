@@ -1,0 +1,136 @@
+/** A sale's page in the office: its details, lots, import, paddles and results. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import type { View } from '../../base/app.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Embedded, useApp } from '../../base/ui/mount.tsx'
+import { unsavedForms } from '../../base/unsaved.ts'
+import { importPanel } from '../import.ts'
+import { PaddlesPanel } from '../paddles.tsx'
+import { Link, PageHead } from '../parts.tsx'
+import { ResultsPanel } from '../results.tsx'
+import { type Catalogue, type Lot, loadCatalogue } from './catalogue.ts'
+import { EditDialog } from './form-parts.tsx'
+import { LotEditor, NewLotForm } from './lot-editor.tsx'
+import { LotsPanel } from './lots-panel.tsx'
+import { PreviewDialog } from './preview.tsx'
+import { PublishDialog, Schedule } from './publish.tsx'
+import { EditSaleForm } from './sale-form.tsx'
+import { loadDefaultZone, SaleBadge } from './sales-page.tsx'
+
+export function SalePage({ id }: { readonly id: SaleId }): JSX.Element {
+  const app = useApp()
+  const load = useLoad(() => Promise.all([loadCatalogue(app, id), loadDefaultZone(app)]))
+  // A failed reload must not remove the page, which may hold unsaved changes.
+  const last = useRef(load.data)
+  last.current = load.data ?? last.current
+  const [catalogue, defaultZone = 'UTC'] = last.current ?? []
+  return (
+    <>
+      <Loaded from={load}>{() => null}</Loaded>
+      {catalogue && <Sale catalogue={catalogue} zone={catalogue.sale.timeZone ?? defaultZone} reload={load.reload} />}
+    </>
+  )
+}
+
+interface SaleProps {
+  readonly catalogue: Catalogue
+  readonly zone: string
+  reload(): Promise<void>
+}
+
+type Opened = 'details' | 'add' | 'preview' | 'publish'
+
+function Sale({ catalogue, zone, reload }: SaleProps): JSX.Element {
+  const app = useApp()
+  const { sale, lots } = catalogue
+  const { id } = sale
+  const opened = useSignal<Opened | undefined>(undefined)
+  // The lot form can open on top of the preview.
+  const edited = useSignal<Lot | undefined>(undefined)
+  const isPublishing = sale.unpublishedLots !== undefined
+
+  const open = (name: Opened) => async (): Promise<void> => {
+    if (name === 'publish' && unsavedForms.size > 0) return app.say(t`Save or discard your changes first.`, 'bad')
+    // Someone else may have added lots or placed bids since the page was loaded.
+    await reload()
+    opened.value = name
+  }
+  function close(): void {
+    if (edited.value === undefined) opened.value = undefined
+    edited.value = undefined
+    void reload()
+  }
+  function edit(lot: Lot): void {
+    edited.value = lot
+  }
+  async function deleteDraft(): Promise<void> {
+    if (!(await app.ask(t`Delete this draft and all its lots? This cannot be undone.`, t`Delete`))) return
+    await app.http.removeSale(id)
+    unsavedForms.clear()
+    app.go(hashOf({ page: 'office' }))
+  }
+  function createImport(): Omit<View, 'title'> {
+    const leaving = new AbortController()
+    return { element: importPanel(app, sale, leaving.signal, reload), leave: () => leaving.abort() }
+  }
+
+  return (
+    <>
+      <PageHead title={sale.title}>
+        <ActionButton label={t`Edit details`} onPress={open('details')} />
+        {sale.draft ? (
+          <ActionButton label={t`Preview`} onPress={open('preview')} />
+        ) : (
+          <>
+            <Link to={{ page: 'sale', id }} label={t`Public page`} />
+            <Link to={{ page: 'desk', id }} label={t`Desk`} />
+          </>
+        )}
+        {(sale.draft || isPublishing) && (
+          <ActionButton class="button button-primary" label={isPublishing ? t`Finish publishing` : t`Publish`} onPress={open('publish')} />
+        )}
+      </PageHead>
+      <div class="stack sale-state">
+        <p>
+          <SaleBadge sale={sale} /> {sale.draft && t`Only staff can see this sale. Add the lots, preview them, and then publish.`}
+        </p>
+        <Schedule catalogue={catalogue} zone={zone} />
+      </div>
+      <LotsPanel catalogue={catalogue} zone={zone} reload={reload} onAdd={open('add')} onEdit={edit} />
+      <Embedded create={createImport} />
+      <PaddlesPanel sale={sale} />
+      {sale.draft ? (
+        <div class="actions">
+          <ActionButton class="button button-danger" label={t`Delete this draft`} onPress={deleteDraft} />
+        </div>
+      ) : (
+        <ResultsPanel sale={sale} />
+      )}
+      {opened.value === 'details' && (
+        <EditDialog title={t`Edit details`} onClose={close}>
+          {(unsaved) => (
+            <EditSaleForm sale={sale} zone={zone} hasBids={lots.some(({ terms }) => terms.hasBids)} unsaved={unsaved} onSaved={close} />
+          )}
+        </EditDialog>
+      )}
+      {opened.value === 'add' && (
+        <EditDialog title={t`Add a lot`} onClose={close}>
+          {(unsaved) => <NewLotForm sale={sale} lots={lots.map(({ terms }) => terms)} zone={zone} unsaved={unsaved} onSaved={close} />}
+        </EditDialog>
+      )}
+      {opened.value === 'preview' && <PreviewDialog catalogue={catalogue} zone={zone} onEdit={edit} onClose={close} />}
+      {opened.value === 'publish' && <PublishDialog catalogue={catalogue} zone={zone} onClose={close} />}
+      {edited.value && (
+        <EditDialog title={t`Edit lot ${edited.value.terms.lot}`} onClose={close}>
+          {(unsaved) => edited.value && <LotEditor id={edited.value.view.id} zone={zone} unsaved={unsaved} onSaved={close} />}
+        </EditDialog>
+      )}
+    </>
+  )
+}

@@ -1,0 +1,111 @@
+/** Converts a sale to the text of its fields, and edited fields to a request. */
+import type { HttpRequestOf } from '../../../../protocol/http-bodies.ts'
+import type { SubjectId } from '../../../../protocol/ids.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { t } from '../../base/text.ts'
+import { FieldError } from '../../base/ui/form.tsx'
+import { formatAmountField, formatTimeField, readAmountField, readTimeField } from './typed-values.ts'
+
+export const saleLabels = {
+  title: t`Title`,
+  place: t`Venue`,
+  description: t`Description`,
+  conditions: t`Conditions of sale`,
+  opensAt: t`Bidding opens`,
+  closesAt: t`First lot closes`,
+  timeZone: t`Time zone`,
+  every: t`Seconds between lots`,
+  softClose: t`Soft close (seconds)`,
+  currency: t`Currency`,
+  premium: t`Buyer’s premium (%)`,
+  tax: t`Tax (%)`,
+  taxOn: t`Tax applies to`,
+  limit: t`Limit per bidder`,
+  clerks: t`Clerks`,
+  needsApproval: t`Approve each bidder`,
+} as const
+
+export type SaleText = Exclude<keyof typeof saleLabels, 'needsApproval'>
+export type SaleValues = Readonly<Record<SaleText, string>> & { readonly needsApproval: boolean }
+
+export type SaleTerms = Omit<SaleBody, 'id' | 'sellerId' | 'version' | 'conditionsVersion' | 'lots' | 'paddles'>
+type SaleChanges = HttpRequestOf<'editSale'>
+
+export const splitClerks = (text: string): string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))]
+
+/** `defaultZone` applies to a sale that has no time zone of its own. */
+export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
+  const { charges, currency, timeZone = defaultZone } = sale
+  return {
+    title: sale.title,
+    place: sale.place ?? '',
+    description: sale.description ?? '',
+    conditions: sale.conditions ?? '',
+    opensAt: formatTimeField(sale.opensAt, timeZone),
+    closesAt: formatTimeField(sale.closesAt, timeZone),
+    timeZone,
+    every: String((sale.closesEveryMs ?? 0) / 1_000),
+    softClose: String((sale.softClose?.windowMs ?? 0) / 1_000),
+    currency,
+    premium: charges.premium.map(({ basisPoints }) => basisPoints / 100).join(' / ') || '0',
+    tax: String(charges.taxBasisPoints / 100),
+    taxOn: charges.taxOn,
+    limit: formatAmountField(sale.limit, currency),
+    clerks: (sale.auctioneers ?? []).join(', '),
+    needsApproval: sale.needsApproval,
+  }
+}
+
+/** Returns the fields to send for `changes`. `null` removes a field. Throws a `FieldError` for the first wrong field. */
+export function readSaleChanges(sale: SaleTerms, values: SaleValues, changes: Partial<SaleValues>, nowMs: number): SaleChanges {
+  const has = (...names: readonly (keyof SaleValues)[]): boolean => names.some((name) => name in changes)
+  const patch: SaleChanges = {}
+  if (values.title.trim() === '') throw new FieldError('title', t`Enter a title.`)
+  if (has('title')) patch.title = values.title.trim()
+  for (const name of ['place', 'description', 'conditions'] as const) if (has(name)) patch[name] = values[name].trim() || null
+  if (has('opensAt', 'closesAt', 'timeZone')) {
+    const opensAt = readTimeField('opensAt', values.opensAt, values.timeZone)
+    const closesAt = readTimeField('closesAt', values.closesAt, values.timeZone)
+    if (closesAt === null ? has('closesAt') : closesAt <= nowMs) throw new FieldError('closesAt', t`Choose a time in the future.`)
+    if (closesAt !== null && opensAt !== null && closesAt <= opensAt)
+      throw new FieldError('closesAt', t`Choose a time after bidding opens.`)
+    patch.timeZone = values.timeZone
+    if (has('opensAt', 'timeZone')) patch.opensAt = opensAt
+    if (has('closesAt', 'timeZone')) patch.closesAt = closesAt
+  }
+  if (has('every')) patch.closesEveryMs = readSeconds('every', values.every)
+  if (has('softClose')) {
+    const windowMs = readSeconds('softClose', values.softClose)
+    patch.softClose = windowMs === null ? null : { windowMs, extensionMs: windowMs }
+  }
+  if (has('currency')) patch.currency = values.currency
+  if (has('premium', 'tax', 'taxOn')) {
+    const basisPoints = has('premium') ? readPercent('premium', values.premium) : undefined
+    const flat = basisPoints ? [{ from: 0, basisPoints }] : []
+    patch.charges = {
+      ...sale.charges,
+      premium: basisPoints === undefined ? [...sale.charges.premium] : flat,
+      taxBasisPoints: readPercent('tax', values.tax),
+      taxOn: values.taxOn as SaleBody['charges']['taxOn'],
+    }
+  }
+  if (has('limit', 'currency')) patch.limit = readAmountField('limit', values.limit, values.currency)
+  if (has('clerks')) patch.auctioneers = splitClerks(values.clerks) as SubjectId[]
+  if (has('needsApproval')) patch.needsApproval = values.needsApproval
+  return patch
+}
+
+/** Returns milliseconds, or null for zero and for an empty field. */
+function readSeconds(name: string, text: string): number | null {
+  if (!/^\d*$/.test(text.trim()) || Number(text) > 86_400)
+    throw new FieldError(name, t`Enter a whole number of seconds, at most 86400.`)
+  return Number(text) * 1_000 || null
+}
+
+/** Returns basis points. */
+function readPercent(name: string, text: string): number {
+  const digits = text.replace('%', '').replace(',', '.').trim()
+  if (!/^\d*(\.\d{1,2})?$/.test(digits) || Number(digits) > 100)
+    throw new FieldError(name, t`Enter a percentage from 0 to 100, with up to two decimal places.`)
+  return Math.round(Number(digits) * 100)
+}

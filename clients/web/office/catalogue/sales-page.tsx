@@ -1,0 +1,67 @@
+/** The office's first page: the list of sales, recent orders, and the form for a new sale. */
+import type { JSX } from 'preact'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import type { App } from '../../base/app.ts'
+import type { Identity } from '../../base/identity.ts'
+import { zoneName } from '../../base/local-moment.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { Embedded, useApp } from '../../base/ui/mount.tsx'
+import { ordersPanel } from '../../orders/orders-panel.ts'
+import { loadHeldSales } from '../held-sales.ts'
+import { Link, PageHead, Panel, useIsOperator } from '../parts.tsx'
+import { Table } from '../table.tsx'
+import { NewSaleForm } from './sale-form.tsx'
+
+/** Returns the organisation's time zone, or the browser's if none was chosen. */
+export async function loadDefaultZone({ http, identity }: App): Promise<string> {
+  if (identity?.roles.includes('operator')) return (await http.house()).settings.timeZone ?? zoneName()
+  // Other staff cannot read the settings, and this route reports UTC for a zone that is not set.
+  const { timeZone } = (await http.signInMethods()).organisation
+  return timeZone === 'UTC' ? zoneName() : timeZone
+}
+
+export function SaleBadge({ sale }: { readonly sale: SaleBody }): JSX.Element {
+  return <span class={sale.draft ? 'pill pill-draft' : 'pill'}>{sale.draft ? t`Draft` : t`Published`}</span>
+}
+
+export function SalesPage(): JSX.Element {
+  const app = useApp()
+  const scope = useIsOperator() ? 'all' : 'sold'
+  const sales = useLoad(() => loadHeldSales(app))
+  const zone = useLoad(() => loadDefaultZone(app))
+  return (
+    <>
+      <PageHead title={t`Back office`}>
+        <Link to={{ page: 'sell' }} label={t`Sell one item`} />
+      </PageHead>
+      <Panel title={t`Sales`}>
+        <Loaded from={sales}>
+          {(rows) => (
+            <Table
+              rows={rows}
+              keyOf={({ id }) => id}
+              empty={t`You have no sales yet. Create one below.`}
+              columns={[
+                [t`Sale`, ({ id, title }) => <a class="office-name" href={hashOf({ page: 'manage', id })}>{title}</a>],
+                [t`Status`, (sale) => <SaleBadge sale={sale} />],
+                [t`Lots`, ({ lots }) => lots, 'end'],
+                [t`Paddles`, ({ paddles }) => paddles, 'end'],
+                [
+                  t`Actions`,
+                  ({ id, draft }) => !draft && <a class="button button-small" href={hashOf({ page: 'desk', id })}>{t`Desk`}</a>,
+                  'end',
+                ],
+              ]}
+            />
+          )}
+        </Loaded>
+      </Panel>
+      <Embedded create={() => ordersPanel(app, app.identity as Identity, scope)} />
+      <Panel title={t`New sale`}>
+        <Loaded from={zone}>{(name) => <NewSaleForm zone={name} />}</Loaded>
+      </Panel>
+    </>
+  )
+}

@@ -1,0 +1,57 @@
+/** Saves the edited rows of the table of lots through the batch route. */
+import type { CatalogueEntry } from '../../../../protocol/catalogue-answers.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { lotsPerBatchMax } from '../../../../protocol/lots.ts'
+import type { App } from '../../base/app.ts'
+import { t } from '../../base/text.ts'
+import { FieldError } from '../../base/ui/form.tsx'
+import { loadTerms } from './catalogue.ts'
+import { describeConflict, readReason } from './form-parts.tsx'
+import { type LotValues, listChangedFields, needsReason, readLotChanges } from './lot-values.ts'
+
+export interface EditedRow {
+  /** The lot as the user saw it when they began to edit it. */
+  readonly seen: CatalogueEntry
+  readonly changes: Partial<LotValues>
+  /** Why the row was not saved. `field` is absent if no single cell is at fault. */
+  readonly error?: { readonly field?: string; readonly message: string }
+}
+
+/**
+ * Calls `settle` for each row: without a row when it was saved, and with its error when it was not. A row that is refused
+ * does not stop the others. Throws before sending anything if a reason is needed and missing.
+ */
+export async function saveRows(
+  app: App,
+  saleId: SaleId,
+  rows: readonly EditedRow[],
+  reason: string,
+  settle: (sent: EditedRow, refused?: EditedRow) => void,
+): Promise<void> {
+  // The version does not cover private fields or the first bid, so the lots are read again.
+  const stored = new Map((await loadTerms(app, saleId)).flatMap(({ lots }) => lots).map((one) => [one.lot, one]))
+  const ready = rows.flatMap((row) => {
+    const current = stored.get(row.seen.lot)
+    const fields = current && listChangedFields(row.seen, current)
+    try {
+      if (current === undefined) settle(row, { ...row, error: { message: t`This lot no longer exists.` } })
+      else if (fields || current.version !== row.seen.version)
+        settle(row, { ...row, seen: current, error: { message: describeConflict(fields ?? '') } })
+      else return [{ row, current, patch: readLotChanges(current, row.changes) }]
+    } catch (error) {
+      if (!(error instanceof FieldError)) throw error
+      settle(row, { ...row, error: { field: error.fieldName, message: error.message } })
+    }
+    return []
+  })
+  const why = readReason(reason, ready.some(({ current, patch }) => needsReason(current, patch)))
+  for (let first = 0; first < ready.length; first += lotsPerBatchMax) {
+    const batch = ready.slice(first, first + lotsPerBatchMax)
+    const lots = batch.map(({ current: { lot, version }, patch }) => ({ ...patch, lot, version }))
+    const outcomes = (await app.http.batchLots(saleId, { lots, skipRefused: true, ...why })).lots
+    for (const [at, { row }] of batch.entries()) {
+      const { outcome, code, detail } = outcomes[at] ?? { outcome: 'refused' }
+      settle(row, outcome === 'refused' ? { ...row, error: { message: t`The request failed: ${detail ?? code ?? ''}.` } } : undefined)
+    }
+  }
+}
