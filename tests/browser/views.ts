@@ -101,6 +101,8 @@ export async function furnish(house: House): Promise<Views> {
   const charges = { premium, taxBasisPoints: 1_800, taxOn: 'premium' as const, feePerLot: 0 }
   const { id } = await abe.createSale({ title: 'Spring sale', place: 'Lima', needsApproval: true, charges })
   await addLots(abe, id, 4)
+  const draft = await abe.createSale({ title: 'Autumn sale', draft: true })
+  await addLots(abe, draft.id, 2)
   for (const [name, status] of [
     ['ann', 'approved'],
     ['bob', 'approved'],
@@ -134,8 +136,12 @@ export async function furnish(house: House): Promise<Views> {
     ['desk', `desk/${id}`, 'Sell to Paddle 1', 'Vender a Paleta 1'],
     ['room', `room/${id}?EUR=0.9&JPY=150`, '€164', 'Próxima puja'],
     ['sell', 'sell', 'Title', 'Título'],
-    ['office', 'office', 'Your sold items', 'Nuevo remate'],
     ['manage', `manage/${id}`, 'Pending', 'Pendiente'],
+    ['edit-lot', `edit/${first}`, 'This lot has bids', 'Este lote tiene pujas'],
+    ['lot-table', `manage/${id}`, 'shaded columns', 'columnas sombreadas', '.panel .button-primary + button'],
+    ['preview', `manage/${draft.id}`, 'what bidders will read', 'leerán los postores', '.page-head button + button'],
+    ['office', 'office', 'Your sold items', 'Nuevo remate'],
+    ['publish', `manage/${draft.id}`, 'Publish now', 'Publicar ahora', '.page-head .button-primary'],
   ]
   const ofOperator: readonly View[] = [
     ['people', `office/people/${id}`, 'People found', 'Personas encontradas'],

@@ -46,7 +46,18 @@ export type Route =
   | { readonly page: 'audit' | 'receipt'; readonly id: string }
   | { readonly page: 'book'; readonly id: string }
 
-const withId = ['auction', 'sale', 'desk', 'room', 'book', 'order', 'manage', 'edit', 'audit', 'receipt'] as const
+const withId = [
+  'auction',
+  'sale',
+  'desk',
+  'room',
+  'book',
+  'order',
+  'manage',
+  'edit',
+  'audit',
+  'receipt',
+] as const
 const withoutId = ['sales', 'markets', 'sell', 'account', 'watching', 'office', 'house', 'verify'] as const
 
 const tagLengthMax = 64

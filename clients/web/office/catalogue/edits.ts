@@ -15,7 +15,9 @@ export const isSame = (one: unknown, other: unknown): boolean => JSON.stringify(
 
 /** Returns the fields of `values` that differ from `stored`. */
 export function findChanges<Values extends object>(stored: Values, values: Partial<Values>): Partial<Values> {
-  const changed = Object.entries(values).filter(([name, value]) => !isSame(value, stored[name as keyof Values]))
+  const changed = Object.entries(values).filter(
+    ([name, value]) => !isSame(value, stored[name as keyof Values]),
+  )
   return Object.fromEntries(changed) as Partial<Values>
 }
 
@@ -74,10 +76,14 @@ export function useEdits<Values extends object>(stored: Values, unsaved?: Bound<
 }
 
 /** Sends a request with the same idempotency key until its content changes or the server has responded. */
-export function useCreateOnce(): <Result>(body: object, send: (key: RequestId) => Promise<Result>) => Promise<Result> {
+export function useCreateOnce(): <Result>(
+  body: object,
+  send: (key: RequestId) => Promise<Result>,
+) => Promise<Result> {
   const last = useRef<{ readonly body: object; readonly key: RequestId } | undefined>(undefined)
   return async (body, send) => {
-    if (last.current === undefined || !isSame(last.current.body, body)) last.current = { body, key: newId() as RequestId }
+    if (last.current === undefined || !isSame(last.current.body, body))
+      last.current = { body, key: newId() as RequestId }
     try {
       const result = await send(last.current.key)
       last.current = undefined

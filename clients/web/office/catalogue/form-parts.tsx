@@ -44,7 +44,13 @@ export function Section({ title, hint, isPrivate, children }: SectionProps): JSX
   )
 }
 
-export function ReasonField({ reason, isRequired }: { readonly reason: Bound<string>; readonly isRequired: boolean }): JSX.Element {
+export function ReasonField({
+  reason,
+  isRequired,
+}: {
+  readonly reason: Bound<string>
+  readonly isRequired: boolean
+}): JSX.Element {
   return (
     <TextField
       label={t`Reason for the change`}

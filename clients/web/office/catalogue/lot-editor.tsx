@@ -19,7 +19,14 @@ import { Link, PageHead } from '../parts.tsx'
 import { isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded, PrivateFields, PublicFields } from './lot-fields.tsx'
-import { formatLot, listChangedFields, needsReason, readLotChanges, readLotNumber, suggestLotNumber } from './lot-values.ts'
+import {
+  formatLot,
+  listChangedFields,
+  needsReason,
+  readLotChanges,
+  readLotNumber,
+  suggestLotNumber,
+} from './lot-values.ts'
 import { formatTimeField, formatZone, readTimeField, suggestClosing } from './typed-values.ts'
 
 /** The page at `#/edit/ID`, which the seller's controls on a lot's page link to. */
@@ -27,7 +34,9 @@ export function EditPage({ id }: { readonly id: AuctionId }): JSX.Element {
   const app = useApp()
   const saleId = lotOfId(id)?.saleId
   function finish(saved: AuctionView): void {
-    app.go(hashOf(saved.draft && saleId !== undefined ? { page: 'manage', id: saleId } : { page: 'auction', id }))
+    app.go(
+      hashOf(saved.draft && saleId !== undefined ? { page: 'manage', id: saleId } : { page: 'auction', id }),
+    )
   }
   return (
     <>
@@ -72,9 +81,26 @@ function checkUploads(uploads: Bound<number>): void {
   if (uploads.value > 0) throw new InputError(t`Pictures are still being uploaded. Try again in a moment.`)
 }
 
-function ClosingField({ value, zone, isLocked = false }: { readonly value: Bound<string>; readonly zone: string; readonly isLocked?: boolean }): JSX.Element {
+function ClosingField({
+  value,
+  zone,
+  isLocked = false,
+}: {
+  readonly value: Bound<string>
+  readonly zone: string
+  readonly isLocked?: boolean
+}): JSX.Element {
   const hint = isLocked ? t`Locked, because there are bids.` : t`Time zone: ${formatZone(zone)}.`
-  return <TextField label={t`Closes`} name="closesAt" type="datetime-local" value={value} readOnly={isLocked} hint={hint} />
+  return (
+    <TextField
+      label={t`Closes`}
+      name="closesAt"
+      type="datetime-local"
+      value={value}
+      readOnly={isLocked}
+      hint={hint}
+    />
+  )
 }
 
 function readDuration(closesAt: string, zone: string, opensAt: number, nowMs: number): number {
@@ -84,7 +110,13 @@ function readDuration(closesAt: string, zone: string, opensAt: number, nowMs: nu
   return Math.round(atMs - opensAt)
 }
 
-function EditForm({ id, zone, unsaved, onSaved, first }: LotEditorProps & { readonly first: StoredLot }): JSX.Element {
+function EditForm({
+  id,
+  zone,
+  unsaved,
+  onSaved,
+  first,
+}: LotEditorProps & { readonly first: StoredLot }): JSX.Element {
   const app = useApp()
   const stored = useSignal(first)
   const reason = useSignal('')
@@ -108,10 +140,15 @@ function EditForm({ id, zone, unsaved, onSaved, first }: LotEditorProps & { read
     // The version does not cover private fields or the first bid, so the lot is read again.
     const current = await refresh()
     const patch = readLotChanges(current, changes)
-    if (closesAt !== undefined) patch['durationMs'] = readDuration(closesAt, zone, view.opensAt, app.session.serverNowMs())
+    if (closesAt !== undefined)
+      patch['durationMs'] = readDuration(closesAt, zone, view.opensAt, app.session.serverNowMs())
     let saved = view
     if (!isEmpty(patch)) {
-      const request = { ...patch, version: current.version, ...readReason(reason.value, needsReason(current, patch)) }
+      const request = {
+        ...patch,
+        version: current.version,
+        ...readReason(reason.value, needsReason(current, patch)),
+      }
       saved = await app.http.editAuction(id, request).catch(async (error: unknown) => {
         if (isConflict(error)) await refresh()
         throw error
@@ -138,7 +175,11 @@ function EditForm({ id, zone, unsaved, onSaved, first }: LotEditorProps & { read
         />
       )}
       {!isOver && !view.draft && terms.durationMs !== undefined && (
-        <ClosingField value={edits.bind('closesAt')} zone={zone} isLocked={terms.hasBids && !('closesAt' in edits.changes)} />
+        <ClosingField
+          value={edits.bind('closesAt')}
+          zone={zone}
+          isLocked={terms.hasBids && !('closesAt' in edits.changes)}
+        />
       )}
       <PrivateFields edits={edits} />
       {!isOver && !view.draft && <ReasonField reason={reason} isRequired={terms.hasBids} />}
@@ -182,7 +223,9 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
     const nowMs = app.session.serverNowMs()
     const body = {
       ...Object.fromEntries(fields),
-      ...(sale.closesAt === undefined && { durationMs: readDuration(values.closesAt, zone, Math.max(nowMs, sale.opensAt ?? 0), nowMs) }),
+      ...(sale.closesAt === undefined && {
+        durationMs: readDuration(values.closesAt, zone, Math.max(nowMs, sale.opensAt ?? 0), nowMs),
+      }),
     } as HttpRequestOf<'createLot'>
     await createOnce(body, (key) => app.http.createLot(sale.id, body, key))
     app.say(t`Lot ${lot} was added.`, 'good')
@@ -192,8 +235,16 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
 
   return (
     <Form submit={t`Add lot`} onSubmit={add}>
-      {!sale.draft && <p class="office-warning">{t`This sale is published, so bidders will see the lot as soon as you add it.`}</p>}
-      <PublicFields terms={blank} edits={edits} canRenumber showsReserve={seesReserve(app, sale.sellerId)} uploads={uploads} />
+      {!sale.draft && (
+        <p class="office-warning">{t`This sale is published, so bidders will see the lot as soon as you add it.`}</p>
+      )}
+      <PublicFields
+        terms={blank}
+        edits={edits}
+        canRenumber
+        showsReserve={seesReserve(app, sale.sellerId)}
+        uploads={uploads}
+      />
       {sale.closesAt === undefined && <ClosingField value={edits.bind('closesAt')} zone={zone} />}
       <PrivateFields edits={edits} />
     </Form>

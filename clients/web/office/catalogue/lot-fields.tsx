@@ -29,14 +29,27 @@ const bindText =
     <TextField label={lotLabels[name]} name={name} value={bind(name)} {...options} />
   )
 
-export function PublicFields({ terms, edits, canRenumber, showsReserve, uploads }: LotFieldsProps): JSX.Element {
+export function PublicFields({
+  terms,
+  edits,
+  canRenumber,
+  showsReserve,
+  uploads,
+}: LotFieldsProps): JSX.Element {
   const text = bindText(edits)
   const descriptions = edits.bind('descriptions')
   const amount = { inputMode: 'decimal', optional: true } as const
   // A value that was typed before the first bid arrived stays editable, so that it can be put back.
   const lock = (name: LotText): Options =>
-    terms.hasBids ? { readOnly: edits.bind(name).value === formatLot(terms)[name], hint: t`Locked, because there are bids.` } : {}
-  const numberHint = canRenumber ? t`Use a letter, as in 12A, to put a lot between two others.` : t`Locked, because the lot is published.`
+    terms.hasBids
+      ? {
+          readOnly: edits.bind(name).value === formatLot(terms)[name],
+          hint: t`Locked, because there are bids.`,
+        }
+      : {}
+  const numberHint = canRenumber
+    ? t`Use a letter, as in 12A, to put a lot between two others.`
+    : t`Locked, because the lot is published.`
   const reserveHint = terms.hasBids
     ? t`This lot has bids, so its reserve can only be lowered.`
     : t`Hidden from bidders. The item is not sold unless this price is reached.`
@@ -73,10 +86,18 @@ export function PublicFields({ terms, edits, canRenumber, showsReserve, uploads 
       </Section>
       <Section title={t`Public facts`} hint={t`Everyone sees these on the lot’s page.`}>
         <div class="field-pair">
-          {text('tags', { optional: true, hint: t`Separated by commas. Buyers who follow one of them are notified.` })}
+          {text('tags', {
+            optional: true,
+            hint: t`Separated by commas. Buyers who follow one of them are notified.`,
+          })}
           {text('provenance', { optional: true, rows: 2, hint: t`One former owner on each line.` })}
         </div>
-        <PairList name="facts" pairs={edits.bind('facts')} add={t`Add a fact`} label={(number) => t`Fact ${number}`} />
+        <PairList
+          name="facts"
+          pairs={edits.bind('facts')}
+          add={t`Add a fact`}
+          label={(number) => t`Fact ${number}`}
+        />
       </Section>
     </>
   )
@@ -111,7 +132,9 @@ function bindPair(pairs: Bound<readonly Pair[]>, at: number, side: 0 | 1): Bound
       return pairs.value[at]?.[side] ?? ''
     },
     set value(text) {
-      pairs.value = pairs.value.map((pair, place) => (place !== at ? pair : side === 0 ? [text, pair[1]] : [pair[0], text]))
+      pairs.value = pairs.value.map((pair, place) =>
+        place !== at ? pair : side === 0 ? [text, pair[1]] : [pair[0], text],
+      )
     },
   }
 }
@@ -128,7 +151,11 @@ function PairList({ name, pairs, add, label }: PairListProps): JSX.Element {
     <>
       {pairs.value.map(([, text], at) => (
         <div key={at} class="pair-row">
-          <TextField label={t`${label(at + 1)}: name`} name={`${name}-${at}`} value={bindPair(pairs, at, 0)} />
+          <TextField
+            label={t`${label(at + 1)}: name`}
+            name={`${name}-${at}`}
+            value={bindPair(pairs, at, 0)}
+          />
           <TextField
             label={t`${label(at + 1)}: value`}
             name={`${name}-${at}-text`}

@@ -34,7 +34,9 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
   const onlyChanged = useSignal(false)
   const reason = useSignal('')
   useLeaveWarning(edited.value.size > 0)
-  const columns = ['title' as const, ...amountColumns, ...privateColumns].filter((name) => showsReserves || name !== 'reserve')
+  const columns = ['title' as const, ...amountColumns, ...privateColumns].filter(
+    (name) => showsReserves || name !== 'reserve',
+  )
   const shown = onlyChanged.value
     ? [...edited.value.values()].map(({ seen }) => seen)
     : found.map(({ terms }) => terms)
@@ -65,7 +67,9 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
       return t`Lots saved: ${saved.length}.`
     }
     onlyChanged.value = true
-    throw new InputError(t`Lots saved: ${saved.length}. Not saved: ${rows.length - saved.length}. See the messages in the table.`)
+    throw new InputError(
+      t`Lots saved: ${saved.length}. Not saved: ${rows.length - saved.length}. See the messages in the table.`,
+    )
   }
 
   const isSaving = useSignal(false)
@@ -81,7 +85,11 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
 
   return (
     <div class="lot-grid">
-      <Form submit={t`Save changes`} onSubmit={submit} buttons={<ActionButton label={t`Close the table`} onPress={finish} />}>
+      <Form
+        submit={t`Save changes`}
+        onSubmit={submit}
+        buttons={<ActionButton label={t`Close the table`} onPress={finish} />}
+      >
         <p class="hint">{t`Amounts are in ${sale.currency}. Only staff see the shaded columns.`}</p>
         <table class="table">
           <thead>
@@ -109,8 +117,17 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
         </table>
         {shown.length === 0 && <p class="hint">{t`No lot matches this search.`}</p>}
         <Pager page={page} count={shown.length} />
-        <Checkbox label={t`Show only changed lots (${edited.value.size})`} checked={onlyChanged} disabled={edited.value.size === 0} />
-        {!sale.draft && <ReasonField reason={reason} isRequired={lots.some(({ terms }) => terms.hasBids && edited.value.has(terms.lot))} />}
+        <Checkbox
+          label={t`Show only changed lots (${edited.value.size})`}
+          checked={onlyChanged}
+          disabled={edited.value.size === 0}
+        />
+        {!sale.draft && (
+          <ReasonField
+            reason={reason}
+            isRequired={lots.some(({ terms }) => terms.hasBids && edited.value.has(terms.lot))}
+          />
+        )}
       </Form>
     </div>
   )
@@ -161,11 +178,16 @@ function Row({ row, columns, isOver, isSaving, onChange }: RowProps): JSX.Elemen
             title={lock}
             value={changes[name] ?? stored[name]}
             onInput={({ currentTarget: { value } }) =>
-              onChange({ ...(isWrong ? { seen } : row), changes: findChanges(stored, { ...changes, [name]: value }) })
+              onChange({
+                ...(isWrong ? { seen } : row),
+                changes: findChanges(stored, { ...changes, [name]: value }),
+              })
             }
           />
           {isWrong && message}
-          {lock !== undefined && name === 'openingBid' && <p class="hint">{isOver ? t`Ended` : t`Has bids`}</p>}
+          {lock !== undefined && name === 'openingBid' && (
+            <p class="hint">{isOver ? t`Ended` : t`Has bids`}</p>
+          )}
         </div>
       </td>
     )

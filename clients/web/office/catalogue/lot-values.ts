@@ -90,7 +90,10 @@ export function formatLot(terms: StaffTermsBody): LotValues {
     facts: Object.entries(readItem(terms.item))
       .filter(isFact)
       .map(([name, value]) => [name, String(value)]),
-    ...(Object.fromEntries(privateNames.map((name) => [name, hidden[name] ?? ''])) as Record<PrivateName, string>),
+    ...(Object.fromEntries(privateNames.map((name) => [name, hidden[name] ?? ''])) as Record<
+      PrivateName,
+      string
+    >),
     otherPrivate: Object.entries(hidden).filter(([name]) => !isPrivateName(name)),
   }
 }
@@ -126,7 +129,8 @@ export function readLotChanges(terms: StaffTermsBody, changes: Partial<LotValues
   if (has('tags')) patch['tags'] = readTags(values.tags)
   if (has('openingBid', 'reserve', 'buyNow')) {
     const amounts = readAmounts(terms, values, changes)
-    for (const name of ['openingBid', 'reserve', 'buyNow'] as const) if (has(name)) patch[name] = amounts[name]
+    for (const name of ['openingBid', 'reserve', 'buyNow'] as const)
+      if (has(name)) patch[name] = amounts[name]
   }
   if (has('descriptions', 'images', 'low', 'high', 'estimateWords', 'provenance', 'facts'))
     patch['item'] = buildItem(terms, values, has)
@@ -160,7 +164,10 @@ function readAmounts(terms: StaffTermsBody, values: LotValues, changes: Partial<
         t`The reserve cannot be lower than the opening bid.`,
       )
     if (buyNow !== null && buyNow < Math.max(openingBid, reserve ?? 0))
-      throw new FieldError('buyNow', t`The buy-now price cannot be lower than the opening bid or the reserve.`)
+      throw new FieldError(
+        'buyNow',
+        t`The buy-now price cannot be lower than the opening bid or the reserve.`,
+      )
   }
   return { openingBid, reserve, buyNow }
 }
@@ -176,18 +183,31 @@ function buildItem(
     const kept = [...stored].filter((member) => !isFact(member))
     const facts = readPairs('facts', values.facts, [...detailNames, ...kept.map(([name]) => name)])
     // A number or a boolean that was not edited keeps its type.
-    const typed = facts.map(([name, text]) => [name, stored.has(name) && String(stored.get(name)) === text ? stored.get(name) : text])
+    const typed = facts.map(([name, text]) => [
+      name,
+      stored.has(name) && String(stored.get(name)) === text ? stored.get(name) : text,
+    ])
     item = Object.fromEntries([...kept, ...typed])
   }
   const setList = (name: string, list: readonly unknown[]): void => {
     item[name] = list.length === 0 ? undefined : list
   }
   if (has('descriptions')) {
-    const texts = values.descriptions.map(([name, text]) => [name, text.trim()]).filter(([, text]) => text !== '')
-    item['description'] = texts.length === 0 || texts[0]?.[0] === '' ? texts[0]?.[1] : Object.fromEntries(texts)
+    const texts = values.descriptions
+      .map(([name, text]) => [name, text.trim()])
+      .filter(([, text]) => text !== '')
+    item['description'] =
+      texts.length === 0 || texts[0]?.[0] === '' ? texts[0]?.[1] : Object.fromEntries(texts)
   }
   if (has('images')) setList('images', values.images)
-  if (has('provenance')) setList('provenance', values.provenance.split('\n').map((line) => line.trim()).filter(Boolean))
+  if (has('provenance'))
+    setList(
+      'provenance',
+      values.provenance
+        .split('\n')
+        .map((line) => line.trim())
+        .filter(Boolean),
+    )
   if (has('low', 'high', 'estimateWords')) item['estimate'] = readEstimate(values, terms.currency)
   const json = JSON.stringify(item)
   if (json.length > itemLengthMax) throw new FieldError('description-0', t`The description is too long.`)
@@ -210,7 +230,8 @@ function readPairs(field: string, pairs: readonly Pair[], taken: readonly string
     const [name, text] = [typedName.trim(), typedText.trim()]
     if (text === '') return []
     if (name === '') throw new FieldError(`${field}-${at}`, t`Enter a name.`)
-    if (seen.has(name)) throw new FieldError(`${field}-${at}`, t`This name is already in use. Choose another.`)
+    if (seen.has(name))
+      throw new FieldError(`${field}-${at}`, t`This name is already in use. Choose another.`)
     seen.add(name)
     return [[name, text]]
   })

@@ -55,7 +55,15 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
           {lots.length > 0 && <ActionButton label={t`Edit in a table`} onPress={showGrid(true)} />}
         </div>
       )}
-      {lots.length > 0 && <TextField label={t`Search lots`} name="lot-search" type="search" value={search} maxLength={searchLengthMax} />}
+      {lots.length > 0 && (
+        <TextField
+          label={t`Search lots`}
+          name="lot-search"
+          type="search"
+          value={search}
+          maxLength={searchLengthMax}
+        />
+      )}
       {isGrid.value ? (
         <LotGrid catalogue={catalogue} found={found} page={page} reload={reload} onDone={showGrid(false)} />
       ) : (
@@ -68,7 +76,13 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
   )
 }
 
-function LotList({ catalogue, rows, zone, reload, onEdit }: LotsPanelProps & { readonly rows: readonly Lot[] }): JSX.Element {
+function LotList({
+  catalogue,
+  rows,
+  zone,
+  reload,
+  onEdit,
+}: LotsPanelProps & { readonly rows: readonly Lot[] }): JSX.Element {
   const app = useApp()
   const { sale, lots } = catalogue
 
@@ -82,7 +96,12 @@ function LotList({ catalogue, rows, zone, reload, onEdit }: LotsPanelProps & { r
   }
   function actions(lot: Lot): JSX.Element {
     const button = (label: string, press: (lot: Lot) => unknown): JSX.Element => (
-      <ActionButton class="button button-small" label={label} about={lot.terms.lot} onPress={async () => await press(lot)} />
+      <ActionButton
+        class="button button-small"
+        label={label}
+        about={lot.terms.lot}
+        onPress={async () => await press(lot)}
+      />
     )
     return (
       <div class="actions">
@@ -95,13 +114,28 @@ function LotList({ catalogue, rows, zone, reload, onEdit }: LotsPanelProps & { r
     <Table
       rows={rows}
       keyOf={({ terms }) => terms.lot}
-      empty={lots.length === 0 ? t`There are no lots yet. Add one, or import a spreadsheet below.` : t`No lot matches this search.`}
+      empty={
+        lots.length === 0
+          ? t`There are no lots yet. Add one, or import a spreadsheet below.`
+          : t`No lot matches this search.`
+      }
       columns={[
         [t`Lot`, ({ terms }) => terms.lot],
         [t`Title`, (lot) => <LotTitle {...lot} />],
-        !sale.draft && [t`Status`, ({ view: { status } }) => <span class="pill" data-status={status}>{statusInWords(status)}</span>],
+        !sale.draft && [
+          t`Status`,
+          ({ view: { status } }) => (
+            <span class="pill" data-status={status}>
+              {statusInWords(status)}
+            </span>
+          ),
+        ],
         [t`Closes`, ({ view }) => view.status !== 'cancelled' && formatMoment(view.closesAt, zone)],
-        [sale.draft ? t`Opening bid` : t`Price`, ({ view }) => money(headline(view, false).amount, view.currency), 'end'],
+        [
+          sale.draft ? t`Opening bid` : t`Price`,
+          ({ view }) => money(headline(view, false).amount, view.currency),
+          'end',
+        ],
         [t`Actions`, actions, 'end'],
       ]}
     />

@@ -6,14 +6,21 @@ import type { Bound } from '../../base/ui/form.tsx'
 const pageSize = 50
 
 /** A list that has become shorter may no longer have the wanted page. */
-const limitPage = (page: number, count: number): number => Math.max(0, Math.min(page, Math.ceil(count / pageSize) - 1))
+const limitPage = (page: number, count: number): number =>
+  Math.max(0, Math.min(page, Math.ceil(count / pageSize) - 1))
 
 export function takePage<Row>(rows: readonly Row[], page: number): readonly Row[] {
   const first = limitPage(page, rows.length) * pageSize
   return rows.slice(first, first + pageSize)
 }
 
-export function Pager({ page, count }: { readonly page: Bound<number>; readonly count: number }): JSX.Element | null {
+export function Pager({
+  page,
+  count,
+}: {
+  readonly page: Bound<number>
+  readonly count: number
+}): JSX.Element | null {
   if (count <= pageSize) return null
   const current = limitPage(page.value, count)
   const button = (label: string, target: number): JSX.Element => (
@@ -33,7 +40,10 @@ export function Pager({ page, count }: { readonly page: Bound<number>; readonly 
     <div class="actions">
       {button(t`Previous page`, current - 1)}
       {button(t`Next page`, current + 1)}
-      <span class="hint" role="status">{t`${current * pageSize + 1} to ${Math.min(count, (current + 1) * pageSize)} of ${count}`}</span>
+      <span
+        class="hint"
+        role="status"
+      >{t`${current * pageSize + 1} to ${Math.min(count, (current + 1) * pageSize)} of ${count}`}</span>
     </div>
   )
 }

@@ -13,25 +13,23 @@ import { uploadPicture } from '../picture-upload.ts'
 
 const accept = 'image/jpeg,image/png,image/webp,image/avif'
 
+const describePlace = (at: number, count: number): string => t`Picture ${at + 1} of ${count}`
+
 interface PictureListProps {
   readonly images: Bound<readonly LotImage[]>
   /** The number of files that are still being uploaded. */
   readonly uploads: Bound<number>
 }
 
-export function PictureList({ images, uploads }: PictureListProps): JSX.Element {
+/** `upload` adds the files that were chosen in `input`, or puts one in the place of `replaced`. */
+function useUpload({ images, uploads }: PictureListProps) {
   const { http } = useApp()
   const errors = useSignal<readonly string[]>([])
-  const status = useSignal('')
-  const dragged = useRef<number | undefined>(undefined)
-  const list = useRef<HTMLOListElement>(null)
-  const count = images.value.length
-
   async function upload(input: HTMLInputElement, replaced?: LotImage): Promise<void> {
     const files = [...(input.files ?? [])]
     input.value = ''
     errors.value = []
-    if (replaced === undefined && count + uploads.value + files.length > imagesMax) {
+    if (replaced === undefined && images.value.length + uploads.value + files.length > imagesMax) {
       errors.value = [t`Choose at most ${imagesMax} pictures.`]
       return
     }
@@ -40,7 +38,9 @@ export function PictureList({ images, uploads }: PictureListProps): JSX.Element 
       try {
         const image = await uploadPicture(http, file)
         images.value =
-          replaced === undefined ? [...images.value, image] : images.value.map((one) => (one === replaced ? image : one))
+          replaced === undefined
+            ? [...images.value, image]
+            : images.value.map((one) => (one === replaced ? image : one))
       } catch (error) {
         errors.value = [...errors.value, messageOf(error)]
       } finally {
@@ -48,6 +48,16 @@ export function PictureList({ images, uploads }: PictureListProps): JSX.Element 
       }
     }
   }
+
+  return { errors, upload }
+}
+
+export function PictureList({ images, uploads }: PictureListProps): JSX.Element {
+  const { errors, upload } = useUpload({ images, uploads })
+  const status = useSignal('')
+  const dragged = useRef<number | undefined>(undefined)
+  const list = useRef<HTMLOListElement>(null)
+  const count = images.value.length
 
   function move(from: number, to: number): boolean {
     const image = images.value[from]
@@ -95,7 +105,7 @@ export function PictureList({ images, uploads }: PictureListProps): JSX.Element 
               if (dragged.current !== undefined) move(dragged.current, at)
             }}
           >
-            <img src={pictureAddress(thumbnailOf(image))} alt={t`Picture ${at + 1} of ${count}`} />
+            <img src={pictureAddress(thumbnailOf(image))} alt={image.alt ?? describePlace(at, count)} />
             {moveButton(at, -1, t`Move picture ${at + 1} earlier`)}
             {moveButton(at, 1, t`Move picture ${at + 1} later`)}
             <label class="button button-small">
@@ -125,7 +135,13 @@ export function PictureList({ images, uploads }: PictureListProps): JSX.Element 
         hint={t`Lists show the first picture. Drag the pictures or use the arrows to change the order.`}
       >
         {(control) => (
-          <input {...control} type="file" multiple accept={accept} onChange={(event) => void upload(event.currentTarget)} />
+          <input
+            {...control}
+            type="file"
+            multiple
+            accept={accept}
+            onChange={(event) => void upload(event.currentTarget)}
+          />
         )}
       </Field>
       <p class={uploads.value > 0 ? 'hint' : 'visually-hidden'} role="status">

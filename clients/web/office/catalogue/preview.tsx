@@ -18,7 +18,12 @@ interface PreviewProps {
   readonly onClose: () => void
 }
 
-export function PreviewDialog({ catalogue: { sale, lots }, zone, onEdit, onClose }: PreviewProps): JSX.Element {
+export function PreviewDialog({
+  catalogue: { sale, lots },
+  zone,
+  onEdit,
+  onClose,
+}: PreviewProps): JSX.Element {
   const page = useSignal(0)
   return (
     <Dialog title={t`Preview`} onClose={onClose}>
@@ -46,7 +51,12 @@ export function PreviewDialog({ catalogue: { sale, lots }, zone, onEdit, onClose
                 <h3>
                   {t`Lot ${terms.lot}`} · <bdi>{view.title}</bdi>
                 </h3>
-                <button type="button" class="button button-small" aria-label={`${t`Edit`} ${terms.lot}`} onClick={() => onEdit(lot)}>{t`Edit`}</button>
+                <button
+                  type="button"
+                  class="button button-small"
+                  aria-label={`${t`Edit`} ${terms.lot}`}
+                  onClick={() => onEdit(lot)}
+                >{t`Edit`}</button>
               </div>
               <p class="hint">
                 {[
@@ -56,7 +66,10 @@ export function PreviewDialog({ catalogue: { sale, lots }, zone, onEdit, onClose
                   ...view.tags,
                 ].join(' · ')}
               </p>
-              <Embedded key={JSON.stringify(view.item)} create={() => h('div', { class: 'description' }, ...descriptionOf(view))} />
+              <Embedded
+                key={JSON.stringify(view.item)}
+                create={() => h('div', { class: 'lot-description' }, ...descriptionOf(view))}
+              />
             </article>
           )
         })}

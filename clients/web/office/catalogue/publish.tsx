@@ -20,7 +20,8 @@ interface ScheduleProps {
 
 export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JSX.Element {
   const closes = lots.filter(({ view }) => view.status !== 'cancelled').map(({ view }) => view.closesAt)
-  const format = (atMs: number | undefined): string | undefined => (atMs === undefined ? undefined : formatMoment(atMs, zone))
+  const format = (atMs: number | undefined): string | undefined =>
+    atMs === undefined ? undefined : formatMoment(atMs, zone)
   const facts = [
     [t`Lots`, String(closes.length)],
     [t`Bidding opens`, format(sale.opensAt) ?? (sale.draft ? t`When you publish` : undefined)],
@@ -43,7 +44,11 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
   )
 }
 
-export function PublishDialog({ catalogue, zone, onClose }: ScheduleProps & { readonly onClose: () => void }): JSX.Element {
+export function PublishDialog({
+  catalogue,
+  zone,
+  onClose,
+}: ScheduleProps & { readonly onClose: () => void }): JSX.Element {
   const { http, say } = useApp()
   const { sale, lots } = catalogue
   const published = useSignal<number | undefined>(undefined)
@@ -65,7 +70,9 @@ export function PublishDialog({ catalogue, zone, onClose }: ScheduleProps & { re
       onClose()
     } catch (error) {
       if (isConflict(error) && (await http.sale(sale.id)).version !== sale.version)
-        throw new InputError(t`Someone else has just changed this sale. Close this window, check the sale, and publish again.`)
+        throw new InputError(
+          t`Someone else has just changed this sale. Close this window, check the sale, and publish again.`,
+        )
       throw error
     } finally {
       clearInterval(timer)
@@ -78,7 +85,9 @@ export function PublishDialog({ catalogue, zone, onClose }: ScheduleProps & { re
       <Schedule catalogue={catalogue} zone={zone} />
       {lots.length === 0 && <p class="office-warning">{t`There are no lots yet.`}</p>}
       {withoutPicture > 0 && <p class="office-warning">{t`Lots without a picture: ${withoutPicture}.`}</p>}
-      {sale.conditions === undefined && <p class="office-warning">{t`The sale has no conditions of sale.`}</p>}
+      {sale.conditions === undefined && (
+        <p class="office-warning">{t`The sale has no conditions of sale.`}</p>
+      )}
       <Form submit={t`Publish now`} onSubmit={publish}>
         <p>{t`Everyone will see the sale, and it cannot become a draft again. You can still add lots and correct them.`}</p>
         {published.value !== undefined && (

@@ -13,7 +13,15 @@ import { useApp } from '../../base/ui/mount.tsx'
 import { listTimeZones, SelectField, useIsOperator } from '../parts.tsx'
 import { type Edits, findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason, Section } from './form-parts.tsx'
-import { formatSale, readSaleChanges, type SaleTerms, type SaleText, type SaleValues, saleLabels, splitClerks } from './sale-values.ts'
+import {
+  formatSale,
+  readSaleChanges,
+  type SaleTerms,
+  type SaleText,
+  type SaleValues,
+  saleLabels,
+  splitClerks,
+} from './sale-values.ts'
 import { suggestClosing } from './typed-values.ts'
 
 const newSale: SaleTerms = {
@@ -29,10 +37,18 @@ const newSale: SaleTerms = {
 export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   const app = useApp()
   const createOnce = useCreateOnce()
-  const edits = useEdits({ ...formatSale(newSale, zone), closesAt: suggestClosing(app.session.serverNowMs(), zone) })
+  const edits = useEdits({
+    ...formatSale(newSale, zone),
+    closesAt: suggestClosing(app.session.serverNowMs(), zone),
+  })
   async function create(): Promise<void> {
-    const fields = Object.entries(readSaleChanges(newSale, edits.values, edits.values, app.session.serverNowMs()))
-    const body = { ...Object.fromEntries(fields.filter(([, value]) => value !== null)), draft: true } as HttpRequestOf<'createSale'>
+    const fields = Object.entries(
+      readSaleChanges(newSale, edits.values, edits.values, app.session.serverNowMs()),
+    )
+    const body = {
+      ...Object.fromEntries(fields.filter(([, value]) => value !== null)),
+      draft: true,
+    } as HttpRequestOf<'createSale'>
     const { id } = await createOnce(body, (key) => app.http.createSale(body, key))
     edits.clear()
     app.go(hashOf({ page: 'manage', id }))
@@ -112,22 +128,43 @@ function SaleFields({ sale, edits, hasBids }: SaleFieldsProps): JSX.Element {
       />
       <Section title={t`Schedule`} hint={locked}>
         <div class="field-pair">
-          <TextField {...field('opensAt')} {...time} optional hint={t`Leave it empty to open when you publish.`} />
+          <TextField
+            {...field('opensAt')}
+            {...time}
+            optional
+            hint={t`Leave it empty to open when you publish.`}
+          />
           <TextField {...field('closesAt')} {...time} hint={t`The other lots follow in catalogue order.`} />
-          <SelectField {...field('timeZone')} disabled={hasBids} options={listTimeZones(edits.values.timeZone)} />
+          <SelectField
+            {...field('timeZone')}
+            disabled={hasBids}
+            options={listTimeZones(edits.values.timeZone)}
+          />
         </div>
         <div class="field-pair">
           <TextField {...field('every')} {...number} hint={t`With 0, all lots close together.`} />
-          <TextField {...field('softClose')} {...number} hint={t`A late bid leaves the others this long to respond. 0 turns it off.`} />
+          <TextField
+            {...field('softClose')}
+            {...number}
+            hint={t`A late bid leaves the others this long to respond. 0 turns it off.`}
+          />
         </div>
       </Section>
       <Section title={t`Amounts`} hint={locked}>
         <div class="field-pair">
-          <SelectField {...field('currency')} disabled={hasBids} options={currencies.map((code) => [code, code])} />
+          <SelectField
+            {...field('currency')}
+            disabled={hasBids}
+            options={currencies.map((code) => [code, code])}
+          />
           <TextField
             {...field('premium')}
             {...number}
-            hint={hasTiers ? t`The premium has tiers. Entering one rate replaces them all.` : t`Added to the winning bid.`}
+            hint={
+              hasTiers
+                ? t`The premium has tiers. Entering one rate replaces them all.`
+                : t`Added to the winning bid.`
+            }
           />
           <TextField {...field('limit')} {...number} optional />
         </div>
@@ -156,7 +193,9 @@ function SaleFields({ sale, edits, hasBids }: SaleFieldsProps): JSX.Element {
 function ClerkFields({ clerks }: { readonly clerks: Bound<string> }): JSX.Element {
   const { http } = useApp()
   const isOperator = useIsOperator()
-  const invited = useLoad(async () => (isOperator ? (await http.staff()).staff.filter(({ role }) => role === 'seller') : []))
+  const invited = useLoad(async () =>
+    isOperator ? (await http.staff()).staff.filter(({ role }) => role === 'seller') : [],
+  )
   const bindClerk = (id: string): Bound<boolean> => ({
     get value() {
       return splitClerks(clerks.value).includes(id)
@@ -180,7 +219,13 @@ function ClerkFields({ clerks }: { readonly clerks: Bound<string> }): JSX.Elemen
           )
         }
       </Loaded>
-      <TextField label={saleLabels.clerks} name="clerks" value={clerks} optional hint={t`Account names, separated by commas.`} />
+      <TextField
+        label={saleLabels.clerks}
+        name="clerks"
+        value={clerks}
+        optional
+        hint={t`Account names, separated by commas.`}
+      />
     </>
   )
 }

@@ -3,14 +3,13 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SaleId } from '../../../../protocol/ids.ts'
-import type { View } from '../../base/app.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { Embedded, useApp } from '../../base/ui/mount.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
 import { unsavedForms } from '../../base/unsaved.ts'
-import { importPanel } from '../import.ts'
+import { CatalogueImport } from '../import/index.tsx'
 import { PaddlesPanel } from '../paddles.tsx'
 import { Link, PageHead } from '../parts.tsx'
 import { ResultsPanel } from '../results.tsx'
@@ -33,7 +32,9 @@ export function SalePage({ id }: { readonly id: SaleId }): JSX.Element {
   return (
     <>
       <Loaded from={load}>{() => null}</Loaded>
-      {catalogue && <Sale catalogue={catalogue} zone={catalogue.sale.timeZone ?? defaultZone} reload={load.reload} />}
+      {catalogue && (
+        <Sale catalogue={catalogue} zone={catalogue.sale.timeZone ?? defaultZone} reload={load.reload} />
+      )}
     </>
   )
 }
@@ -56,7 +57,8 @@ function Sale({ catalogue, zone, reload }: SaleProps): JSX.Element {
   const isPublishing = sale.unpublishedLots !== undefined
 
   const open = (name: Opened) => async (): Promise<void> => {
-    if (name === 'publish' && unsavedForms.size > 0) return app.say(t`Save or discard your changes first.`, 'bad')
+    if (name === 'publish' && unsavedForms.size > 0)
+      return app.say(t`Save or discard your changes first.`, 'bad')
     // Someone else may have added lots or placed bids since the page was loaded.
     await reload()
     opened.value = name
@@ -75,10 +77,6 @@ function Sale({ catalogue, zone, reload }: SaleProps): JSX.Element {
     unsavedForms.clear()
     app.go(hashOf({ page: 'office' }))
   }
-  function createImport(): Omit<View, 'title'> {
-    const leaving = new AbortController()
-    return { element: importPanel(app, sale, leaving.signal, reload), leave: () => leaving.abort() }
-  }
 
   return (
     <>
@@ -93,17 +91,22 @@ function Sale({ catalogue, zone, reload }: SaleProps): JSX.Element {
           </>
         )}
         {(sale.draft || isPublishing) && (
-          <ActionButton class="button button-primary" label={isPublishing ? t`Finish publishing` : t`Publish`} onPress={open('publish')} />
+          <ActionButton
+            class="button button-primary"
+            label={isPublishing ? t`Finish publishing` : t`Publish`}
+            onPress={open('publish')}
+          />
         )}
       </PageHead>
       <div class="stack sale-state">
         <p>
-          <SaleBadge sale={sale} /> {sale.draft && t`Only staff can see this sale. Add the lots, preview them, and then publish.`}
+          <SaleBadge sale={sale} />{' '}
+          {sale.draft && t`Only staff can see this sale. Add the lots, preview them, and then publish.`}
         </p>
         <Schedule catalogue={catalogue} zone={zone} />
       </div>
       <LotsPanel catalogue={catalogue} zone={zone} reload={reload} onAdd={open('add')} onEdit={edit} />
-      <Embedded create={createImport} />
+      <CatalogueImport app={app} sale={sale} onImported={reload} />
       <PaddlesPanel sale={sale} />
       {sale.draft ? (
         <div class="actions">
@@ -115,20 +118,40 @@ function Sale({ catalogue, zone, reload }: SaleProps): JSX.Element {
       {opened.value === 'details' && (
         <EditDialog title={t`Edit details`} onClose={close}>
           {(unsaved) => (
-            <EditSaleForm sale={sale} zone={zone} hasBids={lots.some(({ terms }) => terms.hasBids)} unsaved={unsaved} onSaved={close} />
+            <EditSaleForm
+              sale={sale}
+              zone={zone}
+              hasBids={lots.some(({ terms }) => terms.hasBids)}
+              unsaved={unsaved}
+              onSaved={close}
+            />
           )}
         </EditDialog>
       )}
       {opened.value === 'add' && (
         <EditDialog title={t`Add a lot`} onClose={close}>
-          {(unsaved) => <NewLotForm sale={sale} lots={lots.map(({ terms }) => terms)} zone={zone} unsaved={unsaved} onSaved={close} />}
+          {(unsaved) => (
+            <NewLotForm
+              sale={sale}
+              lots={lots.map(({ terms }) => terms)}
+              zone={zone}
+              unsaved={unsaved}
+              onSaved={close}
+            />
+          )}
         </EditDialog>
       )}
-      {opened.value === 'preview' && <PreviewDialog catalogue={catalogue} zone={zone} onEdit={edit} onClose={close} />}
+      {opened.value === 'preview' && (
+        <PreviewDialog catalogue={catalogue} zone={zone} onEdit={edit} onClose={close} />
+      )}
       {opened.value === 'publish' && <PublishDialog catalogue={catalogue} zone={zone} onClose={close} />}
       {edited.value && (
         <EditDialog title={t`Edit lot ${edited.value.terms.lot}`} onClose={close}>
-          {(unsaved) => edited.value && <LotEditor id={edited.value.view.id} zone={zone} unsaved={unsaved} onSaved={close} />}
+          {(unsaved) =>
+            edited.value && (
+              <LotEditor id={edited.value.view.id} zone={zone} unsaved={unsaved} onSaved={close} />
+            )
+          }
         </EditDialog>
       )}
     </>

@@ -28,7 +28,10 @@ export const saleLabels = {
 export type SaleText = Exclude<keyof typeof saleLabels, 'needsApproval'>
 export type SaleValues = Readonly<Record<SaleText, string>> & { readonly needsApproval: boolean }
 
-export type SaleTerms = Omit<SaleBody, 'id' | 'sellerId' | 'version' | 'conditionsVersion' | 'lots' | 'paddles'>
+export type SaleTerms = Omit<
+  SaleBody,
+  'id' | 'sellerId' | 'version' | 'conditionsVersion' | 'lots' | 'paddles'
+>
 type SaleChanges = HttpRequestOf<'editSale'>
 
 export const splitClerks = (text: string): string[] => [...new Set(text.split(/[\s,]+/).filter(Boolean))]
@@ -57,16 +60,23 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
 }
 
 /** Returns the fields to send for `changes`. `null` removes a field. Throws a `FieldError` for the first wrong field. */
-export function readSaleChanges(sale: SaleTerms, values: SaleValues, changes: Partial<SaleValues>, nowMs: number): SaleChanges {
+export function readSaleChanges(
+  sale: SaleTerms,
+  values: SaleValues,
+  changes: Partial<SaleValues>,
+  nowMs: number,
+): SaleChanges {
   const has = (...names: readonly (keyof SaleValues)[]): boolean => names.some((name) => name in changes)
   const patch: SaleChanges = {}
   if (values.title.trim() === '') throw new FieldError('title', t`Enter a title.`)
   if (has('title')) patch.title = values.title.trim()
-  for (const name of ['place', 'description', 'conditions'] as const) if (has(name)) patch[name] = values[name].trim() || null
+  for (const name of ['place', 'description', 'conditions'] as const)
+    if (has(name)) patch[name] = values[name].trim() || null
   if (has('opensAt', 'closesAt', 'timeZone')) {
     const opensAt = readTimeField('opensAt', values.opensAt, values.timeZone)
     const closesAt = readTimeField('closesAt', values.closesAt, values.timeZone)
-    if (closesAt === null ? has('closesAt') : closesAt <= nowMs) throw new FieldError('closesAt', t`Choose a time in the future.`)
+    if (closesAt === null ? has('closesAt') : closesAt <= nowMs)
+      throw new FieldError('closesAt', t`Choose a time in the future.`)
     if (closesAt !== null && opensAt !== null && closesAt <= opensAt)
       throw new FieldError('closesAt', t`Choose a time after bidding opens.`)
     patch.timeZone = values.timeZone

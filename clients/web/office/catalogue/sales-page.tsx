@@ -44,13 +44,23 @@ export function SalesPage(): JSX.Element {
               keyOf={({ id }) => id}
               empty={t`You have no sales yet. Create one below.`}
               columns={[
-                [t`Sale`, ({ id, title }) => <a class="office-name" href={hashOf({ page: 'manage', id })}>{title}</a>],
+                [
+                  t`Sale`,
+                  ({ id, title }) => (
+                    <a class="office-name" href={hashOf({ page: 'manage', id })}>
+                      {title}
+                    </a>
+                  ),
+                ],
                 [t`Status`, (sale) => <SaleBadge sale={sale} />],
                 [t`Lots`, ({ lots }) => lots, 'end'],
                 [t`Paddles`, ({ paddles }) => paddles, 'end'],
                 [
                   t`Actions`,
-                  ({ id, draft }) => !draft && <a class="button button-small" href={hashOf({ page: 'desk', id })}>{t`Desk`}</a>,
+                  ({ id, draft }) =>
+                    !draft && (
+                      <a class="button button-small" href={hashOf({ page: 'desk', id })}>{t`Desk`}</a>
+                    ),
                   'end',
                 ],
               ]}

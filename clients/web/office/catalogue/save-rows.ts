@@ -29,7 +29,9 @@ export async function saveRows(
   settle: (sent: EditedRow, refused?: EditedRow) => void,
 ): Promise<void> {
   // The version does not cover private fields or the first bid, so the lots are read again.
-  const stored = new Map((await loadTerms(app, saleId)).flatMap(({ lots }) => lots).map((one) => [one.lot, one]))
+  const stored = new Map(
+    (await loadTerms(app, saleId)).flatMap(({ lots }) => lots).map((one) => [one.lot, one]),
+  )
   const ready = rows.flatMap((row) => {
     const current = stored.get(row.seen.lot)
     const fields = current && listChangedFields(row.seen, current)
@@ -44,14 +46,22 @@ export async function saveRows(
     }
     return []
   })
-  const why = readReason(reason, ready.some(({ current, patch }) => needsReason(current, patch)))
+  const why = readReason(
+    reason,
+    ready.some(({ current, patch }) => needsReason(current, patch)),
+  )
   for (let first = 0; first < ready.length; first += lotsPerBatchMax) {
     const batch = ready.slice(first, first + lotsPerBatchMax)
     const lots = batch.map(({ current: { lot, version }, patch }) => ({ ...patch, lot, version }))
     const outcomes = (await app.http.batchLots(saleId, { lots, skipRefused: true, ...why })).lots
     for (const [at, { row }] of batch.entries()) {
       const { outcome, code, detail } = outcomes[at] ?? { outcome: 'refused' }
-      settle(row, outcome === 'refused' ? { ...row, error: { message: t`The request failed: ${detail ?? code ?? ''}.` } } : undefined)
+      settle(
+        row,
+        outcome === 'refused'
+          ? { ...row, error: { message: t`The request failed: ${detail ?? code ?? ''}.` } }
+          : undefined,
+      )
     }
   }
 }

@@ -24,7 +24,10 @@ export function readTimeField(name: string, text: string, zone: string): number 
   const time = parseLocalTime(text, zone)
   if (time === undefined) throw new FieldError(name, t`Enter a valid date and time.`)
   if (time.clockChange === 'skipped')
-    throw new FieldError(name, t`This time does not exist because the clocks go forward. Choose another time.`)
+    throw new FieldError(
+      name,
+      t`This time does not exist because the clocks go forward. Choose another time.`,
+    )
   if (time.clockChange === 'repeated')
     throw new FieldError(name, t`This time occurs twice because the clocks go back. Choose another time.`)
   return time.atMs
