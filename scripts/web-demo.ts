@@ -32,7 +32,7 @@ await onStage({ house: ['--demo'] }, async (house, browser, startMs) => {
   await until('the sale has its lots', async () => (await http.sales()).sales[0]?.lots === 40)
   await page.goto(`${house.url}/#/sign-in/${(await http.createSignInCode()).code}`)
   await page.locator('a[href^="#/manage/"]').click()
-  await page.getByRole('link', { name: 'Catalogue' }).click()
+  await page.getByRole('link', { name: 'Public page' }).click()
   const prices = new Set<string>()
   await recordUntil(
     'prices move',

@@ -37,3 +37,7 @@ export async function loadCatalogue(app: App, id: SaleId): Promise<Catalogue> {
     })
   return { sale, lots, showsReserves: termPages[0]?.showsReserves === true }
 }
+
+/** Clerks see no reserves, and cannot choose other clerks. */
+export const isSellerOrOperator = ({ identity }: App, sellerId: string): boolean =>
+  identity?.id === sellerId || identity?.roles.includes('operator') === true

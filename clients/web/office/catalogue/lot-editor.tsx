@@ -16,6 +16,7 @@ import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useApp } from '../../base/ui/mount.tsx'
 import { Link, PageHead } from '../parts.tsx'
+import { isSellerOrOperator } from './catalogue.ts'
 import { isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded, PrivateFields, PublicFields } from './lot-fields.tsx'
@@ -72,10 +73,6 @@ export function LotEditor(props: LotEditorProps): JSX.Element {
   const lot = useLoad(() => loadLot(app, props.id))
   return <Loaded from={lot}>{(first) => <EditForm {...props} first={first} />}</Loaded>
 }
-
-/** Clerks are not told reserves. */
-const seesReserve = ({ identity }: App, sellerId: string): boolean =>
-  identity?.id === sellerId || identity?.roles.includes('operator') === true
 
 function checkUploads(uploads: Bound<number>): void {
   if (uploads.value > 0) throw new InputError(t`Pictures are still being uploaded. Try again in a moment.`)
@@ -170,7 +167,7 @@ function EditForm({
           terms={terms}
           edits={edits}
           canRenumber={view.draft === true}
-          showsReserve={seesReserve(app, view.sellerId)}
+          showsReserve={isSellerOrOperator(app, view.sellerId)}
           uploads={uploads}
         />
       )}
@@ -242,7 +239,7 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
         terms={blank}
         edits={edits}
         canRenumber
-        showsReserve={seesReserve(app, sale.sellerId)}
+        showsReserve={isSellerOrOperator(app, sale.sellerId)}
         uploads={uploads}
       />
       {sale.closesAt === undefined && <ClosingField value={edits.bind('closesAt')} zone={zone} />}

@@ -4,7 +4,7 @@ import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import { searchLengthMax } from '../../../../protocol/limits.ts'
 import { detailsOf, thumbnailOf } from '../../../../protocol/lot-details.ts'
-import { hasWords, searchTextOf } from '../../../../protocol/search.ts'
+import { hasWords, type SearchText, searchTextOf } from '../../../../protocol/search.ts'
 import { money } from '../../base/money-text.ts'
 import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
@@ -29,7 +29,7 @@ interface LotsPanelProps {
 }
 
 /** Staff also find a lot by its private fields. */
-const searchTextFor = ({ terms, view }: Lot): string =>
+const searchTextFor = ({ terms, view }: Lot): SearchText =>
   searchTextOf({ ...view, tags: [...view.tags, ...Object.values(terms.private ?? {})] })
 
 export function LotsPanel(props: LotsPanelProps): JSX.Element {
@@ -40,7 +40,7 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
   const isGrid = useSignal(false)
   const isSearching = search.value.trim() !== ''
   const texts = useMemo(() => (isSearching ? lots.map(searchTextFor) : []), [lots, isSearching])
-  const found = isSearching ? lots.filter((_, at) => hasWords(texts[at] ?? '', search.value)) : lots
+  const found = isSearching ? lots.filter((_, at) => hasWords(texts[at] as SearchText, search.value)) : lots
   useSignalEffect(() => {
     if (search.value !== '') page.value = 0
   })

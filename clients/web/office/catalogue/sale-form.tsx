@@ -11,6 +11,7 @@ import { type Bound, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useApp } from '../../base/ui/mount.tsx'
 import { listTimeZones, SelectField, useIsOperator } from '../parts.tsx'
+import { isSellerOrOperator } from './catalogue.ts'
 import { type Edits, findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason, Section } from './form-parts.tsx'
 import {
@@ -56,7 +57,7 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   return (
     <Form submit={t`Create sale`} onSubmit={create}>
       <p class="hint">{t`A new sale is a draft. Only staff see it until you publish it, and you can change all of this later.`}</p>
-      <SaleFields sale={newSale} edits={edits} hasBids={false} />
+      <SaleFields sale={newSale} edits={edits} hasBids={false} canChooseClerks />
     </Form>
   )
 }
@@ -78,8 +79,7 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   async function save(): Promise<void> {
     const patch = readSaleChanges(sale, edits.values, edits.changes, app.session.serverNowMs())
     if (!isEmpty(patch)) {
-      const isPublic = Object.keys(patch).some((name) => name !== 'auctioneers')
-      const request = { ...patch, version: sale.version, ...readReason(reason.value, hasBids && isPublic) }
+      const request = { ...patch, version: sale.version, ...readReason(reason.value, hasBids) }
       await app.http.editSale(sale.id, request).catch(async (error: unknown) => {
         if (isConflict(error)) stored.value = await app.http.sale(sale.id)
         if (stored.value.version === sale.version) throw error
@@ -93,7 +93,7 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>
-      <SaleFields sale={sale} edits={edits} hasBids={hasBids} />
+      <SaleFields sale={sale} edits={edits} hasBids={hasBids} canChooseClerks={isSellerOrOperator(app, sale.sellerId)} />
       {!sale.draft && <ReasonField reason={reason} isRequired={hasBids} />}
     </Form>
   )
@@ -102,10 +102,11 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
 interface SaleFieldsProps {
   readonly sale: SaleTerms
   readonly edits: Edits<SaleValues>
+  readonly canChooseClerks: boolean
   readonly hasBids: boolean
 }
 
-function SaleFields({ sale, edits, hasBids }: SaleFieldsProps): JSX.Element {
+function SaleFields({ sale, edits, hasBids, canChooseClerks }: SaleFieldsProps): JSX.Element {
   const field = (name: SaleText) => ({ label: saleLabels[name], name, value: edits.bind(name) })
   const locked = hasBids ? t`Locked, because there are bids.` : undefined
   const time = { type: 'datetime-local', readOnly: hasBids } as const
@@ -183,7 +184,7 @@ function SaleFields({ sale, edits, hasBids }: SaleFieldsProps): JSX.Element {
       </Section>
       <Section title={t`People`}>
         <Checkbox label={saleLabels.needsApproval} checked={edits.bind('needsApproval')} disabled={hasBids} />
-        <ClerkFields clerks={edits.bind('clerks')} />
+        {canChooseClerks && <ClerkFields clerks={edits.bind('clerks')} />}
       </Section>
     </>
   )
