@@ -139,7 +139,13 @@ export async function furnish(house: House): Promise<Views> {
     ['manage', `manage/${id}`, 'Pending', 'Pendiente'],
     ['edit-lot', `edit/${first}`, 'This lot has bids', 'Este lote tiene pujas'],
     ['lot-table', `manage/${id}`, 'shaded columns', 'columnas sombreadas', '.panel .button-primary + button'],
-    ['preview', `manage/${draft.id}`, 'what bidders will read', 'leerán los postores', '.page-head button + button'],
+    [
+      'preview',
+      `manage/${draft.id}`,
+      'what bidders will read',
+      'leerán los postores',
+      '.page-head button + button',
+    ],
     ['office', 'office', 'Your sold items', 'Nuevo remate'],
     ['publish', `manage/${draft.id}`, 'Publish now', 'Publicar ahora', '.page-head .button-primary'],
   ]

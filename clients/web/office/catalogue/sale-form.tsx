@@ -93,7 +93,12 @@ export function EditSaleForm({ sale: first, zone, hasBids, unsaved, onSaved }: E
   }
   return (
     <Form submit={t`Save`} onSubmit={save}>
-      <SaleFields sale={sale} edits={edits} hasBids={hasBids} canChooseClerks={isSellerOrOperator(app, sale.sellerId)} />
+      <SaleFields
+        sale={sale}
+        edits={edits}
+        hasBids={hasBids}
+        canChooseClerks={isSellerOrOperator(app, sale.sellerId)}
+      />
       {!sale.draft && <ReasonField reason={reason} isRequired={hasBids} />}
     </Form>
   )
