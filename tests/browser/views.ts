@@ -88,6 +88,19 @@ async function formatViews(seller: HouseHttp): Promise<readonly View[]> {
   return await Promise.all(views)
 }
 
+/** The office's editing views. Lot 1 of the published sale has bids. */
+async function catalogueViews(seller: HouseHttp, published: SaleId): Promise<readonly View[]> {
+  const { id } = await seller.createSale({ title: 'Autumn sale', draft: true })
+  await addLots(seller, id, 2)
+  const [draft, live] = [`manage/${id}`, `manage/${published}`]
+  return [
+    ['publish', draft, 'Publish now', 'Publicar ahora', '.page-head .button-primary'],
+    ['edit-lot', `edit/${lotIdOf(published, '1')}`, 'This lot has bids', 'Este lote tiene pujas'],
+    ['lot-table', live, 'shaded columns', 'columnas sombreadas', '.panel .button-primary + button'],
+    ['preview', draft, 'bidders will read', 'leerán los postores', '.page-head button + button'],
+  ]
+}
+
 export async function furnish(house: House): Promise<Views> {
   const operator = houseHttp(house.url, house.operatorToken())
   const [sellerToken, buyerToken] = [
@@ -101,8 +114,6 @@ export async function furnish(house: House): Promise<Views> {
   const charges = { premium, taxBasisPoints: 1_800, taxOn: 'premium' as const, feePerLot: 0 }
   const { id } = await abe.createSale({ title: 'Spring sale', place: 'Lima', needsApproval: true, charges })
   await addLots(abe, id, 4)
-  const draft = await abe.createSale({ title: 'Autumn sale', draft: true })
-  await addLots(abe, draft.id, 2)
   for (const [name, status] of [
     ['ann', 'approved'],
     ['bob', 'approved'],
@@ -136,18 +147,9 @@ export async function furnish(house: House): Promise<Views> {
     ['desk', `desk/${id}`, 'Sell to Paddle 1', 'Vender a Paleta 1'],
     ['room', `room/${id}?EUR=0.9&JPY=150`, '€164', 'Próxima puja'],
     ['sell', 'sell', 'Title', 'Título'],
-    ['manage', `manage/${id}`, 'Pending', 'Pendiente'],
-    ['edit-lot', `edit/${first}`, 'This lot has bids', 'Este lote tiene pujas'],
-    ['lot-table', `manage/${id}`, 'shaded columns', 'columnas sombreadas', '.panel .button-primary + button'],
-    [
-      'preview',
-      `manage/${draft.id}`,
-      'what bidders will read',
-      'leerán los postores',
-      '.page-head button + button',
-    ],
     ['office', 'office', 'Your sold items', 'Nuevo remate'],
-    ['publish', `manage/${draft.id}`, 'Publish now', 'Publicar ahora', '.page-head .button-primary'],
+    ['manage', `manage/${id}`, 'Pending', 'Pendiente'],
+    ...(await catalogueViews(abe, id)),
   ]
   const ofOperator: readonly View[] = [
     ['people', `office/people/${id}`, 'People found', 'Personas encontradas'],
