@@ -140,6 +140,9 @@ test.runIf(here)('a seller imports a catalogue with pictures, on a phone, in Spa
   await page.getByLabel('Comisión del comprador').fill('20')
   await page.getByLabel('Aprobar a cada postor').check()
   await buttonOf(page, 'Crear remate').tap()
+  await buttonOf(page, 'Publicar').tap()
+  await buttonOf(page, 'Publicar ahora').tap()
+  await page.getByRole('link', { name: 'Página pública' }).waitFor()
   const secret = 'GPS 12.05S 77.04W'
   const photo = (name: string, side: number) => ({
     name,
