@@ -24,6 +24,7 @@ describe('commands before they are proposed', () => {
     const types = Object.keys(commandCodes) as Command['type'][]
     const once = types.filter((type) => !mayRepeat({ type } as Command))
     expect(once.sort()).toEqual([
+      'add_sign_in_link',
       'begin_timeline',
       'change_phase',
       'configure_account',
@@ -33,6 +34,7 @@ describe('commands before they are proposed', () => {
       'open_session',
       'plan_phases',
       'shift_clock',
+      'use_sign_in_link',
     ])
   })
 
