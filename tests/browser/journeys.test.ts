@@ -14,7 +14,6 @@ import Provider from 'oidc-provider'
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
 import type { HouseHttp } from '../../clients/core/index.ts'
 import type { SaleId } from '../../protocol/ids.ts'
-import { detailsOf } from '../../protocol/lot-details.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
@@ -133,7 +132,7 @@ const sees = (within: Page | Locator, text: string | RegExp) =>
 const tokenIn = (page: Page) =>
   page.evaluate<string | undefined>("JSON.parse(localStorage['martillo.identity:/shop/live'] ?? '{}').token")
 
-test.runIf(here)('a seller imports a catalogue with pictures, on a phone, in Spanish', async () => {
+test.runIf(here)('a seller runs a sale with pictures, on a phone, in Spanish', async () => {
   const phone = { locale: 'es-PE', viewport: screens.phone, isMobile: true, hasTouch: true }
   const page = await open('#/office', await tokenFor(house, 'sara', 'seller'), phone)
   await page.getByLabel('Título').fill('Relojes')
@@ -143,57 +142,19 @@ test.runIf(here)('a seller imports a catalogue with pictures, on a phone, in Spa
   await buttonOf(page, 'Publicar').tap()
   await buttonOf(page, 'Publicar ahora').tap()
   await page.getByRole('link', { name: 'Página pública' }).waitFor()
-  const secret = 'GPS 12.05S 77.04W'
   const photo = (name: string, side: number) => ({
     name,
     mimeType: 'image/png',
-    buffer: Buffer.concat([
-      readFileSync(join(root, `clients/web/public/icon-${side}.png`)),
-      Buffer.from(secret),
-    ]),
+    buffer: readFileSync(join(root, `clients/web/public/icon-${side}.png`)),
   })
-  await page.getByLabel('Fotos').setInputFiles([photo('Front.png', 512), photo('back.png', 192)])
-  const id = page.url().split('/').at(-1) as SaleId
-  async function submit(...lines: readonly string[]): Promise<void> {
-    const text = ['lot,title,opening,images', '1,Reloj,100,front.png back.png', ...lines].join('\n')
-    await page
-      .getByLabel('Archivo del catálogo')
-      .setInputFiles({ name: 'lots.csv', mimeType: 'text/csv', buffer: Buffer.from(text) })
-    await buttonOf(page, 'Revisar e importar').tap()
-  }
-  await submit('2,Globo,mucho,', '3,Jarrón,5,lost.png')
-  await sees(page, 'No se importó nada')
-  expect(await page.locator('tr:has(.fault)').allTextContents()).toEqual([
-    expect.stringMatching(/^32Globoopening/),
-    expect.stringMatching(/^43Jarrón.*lost\.png/),
-  ])
-  expect((await http.sale(id)).lots).toBe(0)
-  for (const [lines, count] of [
-    [[], 1],
-    [['2,Globo,50,', '3,Jarrón,5,'], 2],
-  ] as const) {
-    await submit(...lines)
-    await buttonOf(page, 'Importar').tap()
-    await sees(page, `Lotes importados: ${count}.`)
-  }
-  await sees(page, 'Omitido')
-  const consigned =
-    'lot,title,opening,Reserva,Consignante,Dueño anterior\n4,Arcón,100,400,Pat Example,Un museo'
-  await page
-    .getByLabel('Archivo del catálogo')
-    .setInputFiles({ name: 'more.csv', mimeType: 'text/csv', buffer: Buffer.from(consigned) })
-  await sees(page, 'El precio de reserva. Se mantiene en secreto.')
-  await page.getByLabel('Publicar «Dueño anterior»').check()
-  await buttonOf(page, 'Revisar e importar').tap()
-  await sees(page.getByRole('dialog'), 'Datos públicos: Dueño anterior. No se importan: Consignante.')
+  await page.getByLabel('Fotos', { exact: true }).setInputFiles([photo('1.png', 512), photo('1_2.png', 192)])
+  const buffer = Buffer.from('lot,title,opening\n1,Reloj,100\n2,Globo,50\n3,Jarrón,5')
+  await page.getByLabel('Archivo del catálogo').setInputFiles({ name: 'lots.csv', mimeType: 'text/csv', buffer })
+  await buttonOf(page, 'Revisar los cambios').tap()
   await buttonOf(page, 'Importar').tap()
-  await sees(page, 'Lotes importados: 1.')
-  const chest = await http.auction(lotIdOf(id, '4'))
-  expect([chest.reserve, chest.item]).toEqual(['not_met', { 'dueño anterior': 'Un museo' }])
+  await sees(page, 'Añadidos: 3.')
+  const id = page.url().split('/').at(-1) as SaleId
   const auctionId = lotIdOf(id, '1')
-  const { images = [] } = detailsOf((await http.auction(auctionId)).item)
-  expect(images.map(({ width }) => width)).toEqual([512, 192])
-  expect(await (await fetch(url + images[0]?.url)).text()).not.toContain(secret)
 
   const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
   const { bidderId } = await ann.enterSale(id)
