@@ -348,7 +348,12 @@ export function readHttpBody<Name extends HttpBodyName>(name: Name, text: string
   const { value } = parsed
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return { ok: false, code: 'not_an_object', message: 'the body must be an object' }
-  const { fields, clash } = withoutAliases(name, withoutNulls(name, value as Fields))
+  return checkHttpBody(name, value as Fields)
+}
+
+/** Like `readHttpBody`, for an object that is already parsed. Its depth must be limited. */
+export function checkHttpBody<Name extends HttpBodyName>(name: Name, value: Fields): HttpBodyRead<Name> {
+  const { fields, clash } = withoutAliases(name, withoutNulls(name, value))
   if (clash !== undefined) return { ok: false, code: 'field_invalid', message: clash }
   const schema = httpBodies[name] as unknown as z.ZodType<HttpBodyOf<Name>>
   const read = schema.safeParse(fields)

@@ -14,6 +14,7 @@ export type * from './machine/index.ts'
 export {
   archiveAfterMsDefault,
   bySchedule,
+  type EditCheck,
   featureNameOf,
   featureNumberOf,
   isApplicable,
@@ -22,6 +23,8 @@ export {
   isPublic,
   keyOfEvent,
   knownFeatures,
+  type LotClose,
+  type LotNumbers,
   laneOf,
   limits,
   lotFault,

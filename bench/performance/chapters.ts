@@ -10,6 +10,7 @@ import type { ExchangeFigures } from '../exchange.ts'
 import type { ExhaustFigures } from '../exhaust.ts'
 import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
+import type { ImportFigures } from '../import.ts'
 import type { LatencyFigures } from '../latency.ts'
 import type { MassCancelFigures } from '../mass-cancel.ts'
 import type { Spread } from '../report.ts'
@@ -389,6 +390,40 @@ const sockets = chapter<Pick<SocketFigures, 'bytesPerSocket' | 'samples' | 'miss
   }),
 )
 
+const importCost = z.object({ clientMs: z.number(), serverMs: z.number(), totalMs: z.number() })
+
+const importLots = chapter<Omit<ImportFigures, 'passed'>>(
+  z.object({
+    lots: count,
+    rounds: count,
+    baseline: z.string(),
+    before: importCost,
+    now: importCost,
+    ratio: z.number(),
+    missed,
+  }),
+  ({ baseline, before, lots, now, ratio, rounds }) => {
+    const builds = Object.entries({ [`release ${baseline}`]: before, current: now })
+    return {
+      title: 'Importing a catalogue',
+      measured: `\`martillo sale import\` of ${lots.toLocaleString('en')} lots takes ${ratio} times the processor time of release ${baseline} (median of ${rounds} rounds).`,
+      picture: {
+        kind: 'bars',
+        title: 'Processor time (ms)',
+        placeName: 'build',
+        places: builds.map(([name]) => name),
+        series: [
+          { name: 'client', values: builds.map(([, cost]) => cost.clientMs) },
+          { name: 'server', values: builds.map(([, cost]) => cost.serverMs) },
+        ],
+      },
+      heads: ['build', 'client, ms', 'server, ms', 'total, ms'],
+      rows: builds.map(([name, { clientMs, serverMs, totalMs }]) => [name, clientMs, serverMs, totalMs]),
+      limits: [],
+    }
+  },
+)
+
 const stalls = chapter<Pick<StallFigures, 'seconds' | 'bidsPerSecond' | 'samples' | 'missed'>>(
   z.object({
     seconds: count,
@@ -528,6 +563,7 @@ export const chapters: Readonly<Record<string, Write>> = {
   strangers,
   fanout,
   close,
+  import: importLots,
   scale,
   sockets,
   stalls,

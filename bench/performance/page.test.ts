@@ -8,6 +8,7 @@ import type { ConsumersFigures } from '../experiments/consumers.ts'
 import type { ReplicasFigures } from '../experiments/replicas.ts'
 import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
+import type { ImportFigures } from '../import.ts'
 import type { LatencyFigures } from '../latency.ts'
 import type { MassCancelFigures } from '../mass-cancel.ts'
 import type { Spread } from '../report.ts'
@@ -139,6 +140,12 @@ const figures = {
     extended: 0,
   } satisfies CloseFigures,
   scale: { ...good, few: node, many: { ...node, auctions: 1_000_000 } } satisfies ScaleFigures,
+  import: {
+    ...good,
+    ...{ lots: 5_000, rounds: 3, baseline: '0.3.0', ratio: 0.25 },
+    before: { clientMs: 3_000, serverMs: 5_000, totalMs: 8_000 },
+    now: { clientMs: 500, serverMs: 1_500, totalMs: 2_000 },
+  } satisfies ImportFigures,
   sockets: {
     ...good,
     bytesPerSocket: 2_345,

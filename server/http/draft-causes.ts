@@ -52,7 +52,9 @@ export const editSaleCauses = {
       return 'currency cannot be changed after a bid or a deposit, or once a lot has ended'
     if (field === 'deposit')
       return 'deposit cannot be changed after a bid, or removed once a deposit is recorded'
-    return `${field} cannot be changed after a bid: only the title, place, description, conditions, time zone and auctioneers can`
+    if (field === 'closesAt' || field === 'closesEveryMs')
+      return `${field} can only be increased after a bid, and only in a sale that has a closesAt`
+    return `${field} cannot be changed after a bid: only the title, place, description, conditions, time zone and auctioneers can, and the close can be postponed`
   },
   reason_required: 'reason is required after the first bid in the sale: bidders see it with the change',
 }

@@ -29,7 +29,6 @@ export function draftHandlers({ config }: Pick<RouteContext, 'config'>) {
     deleteLot: (call) => withSale(call, ({ id }) => deleteLot(call, id)),
     listCatalogue: (call) => withSale(call, (sale) => listCatalogue(call, sale)),
     showTerms,
-    batchLots: () => problemAnswer('not_found', { detail: 'this route is not available yet' }),
   } satisfies Partial<Handlers>
 }
 

@@ -159,6 +159,8 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   },
 
   create_sale: {
+    terms_invalid: (_command, _cluster, { field }) =>
+      field === 'closesAt' ? 'closesAt must be in the future' : refusedEarlier,
     sale_exists: 'this Idempotency-Key has already created a sale with other terms: use a new key',
     limit_exceeded: `there are ${limits.salesMax} sales: remove finished ones`,
   },

@@ -55,6 +55,7 @@ import { endpointHandlers } from './endpoint-routes.ts'
 import { exchangeHandlers } from './exchange-routes.ts'
 import { configureHouse, shiftClock, showHouse } from './house-settings.ts'
 import { ledgerHandlers } from './ledger-routes.ts'
+import { batchHandlers } from './lot-batch/routes.ts'
 import { mailHandlers } from './mail-routes.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
 import { type Notifications, notificationHandlers } from './notification-routes.ts'
@@ -113,6 +114,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...bidHandlers(context),
     ...saleHandlers(context, (call, body, lotId) => createAuction(context, call, body, lotId)),
     ...draftHandlers(context),
+    ...batchHandlers(context),
     ...lotHandlers(context),
     ...notificationHandlers(context.notifications),
     ...mailHandlers(context),

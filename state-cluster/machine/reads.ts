@@ -24,6 +24,7 @@ import { commitmentReads } from './domains/auctions/commitments/reads.ts'
 import { rankReads } from './domains/auctions/ranks/reads.ts'
 import { auctionReads } from './domains/auctions/reads.ts'
 import { keptAfter, retentionReads } from './domains/auctions/retention/reads.ts'
+import { batchReads } from './domains/auctions/sales/batch-reads.ts'
 import { draftReads } from './domains/auctions/sales/drafts/reads.ts'
 import { saleReads } from './domains/auctions/sales/reads.ts'
 import { buyerReads } from './domains/buyers/reads.ts'
@@ -104,6 +105,7 @@ export const reads = {
   exportPage,
   ...saleReads,
   ...draftReads,
+  ...batchReads,
   ...exchangeReads,
   ...ledgerReads,
   ...accessReads,

@@ -6,8 +6,9 @@
  * Invariant: the output depends on the lines alone, so a changed rule shows as a changed trace.
  * Source: docs/internals/style.md "Tests".
  */
+import { noCharges } from '../../../protocol/charges.ts'
 import { commitmentOf } from '../../../protocol/commitments.ts'
-import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId, RequestId, SaleId, ServerId, SubjectId } from '../../../protocol/ids.ts'
 import type { Command, Reply, StreamEvent } from '../domain.ts'
 import type { AuctionTerms, BidKind, Expected } from '../domains/auctions/commands.ts'
 import type { Standing } from '../domains/auctions/events.ts'
@@ -27,6 +28,7 @@ import { Sale, startMs, terms } from './sale.ts'
  *            format=dutch floor=1.00 fallby=0.50 every=5s
  *            format=sealed reveal=30s deposit=5.00
  *            format=reverse visibility=rank afterclose=ranking
+ * sale gala closes=60s every=10s · auction gala:1 for=0s     (for=0s: by the sale's schedule)
  * bid bob 5.00 on a1 · bid bob 5.00 exact on a1 as r7 · buy bob a1 · withdraw bob a1     (age=30s: a repeat)
  * commit bob 5.00 nonce=a on a1 · reveal bob 5.00 nonce=a on a1    (nonce: one digit, 32 times)
  * close | cancel | pause | resume a1 by sam · extend a1 30s by sam     (by operator: as an operator)
@@ -199,6 +201,8 @@ class ScenarioRunner {
       }
       case 'buyer':
         return buyerOf(words, requestId, server)
+      case 'sale':
+        return saleOf(words, requestId)
       case 'auction': {
         const subject = (words.option('seller') ?? 'sam') as SubjectId
         const auctionId = (words.plain[1] ?? 'a1') as AuctionId
@@ -282,6 +286,21 @@ function managing(verb: string, words: Words, requestId: RequestId): Command {
     default:
       throw new ScenarioError(`unknown verb: ${verb}`)
   }
+}
+
+function saleOf(words: Words, requestId: RequestId): Command {
+  const closesAtMs = startMs + millis(words.option('closes') ?? '')
+  const closesEveryMs = millis(words.option('every') ?? '')
+  const terms = {
+    title: 'Sale',
+    currency: 'USD',
+    charges: noCharges,
+    needsApproval: false,
+    auctioneers: [],
+    closesAtMs,
+    closesEveryMs,
+  }
+  return { type: 'create_sale', subject: 'sam' as SubjectId, requestId, saleId: words.at(1) as SaleId, terms }
 }
 
 function buyerOf(words: Words, requestId: RequestId, serverId: ServerId): Command {

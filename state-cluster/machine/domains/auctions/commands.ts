@@ -156,6 +156,8 @@ export const createAuction = variant('create_auction', 64, {
   terms: auctionTerms,
   ...resent,
   private: added(privateFields),
+  /** The close that a batch's default times give the lot. `durationMs` only approximates it, unless the lot is a draft. */
+  closesAtMs: added(count),
 })
 export type CreateAuction = VariantOf<typeof createAuction>
 

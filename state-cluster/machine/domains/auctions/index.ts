@@ -87,7 +87,9 @@ const create: CommandDefinition<commands.CreateAuction> = {
   run: createAuction,
   request: createAuctionRequest,
   feature: (command) =>
-    command.private === undefined ? commands.featureOfTerms(command.terms) : 'catalogue',
+    (command.private ?? command.closesAtMs) === undefined
+      ? commands.featureOfTerms(command.terms)
+      : 'catalogue',
   // An unknown format may come from a newer release.
   isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
 }

@@ -15,7 +15,7 @@ import { addLot } from './sales/lots.ts'
 import { findClose, makeRoom, saleOfLotId, withSaleDefaults } from './sales/schedule.ts'
 import { Terms } from './stored-terms.ts'
 
-type NewAuction = Pick<CreateAuction, 'auctionId' | 'subject' | 'terms'>
+type NewAuction = Pick<CreateAuction, 'auctionId' | 'closesAtMs' | 'subject' | 'terms'>
 
 /** Whether the group can take `count` more auctions that have these distinct tags between them. */
 export function hasCapacity(
@@ -30,13 +30,14 @@ export function hasCapacity(
 
 /** Does not change the state. */
 export function buildAuction(state: DomainState, given: NewAuction, owner: Owner, atMs: number): Auction {
-  const { auctionId, subject: sellerId } = given
+  const { auctionId, closesAtMs: exactMs = 0, subject: sellerId } = given
   const terms = withSaleDefaults(given.terms, saleOfLotId(state, auctionId))
   const opensAtMs = Math.max(terms.opensAtMs ?? atMs, atMs)
   const ordinal = state.auctions.made.auctions + 1
   const own = Terms.of(state.interned, auctionId, resolveIncrements(state, terms), { ordinal, sellerId })
   const status = opensAtMs > atMs ? 'scheduled' : 'open'
-  const closesAtMs = findClose(state, auctionId, terms.durationMs, opensAtMs)
+  const isExact = opensAtMs < exactMs && exactMs <= state.limits.closesAtMsMax
+  const closesAtMs = isExact ? exactMs : findClose(state, auctionId, terms.durationMs, opensAtMs)
   return new Auction(own, owner, { status, opensAtMs, closesAtMs })
 }
 

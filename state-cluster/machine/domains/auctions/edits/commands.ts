@@ -9,6 +9,7 @@ import {
   count,
   flag,
   id,
+  mark,
   optional,
   text,
   type VariantOf,
@@ -33,6 +34,8 @@ export const editAuction = variant('edit_auction', 224, {
   private: added(privateFields),
   /** The new number of a draft lot. */
   lot: added(text(8)),
+  /** The new duration only makes room for another lot, so a draft's default times stay default times. */
+  makesRoom: added(mark),
 })
 export type EditAuction = VariantOf<typeof editAuction>
 

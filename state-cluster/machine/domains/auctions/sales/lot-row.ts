@@ -3,7 +3,7 @@
  *
  * Source: docs/reference/spec.md SALE2, DRAFT1.
  */
-import { added, count, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import { added, count, mark, type Plain, record, type ValueOf } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { Stored } from '../../../changes.ts'
 import { auctionTerms } from '../commands.ts'
@@ -11,7 +11,12 @@ import { auctionTerms } from '../commands.ts'
 export const lotKind = 114
 
 /** `version` counts the edits of the draft. It starts again at 1 when the lot is published. */
-const draft = record('draft of a lot', { terms: auctionTerms, version: count })
+const draft = record('draft of a lot', {
+  terms: auctionTerms,
+  version: count,
+  /** Its times came from an import's defaults, and give way to a schedule if the sale gets one. */
+  hasDefaultTimes: added(mark),
+})
 export type Draft = ValueOf<typeof draft>
 
 /** key: lot id */

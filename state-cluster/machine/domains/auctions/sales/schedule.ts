@@ -158,6 +158,13 @@ export function makeRoom(context: ApplyContext, lot: Auction): void {
   noteChange(context, sale, { after, previousMs: previousMs ?? 0, dueMs: lot.closesAtMs })
 }
 
+/** Whether the change of this field, by its name in the protocol, can only make the lots of a schedule close later. */
+export function postpones(field: string, before: SaleTerms, after: SaleTerms): boolean {
+  if (before.closesAtMs === undefined) return false
+  if (field === 'closesAt') return (after.closesAtMs ?? 0) > before.closesAtMs
+  return field === 'closesEveryMs' && (after.closesEveryMs ?? 0) > (before.closesEveryMs ?? 0)
+}
+
 /** Notes that the sale's times have changed from `before`. `mayAdvance` lets lots close earlier. */
 export function reschedule(context: ApplyContext, sale: Sale, before: SaleTerms, mayAdvance: boolean): void {
   const { closesAtMs, closesEveryMs, opensAtMs, softClose } = sale.terms

@@ -13,7 +13,7 @@ import { isLotNumber, lotIdOf } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../domain.ts'
 import { refuse } from '../../../../refuse.ts'
-import type { AuctionTerms, CreateAuction } from '../../commands.ts'
+import { type AuctionTerms, bySchedule, type CreateAuction } from '../../commands.ts'
 import type { EditAuction } from '../../edits/commands.ts'
 import { changedFields, patchTerms } from '../../edits/patch.ts'
 import { termsFault } from '../../terms.ts'
@@ -32,7 +32,11 @@ export function findDraftSale(state: DomainState, id: AuctionId): Sale | undefin
 }
 
 /** A draft's terms in the sale's currency, which may have changed since the lot was added. Amounts keep their numbers. */
-export function draftTerms({ terms: { currency } }: Sale, { terms }: Draft): AuctionTerms {
+export function draftTerms({ terms: { closesAtMs, currency } }: Sale, draft: Draft): AuctionTerms {
+  const joinsSchedule = draft.hasDefaultTimes === true && closesAtMs !== undefined
+  const terms = joinsSchedule
+    ? patchTerms(draft.terms, { durationMs: bySchedule, opensAtMs: null })
+    : draft.terms
   if (terms.currency === currency) return terms
   return { ...terms, currency, ...(terms.usesHouseIncrements && { increments: defaultIncrements(currency) }) }
 }
@@ -56,7 +60,11 @@ export function addDraftLot(context: ApplyContext, sale: Sale, command: CreateAu
     refuseTakenId(state, auctionId) ??
     refusePrivate(state, auctionId, command.private)
   if (refusal !== undefined) return refusal
-  state.sales.setLot(sale, auctionId, { terms, version: 1 })
+  state.sales.setLot(sale, auctionId, {
+    terms,
+    version: 1,
+    ...(command.closesAtMs !== undefined && { hasDefaultTimes: true }),
+  })
   state.privates.set(auctionId, command.private ?? [])
   publishSaleAct(context, 'add_draft_lot', { subject, requestId: command.requestId, saleId: sale.id })
   return replyWith(auctionId)
@@ -93,7 +101,13 @@ export function editDraftLot(context: ApplyContext, sale: Sale, command: EditAuc
     privates.set(newId, privates.get(auctionId))
     dropDraft(state, sale, auctionId)
   }
-  sales.setLot(sale, newId, { terms, version: draft.version + 1 })
+  const keepsTimes =
+    command.makesRoom ?? (terms.durationMs === before.durationMs && terms.opensAtMs === before.opensAtMs)
+  sales.setLot(sale, newId, {
+    terms,
+    version: draft.version + 1,
+    ...(draft.hasDefaultTimes && keepsTimes && { hasDefaultTimes: true }),
+  })
   // The reason is left out, because it may quote the lot.
   publishSaleAct(context, 'edit_draft_lot', { subject, requestId, operator, saleId: sale.id })
   return replyWith(newId)

@@ -23,7 +23,7 @@ import { saleFault } from '../create-sale.ts'
 import { mostLots } from '../lots.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
-import { followsSchedule, reschedule } from '../schedule.ts'
+import { followsSchedule, postpones, reschedule } from '../schedule.ts'
 import { type EditSale, type SalePatch, salePatch } from './commands.ts'
 
 /** The fields that may change after a bid. */
@@ -95,8 +95,11 @@ function editPublished(
   const { reason } = command
   const lots = sale.lotsAfter(undefined, sale.lots.size).flatMap((id) => state.auctions.inMemory(id) ?? [])
   context.searched(sale.lots.size)
-  if (hasPublicBid(sale, lots)) {
-    const locked = fields.find((field) => !descriptive.includes(field))
+  const hasBids = hasPublicBid(sale, lots)
+  if (hasBids) {
+    const locked = fields.find(
+      (field) => !descriptive.includes(field) && !postpones(field, sale.terms, terms),
+    )
     if (locked !== undefined) return refuseField('terms_locked', locked)
     if (!reason) return refuseField('reason_required', 'reason')
   }
@@ -113,7 +116,7 @@ function editPublished(
   if (!Array.isArray(plans)) return plans
   const before = sale.terms
   replaceTerms(state, sale, terms)
-  reschedule(context, sale, before, true)
+  reschedule(context, sale, before, !hasBids)
   if (fields.includes('conditions') || fields.includes('charges')) sale.conditionsVersion++
   publishSaleAct(context, command.type, command)
   const shown = fields.filter((field) => field !== 'auctioneers')
