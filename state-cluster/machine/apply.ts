@@ -123,7 +123,9 @@ function answerOnce(
   if (reply.ok) {
     rules.noteLast(state, command, key, reply)
     requests.remember({ subject, requestId, digest, atMs, reply })
-  } else if (mayTurn(reply.code, state.group)) refusals.remember({ subject, requestId, digest, atMs, reply })
+  }
+  // Whether a field of an edit is valid depends on the other terms, which may change.
+  else if (mayTurn(reply.code, state.group) || reply.field !== undefined) refusals.remember({ subject, requestId, digest, atMs, reply })
   return reply
 }
 

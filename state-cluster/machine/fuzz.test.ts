@@ -69,7 +69,8 @@ class Watcher {
       if (!isPublic(event)) continue
       const last = this.last.get(event.auctionId) ?? { seq: 0, price: -1, highBidder: '', ended: false }
       expect(event.seq).toBe(last.seq + 1)
-      expect(last.ended).toBe(event.type === 'lot_reopened')
+      const isRelisting = event.type === 'auction_edited' && event.auction.relistedSeq === event.seq
+      expect(last.ended).toBe(event.type === 'lot_reopened' || isRelisting)
       this.last.set(event.auctionId, { ...last, ...this.after(event, last), seq: event.seq })
     }
   }
@@ -84,6 +85,8 @@ class Watcher {
     if (event.type === 'bid_retracted')
       return { price: event.price ?? -1, highBidder: event.highBidder ?? '' }
     if (event.type === 'lot_reopened') return { ended: false }
+    if (event.type === 'auction_edited')
+      return { ended: false, price: event.auction.price ?? -1, highBidder: event.auction.highBidder ?? '' }
     if (event.type !== 'bid_placed') return {}
     const isOwnRaise = event.bidder === last.highBidder && event.highBidder === last.highBidder
     const onward = this.isFalling(event.auctionId) ? -1 : 1

@@ -17,6 +17,7 @@ import type {
 } from '../../state-cluster/machine/index.ts'
 import { ArchiveRule, isOfArchive } from './archive-rule.ts'
 import { type Checks, isSame } from './checks.ts'
+import { editLot, summariseEdit } from './edit-rule.ts'
 import { ExchangeRule, isOfExchange } from './exchange-rule.ts'
 import {
   alias,
@@ -379,7 +380,7 @@ export class Auditor {
       case 'announce':
         return this.#lead(command)
       case 'edit_auction':
-        throw new Error('the workload does not edit auctions')
+        return this.#edit(command)
       default:
         return this.#manage(command)
     }
@@ -500,6 +501,8 @@ export class Auditor {
       closesAt: opensAt + terms.durationMs,
       pausedAt: undefined,
       seq: 0,
+      version: 1,
+      reserveCuts: 0,
       softExtensions: 0,
       winner: undefined,
       hammerPrice: undefined,
@@ -651,7 +654,7 @@ export class Auditor {
   #sealedBid(lot: ModelLot, subject: string, amount: number, isFloor: boolean): Reply {
     const own = lot.offers.find(({ bidder, reachedAt }) => bidder === subject && reachedAt > 0)
     if (isFloor && own !== undefined) return { ok: false, code: 'bid_binding' }
-    const askingBid = own === undefined ? lot.terms.openingBid : own.max + 1
+    const askingBid = Math.max(lot.terms.openingBid, own === undefined ? 0 : own.max + 1)
     if (amount < askingBid) return { ok: false, code: 'bid_too_low', askingBid, seq: lot.seq }
     if (this.#isBeyondLimit(lot, subject, amount, isFloor)) return { ok: false, code: 'over_limit' }
     lot.twin.place(lot, subject, amount, 'max')
@@ -935,6 +938,26 @@ export class Auditor {
     return { ok: true, type: 'auction', auctionId: lot.id as never, seq: lot.seq }
   }
 
+  #edit(command: Extract<Command, { type: 'edit_auction' }>): Reply {
+    const { auctionId, operator, reason, requestId: request, subject: actor, type: act } = command
+    const lot = this.#lotOf(auctionId)
+    if (lot === undefined) return this.#refusalOfMissing(auctionId)
+    if (!this.#mayManage(lot, command)) return { ok: false, code: 'not_the_seller' }
+    const edited = editLot(lot, command, this.#atMs)
+    if (!edited.ok) return edited
+    const { fields, voidsBids } = edited
+    if (voidsBids) for (const { bidder } of lot.offers) this.#requests.leave(`bidder ${lot.id} ${bidder}`)
+    const { closesAt, price, status, version } = lot
+    const { hidesReserve, openingBid, title } = lot.terms
+    const reserve = hidesReserve ? 'none' : lot.twin.reserveStatus(lot)
+    this.#emit(lot, { type: 'auction_edited', fields, voidsBids, closesAt, openingBid, price, reserve, title, version })
+    const [saleId, number] = lot.id.split(':')
+    const { seq } = lot
+    if (lot.isLot) this.#events.push({ type: 'lot_edited', saleId, atMs: this.#atMs, number, seq, status, version, fields })
+    this.#act({ act, object: lot.id, role: operator ? 'operator' : 'seller', request, actor, reason })
+    return { ok: true, type: 'auction', auctionId, seq }
+  }
+
   #mayManage(
     lot: ModelLot,
     { operator, subject }: { readonly operator: boolean; readonly subject: string },
@@ -1111,6 +1134,7 @@ export class Auditor {
       putBack(lot, asItIs)
       return { ok: false, code: 'over_limit' }
     }
+    lot.twin.meetReserve?.(lot)
     lot.undo = undefined
     lot.floorLeader = undo.floorLeader
     lot.askedFor = undefined
@@ -1463,6 +1487,7 @@ function placeOf(command: RequestedCommand): string | undefined {
     case 'register_buyer':
       return `buyer ${command.buyerId}`
     case 'create_auction':
+    case 'edit_auction':
     case 'place_floor_bid':
       return undefined
     default:
@@ -1481,6 +1506,7 @@ function unexpectedState(
 
 /** Without the epoch, which only says to whose history an event belongs. */
 function canonical(event: StreamEvent): ReportedEvent {
+  if (event.type === 'auction_edited') return summariseEdit(event)
   const { epoch: _, ...rest } = event as unknown as ReportedEvent
   return rest
 }

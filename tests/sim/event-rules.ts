@@ -46,6 +46,14 @@ export class EventRules {
     if (factsOfFormat(terms.format).direction === 'falling') this.#falling.add(auctionId)
   }
 
+  /** An edit set this reserve. A sale must reach the easiest reserve that the auction has had; the auditor knows the current one. */
+  noteReserve(auctionId: string, reserve: number | null): void {
+    const before = this.#reserves.get(auctionId)
+    const easiest = this.#falling.has(auctionId) ? Math.max : Math.min
+    if (before !== undefined)
+      this.#reserves.set(auctionId, easiest(before, reserve ?? easiest(0, Number.MAX_SAFE_INTEGER)))
+  }
+
   see(event: StreamEvent): void {
     const checks = this.#checks
     const facts = (): string => JSON.stringify(event)
@@ -91,6 +99,14 @@ export class EventRules {
         seen.price = event.price ?? -1
         seen.highBidder = event.highBidder ?? ''
         break
+      case 'auction_edited': {
+        const { closesAt, price = -1 } = event.auction
+        const isBack = this.#falling.has(event.auctionId) ? price > seen.price : price < seen.price
+        checks.hold(!isBack, 'price is monotone', () => `${facts()} after a price of ${seen.price}`)
+        seen.price = price
+        seen.closesAt = closesAt
+        break
+      }
       case 'auction_opened':
         seen.closesAt = event.closesAt
         break

@@ -150,6 +150,8 @@ export class Ledger {
       const request = command.type === 'refuse_command' ? command.request : command
       if (request === undefined || !('requestId' in request)) return
       if (command.type === 'create_auction' && replies[at]?.ok) this.rules.noteTerms(command)
+      if (command.type === 'edit_auction' && replies[at]?.ok && command.patch.reserve !== undefined)
+        this.rules.noteReserve(command.auctionId, command.patch.reserve)
       const key = requestKey(request)
       const reply = replies[at] as Reply
       const known = this.answered.get(key)

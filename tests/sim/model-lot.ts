@@ -33,6 +33,9 @@ export interface ModelLot extends TwinLot {
   readonly twin: Twin
   readonly seller: string
   readonly terms: AuctionTerms
+  version: number
+  /** Times that the reserve was lowered to an amount above the price. */
+  reserveCuts: number
   owner: ModelServer
   status: AuctionStatus
   opensAt: number

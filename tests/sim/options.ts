@@ -63,6 +63,8 @@ export interface SimOptions {
   readonly rushesPerMinute: number
   /** Pauses, closes and the like per virtual minute, on average. */
   readonly managesPerMinute: number
+  /** Edits of auctions and lots. */
+  readonly editsPerMinute: number
   /** Times per virtual minute, on average, that the settings of the house change. */
   readonly configuresPerMinute: number
   /** Auctions that are made per virtual minute, on average. */
@@ -239,6 +241,7 @@ function drawWorkload(random: Random) {
     bidsPerSecond: random.pick([4, 8, 12]),
     readsPerSecond: random.pick([1, 5, 10]),
     managesPerMinute: 20,
+    editsPerMinute: 60,
     rushesPerMinute: random.pick([0, 2, 10]),
     configuresPerMinute: random.pick([0, 0, 2]),
     auctionsPerMinute: random.pick([4, 10, 20]),

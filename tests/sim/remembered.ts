@@ -131,7 +131,7 @@ export class RememberedRequests {
     const entry = { ...request, reply, atMs }
     if (!reply.ok) {
       const codes = this.hasLastingRefusals ? [...remembered, ...rememberedLater] : remembered
-      if (request.content !== undefined && !codes.includes(reply.code)) return
+      if (request.content !== undefined && !codes.includes(reply.code) && reply.field === undefined) return
       this.#refused = withinBounds([...this.#refused, entry], simLimits.refusalsPerSubjectMax)
       this.#refused = this.#refused.slice(-simLimits.refusalsMax)
       return

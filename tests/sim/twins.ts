@@ -40,6 +40,8 @@ export interface Twin {
   hammer(lot: TwinLot): { readonly winner: string; readonly price: number } | undefined
   offersBuyNow(lot: TwinLot): boolean
   reserveStatus(lot: TwinLot): 'none' | 'not_met' | 'met'
+  /** Moves the price to a lowered reserve that the best offer reaches. */
+  meetReserve?(lot: TwinLot): void
   /** Of terms that any format could have. */
   isLawful(terms: AuctionTerms): boolean
   /** Bids are secret until the close: `place` gets those that count, and withdrawn ones have `reachedAt` 0. */
@@ -126,10 +128,15 @@ function placeEnglish(lot: TwinLot, bidder: string, offered: number, kind: BidKi
   else if (isHighBidder) price = lot.price as number
   else if (second === undefined) price = asking
   else price = Math.min(best.max, plusStep(lot, best.bidder === bidder ? (before?.max ?? 0) : amount))
-  const due = lot.terms.reserve === undefined ? undefined : reserveOn(lot, lot.terms.reserve)
-  if (due !== undefined && best.max >= due) price = Math.max(price, due)
   lot.price = price
+  riseToReserve(lot)
   return undefined
+}
+
+function riseToReserve(lot: TwinLot): void {
+  if (lot.terms.reserve === undefined || lot.price === undefined) return
+  const due = reserveOn(lot, lot.terms.reserve)
+  if ((highest(lot.offers)?.max ?? 0) >= due) lot.price = Math.max(lot.price, due)
 }
 
 /** The least price that meets the reserve. */
@@ -145,6 +152,7 @@ function reserveStatus({ terms, price }: TwinLot): 'none' | 'not_met' | 'met' {
 const english: Twin = {
   askingBid,
   place: placeEnglish,
+  meetReserve: riseToReserve,
   highBid: (lot) => highest(lot.offers),
   hammer(lot) {
     const best = highest(lot.offers)
@@ -194,13 +202,18 @@ function placeReverse(lot: TwinLot, bidder: string, offered: number, kind: BidKi
   if (own === undefined) lot.offers.push({ bidder, max: amount, reachedAt: lot.bidCount })
   else Object.assign(own, { max: amount, reachedAt: lot.bidCount })
   const best = lowest(lot.offers) as TwinOffer
-  const reserve = lot.terms.reserve === undefined ? undefined : lower(lot.terms, lot.terms.reserve)
   if (best.bidder === bidder && kind === 'exact') lot.price = amount
   else if (before === undefined) lot.price = lot.terms.openingBid
   else if (before.bidder !== bidder)
     lot.price = Math.max(best.max, minusStep(lot, best.bidder === bidder ? before.max : amount))
-  if (reserve !== undefined && best.max <= reserve) lot.price = Math.min(lot.price as number, reserve)
+  fallToReserve(lot)
   return undefined
+}
+
+function fallToReserve(lot: TwinLot): void {
+  if (lot.terms.reserve === undefined || lot.price === undefined) return
+  const due = lower(lot.terms, lot.terms.reserve)
+  if ((lowest(lot.offers) as TwinOffer).max <= due) lot.price = Math.min(lot.price, due)
 }
 
 function reverseReserve({ terms: { reserve }, price }: TwinLot): 'none' | 'not_met' | 'met' {
@@ -211,6 +224,7 @@ function reverseReserve({ terms: { reserve }, price }: TwinLot): 'none' | 'not_m
 const reverse: Twin = {
   askingBid: askingReverse,
   place: placeReverse,
+  meetReserve: fallToReserve,
   highBid: (lot) => lowest(lot.offers),
   hammer(lot) {
     const best = lowest(lot.offers)
@@ -292,13 +306,13 @@ const reverseByRank: Twin = {
   ranks: {
     leastOf(lot, bidder) {
       const own = lot.offers.find((offer) => offer.bidder === bidder)
-      return own === undefined ? lot.terms.openingBid : minusStep(lot, own.max)
+      return own === undefined ? lot.terms.openingBid : Math.min(lot.terms.openingBid, minusStep(lot, own.max))
     },
     places: ({ offers }) => [...offers].sort((a, b) => a.max - b.max || a.reachedAt - b.reachedAt),
   },
   askingBid: ({ terms }) => terms.openingBid,
   place: keepOffer,
-  hammer({ offers, terms: { reserve = Number.POSITIVE_INFINITY } }) {
+  hammer({ offers, terms: { openingBid, reserve = openingBid } }) {
     const best = lowest(offers)
     return best === undefined || best.max > reserve ? undefined : { winner: best.bidder, price: best.max }
   },

@@ -34,13 +34,17 @@ interface UnitTerms {
 
 export class UnitSale {
   readonly #terms: UnitTerms
-  readonly #openingBid: number
-  readonly #least: number
+  #openingBid = 0
+  #least = 0
   #bids: readonly UnitBid[] = []
   #placed = 0
 
-  constructor({ formatTerms, openingBid, reserve = openingBid }: AuctionTerms) {
-    this.#terms = formatTerms as unknown as UnitTerms
+  constructor(terms: AuctionTerms) {
+    this.#terms = terms.formatTerms as unknown as UnitTerms
+    this.setTerms(terms)
+  }
+
+  setTerms({ openingBid, reserve = openingBid }: AuctionTerms): void {
     this.#openingBid = openingBid
     this.#least = reserve
   }

@@ -27,6 +27,7 @@ import {
 import type { CheckedGroup } from './checked-group.ts'
 import { isSame } from './checks.ts'
 import { beginningMs } from './clock.ts'
+import { drawPatch } from './edit-rule.ts'
 import { fitted } from './fitted-terms.ts'
 import { requestKey } from './ledger.ts'
 import { hasEnded, type ModelLot, takesAbsentee } from './model-lot.ts'
@@ -104,6 +105,7 @@ export class Workload {
     this.#every(1_000 / readsPerSecond, () => this.#read())
     this.#every(60_000 / options.rushesPerMinute, () => this.#rush())
     this.#every(60_000 / options.configuresPerMinute, () => this.#configure())
+    this.#every(60_000 / options.editsPerMinute, () => this.#edit())
     if (!options.holdsSales) return
     this.#openSale()
     this.#every(20_000, () => this.#openSale())
@@ -648,6 +650,25 @@ export class Workload {
                 ? { type: 'close_auction', ...base }
                 : { type: 'resume_auction', ...base }
     this.#submit(subject, command)
+  }
+
+  /** Half of the edits race the next close. The others go to any auction, so that many come before its first bid. */
+  #edit(): void {
+    const random = this.#random
+    const id = this.#lots.at(-1 - random.below(6))
+    const lot = id === undefined || random.chance(0.5) ? this.#lot() : this.#lotOf(id)
+    if (lot === undefined) return
+    const operator = random.chance(0.3)
+    const subject = (operator ? 'operator' : random.chance(0.05) ? bidderId(1) : lot.seller) as SubjectId
+    if (!this.#mayRequest(subject)) return
+    const requestId = this.#requestId()
+    this.#submit(subject, {
+      type: 'edit_auction',
+      ...{ subject, requestId, operator, auctionId: lot.id as AuctionId },
+      patch: drawPatch(lot, random, `Lot ${requestId}`),
+      ...(random.chance(0.4) && { version: lot.version }),
+      ...(random.chance(0.9) && { reason: 'a typo' }),
+    })
   }
 
   #read(): void {

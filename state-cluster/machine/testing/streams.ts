@@ -16,6 +16,7 @@ import { entryVersion } from '../apply.ts'
 import type { MachineEntry } from '../commands.ts'
 import type { Command } from '../domain.ts'
 import type { AuctionTerms } from '../domains/auctions/commands.ts'
+import type { TermsPatch } from '../domains/auctions/edits/patch.ts'
 import { formats } from '../domains/auctions/formats/registry.ts'
 import type { SaleTerms } from '../domains/auctions/sales/commands.ts'
 import { knownFeatures } from '../features.ts'
@@ -145,6 +146,7 @@ export class Stream {
       const seller = made.auctionId.startsWith('sale:') ? ('sam' as SubjectId) : subject
       return { type: 'create_auction', subject: seller, requestId, serverId, ...made }
     }
+    if (roll < 56) return this.edit({ subject, requestId, auctionId })
     if (roll < 75) return { type: 'conduct', serverId, epoch }
     if (roll < 78) return { type: this.chance(2) ? 'buy_now' : 'withdraw_bid', subject, requestId, auctionId }
     if (roll < 81) return { type: 'close_auction', ...managed }
@@ -198,6 +200,26 @@ export class Stream {
     const version = this.chance(6) ? { expected: 'none' } : {}
     const by = outageThresholdMs % 3 === 0 ? {} : { by: { subject, reason: 'calm' } }
     return { type: 'configure_house', settings, features: [], ...version, ...by }
+  }
+
+  /** Changes a few terms, or all of them to those of a new auction in any format. */
+  private edit(base: { readonly subject: SubjectId; readonly requestId: RequestId; readonly auctionId: AuctionId }): Command {
+    const amount = this.random.below(4_000)
+    const { lotTerms, ...all } = this.termsFor(base.auctionId).terms
+    const none = { reserve: null, buyNow: null, softClose: null, bidsOnLadder: null, formatTerms: null }
+    const patch = this.random.pick<TermsPatch>([
+      { ...none, ...all },
+      { ...none, ...all },
+      { title: `Lot ${amount}`, tags: ['oak'] },
+      { reserve: amount },
+      { reserve: null },
+      { openingBid: amount },
+      { durationMs: 8 * amount },
+      { opensAtMs: this.atMs + amount - 2_000 },
+      { lotFee: amount },
+    ])
+    const more = this.chance(6) ? { version: 1 } : { reason: 'a typo' }
+    return { type: 'edit_auction', ...base, operator: !this.chance(6), patch, ...more }
   }
 
   /** One sale, whose lots are every third auction; it is removed and made again. */
@@ -322,6 +344,10 @@ export class Stream {
 
   private newAuction(): { auctionId: AuctionId; terms: AuctionTerms } {
     const auctionId = idOf(this.chance(8) ? this.random.below(this.auctions + 1) : ++this.auctions)
+    return this.termsFor(auctionId)
+  }
+
+  private termsFor(auctionId: AuctionId): { auctionId: AuctionId; terms: AuctionTerms } {
     const drawn = this.chance(30) ? this.random.pick(oddAmounts) : this.random.below(300)
     const durationMs = 500 + this.random.below(30_000)
     const format = this.random.pick(
