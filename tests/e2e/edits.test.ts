@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { startVerb, temporaryFolder } from '../../clients/cli/testing/harness.ts'
 import { applyEvent } from '../../clients/core/auction-state.ts'
 import { ann, client, house, openOneHouse, seller } from '../../server/testing/one-house.ts'
@@ -11,9 +11,9 @@ openOneHouse()
 const folder = temporaryFolder()
 afterAll(() => folder.remove())
 
-const edit = (id: string, body: object) => house.ask(`/auctions/${id}`, { method: 'PATCH', token: seller, body })
+const edit = (id: string, body: object) => house.ask(`/auctions/${id}`, { method: 'PATCH', token: house.operatorToken, body })
 const bid = (auctionId: string, amount: number) => house.ask('/bids', { token: ann, body: { auctionId, amount } })
-const env = () => ({ MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path, MARTILLO_TOKEN: seller })
+const env = () => ({ MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path, MARTILLO_TOKEN: house.operatorToken })
 
 test('a refused edit names the field and changes nothing', async () => {
   const id = await house.createAuction({ openingBid: 100, reserve: 1_000 })
@@ -83,14 +83,11 @@ test('EDIT9 a client of release 0.3.0 sees the edit as a snapshot, and the event
     printed += text
   })
   const sees = (text: string) => eventually(() => printed.includes(text) || old.exitCode !== null)
-  try {
+  onTestFinished(() => void old.kill())
     await sees('"Clok"')
     await edit(id, { title: 'Clock' })
     await sees('"Clock"')
     await bid(id, 800)
     await sees('bid_placed')
     expect(printed.match(/(?<=^\{"type":")\w+/gm)).toEqual(['snapshot', 'snapshot', 'bid_placed'])
-  } finally {
-    old.kill()
-  }
 })

@@ -42,6 +42,8 @@ export function markAfter(mark: OwnMark, event: WatchEvent): OwnMark {
     case 'bid_placed':
       if (alias !== undefined) return named(highBidder === alias ? 'winning' : 'outbid', alias)
       return status === 'outbid' ? named('bid', alias) : mark
+    case 'auction_edited':
+      return event.event.correction?.voidsBids ? noMark : mark
     case 'bid_retracted':
       return named('bid', alias)
     case 'lot_reopened':

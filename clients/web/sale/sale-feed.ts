@@ -9,7 +9,8 @@
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { lotIdOf } from '../../../protocol/lots.ts'
 import { type App, sentenceFor } from '../base/app.ts'
-import { type LotChanged, SaleLots } from './sale-lots.ts'
+import { SaleLots } from './sale-lots.ts'
+import type { SaleEvent } from './sale-visit.ts'
 
 /** The first page is small so that it shows soon. */
 const lotsAtFirst = 100
@@ -58,8 +59,12 @@ export class SaleFeed {
   }
 
   /** Takes an event of the sale's stream. */
-  happened(event: LotChanged): void {
+  happened(event: Exclude<SaleEvent, { readonly type: 'announced' }>): void {
     const id = lotIdOf(event.saleId, event.lot)
+    if (event.type === 'lot_edited') {
+      if ((this.lots.get(id)?.seq ?? 0) < event.seq) void this.#meet(id)
+      return
+    }
     if (this.lots.change(event) === undefined) void this.#meet(id)
     else this.#listener.changed(id)
     this.#listener.arranged()
@@ -79,12 +84,15 @@ export class SaleFeed {
     for (const timer of this.#timers) window.clearTimeout(timer)
   }
 
-  /** A lot that was added after the catalogue was read. */
+  /** A lot that was added or edited after the catalogue was read. */
   async #meet(id: AuctionId): Promise<void> {
     try {
       const lot = await this.#http.auction(id)
       if (this.#hasLeft) return
+      const known = this.lots.get(id)
+      if (known !== undefined && known.seq > lot.seq) return
       this.lots.add([lot])
+      if (known !== undefined) this.#listener.changed(id)
       this.#listener.arranged()
     } catch (error) {
       // Its next event asks again. Other errors are thrown.

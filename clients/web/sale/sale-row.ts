@@ -40,19 +40,30 @@ function rowParts(lot: AuctionView) {
   const price = h('span', { class: 'row-price' })
   const status = h('span', { class: 'pill' })
   const time = h('span', { class: 'row-time' })
-  const estimate = estimateOf(lot)
+  const title = h('span', { class: 'row-title' }, lot.title)
+  let picture = smallPicture(lot.item, 'row-picture')
+  let estimate = estimateOf(lot)
+  let { version } = lot
   const link = h(
     'a',
     { class: 'row', href: hashOf({ page: 'auction', id: lot.id }) },
     h('span', { class: 'row-number' }, h('span', { class: 'visually-hidden' }, t`Lot `), numberOf(lot)),
-    smallPicture(lot.item, 'row-picture'),
-    h('span', { class: 'row-what' }, h('span', { class: 'row-title' }, lot.title), note, own),
+    picture,
+    h('span', { class: 'row-what' }, title, note, own),
     h('span', { class: 'row-amount' }, label, price),
     h('span', { class: 'row-state' }, status, time),
   )
   return {
     element: h('li', {}, link),
     draw(auction: AuctionView, mark: OwnMark, isStale: boolean): void {
+      if (auction.version !== version) {
+        version = auction.version
+        estimate = estimateOf(auction)
+        setText(title, auction.title)
+        picture?.remove()
+        picture = smallPicture(auction.item, 'row-picture')
+        if (picture !== undefined) title.parentElement?.before(picture)
+      }
       const { amount, label: words } = headline(auction, isStale)
       const before = price.textContent
       setText(label, words)

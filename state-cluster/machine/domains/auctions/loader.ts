@@ -95,11 +95,9 @@ export class AuctionLoader implements RowLoader {
     return true
   }
 
-  /**
-   * An auction can have bidders but no leader only if it is sealed or is a lot, whose bids can be retracted.
-   */
+  /** An auction can have bidders but no leader only if it is sealed, is a lot (bids can be retracted) or was edited (voided). */
   private withoutLeader(auction: Auction): Bids {
-    if (!auction.format.isSealed && auction.lot === undefined)
+    if (!auction.format.isSealed && auction.lot === undefined && auction.terms.version === 1)
       corrupt('rows: a bidder of an auction without a high bidder')
     const bids = { highBidder: undefined, winner: undefined, bidders: [] }
     this.bids.set(auction, bids)

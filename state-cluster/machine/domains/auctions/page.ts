@@ -49,10 +49,7 @@ export function auctionPage(state: DomainState, query: AuctionQuery): AuctionPag
   const { count, found } = state.auctions.page(
     ordinals.slice(0, query.limit).map((ordinal) => ids.get(ordinal) as AuctionId),
   )
-  // The catalogue still lists a withdrawn lot whose number a new lot has taken.
-  const matches = ({ status, terms }: Auction): boolean =>
-    (query.status ?? status) === status && (query.tag === undefined || terms.tags.includes(query.tag))
-  const auctions = found.filter(matches).map((auction) => viewOf(state, auction))
+  const auctions = found.map((auction) => viewOf(state, auction))
   if (count < ordinals.length) return { auctions, next: String(ordinals[count - 1]) }
   return upTo < state.auctions.made.auctions ? { auctions, next: String(upTo) } : { auctions }
 }
@@ -92,7 +89,7 @@ interface Archived {
 
 /** Finds matching archived auctions with ordinals from `after` to at least `before`, within the limits. */
 function archivedAfter(
-  { past, retention }: DomainState,
+  { auctions, past, retention }: DomainState,
   { status, tag }: AuctionQuery,
   range: { readonly after: number; readonly before: number; readonly countMax: number },
 ): Archived {
@@ -114,7 +111,12 @@ function archivedAfter(
     if (page * ordinalsPerPage >= range.before - 1) return all
     if (archived.length >= range.countMax || pagesLeft === 0)
       return { archived, upTo: page * ordinalsPerPage }
-    archived.push(...past.eventsOf('catalogue', key).filter(isWanted))
+    // A new lot may have taken the place of a withdrawn one, so only the last entry of an archived auction counts.
+    const latest = new Map<number, StreamEvent>()
+    for (const event of past.eventsOf('catalogue', key))
+      if (event.type === 'auction_catalogued' && auctions.at(event.ordinal) === undefined)
+        latest.set(event.ordinal, event)
+    archived.push(...[...latest.values()].filter(isWanted))
     pagesLeft--
   }
 }

@@ -7,6 +7,7 @@
 
 import { chargesOn } from '../../../../../protocol/charges.ts'
 import { completeTerms } from '../../../../../protocol/formats.ts'
+import { lotOfId, placeOfLot } from '../../../../../protocol/lots.ts'
 import { stepsToFloor } from '../../../../../protocol/price-schedule.ts'
 import type { DomainState, Rejected, RejectionCode } from '../../../domain.ts'
 import { refuseByTime } from '../../../refuse.ts'
@@ -204,6 +205,7 @@ export function mayHaveHiddenBids({ format, lot, status, terms }: Auction): bool
 }
 
 /** Whether a new lot may take this auction's id. */
-export function isWithdrawnLot({ group }: DomainState, auction: Auction | undefined): boolean {
-  return auction?.status === 'cancelled' && auction.lot !== undefined && group.has('catalogue')
+export function isWithdrawnLot({ group, sales }: DomainState, auction: Auction | undefined): boolean {
+  if (auction?.status !== 'cancelled' || !group.has('catalogue')) return false
+  return sales.ofLot(auction)?.lots.has(placeOfLot(lotOfId(auction.id)?.number ?? '')) === true
 }
