@@ -125,7 +125,8 @@ function answerOnce(
     requests.remember({ subject, requestId, digest, atMs, reply })
   }
   // Whether a field of an edit is valid depends on the other terms, which may change.
-  else if (mayTurn(reply.code, state.group) || reply.field !== undefined) refusals.remember({ subject, requestId, digest, atMs, reply })
+  else if (mayTurn(reply.code, state.group) || reply.field !== undefined)
+    refusals.remember({ subject, requestId, digest, atMs, reply })
   return reply
 }
 

@@ -11,9 +11,15 @@ openOneHouse()
 const folder = temporaryFolder()
 afterAll(() => folder.remove())
 
-const edit = (id: string, body: object) => house.ask(`/auctions/${id}`, { method: 'PATCH', token: house.operatorToken, body })
-const bid = (auctionId: string, amount: number) => house.ask('/bids', { token: ann, body: { auctionId, amount } })
-const env = () => ({ MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path, MARTILLO_TOKEN: house.operatorToken })
+const edit = (id: string, body: object) =>
+  house.ask(`/auctions/${id}`, { method: 'PATCH', token: house.operatorToken, body })
+const bid = (auctionId: string, amount: number) =>
+  house.ask('/bids', { token: ann, body: { auctionId, amount } })
+const env = () => ({
+  MARTILLO_URL: house.server.url,
+  MARTILLO_DATA_DIR: folder.path,
+  MARTILLO_TOKEN: house.operatorToken,
+})
 
 test('a refused edit names the field and changes nothing', async () => {
   const id = await house.createAuction({ openingBid: 100, reserve: 1_000 })
@@ -35,7 +41,8 @@ test('a watcher that applies the events has the same view as a new snapshot, als
   const { body: sale } = await house.ask('/sales', { token: seller, body: { title: 'Clocks' } })
   const id = `${sale['id']}:1`
   const lot = { lot: '1', title: 'Clok', openingBid: 100, durationMs: 600_000, reserve: 1_000 }
-  const add = (more: object) => house.ask(`/sales/${sale['id']}/lots`, { token: seller, body: { ...lot, ...more } })
+  const add = (more: object) =>
+    house.ask(`/sales/${sale['id']}/lots`, { token: seller, body: { ...lot, ...more } })
   await add({ softClose: { windowMs: 1_000, extensionMs: 1_000 } })
   await house.ask(`/sales/${sale['id']}/paddle`, { token: ann, body: {} })
   const watcher = await client()
@@ -50,15 +57,30 @@ test('a watcher that applies the events has the same view as a new snapshot, als
   await edit(id, { softClose: null, item: { description: 'Brass' } })
   await bid(id, 800)
   await edit(id, { title: 'Clock', reserve: 555, reason: 'A typo' })
-  expect(await compare()).toMatchObject({ version: 3, price: 555, corrections: [{ fields: ['reserve', 'title'] }] })
+  expect(await compare()).toMatchObject({
+    version: 3,
+    price: 555,
+    corrections: [{ fields: ['reserve', 'title'] }],
+  })
   await house.ask(`/auctions/${id}/cancel`, { token: seller, body: {} })
   expect(await add({ title: 'Vase' })).toMatchObject({ status: 201 })
-  expect(await compare()).toMatchObject({ title: 'Vase', version: 4, status: 'open', price: null, corrections: [] })
+  expect(await compare()).toMatchObject({
+    title: 'Vase',
+    version: 4,
+    status: 'open',
+    price: null,
+    corrections: [],
+  })
   expect((await house.ask(`/auctions/${id}/bids`)).body).toEqual({ bids: [] })
 })
 
 test('auction edit changes only what it is given', async () => {
-  const id = await house.createAuction({ currency: 'EUR', reserve: 9_000, tags: ['oak'], item: { year: 1968 } })
+  const id = await house.createAuction({
+    currency: 'EUR',
+    reserve: 9_000,
+    tags: ['oak'],
+    item: { year: 1968 },
+  })
   const run = (...more: string[]) => startVerb(['auction', 'edit', id, ...more], env()).ended
   const changes = ['--opening', '12.50', '--description', 'Brass', '--remove', 'reserve']
   expect((await run(...changes)).stdout).toContain('saved as version 2')
@@ -84,10 +106,10 @@ test('EDIT9 a client of release 0.3.0 sees the edit as a snapshot, and the event
   })
   const sees = (text: string) => eventually(() => printed.includes(text) || old.exitCode !== null)
   onTestFinished(() => void old.kill())
-    await sees('"Clok"')
-    await edit(id, { title: 'Clock' })
-    await sees('"Clock"')
-    await bid(id, 800)
-    await sees('bid_placed')
-    expect(printed.match(/(?<=^\{"type":")\w+/gm)).toEqual(['snapshot', 'snapshot', 'bid_placed'])
+  await sees('"Clok"')
+  await edit(id, { title: 'Clock' })
+  await sees('"Clock"')
+  await bid(id, 800)
+  await sees('bid_placed')
+  expect(printed.match(/(?<=^\{"type":")\w+/gm)).toEqual(['snapshot', 'snapshot', 'bid_placed'])
 })

@@ -950,10 +950,30 @@ export class Auditor {
     const { closesAt, price, status, version } = lot
     const { hidesReserve, openingBid, title } = lot.terms
     const reserve = hidesReserve ? 'none' : lot.twin.reserveStatus(lot)
-    this.#emit(lot, { type: 'auction_edited', fields, voidsBids, closesAt, openingBid, price, reserve, title, version })
+    this.#emit(lot, {
+      type: 'auction_edited',
+      fields,
+      voidsBids,
+      closesAt,
+      openingBid,
+      price,
+      reserve,
+      title,
+      version,
+    })
     const [saleId, number] = lot.id.split(':')
     const { seq } = lot
-    if (lot.isLot) this.#events.push({ type: 'lot_edited', saleId, atMs: this.#atMs, number, seq, status, version, fields })
+    if (lot.isLot)
+      this.#events.push({
+        type: 'lot_edited',
+        saleId,
+        atMs: this.#atMs,
+        number,
+        seq,
+        status,
+        version,
+        fields,
+      })
     this.#act({ act, object: lot.id, role: operator ? 'operator' : 'seller', request, actor, reason })
     return { ok: true, type: 'auction', auctionId, seq }
   }

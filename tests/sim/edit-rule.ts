@@ -6,7 +6,13 @@
  * Source: docs/reference/spec.md EDIT1 to EDIT7.
  */
 import type { Random } from '../../lib/runtime/random.ts'
-import type { AuctionTerms, Command, Reply, StreamEvent, TermsPatch } from '../../state-cluster/machine/index.ts'
+import type {
+  AuctionTerms,
+  Command,
+  Reply,
+  StreamEvent,
+  TermsPatch,
+} from '../../state-cluster/machine/index.ts'
 import { areLawful, hasEnded, type ModelLot, takesAbsentee } from './model-lot.ts'
 
 type Edit = Extract<Command, { type: 'edit_auction' }>
@@ -27,7 +33,8 @@ export function drawPatch({ isLot, price, terms }: ModelLot, random: Random, tit
 
 function merge(before: AuctionTerms, { lotFee, reserve, ...patch }: TermsPatch): AuctionTerms {
   const terms = { ...before, ...patch } as AuctionTerms
-  if (typeof lotFee === 'number') return { ...terms, lotTerms: { related: [], ...before.lotTerms, fee: lotFee } }
+  if (typeof lotFee === 'number')
+    return { ...terms, lotTerms: { related: [], ...before.lotTerms, fee: lotFee } }
   if (reserve !== null) return reserve === undefined ? terms : { ...terms, reserve }
   const { hidesReserve: _, reserve: __, ...rest } = terms
   return rest
@@ -58,7 +65,8 @@ export function editLot(lot: ModelLot, { patch, reason, version }: Edit, atMs: n
   const refused = isLocked ? correct(lot, terms, fields, reason) : undefined
   if (refused !== undefined) return refused
   const nextClose = closesAt + terms.durationMs - before.durationMs
-  if (lot.status !== 'scheduled' && nextClose <= (lot.pausedAt ?? atMs)) return refusal('terms_invalid', 'durationMs')
+  if (lot.status !== 'scheduled' && nextClose <= (lot.pausedAt ?? atMs))
+    return refusal('terms_invalid', 'durationMs')
   const mayHide = lot.twin.isSealed ? lot.status !== 'scheduled' || lot.version > 1 : takesAbsentee(lot)
   const costsMore =
     (terms.lotTerms?.fee ?? 0) > (before.lotTerms?.fee ?? 0) ||
@@ -73,14 +81,24 @@ export function editLot(lot: ModelLot, { patch, reason, version }: Edit, atMs: n
 }
 
 /** The rules after a public bid. */
-function correct(lot: ModelLot, { format, reserve }: AuctionTerms, fields: readonly string[], reason?: string): Refusal | undefined {
+function correct(
+  lot: ModelLot,
+  { format, reserve }: AuctionTerms,
+  fields: readonly string[],
+  reason?: string,
+): Refusal | undefined {
   const isHarder = (one: number, other: number): boolean => (format === 'reverse' ? one < other : one > other)
   const { price, terms: before } = lot
   const isEased = reserve === undefined || (before.reserve !== undefined && isHarder(before.reserve, reserve))
   const locked = fields.find((name) => name !== 'title' && (name !== 'reserve' || !isEased))
   if (locked !== undefined) return refusal('terms_locked', locked)
   if (reason === undefined) return refusal('reason_required', 'reason')
-  if (!fields.includes('reserve') || reserve === undefined || price === undefined || !isHarder(reserve, price))
+  if (
+    !fields.includes('reserve') ||
+    reserve === undefined ||
+    price === undefined ||
+    !isHarder(reserve, price)
+  )
     return undefined
   if (lot.reserveCuts === reserveCutsMax) return refusal('limit_exceeded', 'reserve')
   lot.reserveCuts += 1
@@ -95,9 +113,24 @@ function voidBids(lot: ModelLot): void {
 }
 
 /** The part of `auction_edited` that the auditor predicts. */
-export function summariseEdit(event: Extract<StreamEvent, { type: 'auction_edited' }>): Record<string, unknown> {
+export function summariseEdit(
+  event: Extract<StreamEvent, { type: 'auction_edited' }>,
+): Record<string, unknown> {
   const { atMs, auction, auctionId, correction, fields, seq, type } = event
   const { closesAt, openingBid, price, reserve, title, version } = auction
   const voidsBids = correction?.voidsBids === true
-  return { type, auctionId, seq, atMs, fields, voidsBids, closesAt, openingBid, price, reserve, title, version }
+  return {
+    type,
+    auctionId,
+    seq,
+    atMs,
+    fields,
+    voidsBids,
+    closesAt,
+    openingBid,
+    price,
+    reserve,
+    title,
+    version,
+  }
 }

@@ -306,7 +306,9 @@ const reverseByRank: Twin = {
   ranks: {
     leastOf(lot, bidder) {
       const own = lot.offers.find((offer) => offer.bidder === bidder)
-      return own === undefined ? lot.terms.openingBid : Math.min(lot.terms.openingBid, minusStep(lot, own.max))
+      return own === undefined
+        ? lot.terms.openingBid
+        : Math.min(lot.terms.openingBid, minusStep(lot, own.max))
     },
     places: ({ offers }) => [...offers].sort((a, b) => a.max - b.max || a.reachedAt - b.reachedAt),
   },

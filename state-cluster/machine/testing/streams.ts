@@ -203,7 +203,11 @@ export class Stream {
   }
 
   /** Changes a few terms, or all of them to those of a new auction in any format. */
-  private edit(base: { readonly subject: SubjectId; readonly requestId: RequestId; readonly auctionId: AuctionId }): Command {
+  private edit(base: {
+    readonly subject: SubjectId
+    readonly requestId: RequestId
+    readonly auctionId: AuctionId
+  }): Command {
     const amount = this.random.below(4_000)
     const { lotTerms, ...all } = this.termsFor(base.auctionId).terms
     const none = { reserve: null, buyNow: null, softClose: null, bidsOnLadder: null, formatTerms: null }
