@@ -67,8 +67,17 @@ export class EventRules {
       () => `${facts()} after the auction ended: ${seen.ending}`,
     )
     seen.seq = event.seq
-    this.#move(seen, event, facts)
+    if (event.type === 'auction_edited') this.#edit(seen, event.auction, facts)
+    else this.#move(seen, event, facts)
     this.#checkSecrets(event)
+  }
+
+  #edit(seen: Seen, after: { closesAt: number; format: string; price?: number }, facts: () => string): void {
+    const { closesAt, format, price = -1 } = after
+    const isBack = factsOfFormat(format).direction === 'falling' ? price > seen.price : price < seen.price
+    this.#checks.hold(!isBack, 'price is monotone', () => `${facts()} after a price of ${seen.price}`)
+    seen.price = price
+    seen.closesAt = closesAt
   }
 
   #move(seen: Seen, event: PublicEvent, facts: () => string): void {
@@ -99,14 +108,6 @@ export class EventRules {
         seen.price = event.price ?? -1
         seen.highBidder = event.highBidder ?? ''
         break
-      case 'auction_edited': {
-        const { closesAt, price = -1 } = event.auction
-        const isBack = this.#falling.has(event.auctionId) ? price > seen.price : price < seen.price
-        checks.hold(!isBack, 'price is monotone', () => `${facts()} after a price of ${seen.price}`)
-        seen.price = price
-        seen.closesAt = closesAt
-        break
-      }
       case 'auction_opened':
         seen.closesAt = event.closesAt
         break
