@@ -1,9 +1,11 @@
 /** `martillo sale …` and `martillo lot …`: sales, and what an auctioneer does. */
 
+import { registerSaleEdits } from './sale-edit.ts'
+import { readSaleTerms, type SaleOptions, withSaleOptions } from './sale-terms.ts'
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
-import { billOf, type PremiumBand, taxBases } from '../../protocol/charges.ts'
+import { billOf } from '../../protocol/charges.ts'
 import { paddleStatuses } from '../../protocol/http-bodies.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { paddleNumberMax } from '../../protocol/limits.ts'
@@ -11,32 +13,22 @@ import { formatLocalTime } from '../../protocol/local-time.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { digitsOf } from '../../protocol/money.ts'
 import type { SaleBody } from '../../protocol/sale-answers.ts'
-import { formatAmount } from '../core/index.ts'
-import { collect } from './buyer.ts'
-import { paddleText, readDepositTerms, registerDepositVerbs } from './deposit.ts'
+import { formatAmount, ProblemError } from '../core/index.ts'
+import { paddleText, registerDepositVerbs } from './deposit.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { registerCatalogues } from './sale-catalogue.ts'
 import { registerSalePeopleVerbs } from './sale-people.ts'
 import { lotsOf, print } from './sale-shared.ts'
-import { readSaleTimes, scheduleFacts, type TimeOptions, withTimeOptions } from './sale-times.ts'
+import { readSaleTimes, scheduleFacts,  } from './sale-times.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { auctionText, clip, facts, plain, statusText, table } from './text.ts'
-import { readAmount, readAuctionId, readDuration, readInteger, readSaleId } from './values.ts'
+import { readAmount, readAuctionId, readInteger, readSaleId } from './values.ts'
 
-interface CreateOptions extends TargetOptions, TimeOptions {
+interface CreateOptions extends TargetOptions, SaleOptions {
   readonly title: string
-  readonly place?: string
   readonly currency: string
-  readonly premium?: string
-  readonly tax?: string
-  readonly taxOn: string
-  readonly fee?: string
-  readonly limit?: string
-  readonly approval?: true
-  readonly closesEvery?: string
-  readonly auctioneer?: readonly string[]
-  readonly deposit?: string
+  readonly draft?: true
 }
 
 interface AdmitOptions extends TargetOptions {
@@ -44,33 +36,6 @@ interface AdmitOptions extends TargetOptions {
   readonly number?: string
   readonly limit?: string
   readonly reason?: string
-}
-
-/** `25%` or `13.5%` as hundredths of a percent. */
-function readPart(text: string): number {
-  const [, whole, hundredths = ''] = /^(\d{1,3})(?:\.(\d{1,2}))?%$/.exec(text) ?? []
-  if (whole === undefined) throw usageFailure(`not a percentage: ${text} (write it as 25% or 13.5%)`)
-  return Number(whole) * 100 + Number(hundredths.padEnd(2, '0'))
-}
-
-/** `25%`, or by bands `0:26%,8000:20%`. */
-function readPremium(text: string, currency: string): PremiumBand[] {
-  if (!text.includes(':')) return [{ from: 0, basisPoints: readPart(text) }]
-  return text.split(',').map((band) => {
-    const [from = '', part = ''] = band.split(':')
-    return { from: readAmount(from, currency), basisPoints: readPart(part) }
-  })
-}
-
-function readCharges({ currency, fee, premium, tax, taxOn }: CreateOptions) {
-  const basis = taxBases.find((one) => one === taxOn)
-  if (basis === undefined) throw usageFailure(`invalid value for --tax-on: ${taxOn} (${taxBases.join(', ')})`)
-  return {
-    premium: premium === undefined ? [] : readPremium(premium, currency),
-    taxBasisPoints: tax === undefined ? 0 : readPart(tax),
-    taxOn: basis,
-    feePerLot: fee === undefined ? 0 : readAmount(fee, currency),
-  }
 }
 
 const partText = (basisPoints: number): string => `${basisPoints / 100}%`
@@ -85,6 +50,11 @@ function saleText({ charges, currency, ...sale }: SaleBody): string {
   return facts([
     ['sale', sale.id],
     ['title', plain(sale.title)],
+    ...(sale.draft ? [['status', `draft (publish it: martillo sale publish ${sale.id})`] as const] : []),
+    ...(sale.version > 1 ? [['version', String(sale.version)] as const] : []),
+    ...(sale.conditions === undefined
+      ? []
+      : [['conditions', `version ${sale.conditionsVersion}: ${clip(plain(sale.conditions.replace(/\s+/g, ' ')), 60)}`] as const]),
     ...(sale.place === undefined ? [] : [['place', plain(sale.place)] as const]),
     ['premium', premium.length === 0 ? 'none' : premium.join(', ')],
     [
@@ -115,6 +85,7 @@ const printSale = (target: Target, io: Io, sale: SaleBody): void => print(target
 export function registerSaleVerbs(program: Command, io: Io): void {
   const sale = program.command('sale').description('manage sales with multiple lots')
   registerCreate(sale, io)
+  registerSaleEdits(sale, io, saleText)
   registerSales(sale, io)
   registerCatalogues(sale, io)
   registerPaddles(sale, io)
@@ -125,26 +96,14 @@ export function registerSaleVerbs(program: Command, io: Io): void {
 
 function registerCreate(sale: Command, io: Io): void {
   withTargetOptions(
-    withTimeOptions(sale.command('create'))
-      .description('create a sale to add lots to')
-      .requiredOption('--title <text>', 'title shown to bidders')
-      .option('--place <text>', 'where the sale takes place')
-      .option('--currency <code>', 'ISO 4217 currency code, e.g. EUR', 'USD')
-      .option('--premium <parts>', "the buyer's premium, e.g. 25% or 0:26%,8000:20%")
-      .option('--tax <part>', 'tax rate, e.g. 20%')
-      .option('--tax-on <what>', taxBases.join(', '), 'both')
-      .option('--fee <amount>', 'fixed fee per lot')
-      .option('--limit <amount>', 'the most that a bidder may owe, unless they have an individual limit')
-      .option(
-        '--deposit <amount:times>',
-        'minimum deposit and multiplier, e.g. 500:10: bidders pay at least 500 and may owe 10 times their deposit',
-      )
-      .option('--approval', 'require approval before a bidder can bid')
-      .option(
-        '--closes-every <duration>',
-        'minimum time between lot closings; a soft close of one lot postpones all later lots',
-      )
-      .option('--auctioneer <subject>', 'user who may run the lots as auctioneer; repeatable', collect),
+    withSaleOptions(
+      sale
+        .command('create')
+        .description('create a sale to add lots to')
+        .requiredOption('--title <text>', 'title shown to bidders')
+        .option('--draft', 'keep the sale and its lots private until "martillo sale publish"')
+        .option('--currency <code>', 'ISO 4217 currency code, e.g. EUR', 'USD'),
+    ),
   )
     .addHelpText(
       'after',
@@ -152,28 +111,18 @@ function registerCreate(sale: Command, io: Io): void {
     )
     .action(async (options: CreateOptions) => {
       const target = new Target(options, io)
-      const { auctioneer = [], closesEvery, currency, deposit, limit, place, title } = options
-      if (!/^[A-Z]{3}$/.test(currency)) throw usageFailure(`not a currency: ${currency} (write it as EUR)`)
-      const wanted = {
-        title,
-        ...(place !== undefined && { place }),
-        currency,
-        charges: readCharges(options),
-        ...(limit !== undefined && { limit: readAmount(limit, currency) }),
-        ...(deposit !== undefined && { deposit: readDepositTerms(deposit, currency) }),
-        needsApproval: options.approval === true,
-        ...(closesEvery !== undefined && { closesEveryMs: readDuration(closesEvery) }),
-        auctioneers: auctioneer as SubjectId[],
-      }
+      const { currency, draft, title } = options
+      const wanted = { title, currency, ...readSaleTerms(options, currency), ...(draft && { draft }) }
       const http = target.http(await target.requireManagingToken())
       printSale(target, io, await http.createSale({ ...wanted, ...(await readSaleTimes(http, options)) }))
     })
 }
 
 function registerSales(sale: Command, io: Io): void {
-  withTargetOptions(sale.command('list').description('list sales')).action(async (options: TargetOptions) => {
+  const list = sale.command('list').description('list sales').option('--drafts', 'include your drafts')
+  withTargetOptions(list).action(async (options: TargetOptions & { readonly drafts?: true }) => {
     const target = new Target(options, io)
-    const http = target.http(target.givenToken)
+    const http = target.http(options.drafts ? await target.requireManagingToken() : target.givenToken)
     const sales: SaleBody[] = []
     let after: string | undefined
     do {
@@ -185,22 +134,28 @@ function registerSales(sale: Command, io: Io): void {
     else if (sales.length === 0)
       printLine(io, 'no sales (create one: martillo sale create --title "Spring sale")')
     else {
-      const rows = sales.map(({ id, lots, title }) => [id, String(lots), clip(plain(title), 60)])
+      const rows = sales.map(({ draft, id, lots, title }) => [id, String(lots), `${clip(plain(title), 60)}${draft ? ' (draft)' : ''}`])
       printLine(io, table([{ title: 'SALE' }, { title: 'LOTS', isRight: true }, { title: 'TITLE' }], rows))
     }
   })
   withTargetOptions(sale.command('show <id>').description('show a sale and its lots')).action(
     async (id: string, options: TargetOptions) => {
       const target = new Target(options, io)
-      const http = target.http(target.givenToken)
+      let http = target.http(target.givenToken)
       const saleId = readSaleId(id)
-      const shown = await http.sale(saleId)
+      const shown = await http.sale(saleId).catch((error: unknown) => {
+        // It may be a draft, which only staff can see.
+        if (!(error instanceof ProblemError) || error.problem.code !== 'sale_not_found') throw error
+        if (target.managingToken === target.givenToken) throw error
+        http = target.http(target.managingToken)
+        return http.sale(saleId).catch(() => Promise.reject(error))
+      })
       printSale(target, io, shown)
       if (!target.isJson) printLots(io, await lotsOf(http, saleId), shown.timeZone)
     },
   )
   withTargetOptions(
-    sale.command('remove <id>').description('remove a sale whose lots have all ended'),
+    sale.command('remove <id>').description('remove a draft, or a sale whose lots have all ended'),
   ).action(async (id: string, options: TargetOptions) => {
     const target = new Target(options, io)
     const saleId = readSaleId(id)
@@ -215,7 +170,7 @@ function printLots(io: Io, lots: readonly AuctionView[], zone: string | undefine
   const rows = lots.map((lot) => [
     lotOfId(lot.id)?.number ?? lot.id,
     formatAmount(lot.price ?? lot.openingBid, lot.currency),
-    statusText(lot, nowMs),
+    lot.draft ? 'draft' : statusText(lot, nowMs),
     ...(zone === undefined ? [] : [formatLocalTime(lot.closesAt, zone)]),
     clip(plain(lot.title), 60),
   ])

@@ -151,6 +151,16 @@ function startNotices(): void {
   )
 }
 
+/** Staff get a preview if the id, `SALE:NUMBER` or `SALE:`, names a draft. Others see the ordinary page without a delay. */
+function orPreview(shown: App, id: string, ordinary: () => View): View {
+  const isStaff = shown.identity?.roles.some((role) => role === 'seller' || role === 'operator') === true
+  if (!isStaff || !id.includes(':')) return ordinary()
+  return laterView(t`Sale`, async () => {
+    const { loadPreview } = await import('./sale/draft-preview.ts')
+    return (await loadPreview(shown, id)) ?? ordinary()
+  })
+}
+
 /** Pages that most readers begin with are in the first file; the others come when they are asked for. */
 function viewOf(route: Route): View {
   const shown = app()
@@ -158,13 +168,13 @@ function viewOf(route: Route): View {
     case 'list':
       return listPage(shown, route.filter)
     case 'auction':
-      return lotPage(shown, route.id as AuctionId)
+      return orPreview(shown, route.id, () => lotPage(shown, route.id as AuctionId))
     case 'sales':
       return laterView(t`Sales`, async () => (await import('./browse/sales-page.ts')).salesPage(shown))
     case 'sale':
       return laterView(t`Sale`, async () => {
         const { salePage } = await import('./sale/sale-page.ts')
-        return salePage(shown, route.id as SaleId)
+        return orPreview(shown, `${route.id}:`, () => salePage(shown, route.id as SaleId))
       })
     case 'desk':
       return laterView(t`Desk`, async () => {
