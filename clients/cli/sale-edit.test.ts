@@ -13,16 +13,35 @@ test('a draft is created, shown, edited and published with the token of the data
     startVerb(['sale', ...argv], { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: house.dataDir }).ended
   const file = join(folder.path, 'conditions.txt')
   writeFileSync(file, 'Pay within a week.\r\nNo returns.\r\n')
-  const created = await sale('create', '--title', 'Gala', '--draft', '--conditions-file', file, '--tax', '5%', '--limit', '9', '--json')
+  const created = await sale(
+    'create',
+    '--title',
+    'Gala',
+    '--draft',
+    '--conditions-file',
+    file,
+    '--tax',
+    '5%',
+    '--limit',
+    '9',
+    '--json',
+  )
   const { conditions, id } = JSON.parse(created.stdout)
   expect(conditions).toBe('Pay within a week.\nNo returns.')
   expect((await sale('show', id)).stdout).toContain(`martillo sale publish ${id}`)
   expect((await sale('list')).stdout).not.toContain(id)
   expect((await sale('list', '--drafts')).stdout).toContain('Gala (draft)')
-  const edited = JSON.parse((await sale('edit', id, '--premium', '20%', '--remove', 'limit', '--json')).stdout)
-  expect(edited).toMatchObject({ version: 2, charges: { taxBasisPoints: 500, premium: [{ basisPoints: 2_000 }] } })
+  const edited = JSON.parse(
+    (await sale('edit', id, '--premium', '20%', '--remove', 'limit', '--json')).stdout,
+  )
+  expect(edited).toMatchObject({
+    version: 2,
+    charges: { taxBasisPoints: 500, premium: [{ basisPoints: 2_000 }] },
+  })
   expect(edited).not.toHaveProperty('limit')
-  expect((await sale('edit', id, '--title', 'Late', '--if-version', '1')).stderr).toContain('current version is 2')
+  expect((await sale('edit', id, '--title', 'Late', '--if-version', '1')).stderr).toContain(
+    'current version is 2',
+  )
   expect(await sale('edit', id)).toMatchObject({ code: 2 })
   expect((await sale('publish', id)).stdout).toContain(`published ${id}`)
   expect((await house.ask(`/sales/${id}`)).body).toMatchObject({ title: 'Gala', draft: false })

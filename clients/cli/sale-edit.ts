@@ -58,7 +58,8 @@ export function registerSaleEdits(sale: Command, io: Io, saleText: (sale: SaleBo
       const http = target.http(await target.requireManagingToken())
       const before = await http.sale(saleId)
       const edited = await http.editSale(saleId, await readChanges(http, options, before))
-      const outcome = edited.version === before.version ? 'nothing changed' : `saved as version ${edited.version}`
+      const outcome =
+        edited.version === before.version ? 'nothing changed' : `saved as version ${edited.version}`
       print(target, io, edited, () => `${saleText(edited)}\n${outcome}`)
     })
   withTargetOptions(sale.command('publish <id>').description('make a draft sale and its lots public'))
@@ -67,7 +68,12 @@ export function registerSaleEdits(sale: Command, io: Io, saleText: (sale: SaleBo
       const target = new Target(options, io)
       const saleId = readSaleId(id)
       const published = await target.http(await target.requireManagingToken()).publishSale(saleId)
-      print(target, io, published, ({ lots }) => `published ${saleId} with ${lots} ${lots === 1 ? 'lot' : 'lots'}`)
+      print(
+        target,
+        io,
+        published,
+        ({ lots }) => `published ${saleId} with ${lots} ${lots === 1 ? 'lot' : 'lots'}`,
+      )
     })
 }
 
@@ -84,10 +90,13 @@ async function readChanges(http: HouseHttp, options: EditOptions, before: SaleBo
   for (const name of new Set(remove)) {
     const removal = removals.get(name)
     if (removal === undefined) throw usageFailure(`cannot remove ${name} (choose from ${removable})`)
-    if (Object.keys(removal).some((field) => field in changes)) throw usageFailure(`${name} is both set and removed`)
+    if (Object.keys(removal).some((field) => field in changes))
+      throw usageFailure(`${name} is both set and removed`)
     Object.assign(changes, removal)
   }
-  if (Object.keys(changes).length === 0) throw usageFailure('nothing to change: give an option such as --title')
-  const version = ifVersion === undefined ? seen : readInteger('--if-version', ifVersion, 1, Number.MAX_SAFE_INTEGER)
+  if (Object.keys(changes).length === 0)
+    throw usageFailure('nothing to change: give an option such as --title')
+  const version =
+    ifVersion === undefined ? seen : readInteger('--if-version', ifVersion, 1, Number.MAX_SAFE_INTEGER)
   return { ...changes, ...(version !== undefined && { version }), ...(reason !== undefined && { reason }) }
 }

@@ -1,8 +1,8 @@
 /** The options that set a sale's terms, shared by `sale create` and `sale edit`. */
 import type { Command } from 'commander'
 import { type Charges, noCharges, type PremiumBand, taxBases } from '../../protocol/charges.ts'
-import type { SubjectId } from '../../protocol/ids.ts'
 import type { HttpRequestOf } from '../../protocol/http-bodies.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { collect } from './buyer.ts'
 import { readDepositTerms } from './deposit.ts'
 import { usageFailure } from './failure.ts'

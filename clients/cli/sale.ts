@@ -1,7 +1,5 @@
 /** `martillo sale …` and `martillo lot …`: sales, and what an auctioneer does. */
 
-import { registerSaleEdits } from './sale-edit.ts'
-import { readSaleTerms, type SaleOptions, withSaleOptions } from './sale-terms.ts'
 import type { Command } from 'commander'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { AuctionView } from '../../protocol/auction-view.ts'
@@ -18,9 +16,11 @@ import { paddleText, registerDepositVerbs } from './deposit.ts'
 import { usageFailure } from './failure.ts'
 import { type Io, printJson, printLine } from './io.ts'
 import { registerCatalogues } from './sale-catalogue.ts'
+import { registerSaleEdits } from './sale-edit.ts'
 import { registerSalePeopleVerbs } from './sale-people.ts'
 import { lotsOf, print } from './sale-shared.ts'
-import { readSaleTimes, scheduleFacts,  } from './sale-times.ts'
+import { readSaleTerms, type SaleOptions, withSaleOptions } from './sale-terms.ts'
+import { readSaleTimes, scheduleFacts } from './sale-times.ts'
 import { Target, type TargetOptions, withTargetOptions } from './target.ts'
 import { auctionText, clip, facts, plain, statusText, table } from './text.ts'
 import { readAmount, readAuctionId, readInteger, readSaleId } from './values.ts'
@@ -54,7 +54,12 @@ function saleText({ charges, currency, ...sale }: SaleBody): string {
     ...(sale.version > 1 ? [['version', String(sale.version)] as const] : []),
     ...(sale.conditions === undefined
       ? []
-      : [['conditions', `version ${sale.conditionsVersion}: ${clip(plain(sale.conditions.replace(/\s+/g, ' ')), 60)}`] as const]),
+      : [
+          [
+            'conditions',
+            `version ${sale.conditionsVersion}: ${clip(plain(sale.conditions.replace(/\s+/g, ' ')), 60)}`,
+          ] as const,
+        ]),
     ...(sale.place === undefined ? [] : [['place', plain(sale.place)] as const]),
     ['premium', premium.length === 0 ? 'none' : premium.join(', ')],
     [
@@ -134,7 +139,11 @@ function registerSales(sale: Command, io: Io): void {
     else if (sales.length === 0)
       printLine(io, 'no sales (create one: martillo sale create --title "Spring sale")')
     else {
-      const rows = sales.map(({ draft, id, lots, title }) => [id, String(lots), `${clip(plain(title), 60)}${draft ? ' (draft)' : ''}`])
+      const rows = sales.map(({ draft, id, lots, title }) => [
+        id,
+        String(lots),
+        `${clip(plain(title), 60)}${draft ? ' (draft)' : ''}`,
+      ])
       printLine(io, table([{ title: 'SALE' }, { title: 'LOTS', isRight: true }, { title: 'TITLE' }], rows))
     }
   })

@@ -48,7 +48,13 @@ function previewSale(sale: SaleBody, lots: SaleLots): View {
     h(
       'li',
       {},
-      h('a', { href: hashOf({ page: 'auction', id: lot.id }) }, t`Lot ${numberOf(lot)}`, ' · ', h('bdi', {}, lot.title)),
+      h(
+        'a',
+        { href: hashOf({ page: 'auction', id: lot.id }) },
+        t`Lot ${numberOf(lot)}`,
+        ' · ',
+        h('bdi', {}, lot.title),
+      ),
       ` · ${money(lot.openingBid, lot.currency)}`,
     ),
   )
@@ -72,13 +78,24 @@ function previewLot(sale: SaleBody, lot: AuctionView): View {
   return buildPage(lot.title, heading.element, [facts], [description, terms.element])
 }
 
-function buildPage(title: string, heading: HTMLElement, side: readonly HTMLElement[], main: readonly HTMLElement[]): View {
+function buildPage(
+  title: string,
+  heading: HTMLElement,
+  side: readonly HTMLElement[],
+  main: readonly HTMLElement[],
+): View {
   for (const pill of heading.querySelectorAll('.pill[data-status]')) pill.remove()
   const banner = h(
     'p',
     { class: 'panel', role: 'status' },
     t`This is a preview of a draft. Only staff can see it, and nobody can bid until the sale is published.`,
   )
-  const body = h('div', { class: 'lot' }, heading, h('div', { class: 'lot-side' }, banner, ...side), h('div', { class: 'lot-main' }, ...main))
+  const body = h(
+    'div',
+    { class: 'lot' },
+    heading,
+    h('div', { class: 'lot-side' }, banner, ...side),
+    h('div', { class: 'lot-main' }, ...main),
+  )
   return { element: h('section', { class: 'page' }, body), title, leave: () => undefined }
 }

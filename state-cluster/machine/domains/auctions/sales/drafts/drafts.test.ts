@@ -10,7 +10,13 @@ const gala = 'gala' as SaleId
 const small = { ...limits, publishedLotsPerStep: 2 }
 
 function ask(room: Room, type: string, fields: object) {
-  return room.ask({ type, ...room.by('sam'), operator: false, serverId: 's1', ...fields } as unknown as Command)
+  return room.ask({
+    type,
+    ...room.by('sam'),
+    operator: false,
+    serverId: 's1',
+    ...fields,
+  } as unknown as Command)
 }
 
 /** The published sale `spring`, and the draft `gala` with lots 1 to `count`. */
@@ -18,7 +24,9 @@ function withDraft(count: number, within = small): Room {
   const room = new Room({}, within)
   ask(room, 'create_sale', { saleId: gala, terms: standard, isDraft: true })
   for (let at = 1; at <= count; at++)
-    expect(ask(room, 'create_auction', { auctionId: `gala:${at}`, terms, private: [['donor', `Dee ${at}`]] })).toMatchObject({ ok: true })
+    expect(
+      ask(room, 'create_auction', { auctionId: `gala:${at}`, terms, private: [['donor', `Dee ${at}`]] }),
+    ).toMatchObject({ ok: true })
   return room
 }
 
@@ -28,7 +36,9 @@ describe('drafts', () => {
   test('DRAFT1 a draft emits only audit events without lot text, mails nobody, and counts towards the limits', () => {
     const room = withDraft(3, { ...small, saleRowsMax: 4 })
     ask(room, 'edit_auction', { auctionId: 'gala:1', patch: { title: 'Secret' }, reason: 'Secret' })
-    expect(ask(room, 'admit_bidder', { saleId: gala, bidderId: 'ann', status: 'approved', mailThrough: 's1' })).toMatchObject({ ok: true })
+    expect(
+      ask(room, 'admit_bidder', { saleId: gala, bidderId: 'ann', status: 'approved', mailThrough: 's1' }),
+    ).toMatchObject({ ok: true })
     expect(room.auction('gala:4')).toMatchObject({ code: 'limit_exceeded' })
     expect(room.bid('ann', 100, 'max', 'gala:1')).toMatchObject({ code: 'auction_not_found' })
     expect(new Set(room.typesSince(0))).toEqual(new Set(['act_done']))
@@ -40,9 +50,15 @@ describe('drafts', () => {
   test('DRAFT2 lots swap numbers with their private fields, and a deleted draft leaves no rows', () => {
     const room = withDraft(2)
     room.check()
-    const renumber = (from: string, to: string) => ask(room, 'edit_auction', { auctionId: `gala:${from}`, patch: {}, lot: to })
+    const renumber = (from: string, to: string) =>
+      ask(room, 'edit_auction', { auctionId: `gala:${from}`, patch: {}, lot: to })
     expect(renumber('1', '2')).toMatchObject({ code: 'auction_exists' })
-    for (const [from, to] of [['1', '9'], ['2', '1'], ['9', '2']] as const) expect(renumber(from, to)).toMatchObject({ auctionId: `gala:${to}` })
+    for (const [from, to] of [
+      ['1', '9'],
+      ['2', '1'],
+      ['9', '2'],
+    ] as const)
+      expect(renumber(from, to)).toMatchObject({ auctionId: `gala:${to}` })
     room.check()
     expect(privateOf(room, 'gala:1')).toEqual([['donor', 'Dee 2']])
     expect(ask(room, 'delete_lot', { saleId: gala, lot: '1' })).toMatchObject({ ok: true })
@@ -55,10 +71,16 @@ describe('drafts', () => {
     const room = withDraft(5)
     expect(ask(room, 'publish_sale', { saleId: gala })).toMatchObject({ ok: true })
     expect(room.state.auctions.size).toBe(2)
-    expect(ask(room, 'edit_auction', { auctionId: 'gala:5', patch: { title: 'x' } })).toMatchObject({ code: 'state_changed' })
+    expect(ask(room, 'edit_auction', { auctionId: 'gala:5', patch: { title: 'x' } })).toMatchObject({
+      code: 'state_changed',
+    })
     expect(ask(room, 'remove_sale', { saleId: gala })).toMatchObject({ code: 'sale_not_over' })
     room.check()
-    expect([1, 2, 3].map(() => room.conduct().replies[0])).toMatchObject([{ more: true }, { more: true }, { more: false }])
+    expect([1, 2, 3].map(() => room.conduct().replies[0])).toMatchObject([
+      { more: true },
+      { more: true },
+      { more: false },
+    ])
     expect(room.view('gala:5').status).toBe('open')
     expect(room.state.sales.get(gala)?.stage).toBeUndefined()
     room.check()
@@ -90,7 +112,10 @@ describe('editing a sale', () => {
     room.manage('close_auction', 'sam', lot('1'))
     expect(room.state.auctions.size).toBe(0)
     room.check()
-    expect(edit(room, { limit: 5 }, { reason: 'Risk' })).toMatchObject({ code: 'terms_locked', field: 'limit' })
+    expect(edit(room, { limit: 5 }, { reason: 'Risk' })).toMatchObject({
+      code: 'terms_locked',
+      field: 'limit',
+    })
     expect(edit(room, { title: 'New' })).toMatchObject({ code: 'reason_required' })
     expect(edit(room, { title: 'New' }, { reason: 'Typo' })).toMatchObject({ ok: true })
   })
@@ -117,7 +142,10 @@ describe('editing a sale', () => {
   })
 
   test('charges may cost more if any band, the tax or its basis rises', () => {
-    const bands = (...premium: [number, number][]) => ({ ...noCharges, premium: premium.map(([from, basisPoints]) => ({ from, basisPoints })) })
+    const bands = (...premium: [number, number][]) => ({
+      ...noCharges,
+      premium: premium.map(([from, basisPoints]) => ({ from, basisPoints })),
+    })
     expect(mayCostMore(bands([0, 2_000], [500, 1_000]), bands([0, 2_000], [900, 1_000]))).toBe(true)
     expect(mayCostMore(bands([0, 2_000]), bands([0, 2_000], [900, 1_000]))).toBe(false)
     const taxed = { ...noCharges, taxBasisPoints: 100 }
@@ -129,17 +157,38 @@ describe('editing a sale', () => {
 describe('private fields', () => {
   test('DRAFT6 they reach no event, survive archiving, and go with the history', () => {
     const room = new Room({}, { ...limits, endedAuctionsMax: 0, privateTotalMax: 400 })
-    const applied = room.apply({ type: 'create_auction', ...room.by('sam'), serverId: 's1', auctionId: 'a1', terms, private: [['cost', 'Dee']] } as unknown as Command)
-    expect(ask(room, 'create_auction', { auctionId: 'a2', terms, private: [['cost', '1']] })).toMatchObject({ code: 'limit_exceeded', field: 'private' })
-    const closed = room.apply({ type: 'close_auction', ...room.by('sam'), operator: false, auctionId: 'a1' as AuctionId })
+    const applied = room.apply({
+      type: 'create_auction',
+      ...room.by('sam'),
+      serverId: 's1',
+      auctionId: 'a1',
+      terms,
+      private: [['cost', 'Dee']],
+    } as unknown as Command)
+    expect(ask(room, 'create_auction', { auctionId: 'a2', terms, private: [['cost', '1']] })).toMatchObject({
+      code: 'limit_exceeded',
+      field: 'private',
+    })
+    const closed = room.apply({
+      type: 'close_auction',
+      ...room.by('sam'),
+      operator: false,
+      auctionId: 'a1' as AuctionId,
+    })
     expect(closed.events.map(({ type }) => type)).toContain('auction_archived')
     expect(JSON.stringify([applied.events, closed.events])).not.toContain('Dee')
     room.check()
     expect(privateOf(room, 'a1')).toEqual([['cost', 'Dee']])
-    expect(ask(room, 'edit_auction', { auctionId: 'a1', patch: {}, private: [['cost', '2']] })).toMatchObject({ ok: true })
+    expect(ask(room, 'edit_auction', { auctionId: 'a1', patch: {}, private: [['cost', '2']] })).toMatchObject(
+      { ok: true },
+    )
     room.check()
-    room.ask({ type: 'configure_house', settings: { ...room.state.house.settings, historyForMs: 86_400_000 }, features: [] } as unknown as Command)
-    for (let day = 0; day < 12; day++) room.pass(86_400_000).conduct()
+    room.ask({
+      type: 'configure_house',
+      settings: { ...room.state.house.settings, historyForMs: 30 * 86_400_000 },
+      features: [],
+    } as unknown as Command)
+    for (let day = 0; day < 60; day++) room.pass(86_400_000).conduct()
     expect(room.state.auctions.endOfRemoved('a1' as AuctionId)).toBeDefined()
     expect(room.state.privates.length).toBe(0)
     room.check()
