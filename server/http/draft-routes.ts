@@ -4,6 +4,7 @@
  * Invariant: a reserve goes only to the seller and to operators, and private fields only to the staff.
  * Source: docs/reference/protocol.md, "Drafts"; docs/reference/spec.md DRAFT1 to DRAFT6.
  */
+import type { ServerConfig } from '../config.ts'
 import type { CatalogueBody, StaffTermsBody } from '../../protocol/catalogue-answers.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
@@ -16,12 +17,11 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose } from './call-parts.ts'
 import { missingAuction } from './missing-auction.ts'
 import type { Call, Handlers } from './route.ts'
-import type { RouteContext } from './routes.ts'
 import { findSale, isStaff, withSale } from './sale-access.ts'
 import { buildSalePatch, findTimeZoneFault, saleBody } from './sale-bodies.ts'
 import { groupOf, holderOf, lotsPerPage } from './sale-routes.ts'
 
-export function draftHandlers({ config }: Pick<RouteContext, 'config'>) {
+export function draftHandlers({ config }: { readonly config: Pick<ServerConfig, 'serverId'> }) {
   return {
     editSale: (call, body) => withSale(call, ({ id }) => editSale(call, id, body)),
     publishSale: (call, body) =>

@@ -32,7 +32,7 @@ test('drafts in three groups are restored from a backup with their private field
   for (const id of byGroup.values()) await first.ask(`/sales/${id}/lots`, lot)
   const dataDir = join(folder, 'second')
   const options = { dataDir, nodeId: 1, clusterId: clusterIdOf('b'), members: new Map(), nowMs: Date.now() }
-  await restoreBackup(first.cluster.backupSource.stream(), options)
+  await restoreBackup((await first.cluster.backupSource.openSnapshot()) ?? expect.fail('no backup'), options)
   const { ask, house } = await open(dataDir)
   expect((await house.ask('/sales?limit=1')).body).toEqual({ sales: [] })
   for (const id of byGroup.values()) {

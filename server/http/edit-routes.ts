@@ -4,21 +4,25 @@
  * Source: docs/reference/protocol.md, "Editing".
  */
 
+import type { ServerConfig } from '../config.ts'
 import { assert } from '../../lib/runtime/assert.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { type AuctionId, isId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
-import type { Command } from '../../state-cluster/index.ts'
+import type { Cluster, Command } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { buildPatch, buildPrivate } from './auction-terms.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
 import type { Call, Handlers } from './route.ts'
-import type { RouteContext } from './routes.ts'
 import { readChanged } from './sale-access.ts'
 
-type EditContext = Pick<RouteContext, 'cluster' | 'config' | 'dueAt'>
+interface EditContext {
+  readonly cluster: Cluster
+  readonly config: ServerConfig
+  readonly dueAt: (auctionId: AuctionId, atMs: number) => void
+}
 
 export function editHandlers(context: EditContext) {
   return { editAuction: (call, body) => editAuction(context, call, body) } satisfies Partial<Handlers>

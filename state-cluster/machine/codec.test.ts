@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { Packr, Unpackr } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
 import { CodecError } from '../../lib/wire/codec.ts'
@@ -25,6 +26,9 @@ const packr = new Packr({ useRecords: false })
 const unpackr = new Unpackr({ useRecords: false })
 const throughBytes = (value: unknown): unknown => unpackr.unpack(packr.pack(value))
 
+/** Their sale does not exist, so they emit no events. */
+const draftCommands = Array.from({ length: draftCommandKinds - 1 }, (_, at) => buildDraftCommand(at + 1, at, at))
+
 /** Entries in which every command occurs. */
 function entries(count = 1_500, seed = 1) {
   const stream = new Stream(seed)
@@ -50,7 +54,7 @@ function entries(count = 1_500, seed = 1) {
   const marked: MachineEntry = {
     version: 1,
     atMs: startMs,
-    commands: [{ type: 'mark_trace', trace }, { type: 'open_ledger', seed: 'seed' }, ...accessCommands],
+    commands: [{ type: 'mark_trace', trace }, { type: 'open_ledger', seed: 'seed' }, ...accessCommands, ...draftCommands],
   }
   const ofPeople = new PeopleStream(seed)
   const people: MachineEntry = {
@@ -258,6 +262,10 @@ describe('entries', () => {
       withdraw_bid: 72,
       create_sale: 112,
       edit_auction: 224,
+      edit_sale: 192,
+      publish_sale: 193,
+      publish_lots: 194,
+      delete_lot: 195,
       enter_sale: 113,
       admit_bidder: 114,
       remove_sale: 115,
@@ -342,6 +350,7 @@ describe('events and replies', () => {
       'announced',
       'asking_bid_set',
       'auction_cancelled',
+      'auction_edited',
       'auction_ended',
       'auction_extended',
       'auction_opened',
@@ -357,6 +366,7 @@ describe('events and replies', () => {
       'leading',
       'lost',
       'lot_changed',
+      'lot_edited',
       'lot_reopened',
       'offer_made',
       'outbid',

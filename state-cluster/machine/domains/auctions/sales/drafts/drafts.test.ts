@@ -1,3 +1,5 @@
+import fc from 'fast-check'
+import { buildDraftCommand, draftCommandKinds } from '../../../../testing/drafts.ts'
 import { describe, expect, test } from 'vitest'
 import { mayCostMore, noCharges } from '../../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../../../../protocol/ids.ts'
@@ -97,6 +99,18 @@ describe('drafts', () => {
     expect(room.conduct().replies[0]).toMatchObject({ more: false })
     room.check()
   })
+})
+
+test('any order of commands on drafts keeps the state valid, also across restarts and archiving', () => {
+  const step = fc.tuple(fc.nat(draftCommandKinds), fc.nat(1_000))
+  const property = fc.property(fc.array(step, { minLength: 150, maxLength: 150 }), (steps) => {
+    const room = new Room({}, { ...small, publishedLotsPerStep: 1, endedAuctionsMax: 1 })
+    for (const [at, [kind, draw]] of steps.entries())
+      if (kind === draftCommandKinds) room.check()
+      else room.ask(buildDraftCommand(kind, draw, at))
+    room.check()
+  })
+  fc.assert(property, { numRuns: 25, endOnFailure: true })
 })
 
 describe('editing a sale', () => {
