@@ -5,10 +5,10 @@ openOneHouse()
 
 const hour = 3_600_000
 const vase = { title: 'Zebra vase', openingBid: 1_000, durationMs: hour }
-const get = (path, token?) => house.ask(path, { token })
-const post = (path, token, body = {}) => house.ask(path, { token, body })
-const patch = (path, token, body) => house.ask(path, { method: 'PATCH', token, body })
-const remove = (path, token) => house.ask(path, { method: 'DELETE', token })
+const get = (path: string, token?: string) => house.ask(path, { token })
+const post = (path: string, token: string, body = {}) => house.ask(path, { token, body })
+const patch = (path: string, token: string, body: object) => house.ask(path, { method: 'PATCH', token, body })
+const remove = (path: string, token: string) => house.ask(path, { method: 'DELETE', token })
 
 async function newSale(terms = {}, lots = {}): Promise<string> {
   const { body, status } = await post('/sales', seller, { title: 'Zebra gala', auctioneers: ['clara'], ...terms })
@@ -59,7 +59,7 @@ describe('drafts over HTTP', () => {
     const id = await newSale({ draft: true, closesAt, closesEveryMs: 30_000 }, { 10: bySchedule, 2: bySchedule, '2A': bySchedule })
     const clara = await house.tokenFor('clara', 'seller')
     expect((await get('/sales', clara)).text).toContain(id)
-    const pick = ({ askingBid, closesAt, id, status, title }) => ({ askingBid, closesAt, id, status, title })
+    const pick = ({ askingBid, closesAt, id, status, title }: Record<string, unknown>) => ({ askingBid, closesAt, id, status, title })
     const previews = (await get(`/sales/${id}/lots`, clara)).body['lots'] as never[]
     expect(previews).toMatchObject([0, 30_000, 60_000].map((ms) => ({ draft: true, closesAt: closesAt + ms })))
     expect((await get(`/auctions/${id}:10`, house.operatorToken)).body).toMatchObject({ draft: true, closesAt: closesAt + 60_000 })
