@@ -1,5 +1,4 @@
 /** The catalogue import, for the sale's page. The readers and the later steps are loaded once a file is chosen. */
-import '../no-eval.ts'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'

@@ -1,5 +1,4 @@
 /** Imports a guest list: reads the file, shows what would happen to each row, and imports on confirmation. */
-import '../no-eval.ts'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
