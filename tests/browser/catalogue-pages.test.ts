@@ -116,6 +116,20 @@ test.runIf(here)('an organiser prepares a draft, previews it and publishes it', 
     { id: lotIdOf(id, '1A'), title: 'Quilt', closesAt: closesAt + 30_000 },
   ])
   expect((await http.auctionTerms(lotIdOf(id, '1'))).private).toEqual({ donor: 'Pat Example' })
+
+  await findButton(page, 'Edit details').click()
+  await page.getByLabel('Description').fill('For the library roof.')
+  await submit(page, 'Save')
+  await findButton(page, 'Withdraw 1A').click()
+  await findButton(page, 'Withdraw').click()
+  await waitForText(page, 'Cancelled')
+  await findButton(page, 'Add a lot').click()
+  await page.getByLabel('Lot number').fill('1A')
+  await fill(page, { Title: 'Rug', 'Opening bid': '60' })
+  await submit(page, 'Add lot')
+  expect(await http.auction(lotIdOf(id, '1A'))).toMatchObject({ title: 'Rug', status: 'open' })
+  await findLink(page, 'Public page').click()
+  await waitForText(page, 'For the library roof.')
 })
 
 test.runIf(here)('the table saves the good rows, and keeps what was typed in the others', async () => {

@@ -59,7 +59,7 @@ export function masthead(session: Session, identity: Identity | undefined): Mast
       for (const [link, pages] of [
         [auctions, ['list', 'auction', 'watching']],
         [sales, ['sales', 'sale', 'desk', 'room']],
-        [sell, ['sell', 'office', 'house', 'manage']],
+        [sell, ['sell', 'office', 'house', 'manage', 'edit']],
         [markets, ['markets', 'book']],
         [account, ['account', 'order']],
       ] as const)

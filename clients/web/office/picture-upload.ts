@@ -13,8 +13,10 @@ import { t } from '../base/text.ts'
 const pictureSide = 2_000
 const thumbnailSide = 480
 
+export const pictureTypes = 'image/jpeg,image/png,image/webp,image/avif'
+
 export const pictureInput = (): HTMLInputElement =>
-  h('input', { type: 'file', multiple: true, accept: 'image/jpeg,image/png,image/webp,image/avif' })
+  h('input', { type: 'file', multiple: true, accept: pictureTypes })
 
 /** Resolves with an entry for `item.images`. Throws `InputError` for a file that the browser cannot decode. */
 export async function uploadPicture(http: HouseHttp, file: File) {

@@ -35,12 +35,15 @@ export function saleHeading(): SaleHeading {
   const stage = h('span', { class: 'pill', hidden: true })
   const title = h('h1', { class: 'lot-title' })
   const where = h('p', { class: 'sale-where' })
+  const description = h('p', { class: 'sale-description', hidden: true })
   const back = h('a', { class: 'back', href: hashOf({ page: 'sales' }) }, icon('back'), t`Sales`)
   const pills = h('div', { class: 'lot-pills' }, stage)
   return {
-    element: h('div', { class: 'lot-head' }, back, pills, title, where),
+    element: h('div', { class: 'lot-head' }, back, pills, title, where, description),
     update(sale, lots) {
       setText(title, sale.title)
+      setText(description, sale.description ?? '')
+      show(description, sale.description !== undefined)
       show(stage, lots.isComplete && lots.all.length > 0)
       setText(stage, stageWords[stageOf(lots)])
       setAttribute(stage, 'data-status', stageOf(lots))

@@ -137,8 +137,12 @@ function EditForm({
     // The version does not cover private fields or the first bid, so the lot is read again.
     const current = await refresh()
     const patch = readLotChanges(current, changes)
-    if (closesAt !== undefined)
-      patch['durationMs'] = readDuration(closesAt, zone, view.opensAt, app.session.serverNowMs())
+    if (closesAt !== undefined) {
+      // The server moves the close by the change of the duration, which leaves out extensions and pauses.
+      const now = stored.value.view
+      const addedMs = now.closesAt - now.opensAt - (current.durationMs ?? 0)
+      patch['durationMs'] = readDuration(closesAt, zone, now.opensAt, app.session.serverNowMs()) - addedMs
+    }
     let saved = view
     if (!isEmpty(patch)) {
       const request = {

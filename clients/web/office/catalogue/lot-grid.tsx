@@ -179,7 +179,7 @@ function Row({ row, columns, isOver, isSaving, onChange }: RowProps): JSX.Elemen
             value={changes[name] ?? stored[name]}
             onInput={({ currentTarget: { value } }) =>
               onChange({
-                ...(isWrong ? { seen } : row),
+                seen,
                 changes: findChanges(stored, { ...changes, [name]: value }),
               })
             }

@@ -9,9 +9,7 @@ import { t } from '../../base/text.ts'
 import { type Bound, Field } from '../../base/ui/form.tsx'
 import { useApp } from '../../base/ui/mount.tsx'
 import { pictureAddress } from '../../lot/lot-picture.ts'
-import { uploadPicture } from '../picture-upload.ts'
-
-const accept = 'image/jpeg,image/png,image/webp,image/avif'
+import { pictureTypes, uploadPicture } from '../picture-upload.ts'
 
 const describePlace = (at: number, count: number): string => t`Picture ${at + 1} of ${count}`
 
@@ -113,7 +111,7 @@ export function PictureList({ images, uploads }: PictureListProps): JSX.Element 
               <input
                 type="file"
                 class="visually-hidden"
-                accept={accept}
+                accept={pictureTypes}
                 aria-label={t`Replace picture ${at + 1}`}
                 onChange={(event) => void upload(event.currentTarget, image)}
               />
@@ -139,7 +137,7 @@ export function PictureList({ images, uploads }: PictureListProps): JSX.Element 
             {...control}
             type="file"
             multiple
-            accept={accept}
+            accept={pictureTypes}
             onChange={(event) => void upload(event.currentTarget)}
           />
         )}

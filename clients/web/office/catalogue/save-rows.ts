@@ -2,6 +2,7 @@
 import type { CatalogueEntry } from '../../../../protocol/catalogue-answers.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { lotsPerBatchMax } from '../../../../protocol/lots.ts'
+import { splitBatches } from '../../../core/batches.ts'
 import type { App } from '../../base/app.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
@@ -50,11 +51,10 @@ export async function saveRows(
     reason,
     ready.some(({ current, patch }) => needsReason(current, patch)),
   )
-  for (let first = 0; first < ready.length; first += lotsPerBatchMax) {
-    const batch = ready.slice(first, first + lotsPerBatchMax)
-    const lots = batch.map(({ current: { lot, version }, patch }) => ({ ...patch, lot, version }))
+  const entries = ready.map(({ current: { lot, version }, patch }) => ({ ...patch, lot, version }))
+  for (const lots of splitBatches(entries, lotsPerBatchMax)) {
     const outcomes = (await app.http.batchLots(saleId, { lots, skipRefused: true, ...why })).lots
-    for (const [at, { row }] of batch.entries()) {
+    for (const [at, { row }] of ready.splice(0, lots.length).entries()) {
       const { outcome, code, detail } = outcomes[at] ?? { outcome: 'refused' }
       settle(
         row,

@@ -1,0 +1,22 @@
+/** Splits a long list into batches that each fit into one request. */
+import { bodyBytesMax } from '../../protocol/limits.ts'
+import { utf8Length } from '../../protocol/utf8.ts'
+
+/** Space for the request's other fields, such as a reason. */
+const envelopeBytes = 4_096
+
+/** Keeps the order. Entries are measured as JSON. */
+export function splitBatches<Entry>(entries: readonly Entry[], countMax: number): Entry[][] {
+  const batches: Entry[][] = []
+  let bytes = Number.POSITIVE_INFINITY
+  for (const entry of entries) {
+    const length = utf8Length(JSON.stringify(entry)) + 1
+    if (bytes + length > bodyBytesMax - envelopeBytes || batches.at(-1)?.length === countMax) {
+      batches.push([])
+      bytes = 0
+    }
+    batches.at(-1)?.push(entry)
+    bytes += length
+  }
+  return batches
+}
