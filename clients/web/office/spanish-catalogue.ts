@@ -8,6 +8,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Una puja tardía deja este tiempo a los demás para responder. 0 lo desactiva.',
   'A new sale is a draft. Only staff see it until you publish it, and you can change all of this later.':
     'Un remate nuevo es un borrador. Solo el personal lo ve hasta que lo publiques, y podrás cambiar todo esto después.',
+  'A program set these details in a form that this page cannot edit.':
+    'Un programa guardó estos detalles en un formato que esta página no puede editar.',
   'Add a fact': 'Añadir un dato',
   'Add a lot': 'Añadir un lote',
   'Add a private field': 'Añadir un campo privado',

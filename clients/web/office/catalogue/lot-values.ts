@@ -178,7 +178,10 @@ function buildItem(
   has: (...names: readonly (keyof LotValues)[]) => boolean,
 ): Fields | null {
   if (Array.isArray(terms.item) || typeof terms.item === 'number' || typeof terms.item === 'boolean')
-    throw new FieldError('description-0', t`A program set these details in a form that this page cannot edit.`)
+    throw new FieldError(
+      'description-0',
+      t`A program set these details in a form that this page cannot edit.`,
+    )
   let item = readItem(terms.item)
   if (has('facts')) {
     const stored = new Map(Object.entries(item))
