@@ -6,7 +6,6 @@
 
 import type { ProblemCode } from '../../protocol/problems.ts'
 import type { RejectionCode } from '../../protocol/rejection-codes.ts'
-import { CatalogueError } from '../core/catalogue/read.ts'
 import { ClientError, ProblemError } from '../core/index.ts'
 
 export const exitCodes = { done: 0, refused: 1, usage: 2, unreachable: 3 } as const
@@ -92,7 +91,6 @@ function ofClientError(error: ClientError): CliFailure {
 /** The failure that an error means, or `undefined` for one that nobody foresaw. */
 export function failureOf(error: unknown): CliFailure | undefined {
   if (error instanceof CliFailure) return error
-  if (error instanceof CatalogueError) return usageFailure(error.message)
   if (error instanceof ProblemError) return ofProblem(error)
   if (error instanceof ClientError) return ofClientError(error)
   return undefined

@@ -1,110 +1,83 @@
-/** `martillo sale import` and `martillo sale export`. */
+/** `martillo sale import`, `sale export` and `sale template`. Their work is in files that load on demand. */
 
 import type { Command } from 'commander'
-import { systemClock } from '../../lib/runtime/clock.ts'
-import type { RequestId } from '../../protocol/ids.ts'
-import { lotOfId } from '../../protocol/lots.ts'
-import { type LotPlan, readCatalogue } from '../core/catalogue/read.ts'
 import { collect } from './buyer.ts'
-import { catalogueText } from './catalogue.ts'
-import { formatColumns } from './column-table.ts'
-import { usageFailure } from './failure.ts'
-import { type Io, note, printJson, printLine } from './io.ts'
-import { ProgressLine } from './progress-line.ts'
-import { readWinners } from './sale-people.ts'
-import { lotsOf, print } from './sale-shared.ts'
-import { Target, type TargetOptions, withTargetOptions } from './target.ts'
-import { readTextFile } from './text-file.ts'
-import { readDuration, readMoment, readSaleId } from './values.ts'
+import type { Io } from './io.ts'
+import type { ExportOptions, TemplateOptions } from './sale-export.ts'
+import type { ImportOptions } from './sale-import.ts'
+import { withTargetOptions } from './target.ts'
 
-interface ImportOptions extends TargetOptions {
-  readonly dryRun?: true
-  readonly opensAt?: string
-  readonly duration: string
-  readonly every?: string
-  readonly softClose?: string
-  readonly encoding?: string
-  readonly public?: readonly string[]
-}
+const importHelp = `
+The file needs a title and an opening bid or estimate for each lot. The usual headings are recognised
+in English and Spanish. Importing again updates the lots, and a file with errors changes nothing.
+The options for times apply to new lots, in a sale that has no closing time of its own.
+
+Examples:
+  $ martillo sale import ID catalogue.xlsx --pictures photos --dry-run
+  $ martillo sale import ID catalogue.csv --column "Ask=opening" --opens-at +10m --every 45s`
+
+const withFileOptions = (command: Command): Command =>
+  command
+    .option('--format <format>', 'csv or xlsx; default: by the name of --out, or csv')
+    .option('--out <file>', 'write to this file instead of standard output')
 
 export function registerCatalogues(sale: Command, io: Io): void {
   withTargetOptions(
     sale
       .command('import <id> <file>')
-      .description('add the lots of a catalogue (CSV or JSON)')
-      .option('--dry-run', 'check the file and show how each column is used, without adding lots')
+      .description('add or update lots from a catalogue (.xlsx, CSV or JSON)')
+      .option('--dry-run', 'show what each column becomes and what would change, without changing anything')
+      .option(
+        '--column <heading=field>',
+        'say what a column is, by its heading or letter: a field such as opening, or public, private or skip; repeatable',
+        collect,
+      )
       .option('--public <column>', 'publish a column that looks private; repeatable', collect)
+      .option('--private <column>', 'show a column only to staff; repeatable', collect)
+      .option('--pictures <folder>', 'add photos named by lot number or title, such as 12.jpg and 12_2.jpg')
+      .option('--reason <text>', 'reason shown to bidders; needed to correct a lot that has bids')
       .option('--opens-at <moment>', 'when the lots open, e.g. +10m or 2026-11-20T18:00:00Z; default: now')
-      .option('--duration <duration>', 'how long the first lot is open', '1h')
+      .option('--duration <duration>', 'how long the first lot is open; default: 1h')
       .option('--every <duration>', "time between lot closings; default: the sale's setting, or 30s")
       .option(
         '--soft-close <duration>',
         'a bid within this time before the close extends the lot by the same time',
       )
-      .option('--encoding <name>', 'file encoding, if it is not UTF-8'),
+      .option(
+        '--opening-percent <percent>',
+        'opening bid of a lot that has only an estimate, in percent of the low estimate; default: 50',
+      )
+      .option(
+        '--decimal <mark>',
+        'the mark before the decimals of amounts, point or comma; default: detected',
+      )
+      .option('--sheet <name>', 'the sheet of a workbook; default: the one with the most known headings')
+      .option('--encoding <name>', 'encoding of a CSV file; default: detected'),
   )
-    .addHelpText(
-      'after',
-      '\nExample:\n  $ martillo sale import ID catalogue.csv --opens-at 2026-11-20T18:00:00Z --every 45s',
-    )
-    .action(importCatalogue(io))
+    .addHelpText('after', importHelp)
+    .action(async (id: string, file: string, options: ImportOptions) => {
+      const { importCatalogue } = await import('./sale-import.ts')
+      await importCatalogue(id, file, options, io)
+    })
   withTargetOptions(
-    sale
-      .command('export <id>')
-      .description(
-        'print the lots with their results as CSV; staff also get the paddle and name of each buyer',
-      ),
-  ).action(async (id: string, options: TargetOptions) => {
-    const target = new Target(options, io)
-    const saleId = readSaleId(id)
-    const lots = await lotsOf(target.http(target.givenToken), saleId)
-    const winners = await readWinners(target, saleId, io)
-    if (!target.isJson) printLine(io, catalogueText(lots, winners))
-    else
-      for (const lot of lots) {
-        const { name, paddle } = winners.get(lotOfId(lot.id)?.number ?? '') ?? {}
-        printJson(io, { ...lot, paddle, name })
-      }
+    withFileOptions(
+      sale
+        .command('export <id>')
+        .description(
+          'write the lots and their results as CSV or a workbook; staff also get buyers, reserves and private fields',
+        ),
+    )
+      .option('--bom', 'start CSV with a byte-order mark, which Excel needs to read accents')
+      .option('--public', 'leave out what only staff may see'),
+  ).action(async (id: string, options: ExportOptions) => {
+    const { exportCatalogue } = await import('./sale-export.ts')
+    await exportCatalogue(id, options, io)
   })
-}
-
-function importCatalogue(io: Io) {
-  return async (id: string, file: string, options: ImportOptions): Promise<void> => {
-    const target = new Target(options, io)
-    const saleId = readSaleId(id)
-    const { closesEveryMs = 30_000, currency } = await target.http(target.givenToken).sale(saleId)
-    const windowMs = options.softClose === undefined ? undefined : readDuration(options.softClose)
-    const plan: LotPlan = {
-      currency,
-      publicColumns: options.public ?? [],
-      ...(options.opensAt !== undefined && { opensAt: readMoment(options.opensAt, systemClock.nowMs()) }),
-      durationMs: readDuration(options.duration),
-      everyMs: options.every === undefined ? closesEveryMs : readDuration(options.every),
-      ...(windowMs !== undefined && { softClose: { windowMs, extensionMs: windowMs } }),
-    }
-    const { columns, faults, lots } = readCatalogue(readTextFile(file, options.encoding), file, plan)
-    for (const fault of faults) note(io, fault)
-    if (faults.length > 0) throw usageFailure(`${faults.length} errors in ${file}; no lot was added`)
-    if (columns.length > 0) note(io, formatColumns(columns))
-    if (options.dryRun !== true) {
-      const http = target.http(await target.requireManagingToken())
-      const progress = new ProgressLine(io)
-      try {
-        for (const [at, lot] of lots.entries()) {
-          progress.show(() => `added ${at} of ${lots.length} lots`, at / lots.length)
-          // The same request for the same lot, so that a run that broke off can be repeated.
-          await http.createLot(saleId, lot, `import:${saleId}:${lot.lot}`.slice(0, 128) as RequestId)
-        }
-      } finally {
-        progress.end()
-      }
-    }
-    const done = {
-      id: saleId,
-      lots: lots.length,
-      added: options.dryRun !== true,
-      columns: columns.map(({ example: _example, ...column }) => column),
-    }
-    print(target, io, done, () => `${lots.length} lots ${options.dryRun === true ? 'are valid' : 'added'}`)
-  }
+  withFileOptions(sale.command('template').description('write an empty catalogue to fill in'))
+    .option('--language <code>', 'language of the headings, en or es', 'en')
+    .addHelpText('after', '\nExample:\n  $ martillo sale template --out catalogue.xlsx')
+    .action(async (options: TemplateOptions) => {
+      const { writeTemplate } = await import('./sale-export.ts')
+      await writeTemplate(options, io)
+    })
 }

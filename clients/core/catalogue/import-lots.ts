@@ -35,6 +35,11 @@ export interface PlanOptions<File extends Photo> {
   readonly defaults?: Batch['defaults']
   /** Shown to bidders with a correction. A lot with bids cannot change without it. */
   readonly reason?: string | undefined
+  /**
+   * Asks the server about only the first and the last of the new lots from a table, which `readLots` has checked already.
+   * Use it when the run follows immediately.
+   */
+  readonly isQuick?: boolean
   readonly onProgress?: (progress: Progress) => void
 }
 
@@ -89,8 +94,9 @@ async function send<File extends Photo>(
   { lots, request, sale }: ImportPlan<File>,
   step: 'check' | 'lots',
   onProgress: RunOptions<File>['onProgress'],
+  unasked: ReadonlySet<PlannedLot> = new Set(),
 ): Promise<PlannedLot<File>[]> {
-  const sent = lots.filter(isSent)
+  const sent = lots.filter((lot) => isSent(lot) && !unasked.has(lot))
   const outcomes = new Map<string, LotOutcome>()
   for (const entries of splitBatches(sent)) {
     onProgress?.({ step, done: outcomes.size, total: sent.length })
@@ -111,11 +117,7 @@ async function send<File extends Photo>(
 }
 
 /** The errors in the times that new lots would get. */
-export function checkSchedule(
-  sale: SaleBody,
-  count: number,
-  { defaults = {} }: ImportPlan['request'],
-): Problem[] {
+function checkSchedule(sale: SaleBody, count: number, { defaults = {} }: ImportPlan['request']): Problem[] {
   const { durationMs = 0, everyMs = 0 } = defaults
   if (sale.closesAt !== undefined || durationMs + Math.max(0, count - 1) * everyMs <= durationMsMax) return []
   return [
@@ -132,7 +134,7 @@ export async function planImport<File extends Photo>(
   http: HouseHttp,
   sale: SaleBody,
   fileLots: readonly FileLot[],
-  { defaults, existing, onProgress, photos, reason }: PlanOptions<File> = {},
+  { defaults, existing, isQuick, onProgress, photos, reason }: PlanOptions<File> = {},
 ): Promise<ImportPlan<File>> {
   const stored = existing ?? (await readSaleLots(http, sale.id))
   const comparison = await compareLots(fileLots, { currency: sale.currency, existing: stored, photos })
@@ -146,7 +148,8 @@ export async function planImport<File extends Photo>(
   }
   if (plan.errors.length > 0) return plan
   try {
-    const lots = await send(http, plan, 'check', onProgress)
+    const unasked = new Set(isQuick && fileLots[0]?.terms === undefined ? added.slice(1, -1) : [])
+    const lots = await send(http, plan, 'check', onProgress, unasked)
     const errors = lots
       .filter(isInvalid)
       .map(({ code, detail = code, lot, row }) =>

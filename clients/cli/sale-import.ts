@@ -1,0 +1,207 @@
+/** `martillo sale import`. */
+
+import { systemClock } from '../../lib/runtime/clock.ts'
+import type { SaleBody } from '../../protocol/sale-answers.ts'
+import { type CatalogueFile, readCatalogueFile } from '../core/catalogue/catalogue-file.ts'
+import { compareLots, type PlannedLot } from '../core/catalogue/compare-lots.ts'
+import {
+  listUploads,
+  type PlanOptions,
+  type Progress,
+  planImport,
+  runImport,
+} from '../core/catalogue/import-lots.ts'
+import type { SaleLot } from '../core/catalogue/lots.ts'
+import { type Mapping, proposeMapping } from '../core/catalogue/mapping.ts'
+import type { Problem } from '../core/catalogue/problems.ts'
+import { readLots } from '../core/catalogue/read-lots.ts'
+import { readLotViews, readSaleLots, toSaleLot } from '../core/catalogue/sale-lots.ts'
+import type { HouseHttp } from '../core/index.ts'
+import { TableError, tableBytesMax } from '../core/tables/table.ts'
+import { applyChoices, type ColumnOptions, formatColumns, listColumns } from './column-table.ts'
+import { CliFailure, exitCodes, usageFailure } from './failure.ts'
+import { countOutcomes, formatOutcomes, printProblems } from './import-report.ts'
+import { type Io, note } from './io.ts'
+import { checkPhoto, listPhotos, type PhotoFile, uploadPhoto } from './photo-folder.ts'
+import { ProgressLine } from './progress-line.ts'
+import { isDenied, print, readSale } from './sale-shared.ts'
+import { Target, type TargetOptions } from './target.ts'
+import { readBytes } from './text-file.ts'
+import { readDuration, readInteger, readMoment, readSaleId } from './values.ts'
+
+export interface ImportOptions extends TargetOptions, ColumnOptions {
+  readonly dryRun?: true
+  readonly opensAt?: string
+  readonly duration?: string
+  readonly every?: string
+  readonly softClose?: string
+  readonly encoding?: string
+  readonly sheet?: string
+  readonly pictures?: string
+  readonly reason?: string
+  readonly decimal?: string
+  readonly openingPercent?: string
+}
+
+function readDefaults(
+  { closesAt, closesEveryMs = 30_000 }: SaleBody,
+  options: ImportOptions,
+  io: Io,
+): PlanOptions<PhotoFile>['defaults'] {
+  const { duration, every, opensAt, softClose } = options
+  if (closesAt !== undefined && (duration ?? every ?? opensAt ?? softClose) !== undefined)
+    note(
+      io,
+      'the sale has its own schedule, so the options for times do not apply (change it with martillo sale edit)',
+    )
+  const windowMs = softClose === undefined ? undefined : readDuration(softClose)
+  return {
+    ...(opensAt !== undefined && { opensAt: readMoment(opensAt, systemClock.nowMs()) }),
+    durationMs: readDuration(duration ?? '1h'),
+    everyMs: every === undefined ? closesEveryMs : readDuration(every),
+    ...(windowMs !== undefined && { softClose: { windowMs, extensionMs: windowMs } }),
+  }
+}
+
+function readAmountOptions({ decimal, openingPercent }: ImportOptions): Partial<Mapping> {
+  const decimalMark = ['.', 'point'].includes(decimal ?? '')
+    ? '.'
+    : [',', 'comma'].includes(decimal ?? '')
+      ? ','
+      : undefined
+  if (decimal !== undefined && decimalMark === undefined)
+    throw usageFailure(`invalid value for --decimal: ${decimal} (point, comma)`)
+  return {
+    ...(decimalMark !== undefined && { decimalMark }),
+    ...(openingPercent !== undefined && {
+      openingPercent: readInteger('--opening-percent', openingPercent.replace(/%$/, ''), 1, 100),
+    }),
+  }
+}
+
+async function openFile(
+  file: string,
+  currency: string,
+  { encoding, sheet }: ImportOptions,
+): Promise<CatalogueFile> {
+  try {
+    return await readCatalogueFile(readBytes(file, tableBytesMax), { currency, encoding, sheet })
+  } catch (error) {
+    if (!(error instanceof TableError)) throw error
+    throw usageFailure(`${file}: ${error.message}${error.code === 'encoding' ? ' (--encoding NAME)' : ''}`)
+  }
+}
+
+/** A dry run works without a staff token too, on what everybody can see. `staff` is then absent. */
+async function readExisting(
+  target: Target,
+  sale: SaleBody,
+  isDryRun: boolean,
+): Promise<{ existing: readonly SaleLot[]; staff?: HouseHttp }> {
+  const token = isDryRun ? target.managingToken : await target.requireManagingToken()
+  try {
+    const staff = target.http(token)
+    if (token !== undefined) return { existing: await readSaleLots(staff, sale.id), staff }
+  } catch (error) {
+    if (!(isDryRun && isDenied(error))) throw error
+  }
+  return { existing: (await readLotViews(target.http(), sale.id)).map(toSaleLot) }
+}
+
+const describeProgress = ({ done, step, total }: Progress): string =>
+  ({
+    check: `checked ${done} of ${total} lots`,
+    photos: `uploaded ${done} of ${total} photos`,
+    lots: `imported ${done} of ${total} lots`,
+  })[step]
+
+export async function importCatalogue(
+  id: string,
+  file: string,
+  options: ImportOptions,
+  io: Io,
+): Promise<void> {
+  const target = new Target(options, io)
+  const isDryRun = options.dryRun === true
+  const { sale } = await readSale(target, readSaleId(id))
+  const { currency } = sale
+  const defaults = readDefaults(sale, options, io)
+  const catalogue = await openFile(file, currency, options)
+  const photos = options.pictures === undefined ? [] : listPhotos(options.pictures)
+  const { existing, staff } = await readExisting(target, sale, isDryRun)
+  const proposed = proposeMapping(catalogue, { currency, unknown: 'public', existing })
+  const mapping = { ...applyChoices(proposed, options), ...readAmountOptions(options) }
+  if (mapping.columns.length > 0) note(io, formatColumns(mapping))
+
+  const notices: Problem[] = []
+  function report(
+    found: { notices: readonly Problem[]; errors: readonly Problem[] },
+    more: readonly string[] = [],
+  ): void {
+    notices.push(...found.notices)
+    printProblems(io, file, [...found.notices, ...found.errors])
+    for (const line of more) note(io, line)
+    const count = found.errors.length + more.length
+    if (count > 0)
+      throw usageFailure(
+        `${count} ${count === 1 ? 'error' : 'errors'} in ${file}; no lot was added or changed`,
+      )
+  }
+  const read = readLots(catalogue, mapping)
+  report(read)
+
+  const progress = new ProgressLine(io)
+  function onProgress(state: Progress): void {
+    if (io.signal.aborted)
+      throw new CliFailure(
+        exitCodes.refused,
+        `interrupted: ${describeProgress(state)}; run the command again to finish`,
+      )
+    progress.show(() => describeProgress(state), state.done / state.total)
+  }
+  let lots: readonly PlannedLot[]
+  if (staff === undefined) {
+    note(
+      io,
+      "without a token of the sale's staff, the file is compared only with the public terms of the lots",
+    )
+    const comparison = await compareLots(read.lots, { currency, existing, photos })
+    report(comparison)
+    lots = comparison.lots
+  } else {
+    const planning = { defaults, existing, isQuick: !isDryRun, onProgress, photos, reason: options.reason }
+    const plan = await planImport(staff, sale, read.lots, planning).finally(() => progress.end())
+    report(
+      plan,
+      [...listUploads(plan).values()].flatMap((photo) => checkPhoto(photo) ?? []),
+    )
+    const upload = (photo: PhotoFile) => uploadPhoto(staff, photo)
+    lots = isDryRun
+      ? plan.lots
+      : await runImport(staff, plan, { onProgress, upload }).finally(() => progress.end())
+  }
+
+  const counts = countOutcomes(lots)
+  const result = {
+    id: sale.id,
+    lots: lots.length,
+    added: !isDryRun,
+    columns: listColumns(mapping),
+    counts,
+    outcomes: lots.map(({ code, detail, differences, lot, outcome, row }) => ({
+      lot,
+      row,
+      outcome,
+      differences,
+      code,
+      detail,
+    })),
+    notices,
+  }
+  print(target, io, result, () => formatOutcomes(lots, currency, isDryRun))
+  if (counts.refused > 0)
+    throw new CliFailure(
+      exitCodes.refused,
+      `${counts.refused} of ${lots.length} lots cannot be changed as the file asks`,
+    )
+}

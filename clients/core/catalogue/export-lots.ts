@@ -1,0 +1,126 @@
+/** Lays out the lots of a sale as a sheet. Importing that sheet into the same sale changes nothing. */
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { detailsOf, type LotImage } from '../../../protocol/lot-details.ts'
+import type { Amount } from '../../../protocol/money.ts'
+import type { PurchaseBody } from '../../../protocol/sale-answers.ts'
+import { amountText } from '../amounts.ts'
+import type { OutputCell, OutputSheet } from '../tables/table.ts'
+import { splitPictures } from './cell-values.ts'
+import { headingKey, matchHeading, privateFields } from './fields.ts'
+import { detailNames, readItem, type SaleLot, toText } from './lots.ts'
+import { resultColumns, withoutPrefix } from './mapping.ts'
+import { toSaleLot } from './sale-lots.ts'
+
+type NamedCell = readonly [heading: string, cell: OutputCell]
+
+/** What only the sale's staff can read, by lot number. */
+export interface StaffData {
+  readonly winners?: ReadonlyMap<string, PurchaseBody>
+  readonly terms?: ReadonlyMap<string, SaleLot>
+}
+
+const formatCell = (amount: Amount | null | undefined, currency: string): OutputCell =>
+  amount === null || amount === undefined ? undefined : { decimal: amountText(amount, currency) }
+
+/** A fact gets a prefix if its name would be read as a field of the lot. */
+function nameFact(name: string, currency: string): string {
+  const key = headingKey(name)
+  const { field, language } = matchHeading(name, currency) ?? {}
+  const isField =
+    field === 'reserve' ||
+    language !== undefined ||
+    (field === key && field !== 'value' && !privateFields.includes(field))
+  return isField || resultColumns.slice(0, 3).includes(key) || withoutPrefix(name) !== name
+    ? `public:${name}`
+    : name
+}
+
+/** Addresses with spaces between them, or JSON if more is known of an image. */
+function formatImages(images: readonly LotImage[]): string {
+  const text = images.map(({ url }) => url).join(' ')
+  const read = splitPictures(text)
+  const isPlain = images.every((image, at) => Object.keys(image).length === 1 && read[at] === image.url)
+  return isPlain ? text : JSON.stringify(images)
+}
+
+function listItemCells({ currency, item }: AuctionView, name: (fact: string) => string): NamedCell[] {
+  const { description, estimate, images, provenance } = detailsOf(item)
+  return Object.entries(readItem(item)).flatMap(([member, value]): NamedCell[] => {
+    if (member === 'description' && typeof description === 'object')
+      return Object.entries(description).map(([language, text]) => [`description:${language}`, text])
+    if (member === 'estimate' && typeof estimate === 'object')
+      return [
+        ['low', formatCell(estimate.low, currency)],
+        ['high', formatCell(estimate.high, currency)],
+      ]
+    if (member === 'provenance' && provenance !== undefined) return [[member, provenance.join('\n')]]
+    if (member === 'images' && images !== undefined) return [[member, formatImages(images)]]
+    return [[detailNames.includes(member) ? member : name(member), toText(value)]]
+  })
+}
+
+function listStaffCells(
+  { private: texts = {}, related = [], reserve }: SaleLot,
+  currency: string,
+): NamedCell[] {
+  return [
+    ...(reserve === undefined ? [] : [['reserve', formatCell(reserve, currency)] as const]),
+    ...(related.length === 0 ? [] : [['related', related.join(' ')] as const]),
+    ...Object.entries(texts).map(([name, text]) => [`private:${name}`, text] as const),
+  ]
+}
+
+/** One column for each heading that any lot has. Headings that differ only in case share it, unless one lot has both. */
+function alignCells(lots: readonly (readonly NamedCell[])[]): { headings: string[]; rows: OutputCell[][] } {
+  const headings = new Map<string, string>()
+  const keyed = lots.map((cells) => {
+    const byKey = new Map<string, OutputCell>()
+    for (const [heading, cell] of cells) {
+      const key = byKey.has(heading.toLowerCase()) ? `\n${heading}` : heading.toLowerCase()
+      if (!headings.has(key)) headings.set(key, heading)
+      byKey.set(key, cell)
+    }
+    return byKey
+  })
+  return {
+    headings: [...headings.values()],
+    rows: keyed.map((cells) => [...headings.keys()].map((key) => cells.get(key))),
+  }
+}
+
+/** The public terms, then the results so far, then reserves and private fields where `terms` has any. */
+export function layOutLots(views: readonly AuctionView[], { terms, winners }: StaffData = {}): OutputSheet {
+  const lots = views.map(toSaleLot)
+  const currency = views[0]?.currency ?? 'USD'
+  const factNames = new Map<string, string>()
+  const name = (fact: string): string =>
+    factNames.get(fact) ?? (factNames.set(fact, nameFact(fact, currency)).get(fact) as string)
+  const items = alignCells(views.map((view) => listItemCells(view, name)))
+  const secrets = alignCells(lots.map((lot) => listStaffCells(terms?.get(lot.lot) ?? lot, currency)))
+  const hasFees = lots.some(({ lotFee }) => lotFee !== undefined)
+  const rows = lots.map((lot, at): OutputCell[] => {
+    const { hammerPrice, status, winner } = views[at] as AuctionView
+    const buyer = winners?.get(lot.lot)
+    return [
+      /^\d+$/.test(lot.lot) ? Number(lot.lot) : lot.lot,
+      lot.title,
+      formatCell(lot.openingBid, currency),
+      formatCell(lot.buyNow, currency),
+      ...(hasFees ? [formatCell(lot.lotFee, currency)] : []),
+      lot.tags?.join(';'),
+      ...(items.rows[at] ?? []),
+      status,
+      formatCell(hammerPrice, currency),
+      winner ?? undefined,
+      buyer?.paddle,
+      buyer?.name,
+      ...(secrets.rows[at] ?? []),
+    ]
+  })
+  const first = ['lot', 'title', 'opening', 'buynow', ...(hasFees ? ['fee'] : []), 'tags']
+  return {
+    name: 'Catalogue',
+    headings: [...first, ...items.headings, ...resultColumns, ...secrets.headings],
+    rows,
+  }
+}
