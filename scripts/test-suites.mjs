@@ -6,7 +6,6 @@
 /** Unit tests run in `npm test` unless they are listed here: simulations, fuzzers, and other slow files. */
 export const slowUnit = [
   'bench/',
-  'clients/cli/large-catalogue.test.ts',
   'clients/conformance/',
   'clients/fix/fix.test.ts',
   'clients/reports/run.test.ts',

@@ -181,6 +181,19 @@ export async function importCatalogue(
       : await runImport(staff, plan, { onProgress, upload }).finally(() => progress.end())
   }
 
+  printResult(target, io, { sale, lots, mapping, notices, isDryRun })
+}
+
+interface Result {
+  readonly sale: SaleBody
+  readonly lots: readonly PlannedLot[]
+  readonly mapping: Mapping
+  readonly notices: readonly Problem[]
+  readonly isDryRun: boolean
+}
+
+/** Fails after printing if a lot cannot change. */
+function printResult(target: Target, io: Io, { isDryRun, lots, mapping, notices, sale }: Result): void {
   const counts = countOutcomes(lots)
   const result = {
     id: sale.id,
@@ -198,7 +211,7 @@ export async function importCatalogue(
     })),
     notices,
   }
-  print(target, io, result, () => formatOutcomes(lots, currency, isDryRun))
+  print(target, io, result, () => formatOutcomes(lots, sale.currency, isDryRun))
   if (counts.refused > 0)
     throw new CliFailure(
       exitCodes.refused,

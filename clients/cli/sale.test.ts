@@ -2,145 +2,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import type { AuctionView } from '../../protocol/auction-view.ts'
-import type { PurchaseBody } from '../../protocol/sale-answers.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
-import { readCatalogue } from '../core/catalogue/read.ts'
-import { catalogueText } from './catalogue.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
-
-const plan = { currency: 'EUR', durationMs: 60_000, everyMs: 1_000 }
-
-describe('a catalogue', () => {
-  it('CLI41 is read with a fault for each wrong line, in the currency of the sale', () => {
-    const lines = Array.from({ length: 5_000 }, (_, at) => `${at + 1},Clock ${at + 1},10.50,oak`)
-    const wrong: readonly (readonly [number, string])[] = [
-      [7, '007,Clock,10'],
-      [900, '900,,10'],
-      [1_200, '1200,Clock,10.505'],
-      [1_201, '1201,Clock'],
-      [4_999, '12,Clock,10'],
-      [5_000, '5000,Clock,1,a,b'],
-    ]
-    for (const [line, text] of wrong) lines[line - 1] = text
-    const { faults, lots } = readCatalogue(['lot,title,opening,wood', ...lines].join('\n'), 'c.csv', plan)
-    expect(faults.map((fault) => Number(/^c\.csv:(\d+):/.exec(fault)?.[1]) - 1)).toEqual(
-      wrong.map(([at]) => at),
-    )
-    expect(lots[0]).toEqual({
-      lot: '1',
-      title: 'Clock 1',
-      openingBid: 1_050,
-      currency: 'EUR',
-      durationMs: 60_000,
-      tags: [],
-      item: { wood: 'oak' },
-    })
-    expect(lots[1]?.durationMs).toBe(61_000)
-    const yen = readCatalogue('lot,title,opening\n1,Clock,1200', 'c.csv', { ...plan, currency: 'JPY' })
-    expect(yen.lots[0]?.openingBid).toBe(1_200)
-  })
-
-  it('CLI41 may be JSON, and is refused whole where it is neither', () => {
-    const lots = [
-      { lot: '1', title: 'Clock', openingBid: 100 },
-      5,
-      { lot: '1', title: 'Clock', openingBid: 100 },
-    ]
-    expect(readCatalogue(JSON.stringify(lots), 'c.json', plan).faults).toEqual([
-      'c.json, entry 2: not an object',
-      'c.json, entry 3: lot 1 appears twice',
-    ])
-    expect(() => readCatalogue('number,title\n1,Clock', 'c.csv', plan)).toThrow(
-      'c.csv:1: no column lot, opening',
-    )
-    expect(readCatalogue('lot,title,opening', 'c.csv', plan).faults).toEqual(['c.csv: no lots'])
-  })
-
-  it("an exported buyer's name stays text, and is not published by an import", () => {
-    const lot = {
-      id: 'sale:1',
-      title: 'Clock',
-      openingBid: 100,
-      currency: 'EUR',
-      tags: [],
-      item: { name: 'Big Ben' },
-    }
-    const winners = new Map([['1', { paddle: 7, name: '=1+1' } as PurchaseBody]])
-    const written = catalogueText([lot as unknown as AuctionView], winners)
-    expect(written).toMatch(/,winner,paddle,name\n.*,7,'=1\+1$/)
-    expect(readCatalogue(written, 'c.csv', plan).lots[0]?.item).toEqual({ name: 'Big Ben' })
-  })
-
-  it('CLI41 is written without formulas, and read again as it was', () => {
-    const titles = ['=HYPERLINK("http://x")', '-5 °C', "'=1", "' @x", "'90s clock", 'A, "B"', '+1']
-    const lots = titles.map((title, at) => ({
-      ...{
-        id: `sale:${at + 1}`,
-        title,
-        openingBid: 100,
-        currency: 'EUR',
-        tags: [],
-        item: { [title]: title },
-      },
-    }))
-    const written = catalogueText(lots as unknown as AuctionView[])
-    for (const fields of parse(written)) for (const field of fields) expect(field).not.toMatch(/^[=+\-@]/)
-    const read = readCatalogue(written, 'c.csv', plan)
-    expect(read.faults).toEqual([])
-    expect(read.lots.map(({ title }) => title)).toEqual(titles)
-    expect(read.lots.map(({ item }) => Object.values(item as object))).toEqual(titles.map((title) => [title]))
-  })
-
-  it('CLI41, CHARGE4 has fees of lots, and is written with them', () => {
-    const { lots } = readCatalogue('lot,title,opening,fee\n1,Clock,10,2.50\n2,Map,5,', 'c.csv', plan)
-    expect(lots.map(({ lotFee }) => lotFee)).toEqual([250, undefined])
-    const views = lots.map((one) => ({ ...one, id: `sale:${one.lot}`, item: null, status: 'open' }))
-    const written = catalogueText(views as unknown as AuctionView[])
-    expect(written.split('\n')[0]).toBe('lot,title,opening,buynow,fee,tags,status,hammer,winner,paddle,name')
-    expect(readCatalogue(written, 'c.csv', plan).lots.map(({ lotFee }) => lotFee)).toEqual([250, undefined])
-  })
-
-  it('CLI41, PADDLE6 has accounts that are related to who consigned a lot', () => {
-    const { lots } = readCatalogue('lot,title,opening,related\n1,Clock,10,ann; bob\n2,Map,5,', 'c.csv', plan)
-    expect(lots.map(({ item, related }) => [item, related])).toEqual([
-      [undefined, ['ann', 'bob']],
-      [undefined, undefined],
-    ])
-  })
-
-  it('CLI41, SALE10 has what a lot is, in columns of its own', () => {
-    const images = 'https://a.example/1.jpg https://a.example/2.jpg'
-    const heading = 'lot,title,opening,low,high,description:en,description:es,images,provenance,wood'
-    const line = `1,Clock,10,1000,"1,500.50",A clock,Un reloj,${images},"John Harrison\nPrivate",oak`
-    const [file, wrong] = [line, line.replace('1000', '2000')].map((one) =>
-      readCatalogue(`${heading}\n${one}`, 'c.csv', plan),
-    )
-    expect(file?.faults).toEqual([])
-    expect(file?.lots[0]?.item).toEqual({
-      description: { en: 'A clock', es: 'Un reloj' },
-      estimate: { low: 100_000, high: 150_050 },
-      images: [{ url: 'https://a.example/1.jpg' }, { url: 'https://a.example/2.jpg' }],
-      provenance: ['John Harrison', 'Private'],
-      wood: 'oak',
-    })
-    expect(wrong?.faults).toEqual([expect.stringContaining('c.csv:2: item must describe a lot: estimate')])
-
-    const known = { url: 'https://a.example/3.jpg', width: 40, height: 30, alt: 'A "face", white' }
-    const items = [file?.lots[0]?.item, { images: [known], estimate: 'on request' }, { description: 'Old' }]
-    const lots = items.map((item, at) => ({
-      id: `sale:${at + 1}`,
-      title: 'A',
-      openingBid: 1,
-      tags: [],
-      item,
-    }))
-    const written = catalogueText(
-      lots.map((lot) => ({ ...lot, currency: 'EUR' })) as unknown as AuctionView[],
-    )
-    expect(readCatalogue(written, 'c.csv', plan).lots.map(({ item }) => item)).toEqual(items)
-  })
-})
 
 describe('sale and lot', () => {
   const folder = temporaryFolder()
@@ -159,25 +22,6 @@ describe('sale and lot', () => {
       MARTILLO_DATA_DIR: folder.path,
       MARTILLO_TOKEN: house.operatorToken,
     }).ended
-
-  it('CLI41 says what each column becomes, and publishes a private one only on request', async () => {
-    const { id } = JSON.parse((await martillo('sale', 'create', '--title', 'Oak', '--json')).stdout)
-    const file = join(folder.path, 'consigned.csv')
-    writeFileSync(
-      file,
-      'lot,title,opening,Reserve Price,Consigner,Donor,Wood\n1,Chest,100,400,"Pat, 555-0100",Acme,oak',
-    )
-    const dry = await martillo('sale', 'import', id, file, '--dry-run', '--json')
-    const uses = JSON.parse(dry.stdout).columns.map(({ use }: { use: string }) => use)
-    expect(uses).toEqual(['field', 'field', 'field', 'secret', 'left_out', 'left_out', 'fact'])
-    const { code, stderr } = await martillo('sale', 'import', id, file, '--public', 'donor')
-    expect(code).toBe(0)
-    expect(stderr).toMatch(
-      /Reserve Price +reserve \(secret\)\nConsigner +left out.*\nDonor +public fact.*\nWood +public fact/,
-    )
-    const { body } = await house.ask(`/auctions/${id}:1`)
-    expect([body['reserve'], body['item']]).toEqual(['not_met', { donor: 'Acme', wood: 'oak' }])
-  })
 
   it('records and lists deposits', async () => {
     const made = await martillo(
@@ -234,7 +78,7 @@ describe('sale and lot', () => {
     writeFileSync(file, 'lot,title,opening,wood\n2,"A clock, tall",10,oak\n1,Another,20.50,\n1,Third,5,\n')
     const refused = await martillo('sale', 'import', id, file)
     expect(refused.code).toBe(2)
-    expect(refused.stderr).toContain('catalogue.csv:4: lot 1 appears twice')
+    expect(refused.stderr).toContain('row 4, column A "lot": "1" is already the lot number of row 3')
     expect((await martillo('sale', 'show', id, '--json')).stdout).toContain('"lots":0')
     const catalogue = 'lot,title,opening,wood\n2,"A clock, tall",10,oak\n1,Another,20.50,\n'
     writeFileSync(file, catalogue)
@@ -246,8 +90,8 @@ describe('sale and lot', () => {
 
     const lots = (await martillo('sale', 'export', id, '--json')).stdout.trim().split('\n')
     const [first = 0, second = 0] = lots.map((lot) => JSON.parse(lot).closesAt)
-    // In the order of the file, which has lot 2 first.
-    expect(first - second).toBe(45_000)
+    // In catalogue order, although the file has lot 2 first.
+    expect(second - first).toBe(45_000)
 
     expect((await martillo('lot', 'open', `${id}:2`)).stdout).toContain('open, closes in 1h')
     expect(await martillo('sale', 'admit', id, 'ann', '--limit', '100')).toMatchObject({
@@ -279,13 +123,6 @@ describe('sale and lot', () => {
         '',
       ].join('\n'),
     )
-    expect(readCatalogue(exported, 'e.csv', plan)).toMatchObject({
-      faults: [],
-      lots: [
-        { lot: '1', openingBid: 2_050 },
-        { lot: '2', item: { wood: 'oak' } },
-      ],
-    })
     expect((await martillo('sale', 'remove', id)).code).toBe(1)
     expect((await martillo('sale', 'list')).stdout).toContain(id)
   })

@@ -1,0 +1,29 @@
+/** Reads a catalogue as an import would, without a server. */
+import { readCatalogueFile } from '../catalogue-file.ts'
+import { compareLots } from '../compare-lots.ts'
+import type { SaleLot } from '../lots.ts'
+import { proposeMapping } from '../mapping.ts'
+import type { Photo } from '../photos.ts'
+import { readLots } from '../read-lots.ts'
+
+interface Options {
+  readonly currency?: string
+  readonly unknown?: 'private' | 'public'
+  readonly existing?: readonly SaleLot[]
+  readonly photos?: readonly Photo[]
+}
+
+export async function readText(content: string | Uint8Array, options: Options = {}) {
+  const { currency = 'USD', existing = [], photos, unknown = 'public' } = options
+  const file = await readCatalogueFile(typeof content === 'string' ? Buffer.from(content) : content, { currency })
+  const mapping = proposeMapping(file, { currency, unknown, existing })
+  const read = readLots(file, mapping)
+  const compared = await compareLots(read.lots, { currency, existing, photos })
+  return {
+    columns: mapping.columns,
+    planned: compared.lots,
+    lots: compared.lots.map(({ terms }) => terms),
+    errors: [...read.errors, ...compared.errors],
+    notices: [...read.notices, ...compared.notices],
+  }
+}
