@@ -6,7 +6,7 @@
 import { withHiddenReplaced } from '../../protocol/visible-text.ts'
 
 export interface Output {
-  write(content: string | Uint8Array): unknown
+  write(text: string): unknown
   /** Whether it is a terminal: then progress overwrites its line. */
   readonly isTTY?: boolean
   /** Size of the terminal. */

@@ -5,6 +5,7 @@ import { collect } from './buyer.ts'
 import type { Io } from './io.ts'
 import type { ExportOptions, TemplateOptions } from './sale-export.ts'
 import type { ImportOptions } from './sale-import.ts'
+import { withTableOutput } from './table-output.ts'
 import { withTargetOptions } from './target.ts'
 
 const importHelp = `
@@ -15,11 +16,6 @@ The options for times apply to new lots, in a sale that has no closing time of i
 Examples:
   $ martillo sale import ID catalogue.xlsx --pictures photos --dry-run
   $ martillo sale import ID catalogue.csv --column "Ask=opening" --opens-at +10m --every 45s`
-
-const withFileOptions = (command: Command): Command =>
-  command
-    .option('--format <format>', 'csv or xlsx; default: by the name of --out, or csv')
-    .option('--out <file>', 'write to this file instead of standard output')
 
 export function registerCatalogues(sale: Command, io: Io): void {
   withTargetOptions(
@@ -60,20 +56,19 @@ export function registerCatalogues(sale: Command, io: Io): void {
       await importCatalogue(id, file, options, io)
     })
   withTargetOptions(
-    withFileOptions(
+    withTableOutput(
       sale
         .command('export <id>')
         .description(
           'write the lots and their results as CSV or a workbook; staff also get buyers, reserves and private fields',
         ),
     )
-      .option('--bom', 'start CSV with a byte-order mark, which Excel needs to read accents')
       .option('--public', 'leave out what only staff may see'),
   ).action(async (id: string, options: ExportOptions) => {
     const { exportCatalogue } = await import('./sale-export.ts')
     await exportCatalogue(id, options, io)
   })
-  withFileOptions(sale.command('template').description('write an empty catalogue to fill in'))
+  withTableOutput(sale.command('template').description('write an empty catalogue to fill in'))
     .option('--language <code>', 'language of the headings, en or es', 'en')
     .addHelpText('after', '\nExample:\n  $ martillo sale template --out catalogue.xlsx')
     .action(async (options: TemplateOptions) => {

@@ -17,7 +17,7 @@ afterAll(async () => {
 
 const anonymous = (...argv: string[]) => startVerb(['sale', ...argv], { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path }).ended
 const sale = (...argv: string[]) => anonymous(...argv, '--token', house.operatorToken)
-const create = async (...argv: string[]): Promise<string> => JSON.parse((await sale('create', '--title', 'Attic', '--json', ...argv)).stdout).id
+const create = async (terms = {}) => String((await house.ask('/sales', { token: house.operatorToken, body: { title: 'Attic', ...terms } })).body['id'])
 
 function save(name: string, content: string | Uint8Array): string {
   writeFileSync(join(folder.path, name), content)
@@ -44,7 +44,7 @@ it('CLI41 says what each column becomes, and follows the choices of the user', a
 })
 
 it('closes lots in catalogue order, with late lots after the earlier ones', async () => {
-  const id = await create('--closes-every', '60s')
+  const id = await create({ closesEveryMs: 60_000 })
   await load(id, '1,Lamp,1\n10,Rug,1\n2,Jug,1\n3,Kite,1')
   await load(id, '12,Fan,1\n11,Map,1')
   const closes = (await readViews(id)).map(({ closesAt }) => closesAt)
@@ -78,8 +78,8 @@ it('refuses times that no lot may have with one error', async () => {
   expect((await load(await create(), rows, '--every', '1d')).stderr).toMatch(/more than 366 days.*\n.*1 error in/)
 })
 
-it.each([[[]], [['--draft']]])('exports for Excel, and imports the export without a change (%j)', async (flags) => {
-  const id = await create(...flags)
+it.each([{}, { draft: true }])('exports for Excel, and imports the export without a change (%j)', async (terms) => {
+  const id = await create(terms)
   await sale('import', id, save('c.csv', 'lot,title,opening,reserve,Donor,Maker\n1,Café table,10,50,Pat,Kim\n2A,Rug,"1,200.50",,,'))
   const marked = (await sale('export', id, '--bom')).stdout
   expect(marked).toMatch(/^\uFEFFlot,.*,name,reserve,private:donor\n1,Café table,.*,50.00,Pat\n/)
@@ -99,7 +99,7 @@ it('uploads the photos of a folder once, and replaces one that changed', async (
   for (const [at, name] of ['1_2.png', '1.png', 'Rug.png', 'cat.png'].entries()) savePhoto(name, at)
   const readUrls = async () => (await readViews(id)).map(({ item }) => (item as { images: { url: string }[] }).images.map(({ url }) => url))
   const rows = '1,Lamp,1\n2,Rug,1'
-  expect((await load(id, rows, '--pictures', photos)).stderr).toContain('photo "cat.png" matches no lot')
+  expect(await load(id, rows, '--pictures', photos)).toMatchObject({ code: 0, stderr: expect.stringContaining('photo "cat.png" matches no lot') })
   const [[first, second] = [], rug] = await readUrls()
   expect((await fetch(house.server.url + first)).headers.get('content-type')).toBe('image/png')
   for (const flags of [[], ['--pictures', photos]]) expect((await load(id, rows, ...flags)).stdout).toContain('2 unchanged')

@@ -78,7 +78,7 @@ function alignCells(lots: readonly (readonly NamedCell[])[]): { headings: string
     for (const [heading, cell] of cells) {
       const key = byKey.has(heading.toLowerCase()) ? `\n${heading}` : heading.toLowerCase()
       if (!headings.has(key)) headings.set(key, heading)
-      byKey.set(key, cell)
+      byKey.set(key, typeof cell === 'string' ? cell.replace(/\r\n?/g, '\n') : cell)
     }
     return byKey
   })

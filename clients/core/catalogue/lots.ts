@@ -2,6 +2,7 @@
 import type { AuctionStatus } from '../../../protocol/auction-statuses.ts'
 import type { LotImage } from '../../../protocol/lot-details.ts'
 import type { Amount } from '../../../protocol/money.ts'
+import type { Column } from '../tables/table.ts'
 
 export type Fields = Readonly<Record<string, unknown>>
 /** Texts by name. An empty text stands for an empty cell. */
@@ -29,6 +30,8 @@ export interface FileLot {
   readonly descriptions?: Texts
   /** Each `url` is an address or a file name. */
   readonly pictures?: readonly LotImage[]
+  /** The column that names each picture, by its `url`. */
+  readonly pictureColumns?: ReadonlyMap<string, Column>
   /** The other members of `item`, by heading. They are texts unless the file is JSON. */
   readonly facts: Fields
   readonly private: Texts

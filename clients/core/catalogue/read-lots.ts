@@ -159,7 +159,7 @@ class RowReader {
       const { heading, target } = column
       const value = isObject(item) ? item[heading] : undefined
       if (value === undefined) continue
-      if (target === 'images') draft.pictures = this.#readPictures(column)
+      if (target === 'images') this.#addPictures(column, draft)
       else if (target === 'private' || privateFields.includes(target as Field))
         draft.private[target === 'private' ? heading : target] = toText(value)
       else draft.facts[heading] = value
@@ -272,7 +272,7 @@ class RowReader {
         draft.descriptions = { ...draft.descriptions, [language]: text }
         return
       case 'images':
-        draft.pictures = [...(draft.pictures ?? []), ...this.#readPictures(column)]
+        this.#addPictures(column, draft)
         return
       case 'tags':
         draft.tags = this.#readTags(column, draft.tags ?? [])
@@ -329,6 +329,12 @@ class RowReader {
         limits.tagLengthMax,
       )
     return this.#limit(column, [...new Set([...earlier, ...tags])], limits.tagsPerAuctionMax)
+  }
+
+  #addPictures(column: MappedColumn, draft: Draft): void {
+    const pictures = this.#readPictures(column)
+    draft.pictures = [...(draft.pictures ?? []), ...pictures]
+    draft.pictureColumns = new Map([...(draft.pictureColumns ?? []), ...pictures.map(({ url }) => [url, column] as const)])
   }
 
   #readPictures(column: MappedColumn): LotImage[] {

@@ -24,15 +24,16 @@ interface TemplateOptions {
   readonly language?: string
 }
 
-/** CSV is returned as text that starts with a byte-order mark, and a workbook as bytes. */
-export async function makeTemplate(
-  format: 'csv' | 'xlsx',
-  { currency = 'USD', language = 'en' }: TemplateOptions = {},
-): Promise<string | Uint8Array<ArrayBuffer>> {
+export function layOutTemplate({ currency = 'USD', language = 'en' }: TemplateOptions): OutputSheet {
   const { example, headings, name } = texts[/^es\b/i.test(language) ? 'es' : 'en']
   const opening = { decimal: amountText(100 * 10 ** digitsOf(currency), currency) }
   const names = headings.split('|')
   const row = ['1', ...example, opening]
-  const sheet: OutputSheet = { name, headings: names, rows: [names.map((_name, at) => row[at])] }
+  return { name, headings: names, rows: [names.map((_name, at) => row[at])] }
+}
+
+/** CSV is returned as text that starts with a byte-order mark, and a workbook as bytes. */
+export async function makeTemplate(format: 'csv' | 'xlsx', options: TemplateOptions = {}): Promise<string | Uint8Array<ArrayBuffer>> {
+  const sheet = layOutTemplate(options)
   return format === 'csv' ? writeCsv(sheet, { hasByteOrderMark: true }) : await writeWorkbook([sheet])
 }
