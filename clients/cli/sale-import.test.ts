@@ -1,8 +1,9 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import { TestHouse } from '../../server/testing/test-server.ts'
+import { featureNumberOf } from '../../state-cluster/index.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'
 
 const folder = temporaryFolder()
@@ -106,4 +107,21 @@ it('uploads the photos of a folder once, and replaces one that changed', async (
   savePhoto('1.png', 9)
   await load(id, rows, '--pictures', photos)
   expect(await readUrls()).toEqual([[expect.not.stringContaining(first ?? ''), second], rug])
+})
+
+it('only adds lots while the catalogue feature is off', async () => {
+  const { group } = house.cluster.state
+  const { features } = group
+  group.features = features.filter((feature) => feature !== featureNumberOf('catalogue'))
+  onTestFinished(() => {
+    group.features = features
+  })
+  const id = await create()
+  const file = save('c.csv', 'lot,title,opening,reserve,Donor\n10,Lamp,10,20,\n2,Rug,10,,Pat\n1,Jug,10,,')
+  for (let run = 0; run < 2; run += 1)
+    expect(await sale('import', id, file, '--opens-at', '+10m')).toMatchObject({ code: 0 })
+  expect(await load(id, '1,Jug,99\n11,Kite,10')).toMatchObject({ code: 1, stdout: expect.stringContaining('--upgrade') })
+  const views = await readViews(id)
+  expect(views.map(({ openingBid }) => openingBid)).toEqual([1_000, 1_000, 1_000, 1_000])
+  expect(views.toSorted((a, b) => a.closesAt - b.closesAt)).toEqual(views)
 })

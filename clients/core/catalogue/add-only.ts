@@ -13,15 +13,16 @@ const upgrade = 'the deployment enables it with `martillo house configure --upgr
 /** The public view has no reserve, related accounts or times as they were given, so those cannot be compared. */
 const comparable = /^(title|tags|openingBid|buyNow|lotFee|item\..*)$/
 
-export function planAdditions<File extends Photo>(plan: ImportPlan<File>): ImportPlan<File> {
+/** `taken` has the numbers of the sale's lots, withdrawn ones included. */
+export function planAdditions<File extends Photo>(plan: ImportPlan<File>, taken: ReadonlySet<string>): ImportPlan<File> {
   const lots = plan.lots.map((lot): PlannedLot<File> => {
     const { private: _texts, ...terms } = lot.terms
-    if (lot.stored === undefined) return { ...lot, terms }
-    const isStaffView = lot.stored.version !== undefined
+    if (!taken.has(lot.lot)) return { ...lot, terms }
+    const isStaffView = lot.stored?.version !== undefined
     const differences = lot.differences.filter(({ field }) =>
       isStaffView ? !field.startsWith('private.') : comparable.test(field),
     )
-    if (differences.length === 0) return { ...lot, outcome: 'unchanged', differences }
+    if (lot.stored !== undefined && differences.length === 0) return { ...lot, outcome: 'unchanged', differences }
     return {
       ...lot,
       outcome: 'refused',

@@ -147,8 +147,12 @@ export async function planImport<File extends Photo>(
     errors: [...comparison.errors, ...checkSchedule(sale, added.length, request)],
   }
   if (plan.errors.length > 0) return plan
+  // Private fields and the number of a withdrawn lot need the `catalogue` feature, so the server is always asked about them.
+  const taken = new Set(stored.map(({ lot }) => lot))
+  const firstPrivate = added.find(({ terms }) => terms.private !== undefined)
   try {
-    const unasked = new Set(isQuick && fileLots[0]?.terms === undefined ? added.slice(1, -1) : [])
+    const isPlain = ({ lot }: PlannedLot): boolean => !taken.has(lot) && lot !== firstPrivate?.lot
+    const unasked = new Set(isQuick && fileLots[0]?.terms === undefined ? added.slice(1, -1).filter(isPlain) : [])
     const lots = await send(http, plan, 'check', onProgress, unasked)
     const errors = lots
       .filter(isInvalid)
@@ -158,7 +162,7 @@ export async function planImport<File extends Photo>(
     return { ...plan, lots, errors }
   } catch (error) {
     if (!isUnsupported(error)) throw error
-    return planAdditions(plan)
+    return planAdditions(plan, taken)
   }
 }
 
