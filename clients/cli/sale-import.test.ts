@@ -9,7 +9,7 @@ import { startVerb, temporaryFolder } from './testing/harness.ts'
 const folder = temporaryFolder()
 let house: TestHouse
 beforeAll(async () => {
-  house = await TestHouse.open()
+  house = await TestHouse.open({ settings: { pictures: join(folder.path, 'stored') } })
 })
 afterAll(async () => {
   await house.close()
