@@ -62,8 +62,7 @@ export function registerCatalogues(sale: Command, io: Io): void {
         .description(
           'write the lots and their results as CSV or a workbook; staff also get buyers, reserves and private fields',
         ),
-    )
-      .option('--public', 'leave out what only staff may see'),
+    ).option('--public', 'leave out what only staff may see'),
   ).action(async (id: string, options: ExportOptions) => {
     const { exportCatalogue } = await import('./sale-export.ts')
     await exportCatalogue(id, options, io)

@@ -16,32 +16,57 @@ afterAll(async () => {
   folder.remove()
 })
 
-const anonymous = (...argv: string[]) => startVerb(['sale', ...argv], { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path }).ended
+const anonymous = (...argv: string[]) =>
+  startVerb(['sale', ...argv], { MARTILLO_URL: house.server.url, MARTILLO_DATA_DIR: folder.path }).ended
 const sale = (...argv: string[]) => anonymous(...argv, '--token', house.operatorToken)
-const create = async (terms = {}) => String((await house.ask('/sales', { token: house.operatorToken, body: { title: 'Attic', ...terms } })).body['id'])
+const create = async (terms = {}) =>
+  String(
+    (await house.ask('/sales', { token: house.operatorToken, body: { title: 'Attic', ...terms } })).body[
+      'id'
+    ],
+  )
 
 function save(name: string, content: string | Uint8Array): string {
   writeFileSync(join(folder.path, name), content)
   return join(folder.path, name)
 }
 
-const load = (id: string, rows: string, ...argv: string[]) => sale('import', id, save('lots.csv', `lot,title,opening\n${rows}`), ...argv)
-const readViews = async (id: string) => (await house.ask(`/sales/${id}/lots`)).body['lots'] as unknown as AuctionView[]
-const readTerms = async (id: string) => (await house.ask(`/sales/${id}/catalogue`, { token: house.operatorToken })).body['lots']
+const load = (id: string, rows: string, ...argv: string[]) =>
+  sale('import', id, save('lots.csv', `lot,title,opening\n${rows}`), ...argv)
+const readViews = async (id: string) =>
+  (await house.ask(`/sales/${id}/lots`)).body['lots'] as unknown as AuctionView[]
+const readTerms = async (id: string) =>
+  (await house.ask(`/sales/${id}/catalogue`, { token: house.operatorToken })).body['lots']
 
 it('CLI41 says what each column becomes, and follows the choices of the user', async () => {
   const id = await create()
-  const file = save('c.csv', 'lot,title,Ask,Reserve Price,Consigner,Donor,Wood,Shelf mark\n1,Chest,100,400,"Pat, 555-0100",Acme,oak,B2')
-  expect(await sale('import', id, file)).toMatchObject({ code: 2, stderr: expect.stringContaining('no column of opening bids') })
-  expect((await sale('import', id, file, '--public', 'Donr')).stderr).toContain('there is no column "Donr" to publish')
+  const file = save(
+    'c.csv',
+    'lot,title,Ask,Reserve Price,Consigner,Donor,Wood,Shelf mark\n1,Chest,100,400,"Pat, 555-0100",Acme,oak,B2',
+  )
+  expect(await sale('import', id, file)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('no column of opening bids'),
+  })
+  expect((await sale('import', id, file, '--public', 'Donr')).stderr).toContain(
+    'there is no column "Donr" to publish',
+  )
   const choices = ['--column', 'Ask=opening', '--public', 'donor', '--private', 'H']
   const dry = await anonymous('import', id, file, ...choices, '--dry-run', '--json')
-  expect(JSON.parse(dry.stdout).columns.map(({ use }: { use: string }) => use).join(' ')).toBe('field field field secret private fact fact private')
+  expect(
+    JSON.parse(dry.stdout)
+      .columns.map(({ use }: { use: string }) => use)
+      .join(' '),
+  ).toBe('field field field secret private fact fact private')
   const { code, stderr } = await sale('import', id, file, ...choices)
   expect(code).toBe(0)
-  expect(stderr).toMatch(/Reserve Price +reserve \(secret\)\nConsigner +consignor \(staff only\)\nDonor +public fact/)
+  expect(stderr).toMatch(
+    /Reserve Price +reserve \(secret\)\nConsigner +consignor \(staff only\)\nDonor +public fact/,
+  )
   expect((await readViews(id))[0]?.item).toEqual({ donor: 'Acme', wood: 'oak' })
-  expect(await readTerms(id)).toMatchObject([{ reserve: 40_000, private: { consignor: 'Pat, 555-0100', 'Shelf mark': 'B2' } }])
+  expect(await readTerms(id)).toMatchObject([
+    { reserve: 40_000, private: { consignor: 'Pat, 555-0100', 'Shelf mark': 'B2' } },
+  ])
 })
 
 it('closes lots in catalogue order, with late lots after the earlier ones', async () => {
@@ -55,17 +80,28 @@ it('closes lots in catalogue order, with late lots after the earlier ones', asyn
 it('updates lots as the dry run says, and names those that bids have fixed', async () => {
   const id = await create()
   await load(id, '1,Lamp,10\n2,Rug,15\n3,Jug,10', '--opens-at', '+10m')
-  expect(await load(id, '1,Lamp,10\n2,Rug,15\n3,Jug,10', '--opens-at', '+10m')).toMatchObject({ code: 0, stdout: expect.stringContaining('3 unchanged') })
+  expect(await load(id, '1,Lamp,10\n2,Rug,15\n3,Jug,10', '--opens-at', '+10m')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('3 unchanged'),
+  })
   await house.ask(`/auctions/${id}:3/open`, { token: house.operatorToken, body: {} })
   await sale('admit', id, 'ann')
-  await house.ask(`/auctions/${id}:3/floor-bid`, { token: house.operatorToken, body: { paddle: 1, amount: 1_000 } })
+  await house.ask(`/auctions/${id}:3/floor-bid`, {
+    token: house.operatorToken,
+    body: { paddle: 1, amount: 1_000 },
+  })
   const before = await readTerms(id)
   const rows = '1,Lamp,10\n2,Rug,150\n3,Jug,5\n4,Kite,10'
   expect((await load(id, `${rows}\n5,Fan,ten`)).code).toBe(2)
   const dry = await load(id, rows, '--dry-run')
   expect(await readTerms(id)).toEqual(before)
-  expect(dry.stdout).toMatch(/^added: 4\nunchanged: 1\nchanged: lot 2 \(row 3\): opening bid 15.00 USD → 150.00 USD\ncannot change: lot 3 /)
-  expect(await load(id, rows)).toMatchObject({ code: 1, stdout: dry.stdout.replace('dry run, so nothing was changed: ', '') })
+  expect(dry.stdout).toMatch(
+    /^added: 4\nunchanged: 1\nchanged: lot 2 \(row 3\): opening bid 15.00 USD → 150.00 USD\ncannot change: lot 3 /,
+  )
+  expect(await load(id, rows)).toMatchObject({
+    code: 1,
+    stdout: dry.stdout.replace('dry run, so nothing was changed: ', ''),
+  })
   expect((await readViews(id)).map(({ openingBid }) => openingBid)).toEqual([1_000, 15_000, 1_000, 1_000])
   expect((await load(id, '3,Blue jug,10')).code).toBe(1)
   expect((await load(id, '3,Blue jug,10', '--reason', 'The colour was missing')).code).toBe(0)
@@ -76,34 +112,54 @@ it('updates lots as the dry run says, and names those that bids have fixed', asy
 
 it('refuses times that no lot may have with one error', async () => {
   const rows = Array.from({ length: 400 }, (_, at) => `${at + 1},Lamp,1`).join('\n')
-  expect((await load(await create(), rows, '--every', '1d')).stderr).toMatch(/more than 366 days.*\n.*1 error in/)
+  expect((await load(await create(), rows, '--every', '1d')).stderr).toMatch(
+    /more than 366 days.*\n.*1 error in/,
+  )
 })
 
-it.each([{}, { draft: true }])('exports for Excel, and imports the export without a change (%j)', async (terms) => {
-  const id = await create(terms)
-  await sale('import', id, save('c.csv', 'lot,title,opening,reserve,Donor,Maker\n1,Café table,10,50,Pat,Kim\n2A,Rug,"1,200.50",,,'))
-  const marked = (await sale('export', id, '--bom')).stdout
-  expect(marked).toMatch(/^\uFEFFlot,.*,name,reserve,private:donor\n1,Café table,.*,50.00,Pat\n/)
-  const open = (await sale('export', id, '--public')).stdout
-  expect(open).not.toMatch(/Pat|50\.00/)
-  await sale('export', id, '--out', join(folder.path, 'e.xlsx'))
-  for (const file of [save('e.csv', marked), save('p.csv', open), join(folder.path, 'e.xlsx')])
-    expect((await sale('import', id, file)).stdout).toContain('0 added, 0 changed, 2 unchanged')
-})
+it.each([{}, { draft: true }])(
+  'exports for Excel, and imports the export without a change (%j)',
+  async (terms) => {
+    const id = await create(terms)
+    await sale(
+      'import',
+      id,
+      save(
+        'c.csv',
+        'lot,title,opening,reserve,Donor,Maker\n1,Café table,10,50,Pat,Kim\n2A,Rug,"1,200.50",,,',
+      ),
+    )
+    const marked = (await sale('export', id, '--bom')).stdout
+    expect(marked).toMatch(/^\uFEFFlot,.*,name,reserve,private:donor\n1,Café table,.*,50.00,Pat\n/)
+    const open = (await sale('export', id, '--public')).stdout
+    expect(open).not.toMatch(/Pat|50\.00/)
+    await sale('export', id, '--out', join(folder.path, 'e.xlsx'))
+    for (const file of [save('e.csv', marked), save('p.csv', open), join(folder.path, 'e.xlsx')])
+      expect((await sale('import', id, file)).stdout).toContain('0 added, 0 changed, 2 unchanged')
+  },
+)
 
 it('uploads the photos of a folder once, and replaces one that changed', async () => {
   const id = await create()
   const photos = join(folder.path, 'photos')
   mkdirSync(photos)
   const png = readFileSync(new URL('../web/public/icon-192.png', import.meta.url))
-  const savePhoto = (name: string, version: number) => save(`photos/${name}`, Buffer.concat([png, Buffer.alloc(version)]))
+  const savePhoto = (name: string, version: number) =>
+    save(`photos/${name}`, Buffer.concat([png, Buffer.alloc(version)]))
   for (const [at, name] of ['1_2.png', '1.png', 'Rug.png', 'cat.png'].entries()) savePhoto(name, at)
-  const readUrls = async () => (await readViews(id)).map(({ item }) => (item as { images: { url: string }[] }).images.map(({ url }) => url))
+  const readUrls = async () =>
+    (await readViews(id)).map(({ item }) =>
+      (item as { images: { url: string }[] }).images.map(({ url }) => url),
+    )
   const rows = '1,Lamp,1\n2,Rug,1'
-  expect(await load(id, rows, '--pictures', photos)).toMatchObject({ code: 0, stderr: expect.stringContaining('photo "cat.png" matches no lot') })
+  expect(await load(id, rows, '--pictures', photos)).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining('photo "cat.png" matches no lot'),
+  })
   const [[first, second] = [], rug] = await readUrls()
   expect((await fetch(house.server.url + first)).headers.get('content-type')).toBe('image/png')
-  for (const flags of [[], ['--pictures', photos]]) expect((await load(id, rows, ...flags)).stdout).toContain('2 unchanged')
+  for (const flags of [[], ['--pictures', photos]])
+    expect((await load(id, rows, ...flags)).stdout).toContain('2 unchanged')
   savePhoto('1.png', 9)
   await load(id, rows, '--pictures', photos)
   expect(await readUrls()).toEqual([[expect.not.stringContaining(first ?? ''), second], rug])
@@ -120,7 +176,10 @@ it('only adds lots while the catalogue feature is off', async () => {
   const file = save('c.csv', 'lot,title,opening,reserve,Donor\n10,Lamp,10,20,\n2,Rug,10,,Pat\n1,Jug,10,,')
   for (let run = 0; run < 2; run += 1)
     expect(await sale('import', id, file, '--opens-at', '+10m')).toMatchObject({ code: 0 })
-  expect(await load(id, '1,Jug,99\n11,Kite,10')).toMatchObject({ code: 1, stdout: expect.stringContaining('--upgrade') })
+  expect(await load(id, '1,Jug,99\n11,Kite,10')).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining('--upgrade'),
+  })
   const views = await readViews(id)
   expect(views.map(({ openingBid }) => openingBid)).toEqual([1_000, 1_000, 1_000, 1_000])
   expect(views.toSorted((a, b) => a.closesAt - b.closesAt)).toEqual(views)

@@ -62,7 +62,10 @@ it.each<[string, () => string[]]>([
   ['b.json: more than 5000000 JSON values', () => importing(write('b.json', `[${'0,'.repeat(5e6)}0]`))],
   ['c.csv: larger than', () => importing(writeHuge('c.csv'))],
   ['d.csv: row 1: the line is longer than', () => importing(write('d.csv', ','.repeat(2e6)))],
-  ['e.csv: row 2, column D "images"', () => importing(write('e.csv', `lot,title,opening,images\n1,Clock,1,${nested}`))],
+  [
+    'e.csv: row 2, column D "images"',
+    () => importing(write('e.csv', `lot,title,opening,images\n1,Clock,1,${nested}`)),
+  ],
   ['f.csv: row 1: the line is longer than', () => ['rehearse', write('f.csv', 'x'.repeat(2e6))]],
   ['g.json: not a table', () => ['rehearse', recorded(), '--increments', write('g.json', nested)]],
   ['h.json: larger than', () => ['rehearse', recorded(), '--increments', writeHuge('h.json')]],

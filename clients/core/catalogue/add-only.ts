@@ -14,7 +14,10 @@ const upgrade = 'the deployment enables it with `martillo house configure --upgr
 const comparable = /^(title|tags|openingBid|buyNow|lotFee|item\..*)$/
 
 /** `taken` has the numbers of the sale's lots, withdrawn ones included. */
-export function planAdditions<File extends Photo>(plan: ImportPlan<File>, taken: ReadonlySet<string>): ImportPlan<File> {
+export function planAdditions<File extends Photo>(
+  plan: ImportPlan<File>,
+  taken: ReadonlySet<string>,
+): ImportPlan<File> {
   const lots = plan.lots.map((lot): PlannedLot<File> => {
     const { private: _texts, ...terms } = lot.terms
     if (!taken.has(lot.lot)) return { ...lot, terms }
@@ -22,7 +25,8 @@ export function planAdditions<File extends Photo>(plan: ImportPlan<File>, taken:
     const differences = lot.differences.filter(({ field }) =>
       isStaffView ? !field.startsWith('private.') : comparable.test(field),
     )
-    if (lot.stored !== undefined && differences.length === 0) return { ...lot, outcome: 'unchanged', differences }
+    if (lot.stored !== undefined && differences.length === 0)
+      return { ...lot, outcome: 'unchanged', differences }
     return {
       ...lot,
       outcome: 'refused',

@@ -95,7 +95,13 @@ export async function compareLots<File extends Photo>(
     }
     const outcome = stored === undefined ? 'added' : differences.length > 0 ? 'changed' : 'unchanged'
     for (const value of missing)
-      errors.push(cellProblem('picture_missing', { row: lot.row, column: lot.pictureColumns?.get(value), value }, 'is not among the photos'))
+      errors.push(
+        cellProblem(
+          'picture_missing',
+          { row: lot.row, column: lot.pictureColumns?.get(value), value },
+          'is not among the photos',
+        ),
+      )
     if (outcome !== 'unchanged') errors.push(...checkTerms(lot, terms))
     const matched = (byLot.get(lot.lot) ?? []).map((name) => files.get(name) as File)
     return {

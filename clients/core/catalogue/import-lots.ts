@@ -152,7 +152,9 @@ export async function planImport<File extends Photo>(
   const firstPrivate = added.find(({ terms }) => terms.private !== undefined)
   try {
     const isPlain = ({ lot }: PlannedLot): boolean => !taken.has(lot) && lot !== firstPrivate?.lot
-    const unasked = new Set(isQuick && fileLots[0]?.terms === undefined ? added.slice(1, -1).filter(isPlain) : [])
+    const unasked = new Set(
+      isQuick && fileLots[0]?.terms === undefined ? added.slice(1, -1).filter(isPlain) : [],
+    )
     const lots = await send(http, plan, 'check', onProgress, unasked)
     const errors = lots
       .filter(isInvalid)

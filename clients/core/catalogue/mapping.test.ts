@@ -3,9 +3,17 @@ import { readText } from './testing/read-text.ts'
 
 /** A catalogue with one more column, whose last row has the value. */
 async function withColumn(heading: string, value: string) {
-  const { columns, errors, lots } = await readText(`lot,title,opening,"${heading}"\n1,Map,5,\n2,Chest,100,"${value}"`)
+  const { columns, errors, lots } = await readText(
+    `lot,title,opening,"${heading}"\n1,Map,5,\n2,Chest,100,"${value}"`,
+  )
   const { item, reserve, private: texts = {} } = lots[1] ?? {}
-  return { faults: errors.map(({ message }) => message), column: columns.at(-1), item, reserve, texts: Object.values(texts) }
+  return {
+    faults: errors.map(({ message }) => message),
+    column: columns.at(-1),
+    item,
+    reserve,
+    texts: Object.values(texts),
+  }
 }
 
 const list = (text: string) => text.trim().split(/\s*[|\n]\s*/)
@@ -17,7 +25,7 @@ describe('CLI41 the columns of a catalogue', () => {
       Res. price | Reserve amount | Seller's reserve | Reserve\u00A0Price* | Re\u00ADserve | Minimum price | Min. selling price
       Reserva | Precio de reserva | PRECIO RESERVA | Precio mínimo | Precio mi\u0301nimo de venta`)
     for (const heading of headings)
-      expect((await withColumn(heading, '400')), heading).toMatchObject({
+      expect(await withColumn(heading, '400'), heading).toMatchObject({
         faults: [],
         reserve: 40_000,
         item: undefined,
@@ -31,7 +39,9 @@ describe('CLI41 the columns of a catalogue', () => {
     expect((await withColumn('Reserve Price', 'ask Pat')).faults).toEqual([
       expect.stringContaining('row 3, column D "Reserve Price": "ask Pat" is not an amount'),
     ])
-    expect((await readText('lot,title,opening,reserve,Reserva\n1,Map,5,6,7')).errors).toMatchObject([{ code: 'cells_conflict', row: 2 }])
+    expect((await readText('lot,title,opening,reserve,Reserva\n1,Map,5,6,7')).errors).toMatchObject([
+      { code: 'cells_conflict', row: 2 },
+    ])
   })
 
   it('a private heading gives a private field', async () => {
@@ -41,7 +51,7 @@ describe('CLI41 the columns of a catalogue', () => {
       Internal ref | Comments | Contact | Reserve met? | Teléfono | Correo electrónico | Dirección | Dueño | Propietaria
       Donante | Costo | Cuenta bancaria | Notas internas | Observaciones | DNI`)
     for (const heading of headings) {
-      expect((await withColumn(heading, 'Pat')), heading).toMatchObject({
+      expect(await withColumn(heading, 'Pat'), heading).toMatchObject({
         faults: [],
         item: undefined,
         texts: ['Pat'],
@@ -60,7 +70,7 @@ describe('CLI41 the columns of a catalogue', () => {
     }),
   )('one value that looks like a %s makes its column private', async (kind, values) => {
     for (const value of list(values))
-      expect((await withColumn('Extra', value)), value).toMatchObject({
+      expect(await withColumn('Extra', value), value).toMatchObject({
         item: undefined,
         column: { target: 'private', reason: 'private_value', found: { kind, row: 3 } },
       })
@@ -70,16 +80,18 @@ describe('CLI41 the columns of a catalogue', () => {
     const headings =
       list(`Maker | Condition | Condition notes | Costume | Preserved | Hotel | Microphone | Mint | Value
       Shipping cost | Dimensions | Año | Estado | Material | International shipping`)
-    for (const heading of headings) expect((await withColumn(heading, 'x')).item, heading).toEqual({ [heading.toLowerCase()]: 'x' })
+    for (const heading of headings)
+      expect((await withColumn(heading, 'x')).item, heading).toEqual({ [heading.toLowerCase()]: 'x' })
     const values =
       list(`1850-1900 | c. 1850–1900 | 800-1200 | 10,000-15,000 | 120 x 80 x 45 cm | 2026-12-26 | 26.12.2026 | 1 200 000
       $1,200.00 | 1961 1962 1964 | Gran Reserva 2015 | Private Reserve 1998 | 4 wheel drive estate | 2 @ 5.00 | Ref. 116500`)
-    for (const value of values) expect((await withColumn('Extra', value)).item, value).toEqual({ extra: value })
+    for (const value of values)
+      expect((await withColumn('Extra', value)).item, value).toEqual({ extra: value })
     expect((await withColumn('ISBN', '978-0-306-40615-7')).column?.target).toBe('public')
   })
 
   it('a description with a phone number is imported with a warning', async () => {
-    expect((await withColumn('Description', 'Book on 555-0100'))).toMatchObject({
+    expect(await withColumn('Description', 'Book on 555-0100')).toMatchObject({
       item: { description: 'Book on 555-0100' },
       column: { target: 'description', found: { kind: 'phone' } },
     })
@@ -89,7 +101,8 @@ describe('CLI41 the columns of a catalogue', () => {
     Object.entries({
       lot: 'Lot # | LotNum | Item # | Item No. | # | Nº de lote | Lote | Catalog number',
       title: 'Item name | Item | Lot Title | Name | Título | Nombre del artículo | Description',
-      opening: 'Starting bid | Min bid | StartPrice | Opening Bid ($) | Starting bid (USD) | Precio de salida | Puja mínima',
+      opening:
+        'Starting bid | Min bid | StartPrice | Opening Bid ($) | Starting bid (USD) | Precio de salida | Puja mínima',
       low: 'LowEst | Low estimate | Est. low | Estimación baja',
       high: 'HighEst | Estimate (high) | Estimación alta',
       buynow: 'Buy now | Buy It Now Price | Comprar ya',
@@ -102,37 +115,74 @@ describe('CLI41 the columns of a catalogue', () => {
   )('recognises the usual headings for %s', async (field, headings) => {
     const others = ['lot', 'title', 'opening'].filter((one) => one !== field).join(',')
     for (const heading of list(headings))
-      expect((await readText(`${others},"${heading}"\nx,x,x,x`)).columns.find((one) => one.heading === heading)?.target, heading).toBe(field)
+      expect(
+        (await readText(`${others},"${heading}"\nx,x,x,x`)).columns.find((one) => one.heading === heading)
+          ?.target,
+        heading,
+      ).toBe(field)
   })
 
   it('gives a field to the heading that fits best, and keeps the other column', async () => {
     const { lots } = await readText('Item #,Name,Lot,Title,Min bid,Starting bid\n77,Big Ben,1,Clock,5,10')
     expect(lots).toEqual([
-      { lot: '1', title: 'Clock', openingBid: 1_000, item: { 'item #': '77', name: 'Big Ben' }, private: { 'Min bid': '5' } },
+      {
+        lot: '1',
+        title: 'Clock',
+        openingBid: 1_000,
+        item: { 'item #': '77', name: 'Big Ben' },
+        private: { 'Min bid': '5' },
+      },
     ])
   })
 
   it('keeps unknown columns private for the office, unless the sale has published them', async () => {
     const text = 'lot,title,opening,Wood\n1,Chest,5,oak'
     expect((await readText(text, { unknown: 'private' })).lots[0]).toMatchObject({ private: { Wood: 'oak' } })
-    const existing = [{ lot: '1', title: 'Chest', openingBid: 500, item: { wood: 'elm' }, status: 'open', hasBids: false } as const]
+    const existing = [
+      {
+        lot: '1',
+        title: 'Chest',
+        openingBid: 500,
+        item: { wood: 'elm' },
+        status: 'open',
+        hasBids: false,
+      } as const,
+    ]
     expect((await readText(text, { unknown: 'private', existing })).lots[0]?.item).toEqual({ wood: 'oak' })
   })
 
   it('refuses two columns with one name, and a row that is longer than the header', async () => {
-    expect((await readText('lot,title,opening,Wood,wood\n1,Map,5,a,b')).errors).toMatchObject([{ column: 'E', detail: 'repeated' }])
-    expect((await readText('lot,title,opening\n1,Map,1,200')).errors).toMatchObject([{ row: 2, value: '200', detail: 'extra_cells' }])
+    expect((await readText('lot,title,opening,Wood,wood\n1,Map,5,a,b')).errors).toMatchObject([
+      { column: 'E', detail: 'repeated' },
+    ])
+    expect((await readText('lot,title,opening\n1,Map,1,200')).errors).toMatchObject([
+      { row: 2, value: '200', detail: 'extra_cells' },
+    ])
     expect(await withColumn('', '400')).toMatchObject({ faults: [], item: undefined, texts: ['400'] })
   })
 
   it('the same rules apply to JSON', async () => {
     const lot = { lot: '1', title: 'Map', openingBid: 5 }
     const read = (more: object) => readText(JSON.stringify([{ ...lot, ...more }]))
-    const { lots, notices } = await read({ colour: 'red', item: { Wood: 'oak', year: 1900, consignor: 'Pat', from: { at: 'p@example.org' } } })
-    expect(lots).toEqual([{ ...lot, item: { Wood: 'oak', year: 1900 }, private: { consignor: 'Pat', from: '{"at":"p@example.org"}' } }])
+    const { lots, notices } = await read({
+      colour: 'red',
+      item: { Wood: 'oak', year: 1900, consignor: 'Pat', from: { at: 'p@example.org' } },
+    })
+    expect(lots).toEqual([
+      {
+        ...lot,
+        item: { Wood: 'oak', year: 1900 },
+        private: { consignor: 'Pat', from: '{"at":"p@example.org"}' },
+      },
+    ])
     expect(notices).toMatchObject([{ code: 'field_unknown', heading: 'colour' }])
     for (const more of [{ reservePrice: 400 }, { item: { reserve: 400 } }])
-      expect((await read(more)).errors).toMatchObject([{ message: expect.stringContaining('looks like a reserve') }])
-    expect((await readText(JSON.stringify([lot, 5, lot]))).errors).toMatchObject([{ row: 2 }, { row: 3, code: 'lot_repeated' }])
+      expect((await read(more)).errors).toMatchObject([
+        { message: expect.stringContaining('looks like a reserve') },
+      ])
+    expect((await readText(JSON.stringify([lot, 5, lot]))).errors).toMatchObject([
+      { row: 2 },
+      { row: 3, code: 'lot_repeated' },
+    ])
   })
 })

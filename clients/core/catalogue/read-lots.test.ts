@@ -46,8 +46,14 @@ describe('amounts', () => {
   })
 
   it('reads the numbers of a workbook, and reports rounding', async () => {
-    const rows = [[1, 'Lamp', 0.1 + 0.2], [2, 'Rug', 100 / 3], [3, 'Jug', 1.234]]
-    const { errors, lots, notices } = await readText(await writeWorkbook([{ name: 'Lots', headings: ['lot', 'title', 'opening'], rows }]))
+    const rows = [
+      [1, 'Lamp', 0.1 + 0.2],
+      [2, 'Rug', 100 / 3],
+      [3, 'Jug', 1.234],
+    ]
+    const { errors, lots, notices } = await readText(
+      await writeWorkbook([{ name: 'Lots', headings: ['lot', 'title', 'opening'], rows }]),
+    )
     expect(lots.map(({ openingBid }) => openingBid)).toEqual([30, 3_333])
     expect(notices).toMatchObject([{ code: 'amount_rounded', row: 3 }])
     expect(errors).toMatchObject([{ code: 'amount_decimals', row: 4, column: 'C', value: '1.234' }])
@@ -71,53 +77,100 @@ describe('CLI41 rows', () => {
     )
     expect(errors).toEqual([])
     expect(lots).toEqual([
-      { lot: '1', title: 'Tea basket', openingBid: 2_500, item: { value: '$60' }, private: { donor: 'Acme', 'Donor phone': '555-0100' } },
+      {
+        lot: '1',
+        title: 'Tea basket',
+        openingBid: 2_500,
+        item: { value: '$60' },
+        private: { donor: 'Acme', 'Donor phone': '555-0100' },
+      },
       { lot: '2A', title: 'Lunch with the mayor', openingBid: 120_000, item: { value: 'Priceless' } },
       { lot: '3', title: 'Kite', openingBid: 500, buyNow: 900 },
     ])
-    expect(notices.map(({ code, row }) => `${code} ${row}`)).toEqual(['title_skipped 1', 'row_skipped 3', 'row_skipped 8', 'row_skipped 9', 'read_as_empty 4'])
+    expect(notices.map(({ code, row }) => `${code} ${row}`)).toEqual([
+      'title_skipped 1',
+      'row_skipped 3',
+      'row_skipped 8',
+      'row_skipped 9',
+      'read_as_empty 4',
+    ])
   })
 
   it("names the row, the column and the value of every error, in the user's terms", async () => {
-    const rows = ['1,Lamp,,,', '2,,10,,', ',Lamp,10,,', 'B4,Lamp,10,,', '01,Lamp,10,,', '6,Lamp,10,30,20', `7,${'x'.repeat(201)},1,,`, '8,La\u202Emp,1,,']
+    const rows = [
+      '1,Lamp,,,',
+      '2,,10,,',
+      ',Lamp,10,,',
+      'B4,Lamp,10,,',
+      '01,Lamp,10,,',
+      '6,Lamp,10,30,20',
+      `7,${'x'.repeat(201)},1,,`,
+      '8,La\u202Emp,1,,',
+    ]
     const { errors } = await readText(['Lot #,Item name,Starting bid,Reserve,Buy now', ...rows].join('\n'))
     expect(errors.map(({ code, column, row }) => `${column}${row} ${code}`)).toEqual([
-      'C2 cell_empty', 'B3 cell_empty', 'A4 cell_empty', 'A5 lot_invalid', 'A6 lot_repeated', 'E7 amount_too_low', 'B8 text_too_long', 'B9 text_hidden',
+      'C2 cell_empty',
+      'B3 cell_empty',
+      'A4 cell_empty',
+      'A5 lot_invalid',
+      'A6 lot_repeated',
+      'E7 amount_too_low',
+      'B8 text_too_long',
+      'B9 text_hidden',
     ])
     expect(errors[0]?.message).toBe('row 2, column C "Starting bid" is empty: every lot needs an opening bid')
     expect(errors[5]?.message).toBe('row 7, column E "Buy now": "20" is below "Reserve", which is "30"')
     expect((await readText('lot,title,opening')).errors).toMatchObject([{ code: 'no_lots' }])
-    expect((await readText('lot,title\n1,Lamp')).errors).toMatchObject([{ code: 'column_missing', field: 'opening' }])
+    expect((await readText('lot,title\n1,Lamp')).errors).toMatchObject([
+      { code: 'column_missing', field: 'opening' },
+    ])
   })
 
   it('opens a lot that has only an estimate at half of it, and says so', async () => {
-    const { lots, notices } = await readText('lot,title,LowEst,HighEst,Estimate\n1,Lamp,"1,000",1500,\n2,Rug,,,$75 - $90')
+    const { lots, notices } = await readText(
+      'lot,title,LowEst,HighEst,Estimate\n1,Lamp,"1,000",1500,\n2,Rug,,,$75 - $90',
+    )
     expect(lots).toMatchObject([
       { openingBid: 50_000, item: { estimate: { low: 100_000, high: 150_000 } } },
       { openingBid: 3_800, item: { estimate: { low: 7_500, high: 9_000 } } },
     ])
     expect(notices).toMatchObject([{ code: 'opening_from_estimate', detail: '2' }])
-    expect((await readText('lot,title,opening,low,high\n1,Lamp,1,20,10')).errors).toMatchObject([{ code: 'amount_too_low' }])
+    expect((await readText('lot,title,opening,low,high\n1,Lamp,1,20,10')).errors).toMatchObject([
+      { code: 'amount_too_low' },
+    ])
   })
 
-  it.each(['description,description:es', 'Description (en),Descripción', 'Description,Description (es)', 'Description,Descripción'])(
-    'keeps both languages of %s',
-    async (headings) => {
-      const { lots } = await readText(`lot,title,opening,${headings}\n1,Lamp,1,Brass,Latón`)
-      expect(lots[0]?.item).toEqual({ description: { en: 'Brass', es: 'Latón' } })
+  it.each([
+    'description,description:es',
+    'Description (en),Descripción',
+    'Description,Description (es)',
+    'Description,Descripción',
+  ])('keeps both languages of %s', async (headings) => {
+    const { lots } = await readText(`lot,title,opening,${headings}\n1,Lamp,1,Brass,Latón`)
+    expect(lots[0]?.item).toEqual({ description: { en: 'Brass', es: 'Latón' } })
+  })
+
+  it.each([',', ', ', ' ', ';', '|', '\n'])(
+    'splits pictures at %j, but not inside an address',
+    async (separator) => {
+      const urls = ['https://a.example/w_9,h_9/1.jpg', 'https://a.example/2?s=1', 'https://a.example/3.png']
+      const { lots } = await readText(
+        `lot,title,opening,images\n1,Lamp,1,"${urls.join(separator)}${separator}"`,
+      )
+      expect(lots[0]?.item).toEqual({ images: urls.map((url) => ({ url })) })
     },
   )
 
-  it.each([',', ', ', ' ', ';', '|', '\n'])('splits pictures at %j, but not inside an address', async (separator) => {
-    const urls = ['https://a.example/w_9,h_9/1.jpg', 'https://a.example/2?s=1', 'https://a.example/3.png']
-    const { lots } = await readText(`lot,title,opening,images\n1,Lamp,1,"${urls.join(separator)}${separator}"`)
-    expect(lots[0]?.item).toEqual({ images: urls.map((url) => ({ url })) })
-  })
-
   it('reads fees, related accounts, provenance and Windows-1252', async () => {
-    const text = 'lot,title,opening,fee,related,provenance\n1,Baker\x92s rack \x96 \x8040,10,2.50,ann; bob,"Kim\nLee"'
+    const text =
+      'lot,title,opening,fee,related,provenance\n1,Baker\x92s rack \x96 \x8040,10,2.50,ann; bob,"Kim\nLee"'
     expect((await readText(Buffer.from(text, 'latin1'))).lots).toMatchObject([
-      { title: 'Baker’s rack – €40', lotFee: 250, related: ['ann', 'bob'], item: { provenance: ['Kim', 'Lee'] } },
+      {
+        title: 'Baker’s rack – €40',
+        lotFee: 250,
+        related: ['ann', 'bob'],
+        item: { provenance: ['Kim', 'Lee'] },
+      },
     ])
   })
 
@@ -126,9 +179,14 @@ describe('CLI41 rows', () => {
     await expect(readText(bytes)).rejects.toThrow('a sale can have at most 10000 lots')
   })
 
-  it.each([['csv', 'en'], ['xlsx', 'es']] as const)('knows every column of the %s template in %s', async (format, language) => {
+  it.each([
+    ['csv', 'en'],
+    ['xlsx', 'es'],
+  ] as const)('knows every column of the %s template in %s', async (format, language) => {
     const { columns, errors, lots } = await readText(await makeTemplate(format, { language }))
-    expect(columns.map(({ target }) => target).join(' ')).toBe('lot title description tags opening reserve buynow low high value images consignor donor notes')
+    expect(columns.map(({ target }) => target).join(' ')).toBe(
+      'lot title description tags opening reserve buynow low high value images consignor donor notes',
+    )
     expect([errors, lots[0]?.openingBid]).toEqual([[], 10_000])
   })
 })

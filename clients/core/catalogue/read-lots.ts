@@ -334,7 +334,10 @@ class RowReader {
   #addPictures(column: MappedColumn, draft: Draft): void {
     const pictures = this.#readPictures(column)
     draft.pictures = [...(draft.pictures ?? []), ...pictures]
-    draft.pictureColumns = new Map([...(draft.pictureColumns ?? []), ...pictures.map(({ url }) => [url, column] as const)])
+    draft.pictureColumns = new Map([
+      ...(draft.pictureColumns ?? []),
+      ...pictures.map(({ url }) => [url, column] as const),
+    ])
   }
 
   #readPictures(column: MappedColumn): LotImage[] {

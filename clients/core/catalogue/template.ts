@@ -33,7 +33,10 @@ export function layOutTemplate({ currency = 'USD', language = 'en' }: TemplateOp
 }
 
 /** CSV is returned as text that starts with a byte-order mark, and a workbook as bytes. */
-export async function makeTemplate(format: 'csv' | 'xlsx', options: TemplateOptions = {}): Promise<string | Uint8Array<ArrayBuffer>> {
+export async function makeTemplate(
+  format: 'csv' | 'xlsx',
+  options: TemplateOptions = {},
+): Promise<string | Uint8Array<ArrayBuffer>> {
   const sheet = layOutTemplate(options)
   return format === 'csv' ? writeCsv(sheet, { hasByteOrderMark: true }) : await writeWorkbook([sheet])
 }

@@ -15,7 +15,9 @@ interface Options {
 
 export async function readText(content: string | Uint8Array, options: Options = {}) {
   const { currency = 'USD', existing = [], photos, unknown = 'public' } = options
-  const file = await readCatalogueFile(typeof content === 'string' ? Buffer.from(content) : content, { currency })
+  const file = await readCatalogueFile(typeof content === 'string' ? Buffer.from(content) : content, {
+    currency,
+  })
   const mapping = proposeMapping(file, { currency, unknown, existing })
   const read = readLots(file, mapping)
   const compared = await compareLots(read.lots, { currency, existing, photos })
