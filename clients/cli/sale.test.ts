@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { TestHouse } from '../../server/testing/test-server.ts'
 import { startVerb, temporaryFolder } from './testing/harness.ts'

@@ -81,6 +81,9 @@ export class AmountReader {
       .replace(this.#signs, ' ')
       .trim()
       .replace(/[.,][-–]$/, '')
+    // Scientific notation is read only if it shows every whole digit, because spreadsheets round the others away.
+    const [, decimals = '', exponent] = /^\d\.(\d+)E\+?(0?\d)$/i.exec(bare) ?? []
+    if (Number(exponent) <= decimals.length) return this.#readFraction(String(Number(bare)))
     // More than three decimals come from a formula or from floating point, and cannot be a group of thousands.
     if (/^\d{1,11}[.,]\d{4,}$/.test(bare) || (kind === 'number' && /^\d{1,11}\.\d+$/.test(bare)))
       return this.#readFraction(bare)

@@ -123,6 +123,16 @@ export async function compareLots<File extends Photo>(
       message: `${count} lots, but a sale can have at most ${limits.lotsPerSaleMax}: split the file into several sales`,
       detail: String(limits.lotsPerSaleMax),
     })
+  return {
+    lots: lots.sort((a, b) => (placeOfLot(a.lot) < placeOfLot(b.lot) ? -1 : 1)),
+    errors,
+    notices: listNotices(unmatched, withdrawn),
+    absent,
+    sources: new Map([...sourcesByName].map(([name, source]) => [source, files.get(name) as File])),
+  }
+}
+
+function listNotices(unmatched: readonly string[], withdrawn: readonly string[]): Problem[] {
   const notices = unmatched.map(
     (value): Problem => ({
       code: 'photo_unmatched',
@@ -136,13 +146,7 @@ export async function compareLots<File extends Photo>(
       message: `these lots were withdrawn, and stay so because their rows have not changed: ${withdrawn.join(', ')}`,
       value: withdrawn.join(', '),
     })
-  return {
-    lots: lots.sort((a, b) => (placeOfLot(a.lot) < placeOfLot(b.lot) ? -1 : 1)),
-    errors,
-    notices,
-    absent,
-    sources: new Map([...sourcesByName].map(([name, source]) => [source, files.get(name) as File])),
-  }
+  return notices
 }
 
 /** Checks what only the whole lot shows: that it is complete, and that its parts together fit the limits. */
