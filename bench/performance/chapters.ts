@@ -406,7 +406,7 @@ const importLots = chapter<Omit<ImportFigures, 'passed'>>(
     const builds = Object.entries({ [`release ${baseline}`]: before, current: now })
     return {
       title: 'Importing a catalogue',
-      measured: `\`martillo sale import\` of ${lots.toLocaleString('en')} lots takes ${ratio} times the processor time of release ${baseline} (median of ${rounds} rounds).`,
+      measured: `\`martillo sale import\` of ${lots.toLocaleString('en')} lots takes ${ratio} times the processor time of release ${baseline} (${rounds === 1 ? 'one round' : `median of ${rounds} rounds`}).`,
       picture: {
         kind: 'bars',
         title: 'Processor time (ms)',
