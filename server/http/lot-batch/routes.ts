@@ -4,6 +4,9 @@
  * Each lot is an ordinary command. They are proposed a few at a time, so bids are applied in between.
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md BATCH1 to BATCH4.
  */
+import type { Clock } from '../../../lib/runtime/clock.ts'
+import type { ServerConfig } from '../../config.ts'
+import type { Cluster } from '../../../state-cluster/index.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { ServerId } from '../../../protocol/ids.ts'
 import { fieldsMax } from '../../../protocol/ignored-fields.ts'
@@ -19,12 +22,15 @@ import type { HttpAnswer } from '../../transport/socket.ts'
 import { type Explained, jsonAnswer, problemAnswer, withIgnoredFields } from '../answers.ts'
 import { propose } from '../call-parts.ts'
 import type { Call, Handlers } from '../route.ts'
-import type { RouteContext } from '../routes.ts'
 import { isStaff, withSale } from '../sale-access.ts'
 import { groupOf } from '../sale-routes.ts'
 import { BatchPlanner, type BatchRequest, inCatalogueOrder, refusedStep, type Step } from './plan.ts'
 
-type BatchContext = Pick<RouteContext, 'clock' | 'cluster' | 'config'>
+interface BatchContext {
+  readonly clock: Clock
+  readonly cluster: Cluster
+  readonly config: ServerConfig
+}
 
 const commandsAtOnce = 100
 
