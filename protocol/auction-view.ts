@@ -42,6 +42,24 @@ export const standing = z.strictObject({
   rankAt: instantMs
     .exactOptional()
     .describe('When the rank was computed. A later rank replaces an earlier one'),
+  corrected: z
+    .strictObject({
+      version: count
+        .exactOptional()
+        .describe("The version of the lot's latest correction, if the bid is older"),
+      conditionsVersion: count
+        .exactOptional()
+        .describe('The current version of the conditions, if the bid is older'),
+      mayWithdraw: z
+        .literal(true)
+        .exactOptional()
+        .describe('The bid has an unexecuted part that `withdraw_bid` removes'),
+      isVoid: z.literal(true).exactOptional().describe('A correction has removed the bid'),
+    })
+    .exactOptional()
+    .describe(
+      'Present if the lot or the conditions of sale were corrected after the bid. Not in the response to a bid',
+    ),
 })
 export type Standing = z.infer<typeof standing>
 

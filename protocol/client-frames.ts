@@ -18,6 +18,7 @@ import {
   nonce,
   quantity,
   requestId,
+  seenVersions,
   traceparent,
 } from './fields.ts'
 import type { FrameErrorCode } from './frame-errors.ts'
@@ -73,6 +74,7 @@ export const clientFrames = {
       quantity: quantity
         .exactOptional()
         .describe('Multi-unit auctions only: the number of units. Default: 1'),
+      ...seenVersions,
       requestId,
       ageMs: ageMs.exactOptional(),
       traceparent: traceparent.exactOptional(),
@@ -85,6 +87,7 @@ export const clientFrames = {
     type: z.literal('buy_now'),
     id: frameId,
     auctionId,
+    ...seenVersions,
     requestId,
     ageMs: ageMs.exactOptional(),
     traceparent: traceparent.exactOptional(),
@@ -101,7 +104,7 @@ export const clientFrames = {
     })
     .describe(
       "Withdraws a sealed bid before the close. In a multi-unit auction, withdraws all the bidder's bids, " +
-        'or only the bid at `amount`',
+        'or only the bid at `amount`. After a correction, the leader may withdraw the part of its maximum beyond the price',
     ),
   place_order: z.object({ type: z.literal('place_order'), id: frameId, ...orderRequests.place_order }),
   replace_order: z.object({ type: z.literal('replace_order'), id: frameId, ...orderRequests.replace_order }),
@@ -128,6 +131,7 @@ export const clientFrames = {
       id: frameId,
       auctionId,
       commitment,
+      ...seenVersions,
       requestId,
       ageMs: ageMs.exactOptional(),
       traceparent: traceparent.exactOptional(),

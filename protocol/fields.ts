@@ -211,3 +211,15 @@ export function firstFault(error: z.ZodError): FieldFault {
   const field = issue.path.map(String).join('.')
   return { field, message: field === '' ? issue.message : `${field} ${issue.message}` }
 }
+
+/** The versions that a bidder may name with a bid. */
+export const seenVersions = {
+  version: integer(1, Number.MAX_SAFE_INTEGER, '')
+    .exactOptional()
+    .describe(
+      'The version of the auction that the bidder saw. If it is not current, the bid is refused with `state_changed`',
+    ),
+  conditionsVersion: integer(1, Number.MAX_SAFE_INTEGER, '')
+    .exactOptional()
+    .describe("The same for the `conditionsVersion` of the lot's sale"),
+}

@@ -25,6 +25,7 @@ import {
   lotNumber,
   nonce,
   quantity,
+  seenVersions,
   subjectId,
   tags,
 } from './fields.ts'
@@ -180,13 +181,14 @@ export const httpBodies = {
     amount,
     kind: bidKind.exactOptional(),
     quantity: quantity.exactOptional(),
+    ...seenVersions,
   }),
   /** POST /auctions/:id/buy-now */
-  buyNow: z.object({}),
+  buyNow: z.object(seenVersions),
   /** POST /auctions/:id/withdraw-bid */
   withdrawBid: z.object({ amount: amount.exactOptional() }),
   /** POST /auctions/:id/commit-bid */
-  commitBid: z.object({ commitment }),
+  commitBid: z.object({ commitment, ...seenVersions }),
   /** POST /auctions/:id/reveal-bid */
   revealBid: z.object({ amount, nonce }),
   /** POST /auctions/:id/close, /cancel, /pause, /resume */

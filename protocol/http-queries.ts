@@ -49,12 +49,21 @@ const disclose = z
     "Which private details of the caller's own bid the receipt shows: the amount, the bidder, both or neither",
   )
 
+const versions = z
+  .enum(['include', 'omit'], { error: 'must be include or omit' })
+  .default('include')
+  .describe(
+    "Whether a bid's receipt carries the versions of the lot and the conditions that the bid is bound to",
+  )
+
 export const httpQueries = {
   receipt: z.object({
     seq: positive.describe('Sequence number of the event, as returned in the response to a bid'),
     disclose,
+    versions,
   }),
-  outcome: z.object({ disclose }),
+  outcome: z.object({ disclose, versions }),
+  versions: z.object({ after: afterNumber }),
   consistency: z.object({
     from: positive.describe('The older ledger size'),
     to: positive.describe('The newer ledger size'),

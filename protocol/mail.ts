@@ -5,7 +5,15 @@ import { instantMs, saleId, subjectId } from './fields.ts'
 import type { SubjectId } from './ids.ts'
 import { lineOf, notificationId, type OutboxPosition } from './notifications.ts'
 
-export const mailKinds = ['INVITATION', 'PADDLE_APPROVED', 'OUTBID', 'CLOSING_SOON', 'WON_AUCTION'] as const
+export const mailKinds = [
+  'INVITATION',
+  'PADDLE_APPROVED',
+  'OUTBID',
+  'CLOSING_SOON',
+  'WON_AUCTION',
+  'LOT_CORRECTED',
+  'CONDITIONS_CORRECTED',
+] as const
 export type MailKind = (typeof mailKinds)[number]
 
 export const mailBodies = {

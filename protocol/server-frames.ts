@@ -176,6 +176,12 @@ export const privateEvents = {
   reveal_due: z
     .strictObject({ type: z.literal('reveal_due'), ...event, closesAt: instantMs })
     .describe('Bidding has closed, and this bidder has until `closesAt` to reveal their commitment'),
+  terms_corrected: z
+    .strictObject({ type: z.literal('terms_corrected'), ...event, what: z.enum(['lot', 'conditions']) })
+    .describe(
+      "The lot, or the conditions of its sale, were corrected after this bidder's bid. It is sent only to open sockets, " +
+        'and for conditions it names one of the lots. `you.corrected` in a view has the details',
+    ),
   ranked: z
     .strictObject({ type: z.literal('ranked'), ...event, you: standing })
     .describe("Rank-only auctions: this bidder's rank has changed"),

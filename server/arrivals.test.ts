@@ -6,7 +6,7 @@ import { Arrivals } from './arrivals.ts'
 
 it('LEDGER12 the first bid has its arrival although the ledger opened after the server started', async () => {
   const groupId = 0 as GroupId
-  const house = { hasLedger: false }
+  const house = { hasLedger: false, features: [] }
   const clock = new ManualClock()
   const arrivals = new Arrivals({
     cluster: { groups: [groupId], groupOf: () => groupId, read: (async () => house) as Cluster['read'] },

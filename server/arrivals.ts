@@ -1,5 +1,5 @@
 /**
- * Says with each bid when it reached this server, for the fairness report.
+ * Says with each bid when it reached this server, for the fairness report, and knows which groups can check a bid's versions.
  *
  * Invariant: only to a group whose ledger is known to be open; any other might refuse the bid for it.
  * Source: docs/reference/spec.md LEDGER12, COMPAT8.
@@ -7,7 +7,7 @@
 
 import type { Clock } from '../lib/runtime/clock.ts'
 import type { AuctionId, GroupId, ServerId } from '../protocol/ids.ts'
-import { type Arrival, type Cluster, ClusterError, reads } from '../state-cluster/index.ts'
+import { type Arrival, type Cluster, ClusterError, featureNumberOf, reads } from '../state-cluster/index.ts'
 
 const lookEveryMs = 5_000
 
@@ -21,33 +21,49 @@ export interface ArrivalsOptions {
 
 export class Arrivals {
   readonly #options: ArrivalsOptions
-  /** Groups that are not known to have a ledger, and when the feed last made this ask (monotonic ms). */
-  readonly #unopened: Map<GroupId, number>
+  /** Groups that are not known to have a ledger. */
+  readonly #unopened: Set<GroupId>
+  /** Groups that are not known to have the feature `catalogue`. */
+  readonly #unversioned: Set<GroupId>
+  /** When the feed last made this ask (monotonic ms). */
+  readonly #lookedMs = new Map<GroupId, number>()
 
   constructor(options: ArrivalsOptions) {
     this.#options = options
-    this.#unopened = new Map(options.cluster.groups.map((groupId) => [groupId, Number.NEGATIVE_INFINITY]))
+    this.#unopened = new Set(options.cluster.groups)
+    this.#unversioned = new Set(options.cluster.groups)
   }
 
   /** Asks which groups have opened their ledger. Never rejects. */
   async look(groups: readonly GroupId[] = this.#options.cluster.groups): Promise<void> {
     const { cluster, fault } = this.#options
     try {
-      for (const groupId of groups)
-        if ((await cluster.read(reads.house, { groupId })).hasLedger) this.#unopened.delete(groupId)
+      for (const groupId of groups) {
+        const { features, hasLedger } = await cluster.read(reads.house, { groupId })
+        if (hasLedger) this.#unopened.delete(groupId)
+        if (features.includes(featureNumberOf('catalogue') ?? 0)) this.#unversioned.delete(groupId)
+      }
     } catch (error) {
       if (!(error instanceof ClusterError)) fault(error, 'arrivals')
     }
   }
 
   /** The feed of a group brought something. A new auction comes this way, ahead of its first bid. */
-  fed(groupId: GroupId): void {
-    const lookedMs = this.#unopened.get(groupId)
-    if (lookedMs === undefined) return
+  fed(groupId: GroupId, events: readonly { readonly type: string }[] = []): void {
+    if (!this.#unopened.has(groupId) && !this.#unversioned.has(groupId)) return
+    // A version must be checked from the first edit on, however recently the feature was switched on.
+    if (events.some(({ type }) => type === 'auction_edited' || type === 'conditions_recorded'))
+      this.#unversioned.delete(groupId)
+    const lookedMs = this.#lookedMs.get(groupId) ?? Number.NEGATIVE_INFINITY
     const nowMs = this.#options.clock.monotonicMs()
     if (nowMs - lookedMs < lookEveryMs) return
-    this.#unopened.set(groupId, nowMs)
+    this.#lookedMs.set(groupId, nowMs)
     void this.look([groupId])
+  }
+
+  /** Whether the auction's group is known to keep versions. Until it does, every version is 1. */
+  hasVersions(auctionId: AuctionId): boolean {
+    return this.#unversioned.size === 0 || !this.#unversioned.has(this.#options.cluster.groupOf(auctionId))
   }
 
   /** Of a bid that has just been read. */

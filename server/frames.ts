@@ -277,6 +277,8 @@ export function streamEventBody(event: StreamEvent): StreamEventBody {
       return saleEventBody(event)
     case 'transfer_made':
     case 'terms_recorded':
+    case 'conditions_recorded':
+    case 'maximum_withdrawn':
     case 'bid_unsealed':
     case 'act_filed':
     case 'act_indexed':
@@ -346,7 +348,15 @@ function wireCorrection({
   return { version, at: atMs, reason: reason ?? null, fields: [...fields], ...(voidsBids && { voidsBids }) }
 }
 
-export function wireStanding({ commitment, maxBid, offers, rank, rankAtMs, status }: Standing): WireStanding {
+export function wireStanding({
+  commitment,
+  corrected,
+  maxBid,
+  offers,
+  rank,
+  rankAtMs,
+  status,
+}: Standing): WireStanding {
   return {
     status,
     ...(commitment === undefined ? {} : { commitment }),
@@ -355,6 +365,7 @@ export function wireStanding({ commitment, maxBid, offers, rank, rankAtMs, statu
       ? {}
       : { bids: offers.map(({ price, quantity }) => ({ amount: price, quantity })) }),
     ...(rank === undefined || rankAtMs === undefined ? {} : { rank, rankAt: rankAtMs }),
+    ...(corrected === undefined ? {} : { corrected }),
   }
 }
 

@@ -172,6 +172,30 @@ it('OUTBOX10: outbid notices are combined into one a minute, without the lots th
   expect(ana.subjects()).toHaveLength(3)
 })
 
+it('PROOF5: a correction is mailed to earlier absentee and sealed bidders, and to nobody else', async () => {
+  const [ana, later] = [await addPerson(), await addPerson()]
+  const { id: saleId } = await operate('/sales', { title: 'Autumn', conditions: 'Cash only' })
+  const lot = { title: 'Vase', openingBid: 100, durationMs: 3_600_000 }
+  await operate(`/sales/${saleId}/lots`, { ...lot, lot: '1', opensAt: Date.now() + 86_400_000 })
+  await operate(`/sales/${saleId}/lots`, { ...lot, lot: '2', format: 'sealed' })
+  for (const { token } of [ana, later]) await house.ask(`/sales/${saleId}/paddle`, { token, body: {} })
+  for (const number of ['1', '2']) {
+    await ana.bid(`${saleId}:${number}`, 1_000)
+    await operate(
+      `/auctions/${saleId}:${number}`,
+      { title: `Jug ${number}`, reason: 'It has a handle' },
+      'PATCH',
+    )
+    const { text } = await ana.next(new RegExp(`corrected: Jug ${number}`))
+    expect(text).toMatch(/It has a handle[^]*you may withdraw/)
+  }
+  await operate(`/sales/${saleId}`, { conditions: 'Cards too' }, 'PATCH')
+  await later.bid(`${saleId}:2`, 2_000)
+  await ana.next(/conditions of Autumn/)
+  await untilOutboxEmpty()
+  expect([ana.subjects().length, later.subjects().length]).toEqual([3, 0])
+})
+
 it('OUTBOX9: invitations, approvals and closing reminders are each sent once', async () => {
   const ana = await addPerson()
   const { id: saleId } = await operate('/sales', { title: 'Spring Gala', needsApproval: true })

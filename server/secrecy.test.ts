@@ -162,6 +162,15 @@ async function probeLimits({ lots, random, run, sale }: Scene): Promise<void> {
   await act(lots.absentee, 'open')
 }
 
+/** The staff correct every lot and the conditions, and the leader withdraws a maximum whose size differs between the runs. */
+async function correctEverything({ lots, run, sale }: Scene): Promise<void> {
+  const reason = 'Corrected'
+  for (const lot of Object.values(lots))
+    await run.observe('sam', 'PATCH', `/auctions/${lot}`, { item: { description: 'Repaired' }, reason })
+  await run.observe('sam', 'PATCH', `/sales/${sale}`, { conditions: 'Pay at once', reason })
+  await run.arrange('ann', `/auctions/${lots.reserved}/withdraw-bid`, {})
+}
+
 /** Calls every write on auctions and sales, with a body made from the field names of its schema. */
 async function writeEverything(scene: Scene): Promise<void> {
   const { auctions, lots, random, run } = scene
@@ -222,7 +231,9 @@ async function watchEverything({ auctions, ranked, run, sale }: Scene): Promise<
 /** Decodes receipts, and blanks what differs between any two runs: times, salted hashes, signatures and instance ids. */
 function normalize(text: string): string {
   return text
-    .replace(/extra ([\w+/=]+)/g, (_, encoded: string) => Buffer.from(encoded, 'base64').toString())
+    .replace(/(?:extra|martillo\/terms) ([\w+/=]+)/g, (_, encoded: string) =>
+      Buffer.from(encoded, 'base64').toString(),
+    )
     .replace(/[\w+/]{43,}=*/g, 'HASH')
     .replace(/(salt\\*":\\*"|martillo\/)[\w-]+/g, '$1RANDOM')
     .replace(/(\[\\*")[\w-]{21}(?=\\*",\{)/g, '$1RANDOM')
@@ -239,6 +250,7 @@ async function play(base: number): Promise<{ transcript: Received[]; leaks: stri
     // A new amount while the observers follow the streams.
     await run.arrange('ann', '/bids', { auctionId: scene.ranked, amount: base - 50_000 })
     await probeLimits(scene)
+    await correctEverything(scene)
     await readEverything(scene)
     await writeEverything(scene)
     await recordFrames()
@@ -277,6 +289,8 @@ test('SECRET1, SEALED2 and PADDLE10 hidden amounts change nothing that others re
     '/paddles?',
     '/audit/',
     '/receipt?',
+    '/versions?',
+    '/conditions?',
     '/exports/',
     '/floor-bid',
     '/retract-bid',

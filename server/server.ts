@@ -23,6 +23,7 @@ import type { Tokens } from './auth/auth.ts'
 import { Revocations } from './auth/revocations.ts'
 import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
 import { type OpenedTokens, openTokens } from './auth/tokens.ts'
+import { Corrections } from './corrections.ts'
 import { Faults } from './faults.ts'
 import { Following } from './following.ts'
 import { clusterFault } from './http/answers.ts'
@@ -103,6 +104,7 @@ class Server {
   /** For what clients hear of the time. */
   readonly #houseTime: HouseTime
   readonly #arrivals: Arrivals
+  readonly #corrections: Corrections
   readonly #revocations: Revocations
   /** Bids and orders in progress. */
   readonly #bids: Tally
@@ -163,6 +165,7 @@ class Server {
     const sweeps = new Sweeps(this.#faults.deliverLater)
     const clusterFor = ({ key, network }: Holder) => ({ read: this.#readQueue.readOf(network ?? key) })
     this.#fanOut = this.#newFanOut(clusterFor)
+    this.#corrections = new Corrections(cluster, this.#fanOut, this.#faults.report)
     const { topics } = this.#fanOut
     this.#watchers = new WatcherCounts({
       presence: cluster.presence,
@@ -417,8 +420,9 @@ class Server {
           this.#fanOut.deliver(batch)
           this.#streams.deliver(batch)
           this.#books.deliver(batch)
+          this.#corrections.deliver(batch)
         })
-        this.#arrivals.fed(batch.groupId)
+        this.#arrivals.fed(batch.groupId, batch.events)
         group.observe(batch)
       },
       (gap) => {

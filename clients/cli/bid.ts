@@ -47,6 +47,7 @@ interface KeepOptions extends BidderOptions {
 interface BidOptions extends KeepOptions {
   readonly exact?: true
   readonly quantity?: string
+  readonly lotVersion?: string
   readonly max?: true
   readonly upTo?: string
 }
@@ -80,7 +81,8 @@ function registerBid(program: Command, io: Io): void {
       )
       .option('--max', 'treat the amount as a hidden maximum; the server bids for you up to it (default)')
       .option('--exact', 'bid exactly this amount')
-      .option('--quantity <count>', 'number of units in a multi-unit auction; the amount is per unit'),
+      .option('--quantity <count>', 'number of units in a multi-unit auction; the amount is per unit')
+      .option('--lot-version <number>', 'refuse the bid if the lot was edited after this version'),
   )
     .addHelpText(
       'after',
@@ -96,6 +98,11 @@ function registerBid(program: Command, io: Io): void {
       if (!/\d/.test(amount)) throw usageFailure(`not an amount: ${amount} (write it as 12.50)`)
       if (options.exact === true && options.max === true)
         throw usageFailure('--exact and --max cannot be used together')
+      const { lotVersion } = options
+      const seen =
+        lotVersion === undefined
+          ? {}
+          : { version: readInteger('--lot-version', lotVersion, 1, Number.MAX_SAFE_INTEGER) }
       const kind = options.exact === true ? 'exact' : 'max'
       await asBidder(options, io, auctionId, ({ currency, format, formatTerms, schedule }) => {
         if (upTo !== undefined && factsOfFormat(format).direction === 'falling')
@@ -106,7 +113,8 @@ function registerBid(program: Command, io: Io): void {
         const isCommitted = formatTerms?.['revealForMs'] !== undefined
         if (isCommitted && options.quantity !== undefined)
           throw usageFailure('--quantity applies only to multi-unit auctions')
-        if (isCommitted) return (bidder) => sealedBids(bidder, options, io).commit(auctionId, inMinorUnits)
+        if (isCommitted)
+          return (bidder) => sealedBids(bidder, options, io).commit(auctionId, inMinorUnits, seen)
         const units =
           options.quantity === undefined
             ? {}
@@ -119,7 +127,7 @@ function registerBid(program: Command, io: Io): void {
               )
             await untilPrice(session, auctionId, inMinorUnits, io)
           }
-          return await session.placeBid({ auctionId, amount: inMinorUnits, kind, ...units })
+          return await session.placeBid({ auctionId, amount: inMinorUnits, kind, ...units, ...seen })
         }
       })
     })
@@ -214,7 +222,9 @@ function registerOtherVerbs(program: Command, io: Io): void {
   withBidder(
     program
       .command('withdraw-bid')
-      .description('withdraw a sealed bid before the close, or an absentee bid before the lot opens')
+      .description(
+        'withdraw a sealed or absentee bid or, after a correction of the lot, the unused part of your maximum',
+      )
       .argument('<id>', 'id of the auction')
       .option('--amount <amount>', 'in a multi-unit auction, withdraw only the bid at this price'),
   )
@@ -320,6 +330,8 @@ function refusalText(
     const saleId = lotOfId(view.id)?.saleId
     if (code === 'not_admitted' && saleId !== undefined)
       return ` (request a paddle, or see whether yours is approved: martillo sale enter ${saleId})`
+    if (code === 'state_changed')
+      return ` (the lot was edited; see it with: martillo auction show ${view.id})`
     if (code === 'over_limit') return ' (bid less, or ask the seller about a higher limit or a deposit)'
     if (code === 'limit_exceeded')
       return ' (the auction has reached its limit on bidders, or on bids per bidder)'

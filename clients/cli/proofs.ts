@@ -10,6 +10,7 @@ import { sha256 } from '../../lib/runtime/signatures.ts'
 import { readPolicy } from '../../protocol/ledger/checkpoint.ts'
 import { detailsOf, type OpenedEntry } from '../../protocol/ledger/entry.ts'
 import { ProofError } from '../../protocol/ledger/primitives.ts'
+import { listDescriptions, type Promised, readItem, versionOf } from '../../protocol/ledger/promised.ts'
 import { CliFailure, exitCodes, usageFailure } from './failure.ts'
 import { plain } from './text.ts'
 
@@ -55,4 +56,26 @@ export function timelineText({ event, fault, position }: OpenedEntry & { readonl
   const what = String(event['act'] ?? event.type)
   const mark = fault === undefined ? 'proven' : 'NOT PROVEN'
   return plain(`${mark} #${position} ${new Date(event.atMs).toJSON()} ${what} ${details.join(' ')}`)
+}
+
+const indent = (text: string): readonly string[] => text.split(/\r\n?|\n/).map((line) => `    ${plain(line)}`)
+
+/** What a receipt proves about the lot and the conditions of sale, as lines of text. */
+export function formatPromised({ conditions, lot }: Promised): readonly string[] {
+  const lines: string[] = []
+  if (lot !== undefined) {
+    const item = readItem(lot.event)
+    const { description: _, ...details } = typeof item === 'string' ? {} : Object(item)
+    lines.push(`The bid was placed on version ${versionOf(lot.event)} of the lot:`, `  ${timelineText(lot)}`)
+    for (const text of listDescriptions(item)) lines.push('  description:', ...indent(text))
+    for (const [name, value] of Object.entries(details))
+      lines.push(plain(`  ${name}: ${JSON.stringify(value)}`))
+  }
+  if (conditions !== undefined) {
+    const { event } = conditions
+    lines.push(`The bid was placed under version ${versionOf(event)} of the conditions of sale:`)
+    lines.push(`  ${timelineText(conditions)}`)
+    if (typeof event['conditions'] === 'string') lines.push('  conditions:', ...indent(event['conditions']))
+  }
+  return lines
 }

@@ -162,6 +162,7 @@ class Printer {
       case 'ranked':
       case 'offer_made':
       case 'reveal_due':
+      case 'terms_corrected':
       case 'leading':
         return `${at}  ${event.auctionId}: ${ownEventText(event, await this.#currencyOf(event.auctionId))}`
       default:

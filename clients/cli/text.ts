@@ -150,6 +150,8 @@ export function ownEventText(event: PrivateEventFrame, currency: string | undefi
   switch (event.type) {
     case 'reveal_due':
       return `bids are closed; reveal yours until ${momentText(event.closesAt)}`
+    case 'terms_corrected':
+      return `${event.what === 'lot' ? 'the lot was' : 'the conditions of sale were'} corrected after your bid`
     case 'ranked':
       return `ranked ${event.you.rank}`
     case 'offer_made':

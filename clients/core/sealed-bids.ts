@@ -14,7 +14,7 @@ import { ClientError } from './errors.ts'
 import type { HouseHttp } from './http.ts'
 import type { Keep, RandomBytes } from './ports.ts'
 import type { Session } from './session.ts'
-import type { BidOutcome } from './session-types.ts'
+import type { BidOutcome, SeenVersions } from './session-types.ts'
 
 interface Opening {
   readonly amount: Amount
@@ -44,7 +44,7 @@ export class SealedBids {
    * Bids an amount, in the place of an earlier one. Rejects as `Session` does, and with what `keep` throws: then nothing
    * is sent.
    */
-  async commit(auctionId: AuctionId, amount: Amount): Promise<BidOutcome> {
+  async commit(auctionId: AuctionId, amount: Amount, seen: SeenVersions = {}): Promise<BidOutcome> {
     const { keep, randomBytes, session } = this.#options
     const bidder = session.subject
     if (bidder === undefined)
@@ -56,7 +56,7 @@ export class SealedBids {
     const commitment = commitmentOf({ auctionId, bidder, amount, nonce })
     keep.setItem(keyOf(commitment), JSON.stringify({ auctionId, amount, nonce }))
     keep.setItem(keyOf(auctionId), commitment)
-    return await session.commitBid({ auctionId, commitment })
+    return await session.commitBid({ auctionId, commitment, ...seen })
   }
 
   /** Whether a bid was made here, by any bidder: where none was, the house need not be asked for one. */

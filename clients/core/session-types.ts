@@ -76,7 +76,13 @@ export interface SessionState {
   readonly retryInMs?: number
 }
 
-export interface BidRequest {
+/** The versions that the bidder saw. If one is not current, the bid is refused with `state_changed`. */
+export interface SeenVersions {
+  readonly version?: number
+  readonly conditionsVersion?: number
+}
+
+export interface BidRequest extends SeenVersions {
   readonly auctionId: AuctionId
   readonly amount: Amount
   /** `max` unless given. */
@@ -87,12 +93,14 @@ export interface BidRequest {
   readonly requestId?: RequestId
 }
 
-export interface BuyNowRequest {
+interface AuctionRequest {
   readonly auctionId: AuctionId
   readonly requestId?: RequestId
 }
 
-export interface WithdrawRequest extends BuyNowRequest {
+export interface BuyNowRequest extends AuctionRequest, SeenVersions {}
+
+export interface WithdrawRequest extends AuctionRequest {
   /** Where many units are sold: only the bid at this price. */
   readonly amount?: Amount
 }
@@ -101,7 +109,7 @@ export interface CommitRequest extends BuyNowRequest {
   readonly commitment: string
 }
 
-export interface RevealRequest extends BuyNowRequest {
+export interface RevealRequest extends AuctionRequest {
   readonly amount: Amount
   readonly nonce: string
 }

@@ -59,6 +59,7 @@ const privateTypes: Readonly<Record<PrivateEventFrame['type'], true>> = {
   lost: true,
   leading: true,
   reveal_due: true,
+  terms_corrected: true,
   ranked: true,
   offer_made: true,
 }
@@ -221,11 +222,12 @@ export class Session {
   }
 
   /** Buys at the buy-now price, with the same guarantee. */
-  buyNow({ requestId, auctionId }: BuyNowRequest): Promise<BidOutcome> {
-    return this.#place(requestId, (base) => ({ type: 'buy_now', ...base, auctionId }))
+  buyNow({ requestId, auctionId, version, conditionsVersion }: BuyNowRequest): Promise<BidOutcome> {
+    const seen = { ...(version && { version }), ...(conditionsVersion && { conditionsVersion }) }
+    return this.#place(requestId, (base) => ({ type: 'buy_now', ...base, auctionId, ...seen }))
   }
 
-  /** Takes back a sealed bid, with the same guarantee. */
+  /** Takes back a sealed or absentee bid or, after a correction, the unexecuted part of a maximum, with the same guarantee. */
   withdrawBid({ requestId, ...bid }: WithdrawRequest): Promise<BidOutcome> {
     return this.#place(requestId, (base) => ({ type: 'withdraw_bid', ...base, ...bid }))
   }

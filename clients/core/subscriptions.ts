@@ -96,7 +96,8 @@ export class Subscriptions {
   /** Whether a private frame was not seen before; those of auctions that are not watched come once. */
   isNewOwn(frame: PrivateEventFrame): boolean {
     // A house repeats none of these, and several may have one `seq`.
-    if (frame.type === 'ranked' || frame.type === 'offer_made') return true
+    if (frame.type === 'ranked' || frame.type === 'offer_made' || frame.type === 'terms_corrected')
+      return true
     return this.#watches.get(frame.auctionId)?.isNewOwn(frame.seq) ?? true
   }
 

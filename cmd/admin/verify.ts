@@ -12,11 +12,13 @@ import {
   asProof,
   CliFailure,
   exitCodes,
+  formatPromised,
   type Io,
   ProgressLine,
   policyText,
   printJson,
   printLine,
+  readSmallTextFile,
   timelineText,
 } from '../../clients/cli/index.ts'
 import { FileTooLargeError, readBoundedFile, readBoundedLines } from '../../lib/runtime/bounded-file.ts'
@@ -30,6 +32,7 @@ import {
 } from '../../protocol/ledger/checkpoint.ts'
 import type { LedgerEvent, OpenedEntry } from '../../protocol/ledger/entry.ts'
 import { base64, invalid } from '../../protocol/ledger/primitives.ts'
+import { type Promised, requireText } from '../../protocol/ledger/promised.ts'
 import { verifyText } from '../../protocol/ledger/verify.ts'
 import { checkFolder, replayAuction, StoreError, type StreamEvent } from '../../state-cluster/index.ts'
 
@@ -40,18 +43,36 @@ const pipedBytesMax = 2 ** 28
 
 type Say = (text: string, facts: object) => void
 
-export async function verify(
-  paths: readonly string[],
-  options: { readonly json?: true; readonly key?: readonly string[] },
-  io: Io,
-): Promise<void> {
+export interface VerifyOptions {
+  readonly json?: true
+  readonly key?: readonly string[]
+  readonly description?: string
+  readonly descriptionFile?: string
+  readonly conditionsFile?: string
+}
+
+/** The texts that each receipt must prove. */
+type Claims = readonly (readonly [part: keyof Promised, text: string])[]
+
+function readClaims({ conditionsFile, description, descriptionFile }: VerifyOptions): Claims {
+  const lot = descriptionFile === undefined ? description : readSmallTextFile(descriptionFile)
+  return [
+    ...(lot === undefined ? [] : [['lot', lot] as const]),
+    ...(conditionsFile === undefined ? [] : [['conditions', readSmallTextFile(conditionsFile)] as const]),
+  ]
+}
+
+export async function verify(paths: readonly string[], options: VerifyOptions, io: Io): Promise<void> {
+  const claims = readClaims(options)
   const say: Say = (text, facts) => (options.json ? printJson(io, facts) : printLine(io, text))
   const found = await Promise.all(paths.map(async (path) => ({ path, stats: await statsOf(path) })))
+  if (claims.length > 0 && (found.length === 0 || found.some(({ stats }) => stats.isDirectory())))
+    throw new CliFailure(exitCodes.usage, 'a description or conditions can be checked only against receipts')
   const checkpoints: SignedCheckpoint[] = []
   for (const { path, stats } of found.filter((one) => !one.stats.isDirectory())) {
     const policy = readPolicy(sha256, policyText(options.key ?? []))
     checkpoints.push(
-      ...(await asProof(path, () => verifyFile(path, { policy, stats, earlier: checkpoints }, say))),
+      ...(await asProof(path, () => verifyFile(path, { policy, stats, earlier: checkpoints, claims }, say))),
     )
   }
   for (const { path } of found.filter((one) => one.stats.isDirectory()))
@@ -72,6 +93,7 @@ interface FileOptions {
   readonly stats: Stats
   /** The checkpoints from the files that were verified before this one. */
   readonly earlier: readonly SignedCheckpoint[]
+  readonly claims: Claims
 }
 
 async function readProof(path: string, { size }: Stats, policy: Policy): Promise<Verified> {
@@ -87,10 +109,10 @@ async function readProof(path: string, { size }: Stats, policy: Policy): Promise
 
 async function verifyFile(
   path: string,
-  { earlier, policy, stats }: FileOptions,
+  { claims, earlier, policy, stats }: FileOptions,
   say: Say,
 ): Promise<readonly SignedCheckpoint[]> {
-  const { checkpoints, digest, entries } = await readProof(path, stats, policy)
+  const { checkpoints, digest, entries, promised = {} } = await readProof(path, stats, policy)
   for (const checkpoint of checkpoints) {
     const { origin, size } = checkpoint
     const liars = earlier.map((other) => forkBetween(other, checkpoint)).find((names) => names !== undefined)
@@ -109,7 +131,14 @@ async function verifyFile(
   }
   if (digest === undefined)
     for (const entry of entries)
-      say(timelineText(entry), { event: 'receipt', path, position: entry.position, proves: entry.event })
+      say([timelineText(entry), ...formatPromised(promised)].join('\n'), {
+        event: 'receipt',
+        path,
+        position: entry.position,
+        proves: entry.event,
+        ...(promised.lot && { lot: promised.lot.event }),
+        ...(promised.conditions && { conditions: promised.conditions.event }),
+      })
   else {
     for (const [auctionId, own] of byAuction(entries)) replay(auctionId, own, say)
     say(`${entries.length} events are proven; their digest is ${digest}`, {
@@ -117,6 +146,15 @@ async function verifyFile(
       path,
       entries: entries.length,
       digest,
+    })
+  }
+  for (const [part, text] of claims) {
+    requireText(promised, part, text)
+    const what = part === 'lot' ? 'description' : 'conditions'
+    say(`${path}: the given text matches the ${what} that applied to the bid`, {
+      event: 'matches',
+      path,
+      what,
     })
   }
   return checkpoints
@@ -131,7 +169,8 @@ function byAuction(entries: readonly OpenedEntry[]): ReadonlyMap<unknown, readon
 
 function replay(auctionId: unknown, entries: readonly OpenedEntry[], say: Say): void {
   const events = entries.map(({ event }) => eventOf(event))
-  const terms = events.find((event) => event.type === 'terms_recorded')
+  const versions = events.filter((event) => event.type === 'terms_recorded')
+  const terms = versions.find(({ version }) => version === undefined)
   if (terms === undefined || entries.some(({ withheld }) => withheld > 0)) {
     const why =
       terms === undefined
@@ -146,7 +185,7 @@ function replay(auctionId: unknown, entries: readonly OpenedEntry[], say: Say): 
   const end =
     result.winner === undefined
       ? result.status
-      : `sold to ${result.winner} at ${result.hammerPrice} minor units of ${terms.currency}`
+      : `sold to ${result.winner} at ${result.hammerPrice} minor units of ${versions.at(-1)?.currency}`
   say(`${auctionId} replays by its rules: ${result.bidCount} bids, ${end}`, {
     event: 'replayed',
     auctionId,

@@ -13,6 +13,7 @@ import type { DoctorOptions } from '../admin/doctor.ts'
 import { registerNotificationVerbs } from '../admin/notification-verbs.ts'
 import { asFailures, type Shell } from '../admin/shell.ts'
 import { registerStateVerbs } from '../admin/state-verbs.ts'
+import type { VerifyOptions } from '../admin/verify.ts'
 import { registerBackupCommands, withBackupReadOptions } from '../backup/register.ts'
 import type { ReadOptions } from '../backup/restore-command.ts'
 import { type RoleName, roles, singleRoles } from './table.ts'
@@ -142,6 +143,17 @@ function registerDoctor(program: Command, shell: Shell): void {
 function registerVerify(program: Command, { io }: Shell): void {
   withBackupReadOptions(withKeyOption(program.command('verify <paths...>')))
     .description('check backups, receipts, bundles, checkpoints or a copied data folder, without a server')
+    .addOption(
+      new Option(
+        '--description <text>',
+        "fail unless this was the lot's description when the bid was placed",
+      ).conflicts('descriptionFile'),
+    )
+    .option('--description-file <file>', 'the same, with the text from a file')
+    .option(
+      '--conditions-file <file>',
+      'fail unless these were the conditions of sale when the bid was placed',
+    )
     .option('--json', 'print machine-readable lines')
     .addHelpText(
       'after',
@@ -150,17 +162,21 @@ Exit codes: 0 proven, 1 not proven, 2 wrong usage.
 Examples:
   $ martillo verify monday.tar.gz                          restores it into a temporary folder
   $ martillo verify bid.tlog-proof --key house.keys
+  $ martillo verify bid.tlog-proof --key house.keys --description 'Oil on canvas, signed'
   $ martillo verify sale.jsonl --key house.keys            also replays each auction
   $ martillo verify copy/ monday.checkpoint --key house.keys`,
     )
-    .action(async (paths: readonly string[], options: ReadOptions & { readonly key?: readonly string[] }) => {
+    .action(async (paths: readonly string[], options: ReadOptions & VerifyOptions) => {
       const { isBackup, verifyBackup } = await import('../backup/restore-command.ts')
       const proofs: string[] = []
       for (const path of paths) {
         if (await isBackup(path)) await asFailures(() => verifyBackup(path, options, io))
         else proofs.push(path)
       }
-      if (proofs.length > 0) await (await import('../admin/verify.ts')).verify(proofs, options, io)
+      const hasClaim =
+        (options.description ?? options.descriptionFile ?? options.conditionsFile) !== undefined
+      if (proofs.length > 0 || hasClaim)
+        await (await import('../admin/verify.ts')).verify(proofs, options, io)
     })
 }
 

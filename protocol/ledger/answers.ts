@@ -4,7 +4,9 @@
  * Invariant: hashes are base64, and checkpoints and receipts are their text formats, unchanged. Source: docs/guides/ledger.md.
  */
 import { z } from 'zod'
-import { count, list } from '../fields.ts'
+import { auctionView } from '../auction-view.ts'
+import { amount, count, currency, instantMs, list } from '../fields.ts'
+import { saleBody } from '../sale-answers.ts'
 
 const texts = list(z.string())
 
@@ -43,6 +45,41 @@ export const auditBody = z.strictObject({
   next: count.exactOptional(),
 })
 export type AuditBody = z.infer<typeof auditBody>
+
+const versionFacts = {
+  version: count,
+  at: instantMs,
+  reason: z.string().exactOptional().describe('The public reason for the change'),
+}
+
+/** 200 of GET /auctions/:id/versions. */
+export const versionsBody = z.strictObject({
+  versions: list(
+    z.strictObject({
+      ...versionFacts,
+      title: z.string(),
+      item: auctionView.shape.item,
+      currency,
+      openingBid: amount,
+      buyNow: amount.exactOptional(),
+    }),
+  ),
+  next: count.exactOptional(),
+})
+export type VersionsBody = z.infer<typeof versionsBody>
+
+/** 200 of GET /sales/:id/conditions. */
+export const conditionsBody = z.strictObject({
+  versions: list(
+    z.strictObject({
+      ...versionFacts,
+      conditions: z.string().exactOptional(),
+      charges: saleBody.shape.charges,
+    }),
+  ),
+  next: count.exactOptional(),
+})
+export type ConditionsBody = z.infer<typeof conditionsBody>
 
 /** 200 of GET /buyers/:id/data. */
 export const buyerDataBody = z.strictObject({

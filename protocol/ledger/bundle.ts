@@ -21,6 +21,7 @@ import {
   type Sha256,
   utf8,
 } from './primitives.ts'
+import type { Promised } from './promised.ts'
 
 export const bundleHeader = '{"format":"martillo.bundle.v1"}'
 
@@ -59,6 +60,8 @@ export interface Verified {
   readonly entries: readonly OpenedEntry[]
   /** Of a bundle. */
   readonly digest?: string
+  /** For a receipt: the versions of the lot and of the conditions that it proves. */
+  readonly promised?: Promised
 }
 
 /** Rejects with `ProofError`, whose message begins with the number of the first wrong line. */

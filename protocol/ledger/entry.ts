@@ -99,7 +99,7 @@ const leading = [
   'hammerPrice',
   'price',
 ]
-const unlisted = ['type', 'act', 'atMs', 'epoch', 'arrival', 'increments', 'item']
+const unlisted = ['type', 'act', 'atMs', 'epoch', 'arrival', 'increments', 'item', 'conditions']
 
 /** The fields that a timeline shows, those first that people look for. */
 export function detailsOf(event: LedgerEvent): readonly (readonly [name: string, value: unknown])[] {

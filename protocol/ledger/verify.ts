@@ -7,6 +7,7 @@ import { type Verified, verifyBundle } from './bundle.ts'
 import { type Policy, verifyCheckpoint } from './checkpoint.ts'
 import { readReceipt, receiptFormat, verifyEntry } from './entry.ts'
 import type { Primitives } from './primitives.ts'
+import { verifyPromised } from './promised.ts'
 
 /** Rejects with `ProofError`. Line ends of Windows and a byte order mark, which mail and editors add, are ignored. */
 export async function verifyText(crypto: Primitives, policy: Policy, given: string): Promise<Verified> {
@@ -14,7 +15,9 @@ export async function verifyText(crypto: Primitives, policy: Policy, given: stri
   if (text.startsWith(receiptFormat)) {
     const { checkpoint, entry } = readReceipt(text)
     const head = await verifyCheckpoint(crypto, policy, checkpoint)
-    return { checkpoints: [head], entries: [verifyEntry(crypto.sha256, head, entry)] }
+    const opened = verifyEntry(crypto.sha256, head, entry)
+    const promised = verifyPromised(crypto.sha256, head, checkpoint, opened)
+    return { checkpoints: [head], entries: [opened], promised }
   }
   if (text.startsWith('{') || text.includes('\n{')) return verifyBundle(crypto, policy, text.split('\n'))
   return { checkpoints: [await verifyCheckpoint(crypto, policy, text)], entries: [] }

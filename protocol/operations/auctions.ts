@@ -136,7 +136,11 @@ export const auctionOperations = {
   },
   placeBid: bid('/bids', 'placeBid', 'Places a bid, by the rules of `place_bid`'),
   buyNow: bid('/auctions/:id/buy-now', 'buyNow', 'Buys at the buy-now price'),
-  withdrawBid: bid('/auctions/:id/withdraw-bid', 'withdrawBid', 'Withdraws a sealed bid'),
+  withdrawBid: bid(
+    '/auctions/:id/withdraw-bid',
+    'withdrawBid',
+    'Withdraws a sealed or absentee bid or, after a correction, the unexecuted part of a maximum',
+  ),
   commitBid: bid('/auctions/:id/commit-bid', 'commitBid', 'Commits to a sealed bid'),
   revealBid: bid('/auctions/:id/reveal-bid', 'revealBid', 'Reveals the bid behind a commitment'),
 } as const satisfies Readonly<Record<string, Operation>>

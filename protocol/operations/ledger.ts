@@ -3,7 +3,15 @@
  *
  * Invariant: hashes are for everybody, events for those who may read them. Source: docs/guides/ledger.md; docs/reference/spec.md HTTP30.
  */
-import { auditBody, buyerDataBody, consistencyBody, ledgerBody, outcomeBody } from '../ledger/answers.ts'
+import {
+  auditBody,
+  buyerDataBody,
+  conditionsBody,
+  consistencyBody,
+  ledgerBody,
+  outcomeBody,
+  versionsBody,
+} from '../ledger/answers.ts'
 import type { Operation } from './operation.ts'
 
 export const ledgerOperations = {
@@ -65,6 +73,24 @@ export const ledgerOperations = {
     query: 'outcome',
     status: 200,
     answer: outcomeBody,
+  },
+  listVersions: {
+    method: 'GET',
+    path: '/auctions/:id/versions',
+    summary: 'What an auction said in each of its versions, oldest first',
+    query: 'versions',
+    status: 200,
+    answer: versionsBody,
+    refusals: ['not_found'],
+  },
+  listConditions: {
+    method: 'GET',
+    path: '/sales/:id/conditions',
+    summary: "The versions of a published sale's conditions and charges, oldest first",
+    query: 'versions',
+    status: 200,
+    answer: conditionsBody,
+    refusals: ['sale_not_found'],
   },
   showBuyerData: {
     method: 'GET',

@@ -32,7 +32,7 @@ export async function auditPage(reader: Reader, query: AuditQuery) {
     ? (['auction', 'dossier'] as const)
     : id === 'house'
       ? (['house'] as const)
-      : (['trail', 'account', 'sale', 'book'] as const)
+      : (['trail', 'account', 'sale', 'book', 'conditions'] as const)
   const all: PlacedEvent[] = []
   for (const kind of kinds) {
     const page = await reader.read(reads.stream, {

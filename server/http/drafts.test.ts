@@ -11,10 +11,16 @@ const patch = (path: string, token: string, body: object) => house.ask(path, { m
 const remove = (path: string, token: string) => house.ask(path, { method: 'DELETE', token })
 
 async function newSale(terms = {}, lots = {}): Promise<string> {
-  const { body, status } = await post('/sales', seller, { title: 'Zebra gala', auctioneers: ['clara'], ...terms })
+  const { body, status } = await post('/sales', seller, {
+    title: 'Zebra gala',
+    auctioneers: ['clara'],
+    ...terms,
+  })
   expect(status).toBe(201)
   for (const [lot, more] of Object.entries(lots))
-    expect(await post(`/sales/${body['id']}/lots`, seller, { ...vase, lot, ...(more as object) })).toMatchObject({ status: 201 })
+    expect(
+      await post(`/sales/${body['id']}/lots`, seller, { ...vase, lot, ...(more as object) }),
+    ).toMatchObject({ status: 201 })
   return String(body['id'])
 }
 
@@ -22,7 +28,9 @@ describe('drafts over HTTP', () => {
   test('DRAFT1 to everybody but its staff, a draft answers like a sale that does not exist', async () => {
     const id = await newSale({ draft: true }, { 1: {} })
     const requests = (sale: string): [string, string, object?][] => [
-      ...['', '/lots', '/catalogue', '/paddle', '/paddles', '/deposits', '/purchases'].map((part) => ['GET', `/sales/${sale}${part}`] as [string, string]),
+      ...['', '/lots', '/catalogue', '/paddle', '/paddles', '/deposits', '/purchases'].map(
+        (part) => ['GET', `/sales/${sale}${part}`] as [string, string],
+      ),
       ...['', '/terms', '/bids'].map((part) => ['GET', `/auctions/${sale}:1${part}`] as [string, string]),
       ['GET', `/streams/sale/${sale}`],
       ['GET', `/streams/auction/${sale}:1`],
@@ -44,7 +52,13 @@ describe('drafts over HTTP', () => {
         Promise.all(
           requests(sale).map(async ([method, path, body]) => {
             const answer = await house.ask(path, { method, token, body })
-            return [method, path.replace(sale, 'ID'), answer.status, answer.body['code'], answer.body['detail']]
+            return [
+              method,
+              path.replace(sale, 'ID'),
+              answer.status,
+              answer.body['code'],
+              answer.body['detail'],
+            ]
           }),
         )
       expect(await outcomes(id)).toEqual(await outcomes('none'))
@@ -56,39 +70,75 @@ describe('drafts over HTTP', () => {
   test('staff preview the views that the lots will have, and bids and auctioneers get a 404', async () => {
     const closesAt = Date.now() + 2 * hour
     const bySchedule = { durationMs: undefined }
-    const id = await newSale({ draft: true, closesAt, closesEveryMs: 30_000 }, { 10: bySchedule, 2: bySchedule, '2A': bySchedule })
+    const id = await newSale(
+      { draft: true, closesAt, closesEveryMs: 30_000 },
+      { 10: bySchedule, 2: bySchedule, '2A': bySchedule },
+    )
     const clara = await house.tokenFor('clara', 'seller')
     expect((await get('/sales', clara)).text).toContain(id)
     const pick = ({ askingBid, closesAt, id, status, title }: Record<string, unknown>) => ({ askingBid, closesAt, id, status, title })
     const previews = (await get(`/sales/${id}/lots`, clara)).body['lots'] as never[]
-    expect(previews).toMatchObject([0, 30_000, 60_000].map((ms) => ({ draft: true, closesAt: closesAt + ms })))
-    expect((await get(`/auctions/${id}:10`, house.operatorToken)).body).toMatchObject({ draft: true, closesAt: closesAt + 60_000 })
+    expect(previews).toMatchObject(
+      [0, 30_000, 60_000].map((ms) => ({ draft: true, closesAt: closesAt + ms })),
+    )
+    expect((await get(`/auctions/${id}:10`, house.operatorToken)).body).toMatchObject({
+      draft: true,
+      closesAt: closesAt + 60_000,
+    })
     for (const action of ['open', 'close', 'cancel', 'pause', 'reopen', 'retract-bid'])
       expect((await post(`/auctions/${id}:2/${action}`, seller)).status).toBe(404)
-    expect(await post(`/sales/${id}/publish`, seller)).toMatchObject({ status: 200, body: { draft: false, lots: 3 } })
+    expect(await post(`/sales/${id}/publish`, seller)).toMatchObject({
+      status: 200,
+      body: { draft: false, lots: 3 },
+    })
     const published = await get(`/sales/${id}/lots`)
     expect((published.body['lots'] as never[]).map(pick)).toEqual(previews.map(pick))
     expect(published.text).not.toContain('draft')
     expect((await post(`/sales/${id}/publish`, seller)).status).toBe(200)
-    expect(await remove(`/sales/${id}/lots/2`, seller)).toMatchObject({ status: 409, body: { detail: expect.stringContaining('withdraw') } })
-    expect(await patch(`/auctions/${id}:2`, seller, { lot: '3' })).toMatchObject({ body: { code: 'terms_locked' } })
+    expect(await remove(`/sales/${id}/lots/2`, seller)).toMatchObject({
+      status: 409,
+      body: { detail: expect.stringContaining('withdraw') },
+    })
+    expect(await patch(`/auctions/${id}:2`, seller, { lot: '3' })).toMatchObject({
+      body: { code: 'terms_locked' },
+    })
   })
 
   test('a draft lot is renumbered, checked by version and deleted, and the sale changes its currency', async () => {
     const id = await newSale({ draft: true }, { 1: { private: { donor: 'Dee' } }, 2: {} })
-    expect(await patch(`/auctions/${id}:1`, seller, { lot: '2' })).toMatchObject({ status: 409, body: { detail: expect.stringContaining('already has a lot 2') } })
-    expect(await patch(`/auctions/${id}:1`, seller, { lot: '2A', version: 1 })).toMatchObject({ status: 200, body: { id: `${id}:2A`, version: 2, draft: true } })
-    expect(await patch(`/auctions/${id}:2A`, seller, { title: 'Late', version: 1 })).toMatchObject({ status: 409, body: { detail: expect.stringContaining('current version is 2') } })
-    expect(await patch(`/auctions/${id}:2A`, seller, { reserveVisibility: 'hidden' })).toMatchObject({ status: 422, body: { detail: expect.stringContaining('reserve') } })
+    expect(await patch(`/auctions/${id}:1`, seller, { lot: '2' })).toMatchObject({
+      status: 409,
+      body: { detail: expect.stringContaining('already has a lot 2') },
+    })
+    expect(await patch(`/auctions/${id}:1`, seller, { lot: '2A', version: 1 })).toMatchObject({
+      status: 200,
+      body: { id: `${id}:2A`, version: 2, draft: true },
+    })
+    expect(await patch(`/auctions/${id}:2A`, seller, { title: 'Late', version: 1 })).toMatchObject({
+      status: 409,
+      body: { detail: expect.stringContaining('current version is 2') },
+    })
+    expect(await patch(`/auctions/${id}:2A`, seller, { reserveVisibility: 'hidden' })).toMatchObject({
+      status: 422,
+      body: { detail: expect.stringContaining('reserve') },
+    })
     expect((await remove(`/sales/${id}/lots/2`, seller)).status).toBe(204)
-    expect((await patch(`/sales/${id}`, seller, { currency: 'EUR' })).body).toMatchObject({ version: 2, lots: 1 })
-    expect((await get(`/sales/${id}/catalogue`, seller)).body['lots']).toMatchObject([{ lot: '2A', currency: 'EUR', private: { donor: 'Dee' } }])
+    expect((await patch(`/sales/${id}`, seller, { currency: 'EUR' })).body).toMatchObject({
+      version: 2,
+      lots: 1,
+    })
+    expect((await get(`/sales/${id}/catalogue`, seller)).body['lots']).toMatchObject([
+      { lot: '2A', currency: 'EUR', private: { donor: 'Dee' } },
+    ])
     expect((await remove(`/sales/${id}`, seller)).status).toBe(204)
     expect((await get(`/auctions/${id}:2A/terms`, seller)).status).toBe(404)
   })
 
   test('a publication that cannot succeed says why and changes nothing', async () => {
-    const id = await newSale({ draft: true }, { 1: { durationMs: undefined }, 7: { opensAt: Date.now() - 2 * hour } })
+    const id = await newSale(
+      { draft: true },
+      { 1: { durationMs: undefined }, 7: { opensAt: Date.now() - 2 * hour } },
+    )
     const why = async () => (await post(`/sales/${id}/publish`, seller)).body['detail']
     expect(await why()).toContain('no closing time')
     await patch(`/sales/${id}`, seller, { closesAt: Date.now() - hour })
@@ -132,15 +182,23 @@ describe('private fields over HTTP', () => {
     const clara = await house.tokenFor('clara', 'seller')
     const otto = await house.tokenFor('otto', 'seller')
     for (const path of [`/sales/${id}/catalogue`, `/auctions/${id}:1/terms`]) {
-      for (const token of [seller, house.operatorToken]) expect((await get(path, token)).text).toMatch(/"reserve":7777.*Quixote/)
+      for (const token of [seller, house.operatorToken])
+        expect((await get(path, token)).text).toMatch(/"reserve":7777.*Quixote/)
       expect((await get(path, clara)).text).toContain('Quixote')
       expect((await get(path, clara)).text).not.toContain('"reserve"')
       expect((await get(path, otto)).status).toBe(403)
     }
     const edited = await patch(`/auctions/${id}:1`, clara, { private: { location: 'Quixote shelf' } })
     expect(edited.body).toMatchObject({ version: 1, seq: 1 })
-    expect((await get(`/auctions/${id}:1/terms`, seller)).body['private']).toEqual({ location: 'Quixote shelf' })
-    for (const path of [`/auctions/${id}:1`, `/sales/${id}/lots`, `/streams/auction/${id}:1`, '/streams/house'])
+    expect((await get(`/auctions/${id}:1/terms`, seller)).body['private']).toEqual({
+      location: 'Quixote shelf',
+    })
+    for (const path of [
+      `/auctions/${id}:1`,
+      `/sales/${id}/lots`,
+      `/streams/auction/${id}:1`,
+      '/streams/house',
+    ])
       expect((await get(path, house.operatorToken)).text).not.toContain('Quixote')
     expect(house.logLines.join()).not.toContain('Quixote')
   })

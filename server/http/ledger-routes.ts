@@ -7,11 +7,12 @@
 
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
-import { type AuctionId, type GroupId, isId, type SubjectId } from '../../protocol/ids.ts'
+import { type AuctionId, type GroupId, isId, type SaleId, type SubjectId } from '../../protocol/ids.ts'
 import type { AuditBody, BuyerDataBody, LedgerBody, OutcomeBody } from '../../protocol/ledger/answers.ts'
 import { writePolicy } from '../../protocol/ledger/checkpoint.ts'
 import { type Entry, writeReceipt } from '../../protocol/ledger/entry.ts'
 import { tileWidth } from '../../protocol/ledger/merkle.ts'
+import { attachVersions } from '../../protocol/ledger/promised.ts'
 import type { ledgerOperations } from '../../protocol/operations/ledger.ts'
 import {
   type Cluster,
@@ -28,6 +29,7 @@ import { auditPage, bidderOf, ledBy } from './audit-pages.ts'
 import { identityOf } from './call-parts.ts'
 import { PacedReads } from './paced-reads.ts'
 import type { Call, Handlers } from './route.ts'
+import { findBoundVersions, readConditions, readLotVersions } from './version-pages.ts'
 
 /** How long a request waits for a checkpoint that covers what it asks for. */
 const signedWithinMs = 4_000
@@ -73,6 +75,8 @@ export function ledgerHandlers(context: LedgerContext): Pick<Handlers, keyof typ
     readAudit: admitted((call) => ledger.audit(call)),
     showReceipt: admitted((call) => ledger.receipt(call)),
     showOutcome: admitted((call) => ledger.outcome(call)),
+    listVersions: admitted((call) => ledger.versions(call)),
+    listConditions: admitted((call) => ledger.conditions(call)),
     showBuyerData: admitted((call) => buyerData(call.cluster, call)),
   }
 }
@@ -128,12 +132,14 @@ class LedgerRoutes {
 
   async receipt(call: Call<HttpQueryOf<'receipt'>>): Promise<HttpAnswer> {
     const auctionId = idOf(call) as AuctionId
-    const { disclose, seq } = call.query
+    const { disclose, seq, versions } = call.query
     const placed =
       (await this.#paced.read(reads.eventAt, { auctionId, seq })) ??
       notFound('there is no such auction, or no such event in it')
     const isOwn = call.identity !== undefined && bidderOf(placed.event) === call.identity.subject
-    return plainAnswer(await this.#receiptOf(auctionId, placed, isOwn ? disclose : 'none'))
+    return plainAnswer(
+      await this.#receiptOf(auctionId, placed, { disclose: isOwn ? disclose : 'none', versions }),
+    )
   }
 
   async outcome(call: Call<HttpQueryOf<'outcome'>>): Promise<HttpAnswer> {
@@ -145,9 +151,25 @@ class LedgerRoutes {
       rule = '',
     } = found ??
     notFound('the ledger has no bid of yours in this auction; a sealed one enters it at the close')
-    const receipt = await this.#receiptOf(auctionId, own, call.query.disclose)
-    const lost = decidedBy && { rule, receipt: await this.#receiptOf(auctionId, decidedBy, 'none') }
+    const receipt = await this.#receiptOf(auctionId, own, call.query)
+    const lost = decidedBy && {
+      rule,
+      receipt: await this.#receiptOf(auctionId, decidedBy, { ...call.query, disclose: 'none' }),
+    }
     return jsonAnswer(200, { receipt, ...(lost && { lost }) } satisfies OutcomeBody)
+  }
+
+  async versions(call: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
+    const auctionId = idOf(call) as AuctionId
+    const { version = 1 } =
+      (await this.#paced.read(reads.auction, { auctionId })) ?? notFound('there is no such auction')
+    return jsonAnswer(200, await readLotVersions(this.#paced, auctionId, call.query.after, version))
+  }
+
+  async conditions({ params: { id }, query }: Call<HttpQueryOf<'versions'>>): Promise<HttpAnswer> {
+    const sale = isId(id) ? await this.#paced.read(reads.sale, { saleId: id as SaleId }) : undefined
+    if (sale === undefined || sale.stage === 'draft') return problemAnswer('sale_not_found')
+    return jsonAnswer(200, await readConditions(this.#paced, sale, query.after))
   }
 
   async audit(call: Call<HttpQueryOf<'audit'>>): Promise<HttpAnswer> {
@@ -231,11 +253,22 @@ class LedgerRoutes {
     }
   }
 
-  async #receiptOf(auctionId: AuctionId, placed: PlacedEvent, disclose: Disclosure): Promise<string> {
+  async #receiptOf(
+    auctionId: AuctionId,
+    placed: PlacedEvent,
+    { disclose, versions }: HttpQueryOf<'outcome'>,
+  ): Promise<string> {
     const groupId = this.#context.cluster.groupOf(auctionId)
-    const { note, size } = await this.#signed(groupId, placed.position)
-    const [entry] = await this.#prove(groupId, size, [placed], disclose)
-    return writeReceipt(entry as Entry, note)
+    const { base } = await this.#ledgerOf(groupId)
+    const found = versions === 'omit' ? [] : await findBoundVersions(this.#paced, auctionId, placed)
+    const bound = found.filter(({ position }) => position > base)
+    // A lot's first version follows a bid that came in the same log entry.
+    const { note, size } = await this.#signed(
+      groupId,
+      Math.max(...[placed, ...bound].map(({ position }) => position)),
+    )
+    const [entry, ...attached] = await this.#prove(groupId, size, [placed, ...bound], disclose)
+    return attachVersions(writeReceipt(entry as Entry, note), attached)
   }
 
   async #prove(

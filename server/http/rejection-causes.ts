@@ -65,6 +65,8 @@ async function whyNotAdmitted(
 const ofBids: Causes<Pick<CommandOf<'place_bid'>, 'auctionId' | 'subject'>> = {
   not_admitted: whyNotAdmitted,
   limit_exceeded: biddersFull,
+  state_changed:
+    'the lot or the conditions of sale were edited after the version that the bid names: read them and bid again',
   amount_invalid: 'the total, with charges or for all units, would exceed the largest supported amount',
   async over_limit({ auctionId }, cluster) {
     const saleId = lotOfId(auctionId)?.saleId
@@ -154,7 +156,8 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   commit_bid: ofBids,
   withdraw_bid: {
     not_admitted: whyNotAdmitted,
-    bid_binding: 'only sealed bids, and absentee bids before the lot opens, can be withdrawn',
+    bid_binding:
+      'only sealed bids, and absentee bids before the lot opens, can be withdrawn; the unexecuted part of a maximum can be too, if the lot or the conditions of sale were corrected after the bid',
     no_bid: ({ amount }) => (amount === undefined ? undefined : 'you have no bid at this price'),
   },
 

@@ -210,7 +210,7 @@ function bidHandlers(context: RouteContext) {
   return {
     listOwnBids,
     placeBid: (call, body) => bid(context, call, { ...body, ...requestOf(call), type: 'place_bid' }),
-    buyNow: (call) => bidOnPath(call, (base) => ({ ...base, type: 'buy_now' })),
+    buyNow: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'buy_now' })),
     withdrawBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'withdraw_bid' })),
     commitBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'commit_bid' })),
     revealBid: (call, body) => bidOnPath(call, (base) => ({ ...body, ...base, type: 'reveal_bid' })),

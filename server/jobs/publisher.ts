@@ -31,6 +31,7 @@ import {
   signerOf,
 } from '../../protocol/notifications.ts'
 import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../state-cluster/index.ts'
+import { listEarlierBidders } from '../corrections.ts'
 import { wireView } from '../frames.ts'
 import type { MailLinks } from '../mail-links.ts'
 import type { ServerMetrics } from '../metrics.ts'
@@ -112,6 +113,8 @@ const keptKinds: ReadonlySet<NotificationKind | MailKind> = new Set([
   'INVITATION',
   'PADDLE_APPROVED',
   'CLOSING_SOON',
+  'LOT_CORRECTED',
+  'CONDITIONS_CORRECTED',
   'WON_AUCTION',
   'END_OF_AUCTION',
   'CANCELED_AUCTION',
@@ -266,7 +269,9 @@ export class Publisher {
         const publication = entries.publish(position)
         try {
           const { kind } = entry
-          if (isMailKind(kind))
+          if (kind === 'LOT_CORRECTED' || kind === 'CONDITIONS_CORRECTED')
+            await this.#mailEarlierBidders({ entry: { ...entry, kind }, timeline, publication }, facts)
+          else if (isMailKind(kind))
             await this.#handMail({ entry: { ...entry, kind }, timeline, publication }, facts)
           if (isNotificationKind(kind))
             await this.#expand({ entry: { ...entry, kind }, timeline, publication }, facts)
@@ -335,6 +340,16 @@ export class Publisher {
       this.#noted.delete(buyerId)
       if (!(error instanceof ClusterError)) fault(error, 'publisher')
     })
+  }
+
+  /** Corrections go by e-mail only, so that no webhook receives a kind that it does not know. */
+  async #mailEarlierBidders(published: Published<MailKind>, facts: OutboxFacts): Promise<void> {
+    const { cluster, mailLinks } = this.#context
+    const { entry } = published
+    if (mailLinks === undefined || entry.auctionId === undefined) return
+    const corrected = { id: entry.auctionId, isSale: entry.kind === 'CONDITIONS_CORRECTED' }
+    for await (const { bidderId: recipient } of listEarlierBidders(cluster, corrected))
+      await this.#handMail({ ...published, entry: { ...entry, recipient } }, facts)
   }
 
   async #handMail({ entry, publication, timeline }: Published<MailKind>, facts: OutboxFacts): Promise<void> {

@@ -15,6 +15,7 @@ import type { FrameId } from '../../protocol/client-frames.ts'
 import { type EncodedFrame, encodeServerFrame } from '../../protocol/encode.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { resumedEventsMax } from '../../protocol/limits.ts'
+import type { PrivateEventFrame } from '../../protocol/server-frames.ts'
 import { jsonSubprotocol } from '../../protocol/subprotocols.ts'
 import {
   type AuctionView,
@@ -106,6 +107,11 @@ export class FanOut {
     const sessions = this.#sessionsOf.get(identity.subject)
     sessions?.delete(session)
     if (sessions?.size === 0) this.#sessionsOf.delete(identity.subject)
+  }
+
+  /** Sends a private frame that is not an event of the history. */
+  sendPrivate(subject: string, frame: PrivateEventFrame): void {
+    for (const session of this.#sessionsOf.get(subject) ?? []) session.send(encodeServerFrame(frame))
   }
 
   /** Sockets of one subject. */

@@ -58,13 +58,15 @@ export function partsOf(event: StreamEvent): Parts {
 }
 
 function partsOfBid(bid: BidPlaced): Parts {
-  const { arrival, secret } = bid
+  const { arrival, conditionsVersion, secret, version } = bid
+  const conditions = conditionsVersion === undefined ? '' : `"conditionsVersion":${conditionsVersion},`
+  const lot = version === undefined ? '' : `,"version":${version}`
   const arrived =
     arrival === undefined
       ? ''
       : `"arrival":{"clockErrorMs":${arrival.clockErrorMs},"serverId":${quoted(arrival.serverId)},"waitMs":${arrival.waitMs}},`
   return {
-    open: `{${arrived}"askingBid":${bid.askingBid},"atMs":${bid.atMs},"auctionId":${quoted(bid.auctionId)},"bidCount":${bid.bidCount},"bidder":"${bid.bidder}","epoch":${bid.epoch},"highBidder":"${bid.highBidder}","price":${bid.price},"reserve":"${bid.reserve}","seq":${bid.seq},"type":"bid_placed"}`,
+    open: `{${arrived}"askingBid":${bid.askingBid},"atMs":${bid.atMs},"auctionId":${quoted(bid.auctionId)},"bidCount":${bid.bidCount},"bidder":"${bid.bidder}",${conditions}"epoch":${bid.epoch},"highBidder":"${bid.highBidder}","price":${bid.price},"reserve":"${bid.reserve}","seq":${bid.seq},"type":"bid_placed"${lot}}`,
     party: `{"bidderId":${quoted(secret.bidderId)},"requestId":${quoted(secret.requestId)}}`,
     amount: `{"amount":${secret.amount},"kind":"${secret.kind}"}`,
   }

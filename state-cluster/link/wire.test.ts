@@ -311,6 +311,8 @@ describe('the link on the wire', () => {
       previews: { saleId: 'spring' as SaleId, after: '12A', limit: 100 },
       catalogue: { saleId: 'spring' as SaleId, limit: 100 },
       eventAt: { auctionId: 'a1' as AuctionId, seq: 4 },
+      versions: { id: 'a1' as AuctionId, isSale: false, after: 1, span: 4 },
+      earlierBidders: { id: 'a1' as AuctionId, isSale: true, after: 0, limit: 9 },
       outcome: { auctionId: 'a1' as AuctionId, bidderId: 'bob' as SubjectId },
     } satisfies { [Name in keyof typeof reads]: ValueOf<(typeof reads)[Name]['args']> }
     for (const [name, read] of Object.entries(reads)) {

@@ -31,6 +31,7 @@ import { buyerReads } from './domains/buyers/reads.ts'
 import { exchangeReads } from './domains/exchange/reads.ts'
 import { houseReads } from './domains/house/reads.ts'
 import { ledgerReads } from './domains/ledger/reads.ts'
+import { versionReads } from './domains/ledger/version-reads.ts'
 import { ownerReads } from './domains/owners/reads.ts'
 import { placedEvent } from './events.ts'
 import { exportPage } from './exports/scan.ts'
@@ -108,6 +109,7 @@ export const reads = {
   ...batchReads,
   ...exchangeReads,
   ...ledgerReads,
+  ...versionReads,
   ...accessReads,
 }
 

@@ -17,7 +17,7 @@ import type {
 } from '../../state-cluster/machine/index.ts'
 import { ArchiveRule, isOfArchive } from './archive-rule.ts'
 import { type Checks, isSame } from './checks.ts'
-import { editLot, summariseEdit } from './edit-rule.ts'
+import { bind, cutMaximum, editLot, isReleased, summariseEdit } from './edit-rule.ts'
 import { ExchangeRule, isOfExchange } from './exchange-rule.ts'
 import {
   alias,
@@ -463,6 +463,7 @@ export class Auditor {
     this.#settings = { ...command.settings }
     this.sales.recordsCharges ||= command.features.includes(featureNumbers.ledger)
     this.archive.isPaced ||= command.features.includes(featureNumbers.paced_archive)
+    this.#requests.hasCorrections ||= command.features.includes(featureNumbers.catalogue)
     this.#requests.hasLastingRefusals ||= command.features.includes(featureNumbers.lasting_refusals)
     this.#actOfOperator({ act: command.type }, command.by)
     return { ok: true, type: 'done' }
@@ -503,6 +504,7 @@ export class Auditor {
       seq: 0,
       version: 1,
       reserveCuts: 0,
+      bound: new Map(),
       softExtensions: 0,
       winner: undefined,
       hammerPrice: undefined,
@@ -562,6 +564,7 @@ export class Auditor {
     // A changed amount moves to the end of the order; an unchanged one keeps its place.
     if (lot.left.get(subject) !== amount) lot.left.delete(subject)
     lot.left.set(subject, amount)
+    bind(lot, subject)
     if (!lot.offers.some(({ bidder }) => bidder === subject))
       lot.offers.push({ bidder: subject, max: 0, reachedAt: 0 })
     return { ...this.#sealedReply(lot, { status: 'none', maxBid: amount }), seq: 0 } as Reply
@@ -658,6 +661,7 @@ export class Auditor {
     if (amount < askingBid) return { ok: false, code: 'bid_too_low', askingBid, seq: lot.seq }
     if (this.#isBeyondLimit(lot, subject, amount, isFloor)) return { ok: false, code: 'over_limit' }
     lot.twin.place(lot, subject, amount, 'max')
+    bind(lot, subject)
     return this.#sealedReply(lot, { status: 'none', maxBid: amount })
   }
 
@@ -674,6 +678,7 @@ export class Auditor {
       return { ok: false, code: 'bid_too_high', askingBid, seq: lot.seq }
     const before = places(lot).map(({ bidder }) => bidder)
     lot.twin.place(lot, subject, amount, 'max')
+    bind(lot, subject)
     const after = places(lot).map(({ bidder }) => bidder)
     const base = { auctionId: lot.id, seq: lot.seq, atMs: this.#atMs }
     const offer = { bidder: alias(lot, subject), price: amount, rank: after.indexOf(subject) + 1 }
@@ -701,6 +706,7 @@ export class Auditor {
     if (lot.hidden === undefined) return { ok: false, code: 'no_commitments' }
     lot.hidden.of.set(subject, commitment)
     lot.twin.place(lot, subject, 0, 'max')
+    bind(lot, subject)
     return this.#sealedReply(lot, { status: 'none', commitment })
   }
 
@@ -767,6 +773,7 @@ export class Auditor {
     if (code !== undefined) return { ok: false, code, askingBid: lot.terms.openingBid, seq: lot.seq }
     if (!lot.offers.some(({ bidder }) => bidder === subject))
       lot.offers.push({ bidder: subject, max: 0, reachedAt: 0 })
+    bind(lot, `${subject} ${amount}`)
     return this.#sealedReply(lot, standingOf(units, subject))
   }
 
@@ -786,7 +793,19 @@ export class Auditor {
       if (!lot.left.delete(subject)) return { ok: false, code: 'no_bid' }
       return { ...this.#sealedReply(lot, { status: 'none' }), seq: 0 } as Reply
     }
-    const shut = this.#shut(lot, subject)
+    const mayWithdraw = isReleased(lot, subject, this.#atMs)
+    if (mayWithdraw && !lot.twin.isSealed) {
+      cutMaximum(lot, subject)
+      const { id, price } = lot
+      const facts = {
+        auctionId: id,
+        seq: lot.bound.get(subject)?.seq,
+        price,
+        askingBid: lot.twin.askingBid(lot),
+      }
+      return { ok: true, type: 'bid', ...facts, you: { status: 'winning', maxBid: price } } as Reply
+    }
+    const shut = mayWithdraw ? undefined : this.#shut(lot, subject)
     if (shut !== undefined) return shut
     if (!lot.twin.isSealed || lot.twin.ranks !== undefined) return { ok: false, code: 'bid_binding' }
     if (lot.units !== undefined) {
@@ -835,8 +854,12 @@ export class Auditor {
   ): Reply {
     const highBidder = lot.twin.highBid(lot)?.bidder as string
     const askingBid = lot.twin.askingBid(lot)
+    lot.boundBefore = lot.bound.get(subject)
+    const version = requestId.startsWith('absentee-') ? (lot.boundBefore?.version ?? 1) : lot.version
+    lot.bound.set(subject, { version, seq: lot.seq + 1 })
     this.#emit(lot, {
       type: 'bid_placed',
+      ...(version > 1 && { version }),
       price: lot.price,
       askingBid,
       bidCount: lot.bidCount,
@@ -961,6 +984,7 @@ export class Auditor {
       title,
       version,
     })
+    if (edited.isCorrection) this.#notify(lot.owner, lot)
     const [saleId, number] = lot.id.split(':')
     const { seq } = lot
     if (lot.isLot)
@@ -1156,6 +1180,7 @@ export class Auditor {
     }
     lot.twin.meetReserve?.(lot)
     lot.undo = undefined
+    if (lot.boundBefore !== undefined) lot.bound.set(undo.by, lot.boundBefore)
     lot.floorLeader = undo.floorLeader
     lot.askedFor = undefined
     this.#requests.leave(`bidder ${lot.id} ${undo.by}`)

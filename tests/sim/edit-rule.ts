@@ -47,6 +47,7 @@ interface Edited {
   readonly ok: true
   readonly fields: readonly string[]
   readonly voidsBids: boolean
+  readonly isCorrection: boolean
 }
 
 /** Applies an edit whose sender may manage the lot, or refuses it. */
@@ -77,7 +78,36 @@ export function editLot(lot: ModelLot, { patch, reason, version }: Edit, atMs: n
   lot.units?.setTerms(terms)
   lot.twin.meetReserve?.(lot)
   if (lot.price !== price || fields.includes('openingBid')) lot.askedFor = undefined
-  return { ok: true, fields: fields.filter((name) => name !== 'reserve' || !before.hidesReserve), voidsBids }
+  const shown = fields.filter((name) => name !== 'reserve' || !before.hidesReserve)
+  const isCorrection = shown.length > 0 && (isLocked || mayHide || reason !== undefined)
+  if (isCorrection) lot.correctedIn = lot.version
+  return { ok: true, fields: shown, voidsBids, isCorrection }
+}
+
+export function bind(lot: ModelLot, key: string): void {
+  lot.bound.set(key, { version: lot.version, seq: lot.seq })
+}
+
+/** Whether a correction lets this bidder withdraw something now. */
+export function isReleased(lot: ModelLot, subject: string, atMs: number): boolean {
+  const isEarlier = (key: string): boolean => (lot.bound.get(key)?.version ?? 1) < (lot.correctedIn ?? 1)
+  const { hidden, price, status, twin, units } = lot
+  if (hasEnded(lot) || (status === 'open' && atMs >= lot.closesAt)) return false
+  if (units !== undefined) return units.bidsOf(subject).some((bid) => isEarlier(`${subject} ${bid.price}`))
+  const own = lot.offers.find(({ bidder, reachedAt }) => bidder === subject && reachedAt > 0)
+  if (own === undefined || !isEarlier(subject)) return false
+  if (twin.isSealed) return twin.ranks === undefined && hidden?.isRevealing !== true
+  return twin.highBid(lot)?.bidder === subject && own.max !== price
+}
+
+/** Cuts the leader's maximum to the price, also in what a retraction would restore. It keeps winning a tie. */
+export function cutMaximum(lot: ModelLot, subject: string): void {
+  const max = lot.price as number
+  const sign = lot.terms.format === 'reverse' ? -1 : 1
+  for (const offers of [lot.offers, lot.undo?.offers ?? []]) {
+    const own = offers.find(({ bidder, reachedAt }) => bidder === subject && reachedAt > 0)
+    if (own !== undefined && (own.max - max) * sign > 0) Object.assign(own, { max, reachedAt: 0.5 })
+  }
 }
 
 /** The rules after a public bid. */

@@ -36,6 +36,12 @@ export interface ModelLot extends TwinLot {
   version: number
   /** Times that the reserve was lowered to an amount above the price. */
   reserveCuts: number
+  /** The version of the latest correction. */
+  correctedIn?: number
+  /** The version under which each bid was placed and its `seq`, by bidder; for units, by bidder and price. */
+  readonly bound: Map<string, Bound>
+  /** What the last public bid replaced in `bound`. */
+  boundBefore?: Bound | undefined
   owner: ModelServer
   status: AuctionStatus
   opensAt: number
@@ -61,6 +67,11 @@ export interface ModelLot extends TwinLot {
   floorLeader?: string | undefined
   /** Bids that were accepted, by request. */
   readonly acceptedBids: Map<string, { readonly seq: number; readonly amount: number }>
+}
+
+interface Bound {
+  readonly version: number
+  readonly seq: number
 }
 
 /** Bids of which the house knows digests alone. */

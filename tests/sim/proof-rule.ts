@@ -21,7 +21,8 @@ import type { AppliedState } from '../../state-cluster/replica/applied-state.ts'
 import type { Checks } from './checks.ts'
 
 /** The auditor leaves these to this rule. */
-export const isOfProof = (event: StreamEvent): boolean => ['dossier', 'trail'].includes(streamKindOf(event))
+export const isOfProof = (event: StreamEvent): boolean =>
+  ['dossier', 'trail', 'conditions'].includes(streamKindOf(event))
 
 function rootOf(hashes: readonly Uint8Array[]): Uint8Array {
   if (hashes.length < 2) return hashes[0] ?? sha256('')
@@ -67,7 +68,9 @@ export class ProofRule {
 
   replayAuctions(): void {
     const byAuction = new Map<unknown, StreamEvent[]>()
-    const allTerms = this.#journal.flatMap(({ event }) => (event.type === 'terms_recorded' ? [event] : []))
+    const allTerms = this.#journal.flatMap(({ event }) =>
+      event.type === 'terms_recorded' && !event.version ? [event] : [],
+    )
     for (const { auctionId } of allTerms) byAuction.set(auctionId, [])
     for (const { event } of this.#journal)
       byAuction

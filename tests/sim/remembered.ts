@@ -82,6 +82,8 @@ const rememberedLater: readonly string[] = ['buy_now_gone', 'amount_invalid']
 
 export class RememberedRequests {
   hasLastingRefusals = false
+  /** A correction can turn `bid_binding`. */
+  hasCorrections = false
   readonly #accepted = new Map<string, Entry>()
   #recent: Entry[] = []
   #refused: Entry[] = []
@@ -130,7 +132,11 @@ export class RememberedRequests {
   note(request: RequestOf, reply: Reply, atMs: number, place: string | undefined): void {
     const entry = { ...request, reply, atMs }
     if (!reply.ok) {
-      const codes = this.hasLastingRefusals ? [...remembered, ...rememberedLater] : remembered
+      const later = [
+        ...(this.hasLastingRefusals ? rememberedLater : []),
+        ...(this.hasCorrections ? ['bid_binding'] : []),
+      ]
+      const codes = [...remembered, ...later]
       if (request.content !== undefined && !codes.includes(reply.code) && reply.field === undefined) return
       this.#refused = withinBounds([...this.#refused, entry], simLimits.refusalsPerSubjectMax)
       this.#refused = this.#refused.slice(-simLimits.refusalsMax)

@@ -556,7 +556,8 @@ export class Workload {
     const auctionId = lot.id as AuctionId
     if (lot.hidden !== undefined && this.#hiddenBid(lot, { subject, requestId, auctionId })) return
     if (random.chance(0.03)) {
-      const type = lot.twin.isSealed === true || takesAbsentee(lot) ? 'withdraw_bid' : 'buy_now'
+      const type =
+        lot.twin.isSealed === true || takesAbsentee(lot) || lot.correctedIn ? 'withdraw_bid' : 'buy_now'
       // Of many units at times one bid alone.
       const one = type === 'withdraw_bid' && lot.units?.bidsOf(subject)[0]?.price
       const price = typeof one === 'number' && random.chance(0.5) ? { amount: one } : {}

@@ -794,8 +794,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'There is already an auction with this id.': 'Ya hay una subasta con este identificador.',
   'There is no bid to retract.': 'No hay ninguna puja que anular.',
   'There is no paddle {0}.': 'No hay paleta {0}.',
-  'There is no receipt yet. Receipts for sealed bids are issued when the auction closes.':
-    'Aún no hay comprobante. Los de las pujas cerradas se emiten al cierre de la subasta.',
   'There were no bids.': 'No hubo pujas.',
   'There were not enough bids to cover all units.':
     'No hubo pujas suficientes para cubrir todas las unidades.',

@@ -36,8 +36,8 @@ export function biddingPanel(
   const fall = h('progress', { class: 'fall', 'aria-label': t`Price falls`, hidden: true })
   const standing = lineBanner()
   const actions: BidActions = {
-    bid: (amount, kind, quantity) => void requests.bid(amount, kind, quantity),
-    buyNow: () => void requests.buyNow(visit?.sale?.charges),
+    bid: (amount, kind, quantity) => void requests.bid(amount, kind, quantity, visit?.sale),
+    buyNow: () => void requests.buyNow(visit?.sale),
     withdraw: () => void requests.withdraw(),
   }
   const box = bidBox(actions, barrierFor(identity))

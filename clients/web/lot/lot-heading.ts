@@ -1,7 +1,5 @@
 /**
  * The head of an auction's page: status, reserve, title and tags.
- * Invariant: status and reserve follow every view; title, tags and sale are set once, because an auction never
- * changes them.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
@@ -12,7 +10,7 @@ import { statusInWords } from '../browse/auction-card.ts'
 
 export interface LotHeading {
   readonly element: HTMLElement
-  /** Sets the parts that never change. */
+  /** Sets the parts that only an edit changes. */
   introduce(auction: AuctionView): void
   /** The auction is a lot of a sale: leads back to that. */
   showSale(sale: SaleBody): void

@@ -79,6 +79,9 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
     case 'snapshot':
       return afterSnapshot(state, action.auction)
     case 'event':
+      // An edit of an ended lot is a new lot under the same number.
+      if (action.event.type === 'auction_edited' && state.auction !== undefined && isEnded(state.auction))
+        return { ...emptyLot, auction: action.auction }
       return afterEvent({ ...state, auction: action.auction }, action.event)
     case 'private':
       return afterPrivate(state, action.event)
@@ -106,8 +109,8 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
 }
 
 function afterPrivate(state: LotState, event: PrivateEventFrame): LotState {
-  // An offer is for the seller's panel of offers; that it is time to reveal, the view says too.
-  if (event.type === 'offer_made' || event.type === 'reveal_due' || event.seq < state.youSeq) return state
+  // Offers have their own panel, and the view reports corrections and the time to reveal.
+  if (!('you' in event) || event.seq < state.youSeq) return state
   // A rank says nothing of how the auction ended.
   if (event.type === 'ranked') return withStanding(state, { ...event.you, status: state.you.status })
   return withStanding(state, event.you)
@@ -134,6 +137,7 @@ export function isStale({ staleSinceMs, auction }: LotState): boolean {
 }
 
 function afterEvent(state: LotState, event: PublicEventFrame): LotState {
+  if (event.type === 'auction_edited' && event.correction?.voidsBids) return { ...state, you: emptyLot.you }
   if (event.type === 'bid_placed') {
     const { bidder, seq } = event
     const history = merged(state.history, [historyBid(event)])

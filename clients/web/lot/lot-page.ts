@@ -17,11 +17,12 @@ import { paddlePanel } from '../sale/paddle-panel.ts'
 import { SaleVisit } from '../sale/sale-visit.ts'
 import { biddingPanel } from './bidding-panel.ts'
 import { bidsPanel } from './bids-panel.ts'
+import type { CorrectionParts } from './corrections.tsx'
 import { idleMs, type LotParts, liveLot } from './live-lot.ts'
 import { lotActions } from './lot-actions.ts'
 import { descriptionOf } from './lot-description.ts'
 import { lotHeading } from './lot-heading.ts'
-import { isStale } from './lot-model.ts'
+import { isStale, type LotState } from './lot-model.ts'
 import type { LotRequests } from './lot-requests.ts'
 import { lotTerms } from './lot-terms.ts'
 import { lotWatchers } from './lot-watchers.ts'
@@ -83,13 +84,11 @@ function lotParts(
   const terms = lotTerms()
   const announcer = priceAnnouncer()
   const receipt = h('a', { class: 'button', href: `#/receipt/${auctionId}`, hidden: true }, t`Your receipt`)
-  const side = h(
-    'div',
-    { class: 'lot-side' },
-    ...[said.element, bidding.element, orders.element, paddle?.element, desk?.element, receipt],
-  )
+  const corrections = laterCorrections(app, requests, visit)
+  const beside = [said.element, corrections.notice, bidding.element, orders.element, paddle?.element]
+  const side = h('div', { class: 'lot-side' }, ...beside, desk?.element, receipt)
   const panels = [units, offers, bids, terms].map(({ element }) => element)
-  const main = h('div', { class: 'lot-main' }, description, ...panels)
+  const main = h('div', { class: 'lot-main' }, corrections.list, description, ...panels)
   const frame = lotFrame([heading.element, side, main], announcer.element)
 
   function introduce(auction: AuctionView): void {
@@ -97,13 +96,6 @@ function lotParts(
     document.title = `${auction.title} · Martillo`
     description.replaceChildren(...descriptionOf(auction))
     show(description, description.childElementCount > 0)
-  }
-
-  function drawDesk(auction: AuctionView): void {
-    if (desk === undefined) return
-    const mayManage = identity?.roles.includes('operator') === true || auction.sellerId === identity?.id
-    desk.update(auction)
-    show(desk.element, mayManage && isManageable(auction))
   }
 
   return {
@@ -121,20 +113,23 @@ function lotParts(
       said.update(auction)
       bidding.update(state, auction)
       bids.update(state)
-      if (before.auction === undefined) introduce(auction)
+      if (before.auction === undefined || before.auction.version !== auction.version) introduce(auction)
+      corrections.update(state)
       units.update(state, before)
       offers.update(auction)
       orders.update(auction, state.you)
       terms.update(auction)
       watchers.update(auction)
       show(receipt, (state.you?.status ?? 'none') !== 'none')
-      drawDesk(auction)
+      if (desk !== undefined) drawDesk(app, desk, auction)
       // An answer may have changed what the bidder owes, or say that it is no longer admitted.
-      if (state.outcome !== undefined && state.outcome !== before.outcome) visit?.look()
+      if (state.outcome !== undefined && state.outcome !== before.outcome)
+        visit?.look(state.outcome.type === 'bid_rejected')
     },
     refresh(state) {
       if (visit?.sale != null) heading.showSale(visit.sale)
       paddle?.update()
+      corrections.update(state)
       bidding.updateBox(state)
     },
     tick(state, serverNowMs) {
@@ -144,11 +139,39 @@ function lotParts(
     },
     leave() {
       bids.leave()
+      corrections.leave()
       offers.leave()
       orders.leave()
       announcer.leave()
       watchers.leave()
     },
+  }
+}
+
+function drawDesk({ identity }: App, desk: ReturnType<typeof sellerDesk>, auction: AuctionView): void {
+  const mayManage = identity?.roles.includes('operator') === true || auction.sellerId === identity?.id
+  desk.update(auction)
+  show(desk.element, mayManage && isManageable(auction))
+}
+
+/** Loads the code for corrections only when there is one, to keep it out of the first load. */
+function laterCorrections(app: App, requests: LotRequests, visit: SaleVisit | undefined) {
+  const [list, notice] = [h('div', { hidden: true }), h('div', { hidden: true })]
+  let parts: Promise<CorrectionParts | undefined> | undefined
+  return {
+    list,
+    notice,
+    update(state: LotState): void {
+      const shown = { state, conditionsVersion: visit?.sale?.conditionsVersion ?? 1 }
+      if (!state.auction?.corrections?.length && shown.conditionsVersion === 1) return
+      parts ??= import('./corrections.tsx').then(
+        ({ correctionParts }) => correctionParts(app, requests, shown, { list, notice }),
+        // The next update tries again.
+        () => (parts = undefined),
+      )
+      void parts.then((loaded) => loaded?.update(shown))
+    },
+    leave: (): void => void parts?.then((loaded) => loaded?.leave()),
   }
 }
 

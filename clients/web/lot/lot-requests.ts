@@ -4,11 +4,12 @@
  * reader, unless the page has left or the auction does not exist, which the page shows itself.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
-import { type Charges, chargesOn } from '../../../protocol/charges.ts'
+import { chargesOn } from '../../../protocol/charges.ts'
 import type { BidKind } from '../../../protocol/fields.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
-import { type BidOutcome, ProblemError } from '../../core/index.ts'
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { type BidOutcome, type BidRequest, ProblemError } from '../../core/index.ts'
 import { type LotApp, sentenceFor } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -68,8 +69,18 @@ export class LotRequests {
     if (page !== undefined) this.#store.dispatch({ type: 'history', bids: page.bids, hasEarlier: after > 0 })
   }
 
-  async bid(amount: Amount, kind: BidKind, quantity?: number): Promise<void> {
+  /** The versions on the screen. A bid names them, so that it is never bound to text that the bidder could not see. */
+  #seen(sale: SaleBody | null | undefined): Pick<BidRequest, 'conditionsVersion' | 'version'> {
+    const version = this.#store.state().auction?.version
+    return {
+      ...(version && { version }),
+      ...(sale?.conditionsVersion && { conditionsVersion: sale.conditionsVersion }),
+    }
+  }
+
+  async bid(amount: Amount, kind: BidKind, quantity?: number, sale?: SaleBody | null): Promise<void> {
     const { auction } = this.#store.state()
+    const seen = this.#seen(sale)
     const { sealedBids, session } = this.#app
     if (auction !== undefined && isLargeJump(auction, amount)) {
       const [bid, asking] = [money(amount, auction.currency), money(auction.askingBid, auction.currency)]
@@ -79,11 +90,12 @@ export class LotRequests {
     this.#store.dispatch({ type: 'bid_sent', bid: { amount, kind } })
     await this.#settle(
       auction !== undefined && isHidden(auction)
-        ? sealedBids.commit(this.#auctionId, amount)
+        ? sealedBids.commit(this.#auctionId, amount, seen)
         : session.placeBid({
             auctionId: this.#auctionId,
             amount,
             kind,
+            ...seen,
             ...(quantity !== undefined && { quantity }),
           }),
     )
@@ -107,8 +119,10 @@ export class LotRequests {
       )
   }
 
-  /** Asks the reader first: buying ends the auction. `charges`: those of the sale whose lot it is. */
-  async buyNow(charges?: Charges): Promise<void> {
+  /** Asks the reader first: buying ends the auction. */
+  async buyNow(sale?: SaleBody | null): Promise<void> {
+    const seen = this.#seen(sale)
+    const charges = sale?.charges
     const { auction } = this.#store.state()
     if (auction === undefined || auction.buyNow === null) return
     const price = money(auction.buyNow, auction.currency)
@@ -118,10 +132,10 @@ export class LotRequests {
     const question = t`Buy “${auction.title}” for ${price}?${cost} This ends the auction.`
     if (!(await this.#app.ask(question, t`Buy for ${price}`))) return
     this.#store.dispatch({ type: 'bid_sent', bid: { kind: 'exact' } })
-    await this.#settle(this.#app.session.buyNow({ auctionId: this.#auctionId }))
+    await this.#settle(this.#app.session.buyNow({ auctionId: this.#auctionId, ...seen }))
   }
 
-  /** Takes back a sealed bid; of several, the one at `amount`. */
+  /** Withdraws a sealed or absentee bid, or the unused part of a maximum. `amount` selects one of several bids. */
   async withdraw(amount?: Amount): Promise<void> {
     this.#store.dispatch({ type: 'bid_sent', bid: { kind: 'exact' } })
     await this.#settle(

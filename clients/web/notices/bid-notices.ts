@@ -1,5 +1,5 @@
 /**
- * Tracks the lots on which the bidder is outbid or has won.
+ * Tracks the lots on which the bidder is outbid or has won, and those that were corrected after its bid.
  *
  * Private events only trigger a read of the server's current state, so a missed or late event cannot leave a wrong notice.
  * Other people's bids on a lot cause no private event, so the asking bid is polled while an outbid notice exists. A watch
@@ -9,6 +9,7 @@ import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionsBody } from '../../../protocol/http-answers.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import { allPages } from '../base/panels.ts'
@@ -23,10 +24,29 @@ const winsPerRead = 50
 const rememberedDismissals = 500
 
 export interface BidNotice {
-  readonly kind: 'outbid' | 'won'
+  readonly kind: 'outbid' | 'won' | 'corrected' | 'conditions'
   readonly auction: AuctionView
   /** Differs each time that the bidder is outbid, so that dismissing one notice does not hide the next. */
   readonly key: string
+}
+
+/** A change of conditions has one key for the whole sale, so that it shows once. */
+function toCorrections(auction: AuctionView): readonly BidNotice[] {
+  const { conditionsVersion, version } = auction.you?.corrected ?? {}
+  return [
+    ...(version === undefined
+      ? []
+      : [{ kind: 'corrected', auction, key: `${auction.id}/v${version}` } as const]),
+    ...(conditionsVersion === undefined
+      ? []
+      : [
+          {
+            kind: 'conditions',
+            auction,
+            key: `${lotOfId(auction.id)?.saleId}/c${conditionsVersion}`,
+          } as const,
+        ]),
+  ]
 }
 
 function toNotices(auction: AuctionView): readonly BidNotice[] {
@@ -126,7 +146,9 @@ export class BidNotices {
           allPages<string, AuctionsBody>((query) => this.#app.http.ownBids(query)),
           this.#readWins(),
         ])
-        this.#show([...pages.flatMap(({ auctions }) => auctions), ...this.#wins.values()].flatMap(toNotices))
+        const own = pages.flatMap(({ auctions }) => auctions)
+        const corrections = new Map(own.flatMap(toCorrections).map((notice) => [notice.key, notice]))
+        this.#show([...[...own, ...this.#wins.values()].flatMap(toNotices), ...corrections.values()])
         await new Promise((resolve) => setTimeout(resolve, readGapMs))
       }
     } catch (error) {

@@ -1,4 +1,4 @@
-/** Shows the newest outbid or won notice at the bottom of the screen, and the others on request. */
+/** Shows the newest notice at the bottom of the screen, and the others on request. */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect } from 'preact/hooks'
@@ -23,6 +23,8 @@ function nameLot({ id, title }: AuctionView): string {
 
 function headline({ kind, auction }: BidNotice): string {
   if (kind === 'outbid') return t`You have been outbid`
+  if (kind === 'corrected') return t`A lot was corrected after you bid`
+  if (kind === 'conditions') return t`The conditions of sale changed after you bid.`
   const { hammerPrice, currency } = auction
   return hammerPrice == null || unitsOf(auction) !== undefined
     ? t`You won`
@@ -113,7 +115,7 @@ function BidAgain({
   readonly tracker: BidNotices
 }): JSX.Element {
   const { say, session } = useApp()
-  const { askingBid: amount, currency, id: auctionId } = auction
+  const { askingBid: amount, currency, id: auctionId, version } = auction
   const readyAmount = useSignal<number | undefined>(undefined)
   const isSending = useSignal(false)
   useLayoutEffect(() => {
@@ -127,7 +129,7 @@ function BidAgain({
   async function bid(): Promise<void> {
     isSending.value = true
     try {
-      const outcome = await session.placeBid({ auctionId, amount, kind: 'max' })
+      const outcome = await session.placeBid({ auctionId, amount, kind: 'max', ...(version && { version }) })
       if (outcome.type === 'bid_rejected') say(rejectedWords(outcome.code, outcome.askingBid, auction), 'bad')
       else if (outcome.you.status === 'outbid') say(t`Another bidder is still ahead of you.`, 'bad')
       else {

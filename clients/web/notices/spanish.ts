@@ -1,5 +1,6 @@
 /** The Spanish texts of the notices. */
 export const spanish: Readonly<Record<string, string>> = {
+  'A lot was corrected after you bid': 'Se corrigió un lote después de tu puja',
   'Another bidder is still ahead of you.': 'Otro postor sigue por delante de ti.',
   'Dismiss all': 'Descartar todo',
   'Dismiss: {0}': 'Descartar: {0}',

@@ -20,6 +20,8 @@ const kindWords: Readonly<Record<string, string>> = {
   PADDLE_APPROVED: t`Paddle approved`,
   OUTBID: t`Outbid notice`,
   CLOSING_SOON: t`Closing reminder`,
+  LOT_CORRECTED: t`Correction notice`,
+  CONDITIONS_CORRECTED: t`Correction notice`,
   WON_AUCTION: t`Winner’s notice`,
 }
 

@@ -6,6 +6,7 @@
  */
 import { detailsOf, type OpenedEntry } from '../../../protocol/ledger/entry.ts'
 import { invalid, type Primitives, ProofError } from '../../../protocol/ledger/primitives.ts'
+import { listDescriptions, type Promised, readItem, versionOf } from '../../../protocol/ledger/promised.ts'
 import { sha256Bytes } from '../../../protocol/sha256.ts'
 import { sentenceFor } from '../base/app.ts'
 import { type Child, h, icon } from '../base/dom.ts'
@@ -106,6 +107,34 @@ export function timeline(lines: readonly Line[], options: TimelineOptions = {}):
     )
   })
   return h('ol', { class: 'panel proof-lines' }, ...items)
+}
+
+/** What a receipt proves about the lot and the conditions of sale. Texts are shown exactly as the ledger has them. */
+export function promisedParts({ conditions, lot }: Promised = {}): readonly HTMLElement[] {
+  const quote = (text: string): HTMLElement =>
+    h('blockquote', { class: 'panel proof-text', dir: 'auto' }, text)
+  const parts: HTMLElement[] = []
+  if (lot !== undefined) {
+    const item = readItem(lot.event)
+    const { description: _, ...details } = typeof item === 'string' ? {} : Object(item)
+    const facts = Object.entries(details).map(
+      ([name, value]) => `${name}: ${typeof value === 'string' ? value : JSON.stringify(value)}`,
+    )
+    parts.push(
+      h('h2', {}, t`The lot when the bid was placed (version ${versionOf(lot.event)})`),
+      ...[...listDescriptions(item), ...(facts.length === 0 ? [] : [facts.join('\n')])].map(quote),
+      timeline([lot]),
+    )
+  }
+  if (conditions !== undefined) {
+    const { event } = conditions
+    parts.push(
+      h('h2', {}, t`The conditions of sale when the bid was placed (version ${versionOf(event)})`),
+      ...(typeof event['conditions'] === 'string' ? [quote(event['conditions'])] : []),
+      timeline([conditions]),
+    )
+  }
+  return parts
 }
 
 /** Evidence is quoted across time zones, and bids differ by milliseconds. */

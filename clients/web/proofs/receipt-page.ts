@@ -12,7 +12,15 @@ import type { App, View } from '../base/app.ts'
 import { button, h, setText } from '../base/dom.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
-import { browserCrypto, download, faultSentence, proofPage, timeline, trustedKeys } from './parts.ts'
+import {
+  browserCrypto,
+  download,
+  faultSentence,
+  promisedParts,
+  proofPage,
+  timeline,
+  trustedKeys,
+} from './parts.ts'
 
 const reasons: Readonly<Record<string, string>> = {
   BID5: t`A later bid beat your limit.`,
@@ -34,7 +42,11 @@ export function receiptPage({ http }: App, id: string): View {
     const { lost, receipt } = await http.get<OutcomeBody>(`/auctions/${encodeURIComponent(id)}/outcome`)
     const keys = trustedKeys.read() ?? (await http.get<LedgerBody>('/ledger')).policy
     const shown = async (text: string, name: string): Promise<readonly Node[]> => {
-      const { entries } = await verifyText(browserCrypto, readPolicy(browserCrypto.sha256, keys), text)
+      const { entries, promised } = await verifyText(
+        browserCrypto,
+        readPolicy(browserCrypto.sha256, keys),
+        text,
+      )
       return [
         timeline(entries, { currency }),
         h(
@@ -42,6 +54,7 @@ export function receiptPage({ http }: App, id: string): View {
           {},
           button(t`Save this receipt`, () => download(`${id}-${name}.tlog-proof`, [text])),
         ),
+        ...(name === 'bid' ? promisedParts(promised) : []),
       ]
     }
     result.append(h('h2', {}, t`Your last bid`), ...(await shown(receipt, 'bid')))
@@ -72,7 +85,7 @@ export function receiptPage({ http }: App, id: string): View {
     setText(
       status,
       isMissing
-        ? t`There is no receipt yet. Receipts for sealed bids are issued when the auction closes.`
+        ? t`There is no receipt yet. An absentee bid gets one when the lot opens, and a sealed bid when the auction closes.`
         : faultSentence(error),
     )
   })

@@ -5,12 +5,13 @@
  */
 import type { LedgerBody } from '../../../protocol/ledger/answers.ts'
 import { readPolicy } from '../../../protocol/ledger/checkpoint.ts'
+import { requireText } from '../../../protocol/ledger/promised.ts'
 import { verifyText } from '../../../protocol/ledger/verify.ts'
 import type { App, View } from '../base/app.ts'
 import { button, h, setText } from '../base/dom.ts'
 import { field } from '../base/field.ts'
 import { t } from '../base/text.ts'
-import { browserCrypto, faultSentence, proofPage, timeline, trustedKeys } from './parts.ts'
+import { browserCrypto, faultSentence, promisedParts, proofPage, timeline, trustedKeys } from './parts.ts'
 
 const fileBytesMax = 2 ** 24
 
@@ -24,6 +25,14 @@ export function verifyPage(app: App): View {
     h('textarea', { rows: 5, spellcheck: 'false' }, trustedKeys.read()),
     {
       hint: t`Ideally, use keys that you saved before the sale. This browser will remember them.`,
+    },
+  )
+  const description = field(
+    'proof-description',
+    t`Description to compare (optional)`,
+    h('textarea', { rows: 3 }),
+    {
+      hint: t`Paste the whole description to check that it is what the lot said when the bid was placed.`,
     },
   )
   const status = h('p', { role: 'status' })
@@ -47,10 +56,17 @@ export function verifyPage(app: App): View {
       )
     say(t`Checking…`)
     const policy = readPolicy(browserCrypto.sha256, keys.control.value)
-    const { checkpoints, entries } = await verifyText(browserCrypto, policy, await chosen.text())
+    const { checkpoints, entries, promised } = await verifyText(browserCrypto, policy, await chosen.text())
     const signers = new Set(checkpoints.flatMap((one) => one.signers.map(({ name }) => name)))
-    say(t`Verified. Signed by ${[...signers].join(', ')}.`)
-    if (entries.length > 0) result.append(timeline(entries))
+    const verified = t`Verified. Signed by ${[...signers].join(', ')}.`
+    const claim = description.control.value.trim()
+    try {
+      if (claim !== '') requireText(promised, 'lot', claim)
+      say(claim === '' ? verified : `${verified} ${t`The description matches.`}`)
+    } catch (error) {
+      failed(error)
+    }
+    if (entries.length > 0) result.append(timeline(entries), ...promisedParts(promised))
   }
   const submit = h('button', { type: 'submit', class: 'button button-primary' }, t`Check the proof`)
   const fetching = button(t`Use the auction house’s keys`, () => void fetchKeys().catch(failed))
@@ -59,6 +75,7 @@ export function verifyPage(app: App): View {
     { class: 'panel form' },
     file.element,
     keys.element,
+    description.element,
     h('div', { class: 'form-end' }, fetching, submit),
   )
   keys.control.addEventListener('input', () => trustedKeys.write(keys.control.value))

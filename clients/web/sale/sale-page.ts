@@ -4,6 +4,7 @@
  * Source: docs/reference/protocol.md, "Sales".
  */
 import type { SaleId } from '../../../protocol/ids.ts'
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { ownResults } from '../account/own-results.ts'
 import { type App, sentenceFor, type View } from '../base/app.ts'
 import { h, show } from '../base/dom.ts'
@@ -50,7 +51,8 @@ export function salePage(app: App, saleId: SaleId): View {
   )
   void holds(app, saleId).then((isSo) => show(desk, isSo))
   const side = h('div', { class: 'lot-side' }, desk, front, paddle.element)
-  const main = h('div', { class: 'lot-main' }, terms.element, catalogue.element)
+  const conditions = laterConditions(app)
+  const main = h('div', { class: 'lot-main' }, terms.element, conditions.element, catalogue.element)
   const body = h('div', { class: 'lot sale', hidden: true }, heading.element, side, main)
   const waiting = h('div', { class: 'lot-waiting placeholder', 'aria-hidden': 'true' })
   const missing = missingNotice()
@@ -62,7 +64,9 @@ export function salePage(app: App, saleId: SaleId): View {
     if (sale == null) return
     document.title = `${sale.title} · Martillo`
     paddle.update()
+    conditions.update(sale)
     room.refresh()
+    if (!body.hidden) for (const part of [heading, terms]) part.update(sale, room.lots)
   }
 
   function stopWaiting(): void {
@@ -100,6 +104,38 @@ export function salePage(app: App, saleId: SaleId): View {
       own?.leave()
       room.leave()
       catalogue.leave()
+      conditions.leave()
+    },
+  }
+}
+
+/** Loads the code for the conditions only if the sale has any, to keep it out of the first load. */
+function laterConditions(app: App) {
+  const element = h('div', { hidden: true })
+  let shown: SaleBody | undefined
+  let leave = (): void => undefined
+  return {
+    element,
+    update(sale: SaleBody): void {
+      if (sale.version === shown?.version || (sale.conditions === undefined && sale.conditionsVersion === 1))
+        return
+      shown = sale
+      import('./conditions.tsx').then(
+        ({ conditionsPanel }) => {
+          if (shown !== sale) return
+          leave()
+          const panel = conditionsPanel(app, sale)
+          leave = panel.leave
+          element.replaceChildren(panel.element)
+          show(element, true)
+        },
+        // The next update tries again.
+        () => (shown = undefined),
+      )
+    },
+    leave(): void {
+      shown = undefined
+      leave()
     },
   }
 }

@@ -36,6 +36,7 @@ export class SaleVisit {
   #hasLeft = false
   #isLooking = false
   #isLookDue = false
+  #isSaleStale = false
 
   constructor(app: LotApp, saleId: SaleId, listener: SaleListener) {
     this.#app = app
@@ -48,11 +49,12 @@ export class SaleVisit {
       () => window.clearInterval(timer),
       app.session.follow(`sale/${saleId}`, (heard) => {
         if (heard.type === 'event' && 'lot' in heard.event) listener.happened(heard.event)
+        else if (heard.type === 'event') this.look(true)
         // The house was restored: what this page knows is of another history, so it begins anew.
         if (heard.type === 'refused' && heard.code === 'cursor_unknown') app.go(location.hash)
       }),
-      app.session.on('private', ({ auctionId }) => {
-        if (lotOfId(auctionId)?.saleId === saleId) this.look()
+      app.session.on('private', ({ auctionId, type }) => {
+        if (lotOfId(auctionId)?.saleId === saleId) this.look(type === 'terms_corrected')
       }),
     ]
     this.look()
@@ -63,8 +65,9 @@ export class SaleVisit {
     return this.sale === null || this.paddle?.status === 'approved'
   }
 
-  /** Asks the house again: what the bidder owes has changed, or may have. */
-  look(): void {
+  /** Reads the paddle again, because what the bidder owes may have changed. `withSale` reads the sale's terms too. */
+  look(withSale = false): void {
+    this.#isSaleStale ||= withSale
     this.#isLookDue = true
     if (!this.#isLooking) void this.#lookWhileDue()
   }
@@ -98,8 +101,9 @@ export class SaleVisit {
     while (this.#isLookDue && !this.#hasLeft) {
       this.#isLookDue = false
       try {
-        // The terms of a sale never change.
-        if (this.sale == null) this.#learn({ sale: await this.#app.http.sale(this.saleId) })
+        const isStale = this.#isSaleStale
+        this.#isSaleStale = false
+        if (this.sale == null || isStale) this.#learn({ sale: await this.#app.http.sale(this.saleId) })
         if (this.#isBidder) this.#learn({ paddle: await this.#app.http.paddle(this.saleId) })
       } catch (error) {
         this.#failed(error)

@@ -15,6 +15,8 @@ export type News =
   | { readonly kind: 'PADDLE_APPROVED'; readonly sale: Sale; readonly paddle: number }
   | { readonly kind: 'OUTBID' | 'CLOSING_SOON'; readonly lots: readonly Lot[] }
   | { readonly kind: 'WON_AUCTION'; readonly lot: Lot; readonly price: number }
+  | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid }
+  | { readonly kind: 'CONDITIONS_CORRECTED'; readonly sale: Sale }
 
 /** `remember` gives the history to record once the message is sent. `undefined`: there is nothing to say. */
 export type Finding =
@@ -34,8 +36,15 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     const price = (lot.allocations === undefined ? lot.price : undefined) ?? notice.price ?? 0
     return { news: { kind, lot, price } }
   }
+  if (kind === 'LOT_CORRECTED') {
+    const own = await source.readOwnBid(about as AuctionId, recipient)
+    // A later correction has a notice of its own, which covers this one.
+    const isLatest = (own?.auction.corrections?.at(-1)?.atMs ?? 0) <= notice.atMs
+    return own?.you.corrected?.version !== undefined && isLatest ? { news: { kind, own } } : undefined
+  }
   const sale = about === undefined ? undefined : await source.readSale(about as SaleId, recipient)
   if (kind === 'INVITATION') return about !== undefined && !sale ? undefined : { news: { kind, sale } }
+  if (kind === 'CONDITIONS_CORRECTED') return sale && { news: { kind, sale } }
   return sale?.paddle === undefined ? undefined : { news: { kind, sale, paddle: sale.paddle } }
 }
 

@@ -25,12 +25,17 @@ export interface Lot {
   readonly closesAt: number
   readonly revealing?: true
   readonly allocations?: readonly unknown[]
+  readonly corrections?: readonly { readonly atMs: number; readonly reason?: string }[]
 }
 
 /** A lot, and the reader's own position in it. */
 export interface OwnBid {
   readonly auction: Lot
-  readonly you: { readonly status: string; readonly maxBid?: number }
+  readonly you: {
+    readonly status: string
+    readonly maxBid?: number
+    readonly corrected?: { readonly version?: number; readonly mayWithdraw?: true; readonly isVoid?: true }
+  }
 }
 
 export interface Sale {

@@ -34,6 +34,14 @@ const english = {
   congratulations: 'Congratulations, your bid won.',
   winningBid: (amount: string) => `Winning bid: ${amount}`,
   charges: "This amount does not include any buyer's premium, fees or tax.",
+  corrected: (lot: string) => `A lot that you bid on was corrected: ${lot}`,
+  readCorrection: 'This lot was corrected after you placed your bid. Its page shows what changed.',
+  reason: (reason: string) => `Reason: ${reason}`,
+  mayWithdraw: 'Until the lot closes, you may withdraw the part of your bid that has not been used yet.',
+  isVoid: 'Because of this change, your bid no longer counts. Please bid again if you are still interested.',
+  conditionsChanged: (sale: string) => `The conditions of ${sale} have changed`,
+  readConditions:
+    'The conditions of sale changed after you placed a bid. On the page of each lot, you may withdraw any part of your bid that has not been used yet.',
 }
 
 const spanish: typeof english = {
@@ -62,6 +70,14 @@ const spanish: typeof english = {
   congratulations: 'Enhorabuena, su puja ha ganado.',
   winningBid: (amount) => `Puja ganadora: ${amount}`,
   charges: 'Este importe no incluye la comisión del comprador, los gastos ni los impuestos, si los hay.',
+  corrected: (lot) => `Se ha corregido un lote por el que pujó: ${lot}`,
+  readCorrection: 'Este lote se corrigió después de su puja. Su página muestra qué ha cambiado.',
+  reason: (reason) => `Motivo: ${reason}`,
+  mayWithdraw: 'Hasta el cierre del lote puede retirar la parte de su puja que aún no se haya utilizado.',
+  isVoid: 'Por este cambio, su puja ya no cuenta. Vuelva a pujar si le sigue interesando.',
+  conditionsChanged: (sale) => `Han cambiado las condiciones de ${sale}`,
+  readConditions:
+    'Las condiciones de venta cambiaron después de su puja. En la página de cada lote puede retirar la parte de su puja que aún no se haya utilizado.',
 }
 
 export function writeMail(
@@ -94,6 +110,24 @@ export function writeMail(
       ...(sale.place === undefined ? [] : [words.place(isolate(sale.place))]),
       isInvitation ? words.howToSignIn : words.mayBid,
       { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}` },
+    )
+  }
+  if (news.kind === 'CONDITIONS_CORRECTED')
+    return finish(words.conditionsChanged(isolate(news.sale.title)), words.readConditions, {
+      button: words.openSale,
+      url: `${baseUrl}/#/sale/${encodeURIComponent(news.sale.id)}`,
+    })
+  if (news.kind === 'LOT_CORRECTED') {
+    const { auction: lot, you } = news.own
+    const reason = lot.corrections?.at(-1)?.reason
+    const entry = listLot(lot, reason === undefined ? [] : [words.reason(isolate(reason))])
+    return finish(
+      words.corrected(isolate(lot.title)),
+      words.readCorrection,
+      entry,
+      ...(you.corrected?.mayWithdraw ? [words.mayWithdraw] : []),
+      ...(you.corrected?.isVoid ? [words.isVoid] : []),
+      { button: words.openLot, url: entry.url },
     )
   }
   if (news.kind === 'WON_AUCTION') {

@@ -55,6 +55,7 @@ PRIVATE_EVENTS = frozenset(
         "outbid",
         "ranked",
         "reveal_due",
+        "terms_corrected",
         "won",
     }
 )

@@ -15,6 +15,7 @@ import type { Amount } from '../../../../protocol/money.ts'
 import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
 import { Stored } from '../../changes.ts'
 import type { DueItem } from '../owners/due.ts'
+import { type Binding, binding as bindingCodec } from './bid-versions.ts'
 import {
   type AuctionStatus,
   aliasFrom,
@@ -61,6 +62,10 @@ export class Bidder extends Stored {
   offers: readonly Offer[] = noOffers
   /** The hash of a committed bid whose amount has not been revealed. */
   commitment: string | undefined = undefined
+  /** The versions that the last bid was placed under. Absent: both are 1. */
+  binding: Binding | undefined = undefined
+  /** The auction's `seq` at each withdrawal of an unexecuted maximum. The ledger gets them when the auction ends. */
+  withdrawals: readonly number[] | undefined = undefined
   /** The key of the last accepted request, and the fields needed to repeat its reply (requests.ts). */
   requestA = 0
   requestB = 0
@@ -96,7 +101,16 @@ export class Bidder extends Stored {
       this.repliedAskingBid,
       bidderStatusCodes[this.repliedStatus],
     ]
-    const { commitment, offers, order } = this
+    const { binding, commitment, offers, order, withdrawals } = this
+    if (binding !== undefined || withdrawals !== undefined) {
+      value.push(
+        order,
+        offers.length === 0 ? null : offers.map((one) => offer.encode(one)),
+        commitment ?? null,
+      )
+      value.push(binding === undefined ? null : bindingCodec.encode(binding))
+      return withdrawals === undefined ? value : [...value, withdrawals]
+    }
     if (order > 0 || commitment !== undefined) value.push(order)
     if (offers.length > 0) value.push(offers.map((one) => offer.encode(one)))
     else if (commitment !== undefined) value.push(null, commitment)

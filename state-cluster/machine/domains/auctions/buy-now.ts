@@ -1,7 +1,7 @@
 /**
  * buy_now: sells an auction immediately at its fixed price, if that price is still offered.
  *
- * Input: bidder and auction. Replies: bid · auction_not_found · own_auction · auction_not_open or auction_closed ·
+ * Input: bidder and auction. Replies: bid · auction_not_found · state_changed · own_auction · auction_not_open or auction_closed ·
  * buy_now_gone · limit_exceeded, checked in this order. Events: bid_placed at the fixed price, auction_sold, private
  * won and lost. Outbox entries: WON_AUCTION, END_OF_AUCTION. The format decides whether the price is still offered.
  *
@@ -10,6 +10,7 @@
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse, refuseBid, refuseMissing } from '../../refuse.ts'
+import { refuseUnseen } from './binding.ts'
 import type { BuyNow } from './commands.ts'
 import { sell } from './lifecycle.ts'
 import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'
@@ -18,7 +19,9 @@ import { refuseBeyondLimit } from './sales/admission.ts'
 export function buyNow(context: ApplyContext, command: BuyNow): Reply {
   const auction = context.state.auctions.get(command.auctionId)
   if (auction === undefined) return refuseMissing(context.state, command.auctionId)
-  const refusal = refuseUnlessBiddable(context, auction, command.subject)
+  const refusal =
+    refuseUnseen(context.state, auction, command.seen) ??
+    refuseUnlessBiddable(context, auction, command.subject)
   if (refusal !== undefined) return refusal
   const price = auction.terms.buyNow
   if (price === undefined || !auction.format.offersBuyNow(auction))

@@ -36,6 +36,7 @@ import { flattenTable, type IncrementTable, tableOfFlat } from '../../../../prot
 import type { FeatureName } from '../../features.ts'
 import { requested, resent } from '../../requested.ts'
 import { reason } from '../house/acts.ts'
+import { type Versions, versions } from './bid-versions.ts'
 
 /** `exact` is a plain bid. `max` is a hidden maximum up to which Martillo bids on the bidder's behalf. */
 export type BidKind = 'max' | 'exact'
@@ -171,6 +172,9 @@ const arrival = record('arrival', {
 })
 export type Arrival = ValueOf<typeof arrival>
 
+/** The versions that the bidder saw. The bid is refused if one that is named is not current. */
+export const seen = added(versions)
+
 export interface PlaceBid {
   readonly type: 'place_bid'
   readonly subject: SubjectId
@@ -182,6 +186,7 @@ export interface PlaceBid {
   /** The number of units, in a multi-unit auction. */
   readonly quantity?: number
   readonly arrival?: Arrival | undefined
+  readonly seen?: Versions
 }
 
 const placeBidFields = record('place_bid', {
@@ -192,6 +197,7 @@ const placeBidFields = record('place_bid', {
   ...resent,
   quantity: added(number),
   arrival: added(arrival),
+  seen,
 })
 
 const placeBidCode = 65
@@ -204,7 +210,7 @@ export const placeBid: Variant<PlaceBid> = {
     encode(bid, code = placeBidCode) {
       const { ageMs, amount, auctionId, quantity, requestId, subject } = bid
       const kind = bid.kind === 'max' ? 0 : 1
-      if (quantity !== undefined || bid.arrival !== undefined)
+      if (quantity !== undefined || bid.arrival !== undefined || bid.seen !== undefined)
         return placeBidFields.encode(bid as ValueOf<typeof placeBidFields>, code)
       return ageMs === undefined
         ? [code, subject, requestId, auctionId, amount, kind]
@@ -245,7 +251,7 @@ export const placeBid: Variant<PlaceBid> = {
   }),
 }
 
-export const buyNow = variant('buy_now', 66, { ...requested, auctionId: id<AuctionId>(), ...resent })
+export const buyNow = variant('buy_now', 66, { ...requested, auctionId: id<AuctionId>(), ...resent, seen })
 export type BuyNow = VariantOf<typeof buyNow>
 
 export const withdrawBid = variant('withdraw_bid', 72, {

@@ -32,6 +32,7 @@ import {
 import type { AuctionId, RequestId, SubjectId } from '../../../../protocol/ids.ts'
 import type { Amount } from '../../../../protocol/money.ts'
 import type { PriceSchedule } from '../../../../protocol/price-schedule.ts'
+import { corrected, versionFields } from './bid-versions.ts'
 import { type BidKind, bidKind } from './commands.ts'
 
 export type AuctionStatus = 'scheduled' | 'open' | 'paused' | 'sold' | 'passed' | 'cancelled'
@@ -47,7 +48,7 @@ export const bidderStatus: Codec<BidderStatus> = word<BidderStatus>(bidderStatus
 export const reserveStatus: Codec<ReserveStatus> = word<ReserveStatus>(reserveCodes)
 
 /** A sealed bid in a multi-unit auction (`Offer` in formats/format.ts). */
-export const offer = record('offer', { price: count, quantity: count, order: count })
+export const offer = record('offer', { price: count, quantity: count, order: count, ...versionFields })
 
 /** A bidder's standing in one auction. `maxBid` is its own hidden maximum, for this bidder alone. */
 export const standing = record('standing', {
@@ -61,6 +62,8 @@ export const standing = record('standing', {
   rank: added(count),
   /** When the rank was computed (epoch ms). Replies to a bid omit it. */
   rankAtMs: added(count),
+  /** Set if the lot or the conditions of sale were corrected after the bid. Replies to a bid omit it. */
+  corrected: added(corrected),
 })
 export type Standing = ValueOf<typeof standing>
 
@@ -125,6 +128,9 @@ export interface BidPlaced {
     readonly kind: BidKind
     readonly requestId: RequestId
   }
+  /** The versions of the lot and of the conditions that the bid was placed under. Absent: 1. */
+  version?: number
+  conditionsVersion?: number
   /** Set before the event is published, if the server that received the bid recorded its arrival. */
   arrival?: {
     readonly serverId: string
@@ -151,6 +157,7 @@ const bidFields = record('bid_placed', {
   serverId: added(id()),
   waitMs: added(number),
   clockErrorMs: added(number),
+  ...versionFields,
 })
 
 const bidPlacedCode = 64
@@ -161,8 +168,8 @@ const bidPlaced: Variant<BidPlaced> = {
   code: bidPlacedCode,
   fields: spelled<BidPlaced>('bid_placed', {
     encode(event, code = bidPlacedCode) {
-      const { arrival, secret } = event
-      const tuple: (number | string)[] = [
+      const { arrival, conditionsVersion, secret, version } = event
+      const tuple: (number | string | null)[] = [
         code,
         event.seq,
         event.epoch,
@@ -179,6 +186,10 @@ const bidPlaced: Variant<BidPlaced> = {
         secret.requestId,
       ]
       if (arrival !== undefined) tuple.push(arrival.serverId, arrival.waitMs, arrival.clockErrorMs)
+      if (version === undefined && conditionsVersion === undefined) return tuple
+      if (arrival === undefined) tuple.push(null, null, null)
+      tuple.push(version ?? null)
+      if (conditionsVersion !== undefined) tuple.push(conditionsVersion)
       return tuple
     },
     take(tuple, from, begun) {
@@ -199,6 +210,8 @@ const bidPlaced: Variant<BidPlaced> = {
       }
       const { clockErrorMs = 0, serverId, waitMs = 0 } = read
       if (serverId !== undefined) event.arrival = { serverId, waitMs, clockErrorMs }
+      if (read.version !== undefined) event.version = read.version
+      if (read.conditionsVersion !== undefined) event.conditionsVersion = read.conditionsVersion
       return event
     },
   }),

@@ -102,14 +102,20 @@ export const auctions: Domain = {
       ...commands.placeBid,
       run: notingOwnBid(placeBid),
       request: placeBidRequest,
-      feature({ arrival, quantity }: commands.PlaceBid) {
+      feature({ arrival, quantity, seen }: commands.PlaceBid) {
+        if (seen !== undefined) return 'catalogue'
         // A build that knows the ledger knows quantities too.
         if (arrival !== undefined) return 'ledger'
         return quantity === undefined ? undefined : 'auction_formats'
       },
     },
     create,
-    { ...commands.buyNow, run: notingOwnBid(buyNow), request: buyNowRequest },
+    {
+      ...commands.buyNow,
+      run: notingOwnBid(buyNow),
+      request: buyNowRequest,
+      feature: ({ seen }: commands.BuyNow) => seen && 'catalogue',
+    },
     { ...commands.closeAuction, run: closeAuction, request: managingRequest },
     { ...commands.cancelAuction, run: cancelAuction, request: managingRequest },
     { ...commands.pauseAuction, run: pauseAuction, request: managingRequest },
@@ -159,7 +165,8 @@ export const auctions: Domain = {
     auction_exists: { code: 75, mayTurn: false },
     // The counterpart of bid_too_low for falling prices.
     bid_too_high: { code: 76, mayTurn: true },
-    bid_binding: { code: 77, mayTurn: false },
+    // A correction can allow the withdrawal of a maximum.
+    bid_binding: { code: 77, mayTurn: 'catalogue' },
     no_bid: { code: 78, mayTurn: true },
     quantity_invalid: { code: 79, mayTurn: true },
   },

@@ -12,6 +12,7 @@
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
 import { fail } from '../../assert.ts'
 import type { ApplyContext } from '../../domain.ts'
+import { recordWithdrawals } from '../ledger/versions.ts'
 import { type Auction, aliasOf, type Bidder } from './auction.ts'
 import { beginReveal, dropUnrevealed, forfeitsOf, publishForfeit } from './commitments/reveal-phase.ts'
 import type { AuctionExtended, AuctionStatus } from './events.ts'
@@ -232,4 +233,5 @@ function end(context: ApplyContext, auction: Auction, status: AuctionStatus): vo
   stopClock(context, auction)
   auction.pausedAtMs = undefined
   context.state.auctions.end(auction, status, context.atMs)
+  recordWithdrawals(context, auction)
 }

@@ -7,6 +7,7 @@
  * Source: docs/reference/spec.md CLERK2, CLERK4.
  */
 import { added, count, flag, optional, record, type ValueOf } from '../../../../lib/wire/codec.ts'
+import { binding } from './bid-versions.ts'
 
 const lastBid = record('last bid', {
   /** The alias of the bidder who placed the bid. */
@@ -21,6 +22,8 @@ const lastBid = record('last bid', {
   opened: added(count),
   /** The lot's `floorLeads` before this bid. */
   floorLeads: added(flag),
+  /** The versions of the bidder's previous bid. */
+  binding: added(binding),
 })
 
 export const lotState = record('lot', {

@@ -41,7 +41,7 @@ export function ownSince(
     .filter((event): event is PrivateEvent => isPrivate(event) && event.auctionId === auctionId)
     // The standing already has the current rank, and the ranking has the offers.
     .filter(({ type }) => type !== 'ranked' && type !== 'offer_made')
-  return { seq, you: standingAt(auction, bidder, source.state.group.lastAtMs), events }
+  return { seq, you: standingAt(source.state, bidder), events }
 }
 
 /**

@@ -66,8 +66,10 @@ export function ownPage(state: DomainState, { after: cursor = '0', bidderId, lim
   const found = ordinals.slice(0, limit).flatMap((ordinal) => {
     const auction = auctions.at(ordinal)
     const bidder = auction?.bidderOf(bidderId)
-    if (auction === undefined || bidder === undefined || !hasBid(bidder)) return []
-    return [{ auction: viewOf(state, auction), you: standingAt(auction, bidder, state.group.lastAtMs) }]
+    if (auction === undefined || bidder === undefined) return []
+    const you = standingAt(state, bidder)
+    // An absentee or voided bid is listed only when there is a correction to report.
+    return hasBid(bidder) || you.corrected !== undefined ? [{ auction: viewOf(state, auction), you }] : []
   })
   return { auctions: found, ...(ordinals.length > limit && { next: String(ordinals[limit - 1]) }) }
 }

@@ -1,7 +1,7 @@
 /**
  * place_bid: a bid on an open auction, decided by its format.
  *
- * Input: bidder, auction, amount, kind. Replies: bid · amount_invalid · auction_not_found · own_auction ·
+ * Input: bidder, auction, amount, kind. Replies: bid · amount_invalid · auction_not_found · state_changed · own_auction ·
  * auction_not_open or auction_closed · not_admitted · commitment_needed · already_leading or bid_too_low · limit_exceeded · over_limit,
  * checked in this order.
  * Events: bid_placed; private outbid to the bidder who lost the lead, or whose bid did not take it; then
@@ -19,6 +19,8 @@ import { fail } from '../../assert.ts'
 import type { ApplyContext, Rejected, Reply } from '../../domain.ts'
 import { refuse, refuseBid, refuseByTime, refuseMissing } from '../../refuse.ts'
 import { type Auction, aliasOf, Bidder } from './auction.ts'
+import { pickVersions } from './bid-versions.ts'
+import { currentVersions, refuseUnseen } from './binding.ts'
 import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
 import { revealForMsOf } from './commitments/terms.ts'
 import type { BidPlaced } from './events.ts'
@@ -41,6 +43,8 @@ export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOr
   if (!isAmount(amount)) return refuse('amount_invalid')
   const auction = context.state.auctions.get(command.auctionId)
   if (auction === undefined) return refuseMissing(context.state, command.auctionId)
+  const unseen = refuseUnseen(context.state, auction, command.seen)
+  if (unseen !== undefined) return unseen
   if (kind === 'max' && (quantity ?? 1) === 1 && takesAbsenteeBids(auction))
     return leaveBid(context, auction, command)
   const refusal = refuseUnlessBiddable(context, auction, subject)
@@ -174,6 +178,8 @@ export function recordBid(
     bidder.maxBid = outcome.maxBid
     bidder.maxSeq = seq
   }
+  // An absentee bid keeps the versions under which it was left.
+  if (outcome.isAbsentee !== true) bidder.binding = currentVersions(context.state, auction)
   context.state.buyers.noteBid(bidder.id)
   context.state.changes.touch(bidder)
   auction.bidCount++
@@ -202,6 +208,7 @@ export function recordBid(
   }
   if (command.type === 'place_bid' && command.arrival !== undefined)
     event.arrival = arrivalOf(command.arrival, context.atMs)
+  if (bidder.binding !== undefined) Object.assign(event, pickVersions(bidder.binding))
   context.publish(event)
   return { bidder, seq, price, askingBid }
 }

@@ -80,7 +80,7 @@ export const placeBidRequest: RequestRules<PlaceBid> = {
     // A sealed bid can be withdrawn, so the row proves nothing.
     if (bidder.auction.format.isSealed) return false
     // The auctioneer can retract a bid on a lot, and a retry must not bring it back.
-    if (wasTakenBack(bidder.auction)) return false
+    if (wasTakenBack(bidder.auction) || bidder.withdrawals !== undefined) return false
     return isBeyond(bidder.auction, command.amount, bidder.maxBid)
   },
 }

@@ -22,6 +22,7 @@ import {
 import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import { lane } from '../../plain.ts'
 import { Auction, Bidder, type Owner } from './auction.ts'
+import { binding } from './bid-versions.ts'
 import { allocation, auctionStatus, bidderStatus, offer, schedule } from './events.ts'
 import type { Interned } from './interned.ts'
 import { lotState } from './lot-state.ts'
@@ -70,6 +71,8 @@ const bidderRow = record('bidder', {
   order: added(count),
   offers: added(list(offer)),
   commitment: added(text(64)),
+  binding: added(binding),
+  withdrawals: added(list(count)),
 })
 
 /** These four functions each read a single field of an encoded row. */
@@ -123,6 +126,8 @@ export function bidderOf(
   bidder.order = read.order ?? 0
   if (read.offers !== undefined) bidder.offers = read.offers
   bidder.commitment = read.commitment
+  bidder.binding = read.binding
+  bidder.withdrawals = read.withdrawals
   return bidder
 }
 

@@ -10,6 +10,7 @@
 import type { Amount } from '../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { type Auction, Bidder } from './auction.ts'
+import { currentVersions } from './binding.ts'
 import type { PlaceBid } from './commands.ts'
 import type { Offer } from './formats/format.ts'
 import { stamp } from './publish.ts'
@@ -45,9 +46,11 @@ export function keepSealed(
     state.auctions.addBidder(auction, bidder)
   }
   auction.bidCount++
+  const versions = currentVersions(state, auction)
+  bidder.binding = versions
   if (auction.format.hasUnits) {
     const others = bidder.offers.filter(({ price }) => price !== maxBid)
-    setOffers(bidder, [...others, { price: maxBid, quantity, order: auction.bidCount }])
+    setOffers(bidder, [...others, { price: maxBid, quantity, order: auction.bidCount, ...versions }])
   } else bidder.maxBid = maxBid
   bidder.commitment = commitment
   bidder.maxSeq = auction.seq

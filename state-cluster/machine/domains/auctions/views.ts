@@ -70,7 +70,7 @@ export function standingOf(state: DomainState, auctionId: AuctionId, bidderId: S
   const auction = state.auctions.get(auctionId)
   const bidder = auction?.bidderOf(bidderId)
   if (auction === undefined || bidder === undefined) return { status: 'none' }
-  return standingAt(auction, bidder, state.group.lastAtMs)
+  return standingAt(state, bidder)
 }
 
 /** Bidders of an auction in order of their first bid, those whose alias number is above `after`. */

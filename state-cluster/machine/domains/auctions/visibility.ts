@@ -7,7 +7,9 @@
  * Source: docs/reference/spec.md AUCTION4, RANK1, RESERVE3; formats/format.ts.
  */
 import type { Amount } from '../../../../protocol/money.ts'
+import type { DomainState } from '../../domain.ts'
 import { type Auction, aliasOf, type Bidder } from './auction.ts'
+import { findCorrected } from './binding.ts'
 import type { ReserveStatus, Standing } from './events.ts'
 import { hasBid } from './last-bid.ts'
 import { clockTimeOf } from './price-clock.ts'
@@ -53,14 +55,16 @@ export function standingIn(auction: Auction, bidder: Bidder): Standing {
 }
 
 /**
- * Like `standingIn`, plus the bidder's rank at `atMs` in a rank-only auction. Other bids change the rank, so
- * the reply to a bid does not include it.
+ * Like `standingIn`, plus later corrections and, in a rank-only auction, the bidder's rank. Other commands change
+ * these, so the reply to a bid does not include them.
  */
-export function standingAt(auction: Auction, bidder: Bidder, atMs: number): Standing {
-  const standing = standingIn(auction, bidder)
+export function standingAt(state: DomainState, bidder: Bidder): Standing {
+  const { auction } = bidder
+  const corrected = findCorrected(state, bidder)
+  const standing = { ...standingIn(auction, bidder), ...(corrected && { corrected }) }
   const rank = auction.status === 'cancelled' ? undefined : rankOf(auction, bidder)
   if (rank === undefined) return standing
-  return { ...standing, rank, rankAtMs: auction.hasEnded ? auction.endedAtMs : atMs }
+  return { ...standing, rank, rankAtMs: auction.hasEnded ? auction.endedAtMs : state.group.lastAtMs }
 }
 
 /** A bidder's rank, starting at 1. Returns `undefined` if it has no bid or the auction is not rank-only. */

@@ -1,19 +1,22 @@
 /**
  * The extra events that an audit needs, and the split of any event into public and secret parts.
  *
- *   dossier/AUCTION   its terms, its opened sealed bids, and pointers to its audit events; removed with it
+ *   dossier/AUCTION   each version of its terms, its opened sealed bids, its withdrawn maxima, and pointers to its audit events; removed with it
+ *   conditions/SALE   each version of a published sale's conditions and charges
  *   trail/ID          pointers to the audit events of an actor, a request, or an object that is not an auction
  *
  * Invariant: the public part of an auction or dossier event contains no reserve or hidden amount.
  * Source: docs/reference/spec.md LEDGER3, LEDGER4.
  */
 
-import { count, flag, id, list, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
-import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { added, count, flag, id, list, optional, text, type VariantOf } from '../../../../lib/wire/codec.ts'
+import type { AuctionId, SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import type { StreamEvent } from '../../domain.ts'
 import { eventOf } from '../auctions/archive-events.ts'
+import { versionFields } from '../auctions/bid-versions.ts'
 import { increments, ownTerms, softClose } from '../auctions/commands.ts'
 import { alias, offer } from '../auctions/events.ts'
+import { charges } from '../auctions/sales/commands.ts'
 
 const ofAuction = eventOf<{ readonly auctionId: AuctionId }>()
 
@@ -31,6 +34,12 @@ const termsRecorded = ofAuction('terms_recorded', 176, {
   bidsOnLadder: flag,
   softClose: optional(softClose),
   item: optional(text()),
+  /** The fields from here on are absent in version 1. */
+  version: added(count),
+  /** The public reason of a correction. */
+  reason: added(text()),
+  tags: added(list(text())),
+  lotFee: added(count),
 })
 
 /** A bidder's sealed bid as it stood at the close. `order` is its arrival order within the auction. */
@@ -40,13 +49,26 @@ const bidUnsealed = ofAuction('bid_unsealed', 177, {
   bidderId: id<SubjectId>(),
   amount: count,
   offers: list(offer),
+  ...versionFields,
+})
+
+/** After the public event `afterSeq`, the leader cut its maximum to the price. */
+const maximumWithdrawn = ofAuction('maximum_withdrawn', 180, { bidder: alias, afterSeq: count })
+
+const conditionsRecorded = eventOf<{ readonly saleId: SaleId }>()('conditions_recorded', 181, {
+  version: count,
+  currency: text(),
+  charges,
+  conditions: optional(text()),
+  reason: optional(text()),
 })
 
 /** `actAt`: the position of an `act_done`. */
 const actFiled = ofAuction('act_filed', 178, { actAt: count })
 const actIndexed = eventOf<{ readonly trailId: string }>()('act_indexed', 179, { actAt: count })
 
-export const dossierEvents = [termsRecorded, bidUnsealed, actFiled]
+export const dossierEvents = [termsRecorded, bidUnsealed, actFiled, maximumWithdrawn]
+export const conditionsEvents = [conditionsRecorded]
 export const trailEvents = [actIndexed]
 
 export type TermsRecorded = VariantOf<typeof termsRecorded>
@@ -56,10 +78,17 @@ declare module '../../domain.ts' {
   interface StreamKinds {
     readonly dossier: true
     readonly trail: true
+    readonly conditions: true
+  }
+  interface OutboxKinds {
+    readonly LOT_CORRECTED: true
+    readonly CONDITIONS_CORRECTED: true
   }
   interface OperatorEventTypes {
     readonly terms_recorded: TermsRecorded
     readonly bid_unsealed: BidUnsealed
+    readonly maximum_withdrawn: VariantOf<typeof maximumWithdrawn>
+    readonly conditions_recorded: VariantOf<typeof conditionsRecorded>
     readonly act_filed: VariantOf<typeof actFiled>
     readonly act_indexed: VariantOf<typeof actIndexed>
   }

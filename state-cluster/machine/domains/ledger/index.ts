@@ -5,7 +5,7 @@
  * Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER1, LEDGER4.
  */
 import type { Domain } from '../../domain.ts'
-import { dossierEvents, trailEvents } from './events.ts'
+import { conditionsEvents, dossierEvents, trailEvents } from './events.ts'
 import { LedgerOpening, openingKind, openLedger, openLedgerCommand } from './opening.ts'
 import { recordEntry } from './records.ts'
 
@@ -17,8 +17,14 @@ export const ledger: Domain = {
   streams: {
     dossier: { code: 176, key: 'auctionId', audience: 'house' },
     trail: { code: 177, key: 'trailId', audience: 'house' },
+    conditions: { code: 178, key: 'saleId', audience: 'house' },
   },
-  events: { dossier: dossierEvents, trail: trailEvents },
+  events: { dossier: dossierEvents, trail: trailEvents, conditions: conditionsEvents },
+  // One entry for each correction, whoever has bid. The publisher finds the earlier bidders and mails them.
+  outboxKinds: {
+    LOT_CORRECTED: { code: 176, isReplaceable: false, isDroppable: false },
+    CONDITIONS_CORRECTED: { code: 177, isReplaceable: false, isDroppable: false },
+  },
   parts: () => ({ ledger: new LedgerOpening() }),
   rowKinds: [openingKind],
   rows: (state) => (state.ledger.isOpen ? [state.ledger] : []),

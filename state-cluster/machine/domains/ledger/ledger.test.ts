@@ -102,7 +102,9 @@ describe('a replay', () => {
       const [stream, group] = [new Stream(seed), new TestGroup()]
       group.apply({ version: 1, atMs: 1, commands: [{ type: 'open_ledger', seed: 's' }] })
       const all = Array.from({ length: 300 }, () => group.apply(stream.next()).events).flat()
-      for (const terms of all.filter((event) => event.type === 'terms_recorded')) {
+      for (const terms of all
+        .filter((event) => event.type === 'terms_recorded')
+        .filter(({ version }) => !version)) {
         const auction = group.state.auctions.get(terms.auctionId)
         const own = all.filter(
           (event) => (Object(event).auctionId ?? Object(event).object) === terms.auctionId,

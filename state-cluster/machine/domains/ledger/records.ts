@@ -9,8 +9,10 @@ import { type AuctionId, isId } from '../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../protocol/lots.ts'
 import type { ApplyContext } from '../../domain.ts'
 import { type Auction, aliasOf } from '../auctions/auction.ts'
+import { pickVersions } from '../auctions/bid-versions.ts'
 import { standingBidders } from '../auctions/lifecycle.ts'
 import type { ActFacts } from '../house/acts.ts'
+import { recordTerms } from './versions.ts'
 
 export function recordEntry(context: ApplyContext): void {
   const { events, state } = context
@@ -32,7 +34,7 @@ function fileAct(context: ApplyContext, facts: ActFacts, actAt: number): void {
   const { atMs } = context
   const auction = auctionOf(context, object as AuctionId)
   if (auction !== undefined) {
-    if (act === 'create_auction') recordTerms(context, auction)
+    if (act === 'create_auction' && auction.terms.version === 1) recordTerms(context, auction)
     context.publish({ type: 'act_filed', auctionId: auction.id, atMs, actAt })
   }
   for (const trailId of new Set(idsOf(facts, auction)))
@@ -48,28 +50,18 @@ function idsOf({ act, actor, object, request }: ActFacts, auction: Auction | und
   return [actor, request, act === 'cancel_auction' && auction.highBidder?.id]
 }
 
-function recordTerms(context: ApplyContext, { id: auctionId, terms }: Auction): void {
-  const { bidsOnLadder, buyNow, currency, durationMs, increments, item, openingBid } = terms
-  const { own, reserve, sellerId, softClose, title } = terms
-  context.publish({
-    type: 'terms_recorded',
-    auctionId,
-    atMs: context.atMs,
-    format: terms.format.name,
-    ...{ sellerId, title, currency, openingBid, durationMs, increments, bidsOnLadder },
-    ...(own !== undefined && { formatTerms: own }),
-    ...(reserve !== undefined && { reserve }),
-    ...(buyNow !== undefined && { buyNow }),
-    ...(softClose !== undefined && { softClose }),
-    ...(item !== undefined && { item }),
-  })
-}
-
 function unseal(context: ApplyContext, auction: Auction | undefined): void {
   if (auction === undefined) return
   for (const bidder of standingBidders(auction)) {
     const { id: bidderId, maxBid: amount, offers, order } = bidder
-    const bid = { bidder: aliasOf(bidder), order, bidderId, amount, offers }
+    const bid = {
+      bidder: aliasOf(bidder),
+      order,
+      bidderId,
+      amount,
+      offers,
+      ...pickVersions(offers.at(-1) ?? bidder.binding),
+    }
     context.publish({ type: 'bid_unsealed', auctionId: auction.id, atMs: context.atMs, ...bid })
   }
 }

@@ -29,14 +29,20 @@ export type Replayed =
   /** `seq` identifies the first event that breaks the rules. */
   | { readonly ok: false; readonly seq: number; readonly fault: string }
 
-/** `events`: all of one auction in the order of the journal, with their secrets. */
+/** `terms`: the first version. `events`: all of one auction in the order of the journal, with their secrets. */
 export function replayAuction(terms: TermsRecorded, events: readonly StreamEvent[]): Replayed {
   const format = formatOf(terms.format, terms.formatTerms)
   if (format === undefined) return { ok: false, seq: 0, fault: `this version has no format ${terms.format}` }
   const replay = new Replay(terms, format, events)
   const shown = events.filter(isPublic)
+  const withdrawals = new Map(
+    events.flatMap((one) => (one.type === 'maximum_withdrawn' ? [[one.afterSeq, one.bidder] as const] : [])),
+  )
   for (const [at, event] of shown.entries()) {
-    const fault = event.seq === at + 1 ? replay.step(event, shown[at + 1]) : 'the event is missing (AUCTION3)'
+    const fault =
+      event.seq === at + 1
+        ? (replay.step(event, shown[at + 1]) ?? replay.withdraw(withdrawals.get(event.seq)))
+        : 'the event is missing (AUCTION3)'
     if (fault !== undefined) return { ok: false, seq: at + 1, fault }
   }
   const { bidCount, sold, status } = replay
@@ -56,8 +62,26 @@ const aliasOf = (bidder: BidderFacts | undefined): string | undefined => (bidder
 const hasAbsenteeRequestId = ({ bidder, secret }: BidPlaced): boolean =>
   secret.kind === 'max' && secret.requestId === absenteeRequestId(Number(bidder.slice('bidder-'.length)))
 
+const toFacts = (recorded: TermsRecorded): AuctionFacts['terms'] => ({
+  ...recorded,
+  reserve: recorded.reserve,
+  own: recorded.formatTerms,
+})
+
+/** The terms that no edit may change after a public bid. */
+const lockedTerms = [
+  'format',
+  'formatTerms',
+  'currency',
+  'openingBid',
+  'buyNow',
+  'increments',
+  'bidsOnLadder',
+  'softClose',
+] as const
+
 class Replay implements AuctionFacts {
-  readonly terms: AuctionFacts['terms']
+  terms: AuctionFacts['terms']
   readonly bidders: Bidder[] = []
   clock: { readonly schedule: PriceSchedule } | undefined
   lot: AuctionFacts['lot']
@@ -66,8 +90,8 @@ class Replay implements AuctionFacts {
   status: AuctionStatus = 'scheduled'
   bidCount = 0
   sold: { readonly winner: string; readonly hammerPrice: number } | undefined
-  private readonly recorded: TermsRecorded
-  private readonly format: Format
+  private recorded: TermsRecorded
+  private format: Format
   private readonly events: readonly StreamEvent[]
   private readonly byId = new Map<SubjectId, Bidder>()
   private closesAt = 0
@@ -76,18 +100,27 @@ class Replay implements AuctionFacts {
   private absenteeBidsAt: number | undefined
   /** Set if the last bid ended the auction. */
   private bought: Hammer | undefined
-  private undoLastBid: (() => void) | undefined
+  /** What the last bid overwrote. */
+  private undo:
+    | {
+        readonly bidder: Bidder
+        maxBid: number
+        readonly highBidder: Bidder | undefined
+        readonly price: number | undefined
+      }
+    | undefined
 
   constructor(recorded: TermsRecorded, format: Format, events: readonly StreamEvent[]) {
     this.recorded = recorded
     this.format = format
     this.events = events
-    this.terms = { ...recorded, reserve: recorded.reserve, own: recorded.formatTerms }
+    this.terms = toFacts(recorded)
   }
 
   step(event: PublicEvent, next: PublicEvent | undefined): Fault {
     const hasEnded = this.status === 'sold' || this.status === 'passed' || this.status === 'cancelled'
-    if (hasEnded !== (event.type === 'lot_reopened'))
+    const isReturn = event.type === 'auction_edited' && this.status === 'cancelled'
+    if (hasEnded !== (event.type === 'lot_reopened') && !isReturn)
       return `${event.type} where the auction is ${this.status}`
     if (event.type === 'auction_opened' || event.type === 'lot_reopened') this.absenteeBidsAt = event.atMs
     if ('closesAt' in event) this.closesAt = event.closesAt
@@ -97,6 +130,8 @@ class Replay implements AuctionFacts {
         return this.bid(event, next)
       case 'bid_retracted':
         return this.retract(event)
+      case 'auction_edited':
+        return this.edit(event)
       case 'bids_opened':
         return this.unseal(event)
       case 'auction_sold':
@@ -120,11 +155,71 @@ class Replay implements AuctionFacts {
       case 'reveal_started':
         this.status = 'open'
         return undefined
-      case 'auction_edited':
-        return this.byAct('edit_auction', event)
       case 'auction_extended':
         return undefined
     }
+  }
+
+  /** The leader with this alias cut its maximum to the price, after the event just replayed. */
+  withdraw(alias: string | undefined): Fault {
+    const { highBidder, price, undo } = this
+    if (alias === undefined) return undefined
+    if (highBidder?.alias !== alias || price === undefined)
+      return `${alias} withdrew a maximum without leading (PROOF4)`
+    highBidder.maxBid = price
+    if (undo?.bidder === highBidder && undo.maxBid > 0 && this.beats(undo.maxBid, price)) undo.maxBid = price
+    return undefined
+  }
+
+  private beats(amount: number, other: number): boolean {
+    return this.format.direction === 'rising' ? amount > other : amount < other
+  }
+
+  private edit(event: EventOf<'auction_edited'>): Fault {
+    const { auction: view, fields } = event
+    const version = (this.recorded.version ?? 1) + 1
+    const next = this.events.find(
+      (one): one is TermsRecorded => one.type === 'terms_recorded' && one.version === version,
+    )
+    const format = next && formatOf(next.format, next.formatTerms)
+    if (next === undefined || format === undefined || view.version !== version)
+      return `version ${version} of the terms is missing (PROOF1)`
+    const isRelisted = this.status === 'cancelled'
+    if (isRelisted) this.startAfresh()
+    const locked = this.highBidder && this.findLockedChange(next)
+    if (locked !== undefined) return `an edit changed ${locked} after a bid (PROOF1)`
+    const { price } = this
+    this.recorded = next
+    this.format = format
+    this.terms = toFacts(next)
+    this.status = view.status
+    this.closesAt = view.closesAt
+    this.clock = view.schedule && { schedule: view.schedule }
+    this.price = format.priceWithReserve?.(this) ?? price
+    if (this.price !== price || fields.includes('openingBid') || fields.includes('opensAt'))
+      this.lot = undefined
+    return this.standsAs(view) ?? (isRelisted ? undefined : this.byAct('edit_auction', event))
+  }
+
+  private findLockedChange(next: TermsRecorded): string | undefined {
+    const { reserve } = this.recorded
+    const isTighter =
+      next.reserve !== undefined && (reserve === undefined || this.beats(next.reserve, reserve))
+    return isTighter
+      ? 'the reserve'
+      : lockedTerms.find((name) => JSON.stringify(next[name]) !== JSON.stringify(this.recorded[name]))
+  }
+
+  /** A withdrawn lot returns under its number, without its bids. */
+  private startAfresh(): void {
+    this.bidders.length = 0
+    this.byId.clear()
+    this.bidCount = 0
+    this.softExtensions = 0
+    this.price = undefined
+    this.highBidder = undefined
+    this.lot = undefined
+    this.undo = undefined
   }
 
   private byAct(act: string, { atMs, type }: PublicEvent): Fault {
@@ -139,16 +234,15 @@ class Replay implements AuctionFacts {
     if (id === this.recorded.sellerId) return 'a bid of the seller (BID12)'
     const isAbsentee = event.atMs === this.absenteeBidsAt && hasAbsenteeRequestId(event)
     if (!isAbsentee) this.absenteeBidsAt = undefined
+    const [bound, current] = [event.version ?? 1, this.recorded.version ?? 1]
+    if (isAbsentee ? bound > current : bound !== current)
+      return `a bid on version ${bound} while version ${current} applied (PROOF2)`
     const ordinary = this.decide(event, next, false)
     const decision = ordinary.isAccepted || !isAbsentee ? ordinary : this.decide(event, next, true)
     if (!decision.isAccepted) return `a bid that the rules refuse as ${decision.code} (BID2)`
     const bidder = this.byId.get(id) ?? this.add({ id, alias: event.bidder, maxBid: 0, order: 0, offers: [] })
     const { highBidder, price } = this
-    const { maxBid } = bidder
-    this.undoLastBid = () => {
-      Object.assign(this, { highBidder, price })
-      bidder.maxBid = maxBid
-    }
+    this.undo = { bidder, maxBid: bidder.maxBid, highBidder, price }
     bidder.maxBid = decision.maxBid
     this.price = decision.price
     this.lot = undefined
@@ -193,15 +287,20 @@ class Replay implements AuctionFacts {
   }
 
   private retract(event: EventOf<'bid_retracted'>): Fault {
-    if (this.undoLastBid === undefined) return 'there is no last bid to take back (CLERK4)'
-    this.undoLastBid()
-    this.undoLastBid = undefined
+    if (this.undo === undefined) return 'there is no last bid to take back (CLERK4)'
+    const { bidder, highBidder, maxBid, price } = this.undo
+    bidder.maxBid = maxBid
+    this.highBidder = highBidder
+    this.price = price
+    // The reserve may have been lowered since the bid.
+    if (this.recorded.version !== undefined) this.price = this.format.priceWithReserve?.(this)
+    this.undo = undefined
     this.lot = undefined
     this.bidCount -= 1
     return this.standsAs(event) ?? this.byAct('retract_bid', event)
   }
 
-  private standsAs({ highBidder, price }: EventOf<'bid_placed' | 'bid_retracted'>): Fault {
+  private standsAs({ highBidder, price }: Pick<EventOf<'bid_retracted'>, 'highBidder' | 'price'>): Fault {
     const leader = aliasOf(this.highBidder)
     if (price === this.price && highBidder === leader) return undefined
     return `${highBidder} leads at ${price}, and by the rules ${leader} at ${this.price}`

@@ -9,6 +9,7 @@
 import { id, number, text, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import { requested, resent } from '../../../requested.ts'
+import { seen } from '../commands.ts'
 
 export const commitBid = variant('commit_bid', 128, {
   ...requested,
@@ -16,6 +17,7 @@ export const commitBid = variant('commit_bid', 128, {
   /** SHA-256 in hexadecimal digits (protocol/commitments.ts). */
   commitment: text(64),
   ...resent,
+  seen,
 })
 export type CommitBid = VariantOf<typeof commitBid>
 

@@ -1,7 +1,7 @@
 /**
  * commit_bid: places a sealed bid as a hash, so that the server does not learn its amount.
  *
- * Input: bidder, auction, commitment. Replies: bid · terms_invalid (no commitment) · auction_not_found · own_auction ·
+ * Input: bidder, auction, commitment. Replies: bid · terms_invalid (no commitment) · auction_not_found · state_changed · own_auction ·
  * auction_not_open or auction_closed · no_commitments · limit_exceeded, checked in this order. Events and outbox entries: none.
  * A new commitment replaces the bidder's previous one.
  *
@@ -11,6 +11,7 @@
 import { isCommitment } from '../../../../../protocol/commitments.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
 import { refuse, refuseMissing } from '../../../refuse.ts'
+import { refuseUnseen } from '../binding.ts'
 import { refuseUnlessBiddable } from '../place-bid.ts'
 import { bidderOf, isRemoved, ofBidder } from '../requests.ts'
 import { keepSealed } from '../sealed-bids.ts'
@@ -23,7 +24,8 @@ export function commitBid(context: ApplyContext, command: CommitBid): Reply {
   if (!isCommitment(commitment)) return refuse('terms_invalid')
   const auction = auctions.get(auctionId)
   if (auction === undefined) return refuseMissing(context.state, auctionId)
-  const refusal = refuseUnlessBiddable(context, auction, subject)
+  const refusal =
+    refuseUnseen(context.state, auction, command.seen) ?? refuseUnlessBiddable(context, auction, subject)
   if (refusal !== undefined) return refusal
   if (revealForMsOf(auction) === undefined) return refuse('no_commitments')
   const isNew = auction.bidderOf(subject) === undefined

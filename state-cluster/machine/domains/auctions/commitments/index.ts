@@ -34,7 +34,12 @@ export const commitments: Domain = {
   name: 'commitments',
   firstCode: 128,
   commands: [
-    { ...commands.commitBid, run: commitBid, request: commitBidRequest, feature },
+    {
+      ...commands.commitBid,
+      run: commitBid,
+      request: commitBidRequest,
+      feature: ({ seen }: commands.CommitBid) => (seen ? 'catalogue' : feature()),
+    },
     { ...commands.revealBid, run: revealBid, request: revealBidRequest, feature },
   ],
   replies: [],

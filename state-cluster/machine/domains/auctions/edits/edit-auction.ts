@@ -13,7 +13,9 @@ import { lotOfId } from '../../../../../protocol/lots.ts'
 import { nextFallAfter } from '../../../../../protocol/price-schedule.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
 import { refuseMissing } from '../../../refuse.ts'
+import { keepFirstVersion, recordEdit } from '../../ledger/versions.ts'
 import type { Auction } from '../auction.ts'
+import { markVoid } from '../binding.ts'
 import { open } from '../lifecycle.ts'
 import { manage, mayManage } from '../managed.ts'
 import { stamp } from '../publish.ts'
@@ -96,6 +98,7 @@ export function applyEdit(
     corrections: correction ? [...corrections, correction].slice(-state.limits.correctionsMax) : corrections,
     reserveCuts: reserveCuts + (plan.cutsReserve ? 1 : 0),
   }
+  keepFirstVersion(context, auction)
   if (plan.voidsBids || plan.fields.includes('format')) voidBids(context, auction)
   const { durationMs: oldDurationMs, ordinal, sellerId } = old
   state.auctions.replaceTerms(
@@ -128,6 +131,7 @@ function publicFields({ terms: old }: Auction, { fields, terms }: EditPlan): rea
 export function voidBids({ state }: ApplyContext, auction: Auction): void {
   const { bidders, lot } = auction
   for (const bidder of bidders) {
+    markVoid(bidder)
     Object.assign(bidder, { maxBid: 0, maxSeq: 0, order: 0, offers: [], commitment: undefined })
     Object.assign(bidder, { requestA: 0, requestB: 0 })
     state.changes.touch(bidder)
@@ -179,6 +183,7 @@ export function publishEdit(
     ...(correction && { correction }),
     auction: view,
   })
+  recordEdit(context, auction, correction)
   const lot = state.sales.ofLot(auction) && lotOfId(id)
   if (lot === undefined) return
   const { status, terms } = auction

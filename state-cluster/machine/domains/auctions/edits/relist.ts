@@ -8,6 +8,7 @@
  */
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { ApplyContext } from '../../../domain.ts'
+import { keepFirstVersion } from '../../ledger/versions.ts'
 import type { Auction } from '../auction.ts'
 import { tellSale } from '../sales/follow-lot.ts'
 import { Terms } from '../stored-terms.ts'
@@ -33,6 +34,9 @@ export function relist(context: ApplyContext, withdrawn: Auction, fresh: Auction
   auctions.reopen(auction)
   auctions.setStatus(auction, 'scheduled')
   voidBids(context, auction)
+  // The new lot is no correction of the old one.
+  for (const bidder of auction.bidders) Object.assign(bidder, { binding: undefined, withdrawals: undefined })
+  keepFirstVersion(context, auction)
   const revision = { version: version + 1, corrections: [], reserveCuts: 0, relistedSeq: auction.seq + 1 }
   auctions.replaceTerms(auction, Terms.of(interned, id, terms, { ordinal, sellerId, revision }))
   publishEdit(context, auction, [], undefined)

@@ -13,11 +13,12 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount, IncrementTable } from '../../../../../protocol/money.ts'
 import type { PriceSchedule } from '../../../../../protocol/price-schedule.ts'
 import type { RejectionCode } from '../../../domain.ts'
+import type { Versions } from '../bid-versions.ts'
 import type { AuctionTerms, BidKind } from '../commands.ts'
 import type { ReserveStatus } from '../events.ts'
 
 /** A sealed bid in a multi-unit auction. */
-export interface Offer {
+export interface Offer extends Versions {
   /** The price per unit. */
   readonly price: Amount
   readonly quantity: number

@@ -11,6 +11,7 @@ import type { RequestId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, Reply } from '../../../domain.ts'
 import { refuse, refuseBid } from '../../../refuse.ts'
 import { type Auction, Bidder } from '../auction.ts'
+import { currentVersions } from '../binding.ts'
 import type { PlaceBid } from '../commands.ts'
 import { replyTo } from '../sealed-bids.ts'
 import { noteClaims, refuseBeyondLimit, refuseStranger } from './admission.ts'
@@ -48,6 +49,7 @@ export function leaveBid(
   auction.lot = { ...lot, retractions, left }
   const keepsItsTime = bidder.order > 0 && bidder.maxBid === amount && state.group.has('first_run_fixes')
   bidder.maxBid = amount
+  bidder.binding = currentVersions(state, auction)
   if (!keepsItsTime) bidder.order = left
   state.buyers.noteBid(bidder.id)
   return changed(context, bidder)

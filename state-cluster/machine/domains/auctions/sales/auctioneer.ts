@@ -131,6 +131,7 @@ export function retractBid(context: ApplyContext, command: RetractBid): Reply {
       return refuse('over_limit')
     bidder.maxBid = last.maxBid
     bidder.maxSeq = last.maxSeq
+    bidder.binding = last.binding
     forgetLastRequest(context, bidder)
     auction.price = last.price
     auction.highBidder = leader

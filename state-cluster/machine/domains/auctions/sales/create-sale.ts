@@ -14,6 +14,7 @@ import type { FeatureName } from '../../../features.ts'
 import { isWithin, type Limits, limits } from '../../../limits.ts'
 import { refuse } from '../../../refuse.ts'
 import { publishCreation } from '../../house/acts.ts'
+import { recordConditions } from '../../ledger/versions.ts'
 import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
 import { Sale } from './sales.ts'
 import { scheduleFault } from './schedule.ts'
@@ -61,6 +62,7 @@ export function createSale(context: ApplyContext, command: CreateSale): Reply {
     new Sale(saleId, { sellerId: subject, madeMs: atMs, terms, ...(command.isDraft && { stage: 'draft' }) }),
   )
   publishCreation(context, command.isDraft ? { ...command, type: 'create_draft' } : command, saleId)
+  if (!command.isDraft) recordConditions(context, sales.get(saleId) as Sale)
   return made
 }
 

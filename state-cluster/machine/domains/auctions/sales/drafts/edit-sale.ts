@@ -13,6 +13,7 @@ import type { Codec } from '../../../../../../lib/wire/codec.ts'
 import { chargesOn, mayCostMore } from '../../../../../../protocol/charges.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../domain.ts'
 import { refuse } from '../../../../refuse.ts'
+import { recordConditions } from '../../../ledger/versions.ts'
 import type { Auction } from '../../auction.ts'
 import { applyEdit } from '../../edits/edit-auction.ts'
 import { type EditPlan, isLocked, mayHaveHiddenBids, planEdit } from '../../edits/plan-edit.ts'
@@ -117,7 +118,10 @@ function editPublished(
   const before = sale.terms
   replaceTerms(state, sale, terms)
   reschedule(context, sale, before, !hasBids)
-  if (fields.includes('conditions') || fields.includes('charges')) sale.conditionsVersion++
+  if (fields.includes('conditions') || fields.includes('charges')) {
+    sale.conditionsVersion++
+    recordConditions(context, sale, reason)
+  }
   publishSaleAct(context, command.type, command)
   const shown = fields.filter((field) => field !== 'auctioneers')
   const { conditionsVersion, id: saleId, version } = sale

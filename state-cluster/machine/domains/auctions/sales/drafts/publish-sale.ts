@@ -13,6 +13,7 @@ import { lotOfId } from '../../../../../../protocol/lots.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../domain.ts'
 import { refuse } from '../../../../refuse.ts'
 import { publishAct } from '../../../house/acts.ts'
+import { recordConditions } from '../../../ledger/versions.ts'
 import { type AuctionTerms, bySchedule } from '../../commands.ts'
 import { addAuction, hasCapacity } from '../../new-auction.ts'
 import type { Draft } from '../lot-row.ts'
@@ -34,6 +35,7 @@ export function publishSale(context: ApplyContext, command: PublishSale): Reply 
     if (refusal !== undefined) return refusal
     sales.setStage(sale, 'publishing')
     publishSaleAct(context, command.type, command)
+    recordConditions(context, sale)
   }
   return publishLots(context, { type: 'publish_lots', saleId, serverId })
 }

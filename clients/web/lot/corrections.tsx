@@ -1,0 +1,212 @@
+/** The dated corrections of a lot, and the earlier bidder's way out. It is loaded only for a lot or sale that was edited. */
+import { signal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { AuctionView } from '../../../protocol/auction-view.ts'
+import type { VersionsBody } from '../../../protocol/ledger/answers.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import type { App } from '../base/app.ts'
+import { money } from '../base/money-text.ts'
+import { allPages } from '../base/panels.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { useLoad } from '../base/ui/load.tsx'
+import { Embedded, mount, useApp } from '../base/ui/mount.tsx'
+import { momentInWords } from '../base/words.ts'
+import { descriptionOf } from './lot-description.ts'
+import type { LotState } from './lot-model.ts'
+import type { LotRequests } from './lot-requests.ts'
+import './corrections.css'
+
+type Correction = NonNullable<AuctionView['corrections']>[number]
+type Version = VersionsBody['versions'][number]
+
+interface Shown {
+  readonly state: LotState
+  readonly conditionsVersion: number
+}
+
+export interface CorrectionParts {
+  update(shown: Shown): void
+  leave(): void
+}
+
+/** `places.notice` is for a bidder whose bid is older than a correction. */
+export function correctionParts(
+  app: App,
+  requests: LotRequests,
+  first: Shown,
+  places: Readonly<Record<'list' | 'notice', HTMLElement>>,
+): CorrectionParts {
+  const shown = signal(first)
+  const List = (): JSX.Element | undefined =>
+    shown.value.state.auction && <CorrectionList auction={shown.value.state.auction} />
+  const Notice = (): JSX.Element => <EarlierBid {...shown.value} requests={requests} />
+  const list = mount(app, <List />)
+  const notice = mount(app, app.identity?.roles.includes('bidder') && <Notice />)
+  places.list.replaceWith(list.element)
+  places.notice.replaceWith(notice.element)
+  return {
+    update(next) {
+      shown.value = next
+    },
+    leave() {
+      list.leave()
+      notice.leave()
+    },
+  }
+}
+
+const fieldWords: Readonly<Record<string, string>> = {
+  title: t`Title`,
+  item: t`Description or pictures`,
+  tags: t`Tags`,
+  reserve: t`Reserve`,
+  openingBid: t`Opening bid`,
+  buyNow: t`Buy-now price`,
+  opensAt: t`Opening or closing time`,
+  durationMs: t`Opening or closing time`,
+}
+
+function CorrectionList({ auction }: { readonly auction: AuctionView }): JSX.Element | null {
+  const { http } = useApp()
+  const { corrections = [], id } = auction
+  const versions = useLoad(async () => {
+    const [oldest] = corrections
+    if (oldest === undefined) return []
+    const path = `/auctions/${encodeURIComponent(id)}/versions`
+    const pages = await allPages<number, VersionsBody>(({ after }) =>
+      http.get(path, { after: after ?? oldest.version - 2 }),
+    )
+    return pages.flatMap((page) => page.versions)
+  }, [corrections.at(-1)?.version])
+  if (corrections.length === 0) return null
+  return (
+    <section class="panel corrections" aria-labelledby="corrections-title">
+      <h2 id="corrections-title">{t`Corrections`}</h2>
+      <ol aria-live="polite">
+        {corrections.toReversed().map((one) => (
+          <Entry
+            key={one.version}
+            correction={one}
+            before={versions.data?.find(({ version }) => version === one.version - 1)}
+          />
+        ))}
+      </ol>
+    </section>
+  )
+}
+
+function Entry({
+  correction,
+  before,
+}: {
+  readonly correction: Correction
+  readonly before: Version | undefined
+}): JSX.Element {
+  const { at, fields, reason } = correction
+  const names = new Set(fields.map((field) => fieldWords[field] ?? t`Bidding terms`))
+  return (
+    <li>
+      <p>
+        <strong>
+          <time dateTime={new Date(at).toJSON()}>{momentInWords(at)}</time>
+        </strong>
+        {` · ${[...names].join(', ')}`}
+      </p>
+      {reason !== undefined && <p dir="auto">{reason}</p>}
+      {correction.voidsBids && (
+        <p>{t`Any sealed or absentee bid placed before this change no longer counts.`}</p>
+      )}
+      {before && <Before fields={fields} version={before} />}
+    </li>
+  )
+}
+
+function Before({
+  fields,
+  version,
+}: {
+  readonly fields: readonly string[]
+  readonly version: Version
+}): JSX.Element | null {
+  const { buyNow, currency, openingBid, title } = version
+  const rows = Object.entries({
+    title,
+    openingBid: money(openingBid, currency),
+    buyNow: buyNow === undefined ? '–' : money(buyNow, currency),
+  }).filter(([field]) => fields.includes(field))
+  if (rows.length === 0 && !fields.includes('item')) return null
+  function describe(): HTMLElement {
+    const element = document.createElement('div')
+    const parts = descriptionOf(version)
+    element.append(...(parts.length === 0 ? [t`There was no description.`] : parts))
+    return element
+  }
+  return (
+    <details class="details">
+      <summary>{t`What it said before`}</summary>
+      <blockquote>
+        {rows.map(([field, value]) => (
+          <p key={field}>
+            {`${fieldWords[field]}: `}
+            <bdi>{value}</bdi>
+          </p>
+        ))}
+        {fields.includes('item') && <Embedded create={describe} />}
+      </blockquote>
+    </details>
+  )
+}
+
+function EarlierBid({
+  conditionsVersion,
+  requests,
+  state,
+}: Shown & { readonly requests: LotRequests }): JSX.Element | null {
+  const { http } = useApp()
+  const { auction, outcome, pending, you } = state
+  const own = useLoad(
+    async () => auction && (await http.auction(auction.id)).you,
+    [auction?.version, auction?.status, conditionsVersion, you.status, you.maxBid, outcome],
+  )
+  const corrected = own.data?.corrected
+  if (auction === undefined || corrected === undefined) return null
+  const { currency, id, price } = auction
+  const saleId = lotOfId(id)?.saleId
+  const keepsPrice = you.status === 'winning' && price !== null
+  const mayWithdraw = corrected.mayWithdraw === true && !(keepsPrice && you.maxBid === price)
+  return (
+    <div class="panel earlier-bid" role="status">
+      {corrected.version !== undefined && <strong>{t`This lot was corrected after you bid.`}</strong>}
+      {corrected.conditionsVersion !== undefined && saleId !== undefined && (
+        <p>
+          <strong>{t`The conditions of sale changed after you bid.`}</strong>{' '}
+          <a href={hashOf({ page: 'sale', id: saleId })}>{t`Read the conditions`}</a>
+        </p>
+      )}
+      {corrected.isVoid && (
+        <p>{t`Your bid no longer counts. Please bid again if you are still interested.`}</p>
+      )}
+      {mayWithdraw && (
+        <>
+          <p>
+            {keepsPrice
+              ? t`You may withdraw the unused part of your bid. Your bid of ${money(price, currency)} stands, and we will not bid further for you.`
+              : t`You may withdraw your bid.`}
+          </p>
+          {/* The bid box has the button for sealed and absentee bids, except while the lot is paused. */}
+          {(keepsPrice || auction.status === 'paused') && (
+            <button
+              type="button"
+              class="button button-wide"
+              disabled={pending !== undefined}
+              onClick={() => void requests.withdraw()}
+            >
+              {keepsPrice ? t`Withdraw the unused part` : t`Withdraw your bid`}
+            </button>
+          )}
+        </>
+      )}
+    </div>
+  )
+}

@@ -1,0 +1,26 @@
+/** The Spanish texts of corrections to lots and to conditions of sale. */
+export const spanish: Readonly<Record<string, string>> = {
+  'Any sealed or absentee bid placed before this change no longer counts.':
+    'Las pujas en sobre cerrado o por anticipado hechas antes de este cambio ya no cuentan.',
+  'Bidding terms': 'Reglas de la puja',
+  'Buy-now price': 'Precio de compra inmediata',
+  'Conditions of sale': 'Condiciones de venta',
+  'Changes to the conditions': 'Cambios en las condiciones',
+  'Conditions changed: {0}': 'Cambio de condiciones: {0}',
+  Corrections: 'Correcciones',
+  'Description or pictures': 'Descripción o fotos',
+  'No conditions were stated.': 'No se indicaron condiciones.',
+  'Opening or closing time': 'Hora de apertura o de cierre',
+  'Read the conditions': 'Leer las condiciones',
+  'The conditions of sale changed after you bid.': 'Las condiciones de venta cambiaron después de tu puja.',
+  'There was no description.': 'No había descripción.',
+  'This lot was corrected after you bid.': 'Este lote se corrigió después de tu puja.',
+  'What it said before': 'Qué decía antes',
+  'Withdraw the unused part': 'Retirar la parte no utilizada',
+  'You may withdraw the unused part of your bid. Your bid of {0} stands, and we will not bid further for you.':
+    'Puedes retirar la parte no utilizada de tu puja. Tu puja de {0} sigue en pie y no pujaremos más por ti.',
+  'You may withdraw your bid.': 'Puedes retirar tu puja.',
+  'Your bid no longer counts. Please bid again if you are still interested.':
+    'Tu puja ya no cuenta. Vuelve a pujar si te sigue interesando.',
+  'Correction notice': 'Aviso de corrección',
+}
