@@ -309,6 +309,12 @@ describe('the link on the wire', () => {
       staffTerms: { auctionId: 'a1' as AuctionId },
       preview: { auctionId: 'spring:1' as AuctionId },
       previews: { saleId: 'spring' as SaleId, after: '12A', limit: 100 },
+      lotNumbers: { saleId: 'spring' as SaleId, lots: ['1', '12A'], atMs: 5 },
+      editChecks: {
+        saleId: 'spring' as SaleId,
+        edits: [{ auctionId: 'spring:1' as AuctionId, patch: { title: 'Vase', reserve: null }, version: 2 }],
+        atMs: 5,
+      },
       catalogue: { saleId: 'spring' as SaleId, limit: 100 },
       eventAt: { auctionId: 'a1' as AuctionId, seq: 4 },
       versions: { id: 'a1' as AuctionId, isSale: false, after: 1, span: 4 },
