@@ -142,10 +142,10 @@ function LotList({
   )
 }
 
-function LotTitle({ view: { id, item, title, draft } }: Lot): JSX.Element {
+function LotTitle({ view: { id, item, title } }: Lot): JSX.Element {
   const image = detailsOf(item).images?.[0]
   return (
-    <a class="table-lot office-name" href={draft ? undefined : hashOf({ page: 'auction', id })}>
+    <a class="table-lot office-name" href={hashOf({ page: 'auction', id })}>
       {image && <img src={pictureAddress(thumbnailOf(image))} alt="" loading="lazy" />}
       {title}
     </a>

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { h } from '../../base/dom.ts'
 import { money } from '../../base/money-text.ts'
+import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Embedded } from '../../base/ui/mount.tsx'
@@ -32,6 +33,7 @@ export function PreviewDialog({
           <p>{t`This is what bidders will read. Reserves and the staff’s fields are left out.`}</p>
           <div class="actions">
             <button type="button" class="button button-small" onClick={onClose}>{t`Back to the sale`}</button>
+<a class="button button-small" href={hashOf({ page: 'sale', id: sale.id })}>{t`See the bidders’ page`}</a>
           </div>
         </div>
         <h3>{[sale.title, sale.place].filter(Boolean).join(' · ')}</h3>
