@@ -117,6 +117,15 @@ test.runIf(here)('an organiser prepares a draft, previews it and publishes it', 
   ])
   expect((await http.auctionTerms(lotIdOf(id, '1'))).private).toEqual({ donor: 'Pat Example' })
 
+  for (const [button, name] of [
+    ['Download as Excel', 'Gala.xlsx'],
+    ['Download as CSV', 'Gala.csv'],
+  ] as const) {
+    const [file] = await Promise.all([page.waitForEvent('download'), findButton(page, button).click()])
+    expect(file.suggestedFilename()).toBe(name)
+    if (name.endsWith('csv'))
+      expect(readFileSync(await file.path(), 'utf8')).toMatch(/^\uFEFFlot,.*Spa day,1200.50.*Pat Example/s)
+  }
   await findButton(page, 'Edit details').click()
   await page.getByLabel('Description').fill('For the library roof.')
   await submit(page, 'Save')

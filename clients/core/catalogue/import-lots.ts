@@ -5,12 +5,12 @@
  * changed lots, in catalogue order, so an interrupted import is finished by planning and running it again.
  */
 import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
-import { bodyBytesMax, durationMsMax } from '../../../protocol/limits.ts'
+import { durationMsMax } from '../../../protocol/limits.ts'
 import type { LotOutcome } from '../../../protocol/lot-batch.ts'
 import type { LotImage } from '../../../protocol/lot-details.ts'
 import { lotsPerBatchMax } from '../../../protocol/lots.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
-import { utf8Length } from '../../../protocol/utf8.ts'
+import { splitBatches } from '../batches.ts'
 import type { HouseHttp } from '../http.ts'
 import { addOneByOne, planAdditions } from './add-only.ts'
 import { type Comparison, compareLots, type PlannedLot } from './compare-lots.ts'
@@ -57,9 +57,6 @@ interface RunOptions<File extends Photo> {
   readonly onProgress?: (progress: Progress) => void
 }
 
-/** Room in a request for its reason and default times. */
-const envelopeBytes = 4_096
-
 const isSent = ({ outcome }: PlannedLot): boolean => outcome === 'added' || outcome === 'changed'
 
 /** A changed lot names its version, so that an edit made since the plan is not overwritten. */
@@ -73,21 +70,6 @@ function toEntry({ differences, lot, stored, terms }: PlannedLot): Fields {
   }
 }
 
-function splitBatches(lots: readonly PlannedLot[]): Fields[][] {
-  const batches: Fields[][] = []
-  let bytes = Number.POSITIVE_INFINITY
-  for (const entry of lots.map(toEntry)) {
-    const length = utf8Length(JSON.stringify(entry)) + 1
-    if (bytes + length > bodyBytesMax - envelopeBytes || batches.at(-1)?.length === lotsPerBatchMax) {
-      batches.push([])
-      bytes = 0
-    }
-    batches.at(-1)?.push(entry)
-    bytes += length
-  }
-  return batches
-}
-
 /** Sends the added and changed lots, and returns all lots with the server's outcomes. */
 async function send<File extends Photo>(
   http: HouseHttp,
@@ -98,7 +80,7 @@ async function send<File extends Photo>(
 ): Promise<PlannedLot<File>[]> {
   const sent = lots.filter((lot) => isSent(lot) && !unasked.has(lot))
   const outcomes = new Map<string, LotOutcome>()
-  for (const entries of splitBatches(sent)) {
+  for (const entries of splitBatches(sent.map(toEntry), lotsPerBatchMax)) {
     onProgress?.({ step, done: outcomes.size, total: sent.length })
     const batch = {
       ...request,

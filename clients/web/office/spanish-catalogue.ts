@@ -35,6 +35,8 @@ export const spanish: Readonly<Record<string, string>> = {
     '¿Eliminar este borrador y todos sus lotes? No se puede deshacer.',
   'Discard changes': 'Descartar los cambios',
   Donor: 'Donante',
+  'Download as CSV': 'Descargar como CSV',
+  'Download as Excel': 'Descargar como Excel',
   Draft: 'Borrador',
   'Edit details': 'Editar los datos',
   'Edit in a table': 'Editar en una tabla',
@@ -95,6 +97,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Save or discard your changes first.': 'Primero guarda o descarta tus cambios.',
   Schedule: 'Horario',
   'Search lots': 'Buscar lotes',
+  'See the bidders’ page': 'Ver la página de los postores',
   'Show only changed lots ({0})': 'Mostrar solo los lotes cambiados ({0})',
   'Someone else changed this while you were editing: {0}. Your changes are kept here. Check them and save again.':
     'Otra persona cambió esto mientras editabas: {0}. Tus cambios siguen aquí. Revísalos y vuelve a guardar.',
@@ -104,6 +107,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Otra persona hizo un cambio mientras editabas. Tus cambios siguen aquí. Revísalos y vuelve a guardar.',
   'Staff only': 'Solo para el personal',
   'Storage location': 'Ubicación',
+  'The file includes the staff’s fields, so do not give it to bidders.':
+    'El archivo incluye los campos del personal, así que no lo entregues a los postores.',
   'The high estimate cannot be below the low estimate.': 'La estimación alta no puede ser menor que la baja.',
   'The other lots follow in catalogue order.': 'Los demás lotes siguen en el orden del catálogo.',
   'The picture is now number {0} of {1}.': 'La foto es ahora la número {0} de {1}.',

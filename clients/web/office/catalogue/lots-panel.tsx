@@ -15,6 +15,7 @@ import { pictureAddress } from '../../lot/lot-picture.ts'
 import { Panel } from '../parts.tsx'
 import { Table } from '../table.tsx'
 import type { Catalogue, Lot } from './catalogue.ts'
+import { Downloads } from './downloads.tsx'
 import { hasEnded } from './lot-fields.tsx'
 import { LotGrid } from './lot-grid.tsx'
 import { Pager, takePage } from './pager.tsx'
@@ -70,6 +71,7 @@ export function LotsPanel(props: LotsPanelProps): JSX.Element {
         <>
           <LotList {...props} rows={takePage(found, page.value)} />
           <Pager page={page} count={found.length} />
+          {lots.length > 0 && <Downloads sale={catalogue.sale} />}
         </>
       )}
     </Panel>

@@ -33,7 +33,10 @@ export function PreviewDialog({
           <p>{t`This is what bidders will read. Reserves and the staff’s fields are left out.`}</p>
           <div class="actions">
             <button type="button" class="button button-small" onClick={onClose}>{t`Back to the sale`}</button>
-<a class="button button-small" href={hashOf({ page: 'sale', id: sale.id })}>{t`See the bidders’ page`}</a>
+            <a
+              class="button button-small"
+              href={hashOf({ page: 'sale', id: sale.id })}
+            >{t`See the bidders’ page`}</a>
           </div>
         </div>
         <h3>{[sale.title, sale.place].filter(Boolean).join(' · ')}</h3>

@@ -1,0 +1,40 @@
+/** Downloads a sale's catalogue in the layout that the import reads back. */
+import type { JSX } from 'preact'
+import type { PurchasesBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import { allPages } from '../../base/panels.ts'
+import { t } from '../../base/text.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { useApp } from '../../base/ui/mount.tsx'
+import { download } from '../../proofs/parts.ts'
+import { loadCatalogue } from './catalogue.ts'
+
+export function Downloads({ sale: { id } }: { readonly sale: SaleBody }): JSX.Element {
+  const app = useApp()
+  async function save(format: 'xlsx' | 'csv'): Promise<void> {
+    const [{ sale, lots }, { layOutLots }, { writeCsv, writeWorkbook }] = await Promise.all([
+      loadCatalogue(app, id),
+      import('../../../core/catalogue/export-lots.ts'),
+      import('../../../core/tables/write.ts'),
+    ])
+    const sold = sale.draft
+      ? []
+      : await allPages<string, PurchasesBody>((query) => app.http.purchases(id, query))
+    const sheet = layOutLots(
+      lots.map(({ view }) => view),
+      {
+        terms: new Map(lots.map(({ terms }) => [terms.lot, terms])),
+        winners: new Map(sold.flatMap(({ purchases }) => purchases).map((one) => [one.lot, one])),
+      },
+    )
+    const content =
+      format === 'csv' ? writeCsv(sheet, { hasByteOrderMark: true }) : await writeWorkbook([sheet])
+    download(`${sale.title}.${format}`, [new Blob([content])])
+  }
+  return (
+    <div class="actions">
+      <ActionButton class="button button-small" label={t`Download as Excel`} onPress={() => save('xlsx')} />
+      <ActionButton class="button button-small" label={t`Download as CSV`} onPress={() => save('csv')} />
+      <span class="hint">{t`The file includes the staff’s fields, so do not give it to bidders.`}</span>
+    </div>
+  )
+}
