@@ -7,7 +7,7 @@ import type { Cell } from '../tables/table.ts'
 
 export type DecimalMark = '.' | ','
 
-export type AmountCell =
+type AmountCell =
   | { readonly amount: Amount; readonly isRounded?: true }
   | {
       readonly code: 'amount_invalid' | 'amount_ambiguous' | 'amount_currency' | 'amount_decimals'

@@ -46,7 +46,7 @@ export interface Comparison<File extends Photo = Photo> {
   readonly sources: ReadonlyMap<string, File>
 }
 
-export interface CompareOptions<File extends Photo> {
+interface CompareOptions<File extends Photo> {
   readonly currency: string
   readonly existing: readonly SaleLot[]
   readonly photos?: readonly File[] | undefined

@@ -102,7 +102,7 @@ const languageNames: Readonly<Record<string, string>> = {
   zh: 'chinese|chino',
 }
 
-export interface HeadingMatch {
+interface HeadingMatch {
   readonly field: Field
   /** Lower is more certain. */
   readonly rank: number

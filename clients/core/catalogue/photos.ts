@@ -31,7 +31,7 @@ export interface ImportedImage extends LotImage {
 }
 
 /** File systems differ in case and in Unicode normalization, and a cell may have a whole path. */
-export const photoKey = (name: string): string =>
+const photoKey = (name: string): string =>
   name
     .replace(/^.*[\\/]/, '')
     .normalize()

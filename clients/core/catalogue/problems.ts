@@ -52,7 +52,7 @@ export interface Problem extends Notice<ErrorCode | NoticeCode | TableNoticeCode
   readonly detail?: string
 }
 
-export interface CellPlace {
+interface CellPlace {
   readonly row: number
   /** `letter` is empty in a JSON file, whose rows are the entries of its list. */
   readonly column?: { readonly letter: string; readonly heading: string } | undefined
