@@ -149,7 +149,9 @@ test.runIf(here)('a seller runs a sale with pictures, on a phone, in Spanish', a
   })
   await page.getByLabel('Fotos', { exact: true }).setInputFiles([photo('1.png', 512), photo('1_2.png', 192)])
   const buffer = Buffer.from('lot,title,opening\n1,Reloj,100\n2,Globo,50\n3,Jarrón,5')
-  await page.getByLabel('Archivo del catálogo').setInputFiles({ name: 'lots.csv', mimeType: 'text/csv', buffer })
+  await page
+    .getByLabel('Archivo del catálogo')
+    .setInputFiles({ name: 'lots.csv', mimeType: 'text/csv', buffer })
   await buttonOf(page, 'Revisar los cambios').tap()
   await buttonOf(page, 'Importar').tap()
   await sees(page, 'Añadidos: 3.')

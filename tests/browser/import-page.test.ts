@@ -1,0 +1,191 @@
+/** An organiser imports spreadsheets and photos in Chromium, by the visible labels. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest'
+import type { HouseHttp } from '../../clients/core/index.ts'
+import { buildWorkbook, textRow } from '../../clients/core/testing/workbook.ts'
+import type { SaleId } from '../../protocol/ids.ts'
+import { detailsOf } from '../../protocol/lot-details.ts'
+import { lotIdOf } from '../../protocol/lots.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { type House, removeFolder, root, startHouse, temporaryFolder } from '../support/processes.ts'
+import { findingsOn, screens, tokenFor } from './views.ts'
+
+const here = hasChromium()
+const dataDir = temporaryFolder()
+const complaints: string[] = []
+let house: House
+let http: HouseHttp
+let browser: Browser
+
+beforeAll(async () => {
+  if (!here) return
+  house = await startHouse({ dataDir })
+  http = houseHttp(house.url, house.operatorToken())
+  browser = await openChromium()
+})
+afterEach(async () => {
+  for (const context of browser?.contexts() ?? []) await context.close()
+  expect(complaints.splice(0)).toEqual([])
+})
+afterAll(async () => {
+  await browser?.close()
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+async function openSale(id: SaleId, options: Parameters<Browser['newPage']>[0] = {}): Promise<Page> {
+  const page = await browser.newPage({ viewport: screens.desktop, reducedMotion: 'reduce', ...options })
+  page.setDefaultTimeout(60_000)
+  await page.addInitScript(
+    "addEventListener('securitypolicyviolation', (event) => reportError(new Error(event.violatedDirective)))",
+  )
+  page.on('pageerror', (error) => complaints.push(String(error)))
+  await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
+  await page.locator('.account-link', { hasNotText: /Sign in|Entrar/ }).waitFor()
+  await page.goto(`${house.url}/#/manage/${id}`)
+  return page
+}
+
+type Within = Pick<Page, 'getByRole' | 'getByText'>
+const press = (within: Within, name: string) => within.getByRole('button', { name, exact: true }).click()
+const sees = (within: Within, text: string | RegExp) => within.getByText(text).first().waitFor()
+const region = (page: Page, name: string) => page.getByRole('region', { name, exact: true })
+const csv = (...lines: readonly string[]) => ({
+  name: 'lots.csv',
+  mimeType: 'text/csv',
+  buffer: Buffer.from(lines.join('\n')),
+})
+
+const location = 'GPS 12.05S 77.04W'
+const photo = (name: string, side: 192 | 512) => ({
+  name,
+  mimeType: 'image/png',
+  buffer: Buffer.concat([
+    readFileSync(join(root, `clients/web/public/icon-${side}.png`)),
+    Buffer.from(location),
+  ]),
+})
+
+const lotsOf = async (id: SaleId) => (await http.catalogue(id)).lots
+const widthsOf = async (id: SaleId) =>
+  (await lotsOf(id)).map(({ item }) => (detailsOf(item).images ?? []).map(({ width }) => width))
+
+test.runIf(here)(
+  'a volunteer imports a working spreadsheet into a draft, and adds photos later',
+  async () => {
+    const { id } = await http.createSale({ title: 'Gala', draft: true, closesAt: Date.now() + 86_400_000 })
+    const page = await openSale(id)
+    const workbook = buildWorkbook({
+      Items: [
+        textRow(1, 'Spring gala'),
+        textRow(3, 'Item #', 'Item name', 'Starting bid', 'Donor', 'Donor phone', 'Size', 'Blurb'),
+        textRow(4, '001', 'Quilt', '$25.00', 'Pat Example', '555-0100', 'Queen', 'Sewn by hand.'),
+        textRow(5, '2a', 'Spa day', '$1,200.00', 'Kim Example', '555-0101', 'For two', 'Any weekday.'),
+      ].join(''),
+      Ideas: textRow(1, 'Ask') + textRow(2, 'The bakery'),
+    })
+    const file = { name: 'gala.xlsx', mimeType: 'application/octet-stream', buffer: Buffer.from(workbook) }
+    await page.getByLabel('Catalogue file').setInputFiles(file)
+    await sees(region(page, 'Only staff see'), 'Queen')
+    await page.getByLabel('Sheet').selectOption('Ideas')
+    await sees(page, 'Nothing can be imported yet')
+    await page.getByLabel('Sheet').selectOption('Items')
+    await page.getByLabel('Show “Size” to bidders').check()
+    await page.getByLabel('Import “Blurb” as').selectOption({ label: 'Description' })
+    await press(region(page, 'Preview of a lot'), 'Next lot')
+    await sees(region(page, 'Bidders see'), 'Any weekday.')
+    expect(await region(page, 'Bidders see').textContent()).toMatch(/\$1,200\.00.*For two/s)
+    expect(await region(page, 'Only staff see').textContent()).toMatch(/Kim Example.*555-0101/s)
+    await press(page, 'Review changes')
+    await sees(page, 'To add: 2. To change: 0. Unchanged: 0.')
+    expect(await findingsOn(page)).toEqual([])
+    expect(await lotsOf(id)).toEqual([])
+    await press(page, 'Import')
+    await sees(page, 'Added: 2. Changed: 0. Unchanged: 0.')
+    const [quilt, spa] = await lotsOf(id)
+    expect([quilt?.lot, quilt?.openingBid, spa?.lot, spa?.openingBid]).toEqual(['1', 2_500, '2A', 120_000])
+    expect(Object.values(quilt?.private ?? {}).sort()).toEqual(['555-0100', 'Pat Example'])
+    expect(Object.values(quilt?.item ?? {}).sort()).toEqual(['Queen', 'Sewn by hand.'])
+
+    const photos = [photo('1_2.png', 192), photo('1.png', 512), photo('Spa day.png', 192)]
+    await page.getByLabel('Photos', { exact: true }).setInputFiles([...photos, photo('IMG_7.png', 192)])
+    await sees(page.getByRole('listitem'), 'IMG_7.png')
+    await press(page, 'Review changes')
+    await press(page, 'Import')
+    await sees(page, 'Added: 0. Changed: 2. Unchanged: 0.')
+    expect(await widthsOf(id)).toEqual([[512, 192], [192]])
+    const stored = detailsOf((await lotsOf(id))[0]?.item)
+    expect(stored.description).toBe('Sewn by hand.')
+    expect(await (await fetch(house.url + stored.images?.[0]?.url)).text()).not.toContain(location)
+
+    await page.getByLabel('Photos', { exact: true }).setInputFiles(photos)
+    await press(page, 'Review changes')
+    await sees(page, 'To add: 0. To change: 0. Unchanged: 2.')
+  },
+)
+
+test.runIf(here)('problems are named in Spanish on a phone, and stop the whole import', async () => {
+  const { id } = await http.createSale({ title: 'Relojes' })
+  const page = await openSale(id, {
+    locale: 'es-PE',
+    viewport: screens.phone,
+    isMobile: true,
+    hasTouch: true,
+  })
+  const lines = ['lot,title,opening,images', '1,Reloj,100,front.png back.png']
+  await page
+    .getByLabel('Fotos', { exact: true })
+    .setInputFiles([photo('Front.png', 512), photo('back.png', 192)])
+  await page
+    .getByLabel('Archivo del catálogo')
+    .setInputFiles(csv(...lines, '2,Globo,mucho,', '3,Jarrón,5,lost.png'))
+  await sees(page, /Fila 3, columna C \(opening\), «mucho»: .*importe/)
+  await sees(page, /Fila 4, columna D \(images\), «lost\.png»/)
+  expect(await page.getByRole('button', { name: 'Revisar los cambios' }).count()).toBe(0)
+  expect(await findingsOn(page)).toEqual([])
+  await page.getByLabel('Archivo del catálogo').setInputFiles(csv(...lines, '10,Globo,50,', '2,Jarrón,5,'))
+  await page.getByLabel('Segundos entre lotes').fill('60')
+  await press(page, 'Revisar los cambios')
+  await press(page, 'Importar')
+  await sees(page, 'Añadidos: 3.')
+  expect(await widthsOf(id)).toEqual([[512, 192], [], []])
+  const closes = (await http.lots(id)).lots.map(({ closesAt }) => closesAt)
+  expect(closes.map((at) => Math.round((at - (closes[0] ?? 0)) / 60_000))).toEqual([0, 1, 2])
+})
+
+test.runIf(here)(
+  'importing again shows what differs, and asks for a reason if the lot has bids',
+  async () => {
+    const { id } = await http.createSale({ title: 'Furniture', closesAt: Date.now() + 86_400_000 })
+    const page = await openSale(id)
+    async function review(...lines: readonly string[]): Promise<void> {
+      await page
+        .getByLabel('Catalogue file')
+        .setInputFiles(csv('Lot #,Title,Opening,Reserve Price', ...lines))
+      await press(page, 'Review changes')
+    }
+    await review('1,Oak chets,10,400', '2,Wall clock,15,', '3,Blue vase,10,')
+    await press(page, 'Import')
+    await sees(page, 'Added: 3.')
+    const ann = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
+    await ann.enterSale(id)
+    await ann.placeBid({ auctionId: lotIdOf(id, '1'), amount: 1_000 })
+
+    await review('1,Oak chets,10,500', '4,Brass lamp,10,')
+    await sees(page, 'To add: 1. To change: 0. Unchanged: 0.')
+    await sees(page.getByRole('row').filter({ hasText: 'Cannot change' }), 'This lot has bids')
+    await review('1,Oak chest,10,400', '2,Wall clock,150,', '3,Blue vase,10,', '4,Brass lamp,10,')
+    await sees(page, 'To add: 1. To change: 2. Unchanged: 1.')
+    await sees(page, 'Opening bid: $15.00 → $150.00')
+    await page.getByLabel('Reason for the correction').fill('A typing error')
+    await press(page, 'Import')
+    await sees(page, 'Added: 1. Changed: 2. Unchanged: 1.')
+    expect(await http.auction(lotIdOf(id, '1'))).toMatchObject({
+      title: 'Oak chest',
+      corrections: [{ reason: 'A typing error' }],
+    })
+    expect((await lotsOf(id)).map(({ openingBid }) => openingBid)).toEqual([1_000, 15_000, 1_000, 1_000])
+  },
+)
