@@ -189,7 +189,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Change your maximum bid': 'Cambiar tu puja máxima',
   Charges: 'Gastos',
   'Check a proof': 'Comprobar una prueba',
-  'Check and import': 'Revisar e importar',
   'Check the proof': 'Comprobar la prueba',
   'Checking proofs: {0} so far…': 'Comprobando pruebas: {0} hasta ahora…',
   'checking signatures requires HTTPS and an up-to-date browser':
@@ -213,7 +212,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Closing: 'Cierre',
   'Closing auction': 'Subasta de cierre',
   'Closing…': 'Cerrando…',
-  Column: 'Columna',
   'Committed at current prices': 'Comprometido a precios actuales',
   Component: 'Componente',
   Connecting: 'Conectando',
@@ -226,8 +224,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Copy my access token': 'Copiar mi token de acceso',
   'Create link': 'Crear enlace',
   'Create sale': 'Crear remate',
-  'CSV or JSON. Required columns: lot, title, opening. Optional: description, low, high, reserve, tags, images.':
-    'CSV o JSON. Columnas obligatorias: lot, title, opening. Opcionales: description, low, high, reserve, tags, images.',
   Currency: 'Moneda',
   'Current bid': 'Puja actual',
   day: 'día',
@@ -277,7 +273,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Everyone sees the same bids in the same order. The auction house’s clock is the official time.':
     'Todos ven las mismas pujas en el mismo orden. La hora oficial es la de la casa de subastas.',
   Exactly: 'Exactamente',
-  Example: 'Ejemplo',
   'Export with proofs': 'Exportar con pruebas',
   Extended: 'Prolongada',
   'Extended {0} times': 'Prolongada {0} veces',
@@ -312,7 +307,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Highest price': 'Mayor precio',
   hour: 'hora',
   hours: 'horas',
-  'How each column is imported': 'Cómo se importa cada columna',
   Id: 'Identificador',
   'Ideally, use keys that you saved before the sale. This browser will remember them.':
     'Si puedes, usa las claves que guardaste antes de la venta. Este navegador las recordará.',
@@ -323,8 +317,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'immediately outbid': 'superada al instante',
   Import: 'Importar',
   'Import a catalogue': 'Importar un catálogo',
-  Imported: 'Importado',
-  'Imported as': 'Se importa como',
   'in progress': 'en curso',
   'In progress': 'En curso',
   'Includes premium, tax and fees. Payments are not deducted.':
@@ -342,16 +334,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Leave the price empty to trade immediately at the best available price.':
     'Deja el precio vacío para operar de inmediato al mejor precio disponible.',
   'Limit per bidder': 'Límite por postor',
-  Line: 'Línea',
-  'Line {0} seems to contain a phone number.': 'La línea {0} parece contener un número de teléfono.',
-  'Line {0} seems to contain a postal address.': 'La línea {0} parece contener una dirección postal.',
-  'Line {0} seems to contain a reserve.': 'La línea {0} parece contener un precio de reserva.',
-  'Line {0} seems to contain an e-mail address.': 'La línea {0} parece contener un correo electrónico.',
-  'Line {0} seems to contain bank details.': 'La línea {0} parece contener datos bancarios.',
   Link: 'Enlace',
   'Link copied.': 'Enlace copiado.',
-  'List their file names in the images column, separated by spaces.':
-    'Escribe sus nombres de archivo en la columna images, separados por espacios.',
   Live: 'En vivo',
   'Live sale': 'Remate en vivo',
   'Live updates for this auction have stopped. Please reload the page.':
@@ -370,7 +354,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Lots close {0} apart; a late bid on one lot also delays the lots after it':
     'Los lotes cierran cada {0}; una puja de último momento en un lote retrasa también los siguientes',
   'Lots do not have this field.': 'Los lotes no tienen este campo.',
-  'Lots imported: {0}.': 'Lotes importados: {0}.',
   Lower: 'Baja',
   'Lowest level': 'Nivel mínimo',
   'Lowest price': 'Menor precio',
@@ -387,8 +370,6 @@ export const spanish: Readonly<Record<string, string>> = {
   moment: 'momento',
   More: 'Más',
   'New auctions will appear here automatically.': 'Las nuevas subastas aparecerán aquí automáticamente.',
-  'New lots: {0}. They cannot be edited after the import.':
-    'Lotes nuevos: {0}. No se pueden editar después de importarlos.',
   'New sale': 'Nuevo remate',
   'New secret': 'Nuevo secreto',
   Next: 'A continuación',
@@ -422,7 +403,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Not even the auction house can see your bid. Have this site open in this browser when bidding closes, so that your bid is revealed.':
     'Ni siquiera la casa de subastas puede ver tu puja. Ten este sitio abierto en este navegador al cierre para que se revele.',
   'Not imported: {0}.': 'No se importan: {0}.',
-  'Not imported.': 'No se importa.',
   'Not open yet': 'Aún no está abierta',
   'Not paid yet.': 'Aún no está pagado.',
   'Not revealed': 'Sin revelar',
@@ -434,7 +414,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Nothing is added to the hammer price.': 'No se añade nada al precio de remate.',
   'Nothing tagged “{0}” here.': 'Aquí no hay nada con la etiqueta «{0}».',
   'Nothing to show yet': 'Aún no hay nada que mostrar',
-  'Nothing was imported. Correct the lines below.': 'No se importó nada. Corrige las líneas siguientes.',
   Notification: 'Notificación',
   'Notifications are posted to the addresses you add here.':
     'Las notificaciones se envían a las direcciones que añadas aquí.',
@@ -498,8 +477,6 @@ export const spanish: Readonly<Record<string, string>> = {
   Paid: 'Pagado',
   'Paid on {0}.': 'Pagado el {0}.',
   'Paid, packed and delivered.': 'Pagado, preparado y entregado.',
-  'Part of the lot. Everyone can see it.': 'Parte del lote. Visible para todos.',
-  'Part of the lot. It stays secret.': 'Parte del lote. Se mantiene en secreto.',
   'Pass this lot? It will not be sold.': '¿Pasar este lote? Quedará sin vender.',
   'Pass: no bids': 'No adjudicar: sin pujas',
   'Pass: reserve not met': 'No adjudicar: reserva no alcanzada',
@@ -535,12 +512,9 @@ export const spanish: Readonly<Record<string, string>> = {
   'Price per unit': 'Precio por unidad',
   'Print invoice': 'Imprimir la factura',
   Provenance: 'Procedencia',
-  'Public details: {0}.': 'Datos públicos: {0}.',
-  'Publish “{0}”': 'Publicar «{0}»',
   'Purchase confirmed. Your order will appear here shortly.':
     'Compra confirmada. Tu pedido aparecerá aquí en breve.',
   Raise: 'Sube',
-  Ready: 'Listo',
   Reason: 'Motivo',
   'Reason: {0}.': 'Motivo: {0}.',
   'Receipt or bundle': 'Comprobante o expediente',
@@ -640,7 +614,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Show earlier bids': 'Ver pujas anteriores',
   'Show more': 'Ver más',
   'Show new lines': 'Mostrar líneas nuevas',
-  'Shown as a detail on the lot’s page.': 'Se muestra como dato en la página del lote.',
   'Sign in': 'Entrar',
   'Sign in as an operator or an auditor to see this.': 'Entra como operador o auditor para ver esto.',
   'Sign in to trade.': 'Inicia sesión para operar.',
@@ -652,7 +625,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'since {0}': 'desde {0}',
   'Single sign-on': 'Inicio de sesión único',
   'Skip to content': 'Ir al contenido',
-  'Skipped: already in the sale': 'Omitido: ya está en el remate',
   'Soft close': 'Cierre flexible',
   'Soft close (seconds)': 'Cierre flexible (segundos)',
   'Soft close: a late bid extends the auction so that others can respond':
@@ -712,7 +684,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'The buy-now price cannot be lower than the opening bid or the reserve.':
     'El precio de compra inmediata no puede ser inferior a la puja inicial ni al precio de reserva.',
   'The buy-now price is no longer offered.': 'El precio de «comprar ya» ya no se ofrece.',
-  'The column has no heading.': 'La columna no tiene encabezado.',
   'The connection is very slow. Please try again.': 'La conexión es muy lenta. Inténtalo de nuevo.',
   'the current price': 'el precio actual',
   'The deadline for revealing bids has passed.': 'El plazo para revelar las pujas ha vencido.',
@@ -720,17 +691,13 @@ export const spanish: Readonly<Record<string, string>> = {
   'The file has changed. Choose it again.': 'El archivo cambió. Vuelve a elegirlo.',
   'The file is checked in your browser and is not uploaded.':
     'El archivo se comprueba en tu navegador y no se envía a ningún sitio.',
-  'The file is larger than 32 MB. Split it.': 'El archivo supera los 32 MB. Divídelo.',
   'The first bid wins at the current price.': 'La primera puja gana al precio vigente.',
   'The group’s leader cannot be reached.': 'El líder del grupo no responde.',
   'the hammer price': 'el precio de remate',
   'The hammer price was {0}.': 'El precio de remate fue de {0}.',
-  'The heading looks private.': 'El encabezado parece privado.',
   'The highest losing bid': 'La mayor puja perdedora',
   'The ID of an auction, sale, order book, bidder, operator, order or request. Enter “house” for all audit events.':
     'El identificador de una subasta, remate, libro de órdenes, postor, operador, pedido o solicitud. Escribe «house» para ver todos los eventos de auditoría.',
-  'The import stopped. Run it again to add the rest.':
-    'La importación se detuvo. Repítela para añadir el resto.',
   'The item will not be sold, and all bids are void.':
     'El artículo no se venderá y todas las pujas quedan anuladas.',
   'The ledger has no entries for this ID.': 'El registro no tiene entradas con este identificador.',
@@ -756,8 +723,6 @@ export const spanish: Readonly<Record<string, string>> = {
     'El precio de reserva no puede ser inferior a la puja inicial.',
   'The reserve has not been met yet. {0}': 'Aún no se ha alcanzado el precio de reserva. {0}',
   'The reserve was not met.': 'No se alcanzó la reserva.',
-  'The reserve, shown to everyone.': 'El precio de reserva, visible para todos.',
-  'The reserve. It stays secret.': 'El precio de reserva. Se mantiene en secreto.',
   'The sale begins soon': 'El remate empieza pronto',
   'The sale has moved on to another lot, so this can no longer be changed.':
     'El remate ha pasado a otro lote, así que esto ya no se puede cambiar.',
