@@ -17,6 +17,8 @@ export const sentences: Readonly<Record<ProblemCode | FrameErrorCode, string>> =
   auction_closed: t`Bidding has already closed.`,
   auction_not_found: t`Auction not found.`,
   own_auction: t`You are selling this, so you cannot bid on it.`,
+  reason_required: t`There are bids already. Enter a reason for the change.`,
+  terms_locked: t`Locked, because there are bids.`,
   bid_binding: t`Bids in this auction are binding and cannot be withdrawn.`,
   quantity_invalid: t`This quantity is not available, or you have already bid for it at this price.`,
   no_bid: t`You have not bid in this auction.`,
