@@ -1,7 +1,7 @@
 /**
- * Answers the API's questions about orders, from services in this process or in others.
+ * Answers the API's queries about orders by calling the services, in this process or in others.
  *
- * Invariant: it has no database of its own, and never calls a payment provider, a warehouse or a carrier.
+ * It has no database of its own, and never calls a payment provider, a warehouse or a carrier.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { type ConsumerName, type Running, serviceNames } from './after-sale.ts'

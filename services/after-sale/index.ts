@@ -1,7 +1,7 @@
 /**
- * The door of what follows a sale: orders, payments, distribution and delivery.
+ * The entry point of the after-sale services: orders, payments, distribution and delivery.
  *
- * Invariant: nothing here is on the way of a bid, and nothing is loaded unless a house asks for it.
+ * None of this code is on the path of a bid, and it is loaded only if the deployment enables it.
  */
 export {
   type AfterSaleOptions,

@@ -1,7 +1,7 @@
 /**
- * What the API may ask of a service, and how the service answers.
+ * The queries that the API can send to a service, and their handlers.
  *
- * Invariant: the arguments are validated here, whether they come from this process or over HTTP.
+ * Arguments are validated here, whether they come from this process or over HTTP.
  */
 import { z } from 'zod'
 import type { SaleOrderBody } from '../../protocol/after-sale.ts'

@@ -24,7 +24,7 @@ export interface AmqpOptions {
   readonly logger: Logger
 }
 
-/** Messages handled at once, so that a backlog of small ones shares transactions. */
+/** How many messages are handled concurrently, so that a backlog of small messages shares transactions. */
 const prefetchCount = 32
 const confirmMs = 15_000
 /** Half of RabbitMQ 4's default delivery limit of 20. */

@@ -1,8 +1,4 @@
-/**
- * What every bus promises its services, as tests.
- *
- * Invariant: an implementation of the port (`bus.ts`) passes all of them.
- */
+/** Contract tests that every implementation of the bus interface (`bus.ts`) must pass. */
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { type Envelope, fullType } from '../schema/events.ts'
 import type { Bus, Consumer } from './bus.ts'
@@ -21,7 +17,7 @@ export const eventOf = (number: number, type = created): Envelope => ({
   data: Buffer.from([number, 0, 255]),
 })
 
-/** `make` gives a bus with the consumers `payments` and `delivery`, and nothing on the way. */
+/** `make` must create an empty bus with the consumers `payments` and `delivery`. */
 export function busContract(name: string, make: () => Promise<Bus>): void {
   describe(`a bus: ${name}`, () => {
     const carryAll = async (bus: Bus, events: readonly Envelope[]): Promise<void> => {
@@ -65,7 +61,7 @@ export function busContract(name: string, make: () => Promise<Bus>): void {
         },
       })
       const send = async () => await carryAll(bus, [eventOf(1), eventOf(2)])
-      // The sender repeats until it is safe.
+      // The sender retries until the events are stored durably.
       await vi.waitFor(send, patience)
       await vi.waitFor(() => expect(new Set(got)).toEqual(new Set([1, 2])), patience)
     })

@@ -1,23 +1,26 @@
 /**
- * How events get from the outbox of one service to the others: a port.
+ * The interface that carries events from one service's outbox to the other services.
  *
- * A channel is one way on which events are safe by themselves: to one consumer, or to a broker that has them on its disk.
- * Invariant: a batch is carried once everybody behind the channel has it committed. Events may come twice, and those of
- * several channels in any order; consumers take both.
+ * A channel is an independent delivery path, either to one consumer or to a broker that stores events on
+ * disk. A batch counts as delivered once the receiving end has committed it. Events may arrive twice, and
+ * events from different channels in any order, so consumers must tolerate both.
  */
 import type { Envelope } from '../schema/events.ts'
 
 export interface Channel {
   readonly name: string
-  /** Rejects where they are not safe yet; the sender then repeats the whole batch. */
+  /** Rejects if the events are not yet stored durably. The sender then retries the whole batch. */
   carry(events: readonly Envelope[]): Promise<void>
 }
 
 export interface Consumer {
   readonly name: string
-  /** Also of types that it does not know: it has to say that it cannot handle them. */
+  /**
+   * Whether the consumer wants this event type. Also true for unknown types, so that the consumer can report
+   * that it cannot handle them.
+   */
   hears(type: string): boolean
-  /** Resolves once they are committed. */
+  /** Resolves once the events are committed. */
   receive(events: readonly Envelope[]): Promise<void>
 }
 
@@ -26,7 +29,7 @@ export type Subscriptions = Readonly<Record<string, readonly string[]>>
 
 export interface Bus {
   readonly channels: readonly Channel[]
-  /** Until the returned function is called. */
+  /** Delivers events to the consumer until the returned function is called. */
   consume(consumer: Consumer): () => void
   /** The number of messages in the dead-letter queue, if the bus has one. */
   countDeadLetters?(): Promise<number>

@@ -1,8 +1,9 @@
 /**
- * A bus without a broker: batches go from the outbox into the consumer's transaction.
+ * A bus without a broker, for services in one process. Batches go straight from the outbox into the
+ * consumer's transaction.
  *
- * For services of one process. What a consumer that is away has not got stays in the outbox of the sender.
- * Invariant: one channel for each consumer, so that one that is away delays nobody else.
+ * While a consumer is down, its events stay in the sender's outbox. Each consumer has its own channel, so it
+ * does not delay the others.
  */
 import { type Bus, type Channel, type Consumer, ConsumerAway } from './bus.ts'
 

@@ -17,7 +17,7 @@ export interface Message {
   readonly body: Buffer
 }
 
-/** `events` are of one source. */
+/** All `events` must have the same source. */
 export function messagesOf(events: readonly Envelope[]): readonly Message[] {
   const groups: Envelope[][] = []
   const lastOfType = new Map<string, number>()

@@ -1,11 +1,11 @@
 /**
- * Delivery: hands what is packed to a carrier.
+ * The state machine of the delivery service, which hands packed orders to a carrier.
  *
  *   new ─OrderPrepared→ delivering ─done→ delivered
  *    │                      └─refused→ failed
  *    └─OrderWithdrawn→ withdrawn ─OrderPrepared→ failed
  *
- * Invariant: what the carrier has is not called back: a withdrawal that comes then is too late, and the order is delivered.
+ * A parcel is never recalled from the carrier. A withdrawal that arrives after the handover is ignored.
  */
 import { defineMachine } from '../kit/machine.ts'
 

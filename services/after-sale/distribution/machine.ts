@@ -1,12 +1,12 @@
 /**
- * Distribution: packs what is paid for, and takes back what could not be delivered.
+ * The state machine of the distribution service, which packs paid orders and restocks undeliverable ones.
  *
  *   new ─PaymentTaken→ preparing ─done→ prepared ─DeliveryFailed→ unpreparing ─done→ unprepared
  *    │                     └─refused→ failed
  *    └─OrderWithdrawn→ withdrawn ─PaymentTaken→ failed
  *
- * Invariant: an order that was withdrawn before its payment came is turned around here; a later withdrawal meets it at the
- * delivery.
+ * If an order is withdrawn before its payment arrives, this service starts the compensation. A later
+ * withdrawal is handled by the delivery service.
  */
 import { defineMachine } from '../kit/machine.ts'
 

@@ -1,9 +1,10 @@
 /**
- * Applies events and answers to the orders of one transaction.
+ * Applies events and provider replies to the orders of one transaction.
  *
- * The machine of the service decides; this keeps rows, events to publish and events that wait, in memory until `save`.
- * Invariant: each event changes an order once, however often it comes. What cannot be handled parks its own order, with the
- * reason, and keeps the events of that order in their order; the others go on.
+ * The service's state machine decides each transition. The batch holds the changed rows, the events to
+ * publish and the deferred events in memory until `save`. Duplicate events are ignored. An event that cannot
+ * be handled parks its order (sets it aside for an operator) with the reason. That order's events are kept in
+ * sequence, and other orders continue.
  */
 import {
   type Envelope,
@@ -35,14 +36,14 @@ import {
   writeWaiting,
 } from './tables.ts'
 
-/** What was asked for, and what came of it. */
+/** The outcome of a request to a provider. */
 export interface AnsweredTask {
   readonly orderId: string
-  /** In which the order was when it was asked. */
+  /** The order's state when the request was sent. */
   readonly state: string
   readonly answer: Answer | 'unknown'
   readonly facts?: Facts
-  /** `unknown`: when to ask again; absent: nobody asks any more. */
+  /** For the answer `unknown`, the time of the next retry. If absent, the order is parked instead. */
   readonly againMs?: number
 }
 
@@ -51,9 +52,9 @@ const isOwnType = (type: string): type is OwnType => type === 'SaleMade' || type
 export interface Saved {
   readonly said: readonly Envelope[]
   readonly outbox: OutboxRow | undefined
-  /** Orders in which something is to be done now. */
+  /** Orders with a task that is due now. */
   readonly due: readonly OrderRow[]
-  /** Orders that were parked. */
+  /** The number of orders that were parked. */
   readonly parked: number
 }
 
@@ -75,7 +76,7 @@ export class Batch {
     this.#rows = rows
   }
 
-  /** Of these orders. `store` is of this service. */
+  /** Loads a batch for the orders in `ids`. `store` must belong to the same service as `machine`. */
   static async load(
     session: Session,
     ids: ReadonlySet<string>,
@@ -88,7 +89,7 @@ export class Batch {
     return batch
   }
 
-  /** An event that arrived. */
+  /** Applies an incoming event, or defers it if it cannot be handled yet. */
   hear(event: Envelope): void {
     const row = this.#rowOf(event.subject)
     const waiting = this.#waiting.get(event.subject)
@@ -97,7 +98,7 @@ export class Batch {
     else this.#keep(row, event)
   }
 
-  /** An event whose handling failed: its order is parked with it. */
+  /** Parks the order of an event whose handling failed, and keeps the event for a retry. */
   setAside(event: Envelope, reason: string): void {
     const row = this.#rowOf(event.subject)
     this.#park(row, reason)
@@ -121,7 +122,7 @@ export class Batch {
     this.#release(row)
   }
 
-  /** An operator wants it tried again: what waits is handled, and who did not answer is asked. */
+  /** Unparks an order at an operator's request: handles its deferred events and makes its task due again. */
   retry(orderId: string): void {
     const row = this.#rows.get(orderId)
     if (row === undefined) return
@@ -181,7 +182,7 @@ export class Batch {
     this.#changed.add(row)
   }
 
-  /** Tries what waits until nothing of it can be handled. */
+  /** Retries the order's deferred events until no more can be handled. */
   #release(row: OrderRow): void {
     const waiting = this.#waiting.get(row.orderId) ?? []
     for (let at = 0; at < waiting.length; at++) {
@@ -193,7 +194,7 @@ export class Batch {
     }
   }
 
-  /** `false`: it has to wait, for an earlier event or for a person. */
+  /** Returns false if the event must wait, either for an earlier event or for an operator. */
   #handle(row: OrderRow, event: Envelope): boolean {
     const { atMs, number, source } = event
     if (row.path.some(([from, its]) => from === source && its === number)) return true

@@ -1,8 +1,9 @@
 /**
- * A party of our own, which keeps what it did in a database.
+ * A built-in stand-in for the payment provider, warehouse and carrier. It only records requests in a
+ * database.
  *
- * For a house that is tried out, and for drills, where `decide` refuses, or has no answer yet. It moves neither money nor
- * parcels. Invariant: the first answer to a key is kept, and every repeat gets it.
+ * It is used for trial deployments and for chaos tests, in which `decide` refuses or delays requests. The
+ * first reply to an idempotency key is stored, and every retry gets the same reply.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import { bigints, jsons, texts } from './columns.ts'

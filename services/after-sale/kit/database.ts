@@ -1,9 +1,9 @@
 /**
- * A connection to one PostgreSQL database, made again whenever it is lost.
+ * A connection to one PostgreSQL database that reconnects whenever it is lost.
  *
- * This is the only file that names pg. Work is done one piece after the other, each in a transaction of its own.
- * Invariant: with `isSole`, no other process writes while this one does: the connection that writes is the one that holds the
- * lock, so that a process that lost either has lost both.
+ * Units of work run one at a time, each in its own transaction. With `isSole`, this process is the only
+ * writer. The advisory lock is held on the connection that writes, so a process cannot lose the lock and keep
+ * writing.
  * Source: PostgreSQL documentation, "Advisory Locks".
  */
 import pg from 'pg'
@@ -23,18 +23,18 @@ export class DatabaseError extends Error {
 
 export interface DatabaseOptions {
   readonly url: string
-  /** One process at a time. */
+  /** Takes an advisory lock, so that only one process writes at a time. */
   readonly isSole?: boolean
   readonly migrations?: readonly Migration[]
 }
 
 const connectMs = 5_000
-/** Longer than any statement of ours; then the server hangs, and the connection is given up. */
+/** The statement timeout. No statement should take this long, so the connection is then dropped as hung. */
 const statementMs = 60_000
-/** Of all sessions that hold a service; each database has its own. */
+/** The key of the writer's advisory lock. Advisory locks are per database, so all services use one key. */
 const soleLock = 4_711
 const uniqueViolation = '23505'
-/** Statements that may wait for a server that hangs. */
+/** The maximum number of statements that may queue up while the server hangs. */
 const waitingMax = 1_000
 /**
  * The keepalives free the lock of a writer whose machine vanished. The writer finds rows by key only, and the statistics of a
@@ -43,7 +43,7 @@ const waitingMax = 1_000
 const writerSettings = `set tcp_keepalives_idle = 10; set tcp_keepalives_interval = 5; set tcp_keepalives_count = 3;
   set tcp_user_timeout = 25000; set enable_seqscan = off; set enable_hashjoin = off; set enable_mergejoin = off; set jit = off`
 
-/** By type number of PostgreSQL: 20 is int8, 1700 what a sum of them is. */
+/** Parses int8 (OID 20) and numeric (OID 1700, the type of a sum of int8) as numbers. */
 const types: pg.CustomTypesConfig = {
   getTypeParser: ((oid: number, format?: 'text' | 'binary') =>
     oid === 20 || oid === 1700 ? Number : pg.types.getTypeParser(oid, format ?? 'text')) as never,
@@ -64,7 +64,10 @@ export class Database {
     return this.#client !== undefined
   }
 
-  /** Runs `work` after what was asked for before, in one transaction. Rejects with DatabaseError, or what `work` threw. */
+  /**
+   * Runs `work` in one transaction, after all earlier work. Rejects with DatabaseError or the error from
+   * `work`.
+   */
   async transaction<Value>(work: (session: Session) => Promise<Value>): Promise<Value> {
     return await this.#next(async (session) => {
       await session.rows('begin')
@@ -73,7 +76,7 @@ export class Database {
         await session.rows('commit')
         return value
       } catch (error) {
-        // A connection that is lost has nothing to take back.
+        // A lost connection needs no rollback.
         if (this.#client !== undefined) await session.rows('rollback')
         throw error
       }
@@ -97,7 +100,7 @@ export class Database {
     }
   }
 
-  /** After the work that was begun. */
+  /** Closes the connection after the queued work has finished. */
   async close(): Promise<void> {
     this.#isClosed = true
     await this.#last
@@ -239,14 +242,15 @@ async function lock(session: Session, url: string): Promise<void> {
 }
 
 /**
- * Of the classes of SQLSTATE these are about the server and not about a statement: 08 connection, 53 resources (a full
- * disk), 57 an operator's intervention, 58 and XX faults of the system, 40 a deadlock, 25006 a server that became read-only.
+ * Whether the statement caused the error. These SQLSTATE classes point to the server instead: 08 connection,
+ * 53 resources (such as a full disk), 57 operator intervention, 58 and XX system errors, 40 deadlock, and
+ * 25006 a server that became read-only.
  */
 function isOfStatement(error: unknown): boolean {
   return error instanceof pg.DatabaseError && !/^(08|25006|40|53|57|58|XX)/.test(error.code ?? '')
 }
 
-/** Without its password. */
+/** Describes the database for messages, without the password. */
 function shown(url: string): string {
   const { host, pathname } = new URL(url)
   return `the database ${host}${pathname}`

@@ -123,7 +123,7 @@ export class WalReader {
     return { chain: this.chain, lsn, bytes, hasMore: lsn + bytes.length < flushed }
   }
 
-  /** The piece is stored safely. */
+  /** Advances the reader. Call it once the piece is stored durably. */
   confirm({ bytes, lsn }: WalPiece): void {
     this.#lsn = lsn + bytes.length
   }

@@ -20,17 +20,17 @@ import { Database, DatabaseError } from './database.ts'
 import { currentDirectory, EmbeddedPostgresError, isThere, PostgresPrograms } from './postgres-programs.ts'
 
 export interface EmbeddedPostgres {
-  /** Where a database of the server is; it is made where it is missing. */
+  /** Returns the URL of a database on this server, and creates the database if it is missing. */
   urlOf(database: string): Promise<string>
   stop(): Promise<void>
 }
 
 /*
- * FOLDER/password    of the server's user; ours alone
- *        postgres/   the database cluster, with server.log
+ * FOLDER/password holds the superuser's password, readable only by us. FOLDER/postgres/ holds the database
+ * cluster and server.log.
  */
 const superuser = 'martillo'
-/** Of a server that did not stop well, memory may be in use for a while. */
+/** How long to retry a start. After a crash, the old server's shared memory may stay in use for a while. */
 const startTriesMs = 60_000
 const settings = [
   'listen_addresses=127.0.0.1',
@@ -55,8 +55,8 @@ export async function embeddedFault(folder: string): Promise<string | undefined>
 }
 
 /**
- * Starts the server of a folder, which is made on the first start, and starts it again where it dies. Rejects with
- * EmbeddedPostgresError; `onFault` hears of a later start that fails.
+ * Starts the server in `folder`, creating it on first use, and restarts the server if it dies. Rejects with
+ * EmbeddedPostgresError. A failed restart is reported to `onFault`.
  */
 export async function startEmbedded(
   folder: string,
@@ -80,7 +80,7 @@ export async function startEmbedded(
     clock,
     random: Math.random,
     idleMs: 1_000,
-    // On the same port, where its users look for it.
+    // Restarts the server on the same port, because its clients keep their URLs.
     async turn() {
       const isUp = await holder.rows('select 1').then(
         () => true,
@@ -216,7 +216,10 @@ async function commandLineOf(pid: string): Promise<string> {
   }
 }
 
-/** The server may not have noticed yet that the process before this one was killed. */
+/**
+ * Takes the lock on the server. Retries, because the server may not have noticed yet that the previous
+ * Martillo process was killed.
+ */
 async function hold(holder: Database, folder: string, clock: Clock): Promise<void> {
   for (let triesLeft = 10; ; triesLeft--) {
     try {

@@ -1,13 +1,13 @@
 /**
- * A payment provider, warehouse or carrier that is reached over HTTP.
+ * A payment provider, warehouse or carrier that is called over HTTP.
  *
  *   POST URL   {"want": "taking", "orderId": …, "order": {…}, …}     Idempotency-Key: ID/taking
- *   200        done; the answer may name it: paymentId, refundId, stockPlace, trackingNumber
- *   202        not yet: asked again
- *   402, 409, 410, 422   refused; the answer may have a `reason`
+ *   200, 201   done; the response may have paymentId, refundId, stockPlace or trackingNumber
+ *   202        still pending; the request is retried
+ *   402, 409, 410, 422   refused; the response may have a `reason`
  *
- * Invariant: only these are answers. All else (no answer in time, another status) leaves open whether it was done, and is asked
- * again with the same key. Source: docs/guides/after-sale.md.
+ * After a timeout or any other status, the outcome is unknown, so the request is retried with the same key.
+ * Source: docs/guides/after-sale.md.
  */
 import type { Facts } from '../schema/events.ts'
 import { callsAtOnce, type HttpClient } from './http-client.ts'
@@ -34,7 +34,7 @@ async function post(client: HttpClient, { facts, key, orderId, state }: Request)
   return { answer: 'refused', reason: answer.reason ?? `status ${response.status}` }
 }
 
-/** What an answer names; one without JSON names nothing. */
+/** Extracts the known fields from a response body. A body that is not JSON has none. */
 function factsIn(text: string): Facts {
   let answer: unknown
   try {

@@ -1,34 +1,34 @@
 /**
- * What a service does with an event, by the state of the order.
+ * The types and lookups for a service's transition table, which maps an order's state and an event to a step.
  *
- * A service declares its states as one table; this reads it. Storing, sending and calling others are left to `service.ts`.
- * Invariant: pure. What the table does not name is refused, and parks the order: nothing is guessed.
+ * This file is pure: storage, publishing and provider calls are in `service.ts`. A transition that the table
+ * does not list parks the order for an operator.
  */
 import type { EventType, ServiceName } from '../schema/events.ts'
 
-/** The state of an order that a service has not heard of. */
+/** The state of an order for which the service has received no event yet. */
 export const unknownOrder = 'new'
 
-/** What happens: the next state, and the event that tells others. */
+/** A transition: the next state, and the event to publish. */
 export interface Step<State extends string> {
   readonly to: State
   readonly says?: EventType
 }
 
 /**
- * `early`: an event that comes before this one is still on its way, so this one waits for it. `ignored`: lawful, and
- * nothing to do.
+ * An entry of the table. `early` defers the event until an earlier one, still in flight, has arrived.
+ * `ignored` means that the event is valid but changes nothing.
  */
 export type Cell<State extends string> = Step<State> | 'early' | 'ignored'
 
-/** What somebody else is asked for in a state, and what follows from the answer. */
+/** The request that a state sends to the provider, given as the transition for each reply. */
 export interface Task<State extends string> {
   readonly done: Step<State>
-  /** Absent: a refusal parks the order, because nobody but a person can go on. */
+  /** If absent, a refusal parks the order, because only an operator can resolve it. */
   readonly refused?: Step<State>
 }
 
-/** Events that a service tells itself: what the auctions say. */
+/** Internal events that the orders service derives from auction results. */
 export type OwnType = 'SaleMade' | 'SaleUndone'
 
 export interface Machine<State extends string = string> {
@@ -45,12 +45,14 @@ export interface Machine<State extends string = string> {
 
 export type Answer = 'done' | 'refused'
 
-/** Gives the declared table its type, and leaves the names of its states out of the kit. */
+/**
+ * Type-checks a transition table, then erases its state names so that the shared code need not be generic.
+ */
 export function defineMachine<const State extends string>(machine: Machine<State>): Machine {
   return machine as unknown as Machine
 }
 
-/** `undefined`: no lawful transition. */
+/** Returns the table entry for an event, or undefined if the event is not valid in this state. */
 export function onEvent(
   { hears }: Machine,
   state: string,
@@ -59,7 +61,7 @@ export function onEvent(
   return hears[type]?.[state]
 }
 
-/** `undefined`: nothing was asked for in this state, or a refusal is not foreseen. */
+/** Returns the step for a provider's reply, or undefined if the state has no task or expects no refusal. */
 export function onAnswer({ tasks }: Machine, state: string, answer: Answer): Step<string> | undefined {
   return tasks[state]?.[answer]
 }

@@ -15,7 +15,7 @@ const burstMin = 100
 const stagedMsMax = 5_000
 
 interface Staged {
-  /** Of the row in `staged` that had the order first. */
+  /** The position of the first row in `staged` that contained the order. */
   readonly position: number
   readonly sinceMs: number
 }

@@ -1,16 +1,16 @@
 /**
- * Who does a part of the work outside: a payment provider, a warehouse, a carrier.
+ * The interface to an external provider (a "party"): a payment provider, a warehouse or a carrier.
  *
- * Invariant of the port: the same key gets the same answer, however often it is asked. A service asks again where it has
- * no answer, so nothing is done twice.
+ * A provider must be idempotent: the same key always gets the same reply. A service retries whenever it has
+ * no reply, and relies on this so that nothing is done twice.
  */
 import type { Facts } from '../schema/events.ts'
 
 export interface Request {
-  /** Of the order and what is wanted: `ID/taking`. */
+  /** The idempotency key, made of the order id and the state, such as `ID/taking`. */
   readonly key: string
   readonly orderId: string
-  /** The state of the order: what is wanted. */
+  /** The order's state, which names the requested action. */
   readonly state: string
   readonly facts: Facts
 }
@@ -18,10 +18,13 @@ export interface Request {
 export type Reply =
   | { readonly answer: 'done'; readonly facts: Facts }
   | { readonly answer: 'refused'; readonly reason: string }
-  /** Not known yet: ask again. */
+  /** The outcome is not known yet, so the request must be retried. */
   | { readonly answer: 'unknown' }
 
-/** A party that handles each request by itself. If all requests of a call fail, the call rejects with the first error. */
+/**
+ * Creates a provider that handles each request separately. If all requests of a call fail, the call rejects
+ * with the first error.
+ */
 export function partyOf(requestsMax: number, ask: (request: Request) => Promise<Reply>): Party {
   return {
     requestsMax,
@@ -35,8 +38,8 @@ export function partyOf(requestsMax: number, ask: (request: Request) => Promise<
 }
 
 export interface Party {
-  /** In one call; absent: as many as a transaction has. */
+  /** The maximum number of requests in one call. Default: `itemsMax` in service.ts. */
   readonly requestsMax?: number
-  /** One reply for each request, in their order. A rejection is `unknown` for all. */
+  /** Resolves with one reply per request, in order. A rejection counts as `unknown` for all of them. */
   ask(requests: readonly Request[]): Promise<readonly Reply[]>
 }

@@ -20,7 +20,7 @@ const pollMs = 1_000
 export interface RelayOptions {
   readonly source: ServiceName
   readonly bus: Bus
-  /** Not the connection that writes the orders. */
+  /** A separate connection from the one that writes the orders. */
   readonly database: Database
   readonly clock: Clock
   readonly random: () => number

@@ -1,9 +1,10 @@
 /**
- * One service after the sale: its inbox, its transactions, its outbox, and whom it asks.
+ * Runs one after-sale service: its inbox, its transactions, its outbox and the calls to its provider.
  *
- * All that comes in while a transaction runs is in the next one. `batch.ts` applies it, `relay.ts` carries what was said.
- * Invariant: who hands something over gets its answer after the commit; what is answered with an error was not done, or is
- * known as a repeat when it comes again. Time-outs are rows (`due_ms`), so they outlive the process.
+ * Everything that arrives during a transaction is batched into the next one. `batch.ts` applies the batch,
+ * and `relay.ts` publishes the resulting events. Callers get a response only after the transaction commits.
+ * Retrying after an error is safe, because duplicates are detected. Timeouts are stored in the database
+ * (`due_ms`), so they survive a restart.
  */
 import { backoffMs } from '../../../lib/runtime/backoff.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
@@ -27,7 +28,7 @@ export interface ServiceOptions {
   readonly machine: Machine
   readonly url: string
   readonly bus: Bus
-  /** Who does what the tasks of the machine need. */
+  /** The external provider that carries out the state machine's tasks. */
   readonly party?: Party
   /** If set, the relay reads the write-ahead log, and may lag by this many bytes. */
   readonly cdcLagBytesMax?: number | undefined
@@ -38,31 +39,31 @@ export interface ServiceOptions {
   readonly clock: Clock
   readonly random: () => number
   readonly logger: Logger
-  /** Counts events and answers that were committed, and orders that were parked. */
+  /** Called after each commit with the number of events and replies committed, and of orders parked. */
   readonly count?: (committed: number, parked: number) => void
   /** Called for each event that a service has committed. */
   readonly onEvent?: ((service: string, orderId: string, type: string) => void) | undefined
-  /** How long the other side may take; default 10 s. */
+  /** The timeout for a call to the provider, in ms. Default: 10 s. */
   readonly askMs?: number
 }
 
 export interface Backlog {
-  /** Of the oldest unpublished event or overdue task. */
+  /** The age of the oldest unpublished event or overdue task. */
   readonly ageMs: number
   /** Whether change data capture is running, and how far its slot lags. */
   readonly isStreaming: boolean
   readonly lagBytes: number
 }
 
-/** What is committed together. */
+/** The work that one transaction commits. */
 interface Work {
   readonly events?: readonly Envelope[]
   readonly answers?: readonly AnsweredTask[]
   /** Events that cannot be handled, and why. */
   readonly aside?: readonly { readonly event: Envelope; readonly reason: string }[]
-  /** Orders that an operator wants tried again. */
+  /** The ids of orders that an operator asked to retry. */
   readonly retries?: readonly string[]
-  /** More to write in the same transaction. */
+  /** Additional writes for the same transaction. */
   readonly also?: (session: Session) => Promise<void>
 }
 
@@ -71,32 +72,32 @@ interface Job extends Omit<Work, 'aside'> {
   reject(error: unknown): void
 }
 
-/** Requests in one call. */
+/** The default maximum number of requests in one call to the provider. */
 const itemsMax = 2_000
 /** Several senders share a transaction, so an order that two of them touch is written once. */
 const itemsPerTransaction = 4 * itemsMax
 const idleMs = 500
 const askAgain = { baseMs: 1_000, maxMs: 5 * 60_000 }
-/** Three days of them. */
+/** About three days of retries at the maximum backoff delay. */
 const attemptsMax = 900
 
 export class Service {
   readonly #options: ServiceOptions
   readonly #writer: Database
-  /** For what only reads, and for the outbox. */
+  /** A second connection, for queries and for the outbox. */
   readonly #reader: Database
   #relay: Relay | undefined
   #capture: Capture | undefined
   #loops: readonly Loop[] = []
   #leave: (() => void) | undefined
   #isStopping = false
-  /** Tries to open the database, where that was away at the start. */
+  /** Keeps trying to open the database if it was unavailable at startup. */
   #opening: Loop | undefined
   readonly #store: OrderStore
   #jobs: Job[] = []
-  /** To be done now, as far as it is known without asking the database. */
+  /** Orders with a due task that are known without querying the database. */
   #due: OrderRow[] = []
-  /** When the database was asked for them last. */
+  /** When the database was last polled for due tasks (monotonic ms). */
   #lookedMs = 0
   #hasStopped = false
 
@@ -109,8 +110,8 @@ export class Service {
   }
 
   /**
-   * A database that is away, or that another process writes, is waited for: the service works once it has it. Rejects where
-   * waiting does not help; nothing runs then.
+   * Starts the service. If the database is down or locked by another process, the service waits for it in the
+   * background. Rejects, with nothing left running, on an error that waiting cannot fix.
    */
   static async start(options: ServiceOptions): Promise<Service> {
     const { clock, random } = options
@@ -139,7 +140,7 @@ export class Service {
     return service
   }
 
-  /** Begins to work, with the lock of the database. */
+  /** Takes the database's lock and starts the service's loops. */
   async #open(): Promise<void> {
     await this.#writer.rows('select 1')
     this.#capture = await this.#startCapture()
@@ -193,7 +194,7 @@ export class Service {
   #fault(part: string, error: unknown): void {
     const { logger, machine } = this.#options
     const facts = { service: machine.name, part, error }
-    // As long as the house starts or stops.
+    // A consumer is expected to be down while the deployment starts or stops.
     if (error instanceof ConsumerAway) logger.info('after_sale_waits', facts)
     else logger.warn('after_sale_waits', facts)
   }
@@ -203,13 +204,16 @@ export class Service {
     await this.#submit({ events, ...(also && { also }) })
   }
 
-  /** Handles what a parked order waits with, and asks again what was asked without an answer. */
+  /** Unparks an order: handles its deferred events and retries its unanswered request. */
   async retry(orderId: string): Promise<void> {
     await this.#submit({ retries: [orderId] })
     this.#options.logger.info('after_sale_retried', { service: this.#options.machine.name, orderId })
   }
 
-  /** Commits an answer that a party sent by itself. It also resumes an order that was parked for lack of one. */
+  /**
+   * Commits a reply that the provider pushed to us. This also resumes an order that was parked for lack of a
+   * reply.
+   */
   async answer(answer: AnsweredTask): Promise<void> {
     await this.#submit({ retries: [answer.orderId], answers: [answer] })
   }
@@ -230,7 +234,7 @@ export class Service {
     return { ageMs, isStreaming: this.#capture?.isStreaming ?? false, lagBytes: this.#capture?.lagBytes ?? 0 }
   }
 
-  /** Reads beside the transactions. */
+  /** A connection for queries outside the writer's transactions. */
   get reader(): Pick<Database, 'rows'> {
     return this.#reader
   }
@@ -239,7 +243,7 @@ export class Service {
     this.#isStopping = true
     await this.#opening?.stop()
     this.#leave?.()
-    // The inbox ends last, for those who wait for their commit.
+    // The inbox loop stops last, because the other loops may be waiting for a commit.
     await Promise.all([
       this.#capture?.stop(),
       this.#relay?.stop(),
@@ -260,7 +264,7 @@ export class Service {
     })
   }
 
-  /** One transaction of what is there. */
+  /** Commits the queued jobs in one transaction. */
   async #write(): Promise<boolean> {
     const jobs = this.#take()
     if (jobs.length === 0) {
@@ -282,7 +286,7 @@ export class Service {
         for (const job of jobs) job.reject(error)
         throw error
       }
-      // One of them cannot be handled: the others must not wait for it.
+      // One job failed. Retry them separately, so that it does not block the others.
       for (const job of jobs) await this.#oneByOne(job)
     }
     return this.#jobs.length > 0
@@ -347,7 +351,10 @@ export class Service {
     return this.#jobs.splice(0, end < 0 ? this.#jobs.length : end)
   }
 
-  /** Asks for what is due. One call at a time, so that a party that hangs costs one, and is tried with one. */
+  /**
+   * Sends the due tasks to the provider. Only one call is in flight at a time, so a provider that hangs ties
+   * up one call and is probed with one call.
+   */
   async #ask(party: Party): Promise<boolean> {
     const { askMs = 10_000, clock } = this.#options
     if (!this.isWriter) return false
@@ -368,7 +375,9 @@ export class Service {
     return true
   }
 
-  /** The oldest first. Retries, and tasks from before a restart, are only in the database. */
+  /**
+   * Returns due orders, oldest first. Retries and tasks from before a restart are found only in the database.
+   */
   async #nextDue(limit: number): Promise<readonly OrderRow[]> {
     const { clock } = this.#options
     if (clock.monotonicMs() >= this.#lookedMs + idleMs / 2) {

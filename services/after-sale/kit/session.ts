@@ -1,11 +1,7 @@
-/**
- * A connection in use, for those who write or read with it.
- *
- * Invariant: statements of one session run in their order.
- */
+/** The interface of an open database connection. The statements of one session run in order. */
 export interface Session {
-  /** Of the connection: what was read on another one may have changed since. */
+  /** Identifies the connection. Data that was read on another connection may have changed since. */
   readonly id: object
-  /** Integers of 64 bits come as numbers. */
+  /** Runs a statement. 64-bit integers are returned as numbers. */
   rows<Row>(text: string, values?: readonly unknown[]): Promise<readonly Row[]>
 }

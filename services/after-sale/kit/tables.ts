@@ -1,12 +1,12 @@
 /**
- * The tables of a service, and how batches are read and written.
+ * The tables of a service, and the queries that read and write them in batches.
  *
- *   orders    one row an order: state, facts, path (the events heard of it), `due_ms` of what the service must do next
+ *   orders    one row per order: state, facts, path (the events received) and `due_ms` of the next task
  *   staged    new orders of a burst that have no row in `orders` yet (order-store.ts)
  *   outbox    unpublished events in the order of `position`, one row for each transaction
- *   waiting   events that cannot be handled yet: an earlier one is on its way, or the order is parked
+ *   waiting   deferred events: an earlier event is still in flight, or the order is parked
  *
- * Invariant: one process writes (`Database`, `isSole`), so positions are committed in their order.
+ * Only one process writes (`isSole` in database.ts), so outbox positions are committed in order.
  */
 import { decodeBatch, type Envelope, encodeBatch, type Facts, type ServiceName } from '../schema/events.ts'
 import { bigints, jsons, texts } from './columns.ts'
@@ -56,7 +56,7 @@ export const stagedTable: Migration = `
   create table staged (position bigint primary key, orders text not null);
   alter table staged alter orders set storage external`
 
-/** An event that was heard: its source and number there, its type, and when it happened. */
+/** A received event: its source, its number at that source, its type and its time. */
 export type Heard = readonly [source: string, number: number, type: string, atMs: number]
 
 export interface OrderRow {
@@ -64,13 +64,13 @@ export interface OrderRow {
   state: string
   facts: Facts
   path: readonly Heard[]
-  /** Events that this service published of it. */
+  /** The number of events that this service has published for the order. */
   said: number
-  /** How often somebody was asked without an answer. */
+  /** The number of requests to the provider that got no reply. */
   attempts: number
-  /** When the service goes on by itself; time-outs are these. */
+  /** When the order's next task or retry is due, or null if there is none. */
   dueMs: number | null
-  /** Why nothing goes on; a person looks at it. */
+  /** The reason why the order is parked for an operator, or null. */
   parked: string | null
   waiting: number
   /** Caches `facts.order` as JSON. */
@@ -98,7 +98,7 @@ export interface StuckOrder extends OrderRow {
   readonly changedMs: number
 }
 
-/** Parked ones, and those that wait for an event; the longest first. */
+/** Reads the orders that are parked or have deferred events, longest stuck first. */
 export async function readStuck(session: Rows, limit: number): Promise<readonly StuckOrder[]> {
   return await session.rows(
     `select ${columns}, changed_ms as "changedMs" from orders where parked is not null or waiting > 0

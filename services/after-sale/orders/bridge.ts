@@ -1,9 +1,9 @@
 /**
- * Makes orders of what the auctions sell.
+ * Turns auction sales into orders.
  *
- * Reads the stream `sales` by a cursor, which is written in the transaction that makes the orders.
- * Invariant: every sale makes one order, also where a page is read again. The auctions wait for nothing here: down for a
- * week, this reads on from where it was.
+ * The bridge reads the `sales` stream with a cursor, which is saved in the transaction that creates the
+ * orders. Every sale creates exactly one order, even if a page is read twice. Auctions never wait for the
+ * bridge: after an outage of any length, it resumes from its cursor.
  * Source: docs/reference/protocol.md, "Streams" and "Sales".
  */
 import { createHash } from 'node:crypto'
@@ -18,24 +18,24 @@ import type { Envelope, Facts, Order } from '../schema/events.ts'
 import { advanceUnpaid, type UnpaidPolicy, withdrawOffers } from './unpaid.ts'
 
 export interface Sale {
-  /** `undone`: the last one of this lot to this buyer does not count. */
+  /** `undone` cancels the latest sale of this lot to this buyer. */
   readonly kind: 'made' | 'undone'
   readonly auctionId: string
-  /** With the epoch, which sale of the auction it is. */
+  /** Together with `epoch`, identifies the sale within its auction. */
   readonly seq: number
   readonly epoch: number
   readonly atMs: number
   readonly sellerId: string
   readonly buyerId: string
   readonly currency: string
-  /** For all units together. */
+  /** The hammer price for all units together. */
   readonly hammer: number
   readonly quantity: number
   readonly charges: Charges
 }
 
 export interface SalesSource {
-  /** What was sold after a cursor; without one, from the beginning. */
+  /** Reads the sales after `cursor`, or from the beginning if it is undefined. */
   read(cursor: string | undefined): Promise<{ readonly sales: readonly Sale[]; readonly cursor: string }>
 }
 
@@ -51,7 +51,7 @@ export const bridgeTables: Migration = `
   create index purchases_of_buyer on purchases (buyer_id, number);
   create index purchases_latest on purchases (number)`
 
-/** So that sellers find what they sold. */
+/** Adds the seller to `purchases`, so that sellers can list their orders. */
 export const sellerColumn: Migration = `
   alter table purchases add column seller_id text;
   update purchases set seller_id = facts->'order'->>'sellerId' from orders
@@ -87,7 +87,8 @@ export function startBridge(options: {
         await sleep(clock, pacing.waitMs)
     return sales.length > 0
   }
-  // One loop for both, so that an offer cannot become an order while its sale is being undone.
+  // Sales and unpaid lots share one loop, so that an offer cannot become an order while its sale is being
+  // undone.
   const turn = async (): Promise<boolean> => {
     if (!orders.isWriter) return false
     const hasSales = await readSales()
@@ -96,14 +97,14 @@ export function startBridge(options: {
   return new Loop({ clock, random, idleMs, turn, onFault })
 }
 
-/** The id of the order of a sale: a repeat has the same. */
+/** Derives the order id from the sale, so that a sale that is read twice gets the same id. */
 export function orderIdOf({ auctionId, buyerId, epoch, seq }: Sale): string {
   return createHash('sha256').update(`${auctionId} ${epoch} ${seq} ${buyerId}`).digest('hex').slice(0, 24)
 }
 
 const lotOf = ({ auctionId, buyerId }: Sale): string => `${auctionId} ${buyerId}`
 
-/** The last order of each lot whose sale was undone. */
+/** Finds the latest order id of each lot whose sale was undone. */
 async function ordersOf(reader: Service['reader'], sales: readonly Sale[]): Promise<Map<string, string>> {
   const undone = sales.filter(({ kind }) => kind === 'undone').map(({ auctionId }) => auctionId)
   if (undone.length === 0) return new Map()
@@ -118,7 +119,7 @@ function eventOf(sale: Sale, known: Map<string, string>): readonly Envelope[] {
   const isMade = sale.kind === 'made'
   if (isMade) known.set(lotOf(sale), orderIdOf(sale))
   const subject = known.get(lotOf(sale))
-  // Of a sale that was before the beginning of this database.
+  // The undone sale is older than this database, so it has no order.
   if (subject === undefined) return []
   const order = isMade ? orderOf(sale) : undefined
   const facts: Facts = isMade ? { ...(order && { order }) } : { reason: 'the lot was opened again' }
@@ -135,7 +136,9 @@ function eventOf(sale: Sale, known: Map<string, string>): readonly Envelope[] {
   ]
 }
 
-/** `undefined`: the total is no amount any more. The order is then parked, for a person. */
+/**
+ * Returns undefined if the total is too large to be a valid amount. The order is then parked for an operator.
+ */
 function orderOf({
   atMs,
   auctionId,

@@ -1,16 +1,19 @@
 /**
- * Orders: makes an order of a sale, and knows how far it is.
+ * The state machine of the orders service, which creates an order for each sale and tracks its progress.
  *
  *   new ─SaleMade→ created ─PaymentTaken→ paid ─OrderPrepared→ prepared ─OrderDelivered→ delivered
  *                     │                     └─PreparationFailed─┐  └─DeliveryFailed─┐
  *                     │                                         └→ returning ←──────┘ (OrderUnprepared)
  *                     └─PaymentRefused→ cancelled ←─PaymentRefunded─┘
  *
- * The events of three services come here, each on its own way. Invariant: one that overtook another waits for it.
+ * Events from the three other services arrive on separate channels. An event that overtakes an earlier one is
+ * deferred until the earlier one arrives.
  */
 import { defineMachine } from '../kit/machine.ts'
 
-/** Before the order is paid, nothing of it can be withdrawn that payments do not meet on the way. */
+/**
+ * A withdrawal does not stop the payment. Distribution or delivery fails the order, which leads to a refund.
+ */
 const withdrawn = 'OrderWithdrawn'
 
 export const orders = defineMachine({
@@ -36,7 +39,7 @@ export const orders = defineMachine({
       paid: 'early',
       prepared: 'early',
       returning: { to: 'returning' },
-      // The refund that followed from it was heard of first.
+      // The refund that this event caused arrived first.
       cancelled: 'ignored',
     },
     PaymentRefunded: {

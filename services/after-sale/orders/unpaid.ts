@@ -74,7 +74,7 @@ export async function advanceUnpaid(orders: Orders, policy: UnpaidPolicy, clock:
 
 async function advance(orders: Orders, policy: UnpaidPolicy, lot: Due, nowMs: number): Promise<unknown> {
   const { id, state } = lot
-  // The condition on the state lets an answer win that came in since the row was read.
+  // The condition on the state protects a bidder's answer that arrived after the row was read.
   const move = (to: string, dueMs: number | null = null) =>
     orders.reader.rows('update unpaid set state = $3, due_ms = $4 where order_id = $1 and state = $2', [
       id,
@@ -146,7 +146,7 @@ interface WantedOffers {
   readonly id?: string
 }
 
-/** The latest first. */
+/** Lists a bidder's offers, newest first. */
 export async function offersOf(
   { reader }: Orders,
   { bidder, id, limit }: WantedOffers,

@@ -1,10 +1,10 @@
 /**
- * Payments: takes what a lot costs, and refunds what is not delivered.
+ * The state machine of the payments service, which charges the buyer and refunds undelivered orders.
  *
  *   new ─OrderCreated→ taking ─done→ taken ─PreparationFailed, OrderUnprepared→ refunding ─done→ refunded
  *                        └─refused→ refused
  *
- * Invariant: money that is taken ends delivered or refunded. A refund that is refused is for a person.
+ * Every payment ends in a delivery or a refund. A refused refund parks the order for an operator.
  */
 import { defineMachine } from '../kit/machine.ts'
 

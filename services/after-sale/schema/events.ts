@@ -1,9 +1,9 @@
 /**
- * The events between the services: their types, headers and bytes.
+ * The events that the services exchange: their types, attributes and encoding.
  *
- * Facts are plain values in our code (`Facts`), Protobuf on the way. Each message takes the facts that its fields name.
- * Invariant: what cannot be read whole is refused with `UnreadableEvent`, never read in part; unknown fields of a newer minor
- * version are passed over. Money stays an exact integer.
+ * An event's data is a plain object in code (`Facts`) and Protobuf on the wire. Each message encodes only the
+ * facts for which it has fields. An event that cannot be decoded completely throws `UnreadableEvent`. Unknown
+ * fields from a newer minor version are skipped. Money stays an exact integer.
  * Source: schema/martillo/aftersale/v1/events.proto.
  */
 import type { DescMessage } from '@bufbuild/protobuf'
@@ -12,7 +12,7 @@ import * as v1 from './martillo/aftersale/v1/events_pb.ts'
 
 export type ServiceName = 'orders' | 'payments' | 'distribution' | 'delivery'
 
-/** What an order is about; amounts in minor units of `currency`. */
+/** The terms of an order. Amounts are in minor units of `currency`. */
 export interface Order {
   readonly auctionId: string
   readonly sellerId: string
@@ -27,7 +27,7 @@ export interface Order {
   readonly soldAtMs: number
 }
 
-/** What a service knows of an order; the names are those of the fields of the messages. */
+/** A service's data about an order. The property names match the fields of the Protobuf messages. */
 export interface Facts {
   readonly order?: Order
   readonly paymentId?: string
@@ -53,15 +53,15 @@ const messages = {
 
 export type EventType = keyof typeof messages
 
-/** One event on its way: source, subject and number are the same for a repeat, and for nothing else. */
+/** An event in transit. Its source, subject and number identify it, which is how duplicates are detected. */
 export interface Envelope {
-  /** `sales`: what the auctions tell the orders. */
+  /** The publishing service, or `sales` for an event that the bridge derived from an auction. */
   readonly source: ServiceName | 'sales'
-  /** The order. */
+  /** The order id. */
   readonly subject: string
   /** 1 for the first event of this source about this order. */
   readonly number: number
-  /** With its version: `martillo.aftersale.v1.OrderCreated`. */
+  /** The full, versioned type name, such as `martillo.aftersale.v1.OrderCreated`. */
   readonly type: string
   readonly atMs: number
   readonly data: Uint8Array
@@ -86,15 +86,15 @@ const codecs = Object.fromEntries(eventTypes.map((type) => [type, new Codec(mess
 >
 const batchCodec = new Codec(v1.EventBatchSchema)
 
-/** `martillo.aftersale.v1.OrderCreated` */
+/** Returns the versioned type name, such as `martillo.aftersale.v1.OrderCreated`. */
 export const fullType = (type: EventType): string => messages[type].typeName
 
-/** The type without its version; `undefined`: this build does not know it. */
+/** Returns the type without its version, or undefined if this build does not know it. */
 export const shortType = (full: string): EventType | undefined => shortTypes.get(full)
 
 export const encodeFacts = (type: EventType, facts: Facts): Uint8Array => codecs[type].encode(facts)
 
-/** The facts in the bytes of an event. Throws UnreadableEvent. */
+/** Decodes an event's data. Throws UnreadableEvent. */
 export const decodeFacts = (type: EventType, data: Uint8Array): Facts => decode(codecs[type], type, data)
 
 /** Like `decodeFacts`, but decodes an event only once for all consumers in this process. */

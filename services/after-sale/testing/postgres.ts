@@ -1,7 +1,7 @@
 /**
- * A PostgreSQL server for the tests of one file, in a temporary folder.
+ * Starts a PostgreSQL server in a temporary folder for the tests of one file.
  *
- * Invariant: where no server can run, the tests that need one are left out, and a line says so.
+ * If no server can run on this machine, the tests that need one are skipped with a message.
  */
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -12,13 +12,13 @@ import { embeddedFault, startEmbedded } from '../kit/embedded.ts'
 
 const folders: string[] = []
 const stops: (() => Promise<void>)[] = []
-// For the file that imports this: hooks that are registered while a test or another hook runs are not called.
+// Registered on import, because hooks that are registered inside a test or another hook never run.
 afterAll(async () => {
   for (const stop of stops) await stop()
   for (const folder of folders) rmSync(folder, { recursive: true, force: true })
 })
 
-/** A folder that the user of the server can reach, also where the tests run as root. */
+/** Creates a folder that the server's user can access, even if the tests run as root. */
 export function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'martillo-after-sale-'))
   chmodSync(folder, 0o755)

@@ -1,7 +1,7 @@
 /**
- * All services after a sale, on new databases, with sales that a test makes.
+ * Test helpers that run all after-sale services on new databases, fed with sales from the test.
  *
- * Invariant: what was started is stopped after the test, and the sales are those that the auditor counts.
+ * Everything is stopped after the test, and the audit checks the orders against the same sales.
  */
 import { onTestFinished } from 'vitest'
 import { type Clock, systemClock } from '../../../lib/runtime/clock.ts'
@@ -12,7 +12,7 @@ import { type Audit, actsOfHouse, audit, auditedOrders } from '../../../tests/ch
 import { type AfterSaleOptions, type DatabaseName, databaseNames, startAfterSale } from '../after-sale.ts'
 import type { Sale, SalesSource } from '../orders/bridge.ts'
 
-/** A fifth of the hammer price as premium, so that a bill has parts. */
+/** A 20% premium and a fee, so that a bill has several parts. */
 const charges = {
   premium: [{ from: 0, basisPoints: 2_000 }],
   taxBasisPoints: 0,
@@ -39,7 +39,7 @@ export function saleOf(number: number, changes: Partial<Sale> = {}): Sale {
 
 export const salesOf = (count: number): Sale[] => Array.from({ length: count }, (_, number) => saleOf(number))
 
-/** Pages of a list, which may grow. */
+/** A sales source that pages through a list. The list may grow. */
 export function sourceOf(sales: readonly Sale[], pageLength = 500): SalesSource {
   return {
     async read(cursor = '0') {
@@ -49,7 +49,7 @@ export function sourceOf(sales: readonly Sale[], pageLength = 500): SalesSource 
   }
 }
 
-/** Twenty times as fast as the machine's: for runs whose time goes into the pauses between attempts. */
+/** A clock that runs 20 times faster than real time, for tests that mostly wait for backoff delays. */
 export function fastClock(): Clock {
   const times = 20
   const from = Date.now()
@@ -89,7 +89,7 @@ export async function runAfterSale(
   return { ...started, states, stop }
 }
 
-/** What is wrong with the books, once every sale of the list has ended. */
+/** Audits the orders and the ledger. Call it once every sale in the list has settled. */
 export async function auditOf(urls: Urls, sales: readonly Sale[]): Promise<Audit> {
   const owed = (hammer: number): number => hammer + hammer / 5 + 5
   return audit(
