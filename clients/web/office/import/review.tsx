@@ -3,6 +3,7 @@ import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useEffect, useMemo, useRef } from 'preact/hooks'
 import { reasonLengthMax } from '../../../../protocol/limits.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { PlannedLot } from '../../../core/catalogue/compare-lots.ts'
 import {
   type ImportPlan,
@@ -22,11 +23,19 @@ import { Findings } from '../findings.tsx'
 import { Name } from '../parts.tsx'
 import { uploadPicture } from '../picture-upload.ts'
 import { Table } from '../table.tsx'
-import type { StepsProps } from './steps.tsx'
 import { readTimes, TimeFields, useTimes } from './times.tsx'
 import { describeDifference, describeProblem, describeRefusal, nameColumn } from './words.ts'
 
-interface ReviewProps extends StepsProps {
+export interface ImportProps {
+  readonly sale: SaleBody
+  readonly photos: readonly File[]
+  /** Set while requests are being sent. */
+  readonly isBusy: Signal<boolean>
+  readonly onImported: () => unknown
+  readonly onFinished: (result: readonly string[]) => void
+}
+
+interface ReviewProps extends ImportProps {
   readonly lots: readonly FileLot[]
   readonly mapping?: Mapping
   readonly addsLots: boolean

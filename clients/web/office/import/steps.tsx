@@ -5,10 +5,9 @@
  *
  * Nothing is sent while there is a problem. Any change to an earlier step discards the review.
  */
-import { type Signal, useSignal } from '@preact/signals'
+import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
-import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { type CatalogueFile, readCatalogueFile } from '../../../core/catalogue/catalogue-file.ts'
 import { compareLots } from '../../../core/catalogue/compare-lots.ts'
 import type { SaleLot } from '../../../core/catalogue/lots.ts'
@@ -25,22 +24,16 @@ import { SelectField } from '../parts.tsx'
 import { AmountOptions, Columns } from './columns.tsx'
 import { LotPreview } from './lot-preview.tsx'
 import { PhotoMatches, withoutContent } from './photos.tsx'
-import { Review } from './review.tsx'
+import { type ImportProps, Review } from './review.tsx'
 import { describeProblem } from './words.ts'
 
 /** The user's mappings by the headings of their file, so that a corrected file need not be mapped again. */
 export type Choices = Map<string, Mapping>
 
-export interface StepsProps {
-  readonly sale: SaleBody
+export interface StepsProps extends ImportProps {
   /** Absent: the photos are added to the lots that the sale has. */
   readonly file: File | undefined
-  readonly photos: readonly File[]
   readonly choices: Choices
-  /** Set while requests are being sent. */
-  readonly isBusy: Signal<boolean>
-  readonly onImported: () => unknown
-  readonly onFinished: (result: readonly string[]) => void
 }
 
 type WithLots = StepsProps & { readonly existing: readonly SaleLot[] }
