@@ -144,7 +144,7 @@ async function startParts(
   return { monitor, health }
 }
 
-function countReassignments(metrics: Metrics): Parameters<typeof startMonitor>[0]['reassigned'] {
+export function countReassignments(metrics: Metrics): Parameters<typeof startMonitor>[0]['reassigned'] {
   const reassignments = metrics.counter({
     name: 'martillo_monitor_reassignments_total',
     help: 'Servers whose auctions were reassigned.',
@@ -165,7 +165,7 @@ function countReassignments(metrics: Metrics): Parameters<typeof startMonitor>[0
   }
 }
 
-function measureMonitor(metrics: Metrics, status: () => MonitorStatus): void {
+export function measureMonitor(metrics: Metrics, status: () => MonitorStatus): void {
   metrics.gauge({
     name: 'martillo_monitor_acting_ratio',
     help: '1 while this monitor holds the lease of every group.',

@@ -201,7 +201,7 @@ async function startParts(
 }
 
 /** Counts the commands that were resent to the state nodes, and those whose outcome is unknown. */
-function linkCounter(metrics: Metrics): CountLink {
+export function linkCounter(metrics: Metrics): CountLink {
   const repeats = metrics.counter({
     name: 'martillo_server_link_repeats_total',
     help: 'Commands that had to be sent to the state nodes again.',

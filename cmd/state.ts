@@ -305,7 +305,7 @@ function statusOf(nodeId: number, node: StateNode | undefined): object {
   }
 }
 
-function measureNode(metrics: Metrics, node: () => StateNode | undefined): void {
+export function measureNode(metrics: Metrics, node: () => StateNode | undefined): void {
   const sum = (figure: (group: NodeGroupStatus) => number) => () =>
     (node()?.groups() ?? []).reduce((total, group) => total + figure(group), 0)
   const gauges: readonly [name: string, help: string, read: () => number][] = [

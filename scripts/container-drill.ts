@@ -5,7 +5,7 @@
  *
  * podman takes the part of a cluster: each start of a pod has a new address under the same names. Clients come through nginx.
  * Invariant: it passes only with a clean audit, with no bid refused because of it, and with no pod that a kubelet would have
- * restarted. Source: docs/operating/running.md, "Check".
+ * restarted. Source: k8s/README.md, "Check".
  */
 import { writeFileSync } from 'node:fs'
 import { cpus, loadavg } from 'node:os'

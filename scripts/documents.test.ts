@@ -4,14 +4,15 @@ import { createRequire } from 'node:module'
 import { Validator } from '@seriousme/openapi-schema-validator'
 import { describe, expect, test } from 'vitest'
 import { files, textAt } from './documents/files.ts'
+import { referencePages } from './documents/reference-pages.ts'
 
 const textOf = (path: string): string => textAt(`clients/web/public${path}`)
 
 describe('the published documents', () => {
-  test('HTTP30 are those that `npm run tool -- documents` makes of the code', () => {
-    for (const [path, text] of files('after the last change')) {
+  test('HTTP30 are those that `npm run tool -- documents` makes of the code', async () => {
+    for (const [path, text] of [...files('after the last change'), ...(await referencePages())]) {
       const isSame = textAt(path) === text
-      expect(isSame, `${path} differs from protocol/: npm run tool -- documents`).toBe(true)
+      expect(isSame, `${path} differs from the code: npm run tool -- documents`).toBe(true)
     }
   })
 

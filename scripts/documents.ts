@@ -1,5 +1,5 @@
 /**
- * `npm run tool -- documents`: writes what is published of `protocol/`: documents, schemas, codes.
+ * `npm run tool -- documents`: generates the API documents, schemas and codes, and the settings and metrics pages.
  *
  * `npm run tool -- documents --strict FILE` writes an OpenAPI document that refuses fields which it does not know, for the contract test.
  * Invariant: what it writes depends on the code and the day alone. Source: docs/operating/compatibility.md, "Within version 1".
@@ -8,12 +8,13 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { files } from './documents/files.ts'
 import { openApi } from './documents/openapi.ts'
+import { referencePages } from './documents/reference-pages.ts'
 
 const [option, target] = process.argv.slice(2)
 if (option === '--strict' && target !== undefined) {
   writeFileSync(target, JSON.stringify(openApi('strict')))
 } else if (option === undefined) {
-  for (const [path, text] of files(new Date().toISOString().slice(0, 10))) {
+  for (const [path, text] of [...files(new Date().toISOString().slice(0, 10)), ...(await referencePages())]) {
     mkdirSync(dirname(path), { recursive: true })
     writeFileSync(path, text)
     console.log(path)

@@ -3,7 +3,7 @@
  *
  * Every overlay as it is, and with the components that it leaves out. Where kubeconform is installed, it has its say too.
  * Invariant: one line for each of them, and one for each fault; exit code 0 only where there is none.
- * Source: docs/operating/running.md, "Check".
+ * Source: k8s/README.md, "Check".
  */
 import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'

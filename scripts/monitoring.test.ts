@@ -14,6 +14,7 @@ import { systemClock } from '../lib/runtime/clock.ts'
 import { createMetrics } from '../lib/runtime/metrics.ts'
 import { startLocalQueue, variablesOf } from '../tests/support/local-queue.ts'
 import { freePort, removeFolder, temporaryFolder } from '../tests/support/processes.ts'
+import { listMetrics } from './documents/metrics-page.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const read = (path: string): string => readFileSync(join(root, path), 'utf8')
@@ -41,6 +42,7 @@ afterAll(async () => {
 })
 
 let exposed = ''
+const exposedBy = new Map<RoleName, string>()
 beforeAll(async () => {
   const folder = temporaryFolder()
   cleanUps.push(() => removeFolder(folder))
@@ -91,7 +93,8 @@ beforeAll(async () => {
       },
     )
     cleanUps.push(() => running.stop())
-    exposed += await metrics.text()
+    exposedBy.set(name, await metrics.text())
+    exposed += exposedBy.get(name)
   }
 })
 
@@ -134,11 +137,22 @@ test('METRIC1: every alert and every panel reads metrics that the roles have', (
   expect(missingIn('rate(martillo_server_bids_total{outcome="lost"}[5m])')).toHaveLength(1)
 })
 
+test('the metrics page lists what each role serves', () => {
+  for (const [role, text] of exposedBy) {
+    const served = [...text.matchAll(/^# TYPE (martillo_\w+)/gm)].map(([, name]) => name)
+    const listed = listMetrics().filter(({ servedBy }) => servedBy.includes(role))
+    const names = listed.map(({ name }) => name)
+    expect(served.filter((name) => !names.includes(name)), `${role}: not on the page`).toEqual([])
+    const always = listed.filter(({ only }) => only === undefined).map(({ name }) => name)
+    expect(always.filter((name) => !served.includes(name)), `${role}: not served`).toEqual([])
+  }
+})
+
 test('every alert has its entry in the runbook, and every entry its alert', () => {
-  const entries = [...read('docs/operating/running.md').matchAll(/^### (Martillo\w+)$/gm)].map(
+  const entries = [...read('docs/operating/alerts.md').matchAll(/^## (Martillo\w+)$/gm)].map(
     ([, name]) => name,
   )
   expect(rules.map(({ alert }) => alert)).toEqual(entries)
   for (const { alert, annotations } of rules)
-    expect(annotations.runbook).toBe(`docs/operating/running.md#${alert.toLowerCase()}`)
+    expect(annotations.runbook).toBe(`docs/operating/alerts.md#${alert.toLowerCase()}`)
 })

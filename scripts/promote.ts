@@ -2,7 +2,7 @@
  * `scripts/promote.ts`: moves certified images from one environment to the next.
  *
  * The rules are in k8s/promotion.ts; here are the command line, and the question to a cluster of what runs.
- * Invariant: exit code 0 only where the move was made, or nothing differs. Source: docs/operating/running.md, "Promote an image".
+ * Invariant: exit code 0 only where the move was made, or nothing differs. Source: k8s/README.md, "Promote an image".
  */
 import { spawnSync } from 'node:child_process'
 import { hostname, userInfo } from 'node:os'

@@ -7,7 +7,7 @@ const tools = {
   'client:package': ['tsx scripts/client-package.ts', 'pack the JavaScript client as martillo-client'],
   docs: ['vitepress build docs', 'build the documentation site'],
   'docs:pictures': ['tsx scripts/docs-pictures.ts', 'retake the screenshots in docs/pictures'],
-  documents: ['tsx scripts/documents.ts', 'regenerate the OpenAPI, AsyncAPI and notification schemas'],
+  documents: ['tsx scripts/documents.ts', 'regenerate the API schemas, and the settings and metrics pages'],
   'exchange:fuzz': [
     'node scripts/bundled.mjs scripts/exchange-fuzz.ts',
     'compare the order book with its reference model',

@@ -34,7 +34,7 @@ export const serverSection = configSection(
           'must be an http or https address without a trailing slash',
         )
         .optional(),
-      doc: 'Public URL of this deployment. Schema links in notifications are based on it',
+      doc: 'Public URL of this deployment. Links in e-mail and notifications, and the single sign-on redirect, are based on it',
     },
     carrier: {
       env: 'MARTILLO_SERVER_CARRIER',
@@ -95,7 +95,7 @@ export const serverSection = configSection(
     tokenRoles: {
       is: list(isRolePair, 'must be pairs such as buyer=bidder').default(['bidder=bidder', 'seller=seller']),
       doc:
-        "Maps the identity provider's roles to Martillo's (bidder, seller, operator, reader). *=bidder gives " +
+        "Maps the identity provider's roles to Martillo's (bidder, seller, operator). *=bidder gives " +
         'all its tokens the bidder role',
     },
     jwksUrl: {
@@ -119,7 +119,8 @@ export const serverSection = configSection(
       is: text().optional(),
       doc: 'Client id at the OpenID Connect provider that tokenIssuer names; turns on single sign-on',
     },
-    oidcClientSecret: { is: text().optional(), secret: true, doc: 'Its secret; absent: a public client' },
+    oidcClientSecret: {
+ is: text().optional(), secret: true, doc: 'Client secret for oidcClientId. Omit it for a public client' },
     oidcScope: { is: text().default('openid profile'), doc: 'Scopes to request, separated by spaces' },
     oidcSessionSeconds: {
       is: integer(60, tokenTtlSecondsMax).default(12 * 60 * 60),

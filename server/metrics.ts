@@ -56,7 +56,7 @@ export function serverMetrics(
     ...commandMetrics(metrics, read.onLatency),
     events: metrics.counter({
       name: 'martillo_server_events_total',
-      help: 'Events taken from the feed',
+      help: 'Events received from the state nodes',
     }),
     resyncs: metrics.counter({
       name: 'martillo_server_resyncs_total',
@@ -86,7 +86,7 @@ export function serverMetrics(
     }),
     conductLateSeconds: metrics.histogram({
       name: 'martillo_server_conduct_late_seconds',
-      help: 'How long after its due time a deadline was proposed',
+      help: 'How long after its due time a deadline, such as the close of an auction, was proposed',
     }),
     notifications: metrics.counter({
       name: 'martillo_server_notifications_total',
@@ -98,7 +98,7 @@ export function serverMetrics(
     }),
     notificationsDropped: metrics.counter({
       name: 'martillo_server_notifications_dropped_total',
-      help: 'Notifications to recipients whose webhook is too far behind',
+      help: 'Notifications dropped because the webhook of their recipient is too far behind',
     }),
   }
 }

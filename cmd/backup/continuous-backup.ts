@@ -62,26 +62,11 @@ export class ContinuousBackup {
     this.#abort = abort
     const { picturesDir } = deployment
     this.#pictures = picturesDir === undefined ? undefined : new PictureShipper(picturesDir, destination)
-    metrics.gauge({
-      name: 'martillo_backup_lag_seconds',
-      help: 'Time since the continuous backup last held everything that this process ships; 0 on a node that does not ship.',
-      read: () => Math.max(this.#state?.lagMs ?? 0, this.#pictures?.lagMs ?? 0) / 1_000,
+    this.#countFailure = measureBackup(metrics, {
+      lagMs: () => Math.max(this.#state?.lagMs ?? 0, this.#pictures?.lagMs ?? 0),
+      isRestorable: () => this.#state?.isRestorable ?? false,
+      snapshotAgeMs: () => Math.max(0, clock.nowMs() - (this.#state?.snapshotAtMs ?? Infinity)),
     })
-    metrics.gauge({
-      name: 'martillo_backup_shipping_ratio',
-      help: '1 on the node that ships the log, once the continuous backup has a snapshot to restore from.',
-      read: () => +(this.#state?.isRestorable ?? false),
-    })
-    metrics.gauge({
-      name: 'martillo_backup_snapshot_age_seconds',
-      help: 'Age of the latest snapshot in the continuous backup; 0 if this process knows of none.',
-      read: () => Math.max(0, clock.nowMs() - (this.#state?.snapshotAtMs ?? Infinity)) / 1_000,
-    })
-    const failures = metrics.counter({
-      name: 'martillo_backup_failures_total',
-      help: 'Failed attempts to write to the continuous backup.',
-    })
-    this.#countFailure = () => failures.add(1)
   }
 
   /** `hasAfterSale`: this process runs the after-sale services. If they use the embedded PostgreSQL, its WAL is shipped. */
@@ -201,4 +186,31 @@ export class ContinuousBackup {
       throw error
     }
   }
+}
+
+/** Declares the backup's metrics. Returns the function that counts a failure. */
+export function measureBackup(
+  metrics: Metrics,
+  read: { lagMs(): number; isRestorable(): boolean; snapshotAgeMs(): number },
+): () => void {
+  metrics.gauge({
+    name: 'martillo_backup_lag_seconds',
+    help: 'How much a restore would lose now of what this process ships; 0 on a node that does not ship.',
+    read: () => read.lagMs() / 1_000,
+  })
+  metrics.gauge({
+    name: 'martillo_backup_shipping_ratio',
+    help: '1 on the node that ships the log, once the continuous backup has a snapshot to restore from.',
+    read: () => +read.isRestorable(),
+  })
+  metrics.gauge({
+    name: 'martillo_backup_snapshot_age_seconds',
+    help: 'Age of the latest snapshot in the continuous backup; 0 if this process knows of none.',
+    read: () => read.snapshotAgeMs() / 1_000,
+  })
+  const failures = metrics.counter({
+    name: 'martillo_backup_failures_total',
+    help: 'Failed attempts to write to the continuous backup.',
+  })
+  return () => failures.add(1)
 }

@@ -68,14 +68,16 @@ interface Logs {
 
 const startLinesMax = 1_000
 
+export const logFailuresMetric = {
+  name: 'martillo_log_write_failures_total',
+  help: 'Times that log lines were lost, by destination.',
+  labels: { to: ['file', 'otlp'] },
+}
+
 export async function openLogs(options: LogOptions): Promise<Logs> {
   const { clock, config, dataDir, level, metrics, process, role } = options
   const { logDir: folder = join(dataDir ?? '.', 'logs'), logMegabytesMax, otlpLogsEndpoint: url } = config
-  const failures = metrics.counter({
-    name: 'martillo_log_write_failures_total',
-    help: 'Times that log lines were lost, by destination.',
-    labels: { to: ['file', 'otlp'] },
-  })
+  const failures = metrics.counter(logFailuresMetric)
   const notes = new NoteLimit({ clock, everyMs: 600_000, kindsMax: 3 })
   const lost = (to: 'file' | 'otlp') => (error: Error | undefined) => {
     failures.add(1, { to })

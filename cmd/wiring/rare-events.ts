@@ -40,7 +40,7 @@ export function rareEvents({ metrics, logger, clock }: Needs): OnRare {
   }
 }
 
-function rareCounters(metrics: Metrics): (event: NodeRareEvent) => void {
+export function rareCounters(metrics: Metrics): (event: NodeRareEvent) => void {
   const counter = (name: string, help: string) =>
     metrics.counter({ name: `martillo_state_${name}_total`, help })
   const labelled = <const Name extends string>(

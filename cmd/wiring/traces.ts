@@ -19,7 +19,7 @@ export const tracesSection = configSection('traces', {
   otlpEndpoint: {
     is: text().refine(isHttpUrl, 'must be an http or https address').optional(),
     env: 'OTEL_EXPORTER_OTLP_ENDPOINT',
-    doc: 'Address of a collector that takes traces by OTLP over HTTP; not set: none are sent',
+    doc: 'URL of an OTLP/HTTP trace collector, such as http://collector:4318. Default: traces are not exported',
   },
   otlpProtocol: otlpProtocolSetting,
   otlpTracesProtocol: {
@@ -29,11 +29,16 @@ export const tracesSection = configSection('traces', {
   },
   traceEvery: {
     is: integer(0, 1_000_000_000).default(100),
-    doc: 'Where there is a collector: one request of so many has a trace, beside those whose client asks for it; 0: only those',
+    doc: 'With a collector, trace one in this many requests, in addition to those whose client asks for a trace. 0 turns sampling off',
   },
 })
 
 const notedEveryMs = 60_000
+
+export const lostSpansMetric = {
+  name: 'martillo_trace_spans_lost_total',
+  help: 'Spans that could not be sent to the trace collector.',
+}
 
 export async function openTraces(
   config: ConfigOf<(typeof tracesSection)['settings']>,
@@ -44,10 +49,7 @@ export async function openTraces(
   if (endpoint === undefined) return passingTraces
   const { protocol, warning } = chooseOtlpProtocol(config.otlpTracesProtocol ?? config.otlpProtocol)
   if (warning !== undefined) logger.warn('otlp_protocol_unsupported', warning)
-  const lost = metrics.counter({
-    name: 'martillo_trace_spans_lost_total',
-    help: 'Spans that the collector of traces did not take.',
-  })
+  const lost = metrics.counter(lostSpansMetric)
   const notes = new NoteLimit({ clock, everyMs: notedEveryMs, kindsMax: 1 })
   const { otlpTraces } = await import('../../lib/runtime/otlp.ts')
   return otlpTraces({

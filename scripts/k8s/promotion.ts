@@ -7,7 +7,7 @@
  *
  * Records are files beside the manifests, so that a pipeline of any kind, or a person, can make and read them.
  * Invariant: an environment behind the first gets only what the one before it has certified, with the manifests that were certified,
- * and the record is written with it. Source: docs/operating/running.md, "Promote an image".
+ * and the record is written with it. Source: k8s/README.md, "Promote an image".
  */
 import { createHash } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'

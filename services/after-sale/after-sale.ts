@@ -88,7 +88,7 @@ function run<Part extends { stop(): Promise<void> }>(
 export async function startAfterSale(start: StartService, options: AfterSaleOptions): Promise<Running> {
   const { askMs, cdcLagBytesMax, clock, logger, metrics, random, source, urlOf } = options
   const { names = consumerNames, bus = directBus(names), parties = {}, unpaid = { offerMs: 0 } } = options
-  const countOf = counters(metrics)
+  const countOf = orderCounters(metrics)
   const running: Running = {}
   if (names.includes('reporting'))
     running.reporting = await run(start, 'reporting', () => Reporting.start(urlOf('reporting'), bus))
@@ -135,7 +135,7 @@ export async function startAfterSale(start: StartService, options: AfterSaleOpti
 }
 
 /** Returns the function that refreshes the gauge. */
-function deadLetterGauge(metrics: Metrics, count: () => Promise<number>): () => Promise<boolean> {
+export function deadLetterGauge(metrics: Metrics, count: () => Promise<number>): () => Promise<boolean> {
   const gauge = metrics.gauge({
     name: 'martillo_after_sale_dead_letters',
     help: 'Messages in the RabbitMQ queue martillo.dead. Their orders wait until an operator acts.',
@@ -159,7 +159,7 @@ function startBuiltInParty(
 }
 
 /** Returns the function that refreshes them. */
-function backlogGauges(metrics: Metrics, running: Running): () => Promise<boolean> {
+export function backlogGauges(metrics: Metrics, running: Running): () => Promise<boolean> {
   const labels = { service: serviceNames }
   const age = metrics.gauge({
     name: 'martillo_after_sale_queue_age_seconds',
@@ -190,7 +190,7 @@ function backlogGauges(metrics: Metrics, running: Running): () => Promise<boolea
 
 type Count = (committed: number, parked: number) => void
 
-function counters(metrics: Metrics): (service: ServiceName) => Count {
+export function orderCounters(metrics: Metrics): (service: ServiceName) => Count {
   const labels = { service: serviceNames }
   const handled = metrics.counter({
     name: 'martillo_after_sale_events_total',

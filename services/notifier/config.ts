@@ -24,7 +24,7 @@ export const notifierConfig = configSection(
         .refine(isQueueUrl, 'must be the address of a FIFO queue (its name ends in .fifo)')
         .optional(),
       env: 'SQS_QUEUE_URL',
-      doc: 'URL of the SQS FIFO queue for notifications. Default: no queue; this process delivers them itself.',
+      doc: 'URL of the SQS FIFO queue for notifications. Without one, `martillo start` delivers them itself, and a cluster keeps them in its outbox.',
     },
     sqsEndpointUrl: {
       is: text().refine(isHttpUrl, 'must be an http or https address').optional(),

@@ -1,4 +1,4 @@
-# Every alert needs a person to act, and docs/operating/running.md says how. alerts.test.yaml has a case in which each one fires.
+# Every alert needs a person to act, and docs/operating/alerts.md says how. alerts.test.yaml has a case in which each one fires.
 # A Pod that is gone exports nothing, so the rules for a whole role also fire when its metrics are absent: in a namespace that
 # had them within a day or has the workload (kube-state-metrics), or everywhere.
 apiVersion: monitoring.coreos.com/v1
@@ -22,7 +22,7 @@ spec:
             severity: critical
           annotations:
             summary: "No server is ready: nobody can bid."
-            runbook: docs/operating/running.md#martillonoserverready
+            runbook: docs/operating/alerts.md#martillonoserverready
         - alert: MartilloPodsMissing
           expr: |-
             kube_statefulset_replicas{statefulset=~"martillo-.*"} > kube_statefulset_status_replicas_ready
@@ -32,7 +32,7 @@ spec:
             severity: warning
           annotations:
             summary: "A state node or monitor is missing, or a Deployment has no available Pod."
-            runbook: docs/operating/running.md#martillopodsmissing
+            runbook: docs/operating/alerts.md#martillopodsmissing
         - alert: MartilloBidsRefused
           expr: |-
             sum by (namespace) (rate(martillo_server_bids_total{outcome=~"unavailable|overloaded"}[1m])) > 0
@@ -41,7 +41,7 @@ spec:
             severity: critical
           annotations:
             summary: "Bids are refused because no leader responds or a limit is reached."
-            runbook: docs/operating/running.md#martillobidsrefused
+            runbook: docs/operating/alerts.md#martillobidsrefused
         - alert: MartilloBidsSlow
           expr: |-
             histogram_quantile(0.99, sum by (namespace, le) (rate(martillo_server_bid_seconds_bucket[5m]))) > 0.2
@@ -50,7 +50,7 @@ spec:
             severity: warning
           annotations:
             summary: "One bid in a hundred waits longer than 200 ms for its response."
-            runbook: docs/operating/running.md#martillobidsslow
+            runbook: docs/operating/alerts.md#martillobidsslow
         - alert: MartilloDeadlinesLate
           expr: |-
             histogram_quantile(0.99, sum by (namespace, le) (rate(martillo_server_conduct_late_seconds_bucket[5m]))) > 0.5
@@ -59,7 +59,7 @@ spec:
             severity: warning
           annotations:
             summary: "Auctions open and close more than 500 ms late."
-            runbook: docs/operating/running.md#martillodeadlineslate
+            runbook: docs/operating/alerts.md#martillodeadlineslate
         - alert: MartilloLedgersDiffer
           expr: |-
             increase(martillo_state_ledger_alarms_total[15m]) > 0
@@ -68,7 +68,7 @@ spec:
             severity: critical
           annotations:
             summary: "A state node has signed a ledger that contradicts another."
-            runbook: docs/operating/running.md#martilloledgersdiffer
+            runbook: docs/operating/alerts.md#martilloledgersdiffer
         - alert: MartilloServerFaults
           expr: |-
             sum by (namespace, pod) (increase(martillo_server_faults_total[5m])) > 0
@@ -76,7 +76,7 @@ spec:
             severity: warning
           annotations:
             summary: "A request handler on a server threw an error."
-            runbook: docs/operating/running.md#martilloserverfaults
+            runbook: docs/operating/alerts.md#martilloserverfaults
         - alert: MartilloNodeNotReady
           expr: |-
             martillo_state_ready_ratio == 0
@@ -85,7 +85,7 @@ spec:
             severity: warning
           annotations:
             summary: "A state node has no leader. One more failure may stop the cluster."
-            runbook: docs/operating/running.md#martillonodenotready
+            runbook: docs/operating/alerts.md#martillonodenotready
         - alert: MartilloElectionsOften
           expr: |-
             sum by (namespace) (increase(martillo_state_elections_won_total[10m])) > 5
@@ -93,7 +93,7 @@ spec:
             severity: warning
           annotations:
             summary: "The leader changes often. Each change delays bids by a few hundred milliseconds."
-            runbook: docs/operating/running.md#martilloelectionsoften
+            runbook: docs/operating/alerts.md#martilloelectionsoften
         - alert: MartilloDiskStalls
           expr: |-
             sum by (namespace, pod) (increase(martillo_state_stalls_total{kind="disk"}[10m])) > 3
@@ -101,7 +101,7 @@ spec:
             severity: warning
           annotations:
             summary: "The disk of a state node stalls for 500 ms or longer."
-            runbook: docs/operating/running.md#martillodiskstalls
+            runbook: docs/operating/alerts.md#martillodiskstalls
         - alert: MartilloNodeLags
           expr: |-
             martillo_state_unapplied_entries > 10000
@@ -110,7 +110,7 @@ spec:
             severity: warning
           annotations:
             summary: "A state node applies entries more slowly than they come."
-            runbook: docs/operating/running.md#martillonodelags
+            runbook: docs/operating/alerts.md#martillonodelags
         - alert: MartilloVolumeFilling
           expr: |-
             kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-martillo-state-.*"} / kubelet_volume_stats_capacity_bytes < 0.2
@@ -119,7 +119,7 @@ spec:
             severity: warning
           annotations:
             summary: "The volume of a state node is nearly full. A full one takes the node out of the cluster."
-            runbook: docs/operating/running.md#martillovolumefilling
+            runbook: docs/operating/alerts.md#martillovolumefilling
         - alert: MartilloClockOff
           expr: |-
             abs(martillo_clock_offset_seconds) > 1
@@ -128,7 +128,7 @@ spec:
             severity: warning
           annotations:
             summary: "The clock of a machine is off by more than a second."
-            runbook: docs/operating/running.md#martilloclockoff
+            runbook: docs/operating/alerts.md#martilloclockoff
         - alert: MartilloHouseTimeOff
           expr: |-
             abs(martillo_state_leader_house_offset_seconds) > 1
@@ -137,7 +137,7 @@ spec:
             severity: warning
           annotations:
             summary: "Cluster time, by which auctions close, is off by more than a second."
-            runbook: docs/operating/running.md#martillohousetimeoff
+            runbook: docs/operating/alerts.md#martillohousetimeoff
         - alert: MartilloNoMonitorActs
           expr: |-
             max by (namespace) (martillo_monitor_acting_ratio) == 0
@@ -151,7 +151,7 @@ spec:
             severity: warning
           annotations:
             summary: "No monitor is active, so the auctions of a failed server are not reassigned."
-            runbook: docs/operating/running.md#martillonomonitoracts
+            runbook: docs/operating/alerts.md#martillonomonitoracts
         - alert: MartilloNotificationsWait
           expr: |-
             sum by (namespace) (rate(martillo_server_notification_failures_total[5m])) > 0
@@ -160,7 +160,7 @@ spec:
             severity: warning
           annotations:
             summary: "The queue does not take notifications. They wait in the state."
-            runbook: docs/operating/running.md#martillonotificationswait
+            runbook: docs/operating/alerts.md#martillonotificationswait
         - alert: MartilloAuthorityAway
           expr: |-
             sum by (namespace) (increase(martillo_server_authority_failures_total[10m])) > 3
@@ -169,7 +169,7 @@ spec:
             severity: warning
           annotations:
             summary: "The identity provider's keys cannot be fetched. Bidders whose token is not known yet cannot sign in."
-            runbook: docs/operating/running.md#martilloauthorityaway
+            runbook: docs/operating/alerts.md#martilloauthorityaway
         - alert: MartilloDeadLetters
           expr: |-
             sum by (namespace) (increase(martillo_notifications_settled_total{outcome="dead_lettered"}[1h])) > 100
@@ -177,7 +177,7 @@ spec:
             severity: warning
           annotations:
             summary: "Many notifications could not be delivered."
-            runbook: docs/operating/running.md#martillodeadletters
+            runbook: docs/operating/alerts.md#martillodeadletters
         - alert: MartilloOrdersWaiting
           expr: |-
             max by (namespace, service) (martillo_after_sale_queue_age_seconds) > 120
@@ -186,7 +186,7 @@ spec:
             severity: warning
           annotations:
             summary: "An after-sale service has work that is more than two minutes old."
-            runbook: docs/operating/running.md#martilloorderswaiting
+            runbook: docs/operating/alerts.md#martilloorderswaiting
         - alert: MartilloOrderEventsDead
           expr: |-
             max by (namespace) (martillo_after_sale_dead_letters) > 0
@@ -195,7 +195,7 @@ spec:
             severity: warning
           annotations:
             summary: "RabbitMQ holds after-sale events that no service could process."
-            runbook: docs/operating/running.md#martilloordereventsdead
+            runbook: docs/operating/alerts.md#martilloordereventsdead
         - alert: MartilloBackupMissing
           expr: |-
             time() - max by (namespace) (
@@ -206,7 +206,7 @@ spec:
             severity: warning
           annotations:
             summary: "No nightly backup has succeeded for 26 hours."
-            runbook: docs/operating/running.md#martillobackupmissing
+            runbook: docs/operating/alerts.md#martillobackupmissing
         - alert: MartilloBackupLagging
           expr: |-
             max by (namespace) (martillo_backup_lag_seconds) > 60
@@ -215,7 +215,7 @@ spec:
             severity: warning
           annotations:
             summary: "The continuous backup is more than a minute behind."
-            runbook: docs/operating/running.md#martillobackuplagging
+            runbook: docs/operating/alerts.md#martillobackuplagging
         - alert: MartilloBackupNotShipping
           expr: |-
             max by (namespace) (martillo_backup_shipping_ratio) == 0
@@ -224,4 +224,4 @@ spec:
             severity: warning
           annotations:
             summary: "Continuous backup is on, but no node has shipped a backup that can be restored."
-            runbook: docs/operating/running.md#martillobackupnotshipping
+            runbook: docs/operating/alerts.md#martillobackupnotshipping

@@ -1,5 +1,5 @@
 # Servers by their open sockets too, where a metrics adapter serves `martillo_server_open_sockets` of pods
-# (docs/operating/running.md has its rule). Of CPU and sockets, the one that asks for more servers counts.
+# (you must configure that adapter). The autoscaler follows CPU or sockets, whichever asks for more servers.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 patches:

@@ -1,0 +1,11 @@
+/** The generated pages of the manual. */
+import { writeMetricsPage } from './metrics-page.ts'
+import { writeSettingsPage } from './settings-page.ts'
+
+/** Each page's path from the project root, and its text. */
+export async function referencePages(): Promise<ReadonlyMap<string, string>> {
+  return new Map([
+    ['docs/reference/settings.md', await writeSettingsPage()],
+    ['docs/reference/metrics.md', writeMetricsPage()],
+  ])
+}
