@@ -47,7 +47,7 @@ Options:
 Exit code: 0 passed, 1 failed, 2 wrong usage.
 `
 
-/** As in docs/operating/cluster.md: one container, one volume, and a sale. */
+/** One container, one volume, and a sale. */
 async function houseAlone({ first }: Images): Promise<void> {
   const name = `martillo-alone-${process.pid}`
   const volume = ['--volume', `${name}:/data`]

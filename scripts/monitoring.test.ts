@@ -142,9 +142,15 @@ test('the metrics page lists what each role serves', () => {
     const served = [...text.matchAll(/^# TYPE (martillo_\w+)/gm)].map(([, name]) => name)
     const listed = listMetrics().filter(({ servedBy }) => servedBy.includes(role))
     const names = listed.map(({ name }) => name)
-    expect(served.filter((name) => !names.includes(name)), `${role}: not on the page`).toEqual([])
+    expect(
+      served.filter((name) => !names.includes(name)),
+      `${role}: not on the page`,
+    ).toEqual([])
     const always = listed.filter(({ only }) => only === undefined).map(({ name }) => name)
-    expect(always.filter((name) => !served.includes(name)), `${role}: not served`).toEqual([])
+    expect(
+      always.filter((name) => !served.includes(name)),
+      `${role}: not served`,
+    ).toEqual([])
   }
 })
 

@@ -1,7 +1,7 @@
 /**
  * `npm run tool -- sqs:conformance`: holds endpoints of SQS to what Martillo relies on.
  *
- * Without options these are the one that tests use, ElasticMQ and moto. Exit codes: 0 as docs/operating/queue.md says, 1 another difference,
+ * Without options these are the one that tests use, ElasticMQ and moto. Exit codes: 0 as tests/e2e/sqs/README.md says, 1 another difference,
  * 2 wrong usage. Invariant: queues and processes that it made are gone when it ends.
  */
 import { join } from 'node:path'

@@ -120,7 +120,10 @@ export const serverSection = configSection(
       doc: 'Client id at the OpenID Connect provider that tokenIssuer names; turns on single sign-on',
     },
     oidcClientSecret: {
- is: text().optional(), secret: true, doc: 'Client secret for oidcClientId. Omit it for a public client' },
+      is: text().optional(),
+      secret: true,
+      doc: 'Client secret for oidcClientId. Omit it for a public client',
+    },
     oidcScope: { is: text().default('openid profile'), doc: 'Scopes to request, separated by spaces' },
     oidcSessionSeconds: {
       is: integer(60, tokenTtlSecondsMax).default(12 * 60 * 60),

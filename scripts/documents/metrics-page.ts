@@ -52,12 +52,17 @@ const sources: readonly Source[] = [
     topic: 'Backup',
     servedBy: ['start', 'state', 'server'],
     only: 'with a continuous backup',
-    declare: (metrics) => measureBackup(metrics, { lagMs: unread, isRestorable: unread, snapshotAgeMs: unread }),
+    declare: (metrics) =>
+      measureBackup(metrics, { lagMs: unread, isRestorable: unread, snapshotAgeMs: unread }),
   },
   {
     topic: 'After-sale services',
     servedBy: ['start', ...afterSaleRoles],
-    declare: (metrics) => [orderCounters(metrics), backlogGauges(metrics, {} as never), deadLetterGauge(metrics, unread)],
+    declare: (metrics) => [
+      orderCounters(metrics),
+      backlogGauges(metrics, {} as never),
+      deadLetterGauge(metrics, unread),
+    ],
   },
   { topic: 'Logs and traces', servedBy: roleNames, declare: (metrics) => metrics.counter(logFailuresMetric) },
   {
@@ -96,7 +101,8 @@ const shownValues = 12
 function formatLabels(labels: LabelValues = {}): string {
   return Object.entries(labels)
     .map(([name, values]) => {
-      const shown = values.length <= shownValues ? values.join(', ') : `${values[0]}, and other [codes](codes.md)`
+      const shown =
+        values.length <= shownValues ? values.join(', ') : `${values[0]}, and other [codes](codes.md)`
       return `${formatCode(name)}: ${shown}`
     })
     .join('; ')

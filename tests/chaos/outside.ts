@@ -5,7 +5,7 @@
  * gone, or answers nonsense. Rounds with and without the fault take turns, so that both see the same machine.
  *
  * Invariant: it passes only when every bid is answered, and those beside a fault hardly later than the others.
- * Source: docs/operating/outside.md.
+ * Source: docs/operating/failures.md.
  */
 import type { Session } from '../../clients/core/index.ts'
 import type { AuctionId } from '../../protocol/ids.ts'

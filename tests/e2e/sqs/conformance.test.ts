@@ -15,9 +15,9 @@ import type { SqsEndpoint } from './tried-queue.ts'
 const folder = temporaryFolder()
 afterAll(() => removeFolder(folder))
 
-/** The rows of the table in docs/operating/queue.md: by behaviour, what each endpoint does. */
+/** The rows of the table in tests/e2e/sqs/README.md: by behaviour, what each endpoint does. */
 const documented = new Map(
-  readFileSync(join(root, 'docs/operating/queue.md'), 'utf8')
+  readFileSync(join(root, 'tests/e2e/sqs/README.md'), 'utf8')
     .replace(/^.*?\n## Conformance\n/s, '')
     .split('\n')
     .filter((line) => line.startsWith('| `'))
@@ -35,7 +35,7 @@ test('NOTE24 the endpoint of the tests behaves as SQS does in all that is relied
   expect(await differences(local).finally(() => local.stop())).toEqual([])
 })
 
-test('NOTE24 docs/operating/queue.md names every behaviour, and where endpoints differ', () => {
+test('NOTE24 tests/e2e/sqs/README.md names every behaviour, and where endpoints differ', () => {
   expect([...documented.keys()]).toEqual(behaviours.map(({ name }) => name))
   for (const [at, { differs, name }] of foreignEndpoints.entries()) {
     // Name, text, fauxqs, then the others.
@@ -47,7 +47,7 @@ test('NOTE24 docs/operating/queue.md names every behaviour, and where endpoints 
 const isAsked = process.env['TEST_REQUIRE_TOOLS'] === '1'
 
 test.each(foreignEndpoints)(
-  'NOTE24 $name differs as docs/operating/queue.md says',
+  'NOTE24 $name differs as tests/e2e/sqs/README.md says',
   async ({ differs, name, start }) => {
     const endpoint = isAsked ? await start(join(folder, name)) : undefined
     if (endpoint === undefined)

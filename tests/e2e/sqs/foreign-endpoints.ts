@@ -12,7 +12,7 @@ import type { SqsEndpoint } from './tried-queue.ts'
 
 export interface ForeignEndpoint {
   readonly name: string
-  /** Where it differs from Amazon's, by the names of behaviours: docs/operating/queue.md says what follows. */
+  /** Where it differs from Amazon's, by the names of behaviours: tests/e2e/sqs/README.md says what follows. */
   readonly differs: readonly string[]
   start(folder: string): Promise<RunningEndpoint | undefined>
 }
