@@ -139,7 +139,7 @@ test('METRIC1: every alert and every panel reads metrics that the roles have', (
 
 test('the metrics page lists what each role serves', () => {
   for (const [role, text] of exposedBy) {
-    const served = [...text.matchAll(/^# TYPE (martillo_\w+)/gm)].map(([, name]) => name)
+    const served = [...text.matchAll(/^# TYPE (martillo_\w+)/gm)].map(([, name = '']) => name)
     const listed = listMetrics().filter(({ servedBy }) => servedBy.includes(role))
     const names = listed.map(({ name }) => name)
     expect(
