@@ -11,9 +11,9 @@ import { networkInterfaces } from 'node:os'
 import { isIn, networks, parseAddress } from '../../lib/runtime/networks.ts'
 import type { Resolve } from './addresses.ts'
 
-/** Longest webhook address, in characters. */
+/** The maximum length of a webhook URL, in characters. */
 const endpointLengthMax = 2_048
-/** Longest name of a host (RFC 1035); no longer one has an address. */
+/** The maximum length of a host name (RFC 1035). A longer name cannot resolve. */
 const hostLengthMax = 253
 
 /** Azure serves its platform services to every machine at this address, which is inside a public range. */
@@ -33,17 +33,20 @@ export function isPublicAddress(address: string, own: readonly string[] = ownAdd
 
 let knownOwn: readonly string[] = []
 
-/** As they are now; as they were when the system does not say: it needs a file to ask, and all may be open. */
+/**
+ * Returns this machine's IP addresses. Listing them needs a file descriptor, so it can fail, and then the
+ * last known list is returned.
+ */
 export function ownAddresses(interfaces = networkInterfaces): readonly string[] {
   try {
     knownOwn = Object.values(interfaces()).flatMap((all = []) => all.map(({ address }) => address))
   } catch {
-    // Special addresses are refused all the same, and it is asked again for the next one.
+    // Special-purpose ranges are still refused, and the next call tries again.
   }
   return knownOwn
 }
 
-/** The setting is named, because a newcomer with a receiver on the same machine meets this first. */
+/** The message names the setting, because new users hit this error when they test with a local receiver. */
 const notOpen =
   'not a public internet address (MARTILLO_WEBHOOK_PRIVATE_ADDRESSES=allow permits private ones)'
 
@@ -56,7 +59,9 @@ export class AddressRefused extends Error {
   }
 }
 
-/** Why an address cannot serve as a webhook, in words, or `undefined` when it can. Names are not resolved here. */
+/**
+ * Explains why a URL cannot be a webhook, or returns `undefined` if it can. Host names are not resolved here.
+ */
 export function endpointFault(endpoint: string, privateAllowed: boolean): string | undefined {
   if (endpoint.length > endpointLengthMax) return `longer than ${endpointLengthMax} characters`
   if (!URL.canParse(endpoint)) return 'not a valid URL'
@@ -69,14 +74,14 @@ export function endpointFault(endpoint: string, privateAllowed: boolean): string
   return undefined
 }
 
-/** Of the addresses of a host, those that webhooks may reach. */
+/** Filters a host's addresses down to those that webhooks may reach. */
 export function openAddresses(addresses: readonly LookupAddress[], privateAllowed: boolean): LookupAddress[] {
   return addresses.filter(({ address }) => privateAllowed || isPublicAddress(address))
 }
 
 /**
- * A lookup for sockets that yields addresses which webhooks may reach; where there are none it fails with
- * `AddressRefused`.
+ * Creates a socket `lookup` function that returns only addresses that webhooks may reach. It fails with
+ * `AddressRefused` if there are none.
  */
 export function guardedLookup(resolve: Resolve, privateAllowed = false): LookupFunction {
   return (host, options, callback) => {

@@ -1,28 +1,27 @@
 /**
- * Looks up the hosts of webhooks, a few at a time, and remembers them.
+ * A DNS cache for webhook hosts that limits concurrent lookups.
  *
- * The system's lookup occupies one of a few threads until it ends, so a name whose servers do not answer would keep
- * all others waiting. Leaves to address-guard.ts which addresses may be reached.
- *
- * Invariant: at most `lookupsMax` lookups run at once, one for each host and for each domain; a host that is known is
- * answered at once, also while it is looked up again, and what nobody waits for any more is not looked up.
+ * A system lookup holds one of a few threads until it finishes, so an unresponsive name server could block
+ * all other lookups. At most `lookupsMax` run concurrently, and at most one per domain. A cached host is
+ * returned immediately, even while it is being refreshed. A queued lookup is dropped if no caller waits for
+ * it any more.
  * Source: docs/reference/spec.md NOTE21.
  */
 import { lookup as dnsLookup, type LookupAddress } from 'node:dns'
 import { isIP } from 'node:net'
 import type { Clock } from '../../lib/runtime/clock.ts'
 
-/** Of the four threads of the system's lookup, half. */
+/** Half of the four threads that system lookups run on. */
 const lookupsMax = 2
 const hostsMax = 10_000
 const freshMs = 30_000
 const staleMs = 600_000
 const failedMs = 10_000
-/** Longest wait for an address; the lookup itself may go on. */
+/** The timeout for a caller. The lookup itself may continue. */
 const lookupMsMax = 5_000
-/** A host that took longer is looked up again after those that did not. */
+/** A host whose lookup took longer than this is queued behind faster hosts next time. */
 const quickMs = 1_000
-/** Of one host: the owner of a name chooses how many addresses it has. */
+/** The maximum number of addresses kept per host, because a name's owner can publish any number. */
 const addressesMax = 16
 
 type Looked = (error: Error | null, addresses: LookupAddress[]) => void
@@ -39,12 +38,15 @@ interface Known {
   readonly wasQuick: boolean
 }
 
-/** A lookup that is to come, or under way. */
+/** A lookup that is queued or in flight. */
 interface Lookup {
   readonly host: string
-  /** The last two labels: who has a domain has all names in it. */
+  /**
+   * The last two labels of the host name. Lookups are limited per domain, because its owner controls all
+   * names in it.
+   */
   readonly domain: string
-  /** Of a known host, which nobody waits for. */
+  /** True if the lookup only refreshes a cached host, so that no caller waits for it. */
   readonly isRefresh: boolean
   readonly isFirst: boolean
   readonly waiting: Set<Looked>
@@ -120,7 +122,9 @@ export class HostAddresses {
     }
   }
 
-  /** The longest waiting of a domain that is not being asked, hosts that were quick before all others. */
+  /**
+   * Picks the oldest queued lookup whose domain has none in flight. Hosts that were fast last time go first.
+   */
   #next(): Lookup | undefined {
     const busy = new Set([...this.#underWay.values()].map(({ domain }) => domain))
     let next: Lookup | undefined

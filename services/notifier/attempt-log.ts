@@ -1,8 +1,8 @@
 /**
- * The record of attempts to deliver notifications, for an operator to look into.
+ * The log of delivery attempts, for operators.
  *
- * It says when, to whom, with which status and after how long. Invariant: it has no body and no secret, stays within its bound,
- * and no delivery waits for it. Source: docs/reference/spec.md NOTE27.
+ * Each record has the time, recipient, status and duration, but never a body or a secret. The log's size is
+ * limited, and deliveries never wait for it. Source: docs/reference/spec.md NOTE27.
  */
 import { join } from 'node:path'
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -16,25 +16,25 @@ import type { PostResult } from './webhook.ts'
 const megabyte = 1_048_576
 const notedEveryMs = 60_000
 
-/** Where they are in the data folder of a notifier, or of a house on one machine. */
+/** The log's directory in the data folder of a notifier or a single-machine deployment. */
 export const attemptsIn = (dataFolder: string): string => join(dataFolder, 'webhook-attempts')
 
 export interface Attempt {
-  /** Epoch ms, of its end. */
+  /** When the attempt finished, in epoch ms. */
   readonly at: number
-  /** Of the notification. */
+  /** The notification's id. */
   readonly id: string
-  /** The buyer, and after a slash which of its further webhooks. */
+  /** The buyer's id, followed by a slash and a webhook id for an additional webhook. */
   readonly recipient: string
-  /** Without its query. */
+  /** The URL without its query string. */
   readonly endpoint: string
-  /** Which attempt: 1, 2, 3 … */
+  /** The attempt number, starting at 1. */
   readonly attempt: number
-  /** From the request to the answer; 0 where nothing was sent. */
+  /** The time from request to response, or 0 if nothing was sent. */
   readonly ms: number
-  /** Of the answer, where there was one. */
+  /** The status of the response, if there was one. */
   readonly status?: number
-  /** Why it failed, in words; absent: it was delivered. */
+  /** Why the attempt failed. Absent if the notification was delivered. */
   readonly fault?: string
 }
 
@@ -46,13 +46,13 @@ export interface AttemptLog {
 
 interface AttemptLogParts {
   readonly dataFolder: string
-  /** 0: none is kept. */
+  /** The log's size limit. 0 turns the log off. */
   readonly megabytesMax: number
   readonly clock: Clock
   readonly logger: Logger
 }
 
-/** Where the folder cannot be written, the log says so. */
+/** Opens the attempt log. A folder that cannot be written only causes a warning. */
 export function openAttemptLog(parts: AttemptLogParts): AttemptLog {
   const { clock, dataFolder, logger, megabytesMax } = parts
   const folder = attemptsIn(dataFolder)
@@ -73,7 +73,7 @@ export function openAttemptLog(parts: AttemptLogParts): AttemptLog {
   }
 }
 
-/** Whether anything was tried: not where it is to be tried later. */
+/** Whether an attempt was really made, rather than deferred or cancelled by a shutdown. */
 function wasMade({ failure }: Extract<PostResult, { ok: false }>): boolean {
   return failure !== 'deferred' && failure !== 'stopped'
 }
@@ -86,14 +86,14 @@ function attemptOf(
 ): Attempt {
   const { status, tookMs: ms = 0 } = result
   return {
-    // What follows the path may be a secret of the receiver.
+    // The query string may contain the receiver's secret.
     ...{ at: clock.nowMs(), id, recipient, endpoint: endpoint.replace(/[?#].*/, ''), attempt: receives, ms },
     ...(status === undefined ? {} : { status }),
     ...(result.ok ? {} : { fault: result.detail }),
   }
 }
 
-/** The last attempts that fit, the oldest first. */
+/** Reads the last `limit` attempts that match `fits`, oldest first. */
 export async function attemptsOf(
   dataFolder: string,
   { fits, limit }: { readonly fits: (attempt: Attempt) => boolean; readonly limit: number },
@@ -108,7 +108,7 @@ export async function attemptsOf(
   return last.slice(-limit)
 }
 
-/** `undefined`: a full disk or a kill has cut the line short. */
+/** Returns `undefined` for a line that a full disk or a crash truncated. */
 function readAttempt(line: string): Attempt | undefined {
   try {
     return JSON.parse(line) as Attempt

@@ -1,6 +1,6 @@
 /**
- * A set of strings that removes its oldest member when it is full.
- * Invariant: never more than `max` members; adding a member again makes it the youngest.
+ * A set of at most `max` strings that evicts its oldest member when it is full. Adding a member again makes
+ * it the newest.
  */
 export class BoundedSet {
   readonly #members = new Set<string>()

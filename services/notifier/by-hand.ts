@@ -1,8 +1,8 @@
 /**
- * Notifications by hand: an operator goes through dead letters, and tries webhooks.
+ * Manual operations for an operator: reviewing dead letters and testing webhooks.
  *
- * It works beside a running house, or without one. Invariant: posts are signed, bounded and guarded as those of the notifier are.
- * Source: docs/reference/spec.md NOTE25, NOTE26.
+ * They work whether or not the server is running. Requests are signed, limited and address-checked like the
+ * notifier's own. Source: docs/reference/spec.md NOTE25, NOTE26.
  */
 
 import { existsSync } from 'node:fs'
@@ -20,9 +20,9 @@ import { type PostResult, webhookPoster } from './webhook.ts'
 
 export interface ByHandParts {
   readonly config: NotifierConfig
-  /** Of the house, or of a notifier. */
+  /** The data folder of the server or of a notifier. */
   readonly dataFolder: string
-  /** Of a house in several processes; one on one machine has its own in the data folder, and that comes first. */
+  /** The shared key of a multi-process deployment. A key file in the data folder takes precedence. */
   readonly key?: WebhookKey
   readonly clock: Clock
   /** Retries an e-mail from the dead-letter file. Only a running server can, because the address is in its state. */
@@ -51,7 +51,7 @@ function keyOf(path: string, other: WebhookKey | undefined): WebhookKey {
   return other === undefined || existsSync(path) ? existingWebhookKey(path) : other
 }
 
-/** Rejects with `QueueError`, or with the fault of the key's file. */
+/** Rejects with `QueueError`, or with the error from reading the key file. */
 export async function openByHand(parts: ByHandParts): Promise<ByHand> {
   const { clock, config, dataFolder, key, sendMail = refuseMail } = parts
   const houseKey = (): WebhookKey => keyOf(config.webhookKeyFile ?? join(dataFolder, 'webhook.key'), key)

@@ -1,11 +1,11 @@
 /**
- * The challenge that a webhook must answer before it gets notifications.
+ * The challenge that a webhook must answer before it receives notifications.
  *
- * It is one small CloudEvent of type `martillo.webhook_challenge.v1`, signed as notifications are. An answer of 2xx says
- * that posts are welcome; one that repeats the challenge, as text or as `{"challenge": …}`, says that the receiver knows
- * what they are. Leaves to gate.ts when it is sent and what follows.
+ * A challenge is a small CloudEvent of type `martillo.webhook_challenge.v1`, signed like a notification. A
+ * 2xx response shows that the receiver accepts posts. A response that echoes the challenge, as text or as
+ * `{"challenge": …}`, shows that it also understands them. gate.ts decides when to send one.
  *
- * Invariant: a challenge cannot be guessed, and says nothing of the house or of its auctions.
+ * A challenge cannot be guessed, and reveals nothing about the deployment or its auctions.
  * Source: docs/reference/protocol.md, "Notifications"; docs/reference/spec.md NOTE19.
  */
 import { randomBytes } from 'node:crypto'
@@ -13,7 +13,7 @@ import { rfc3339 } from '../../protocol/notifications.ts'
 
 export const challengeKind = 'WEBHOOK_CHALLENGE'
 
-/** Bytes of an answer that are looked at. */
+/** How many bytes of a challenge response are read. */
 export const challengeAnswerBytesMax = 1_024
 
 export interface Challenge {
@@ -23,7 +23,7 @@ export interface Challenge {
   readonly secret: string
 }
 
-/** `line`: a buyer's id, with `/` and the id of a further webhook where it is for one. */
+/** `line` is the buyer's id, followed by a slash and a webhook id for an additional webhook. */
 export function newChallenge(line: string, nowMs: number): Challenge {
   const [recipient] = line.split('/')
   const secret = randomBytes(24).toString('base64url')
@@ -40,7 +40,7 @@ export function newChallenge(line: string, nowMs: number): Challenge {
   return { id, body, secret }
 }
 
-/** Whether the body of an answer repeats the challenge. */
+/** Whether a response body echoes the challenge. */
 export function repeats(answer: string, { secret }: Challenge): boolean {
   const text = answer.trim()
   if (text === secret) return true

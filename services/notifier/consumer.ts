@@ -1,12 +1,13 @@
 /**
- * Takes notifications out of the queue, delivers them, and removes those that have ended.
+ * Receives notifications from the queue, delivers them, and deletes the settled ones.
  *
- *   receive, ten at a time ──► lines (lines.ts) ──► ended: removed, ten at a time
- *                                    └──► too many, or a stop: shown to other notifiers again
+ *   receive, ten at a time ──► per-recipient queues (lines.ts) ──► settled: deleted, ten at a time
+ *                                    └──► overflow or shutdown: made visible to other notifiers again
  *
- * Invariant: a message is removed only after it has ended (delivered, dropped, dead-lettered). Until then it stays hidden from other
- * notifiers, and the FIFO queue holds back the rest of its line, which keeps that in order.
- * Left to others: what to do with a message (delivery.ts), SQS (sqs.ts). Source: docs/reference/spec.md NOTE8, NOTE12, NOTE14, NOTE28.
+ * A message is deleted only after it is settled (delivered, dropped or dead-lettered). Until then it stays
+ * hidden from other notifiers, and the FIFO queue holds back the recipient's later messages, which keeps them
+ * in order.
+ * Source: docs/reference/spec.md NOTE8, NOTE12, NOTE14, NOTE28.
  */
 import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type CancelTimer, type Clock, sleep } from '../../lib/runtime/clock.ts'
@@ -15,44 +16,49 @@ import { Gathering } from './gathering.ts'
 import type { Left, Lines } from './lines.ts'
 import { batchEntriesMax, type HeldMessage, type Queue } from './queue.ts'
 
-/** Polls at the same time: while one is answered, the next waits at the queue already. */
+/**
+ * Concurrent long polls. While one response is being handled, the next poll is already waiting at the queue.
+ */
 const readersMax = 2
-/** Requests at once that remove or show messages. Beyond that they gather, so that the next requests are full ones. */
+/**
+ * Concurrent requests that delete or release messages. Further messages accumulate, so later batches are
+ * full.
+ */
 const noticesMax = 2
 const pollWaitS = 20
-/** How long a reader lets messages gather after an answer that was not full. */
+/** How long a reader waits for messages to accumulate after a poll that was not full. */
 const pollGatherMs = 40
-/** How long a reader waits after its first, second … failed poll in a row. */
+/** The backoff after consecutive failed polls. */
 const pollBackoff = { baseMs: 250, maxMs: 15_000 }
-/** At a stop: for the queue to learn what has ended, and what has not. */
+/** How long a shutdown waits for the last delete and release requests. */
 const lastWordMs = 2_000
 
 export interface ConsumerParts {
   readonly queue: Pick<Queue, 'receive' | 'remove' | 'hide'>
   readonly lines: Lines
-  /** After so long without a sign of life of this process, others get its messages. */
+  /** If this process stops renewing its messages for this long, other notifiers receive them. */
   readonly visibilityTimeoutS: number
   readonly clock: Clock
   readonly logger: Logger
-  /** 0 to below 1, for jitter. */
+  /** Returns a number in [0, 1), for jitter. */
   readonly random: () => number
 }
 
-/** A notice to the queue about up to ten messages. */
+/** A request to delete or hide up to ten messages. */
 interface Notice {
   readonly handles: readonly string[]
-  /** Hidden for so long from now on; absent: removed. */
+  /** How long to hide the messages, in seconds from now. If absent, they are deleted. */
   readonly forS?: number
 }
 
 export class Consumer {
   readonly #parts: ConsumerParts
   readonly #stopping = new AbortController()
-  /** Of messages that have not left: they are kept hidden. */
+  /** Receipt handles of the messages in progress, which must be kept hidden. */
   readonly #handles = new Set<string>()
-  /** Of messages that have ended. */
+  /** Receipt handles of settled messages that are waiting to be deleted. */
   #ended: string[] = []
-  /** By the seconds until their next attempt. */
+  /** Receipt handles of messages to release, keyed by the seconds until their next attempt. */
   readonly #putBack = new Map<number, string[]>()
   readonly #gathering: Gathering
   #requests = 0
@@ -69,13 +75,13 @@ export class Consumer {
   }
 
   /**
-   * Takes no more messages and waits, at most `graceMs`, for those under way; posts that have not ended then are
-   * broken off, and other notifiers get their messages.
+   * Stops receiving and waits at most `graceMs` for deliveries in flight. The rest are aborted, and their
+   * messages go to other notifiers.
    */
   async stop(graceMs: number): Promise<void> {
     this.#stopping.abort()
     await this.#parts.lines.stop(graceMs)
-    // What has left says so in its own turn.
+    // Messages report their outcome through promises, so let those callbacks run first.
     await new Promise((resolve) => setImmediate(resolve))
     this.#send()
     const idle = new AbortController()
@@ -109,7 +115,8 @@ export class Consumer {
 
   #take({ handle, message, receives }: HeldMessage): void {
     const { lines } = this.#parts
-    // It was hidden for too short a time, and has come once more: the first copy decides, and this one comes again.
+    // The visibility timeout expired and the message was received twice. The first copy is still in progress,
+    // so this one is left to reappear.
     if (lines.find(message.deduplicationId) !== undefined) return
     this.#handles.add(handle)
     void lines.add(message, receives - 1).then((left) => this.#leave(handle, left))
@@ -125,7 +132,7 @@ export class Consumer {
     this.#send()
   }
 
-  /** Sends notices, as full ones as there are. */
+  /** Sends the pending delete and release requests, in batches that are as full as possible. */
   #send(): void {
     while (this.#requests < noticesMax && this.#ended.length + this.#putBack.size > 0) {
       const isFull = this.#ended.length >= batchEntriesMax || this.#stopping.signal.aborted
@@ -151,7 +158,9 @@ export class Consumer {
     return { handles, forS }
   }
 
-  /** Never rejects. What the queue did not hear comes again, and is known by its id. */
+  /**
+   * Never rejects. If the request fails, the messages reappear and are recognised as duplicates by their ids.
+   */
   async #tell({ forS, handles }: Notice): Promise<void> {
     const { queue } = this.#parts
     try {
@@ -166,7 +175,7 @@ export class Consumer {
     this.#hasFailed = true
   }
 
-  /** Three times within the time for which they are hidden: one that is lost loses nothing. */
+  /** Renews the visibility timeout three times per period, so that one lost renewal does no harm. */
   #beatLater(): void {
     const { clock, visibilityTimeoutS } = this.#parts
     if (this.#isDone) return
@@ -178,7 +187,7 @@ export class Consumer {
   async #beat(): Promise<void> {
     const handles = [...this.#handles]
     for (let from = 0; from < handles.length; from += batchEntriesMax) {
-      // Those that have left meanwhile are the queue's again.
+      // Skip messages that were settled or released in the meantime.
       const still = handles.slice(from, from + batchEntriesMax).filter((handle) => this.#handles.has(handle))
       if (still.length > 0) await this.#tell({ handles: still, forS: this.#parts.visibilityTimeoutS })
     }

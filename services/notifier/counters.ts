@@ -1,6 +1,5 @@
 /**
- * The notifier's metrics.
- * Invariant: each series is there, at zero, before anything happened, and its labels are a closed list.
+ * The notifier's metrics. Every series starts at zero and has a fixed set of label values.
  * Source: docs/reference/spec.md METRIC1, METRIC2.
  */
 import type { Metrics } from '../../lib/runtime/metrics.ts'

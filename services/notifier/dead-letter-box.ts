@@ -1,8 +1,9 @@
 /**
- * Notifications that were given up, as an operator goes through them.
+ * Lets an operator review dead letters: notifications whose delivery was given up.
  *
- * Each is kept, dropped, or delivered once more. They are on the dead-letter queue, or in the file of a house on one machine.
- * Invariant: a letter leaves only when it was delivered, put back on the queue, or dropped; those of a buyer stay in order.
+ * Each one can be kept, dropped or retried. They are stored in the dead-letter queue, or in a file on a
+ * single-machine deployment. A dead letter is removed only when it is delivered, requeued or dropped, and
+ * each buyer's dead letters stay in order.
  * Source: docs/reference/spec.md NOTE25.
  */
 import { randomBytes } from 'node:crypto'
@@ -11,14 +12,14 @@ import type { HeldLetter, OutgoingMessage, Queue } from './queue.ts'
 import type { PostResult } from './webhook.ts'
 
 export interface DeadLetter {
-  /** Of the event; `''` where the body is none. */
+  /** The event's id, or `''` if the body is not a CloudEvent. */
   readonly id: string
   readonly kind: string
   readonly atMs: number
   readonly reason: string
   readonly recipient: string
   readonly endpoint?: string
-  /** Those whose secrets sign it; absent: the recipient. */
+  /** The ids from which the signing secrets are derived. Default: the recipient. */
   readonly signers?: readonly string[]
   /** The CloudEvent as text. */
   readonly body: string
@@ -26,7 +27,10 @@ export interface DeadLetter {
 
 export type Fate = 'keep' | 'drop' | 'retry'
 
-/** What became of a letter. `requeued`: a notifier delivers it. `failed`: it stays, and why. */
+/**
+ * The outcome for one dead letter. After `requeued`, a notifier delivers it. After `failed`, it stays and
+ * `detail` has the reason.
+ */
 export interface Visited {
   readonly letter: DeadLetter
   readonly became: 'kept' | 'dropped' | 'delivered' | 'requeued' | 'failed'
@@ -35,8 +39,8 @@ export interface Visited {
 
 export interface DeadLetterBox {
   /**
-   * Asks for the fate of each letter, those of a buyer in order. On a queue a buyer's later letters are not seen while one before
-   * them is kept.
+   * Calls `decide` for each dead letter, in order per buyer. In a queue, keeping a dead letter hides that
+   * buyer's later ones.
    */
   visit(decide: (letter: DeadLetter) => Fate | Promise<Fate>): AsyncGenerator<Visited, void>
 }
@@ -56,7 +60,7 @@ function letterOf(
   }
 }
 
-/** Some letters are dead because they are no CloudEvent. */
+/** Tolerates any body, because some messages were dead-lettered for not being CloudEvents. */
 function eventOf(body: string): { id?: unknown; data?: { kind?: unknown } } | null {
   try {
     return JSON.parse(body)
@@ -65,13 +69,13 @@ function eventOf(body: string): { id?: unknown; data?: { kind?: unknown } } | nu
   }
 }
 
-/** How long a visit of the queue may take: letters that it still holds then come back by themselves. */
+/** The visibility timeout during a review, in seconds. Dead letters that are still held then reappear. */
 const holdS = 300
 
 export function queueBox(queue: Queue): DeadLetterBox {
   async function settle(held: HeldLetter, fate: Exclude<Fate, 'keep'>): Promise<Omit<Visited, 'letter'>> {
     if (fate === 'retry') {
-      // The queue and its notifiers would take the former id for a repeat.
+      // Use a new id, because the queue and the notifiers would drop the old one as a duplicate.
       const retry = randomBytes(16).toString('hex')
       const [fault] = await queue.send([{ ...held.message, deduplicationId: `retry-${retry}`, retry }])
       if (fault !== undefined)
@@ -103,7 +107,7 @@ export function queueBox(queue: Queue): DeadLetterBox {
   }
 }
 
-/** Lines of dead-letter-file.ts, and for each that was settled since `{at, settled: id}`. */
+/** A line of the file: a dead letter (dead-letter-file.ts), or `{at, settled: id}` to mark one as settled. */
 interface Line {
   readonly at: number
   readonly settled?: string
@@ -114,7 +118,7 @@ interface Line {
   readonly body?: string
 }
 
-/** `undefined`: a full disk or a kill has cut the line short. */
+/** Returns `undefined` for a line that a full disk or a crash truncated. */
 function lineOf(text: string): Line | undefined {
   try {
     return JSON.parse(text) as Line
@@ -151,7 +155,10 @@ async function lettersIn(path: string): Promise<readonly DeadLetter[]> {
   return [...letters.values()]
 }
 
-/** Of a house on one machine, which may run. `post` delivers a letter at once. */
+/**
+ * The dead letters in the file of a single-machine deployment, which may be running. `post` retries one
+ * immediately.
+ */
 export function fileBox(
   path: string,
   nowMs: () => number,
@@ -162,7 +169,7 @@ export function fileBox(
   }
   return {
     async *visit(decide) {
-      /** Buyers whose letters wait for one before them. */
+      /** Buyers with a failed retry. Their later dead letters are kept, to preserve the order. */
       const failing = new Set<string>()
       for (const letter of await lettersIn(path)) {
         const { endpoint, recipient } = letter

@@ -1,8 +1,9 @@
 /**
- * The file of notifications that a house on one machine gave up.
- * It holds JSON lines that an operator can read and post again.
- * Invariant: at most two files of `fileBytesMax`; when the first is full it replaces the second. Each line is whole.
- * Source: docs/reference/spec.md NOTE9.
+ * Writes the dead-letter file of a single-machine deployment, as JSON lines that an operator can read and
+ * retry.
+ *
+ * When the file reaches `fileBytesMax` it is rotated, and only one old file is kept. A line is never split
+ * between files. Source: docs/reference/spec.md NOTE9.
  */
 import { appendFile, rename, stat } from 'node:fs/promises'
 import { dropLines } from '../../lib/runtime/drop-lines.ts'
@@ -14,8 +15,9 @@ const fileBytesMax = 10_485_760
 export type DeadLetterWriter = (message: OutgoingMessage, reason: string) => Promise<void>
 
 /**
- * Appends a line for each message: `{at, reason, recipient, endpoint?, signers?, body}`, `at` in epoch ms, `body` the
- * CloudEvent as text. Rejects when the file cannot be written: the message has not ended then.
+ * Appends one line per message: `{at, reason, recipient, endpoint?, signers?, body}`. `at` is in epoch ms,
+ * and `body` is the CloudEvent as text. Rejects if the file cannot be written, and the message is then not
+ * settled.
  */
 export function deadLetterFile(
   path: string,
@@ -31,7 +33,7 @@ export function deadLetterFile(
     if (size > 0 && size + text.length > bytesMax) await rename(path, `${path}.1`)
     await appendFile(path, text, { mode: 0o600 })
   }
-  /** One at a time, so that two never rename at once. */
+  /** Writes are serialised, so that two never rotate the file concurrently. */
   const inOrder = (work: () => Promise<void>): Promise<void> => {
     const done = last.then(work)
     last = done.catch(() => undefined)

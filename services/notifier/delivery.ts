@@ -1,9 +1,9 @@
 /**
- * One attempt to deliver a notification, and what follows from it.
- * It is dropped as a repeat, delivered, tried again later, or given up and dead-lettered.
- * Invariant: an id that this process delivered is not posted again, and every id ends in exactly one outcome. The
- * queue or the sink holds back a buyer's later messages until then.
- * Left to others: when to call it (consumer.ts, direct-sink.ts), the request itself (webhook.ts).
+ * Makes one attempt to deliver a notification and decides the outcome: it is dropped as a duplicate,
+ * delivered, retried later, or dead-lettered.
+ *
+ * An id that this process has delivered is not posted again, and every id is settled with exactly one
+ * outcome. Until then, the queue or the sink holds back the buyer's later messages.
  * Source: docs/reference/protocol.md, "Notifications"; Standard Webhooks, "Deliverability and reliability".
  */
 import { type BackoffLimits, backoffMs } from '../../lib/runtime/backoff.ts'
@@ -15,13 +15,16 @@ import type { OutgoingMessage } from './queue.ts'
 import { type BuyerSource, currentEndpoint, removeWebhook } from './recipients.ts'
 import type { Post, PostResult } from './webhook.ts'
 
-/** Ids remembered to drop repeats: more than a publisher or a queue can repeat. */
+/** How many ids are remembered for deduplication. This is more than a publisher or a queue can resend. */
 const settledIdsMax = 100_000
-/** Buyers whose webhook is known to fail. At the bound the oldest is forgotten and gets its full retries again. */
+/** How many failing webhooks are remembered. The oldest is evicted and gets its full retries again. */
 const failingMax = 10_000
-/** How often a message is put back without an attempt, at most; then it is given up. */
+/** How often a message may be deferred without an attempt before it is dead-lettered. */
 export const deferralsMax = 100
-/** Messages whose deferrals are counted; beyond, the oldest counts from zero again, or its deferrals as attempts. */
+/**
+ * How many messages have their deferrals counted. The oldest is evicted, and its earlier deferrals are then
+ * forgotten or counted as attempts.
+ */
 const deferredMax = 10_000
 
 /** E-mail gets this many times the attempts of a webhook, because greylisting lasts several minutes. */
@@ -35,47 +38,53 @@ const buyersUnreadable: PostFault = {
 }
 
 export interface RetryPolicy extends BackoffLimits {
-  /** Attempts in all, at least 1. */
+  /** The total number of attempts, at least 1. */
   readonly attemptsMax: number
 }
 
-/** A message for an attempt. `body` is the CloudEvent, `groupId` the buyer. */
+/** A message to deliver. `body` is the CloudEvent, and `groupId` is the buyer. */
 export interface ReceivedMessage extends OutgoingMessage {
-  /** How often it was handed out, this time included: 1, 2, 3 … */
+  /** How many times the message has been received, including this time. */
   readonly receives: number
 }
 
 export type Outcome = 'delivered' | 'repeated' | 'without_endpoint' | 'dead_lettered'
 
 type Verdict =
-  /** It has ended. */
+  /** The message needs no further attempt. */
   | { readonly settled: true; readonly outcome: Outcome }
-  /** Hand it out again after this time. */
+  /** The message must be retried after `retryInMs`. */
   | { readonly settled: false; readonly retryInMs: number; readonly detail: string }
 
 export interface DeliveryOptions {
   readonly policy: RetryPolicy
-  /** `signers`: those whose secrets sign it. `line`: the message group. */
+  /**
+   * Sends the post. `signers` are the ids from which the signing secrets are derived, and `line` is the
+   * message group.
+   */
   readonly post: (
     post: Omit<Post, 'secrets'> & { readonly signers: readonly string[] },
     line: string,
     passage: Passage,
   ) => Promise<PostResult>
-  /** Rejects when the dead letter cannot be written: the message has not ended then. */
+  /** Rejects if the dead letter cannot be written. The message is then not settled. */
   readonly deadLetter: (message: OutgoingMessage, reason: string) => Promise<void>
   /** Without a source, a message goes to the address that it was published with. */
   readonly buyers?: (() => BuyerSource | undefined) | undefined
-  /** 0 to below 1. */
+  /** Returns a number in [0, 1). */
   readonly random: () => number
-  /** `id`: of the event. */
+  /** Called after each attempt. `id` is the event's id. */
   readonly onAttempt: (result: PostResult, id: string, message: ReceivedMessage) => void
   readonly onSettled: (id: string, outcome: Outcome, reason: string | undefined) => void
 }
 
 export interface Delivery {
-  /** `onSlow` is called at most once, when the attempt is slow or waits: it should then hold up no other. */
+  /**
+   * `onSlow` is called at most once, if the attempt is slow or must wait, so that the caller can start
+   * another.
+   */
   deliver(message: ReceivedMessage, stop: AbortSignal, onSlow?: () => void): Promise<Verdict>
-  /** Whether this id has ended, as far as is remembered. */
+  /** Whether this id is among the recently settled ones. */
   isSettled(id: string): boolean
 }
 
@@ -112,7 +121,7 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     return { settled: false, retryInMs: retryAfterMs, detail }
   }
 
-  /** `id`: what it is known by here; that of the event, but for one that an operator has delivered again. */
+  /** `id` is the deduplication key: the event's id, with a suffix if an operator requested a retry. */
   async function attempt(
     message: ReceivedMessage,
     id: string,
@@ -137,13 +146,13 @@ export function createDelivery(options: DeliveryOptions): Delivery {
     if (result.failure === 'gone' && (await removeSubscription(message, options.buyers?.())))
       return settle(id, 'without_endpoint')
     const receives = message.receives - (deferrals.get(id) ?? 0)
-    // A webhook that has used up every attempt once gets one for each later message until it answers again:
-    // otherwise a dead one would hold back its buyer's messages, and with them the publisher, for hours.
+    // Once a webhook has exhausted its attempts, later messages get only one attempt until it recovers.
+    // Otherwise a dead webhook would hold back its buyer's messages, and with them the publisher, for hours.
     const attempts = failing.has(groupId)
       ? 1
       : options.policy.attemptsMax * (endpoint === mailEndpoint ? mailAttemptsFactor : 1)
     if (isFinal(result) || receives >= attempts) return giveUp(message, id, result.detail)
-    // A receiver's Retry-After counts, up to the longest pause.
+    // Honour the receiver's Retry-After, up to the maximum backoff delay.
     const retryInMs = Math.max(
       backoffMs(options.policy, Math.max(1, receives), options.random),
       Math.min(result.retryAfterMs ?? 0, options.policy.maxMs),
@@ -161,7 +170,8 @@ export function createDelivery(options: DeliveryOptions): Delivery {
         options.onSettled(id, 'repeated', undefined)
         return { settled: true, outcome: 'repeated' }
       }
-      // The queue handed it out twice at once: the other attempt decides, this one comes again later.
+      // The queue delivered the message twice concurrently. The other attempt decides, and this copy is
+      // retried later.
       if (underway.has(id))
         return { settled: false, retryInMs: options.policy.baseMs, detail: 'already under way' }
       underway.add(id)

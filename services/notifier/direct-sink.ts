@@ -1,8 +1,8 @@
 /**
- * The sink of a house on one machine: notifications go to delivery in this process.
+ * The sink of a single-machine deployment, which delivers notifications in this process.
  *
- * Invariant: a message counts as published only when it has ended (delivered, dead-lettered, or its buyer has no
- * webhook), because the lines are in memory alone. Left to others: the lines (lines.ts), the bound of slow attempts (gate.ts).
+ * Its queues are only in memory, so a message counts as published only once it is settled: delivered,
+ * dead-lettered, or dropped because the buyer has no webhook.
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2, NOTE3, NOTE12.
  */
 import type { MailMessage } from '../../protocol/mail.ts'
@@ -42,8 +42,8 @@ export class DirectSink implements NotificationSink {
   }
 
   /**
-   * Starts no further attempt, and waits at most `graceMs` for those under way; then they are broken off. Messages
-   * that have not ended are rejected: the publisher keeps them.
+   * Starts no more attempts, waits at most `graceMs` for those in flight, and then aborts them. Unsettled
+   * messages are rejected, so the publisher keeps them.
    */
   async stop(graceMs: number): Promise<void> {
     this.#isClosed = true

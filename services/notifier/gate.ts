@@ -1,16 +1,15 @@
 /**
- * Between deliveries and webhooks: challenges them, bounds what each gets, keeps slow ones apart.
+ * Admission control for webhook posts: challenges new endpoints, applies rate limits, and isolates slow ones.
  *
- *   endpoint that answered, and was quick, before ─────────────► post ──► done
- *          │ over 1 s, no slot, no allowance │                             ▲
+ *   verified endpoint whose last post was fast ────────────────► post ──► done
+ *          │ over 1 s                        │ no slot, or rate limited    ▲
  *          ▼                                 ▼                             │
- *   slow lane (bounded; occupies no place of the quick) ─► challenge ─► post
+ *   slow lane (limited; takes no slot from fast posts) ───► challenge ─► post
  *
- * Leaves the request itself to webhook.ts, and whether to try again to delivery.ts.
- *
- * Invariant: an endpoint gets nothing but challenges until it has answered one, and again after a failure. A post that is
- * slow or waits is reported at once (`onSlow`); one host or address takes a quarter of the slow lane at most. A post goes
- * only to addresses that were counted for it. Source: docs/reference/spec.md NOTE12, NOTE19 to NOTE21.
+ * An endpoint receives only challenges until it has answered one, and is challenged again after a failure. A
+ * post that is slow or must wait is reported immediately (`onSlow`). One host or IP address gets at most a
+ * quarter of the slow lane. A post connects only to addresses whose limits were charged for it.
+ * Source: docs/reference/spec.md NOTE12, NOTE19 to NOTE21.
  */
 import { createHash } from 'node:crypto'
 import type { LookupAddress } from 'node:dns'
@@ -22,18 +21,21 @@ import { challengeAnswerBytesMax, newChallenge, repeats } from './challenge.ts'
 import { addressFactor, Parties, type Party, slowShares } from './parties.ts'
 import { type Post, type PostResult, postRefused, type WebhookPoster } from './webhook.ts'
 
-/** A post that has not ended after this long is slow. */
+/** A post that takes longer than this counts as slow. */
 export const slowAfterMs = 1_000
-/** Endpoints that are known; the oldest is forgotten, and challenged again. */
+/** How many verified endpoints are remembered. The oldest is evicted, and is challenged again. */
 export const answeredMax = 100_000
-/** A post's own headers and what goes with it, for the allowance. */
+/** The estimated size of a post's headers, which counts against the rate limit. */
 const overheadBytes = 512
-/** Longest wait for an allowance or a place in the slow lane, before the message is put back for as long. */
+/**
+ * The longest wait for a rate limit before the message is deferred. Also the retry delay when the slow lane
+ * is full.
+ */
 const waitMsMax = 2_000
 export const deferredMsMax = 30_000
-/** Addresses of a host that are connected to, each counted. */
+/** How many of a host's addresses a post may try. Each is charged for the post. */
 const addressesTriedMax = 4
-/** Until a post comes again for which no place to wait was left at its host. */
+/** The retry delay when too many posts are already waiting for the host. */
 const fullWaitMs = 500
 
 export interface GateOptions {
@@ -41,11 +43,11 @@ export interface GateOptions {
   readonly addresses: HostAddresses
   readonly clock: Clock
   readonly privateAllowed: boolean
-  /** Whether a challenge must be repeated, and an answer of 2xx is not enough. */
+  /** Whether the response must echo the challenge. Otherwise any 2xx is enough. */
   readonly mustRepeat: boolean
   /** Whether an endpoint is at a push service that the operator trusts. It gets no challenge. */
   readonly isPush?: (endpoint: string) => boolean
-  /** Posts that are slow or wait, at the same time. */
+  /** The maximum number of concurrent posts that are slow or waiting. */
   readonly slowMax: number
 }
 
@@ -57,17 +59,17 @@ export interface Passage {
   readonly isWanted?: () => Promise<boolean>
 }
 
-/** A passage under way. */
+/** The state of a post in flight. */
 interface Lane extends Passage {
   readonly kind: 'quick' | 'slow'
-  /** What is remembered of the endpoint, for this buyer. */
+  /** The key of this buyer and endpoint in `#answered` and `#quick`. */
   readonly key: string
-  /** The host, and the address where it has its slots. */
+  /** The host and the IP address whose slots the post occupies. */
   readonly parties: Party[]
   isSlow: boolean
 }
 
-/** Where a post may go: all that is counted for it, and its host. */
+/** A post's destination: its host, and all hosts and IP addresses whose limits it counts against. */
 interface Destination {
   readonly parties: readonly Party[]
   readonly host: Party
@@ -84,7 +86,10 @@ export class Gate {
   readonly #options: GateOptions
   readonly #hosts = new Parties(1)
   readonly #byAddress = new Parties(addressFactor)
-  /** Endpoints, each for one buyer, that answered a challenge and have not failed since; whose last post was quick. */
+  /**
+   * Per buyer and endpoint: `#answered` has those that passed a challenge and have not failed since, and
+   * `#quick` has those whose last post was fast.
+   */
   readonly #answered = new BoundedSet(answeredMax)
   readonly #quick = new BoundedSet(answeredMax)
   #slow = 0
@@ -93,7 +98,10 @@ export class Gate {
     this.#options = options
   }
 
-  /** Never rejects. `deferred`: not attempted; it is to be tried again after `retryAfterMs`. */
+  /**
+   * Never rejects. The failure `deferred` means that nothing was sent and the caller should retry after
+   * `retryAfterMs`.
+   */
   async post(post: Post, buyerId: string, passage: Passage): Promise<PostResult> {
     const fault = endpointFault(post.endpoint, this.#options.privateAllowed)
     if (fault !== undefined) return { ok: false, failure: 'endpoint_invalid', detail: fault }
@@ -111,7 +119,7 @@ export class Gate {
   }
 
   #goSlow(lane: Lane): void {
-    // Quick hosts that turn slow all at once: beyond twice the bound they keep their places.
+    // Many fast hosts may turn slow together. Beyond twice the limit, their posts stay out of the slow lane.
     if (lane.isSlow || this.#slow >= 2 * this.#options.slowMax) return
     lane.isSlow = true
     this.#slow += 1
@@ -125,7 +133,7 @@ export class Gate {
     for (const party of lane.parties) party.slowHeld -= 1
   }
 
-  /** Does the work in a slot of the party, once there is one. */
+  /** Waits for a concurrency slot of the host or IP address, then runs `work` in it. */
   async #within(party: Party, lane: Lane, work: () => Promise<PostResult>): Promise<PostResult> {
     const slots = party[lane.kind]
     const share = Math.ceil(this.#options.slowMax / slowShares)
@@ -151,7 +159,7 @@ export class Gate {
     } catch (error) {
       return postRefused(error as Error)
     }
-    // A post goes to one of them, and the owner of the name chose them: each is counted as if it went there.
+    // The post goes to only one address, but the name's owner chose the list, so every address is charged.
     const networks = [...new Set(addresses.map(({ address }) => networkOf(address)))]
     const behind = networks.map((network) => this.#byAddress.of(network, this.#nowMs))
     const to: Destination = { parties: [host, ...behind], host, lane }
@@ -187,7 +195,7 @@ export class Gate {
     return { ok: false, failure: 'unconfirmed', detail: 'the receiver did not repeat the challenge' }
   }
 
-  /** One post, once the allowance of all parties has room for it. */
+  /** Sends one post, once the rate limits of the host and all its addresses allow it. */
   async #send({ parties, lane }: Destination, post: Post): Promise<PostResult> {
     const { clock, poster } = this.#options
     for (;;) {
@@ -210,10 +218,11 @@ export class Gate {
     return result
   }
 
-  /** Those that may be reached; at least one, or it rejects. */
+  /** Resolves the host to the addresses that webhooks may reach. Rejects if there are none. */
   async #addressesOf(hostname: string): Promise<readonly LookupAddress[]> {
     const host = hostname.replace(/^\[|\]$/g, '')
-    // Judged outside the callback: what that throws would end the process, not the post.
+    // Check the addresses outside the callback, where an exception would crash the process instead of failing
+    // the post.
     const found = await new Promise<readonly LookupAddress[]>((resolve, reject) =>
       this.#options.addresses.resolve(host, (error, all) => (error === null ? resolve(all) : reject(error))),
     )
@@ -227,12 +236,15 @@ export class Gate {
   }
 }
 
-/** As short for a long address as for a short one. */
+/** Hashes the buyer and endpoint, so that a long URL takes no more memory than a short one. */
 export function keyOf(buyerId: string, endpoint: string): string {
   return createHash('sha256').update(`${buyerId} ${endpoint}`).digest('base64')
 }
 
-/** An IPv4 address, or the /64 of an IPv6 one, which is one customer. */
+/**
+ * The key for per-IP limits: an IPv4 address, or the /64 prefix of an IPv6 address, since one customer has a
+ * whole /64.
+ */
 function networkOf(address: string): string {
   if (!address.includes(':')) return address
   const [head = '', tail] = address.split('::')

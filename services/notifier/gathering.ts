@@ -1,10 +1,9 @@
 /**
- * Lets a request that is not full wait a little for more to gather.
+ * Delays a partial batch briefly, so that more messages can accumulate.
  *
- * A request costs the same for one message as for ten, in processor time and on the bill. So a full one begins at once, and another
- * one at the earliest `gatherMs` after the last: at low rates nothing waits, and at high ones requests become fewer.
- *
- * Invariant: after a `false`, `again` is called when it is time, once for all of them.
+ * A request costs the same for one message as for ten, in CPU time and in fees. A full batch therefore starts
+ * immediately, and a partial one no sooner than `gatherMs` after the previous batch. At low rates nothing
+ * waits, and at high rates there are fewer requests.
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 
@@ -21,7 +20,7 @@ export class Gathering {
     this.#again = again
   }
 
-  /** True: the request is to begin now. */
+  /** Whether the request may start now. If not, `again` is called once when the delay is over. */
   mayBegin(isFull: boolean): boolean {
     const nowMs = this.#clock.monotonicMs()
     const waitMs = this.#lastMs + gatherMs - nowMs

@@ -1,6 +1,5 @@
 /**
- * Where notifications of a house wait: on a queue, or in its data folder.
- * Invariant: a house has one or the other.
+ * A deployment keeps its notifications either in a queue or in its data folder, never in both.
  * Source: docs/reference/spec.md NOTE3, NOTE9.
  */
 import { join } from 'node:path'
@@ -13,5 +12,5 @@ export function hasQueue(config: NotifierConfig): config is QueueConfig {
   return config.sqsQueueUrl !== undefined
 }
 
-/** The file of dead letters of a house without a queue. */
+/** The dead-letter file of a deployment without a queue. */
 export const deadLettersIn = (dataFolder: string): string => join(dataFolder, 'dead-letters.jsonl')

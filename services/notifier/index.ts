@@ -1,9 +1,11 @@
 /**
- * The notifier's door: notifications, from the publisher's sink to the buyers' webhooks.
- * With a queue configured they travel through it; otherwise they are delivered in this process.
- * Invariant: a notification that was published reaches its webhook at least once, in its buyer's order, under one
- * id, or is a dead letter. A webhook that fails delays its own buyer alone.
- * Left to others: who is notified of what (server/jobs). Source: docs/internals/design.md, "Notifications".
+ * The entry point of the notifier, which carries notifications from the publisher (server/jobs) to buyers'
+ * webhooks.
+ *
+ * They travel through a queue if one is configured, and are otherwise delivered in this process. A published
+ * notification either reaches its webhook at least once, in order per buyer and always with the same id, or
+ * becomes a dead letter. A failing webhook delays only its own buyer.
+ * Source: docs/internals/design.md, "Notifications".
  */
 
 import { join } from 'node:path'
@@ -43,31 +45,37 @@ export type { BuyerSource } from './recipients.ts'
 export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 
 const webhookSocketsMax = 2_048
-/** Posts at once that are slow or wait. */
+/** The maximum number of concurrent posts that are slow or waiting. */
 export const slowPostsMax = 1_024
 
 export interface NotifierParts {
   readonly config: NotifierConfig
   readonly dataFolder: string
-  /** Signs webhooks; absent: the key of `webhookKeyFile`, by default in the data folder, made where there is none. */
+  /**
+   * The key that signs webhooks. Default: the key in `webhookKeyFile` or the data folder, created if it is
+   * missing.
+   */
   readonly key?: WebhookKey
-  /** The house is not new: a key that is made now takes the place of one that was lost. */
+  /**
+   * Whether the deployment already has buyers. If so, a missing key was lost, and creating one logs a
+   * warning.
+   */
   readonly hadBuyers?: boolean
   /** Tells which buyers and webhooks still exist. While there is no source, all are assumed to. */
   readonly buyers?: () => BuyerSource | undefined
   readonly clock: Clock
   readonly logger: Logger
   readonly metrics: Metrics
-  /** 0 to below 1, for jitter. */
+  /** Returns a number in [0, 1), for jitter. */
   readonly random: () => number
-  /** Default: contexts are handed on, and no spans are made. */
+  /** By default, trace contexts are propagated but no spans are recorded. */
   readonly traces?: Traces
 }
 
 export interface RunningNotifier {
-  /** For the publisher of the same process. */
+  /** The sink for a publisher in the same process. */
   readonly sink: NotificationSink
-  /** What a buyer needs to verify its webhooks: `whsec_…`. */
+  /** Returns the secret (`whsec_…`) with which a buyer verifies its webhooks. */
   webhookSecretOf(signer: string): string
   /** The key that browsers subscribe with; `undefined` while push is off. */
   readonly pushKey: string | undefined
@@ -76,13 +84,13 @@ export interface RunningNotifier {
   /** Makes one attempt to send a dead-lettered e-mail. */
   sendMail(body: string): Promise<PostResult>
   listRetriedMail(): readonly RetriedMail[]
-  /** Waits at most `notifierStopGraceMs` for deliveries under way, then closes everything. Never rejects. */
+  /** Waits at most `notifierStopGraceMs` for deliveries in flight, then closes everything. Never rejects. */
   stop(): Promise<void>
 }
 
 /**
- * The webhook key that all processes of a house derive alike: from the file `webhookKeyFile`, or else from the key
- * for tokens. `undefined` where they have neither.
+ * Returns the webhook key that all processes of a deployment share. It is read from `webhookKeyFile`, or else
+ * derived from the JWT secret. Returns `undefined` if neither is set.
  */
 export function sharedWebhookKey(
   { webhookKeyFile }: NotifierConfig,
@@ -93,8 +101,8 @@ export function sharedWebhookKey(
 }
 
 /**
- * Starts delivering: from the queue `sqsQueueUrl`, or else what is published in this process. Rejects with
- * `QueueError`, or with the file's error when the key cannot be read or made.
+ * Starts delivering from the queue at `sqsQueueUrl`, or else from the publisher in this process. Rejects with
+ * `QueueError`, or with a file error if the key cannot be read or created.
  */
 export async function startNotifier(parts: NotifierParts): Promise<RunningNotifier> {
   const { config } = parts
@@ -273,8 +281,8 @@ export interface OpenSink extends NotificationSink {
 }
 
 /**
- * The sink alone, for a server whose notifiers are other processes. Rejects with `QueueError`, `queue_url_missing`
- * where `sqsQueueUrl` is not set.
+ * Opens only the sink, for a server whose notifiers run in other processes. Rejects with `QueueError`, whose
+ * code is `queue_url_missing` if `sqsQueueUrl` is not set.
  */
 export async function openSink(
   parts: Pick<NotifierParts, 'config' | 'clock' | 'logger' | 'metrics' | 'random'>,
@@ -301,8 +309,8 @@ export async function openSink(
 }
 
 /**
- * Makes the queue that the settings name and its dead-letter queue, where they are missing. Resolves with their
- * addresses. Rejects with `QueueError`.
+ * Creates the configured queue and its dead-letter queue if they are missing, and resolves with their URLs.
+ * Rejects with `QueueError`.
  */
 export async function createQueues(
   config: NotifierConfig,

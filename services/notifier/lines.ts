@@ -1,13 +1,13 @@
 /**
- * Lines of messages, one for each buyer or webhook, and their attempts.
+ * In-memory queues ("lines"), one per buyer or webhook, and the scheduling of their delivery attempts.
  *
- *   add ──► a line ──► deliver, a bounded number at once ──► ended
+ *   add ──► a line ──► deliver, with limited concurrency ──► settled
  *             ▲                          │ not delivered
- *             └──── after a wait ◄───────┘
+ *             └──── after a delay ◄──────┘
  *
- * Invariant: the messages of a line are delivered in order, one at a time. One that waits for its next attempt occupies no place,
- * and an attempt that is slow gives its place to another. Left to others: one attempt and what follows from it (delivery.ts),
- * where messages come from and go back to (direct-sink.ts, consumer.ts). Source: docs/reference/spec.md NOTE2, NOTE8, NOTE12.
+ * The messages of a line are delivered in order, one at a time. A message that waits for a retry holds no
+ * concurrency slot, and a slow attempt gives up its slot.
+ * Source: docs/reference/spec.md NOTE2, NOTE8, NOTE12.
  */
 import { setMaxListeners } from 'node:events'
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
@@ -15,30 +15,32 @@ import type { Logger } from '../../lib/runtime/logger.ts'
 import type { Delivery } from './delivery.ts'
 import type { OutgoingMessage } from './queue.ts'
 
-/** The wait after an attempt that failed in this process: a dead letter that could not be written. */
+/** The retry delay after a local failure, such as a dead letter that could not be written. */
 const faultRetryMs = 15_000
 
 export interface LinesParts {
   readonly delivery: Delivery
   readonly clock: Clock
   readonly logger: Logger
-  /** Attempts at the same time that are not slow. */
+  /** The maximum number of concurrent attempts, not counting slow ones. */
   readonly deliveriesMax: number
-  /** For `untilRoom`. Default: as many as are added. */
+  /** The number of messages at which `untilRoom` blocks. Default: no limit. */
   readonly messagesMax?: number
   /**
-   * A line leaves when its dead letter cannot be written: the queue counts how often it was handed out, and writes it in the end.
-   * Default: it is tried again here.
+   * If set, a line is released when its dead letter cannot be written. The external queue counts the receives
+   * and eventually dead-letters the message itself. By default the message is retried here.
    */
   readonly leavesOnFault?: true
 }
 
-/** How a message leaves: it has ended, or it is to be attempted again by somebody else, after this time. */
+/**
+ * How a message leaves its line: settled (`ended`), or released for someone else to retry after `retryInMs`.
+ */
 export type Left = 'ended' | { readonly retryInMs: number }
 
 interface Entry {
   readonly message: OutgoingMessage
-  /** Attempts so far, the one under way included. */
+  /** The number of attempts so far, including the one in flight. */
   attempts: number
   readonly left: Promise<Left>
   readonly leave: (left: Left) => void
@@ -46,22 +48,22 @@ interface Entry {
 
 interface Wait {
   readonly cancel: CancelTimer
-  /** By the monotonic clock. */
+  /** When the retry is due, on the monotonic clock. */
   readonly dueMs: number
 }
 
 export class Lines {
   readonly #parts: LinesParts
-  /** The first message of each is attempted, or waits for that. */
+  /** The lines by name. Only the first message of each is in flight or waiting for an attempt. */
   readonly #lines = new Map<string, Entry[]>()
   /** All messages of the lines, by id. */
   readonly #entries = new Map<string, Entry>()
-  /** Lines whose first message may be attempted now, in this order. */
+  /** Lines whose first message is ready for an attempt, in FIFO order. */
   readonly #ready: string[] = []
   /** Lines whose first message waits for its next attempt. */
   readonly #waits = new Map<string, Wait>()
   readonly #stopping = new AbortController()
-  /** Attempts that occupy a place, and those that gave it up. */
+  /** `#underWay` counts attempts that hold a slot, and `#slow` those that gave theirs up. */
   #underWay = 0
   #slow = 0
   #isClosed = false
@@ -73,14 +75,14 @@ export class Lines {
     setMaxListeners(0, this.#stopping.signal)
   }
 
-  /** Messages that have not left. */
+  /** The number of messages in all lines. */
   get size(): number {
     return this.#entries.size
   }
 
   /**
-   * Resolves when a further line would be attempted soon, or nothing is any more. With too many messages, lines that wait for their
-   * next attempt leave.
+   * Resolves when there is capacity for more messages, or after `stop`. If too many messages are held, lines
+   * that wait for a retry are released.
    */
   untilRoom(): Promise<void> {
     return new Promise((resolve) => {
@@ -97,12 +99,15 @@ export class Lines {
     return this.#isClosed || (this.#ready.length < this.#parts.deliveriesMax && !this.#isFull)
   }
 
-  /** When a message leaves that is there. */
+  /** Returns the promise of a message's outcome, or undefined if the message is not in a line. */
   find(id: string): Promise<Left> | undefined {
     return this.#entries.get(id)?.left
   }
 
-  /** Adds a message that is not there. `attempts`: those made before. It is attempted from `start` on. */
+  /**
+   * Adds a new message. `attempts` is the number of earlier attempts. Call `start` afterwards to begin
+   * delivery.
+   */
   add(message: OutgoingMessage, attempts = 0): Promise<Left> {
     let leave: Entry['leave'] = () => undefined
     const left = new Promise<Left>((resolve) => {
@@ -120,7 +125,7 @@ export class Lines {
     return left
   }
 
-  /** Attempts what there is room for. */
+  /** Starts as many attempts as the concurrency limit allows. */
   start(): void {
     while (!this.#isClosed && this.#underWay < this.#parts.deliveriesMax) {
       const name = this.#ready.shift()
@@ -134,7 +139,7 @@ export class Lines {
     for (const resolve of this.#onRoom.splice(0)) resolve()
   }
 
-  /** The line that waits longest for its next attempt leaves, as a whole. False: none waits. */
+  /** Releases the line whose retry is furthest away. Returns false if no line waits for a retry. */
   #leaveLast(): boolean {
     let last: [name: string, dueMs: number] | undefined
     for (const [name, { dueMs }] of this.#waits)
@@ -147,7 +152,7 @@ export class Lines {
     return true
   }
 
-  /** A line leaves as a whole, so that it keeps its order. */
+  /** Releases all messages of a line together, so that they keep their order. */
   #leave(name: string, retryInMs: number): void {
     for (const { leave, message } of this.#lines.get(name) ?? []) {
       this.#entries.delete(message.deduplicationId)
@@ -157,8 +162,8 @@ export class Lines {
   }
 
   /**
-   * Starts no further attempt, and waits at most `graceMs` for those under way; then they are broken off. Messages that have not
-   * ended leave.
+   * Starts no more attempts, waits at most `graceMs` for those in flight, and then aborts them. Unsettled
+   * messages are released.
    */
   async stop(graceMs: number): Promise<void> {
     this.#isClosed = true
@@ -196,7 +201,7 @@ export class Lines {
     if (this.#underWay + this.#slow === 0) this.#onIdle()
   }
 
-  /** `fault`: this process could not do its part. */
+  /** Resolves with `fault` if the attempt failed because of an error in this process. */
   async #attempt({ message, attempts }: Entry, onSlow: () => void): Promise<Left | 'fault'> {
     const { delivery, logger } = this.#parts
     try {

@@ -1,17 +1,21 @@
 /**
- * How a notification looks in the queue.
- * The body is the CloudEvent as ASCII JSON, without the sellers' descriptions; the group is the buyer, an attribute is
- * its webhook.
- * Invariant: the body is the text that is signed and posted, byte for byte. It fits one SQS message and has no
- * character that SQS refuses (characters beyond ASCII are written as escapes).
- * Source: docs/reference/protocol.md, "Notifications"; CloudEvents JSON format; SQS "SendMessage" (allowed characters, 256 KiB).
+ * The format of a notification in the queue.
+ *
+ * The body is the CloudEvent as JSON, without the sellers' item descriptions. The message group is the buyer,
+ * and an attribute holds the webhook's URL. The body is exactly the text that is signed and posted. It fits
+ * in one SQS message, and non-ASCII characters are escaped because SQS refuses some of them.
+ * Source: docs/reference/protocol.md, "Notifications"; CloudEvents JSON format; SQS "SendMessage" (allowed
+ * characters, 256 KiB).
  */
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { MailMessage } from '../../protocol/mail.ts'
 import type { NotificationEvent, NotificationMessage } from '../../protocol/notifications.ts'
 import type { OutgoingMessage } from './queue.ts'
 
-/** A list of auctions is cut to this: a registration costs its sender little, and the receiver may be somebody else's. */
+/**
+ * A list of auctions is truncated to this size. Registering is cheap and the URL may be a third party's, so a
+ * large body could be used to flood it.
+ */
 export const bodyBytesMax = 8_192
 
 /** Turns a notification into what the queue stores. */
@@ -30,7 +34,7 @@ export function bytesOf(message: OutgoingMessage): number {
   return message.body.length + (message.endpoint === undefined ? 0 : message.endpoint.length + 32)
 }
 
-/** A list of auctions that is too long for one message loses its tail. */
+/** Encodes the event, dropping auctions from the end of a list that is too long for one message. */
 function bodyOf(event: NotificationEvent): string {
   const { auction, auctions: all, ...rest } = event.data
   const data = { ...rest, ...(auction === undefined ? {} : { auction: withoutItem(auction) }) }

@@ -1,7 +1,8 @@
 /**
- * Notifications by a queue: the sink of the servers, and what the notifiers take.
- * index.ts loads this file only where a queue is configured, so that a house on one machine needs no AWS SDK.
- * Invariant: a message leaves the queue only after it has ended. Source: docs/internals/design.md, "Notifications".
+ * Connects the servers' sink and the notifiers' consumer to the SQS queue.
+ *
+ * index.ts loads this file only if a queue is configured, so that a single-machine deployment never loads the
+ * AWS SDK. Source: docs/internals/design.md, "Notifications".
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
@@ -16,11 +17,14 @@ import { QueueSink } from './queue-sink.ts'
 import { openQueue } from './sqs.ts'
 
 /**
- * Crashes of notifiers, and messages that were put back without an attempt, count as receives too; beyond attempts and
- * these SQS itself dead-letters.
+ * Receives to allow on top of the delivery attempts, for notifier crashes and deferrals. Beyond the sum, SQS
+ * itself dead-letters the message.
  */
 const otherReceives = 10 + deferralsMax
-/** Messages in this process. Beyond, lines that wait for their next attempt go back to the queue. */
+/**
+ * The maximum number of messages held in this process. Beyond it, lines that wait for a retry go back to the
+ * queue.
+ */
 const heldMessagesMax = 2_000
 
 /** Rejects with `QueueError`. */

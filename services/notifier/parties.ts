@@ -1,12 +1,11 @@
 /**
- * What each host and address with webhooks on it may still get.
+ * Per-host and per-IP rate and concurrency limits for webhook delivery.
  *
- * A party is a host with its port, or an address behind it. How much it may get depends on its standing: nothing answered
- * a challenge there yet, something answered, something repeated the challenge. Leaves to gate.ts when to ask.
+ * A `Party` is a destination: a host with its port, or an IP address. Its rate limit depends on its standing:
+ * `unknown` until a challenge is answered there, then `answered`, or `confirmed` if the challenge was echoed.
  *
- * Invariant: at most so many posts to a party are under way as its slots, apart for quick and slow ones, and in any time
- * no more bytes than its burst, its rate, and one post more. The number of parties is bounded: the one unused for
- * longest is forgotten.
+ * Fast and slow posts have separate concurrency limits. The bytes sent can exceed the token bucket by at most
+ * one post. The number of destinations is limited, and the least recently used one is evicted.
  * Source: docs/reference/spec.md NOTE20, NOTE21; docs/reference/limits.md.
  */
 import { Semaphore } from '../../lib/runtime/semaphore.ts'
@@ -19,7 +18,10 @@ interface Allowance {
   readonly bytesPerSecond: number
 }
 
-/** By standing, for a host; an address, which may have many hosts, gets `addressFactor` times as much. */
+/**
+ * A host's rate limit for each standing. An IP address may serve many hosts, so it gets `addressFactor` times
+ * as much.
+ */
 export const allowances: Readonly<Record<Standing, Allowance>> = {
   unknown: { burstBytes: 16_384, bytesPerSecond: 1_024 },
   answered: { burstBytes: 262_144, bytesPerSecond: 65_536 },
@@ -27,12 +29,14 @@ export const allowances: Readonly<Record<Standing, Allowance>> = {
 }
 export const addressFactor = 4
 
-/** Posts under way to one host: to endpoints that were quick, and to slow or new ones. */
+/**
+ * Concurrent posts per host: `slotsQuick` for endpoints that were fast, and `slotsSlow` for slow or new ones.
+ */
 export const slotsQuick = 16
 export const slotsSlow = 64
-/** Posts that wait for a slot, as a multiple of the slots. */
+/** How many posts may wait for a slot, as a multiple of the number of slots. */
 export const waitingFactor = 4
-/** A party may begin to occupy one of so many parts of the slow lane. */
+/** A destination that holds 1/`slowShares` of the slow lane may start no more slow posts. */
 export const slowShares = 4
 
 export const partiesMax = 20_000
@@ -42,7 +46,7 @@ const rank: Readonly<Record<Standing, number>> = { unknown: 0, answered: 1, conf
 export class Party {
   readonly quick: Semaphore
   readonly slow: Semaphore
-  /** Posts in the slow lane of all, waiting ones included (gate.ts). */
+  /** This destination's posts in the shared slow lane, including waiting ones (gate.ts). */
   slowHeld = 0
   readonly #factor: number
   #standing: Standing = 'unknown'
@@ -55,7 +59,7 @@ export class Party {
     this.#bytes = this.#fullBucket(nowMs)
   }
 
-  /** Whether a post may wait here; not where so many wait already that it should come again. */
+  /** Whether a post may wait for a slot. If too many are waiting already, it must be retried later. */
   mayWait(kind: 'quick' | 'slow'): boolean {
     const max = (kind === 'quick' ? slotsQuick : slotsSlow) * this.#factor
     return this[kind].isFree || this[kind].waiting < waitingFactor * max
@@ -65,14 +69,16 @@ export class Party {
     return this.quick.isIdle && this.slow.isIdle
   }
 
-  /** A higher standing brings its whole burst; it never falls. */
+  /** Raises the standing and refills the token bucket. A standing is never lowered. */
   raise(standing: Standing): void {
     if (rank[standing] <= rank[this.#standing]) return
     this.#standing = standing
     this.#bytes = this.#fullBucket(0)
   }
 
-  /** Milliseconds until the next post may go; 0: now. `nowMs` is monotonic. */
+  /**
+   * Returns the milliseconds until the next post is allowed, or 0 if it is allowed now. `nowMs` is monotonic.
+   */
   waitMs(nowMs: number): number {
     return this.#bytes.debtMs(nowMs)
   }

@@ -58,7 +58,7 @@ function markExpired(result: PostResult): PostResult {
   return { ...result, failure: 'gone', detail: `the push subscription has expired (${result.status})` }
 }
 
-/** The same poster, which encrypts posts to subscriptions. */
+/** Wraps a poster so that it encrypts posts to push subscriptions. */
 export function withPush(
   poster: WebhookPoster,
   config: NotifierConfig,

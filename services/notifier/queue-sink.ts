@@ -1,9 +1,10 @@
 /**
  * The sink that puts notifications into a durable queue.
- * Invariant: a message counts as published when the queue took it. A buyer's messages are sent one after the other,
- * never two in one request: SQS may take the second of a batch and refuse the first. The publisher's own window
- * bounds how much waits here. Left to others: delivery. Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2,
- * NOTE4.
+ *
+ * A message counts as published once the queue has accepted it. A batch never has two messages for the same
+ * buyer, because SQS might accept the second and refuse the first. The publisher's window limits how many
+ * messages wait here.
+ * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE2, NOTE4.
  */
 
 import { Backoff } from '../../lib/runtime/backoff.ts'
@@ -16,7 +17,7 @@ import { bytesOf, outgoingMessage } from './message.ts'
 import { batchBytesMax, batchEntriesMax, type OutgoingMessage, type Queue, type SendFault } from './queue.ts'
 import { closedError, type NotificationSink, type Waiting, waiting } from './sink.ts'
 
-/** Requests at once. Beyond that messages gather, so that the next requests are full ones. */
+/** The maximum number of concurrent requests. Further messages accumulate, so later batches are full. */
 const requestsMax = 8
 const retryLimits = { baseMs: 200, maxMs: 10_000 }
 
@@ -24,7 +25,7 @@ export interface QueueSinkParts {
   readonly queue: Pick<Queue, 'send'>
   readonly clock: Clock
   readonly logger: Logger
-  /** 0 to below 1, for jitter. */
+  /** Returns a number in [0, 1), for jitter. */
   readonly random: () => number
   readonly onSent: (messages: number) => void
   readonly onRefused: (messages: number) => void
@@ -41,7 +42,7 @@ export class QueueSink implements NotificationSink {
   readonly #parts: QueueSinkParts
   /** In the order of `publish`. */
   #unsent: Unsent[] = []
-  /** Buyers with a message in a request that is under way. */
+  /** Buyers that have a message in a request in flight. */
   readonly #busy = new Set<string>()
   readonly #closing = new AbortController()
   readonly #gathering: Gathering
@@ -59,12 +60,12 @@ export class QueueSink implements NotificationSink {
       this.#unsent.push(entry)
       return entry.done
     })
-    // After this turn, so that messages that are published together are sent together.
+    // Send in a microtask, so that messages published together share a batch.
     queueMicrotask(() => this.#sendWhatFits())
     await Promise.all(taken)
   }
 
-  /** Messages that the queue has not taken are rejected: the publisher keeps them. */
+  /** Rejects the messages that the queue has not accepted, so the publisher keeps them. */
   close(): void {
     this.#closing.abort()
     this.#gathering.stop()
@@ -85,7 +86,9 @@ export class QueueSink implements NotificationSink {
     return this.#unsent.some(({ message }) => !this.#busy.has(message.groupId))
   }
 
-  /** The oldest messages that may be sent now: at most 10 and 256 KiB, one for each buyer that has none under way. */
+  /**
+   * Takes the oldest sendable messages: at most 10 and 256 KiB, and one per buyer that has none in flight.
+   */
   #takeBatch(): readonly Unsent[] {
     const batch: Unsent[] = []
     const kept: Unsent[] = []
@@ -108,7 +111,7 @@ export class QueueSink implements NotificationSink {
     return batch
   }
 
-  /** Sends until all of it is in the queue. */
+  /** Sends a batch and retries until the queue has accepted all of it. */
   async #sendBatch(batch: readonly Unsent[]): Promise<void> {
     const backoff = new Backoff(retryLimits, this.#parts.random)
     let left = batch
@@ -144,7 +147,7 @@ export class QueueSink implements NotificationSink {
     })
   }
 
-  /** No retry can help, and the whole outbox would wait for this message. */
+  /** Drops a message that the queue refuses permanently. Retrying it would block the whole outbox. */
   #refused({ message }: Unsent, { code }: SendFault): void {
     this.#parts.onRefused(1)
     this.#parts.logger.error('notification_refused', { id: message.deduplicationId, code })

@@ -1,46 +1,49 @@
 /**
- * The queue of notifications as a port, for publishers and notifiers.
- * It is FIFO with one group for each buyer, so that a buyer's messages stay in order and one is handed out at a time.
- * Invariant: a message is in the queue when `send` has not named it; a repeat of its de-duplication id adds nothing.
- * Left to others: SQS (sqs.ts), when to send again (queue-sink.ts), what a message means (message.ts).
+ * The interface of the notification queue, for publishers and notifiers. sqs.ts implements it.
+ *
+ * The queue is FIFO with one message group per buyer, so each buyer's messages stay in order. A message is
+ * stored unless `send` reports it as failed, and sending the same deduplication id again has no effect.
  * Source: docs/reference/protocol.md, "Notifications".
  */
 
-/** Limits of SQS: entries and bytes of one request, and bytes of one message. */
+/** SQS limits: the entries in one request, and the bytes in one request or message. */
 export const batchEntriesMax = 10
 export const batchBytesMax = 262_144
 
 export interface OutgoingMessage {
-  /** 1 to 128 characters; the same one within five minutes is stored once. */
+  /** 1 to 128 characters. Messages with the same id within five minutes are stored once. */
   readonly deduplicationId: string
-  /** The buyer's id, and for a further webhook of it `/` and the id of that; 1 to 128 characters. */
+  /** The buyer's id, followed by a slash and a webhook id for an additional webhook. 1 to 128 characters. */
   readonly groupId: string
   /** ASCII text, at most `batchBytesMax` bytes with its attributes. */
   readonly body: string
-  /** Where the notifier posts it; absent: the buyer has no webhook. */
+  /** The webhook's URL. Absent if the buyer has no webhook. */
   readonly endpoint?: string
-  /** Those whose secrets sign it; absent: `groupId`. */
+  /** The ids from which the signing secrets are derived. Default: `groupId`. */
   readonly signers?: readonly string[]
-  /** An operator has it delivered once more, though it ended as a dead letter. Each time has another value. */
+  /**
+   * Set when an operator retries a dead letter. Each retry has a new value, so it is not dropped as a
+   * duplicate.
+   */
   readonly retry?: string
 }
 
 /** A message that is hidden from other notifiers for a while. */
 export interface HeldMessage {
   readonly message: OutgoingMessage
-  /** How often it was handed out, this time included: 1, 2, 3 … */
+  /** How many times the message has been received, including this time. */
   readonly receives: number
-  /** For `remove` and `hide`. */
+  /** The receipt handle, for `remove` and `hide`. */
   readonly handle: string
 }
 
-/** A message on the dead-letter queue, which shows it to nobody else for a while. */
+/** A message in the dead-letter queue that is hidden from other readers for a while. */
 export interface HeldLetter {
   readonly message: OutgoingMessage
-  /** Absent where the queue itself moved it there, after too many receives. */
+  /** Absent if the queue itself moved the message there after too many receives. */
   readonly reason?: string
   readonly atMs: number
-  /** For `removeLetter` and `releaseLetter`. */
+  /** The receipt handle, for `removeLetter` and `releaseLetter`. */
   readonly handle: string
 }
 
@@ -48,7 +51,7 @@ export interface HeldLetter {
 export interface SendFault {
   readonly index: number
   readonly code: string
-  /** The message itself is at fault: sending it again cannot help. */
+  /** True if the message itself is invalid, so that a retry cannot succeed. */
   readonly permanent: boolean
 }
 
@@ -71,33 +74,40 @@ export interface Queue {
   /** `maxReceiveCount` of the redrive policy: after this many receives, SQS itself dead-letters a message. */
   readonly receiveLimit?: number
   /**
-   * Sends 1 to 10 messages of at most 256 KiB together. Resolves with the entries that were not taken (an empty
-   * list: all were); rejects with `QueueError` when the whole request failed.
+   * Sends 1 to 10 messages of at most 256 KiB in total. Resolves with the entries that were refused. Rejects
+   * with `QueueError` if the whole request failed.
    */
   send(batch: readonly OutgoingMessage[]): Promise<readonly SendFault[]>
   /**
-   * Resolves with up to 10 messages, hidden for `holdS`; none after `waitS`. Meanwhile the queue gives out no later one of the same
-   * groups. Rejects with `QueueError`, also when `stop` is aborted.
+   * Waits up to `waitS` seconds for up to 10 messages, and hides them for `holdS` seconds. Meanwhile the
+   * queue holds back later messages of the same groups. Rejects with `QueueError`, also when `stop` is
+   * aborted.
    */
   receive(
     options: { readonly waitS: number; readonly holdS: number },
     stop: AbortSignal,
   ): Promise<readonly HeldMessage[]>
-  /** Removes up to 10. Rejects with `QueueError` if any of them failed, as `hide` does. */
+  /** Deletes up to 10 messages. Like `hide`, it rejects with `QueueError` if any of them fails. */
   remove(handles: readonly string[]): Promise<void>
-  /** Hides up to 10 for so long from now on; 0: they are shown. */
+  /** Hides up to 10 messages for `forS` seconds from now. 0 makes them visible. */
   hide(handles: readonly string[], forS: number): Promise<void>
   /** Puts a message that cannot be delivered on the dead-letter queue, with the reason as an attribute. */
   deadLetter(message: OutgoingMessage, reason: string): Promise<void>
-  /** Up to 10 dead letters, held for `holdS`. Meanwhile the queue gives out no later one of the same buyers. */
+  /**
+   * Receives up to 10 dead letters and hides them for `holdS` seconds. Meanwhile the queue holds back later
+   * ones of the same buyers.
+   */
   holdLetters(holdS: number): Promise<readonly HeldLetter[]>
   removeLetter(letter: HeldLetter): Promise<void>
-  /** Gives it back before its time. */
+  /** Makes a held dead letter visible again immediately. */
   releaseLetter(letter: HeldLetter): Promise<void>
   close(): void
 }
 
-/** The name of a queue: the last part of its address. Throws `QueueError` (`queue_url_invalid`) on others. */
+/**
+ * Returns the queue's name, the last part of its URL. Throws `QueueError` (`queue_url_invalid`) unless it
+ * names a FIFO queue.
+ */
 export function queueNameOf(queueUrl: string): string {
   const name = URL.canParse(queueUrl) ? new URL(queueUrl).pathname.split('/').at(-1) : undefined
   if (name === undefined || !/^[A-Za-z0-9_-]{1,75}\.fifo$/.test(name))

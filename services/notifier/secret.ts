@@ -1,8 +1,10 @@
 /**
  * The keys that sign webhooks.
- * Each buyer has one secret, derived from one key of the house, so that nothing is stored or sent for each buyer.
- * Invariant: one buyer's secret reveals nothing about another's, nor about the house's key.
- * Source: Standard Webhooks, "Signature scheme" (24 to 64 bytes, `whsec_` and base64); docs/reference/spec.md NOTE6.
+ *
+ * Each buyer's secret is derived from the deployment's webhook key, so nothing has to be stored or
+ * distributed per buyer. One buyer's secret reveals nothing about other secrets or about the key.
+ * Source: Standard Webhooks, "Signature scheme" (24 to 64 bytes, `whsec_` and base64); docs/reference/spec.md
+ * NOTE6.
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import {
@@ -19,26 +21,30 @@ import { dirname } from 'node:path'
 
 const keyBytes = 32
 
-/** The file holds no key. An operator must repair it: a new key would break every receiver. */
+/**
+ * The key file is missing or invalid. An operator must repair it, because a new key would break every
+ * receiver.
+ */
 class WebhookKeyError extends Error {
   readonly code = 'webhook_key_invalid'
   readonly retryable = false
 }
 
-/** The house's key, 32 bytes. */
+/** The deployment's webhook key, 32 bytes. */
 export type WebhookKey = Buffer
 
 /**
- * A secret: `whsec_` and the base64 of HMAC-SHA256(house key, signer). `signer`: the buyer's id, or for a further webhook what
- * `signerOf` says.
+ * Derives a secret: `whsec_` and the base64 of HMAC-SHA256(key, signer). `signer` is the buyer's id, or the
+ * result of `signerOf` for an additional webhook.
  */
 export function webhookSecretOf(key: WebhookKey, signer: string): string {
   return `whsec_${createHmac('sha256', key).update(signer, 'utf8').digest('base64')}`
 }
 
 /**
- * The key that all processes of a house derive alike from its key for tokens, where no file is configured: servers
- * give buyers the secrets that notifiers sign with. It reveals nothing about the key for tokens.
+ * Derives the webhook key from the JWT secret, for deployments without a key file. All processes get the same
+ * key, so the secrets that servers give to buyers match the notifiers' signatures. The key reveals nothing
+ * about the JWT secret.
  */
 export function webhookKeyFromTokens(jwtSecret: string): WebhookKey {
   return createHmac('sha256', Buffer.from(jwtSecret, 'base64url'))
@@ -47,15 +53,17 @@ export function webhookKeyFromTokens(jwtSecret: string): WebhookKey {
 }
 
 /**
- * Reads the key from a file (base64, 32 bytes), or makes one (mode 0600) where there is none, and calls `made`. All
- * notifiers of a house share one file. Throws `WebhookKeyError` when the file holds anything else.
+ * Reads the key from a file (32 bytes in base64). If the file is missing, calls `made` and creates it with
+ * mode 0600. All notifiers of a deployment must share the file. Throws `WebhookKeyError` if its content is
+ * invalid.
  */
 export function loadWebhookKey(path: string, made: () => void = () => undefined): WebhookKey {
   const found = readKey(path)
   if (found !== undefined) return found
   made()
   mkdirSync(dirname(path), { recursive: true })
-  // Written beside it and linked into place: a crash leaves no half key, and of two processes that start together one wins.
+  // Write a temporary file and link it into place. A crash then leaves no partial key, and if two processes
+  // start together, one wins.
   const draft = `${path}.${randomBytes(6).toString('hex')}`
   const file = openSync(draft, 'wx', 0o600)
   try {
@@ -76,7 +84,7 @@ export function loadWebhookKey(path: string, made: () => void = () => undefined)
   return key
 }
 
-/** The key of a house that has one. Throws `WebhookKeyError` where there is none. */
+/** Reads the key without creating one. Throws `WebhookKeyError` if the file is missing. */
 export function existingWebhookKey(path: string): WebhookKey {
   const key = readKey(path)
   if (key === undefined)

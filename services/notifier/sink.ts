@@ -1,8 +1,9 @@
 /**
- * Where the publisher of a server puts notifications.
- * There are two sinks: a queue for other processes (queue-sink.ts), and delivery in this process (direct-sink.ts).
- * Invariant: `publish` resolves only when no message of it can be lost any more. Until then the publisher keeps the
- * messages in the outbox, and sends them again after a crash under the same ids.
+ * The interface to which a server's publisher hands notifications. The sink is either a queue for other
+ * processes (queue-sink.ts) or delivery in this process (direct-sink.ts).
+ *
+ * `publish` resolves only when none of its messages can be lost any more. Until then the publisher keeps them
+ * in the outbox, and resends them with the same ids after a crash.
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md NOTE3.
  */
 import type { MailMessage } from '../../protocol/mail.ts'
@@ -10,15 +11,18 @@ import type { NotificationMessage } from '../../protocol/notifications.ts'
 import { QueueError } from './queue.ts'
 
 export interface NotificationSink {
-  /** `publish` waits for the receivers, and may take as long as they do. */
+  /** Whether `publish` waits for the webhooks to respond, and so may take as long as they do. */
   readonly waitsForReceivers: boolean
-  /** A message to a recipient without a webhook has no effect: there is no queue that others could read. */
+  /**
+   * Whether messages for recipients without a webhook are useless, because no queue exists for others to
+   * read.
+   */
   readonly webhooksOnly: boolean
-  /** Takes messages in order; see the invariant above. Rejects with `QueueError` only when the sink is closed. */
+  /** Publishes messages in order. Rejects with `QueueError` only if the sink is closed. */
   publish(messages: readonly (NotificationMessage | MailMessage)[]): Promise<void>
 }
 
-/** A promise, and how it ends. */
+/** A promise with its resolve and reject functions. */
 export interface Waiting {
   readonly done: Promise<void>
   readonly resolve: () => void

@@ -1,7 +1,7 @@
 /**
- * The queue of notifications on SQS, or on an endpoint that speaks its protocol.
- * Invariant: queues that exist keep their settings; missing ones are made only where the caller allows it.
- * Left to others: when to poll (consumer.ts). This is the one file that names the AWS SDK.
+ * The notification queue on Amazon SQS or a compatible endpoint. Only this file uses the AWS SDK.
+ *
+ * Existing queues keep their settings, and missing ones are created only if the caller allows it.
  * Source: docs/reference/protocol.md, "Notifications"; SQS API 2012-11-05.
  */
 import {
@@ -37,21 +37,26 @@ const signersAttribute = 'signers'
 const reasonAttribute = 'reason'
 
 export interface QueueOptions {
-  /** Of the queue; its last part is the queue's name and ends in `.fifo`. */
+  /** The queue's URL. Its last part is the queue's name, which ends in `.fifo`. */
   readonly queueUrl: string
-  /** Another SQS than Amazon's (AWS_ENDPOINT_URL_SQS). */
+  /** An SQS-compatible endpoint to use instead of Amazon's (AWS_ENDPOINT_URL_SQS). */
   readonly endpoint?: string
-  /** Default: the SDK's own chain, then the region in the queue's address; with an endpoint, then any. */
+  /**
+   * Default: the region in the queue's URL or from the SDK's provider chain. With `endpoint`, a placeholder
+   * is the last resort.
+   */
   readonly region?: string
-  /** Default: the SDK's own chain; with an endpoint, then any. */
+  /** Default: the SDK's provider chain. With `endpoint`, a placeholder is the last resort. */
   readonly credentials?: { readonly accessKeyId: string; readonly secretAccessKey: string }
-  /** Makes the queue and its dead-letter queue where they are missing. For local endpoints. */
+  /**
+   * If set, a missing queue and dead-letter queue are created with these settings. Meant for local endpoints.
+   */
   readonly create?: { readonly visibilityTimeoutS: number; readonly receivesMax: number }
 }
 
 const hiddenSMax = 43_200
 const requestTimeoutMs = 10_000
-/** Requests at once, those that wait for messages among them: more than sink and consumer make. */
+/** The connection limit, including long polls. It is more than the sink and the consumer use together. */
 const socketsMax = 32
 /** A long poll waits 20 s at most; a connection that is silent for longer is dead. */
 const pollTimeoutMs = 30_000
@@ -60,7 +65,7 @@ const entryRetryDelaysMs = [50, 250]
 /** SQS accepts only the characters of XML 1.0 in bodies and attributes. */
 const forbiddenCharacters = /[^\t\n\r\x20-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu
 
-/** The dead-letter queue of a queue that is made here: `a.fifo` → `a-dead-letter.fifo`. */
+/** The name for a new dead-letter queue: `a.fifo` → `a-dead-letter.fifo`. */
 function deadLetterNameOf(queueName: string): string {
   return `${queueName.slice(0, -'.fifo'.length)}-dead-letter.fifo`
 }
@@ -71,7 +76,7 @@ function regionOf(queueUrl: string): string | undefined {
 
 type Access = Pick<QueueOptions, 'region' | 'credentials'>
 
-/** The SDK requires a region and credentials; an endpoint on this machine needs neither. */
+/** Fills in a placeholder region and credentials, which the SDK requires but a local endpoint ignores. */
 async function withDefaults(
   { region, credentials, queueUrl }: QueueOptions,
   endpoint: string,
@@ -94,7 +99,7 @@ async function withDefaults(
   }
 }
 
-/** Opens the queue and finds (or makes) its dead-letter queue. Rejects with `QueueError`. */
+/** Opens the queue and finds or creates its dead-letter queue. Rejects with `QueueError`. */
 export async function openQueue(options: QueueOptions): Promise<Queue> {
   const name = queueNameOf(options.queueUrl)
   const given = options.endpoint === undefined ? options : await withDefaults(options, options.endpoint)
@@ -218,7 +223,7 @@ async function sendHandles(
   )
 }
 
-/** What an operator does with the dead-letter queue. */
+/** The operations with which an operator reviews the dead-letter queue. */
 function lettersOver(
   client: SQSClient,
   deadLetterUrl: string | undefined,
@@ -255,7 +260,7 @@ function letterOf(message: Message): HeldLetter {
   const { Attributes, MessageAttributes, ReceiptHandle = '' } = message
   const reason = MessageAttributes?.[reasonAttribute]?.StringValue
   return {
-    // Another retry has another id.
+    // Drop the previous retry's id, because the next retry gets a new one.
     message: withoutRetry(messageOf(message)),
     ...(reason === undefined ? {} : { reason }),
     atMs: Number(Attributes?.SentTimestamp ?? 0),
@@ -301,7 +306,7 @@ function escapeUrl(url: string): string {
   return url.search(forbiddenCharacters) >= 0 && URL.canParse(url) ? new URL(url).href : url
 }
 
-/** Makes the queues that are missing; those that exist keep their settings. */
+/** Creates the missing queues. Existing ones keep their settings. */
 async function createQueues(client: SQSClient, name: string, create: NonNullable<QueueOptions['create']>) {
   const limit = { abortSignal: AbortSignal.timeout(requestTimeoutMs) }
   const made = async (queueName: string, attributes: Record<string, string>): Promise<string> => {
@@ -373,11 +378,14 @@ function throttled(code: string | undefined): boolean {
   return code !== undefined && /throttl|overlimit/i.test(code)
 }
 
-/** Faults that no retry can repair. */
+/** Errors that a retry cannot fix. */
 const hopeless =
   /NonExistentQueue|QueueDoesNotExist|CredentialsProviderError|AccessDenied|InvalidClientTokenId/
 
-/** An error of the SDK as ours, without its copy of the response: that holds the request's signature, and megabytes. */
+/**
+ * Wraps an SDK error in a `QueueError`. The attached response is removed, because it holds the request's
+ * signature and can be megabytes in size.
+ */
 export function queueError(cause: unknown): QueueError {
   if (cause instanceof Error) Reflect.deleteProperty(cause, '$response')
   const name = cause instanceof Error ? cause.name : 'unknown'

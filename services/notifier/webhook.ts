@@ -1,11 +1,12 @@
 /**
- * Posts one notification to one webhook, signed as Standard Webhooks require.
- * The headers are `webhook-id` (the event's id, the same at every attempt), `webhook-timestamp` (of this attempt) and
- * `webhook-signature` over id, timestamp and body.
- * Invariant: one call is one request of bounded time and memory; redirects are not followed, and at most
- * `responseBytesMax` of the answer is read, for at most `drainMsMax`. An answer of 2xx counts when its headers are
- * there. It never rejects: every outcome is a result.
- * Left to others: whether to try again (delivery.ts). Source: standardwebhooks.com; docs/reference/protocol.md, "Notifications".
+ * Posts one notification to one webhook, signed according to Standard Webhooks.
+ *
+ * The headers are `webhook-id` (the event's id, the same in every attempt), `webhook-timestamp` (the time of
+ * this attempt) and `webhook-signature` (over the id, timestamp and body).
+ *
+ * Redirects are not followed. At most `responseBytesMax` of the response is read, for at most `drainMsMax`. A
+ * 2xx response counts as soon as its headers arrive. A post never rejects: every outcome is a `PostResult`.
+ * Source: standardwebhooks.com; docs/reference/protocol.md, "Notifications".
  */
 import type { LookupAddress } from 'node:dns'
 import {
@@ -21,7 +22,7 @@ import { endpointFault, guardedLookup } from './address-guard.ts'
 import type { HostAddresses, Resolve } from './addresses.ts'
 
 export const responseBytesMax = 65_536
-/** How long the body of an answer may take; the connection is dropped then. */
+/** The timeout for reading a response body, after which the connection is closed. */
 const drainMsMax = 1_000
 
 export type PostFailure =
@@ -34,9 +35,9 @@ export type PostFailure =
   | 'status'
   | 'timeout'
   | 'network'
-  /** The receiver did not repeat its challenge, and must (gate.ts). */
+  /** The receiver had to echo the challenge and did not (gate.ts). */
   | 'unconfirmed'
-  /** Not attempted: its host has got as much as it may, or is too slow (gate.ts). */
+  /** Not attempted, because the host is rate limited or too slow (gate.ts). */
   | 'deferred'
   /** Not sent: the e-mail notice is no longer true, or its recipient gets no e-mail. */
   | 'obsolete'
@@ -47,19 +48,19 @@ export type PostResult =
   | {
       readonly ok: true
       readonly status: number
-      /** The first bytes of the answer, where the post asked for them. */
+      /** The first bytes of the response body, if the post set `answerBytes`. */
       readonly answer?: string
-      /** The address that sent it. */
+      /** The IP address that responded. */
       readonly address?: string
       readonly tookMs?: number
     }
   | {
       readonly ok: false
       readonly failure: PostFailure
-      /** In words, for the log; never the body. */
+      /** A description for the log. It never contains the body. */
       readonly detail: string
       readonly status?: number
-      /** The receiver's Retry-After; of a deferred post, when it may be tried. */
+      /** The receiver's Retry-After, or the retry delay of a deferred post. */
       readonly retryAfterMs?: number
       readonly tookMs?: number
     }
@@ -70,13 +71,13 @@ export interface Post {
   readonly id: string
   /** The CloudEvent, byte for byte as it is signed. */
   readonly body: string
-  /** `whsec_…`; of several each signs, so that a receiver can change from one to the next. */
+  /** The signing secrets (`whsec_…`). Each adds a signature, so that a receiver can rotate its secret. */
   readonly secrets: readonly string[]
   /** W3C Trace Context, for the receiver. */
   readonly traceparent?: string
-  /** The addresses that it may go to; absent: those of its host. */
+  /** The IP addresses that the post may connect to. By default the host is resolved. */
   readonly addresses?: readonly LookupAddress[]
-  /** Bytes of the answer that are wanted; absent: none. */
+  /** How many bytes of the response body to return. Default: none. */
   readonly answerBytes?: number
   /** Sent instead of the signed `body` (push.ts). */
   readonly encrypted?: { readonly body: Uint8Array; readonly headers: Readonly<Record<string, string>> }
@@ -88,7 +89,7 @@ export interface WebhookOptions {
   /** Whether loopback and private networks may be reached. */
   readonly privateAllowed: boolean
   readonly now: () => number
-  /** Sockets in all. */
+  /** The maximum number of sockets across all hosts. */
   readonly socketsMax: number
   readonly addresses: HostAddresses
 }
@@ -98,7 +99,7 @@ export interface WebhookPoster {
   close(): void
 }
 
-/** The same poster, whose results say how long each took. */
+/** Wraps a poster so that its results include `tookMs`. */
 export function timed(poster: WebhookPoster, clock: Pick<Clock, 'monotonicMs'>): WebhookPoster {
   return {
     async post(post, stop) {
@@ -142,7 +143,10 @@ export function webhookPoster(options: WebhookOptions): WebhookPoster {
     return { url, settings }
   }
 
-  /** One request. `stale`: the kept connection was closed already, so the receiver never had the post. */
+  /**
+   * Sends one request. `stale` means that the keep-alive connection was already closed, so the receiver never
+   * got the post.
+   */
   function once(post: Post, stop: AbortSignal): Promise<{ result: PostResult; stale: boolean }> {
     return new Promise((resolve) => {
       const { url, settings } = start(post)
@@ -157,7 +161,7 @@ export function webhookPoster(options: WebhookOptions): WebhookPoster {
         resolve({ result, stale })
       }
       const breakOff = (failure: 'timeout' | 'stopped', detail: string): void => {
-        // A receiver that answered 2xx has taken it, however long its body is.
+        // A 2xx status means that the post was delivered, even if the response body never ends.
         settle(status !== undefined && taken(status) ? { ok: true, status } : { ok: false, failure, detail })
         request.destroy()
       }
@@ -170,7 +174,7 @@ export function webhookPoster(options: WebhookOptions): WebhookPoster {
       request.on('response', (response) => {
         status = response.statusCode ?? 0
         drain(response, post.answerBytes, (answer) => settle(resultOf(response, options.now(), answer)))
-        // What a receiver has taken is delivered, however slowly the rest of its answer comes.
+        // Report success without waiting for the response body.
         if (taken(status) && post.answerBytes === undefined) settle(resultOf(response, options.now()))
       })
       const timer = setTimeout(
@@ -199,11 +203,14 @@ export function webhookPoster(options: WebhookOptions): WebhookPoster {
 }
 
 interface Pinned {
-  /** The addresses of a request, in words. */
+  /** The IP addresses that the request may use, as text for the connection pool's key. */
   readonly pinned?: string
 }
 
-/** A kept connection serves only requests that may go to the same addresses: its host may have moved meanwhile. */
+/**
+ * Reuses a keep-alive connection only for requests with the same IP addresses, because the host's DNS records
+ * may have changed.
+ */
 function keepByAddress(agent: HttpAgent): void {
   const nameOf = agent.getName.bind(agent)
   agent.getName = (options?: Parameters<HttpAgent['getName']>[0] & Pinned) =>
@@ -215,14 +222,14 @@ interface Answer {
   readonly address: string
 }
 
-/** Reads an answer to its end, or drops the connection once it is longer than the bound. */
+/** Reads a response to its end, or closes the connection if the response is too long or too slow. */
 function drain(
   response: IncomingMessage,
   answerBytes: number | undefined,
   done: (answer: Answer | undefined) => void,
 ): void {
   let bytes = 0
-  // A closed socket has none.
+  // Read the address now, because a closed socket has none.
   const { remoteAddress: address = '' } = response.socket
   let answer: Buffer | undefined = answerBytes === undefined ? undefined : Buffer.alloc(0)
   response.on('data', (chunk: Buffer) => {

@@ -1,11 +1,11 @@
 /**
- * Notifications for tests.
- * Invariant: they are made as the publisher makes them, so ids and events are those of production.
+ * Notifications for tests. They are built with the publisher's code, so their ids and events match
+ * production.
  */
 import type { GroupId, SubjectId } from '../../../protocol/ids.ts'
 import { type NotificationMessage, notificationMessage } from '../../../protocol/notifications.ts'
 
-/** The `position`-th notification of a house, for one buyer. */
+/** Builds a `NEW_BID` notification for a buyer, at `position` in the outbox. */
 export function bidNotification(position: number, recipient: string, endpoint?: string): NotificationMessage {
   return notificationMessage({
     timeline: 0,
