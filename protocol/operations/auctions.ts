@@ -26,7 +26,7 @@ const bid = <const Path extends string, const Body extends HttpBodyName>(
     body,
     status: 201,
     answer: bidPlaced,
-    refusals: [...bidRefusals, 'reveal_early', 'reveal_late', 'reveal_mismatch'],
+    refusals: [...bidRefusals, 'reveal_early', 'reveal_late', 'reveal_mismatch', 'state_changed'],
   }) as const
 
 /** Something that a seller or an operator does to an auction. */
