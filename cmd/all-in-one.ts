@@ -5,7 +5,7 @@
  * reverse. So no client is served before the state is loaded, and the state closes after everything that uses
  * it. A failed start leaves nothing running or locked.
  *
- * Source: docs/internals/design.md, "Processes".
+ * Source: ARCHITECTURE.md, "Processes".
  */
 
 import { existsSync } from 'node:fs'

@@ -3,7 +3,7 @@
  *
  * Reading the environment, signals and exits are left to `main.ts`. Invariant: once `startServer` resolves, the port
  * is open and every part runs; once `close` resolves, no part runs and the port is free; a start that fails leaves
- * nothing running. Source: docs/internals/design.md, "Processes".
+ * nothing running. Source: ARCHITECTURE.md, "Processes".
  */
 export { changeSecret, SecretFileError, secretFile } from './auth/secrets.ts'
 export { isStorageLocation, type ServerConfig, serverSection } from './config.ts'

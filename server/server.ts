@@ -7,7 +7,7 @@
  * ```
  *
  * Invariant: the port is open only while every part runs; a start that fails ends its subscriptions. Leaves what a
- * frame or a request does to ws/ and http/, and the rules to the machine. Source: docs/internals/design.md, "Processes".
+ * frame or a request does to ws/ and http/, and the rules to the machine. Source: ARCHITECTURE.md, "Processes".
  */
 
 import { join } from 'node:path'

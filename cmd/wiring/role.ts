@@ -4,7 +4,7 @@
  * Each role is declared with `defineRole` in its own file, and table.ts lists the roles by command. A role
  * receives all its dependencies as arguments; only main.ts handles the environment, signals and exits.
  *
- * Source: docs/internals/design.md, "Processes".
+ * Source: ARCHITECTURE.md, "Processes".
  */
 import { hostname } from 'node:os'
 import type { Clock } from '../../lib/runtime/clock.ts'

@@ -5,7 +5,7 @@
  * lawfully catch what is thrown in it. Source: docs/internals/sim.md, "What is checked".
  */
 export type RuleName =
-  // docs/internals/design.md, "What must never happen"
+  // The first ten are explained in docs/internals/design.md, "What must never happen".
   | 'acknowledged bids survive'
   | 'one order'
   | 'price is monotone'
@@ -16,29 +16,51 @@ export type RuleName =
   | 'money is integer'
   | 'same index, same hash'
   | 'bounded'
-  // docs/internals/sim.md, "What is checked"
+  // The order of the log agrees with real time, and a read shows all that was acknowledged and nothing uncommitted.
   | 'linearizable'
+  // A retry gets the first response or a justified `outcome_unknown`. A refused request never counts later.
   | 'a retry counts once'
+  // A server never registers under an epoch that it had before.
   | 'epochs rise'
+  // A request that got only `unavailable` or `overloaded` is not in the log.
   | 'refused means not proposed'
+  // Replies, events, outbox entries, archiving and the removal of history are what the auditor predicts.
   | 'the auditor agrees'
+  // In one term, only one node sends the messages of a leader.
   | 'one leader a term'
+  // A server misses no event unless the feed reports a gap.
   | 'the feed reports every gap'
+  // After healing, every winner and loser has been notified.
   | 'notifications are complete'
+  // A replica never refuses an undamaged disk.
   | 'a sound disk is readable'
+  // No process exits, and nothing is thrown, unless a fault explains it.
   | 'nothing ends without a cause'
+  // No process continues after one of its writes failed.
   | 'a failed write ends the process'
+  // After healing, all work finishes.
   | 'progress'
+  // No timestamp is further from true time than TIME7 allows.
   | 'stamps keep to true time'
+  // If nodes may keep their whole log, a node with a log gets no snapshot, and no process gets two in one term.
   | 'one snapshot is enough'
+  // A node that lost its data does not vote, acknowledge or lead until it has been rebuilt.
   | 'a lost folder takes no part'
+  // After 10 s without a fault, every group has committed something. Somewhat later, every node has caught up.
   | 'progress under load'
+  // No server waits beyond its timeouts, and after healing no replica counts finished commands as in flight.
   | 'every promise settles'
+  // A reader that gets each page from another server sees exactly the committed events, except those reported as removed.
   | 'a stream gives each event once'
+  // At rest, a disk holds nothing of a removed auction except that its id is taken.
   | 'removed history is gone'
+  // At rest, every replica's ledger has the leaves and the root that the committed events give.
   | 'the ledger proves the journal'
+  // Replaying an auction's recorded terms, bids and audit events gives its prices and its result.
   | 'an auction replays'
+  // What a bidder has won in a sale, plus what it may still win, is within its limit.
   | 'nobody owes more than its limit'
+  // Trades, priorities and fees match exchange-rule.ts. At rest, money is conserved, no balance is negative, and every hold has an order.
   | 'the exchange is right'
 
 export interface Violation {

@@ -73,7 +73,7 @@ describe('the history of a run', () => {
     expect(tried.length).toBeGreaterThan(0)
   })
 
-  it('SIM4: every operation ends in the file as docs/internals/sim.md says', () => {
+  it('SIM4: every operation ends in the file as the header of history.ts says', () => {
     const open = new Map<string, string>()
     for (const { type, op, attempt } of lines) {
       const name = `${op} ${attempt}`

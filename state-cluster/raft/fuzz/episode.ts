@@ -3,6 +3,12 @@
  *
  * The network may deliver a message once, twice or never, in any order, and drops the oldest when it is full.
  * Events are picked at random by weight. All randomness comes from the episode's generator.
+ *
+ * An episode has three to seven nodes and a theme: elections that outpace replication, the replacement of all voters, or
+ * followers that need snapshots. After a power loss, a disk keeps what was synced and any prefix of the rest. After each
+ * move, invariants.ts checks Raft's safety properties. It also checks the precautions behind them, such as one vote per
+ * term, because a missing precaution rarely leads to a visible consequence; `--consequences` turns those checks off.
+ * When the group has converged, its leader dies eight times during a membership change, and the others must elect a new one.
  */
 import { coreOf } from '../inner-state.ts'
 import type { AnyConfChange, ConfChangeSingle, Message, Snapshot } from '../types.ts'

@@ -1,5 +1,5 @@
 /**
- * Judges a history file with no knowledge but docs/internals/sim.md, "The history file".
+ * Judges a history file with no knowledge but the format in the header of tests/sim/history.ts.
  *
  * It decides whether the answers that clients received can have happened in the order of the log, in real time.
  *

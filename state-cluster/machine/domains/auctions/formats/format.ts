@@ -6,7 +6,7 @@
  * are described in protocol/formats.ts.
  *
  * Invariant: a format only reads an auction. A price that moves by the clock is a function of `atMs`.
- * Source: docs/internals/style.md "Adding things"; formats/contract.ts, which every format passes.
+ * Source: CONTRIBUTING.md; formats/contract.ts, which every format passes.
  */
 import type { OwnTerms } from '../../../../../protocol/formats.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'

@@ -3,7 +3,7 @@
  *
  * A released name is never reused for different rules, because stored rows and logs contain it.
  *
- * Source: docs/internals/style.md "Adding things".
+ * Source: CONTRIBUTING.md.
  */
 import type { OwnTerms } from '../../../../../protocol/formats.ts'
 import { dutch } from './dutch.ts'
