@@ -2,7 +2,7 @@
  * Bench: a house with very many open auctions.
  *
  * It creates them through the API, kills the house, starts it again on the same data, and reports memory, disk and the
- * time until it serves. The figures in docs/reference/capacity.md come from this command. dist/ must be built.
+ * time until it serves. The figures in docs/reference/performance.md come from this command. dist/ must be built.
  *
  * Invariant: the processes are real, and the kill is SIGKILL.
  */

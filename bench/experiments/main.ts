@@ -1,10 +1,10 @@
 /**
- * `npm run --silent tool -- experiments consumers | replicas`: measures and makes a page.
+ * `npm run --silent tool -- experiments consumers | replicas`: measures, and updates the performance page.
  *
  * Exit codes: 0 measured, 1 it failed, 2 wrong usage. Invariant: the page has what the latest run of each measured.
  */
 import { parseArgs } from 'node:util'
-import { writePages, writeResult } from '../performance/files.ts'
+import { pageFile, writePage, writeResult } from '../performance/files.ts'
 import { asJson } from '../report.ts'
 
 const help = `Usage: npm run --silent tool -- experiments consumers | replicas [options]
@@ -17,7 +17,7 @@ Options:
   --seconds N   for replicas: how long each rate takes (20)
   --help        this text
 
-It prints one line of JSON, writes it to bench/results/, and makes the page about experiments in docs/. Exit codes: 0 measured, 1 it failed, 2 wrong usage.\n`
+It prints one line of JSON, writes it to bench/results/, and updates docs/reference/performance.md. Exit codes: 0 measured, 1 it failed, 2 wrong usage.\n`
 
 const experiments = {
   consumers: async (options: Options) => await (await import('./consumers.ts')).consumers(options.most),
@@ -62,7 +62,7 @@ async function main(): Promise<number> {
   const line = asJson({ name }, await experiments[name](options), process.argv.slice(2), 'experiments')
   writeResult(name, line)
   process.stdout.write(`${line}\n`)
-  for (const file of writePages().written) process.stderr.write(`${file}\n`)
+  if (writePage().isWritten) process.stderr.write(`${pageFile}\n`)
   return 0
 }
 

@@ -1,17 +1,14 @@
-/**
- * Where result files are, and where the pages that are made of them.
- *
- * Invariant: pages and their pictures come from these files alone; a test compares them.
- */
+/** Reads and writes the result files, and the performance page that is built from them. */
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { type PageKind, pageOf, pages } from './page.ts'
+import { buildPage } from './page.ts'
 import { type ResultFile, readResults } from './results.ts'
 
 const results = fileURLToPath(new URL('../results', import.meta.url))
 const docs = fileURLToPath(new URL('../../docs', import.meta.url))
-export const pageFile = ({ section, name }: PageKind): string => join(docs, section, `${name}.md`)
+const pictureFolder = join(docs, 'reference', 'performance')
+export const pageFile: string = `${pictureFolder}.md`
 /** For people, from the root. */
 export const resultFolder = relative(join(docs, '..'), results)
 
@@ -28,23 +25,14 @@ export function writeResult(name: string, line: string): void {
   writeFileSync(join(results, `${name}.jsonl`), `${line}\n`)
 }
 
-/** Makes every page that has a result. Returns the files, and the benches that are on none. */
-export function writePages(): { readonly written: readonly string[]; readonly leftOut: readonly string[] } {
+/** Writes the page and its pictures, unless there are no results. Returns the benchmarks that have no chapter. */
+export function writePage(): { readonly isWritten: boolean; readonly leftOut: readonly string[] } {
   const all = readResults(readFolder())
-  const made = pages
-    .filter(({ chapters }) => all.some(({ bench }) => Object.hasOwn(chapters, bench)))
-    .map((kind) => ({ kind, page: pageOf(all, kind) }))
-  for (const { kind, page } of made) writePage(kind, page)
-  return {
-    written: made.map(({ kind }) => pageFile(kind)),
-    leftOut: made[0]?.page.leftOut ?? all.map(({ bench }) => bench),
-  }
-}
-
-function writePage(kind: PageKind, { markdown, pictures }: ReturnType<typeof pageOf>): void {
-  const folder = join(docs, kind.section, kind.name)
-  rmSync(folder, { recursive: true, force: true })
-  mkdirSync(folder)
-  for (const [picture, svg] of pictures) writeFileSync(join(folder, picture), svg)
-  writeFileSync(pageFile(kind), markdown)
+  const { leftOut, markdown, pictures } = buildPage(all)
+  if (leftOut.length === all.length) return { isWritten: false, leftOut }
+  rmSync(pictureFolder, { recursive: true, force: true })
+  mkdirSync(pictureFolder)
+  for (const [name, svg] of pictures) writeFileSync(join(pictureFolder, name), svg)
+  writeFileSync(pageFile, markdown)
+  return { isWritten: true, leftOut }
 }

@@ -1,16 +1,18 @@
 /**
- * `npm run tool -- bench:report`: makes pages with pictures of result files.
+ * `npm run tool -- bench:report`: builds the performance page from the result files.
  *
  * Exit codes: 0 written, 1 a file is no result file, 2 there is none. Invariant: nothing is written where a result is wrong.
  */
-import { resultFolder, writePages } from './files.ts'
+import { pageFile, resultFolder, writePage } from './files.ts'
 
 function main(): number {
   try {
-    const { leftOut, written } = writePages()
+    const { isWritten, leftOut } = writePage()
     for (const bench of leftOut) process.stderr.write(`${bench} has no chapter, and was left out\n`)
-    for (const file of written) process.stdout.write(`${file}\n`)
-    if (written.length > 0) return 0
+    if (isWritten) {
+      process.stdout.write(`${pageFile}\n`)
+      return 0
+    }
     process.stderr.write(
       `There is no result. A bench makes one:\n\n  npm run --silent bench -- commit --json > ${resultFolder}/commit.jsonl\n`,
     )

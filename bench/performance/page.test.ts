@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
 import type { CloseFigures } from '../close.ts'
 import type { CommitFigures } from '../commit.ts'
@@ -16,8 +16,9 @@ import type { ScaleFigures } from '../scale.ts'
 import type { SocketFigures } from '../sockets.ts'
 import type { StallFigures } from '../stalls.ts'
 import type { StrangersFigures } from '../strangers.ts'
+import { chapters } from './chapters.ts'
 import { pageFile, readFolder } from './files.ts'
-import { type PageKind, pageOf, pages } from './page.ts'
+import { buildPage } from './page.ts'
 import { readResults } from './results.ts'
 
 const waits: Spread = { p50Ms: 1, p99Ms: 2, p999Ms: 3, maxMs: 4 }
@@ -175,34 +176,31 @@ const lineOf = (bench: keyof typeof figures, more: object = {}): string =>
   })
 const read = (...lines: readonly string[]) => readResults([{ name: 'a.jsonl', text: lines.join('\n') }])
 const names = Object.keys(figures) as (keyof typeof figures)[]
-const [performance, experiments] = pages as [PageKind, PageKind]
 
-it.each(pages)('every chapter of $name gets its figures, a picture, its command and its machine', (kind) => {
-  const { markdown, pictures, leftOut } = pageOf(read(...names.map((name) => lineOf(name))), kind)
+it('every benchmark gets its figures, its command and its machine', () => {
+  expect([...names].sort()).toEqual(Object.keys(chapters).sort())
+  const { markdown, pictures, leftOut } = buildPage(read(...names.map((name) => lineOf(name))))
   expect(leftOut).toEqual([])
-  for (const name of Object.keys(kind.chapters)) {
-    expect(markdown).toContain(`(${kind.name}/${name}.svg)`)
-    expect(markdown).toContain(`\`npm run --silent bench -- ${name} --json\`, 2026-01-02, sources abc1234`)
-    expect(pictures.get(`${name}.svg`)).toMatch(/^<svg [\s\S]*<\/svg>\s*$/)
-  }
+  for (const name of names) expect(markdown).toContain(`\`${name}\`, A, abc1234`)
+  expect(markdown).toContain('* A: 2 × Some processor, 16 GiB, Node 20.20.2')
+  expect(markdown).toContain('| etcd | 777 (1, 2) |')
+  expect(markdown, 'a missing figure stays missing').toContain('| Socket.IO | 5,000 (–, –) |')
+  expect(markdown).not.toMatch(/undefined|NaN|Infinity/)
+  for (const name of pictures.keys()) expect(markdown).toContain(`(performance/${name})`)
+  expect(pictures.get('commit.svg'), 'the picture names what was compared').toContain('>etcd</text>')
 })
 
-it('a page has what was measured, and what was missed', () => {
-  expect([...names].sort()).toEqual(pages.flatMap(({ chapters }) => Object.keys(chapters)).sort())
-  const { markdown, pictures } = pageOf(read(...names.map((name) => lineOf(name))), performance)
-  expect(markdown).toContain('| etcd | 64 | 777 | 900 to 1,100 | 1 | 2 | 100 |')
-  expect(markdown, 'nothing is made of a figure that is missing').toContain(
-    '| Socket.IO | 1,000 | 5,000 | 1 | – | – |',
+it('every missed target is a shortfall, also one that the page has no wording for', () => {
+  const missed = [...figures.stalls.missed, 'elections_won: 1, and must be 0']
+  const { markdown } = buildPage(read(lineOf('stalls', { missed })))
+  expect(markdown).toContain(
+    '| Event loop | No iteration longer than 50 ms; elections_won: 1, and must be 0. |',
   )
-  expect(markdown).toContain('* Missed: node-1: 80 ms in gather, at most 50.')
-  expect(pictures.get('commit.svg'), 'the picture names what was compared').toContain('>etcd</text>')
-  const experiment = pageOf(read(lineOf('consumers')), experiments).markdown
-  expect(experiment).toContain('1,000 are done 9 times sooner by ten.')
 })
 
 it('the same results give the same page and pictures', () => {
   const results = read(...names.map((name) => lineOf(name)))
-  expect(pageOf(results, performance)).toEqual(pageOf(results, performance))
+  expect(buildPage(results)).toEqual(buildPage(results))
 })
 
 it('of two runs the latest counts, wherever it stands', () => {
@@ -211,22 +209,16 @@ it('of two runs the latest counts, wherever it stands', () => {
     [later, lineOf('sockets')],
     [lineOf('sockets'), later],
   ])
-    expect(pageOf(read(...lines), performance).markdown).toContain('3,456 bytes each')
+    expect(buildPage(read(...lines)).markdown).toContain('3,456 bytes')
 })
 
 it('a line that no bench printed is an error with its file, its line and the field', () => {
   expect(() => read(lineOf('commit'), 'round 1 of 5')).toThrow('a.jsonl:2 is no line of JSON')
   expect(() => read('{"bench":"commit"}')).toThrow(/a\.jsonl:1 is no result of this version: command: /)
   const old = read('', lineOf('latency', { waits: { ...waits, p99Ms: 'slow' } }))
-  expect(() => pageOf(old, performance)).toThrow(/a\.jsonl:2 .*waits\.p99Ms: /)
+  expect(() => buildPage(old)).toThrow(/a\.jsonl:2 .*waits\.p99Ms: /)
 })
 
-it('each page in docs is what the result files make, and is not there without them', () => {
-  const results = readResults(readFolder())
-  for (const kind of pages) {
-    const file = pageFile(kind)
-    const page = existsSync(file) ? readFileSync(file, 'utf8') : undefined
-    const hasResults = results.some(({ bench }) => Object.hasOwn(kind.chapters, bench))
-    expect(page).toEqual(hasResults ? pageOf(results, kind).markdown : undefined)
-  }
+it('the page in docs is what the result files give', () => {
+  expect(readFileSync(pageFile, 'utf8')).toBe(buildPage(readResults(readFolder())).markdown)
 })

@@ -1,16 +1,15 @@
 /**
- * Pictures of figures, as SVG.
+ * Bar charts of figures, as SVG.
  *
  * Only this file names ECharts, which draws without a browser. Invariant: the same figures give the same picture, in one run
  * of the program and in the next.
  */
-import { BarChart, LineChart } from 'echarts/charts'
+import { BarChart } from 'echarts/charts'
 import { GridComponent, LegendComponent, TitleComponent } from 'echarts/components'
 import { init, use } from 'echarts/core'
 import { SVGRenderer } from 'echarts/renderers'
 
 export interface Picture {
-  readonly kind: 'bars' | 'lines'
   /** What is drawn, with its unit. */
   readonly title: string
   /** What the places on the lower axis are. */
@@ -18,19 +17,16 @@ export interface Picture {
   readonly places: readonly string[]
   /** A value for each place; `null` where there is none. */
   readonly series: readonly { readonly name: string; readonly values: readonly (number | null)[] }[]
-  /** Each step of the axis is ten times the one before. Values of 0 are not drawn. */
-  readonly isLogarithmic?: boolean
 }
 
-use([BarChart, LineChart, GridComponent, LegendComponent, TitleComponent, SVGRenderer])
+use([BarChart, GridComponent, LegendComponent, TitleComponent, SVGRenderer])
 
 const size = { width: 760, height: 380 }
 /** They differ for those who do not see red and green, too. */
 const colours = ['#0b6e99', '#e08a1e', '#7a5195', '#5aa9c4', '#8a8d91', '#b5473c']
 
-export function svgOf({ kind, title, placeName, places, series, isLogarithmic = false }: Picture): string {
+export function svgOf({ title, placeName, places, series }: Picture): string {
   const chart = init(null, null, { renderer: 'svg', ssr: true, ...size })
-  const value = (one: number | null): number | null => (isLogarithmic && one === 0 ? null : one)
   chart.setOption({
     animation: false,
     backgroundColor: '#ffffff',
@@ -39,12 +35,11 @@ export function svgOf({ kind, title, placeName, places, series, isLogarithmic = 
     legend: { bottom: 0, itemWidth: 14, itemGap: 22, data: series.map(({ name }) => name) },
     grid: { left: 84, right: 24, top: 48, bottom: 64 },
     xAxis: { type: 'category', data: [...places], name: placeName, nameLocation: 'middle', nameGap: 26 },
-    // Bars on a logarithmic axis would start at 1, and smaller ones hang down.
-    yAxis: isLogarithmic ? { type: 'log', ...(kind === 'bars' && { startValue: 0.01 }) } : { type: 'value' },
+    yAxis: { type: 'value' },
     series: series.map(({ name, values }) => ({
-      type: kind === 'bars' ? 'bar' : 'line',
+      type: 'bar',
       name,
-      data: values.map(value),
+      data: [...values],
       silent: true,
     })),
   })
