@@ -7,15 +7,9 @@ import { FileTooLargeError, readBoundedFile, smallFileBytesMax } from '../../lib
 import { createDecoder, markedEncoding } from '../core/tables/decode.ts'
 import { usageFailure } from './failure.ts'
 
-const fileBytesMax = 256 * 1024 * 1024
 const lineEnd = 0x0a
 
-/** The text of a file, without its byte-order mark. `encoding` is a label of the WHATWG, as `windows-1252`. */
-export function readTextFile(file: string, encoding: string | undefined): string {
-  return decodeText(readBytes(file, fileBytesMax), file, encoding)
-}
-
-/** Like `readTextFile`, for a file that is always short: a table of increments, a batch of orders, a checkpoint. */
+/** Reads a short file, such as a batch of orders, without its byte-order mark. `encoding` is a label such as `windows-1252`. */
 export function readSmallTextFile(file: string, encoding?: string): string {
   return decodeText(readBytes(file, smallFileBytesMax), file, encoding)
 }

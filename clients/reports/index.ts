@@ -4,7 +4,6 @@
  * Invariant: other rooms import this file alone.
  */
 
-export { csvField } from '../core/tables/csv-field.ts'
 export { lastPeriod, type NamedPeriod, periodAt, type Unit } from './calendar.ts'
 export { manifestSuffix } from './destinations/destination.ts'
 export { checkpointFault, faultOf, type Manifest, readManifest } from './manifest.ts'

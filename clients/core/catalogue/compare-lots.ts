@@ -1,6 +1,8 @@
 /** Compares the lots of a file with those of a sale, without asking the server. */
+import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
 import * as limits from '../../../protocol/limits.ts'
 import { placeOfLot } from '../../../protocol/lots.ts'
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { quote } from '../tables/table.ts'
 import { AmountReader } from './cell-values.ts'
 import { type FileLot, type LotTerms, readItem, type SaleLot } from './lots.ts'
@@ -32,6 +34,19 @@ export interface PlannedLot<File extends Photo = Photo> {
   /** The problem code and the server's explanation of a refusal. */
   readonly code?: string
   readonly detail?: string
+}
+
+export interface Progress {
+  readonly step: 'check' | 'photos' | 'lots'
+  readonly done: number
+  readonly total: number
+}
+
+export interface ImportPlan<File extends Photo = Photo> extends Comparison<File> {
+  readonly sale: SaleBody
+  readonly request: Pick<HttpRequestOf<'batchLots'>, 'defaults' | 'reason'>
+  /** Set if the deployment cannot edit lots yet, so that they are only added. */
+  readonly isAddOnly?: true
 }
 
 export interface Comparison<File extends Photo = Photo> {

@@ -13,19 +13,15 @@ import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { splitBatches } from '../batches.ts'
 import type { HouseHttp } from '../http.ts'
 import { addOneByOne, planAdditions } from './add-only.ts'
-import { type Comparison, compareLots, type PlannedLot } from './compare-lots.ts'
+import { compareLots, type ImportPlan, type PlannedLot, type Progress } from './compare-lots.ts'
 import { type Fields, type FileLot, readItem, type SaleLot } from './lots.ts'
 import { type ImportedImage, type Photo, pendingUrl } from './photos.ts'
 import { cellProblem, type Problem } from './problems.ts'
 import { isUnsupported, readSaleLots } from './sale-lots.ts'
 
-type Batch = HttpRequestOf<'batchLots'>
+export type { ImportPlan, Progress }
 
-export interface Progress {
-  readonly step: 'check' | 'photos' | 'lots'
-  readonly done: number
-  readonly total: number
-}
+type Batch = HttpRequestOf<'batchLots'>
 
 export interface PlanOptions<File extends Photo> {
   /** From `readSaleLots`. Default: read now. */
@@ -41,13 +37,6 @@ export interface PlanOptions<File extends Photo> {
    */
   readonly isQuick?: boolean
   readonly onProgress?: (progress: Progress) => void
-}
-
-export interface ImportPlan<File extends Photo = Photo> extends Comparison<File> {
-  readonly sale: SaleBody
-  readonly request: Pick<Batch, 'defaults' | 'reason'>
-  /** Set if the deployment cannot edit lots yet, so that they are only added. */
-  readonly isAddOnly?: true
 }
 
 interface RunOptions<File extends Photo> {

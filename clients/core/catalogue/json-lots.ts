@@ -3,8 +3,7 @@ import { buyNowFault, ownTermsFault } from '../../../protocol/formats.ts'
 import { readHttpBody } from '../../../protocol/http-bodies.ts'
 import { isTooDeep } from '../../../protocol/json.ts'
 import { depthMax, lotsPerSaleMax } from '../../../protocol/limits.ts'
-import { type Cell, quote, type Row, SizeLimit, TableError } from '../tables/table.ts'
-import type { CatalogueFile } from './catalogue-file.ts'
+import { type Cell, quote, type Row, SizeLimit, type Table, TableError } from '../tables/table.ts'
 import { type Fields, isObject, toText } from './lots.ts'
 import { mentionsReserve } from './private-data.ts'
 import type { Problem } from './problems.ts'
@@ -84,7 +83,7 @@ function checkEntry(entry: unknown, currency: string, unknownFields: Set<string>
 }
 
 /** Throws `TableError` if the text is not a list. */
-export function readJsonCatalogue(text: string, currency: string): CatalogueFile {
+export function readJsonCatalogue(text: string, currency: string): Table & { readonly json: JsonLots } {
   const bodies = new Map<number, Fields>()
   const errors: Problem[] = []
   const unknownFields = new Set<string>()

@@ -25,7 +25,7 @@ export function readCsvSheet(original: string, isHeading: IsHeading, limit: Size
 /** Yields the filled rows. A record with quoted line breaks is one row, as in a spreadsheet. */
 function* readRows(text: string, separator: string): Generator<Row | TableError> {
   let number = 0
-  for (const record of readRecords(text, 0, { separator, allowsBareQuotes: true })) {
+  for (const record of readRecords(text, separator)) {
     number += 1
     if ('fault' in record) {
       yield new TableError('damaged', `row ${number}: ${record.fault}`, { row: number })

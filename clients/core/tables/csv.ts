@@ -1,8 +1,4 @@
-/**
- * Text with separated values to records with the lines that they began on. Invariant: quoted fields keep separators,
- * doubled quotes and line ends; LF and CRLF end a record; an empty line is none. The separator is the one of comma,
- * semicolon and tab that the first line has most of, or what a first line `sep=;` names. Source: RFC 4180.
- */
+/** Splits CSV text into records, each with the line on which it begins. Quoted fields follow RFC 4180. */
 
 export interface CsvRecord {
   /** Counted from 1. */
@@ -20,25 +16,15 @@ export interface CsvFault {
 const recordLengthMax = 1024 * 1024
 const tooLong = `the line is longer than ${recordLengthMax} characters`
 
-/** Reads records one by one. After a fault it continues with the next line. */
-export function* csvLines(text: string): Generator<CsvRecord | CsvFault> {
-  const { separator, start } = separatorOf(text)
-  for (const read of readRecords(text, start, { separator, allowsBareQuotes: false }))
-    if ('fault' in read || read.fields.length > 1 || read.fields[0] !== '') yield read
-}
-
-interface Dialect {
-  readonly separator: string
-  /** Accepts what people type by hand: a quote inside an unquoted field (`12" vase`), and spaces around a quoted field. */
-  readonly allowsBareQuotes: boolean
-}
-
-/** Reads every record from offset `start`, empty lines included. A `start` above 0 skips exactly one line. */
-export function* readRecords(text: string, start: number, dialect: Dialect): Generator<CsvRecord | CsvFault> {
-  let at = start
-  let line = start === 0 ? 1 : 2
+/**
+ * Reads every record, empty lines included, and continues with the next line after a fault. It accepts what people type by
+ * hand: a quote inside an unquoted field (`12" vase`), and spaces around a quoted field.
+ */
+export function* readRecords(text: string, separator: string): Generator<CsvRecord | CsvFault> {
+  let at = 0
+  let line = 1
   while (at < text.length) {
-    const read = recordAt(text, at, line, dialect)
+    const read = recordAt(text, at, line, separator)
     if ('fault' in read) {
       yield read
       const end = text.indexOf('\n', at)
@@ -59,14 +45,13 @@ interface ReadRecord {
 }
 
 /** A fault is named by the line on which the record began: a quote that was never closed makes it end far below. */
-function recordAt(text: string, from: number, line: number, dialect: Dialect): ReadRecord | CsvFault {
-  const { separator, allowsBareQuotes } = dialect
+function recordAt(text: string, from: number, line: number, separator: string): ReadRecord | CsvFault {
   const fields: string[] = []
   let at = from
   let nextLine = line + 1
   const limit = from + recordLengthMax
   for (;;) {
-    while (allowsBareQuotes && text[at] === ' ') at += 1
+    while (text[at] === ' ') at += 1
     if (text[at] === '"') {
       const end = quotedEnd(text, at)
       if (end === undefined) return { line, fault: 'a quoted field is not closed' }
@@ -75,14 +60,12 @@ function recordAt(text: string, from: number, line: number, dialect: Dialect): R
       fields.push(field)
       nextLine += field.split('\n').length - 1
       at = end + 1
-      while (allowsBareQuotes && text[at] === ' ') at += 1
+      while (text[at] === ' ') at += 1
     } else {
       let end = at
       while (end < text.length && end <= limit && text[end] !== separator && text[end] !== '\n') end += 1
       if (end > limit) return { line, fault: tooLong }
       const field = text.slice(at, end).replace(/\r$/, '')
-      if (!allowsBareQuotes && field.includes('"'))
-        return { line, fault: 'a quote in a field that is not quoted' }
       fields.push(field)
       at = end
     }
@@ -91,16 +74,6 @@ function recordAt(text: string, from: number, line: number, dialect: Dialect): R
     if (text[at] !== separator) return { line, fault: 'text after the closing quote of a field' }
     at += 1
   }
-}
-
-/** `start` is where the records begin. */
-function separatorOf(text: string): { readonly separator: string; readonly start: number } {
-  const named = /^sep=([,;\t])\r?\n/i.exec(text)
-  if (named !== null) return { separator: named[1] as string, start: named[0].length }
-  const firstLine = /^[^\n]*/.exec(text.slice(0, recordLengthMax))?.[0].replace(/"[^"]*"/g, '') ?? ''
-  const count = (separator: string): number => firstLine.split(separator).length
-  const separator = [',', ';', '\t'].reduce((most, one) => (count(one) > count(most) ? one : most))
-  return { separator, start: 0 }
 }
 
 /** Where the quote is that closes the field that opens at `from`; `undefined`: nowhere. */

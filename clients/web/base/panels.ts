@@ -7,7 +7,6 @@ import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from './app.ts'
 import { append, button, type Child, h, setText, show } from './dom.ts'
 import { type Field, field, textInput } from './field.ts'
-import { typedAmount } from './money-text.ts'
 import '../style/panels.css'
 import { t } from './text.ts'
 
@@ -158,17 +157,6 @@ export function numberField(
   limits: Readonly<Record<string, number | string>> = {},
 ) {
   return field(id, label, h('input', { type: 'number', required: true, min: 0, value, ...limits }))
-}
-
-export const amountField = (id: string, label: string) =>
-  field(id, label, textInput({ inputmode: 'decimal' }), { optional: true })
-
-/** Minor units; `undefined` for an empty field. */
-export function amountIn(typed: Field<HTMLInputElement>, currency: string): number | undefined {
-  if (typed.control.value.trim() === '') return undefined
-  const read = typedAmount(typed.control.value, currency)
-  if (!read.ok) throw new InputError(read.doubt ?? t`Enter an amount.`, typed)
-  return read.amount
 }
 
 /** A secret that the house shows once, selected for copying when it has the focus. */

@@ -194,7 +194,7 @@ export class BatchPlanner {
         fields,
       )
     }
-    const { call, sale } = this.#request
+    const { call } = this.#request
     const reply = { ok: false, code, ...(field !== undefined && { field }) } as Rejected
     const detail = await causeOf(
       call.cluster,
