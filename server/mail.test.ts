@@ -187,7 +187,7 @@ it('PROOF5: a correction is mailed to earlier absentee and sealed bidders, and t
       'PATCH',
     )
     const { text } = await ana.next(new RegExp(`corrected: Jug ${number}`))
-    expect(text).toMatch(/It has a handle[^]*you may withdraw/)
+    expect(text).toMatch(/It has a handle.*you may withdraw/s)
   }
   await operate(`/sales/${saleId}`, { conditions: 'Cards too' }, 'PATCH')
   await later.bid(`${saleId}:2`, 2_000)

@@ -241,6 +241,13 @@ function normalize(text: string): string {
     .replace(/(waitMs|waitedMs|clockErrorMs)(\\*"):-?\d+/g, '$1$2:0')
 }
 
+/** Staff may read the reserves that they set. Everything else in these responses is still compared. */
+function withoutOwnReserve({ label, text }: Received): string {
+  const isOwn =
+    /^(operator: GET \/\w+\/[^/]+|(sam|abe): GET \/(sales\/\w+|auctions\/\w+:\w+))\/(terms|catalogue)\?/
+  return isOwn.test(label) ? text.replace(/"reserve":\d+/g, '"reserve":0') : text
+}
+
 async function play(base: number): Promise<{ transcript: Received[]; leaks: string[] }> {
   const run = new SecrecyRun()
   try {
@@ -254,7 +261,7 @@ async function play(base: number): Promise<{ transcript: Received[]; leaks: stri
     await readEverything(scene)
     await writeEverything(scene)
     await recordFrames()
-    const transcript = run.transcript.map((one) => ({ ...one, text: normalize(one.text) }))
+    const transcript = run.transcript.map((one) => ({ ...one, text: normalize(withoutOwnReserve(one)) }))
     const amounts = new RegExp(`(?<![\\w.])(${scene.secrets.join('|')})(?!\\w)`)
     const texts = [...transcript.map(({ label, text }) => `${label} ${text}`), ...run.sideChannels]
     return { transcript, leaks: texts.filter((text) => amounts.test(text)) }

@@ -105,6 +105,8 @@ test('PROOF3: a receipt proves the old description and conditions, and no other 
   await ask('sam', 'PATCH', `/auctions/${id}`, { reserve: 1_500, reason: 'Agreed with the consignor' })
   for (const one of [id, sealed]) await ask('sam', 'POST', `/auctions/${one}/close`, {})
 
+  // With everything signed, all three receipts have one checkpoint, so a swapped entry still has a valid proof.
+  await ask('', 'GET', '/ledger')
   const [early, late, unsealed] = [
     await receiptOf('ann', id),
     await receiptOf('bob', id),
@@ -114,7 +116,7 @@ test('PROOF3: a receipt proves the old description and conditions, and no other 
   const { stdout } = succeeded(
     await verify(earlyFile, '--description', 'Oil, signed', '--conditions-file', oldConditions),
   )
-  expect(stdout).toMatch(/version 1 of the lot[^]*Oil, signed[^]*Pay in 7 days/)
+  expect(stdout).toMatch(/version 1 of the lot.*Oil, signed.*Pay in 7 days/s)
   expect(await verify(earlyFile, '--description', 'Oil, not signed')).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('not the description'),
