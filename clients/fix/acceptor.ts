@@ -1,8 +1,8 @@
 /**
- * Listens for FIX, and gives each connection its session.
+ * Accepts FIX connections and gives each its session.
  *
- *   connected ──first message: a logon──► deciding ──► session ──► over
- *       └── nothing for 10 s, or something else ──► closed
+ *   connected ──first message is a Logon──► authenticating ──► session ──► ended
+ *       └── no message for 10 s, or another message ──► closed
  *
  * A session has one connection. A Logon that continues or resets the sequence replaces the previous connection, which may have
  * died unnoticed. Source: docs/guides/fix.md; spec FIX1, FIX8.
@@ -20,19 +20,19 @@ export interface AcceptorOptions extends Omit<LogonContext, 'claim' | 'fault'> {
   readonly host: string
   readonly port: number
   readonly connectionsMax: number
-  /** PEM texts; absent: plain TCP. */
+  /** The certificate and key in PEM format. Without them, the gateway uses plain TCP. */
   readonly tls?: { readonly cert: string; readonly key: string }
   readonly clock: Clock
   readonly logger: Logger
 }
 
 const logonMsMax = 10_000
-/** A client may take so long to read the last message. */
+/** How long a client gets to read the last message before the socket is destroyed. */
 const closeMsMax = 5_000
 const lookAgainMs = 20
-/** A client without heartbeats may be gone without a word. */
+/** TCP keepalive detects a dead client that has turned FIX heartbeats off. */
 const keepAliveMs = 30_000
-/** A client that sends so much garbage speaks something else. */
+/** A client that sends this many garbled messages is not speaking FIX. */
 const garbledMax = 100
 
 export class Acceptor {
@@ -92,7 +92,7 @@ export class Acceptor {
   #accept(socket: Socket): void {
     const { clock } = this.#options
     const reader = new FixReader()
-    /** Until the session is there, nothing more is read. */
+    /** Nothing more is read while the Logon is being authenticated. */
     let open: OpenSession | undefined
     let isDeciding = false
     let garbled = 0
@@ -141,7 +141,7 @@ export class Acceptor {
     })
   }
 
-  /** Reads on when fewer orders wait. */
+  /** Pauses the socket until the session's order queue has capacity again. */
   #holdBack(socket: Socket, open: OpenSession): void {
     socket.pause()
     this.#options.clock.setTimer(lookAgainMs, () => {
@@ -150,7 +150,7 @@ export class Acceptor {
     })
   }
 
-  /** The session, or `undefined` where there is none: the client knows why. */
+  /** Opens the session for a Logon. Resolves with `undefined` if the connection was refused. */
   async #logOn(logon: FixMessage, socket: Socket): Promise<OpenSession | undefined> {
     const { logger } = this.#options
     if (logon.type !== type.logon) {

@@ -1,10 +1,11 @@
 /**
- * The events of an account as numbered reports, new and repeated.
+ * Turns the events of a trader's account into FIX reports with sequence numbers, both live and for resends.
  *
- *   checkpoint ──events of the stream──► reports with their numbers ──► now ──follow──► new ones
+ *   checkpoint ──replay the account stream──► numbered reports ──► now ──follow──► new reports
  *
- * Invariant: each event of the session is reported under one number, in the order of the account, through lost connections and a
- * kill of this process. Source: docs/guides/fix.md, "Sequence numbers"; docs/reference/protocol.md, "Streams"; spec FIX3, FIX4.
+ * Each event of the session always gets the same sequence number, in account order, even across reconnects
+ * and crashes. Source: docs/guides/fix.md, "Sequence numbers"; docs/reference/protocol.md, "Streams"; spec
+ * FIX3, FIX4.
  */
 
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
@@ -23,7 +24,7 @@ import type { Checkpoint, SessionStore } from './store.ts'
 export class NumbersLost extends Error {
   readonly code = 'numbers_lost'
   readonly retryable = false
-  /** Only a reset helps. Otherwise a later logon may succeed. */
+  /** True if only a sequence reset helps. Otherwise a later logon may succeed. */
   readonly isFinal: boolean
 
   constructor(message: string, isFinal = false) {
@@ -35,10 +36,13 @@ export class NumbersLost extends Error {
 export const resetAdvice = 'Log on with ResetSeqNumFlag=Y'
 const removedText = `Events of the account have expired. ${resetAdvice}`
 const behindText = `The account has fewer events than were already reported. Try again later, or log on with ResetSeqNumFlag=Y`
-/** A server may be a moment behind the one that was asked before. */
+/** How long to wait for a server that lags behind the one that was used before. */
 const behindMsMax = 5_000
 const lookAgainMs = 50
-/** After so many events, and twice as many as there are orders, they are not read again. */
+/**
+ * A checkpoint is written after this many events, but no sooner than twice the number of open orders. It
+ * saves replaying them.
+ */
 const checkpointEvery = 1_000
 
 interface NumberedReport {
@@ -51,9 +55,9 @@ export interface AccountOptions {
   readonly store: SessionStore
   readonly reports: ReportContext
   readonly clock: Clock
-  /** A new event, which has to be sent. */
+  /** Called with the report of each new event, which must be sent. */
   readonly onReport: (number: number, fields: readonly Field[]) => void
-  /** Nothing more will come. */
+  /** Called when the account stream has ended and no more reports will follow. */
   readonly onEnd: (reason: string) => void
 }
 
@@ -73,7 +77,10 @@ export class Account {
     this.#seq = from.seq
   }
 
-  /** With all events until now. Rejects with `NumbersLost`, `ClientError` or `ProblemError`. */
+  /**
+   * Opens the account and replays its events up to now. Rejects with `NumbersLost`, `ClientError` or
+   * `ProblemError`.
+   */
   static async open(options: AccountOptions, isReset: boolean): Promise<Account> {
     const { clock, store } = options
     if (isReset || store.last === undefined) store.reset(await present(options))
@@ -198,7 +205,7 @@ export class Account {
   }
 }
 
-/** A new beginning: what rests now, and all that happens from now on. */
+/** Creates the first checkpoint of a new sequence, from the open orders and the current stream position. */
 async function present({ house, reports, store }: AccountOptions): Promise<Checkpoint> {
   const cursor = await new Promise<string>((resolve, reject) => {
     const end = house.session.follow('account', (event) => {
@@ -218,7 +225,7 @@ async function present({ house, reports, store }: AccountOptions): Promise<Check
       page = await house.http.account(marketId, { after: page.next, limit: pageLimitMax })
       orders.push(...page.orders)
     }
-    // Something happened between two pages.
+    // The account changed between two pages, so start again.
     if (page.seq !== first.seq) continue
     const names = store.log.latestReplacements()
     const own = orders
@@ -228,7 +235,7 @@ async function present({ house, reports, store }: AccountOptions): Promise<Check
   }
 }
 
-/** What was paid for the part that is filled is not known any more; it was at most the limit. */
+/** The fill prices are no longer known, so the filled part is valued at the order's limit price. */
 function factsOf(
   { bookId, left, number, orderId, price, quantity, side }: OwnOrderBody,
   name = number,

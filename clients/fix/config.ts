@@ -1,7 +1,8 @@
 /**
  * Settings of `martillo fix`.
  *
- * Invariant: tokens travel as passwords, so an address that other machines reach is listened on with TLS or not at all.
+ * Clients send their tokens as passwords, so listening on an address that other machines can reach requires
+ * TLS.
  * Source: docs/guides/fix.md, "Run it".
  */
 import { type ConfigOf, configSection, integer, isHttpUrl, list, text } from '../../lib/runtime/config.ts'

@@ -1,8 +1,8 @@
 /**
- * The house as one trader reaches it: with its own token, as any client does.
+ * One trader's connection to the Martillo servers, authenticated with the trader's own token.
  *
- * So this process has no rights of its own, and the rates and rules of the house hold for each trader as everywhere. Invariant: no
- * token is written anywhere. Source: docs/guides/fix.md, "Log on".
+ * The gateway therefore has no privileges of its own, and each trader is subject to the usual rules and rate
+ * limits. Tokens are never stored or logged. Source: docs/guides/fix.md, "Log on".
  */
 import { randomUUID } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -14,10 +14,12 @@ export interface House {
   readonly session: Session
 }
 
-/** An order that has no outcome for so long ends the session of its trader, who then sends it again or not. */
+/**
+ * If an order has no outcome after this long, the session ends, and the trader decides whether to resend it.
+ */
 const orderPatienceMs = 15_000
 
-/** `urls` are those of servers of one house: what one does not answer another is asked. */
+/** `urls` are servers of one deployment. If one does not respond, the next is tried. */
 export function openHouse(
   urls: readonly [string, ...string[]],
   token: string,
@@ -47,10 +49,10 @@ function anyOf(urls: readonly string[]): Fetch {
   }
 }
 
-/** An unknown symbol is looked for again at most so often. */
+/** The minimum interval between reloads of the books that an unknown symbol triggers. */
 const lookEveryMs = 1_000
 
-/** The books of a market. */
+/** A cache of a market's order books. */
 export class Books {
   readonly #http: HouseHttp
   readonly #clock: Clock

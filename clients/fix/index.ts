@@ -1,6 +1,6 @@
 /**
- * The door of the FIX gateway, which cmd/fix.ts starts.
- * Invariant: it is a client of the house like any other, and holds no rights of its own. Source: docs/guides/fix.md.
+ * The entry point of the FIX gateway, which cmd/fix.ts starts. The gateway is an ordinary client of the
+ * servers and has no privileges of its own. Source: docs/guides/fix.md.
  */
 export { Acceptor, type AcceptorOptions } from './acceptor.ts'
 export { fixSection } from './config.ts'

@@ -27,18 +27,18 @@ export interface LogonContext {
   readonly clock: Clock
   readonly transport: Transport
   readonly urls: readonly [string, ...string[]]
-  /** Of the files of sessions. */
+  /** The directory of the session files. */
   readonly folder: string
   /** Takes the session over from its previous connection, if any. Throws LogonRefused if that connection must stay. */
   readonly claim: (name: string) => void
-  /** This process failed at a session, which is over. */
+  /** Reports an internal error that ended a session. */
   readonly fault: (error: unknown) => void
 }
 
 export interface OpenSession {
   readonly name: string
   readonly session: FixSession
-  /** So many orders wait that no more should be read. */
+  /** Whether so many orders are queued that the socket should not be read. */
   readonly isFull: () => boolean
 }
 
@@ -63,7 +63,7 @@ export class LogonRefused extends Error {
 const heartbeatSecondsMax = 3_600
 const waitingMax = 1_000
 
-/** What a logon says of its session. Throws LogonRefused. */
+/** Reads the session's parameters from a Logon. Throws LogonRefused. */
 function readLogon(logon: FixMessage, nowMs: number) {
   const refuse = (text: string): never => {
     throw new LogonRefused(text)
@@ -92,7 +92,7 @@ function readLogon(logon: FixMessage, nowMs: number) {
   return { client, marketId, session, sub, seconds, token, isReset: logon.isSet(tag.resetSeqNumFlag) }
 }
 
-/** Rejects with LogonRefused. `onEnd`: the session is over. */
+/** Rejects with LogonRefused. `onEnd` is called when the session ends. */
 export async function openSession(
   logon: FixMessage,
   socket: ByteSocket,

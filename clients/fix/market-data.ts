@@ -1,10 +1,11 @@
 /**
- * Market data of a session: a snapshot of the best levels, then what changes.
+ * The market data of a session: a snapshot of the best price levels, followed by incremental updates.
  *
- *   V ──► W, and with a subscription X, X, X …
+ *   MarketDataRequest (V) ──► snapshot (W), and with a subscription, incremental refreshes (X)
  *
- * Each change is what differs from what the client was sent last. Invariant: a client that reads slowly gets fewer and larger changes,
- * and has the book as it is when it has read them. Source: docs/guides/fix.md, "Market data"; FIX 4.4 specification, volume 3; spec FIX9.
+ * Each update is the difference from what the client was last sent. A slow reader gets fewer, larger updates,
+ * and has the current book once it has read them.
+ * Source: docs/guides/fix.md, "Market data"; FIX 4.4 specification, volume 3; spec FIX9.
  */
 
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
@@ -32,9 +33,9 @@ interface Subscription {
   readonly id: string
   readonly book: BookBody
   readonly kinds: ReadonlySet<string>
-  /** What the client has. */
+  /** The levels that the client was last sent. */
   sent: { readonly bids: Levels; readonly asks: Levels } | undefined
-  /** What it should have, where it did not read. */
+  /** The current levels, which a slow client has not been sent yet. */
   latest: { readonly bids: Levels; readonly asks: Levels }
   trades: Trade[]
   isLate: boolean
@@ -43,14 +44,14 @@ interface Subscription {
 
 const entryKinds = { bids: '0', asks: '1', trades: '2' } as const
 const actions = { new: '0', change: '1', delete: '2' } as const
-/** Trades that a slow reader gets later. */
+/** The maximum number of trades that are buffered for a slow reader. */
 const lateTradesMax = 1_000
 const lookAgainMs = 50
 const symbolsMax = 64
 
 export class MarketData {
   readonly #parts: MarketDataParts
-  /** By book: the house gives each once to a connection. */
+  /** Keyed by book, because the server allows one subscription per book and connection. */
   readonly #subscriptions = new Map<string, Subscription>()
 
   constructor(parts: MarketDataParts) {
@@ -204,7 +205,7 @@ export class MarketData {
   }
 }
 
-/** 0: the whole book, as far as there is one. */
+/** Maps MarketDepth to a supported depth. 0 asks for the full book and gets the deepest one. */
 function depthOf(asked: number): BookDepth {
   if (asked === 1) return 1
   return asked > 1 && asked <= 10 ? 10 : 100

@@ -1,13 +1,13 @@
 /**
- * Messages of FIX as bytes: `8=FIX.4.4|9=LENGTH|35=TYPE|…|10=CHECKSUM|`, where | is the byte 1.
+ * Encodes and parses FIX messages: `8=FIX.4.4|9=LENGTH|35=TYPE|…|10=CHECKSUM|`, where | is the SOH byte (1).
  *
- * What a message means is left to session.ts and trader.ts. Invariant: only a message whose length and checksum are right comes
- * out; a garbled one is left out whole, as if it had never come, and the gap in the numbers shows it. No more than one
- * message of `messageBytesMax` is kept. Source: FIX 4.4 specification, volume 2, "Message format", "Garbled message".
+ * The reader returns only messages with a correct length and checksum. A garbled message is skipped, and
+ * later shows as a sequence gap. At most one message of `messageBytesMax` is buffered.
+ * Source: FIX 4.4 specification, volume 2, "Message format", "Garbled message".
  */
 import { tag } from './tags.ts'
 
-/** A logon with the longest token has less. */
+/** The maximum message size. It fits a Logon with the longest possible token. */
 export const messageBytesMax = 16 * 1024
 
 export const fixVersion = 'FIX.4.4'
@@ -19,11 +19,11 @@ const mark = String.fromCharCode(soh)
 const beginning = Buffer.from('8=FIX')
 const header = new RegExp(`^8=(FIX[A-Z]{0,2}\\.\\d\\.\\d)${mark}9=(\\d{1,9})${mark}`)
 const trailer = new RegExp(`^10=(\\d{3})${mark}$`)
-/** Of the longest header that can be right, with room. */
+/** The length of the longest valid header, with a margin. */
 const headerBytesMax = 32
 /** `10=123|` */
 const trailerBytes = 7
-/** Fields whose value may have any bytes, by the field that has their length. */
+/** Maps each length field to its data field, whose value may contain any byte. */
 const dataAfter = new Map([
   [90, 91],
   [93, 89],
@@ -63,7 +63,7 @@ export class FixMessage {
     return this.fields.flatMap(([one, value]) => (one === wanted ? [value] : []))
   }
 
-  /** A whole number; `undefined` where it is none. */
+  /** The field as a whole number, or `undefined` if it is missing or not one. */
   number(wanted: number): number | undefined {
     return readWholeNumber(this.get(wanted) ?? '')
   }
@@ -79,7 +79,7 @@ export function readWholeNumber(text: string): number | undefined {
   return Number.isSafeInteger(value) ? value : undefined
 }
 
-/** What came of some bytes. After `too_large` the stream has no place to go on from. */
+/** One result of parsing. After `too_large` the stream cannot be resynchronised. */
 export type Read = FixMessage | 'garbled' | 'too_large'
 
 export class FixReader {
@@ -95,7 +95,7 @@ export class FixReader {
       if (step.read === 'too_large') break
       bytes = bytes.subarray(step.bytes)
     }
-    // A copy: a small rest would keep all that it came with.
+    // Copy the remainder, because a small slice would keep the whole chunk in memory.
     this.#kept = Buffer.from(bytes)
     return read
   }
@@ -103,11 +103,11 @@ export class FixReader {
 
 interface Step {
   readonly read?: Read
-  /** Taken from the beginning. */
+  /** How many bytes were consumed from the start of the buffer. */
   readonly bytes: number
 }
 
-/** `undefined`: more bytes are needed. */
+/** Parses the next message. Returns `undefined` if more bytes are needed. */
 function next(bytes: Buffer): Step | undefined {
   if (bytes.length < beginning.length) return undefined
   if (!bytes.subarray(0, beginning.length).equals(beginning))
@@ -137,7 +137,7 @@ function skipToTrailer(bytes: Buffer, end: number): Step | undefined {
   return bytes.length > end + messageBytesMax ? { read: 'too_large', bytes: 0 } : undefined
 }
 
-/** Where the next message may begin. */
+/** Returns the next offset at which a message could start. */
 function restart(bytes: Buffer): number {
   const at = bytes.indexOf(beginning, 1)
   return at === -1 ? Math.max(1, bytes.length - beginning.length + 1) : at
@@ -149,7 +149,7 @@ function sumOf(bytes: Uint8Array): number {
   return sum % 256
 }
 
-/** `undefined`: they are no fields, or the first one is not the type. */
+/** Splits a body into fields. Returns `undefined` if it is malformed or does not start with MsgType. */
 function fieldsOf(body: Buffer): FixMessage['fields'] | undefined {
   const fields: [number, string][] = []
   let dataTag: number | undefined
@@ -172,7 +172,7 @@ function fieldsOf(body: Buffer): FixMessage['fields'] | undefined {
   return fields[0]?.[0] === tag.msgType ? fields : undefined
 }
 
-/** The bytes of a message; `fields` begin with the type. */
+/** Encodes a message. `fields` must start with MsgType. */
 export function encodeMessage(fields: readonly Field[], version = fixVersion): Buffer {
   const body = fields.map(([name, value]) => `${name}=${value}${mark}`).join('')
   const text = `8=${version}${mark}9=${body.length}${mark}${body}`

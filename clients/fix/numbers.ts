@@ -1,23 +1,25 @@
 /**
- * The numbers of the messages that a session sends.
+ * Assigns the sequence numbers of a session's outgoing messages.
  *
  *   1 own · 2 own · 3 event · 4 event · 5 own · 6 event …        own: [1, 3) [5, 6)
  *
- * An event needs no record: it is in the account for ever, and has the next number that is not one of the session's own
- * messages (heartbeats, refusals, market data). Invariant: from the same place in the account and the same own numbers, each
- * event has the same number again, in any process. Source: docs/guides/fix.md, "Sequence numbers"; spec FIX4.
+ * "Own" messages are those that report no account event: heartbeats, rejects and market data. Only their
+ * numbers are stored. Events can be replayed from the account stream, and each takes the next number that is
+ * not an own one. Given the same stream position and own numbers, any process therefore gives each event the
+ * same number.
+ * Source: docs/guides/fix.md, "Sequence numbers"; spec FIX4.
  */
 
-/** Own numbers next to each other: from the first up to, but not with, the last. */
+/** A run of consecutive own numbers, from `from` up to but excluding `to`. */
 export type Block = [from: number, to: number]
 
 export class Numbers {
   #next: number
   readonly #own: Block[]
-  /** The first block that is not passed. */
+  /** The index of the first block that `next` has not passed yet. */
   #at: number
 
-  /** `own` is shared with its keeper, and grows here. */
+  /** `own` is shared with the session store, and this class appends to it. */
   constructor(next: number, own: Block[]) {
     this.#next = next
     this.#own = own
@@ -26,12 +28,15 @@ export class Numbers {
     this.#pass()
   }
 
-  /** That of the next message. */
+  /** The sequence number of the next message. */
   get next(): number {
     return this.#next
   }
 
-  /** Messages were sent after this number: events that were before them have not all been seen. */
+  /**
+   * Whether own messages with higher numbers were already sent, which means that some events have not been
+   * replayed yet.
+   */
   get isBehind(): boolean {
     return this.#at < this.#own.length
   }
@@ -43,7 +48,7 @@ export class Numbers {
     return number
   }
 
-  /** Only while nothing is behind. */
+  /** Takes the next number for an own message. Call it only while `isBehind` is false. */
   own(): number {
     const number = this.#next
     const last = this.#own.at(-1)

@@ -27,19 +27,19 @@ export interface OrderQueueParts {
   readonly account: Account
   readonly marketId: string
   readonly session: number
-  /** The highest number that was used before. */
+  /** The highest order number that the session has used so far. */
   readonly usedTo: number
   readonly nowMs: () => number
   readonly send: (...fields: readonly Field[]) => void
-  /** Messages are finished. */
+  /** Called when queued messages have their outcome. */
   readonly onDone: () => void
-  /** The house did not answer, or this process failed. */
+  /** Called if the server did not respond, or on an internal error. */
   readonly onFault: (error: unknown) => void
 }
 
 interface Waiting {
   readonly message: FixMessage
-  /** Its MsgSeqNum, or `undefined` if the sequence was reset since. */
+  /** The message's MsgSeqNum, or `undefined` if the sequence was reset since. */
   number: number | undefined
 }
 
@@ -68,7 +68,7 @@ export class OrderQueue {
   #isBusy = false
   #isOver = false
   #usedTo: number
-  /** Of this connection: what is sent again comes in order, too. */
+  /** The highest order number read on this connection. Resent orders also arrive in ascending order. */
   #readTo = 0
 
   constructor(parts: OrderQueueParts) {
@@ -94,7 +94,7 @@ export class OrderQueue {
     this.#waiting.push({ message, number })
     if (this.#isBusy) return
     this.#isBusy = true
-    // What comes with it travels with it.
+    // Wait one event-loop iteration, so that orders that arrive together share a batch.
     setImmediate(() => void this.#work())
   }
 
@@ -115,7 +115,7 @@ export class OrderQueue {
     this.#isBusy = false
   }
 
-  /** Brings the oldest messages to their outcome; resolves with how many. Rejects where the house does not answer. */
+  /** Processes the oldest messages and resolves with their count. Rejects if the server does not respond. */
   async #next(): Promise<number> {
     const { message } = this.#waiting[0] as Waiting
     if (message.type === type.massCancelRequest) {
@@ -237,7 +237,7 @@ export class OrderQueue {
       outcome = await house.session.trade({ type: 'batch_orders', bookId, session, requests })
     } catch (error) {
       if (!(error instanceof ClientError) || error.code !== 'frame_refused') throw error
-      // One of them is nothing that the house can read. Asked for again, it would come for ever.
+      // One request is malformed. Find and reject it, because otherwise the client would resend it forever.
       if (prepared.length > 1) {
         for (const one of prepared) if (!this.#isOver) await this.#send(bookId, [one])
       } else

@@ -1,9 +1,11 @@
 /**
- * Makes the reports of orders from the events of their account.
+ * Builds execution reports from the events of a trader's account.
  *
- * Each event of the session gives one message. Events say what has changed; what a report repeats of its order (side, quantity,
- * what is filled) is kept here. Invariant: the same events after the same orders give the same messages, whenever they are made.
- * Source: docs/guides/fix.md, "Reports"; FIX 4.4 specification, volume 4, "Execution Report"; spec TRADER2, FIX3.
+ * Each event of the session produces one message. An event has only what changed, so this class keeps the
+ * order state that reports repeat (side, quantity, filled quantity). The output is deterministic: the same
+ * events applied to the same orders always give the same messages.
+ * Source: docs/guides/fix.md, "Reports"; FIX 4.4 specification, volume 4, "Execution Report"; spec TRADER2,
+ * FIX3.
  */
 import { type RejectionCode, rejections } from '../../protocol/rejection-codes.ts'
 import type { StreamEventBody } from '../../protocol/server-frames.ts'
@@ -12,7 +14,7 @@ import { averageText, priceText } from './prices.ts'
 import type { RequestLog } from './request-log.ts'
 import { ordRejReason, tag, type } from './tags.ts'
 
-/** An order that is not over. */
+/** The state of an open order. */
 export interface OrderFacts {
   readonly number: number
   readonly orderId: number
@@ -23,7 +25,7 @@ export interface OrderFacts {
   readonly price: number
   readonly quantity: number
   readonly filled: number
-  /** For the filled lots, in minor units. */
+  /** The total price of the filled lots, in minor units. */
   readonly paid: number
 }
 
@@ -33,7 +35,7 @@ export interface ReportContext {
   readonly marketId: string
   readonly session: number
   readonly log: RequestLog
-  /** What a book is paid with. */
+  /** Returns a book's quote asset. */
   readonly quoteOf: (bookId: string) => string
 }
 
@@ -79,7 +81,7 @@ export class Reports {
     return this.#highest
   }
 
-  /** Whether an event is one of this session's orders, and so has a number. */
+  /** Whether an event concerns one of this session's orders, and so gets a sequence number. */
   isOwn(event: StreamEventBody): event is OrderEvent {
     const { marketId, session } = this.#context
     return (
@@ -90,7 +92,7 @@ export class Reports {
     )
   }
 
-  /** The message of the next event. */
+  /** Applies the next event and returns its report. */
   take(event: OrderEvent): readonly Field[] {
     this.#highest = Math.max(this.#highest, event.type === 'order_changed' ? event.replacement : event.number)
     if (event.type === 'order_refused') return this.#refused(event)
@@ -101,7 +103,7 @@ export class Reports {
       return this.#report(order, event, { exec: '0', status: '0' })
     }
     const order = this.#orders.get(event.number)
-    // It was over before the session's first checkpoint was made.
+    // The order ended before the session's first checkpoint.
     if (order === undefined)
       return this.#rejected(
         event,
@@ -118,7 +120,7 @@ export class Reports {
     }
   }
 
-  /** The order as it is, as an answer to a question. */
+  /** Builds the report that answers an order status request. */
   status(order: OrderFacts, atMs: number, seq: string): readonly Field[] {
     const status = order.filled === 0 ? '0' : '1'
     return this.#report(order, { serverTime: atMs, seq }, { exec: 'I', status })
@@ -241,7 +243,10 @@ export interface UnknownOrder {
   readonly text: string
 }
 
-/** An order that the house or this process does not take; with `isStatus` the answer to a question about one that is not there. */
+/**
+ * Builds the report for an order that the exchange or the gateway rejected. With `isStatus`, it answers a
+ * status request for an unknown order.
+ */
 export function orderReject(
   order: UnknownOrder,
   execId: string,

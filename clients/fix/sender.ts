@@ -1,8 +1,9 @@
 /**
- * Sends the messages of a session, those of one turn together.
+ * Sends a session's messages, batching those of one event-loop iteration.
  *
- * Invariant: what the numbers of a message follow from is in the file before the message leaves. A client that does not read is
- * cut off, and loses nothing: it asks for what it missed. Source: docs/guides/fix.md, "Sequence numbers"; spec FIX4, FIX8.
+ * The data that determines a sequence number is written to the session file before the message is sent. A
+ * client that does not read is disconnected, and can request the missed messages later.
+ * Source: docs/guides/fix.md, "Sequence numbers"; spec FIX4, FIX8.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { encodeMessage, type Field, timestamp } from './message.ts'
@@ -10,7 +11,7 @@ import type { Numbers } from './numbers.ts'
 import type { SessionStore } from './store.ts'
 import { tag, type } from './tags.ts'
 
-/** What `node:net` and `node:tls` give. */
+/** The part of a `node:net` or `node:tls` socket that the sender uses. */
 export interface ByteSocket {
   write(bytes: Uint8Array): boolean
   end(): void
@@ -18,10 +19,10 @@ export interface ByteSocket {
   readonly writableLength: number
 }
 
-/** The fields by which both sides know each other, as this side sends them. */
+/** The header fields that identify both sides (CompIDs and SubID), as the gateway sends them. */
 export type Addresses = readonly Field[]
 
-/** Of a client that does not read. */
+/** A client with more unread bytes than this is disconnected. */
 const unreadBytesMax = 4 * 1024 * 1024
 
 const resentTypes: readonly unknown[] = [
@@ -46,10 +47,10 @@ export class Sender {
   readonly #onFault: (error: unknown) => void
   #waiting: Buffer[] = []
   #isOver = false
-  /** Monotonic ms. */
+  /** When the last message was sent, in monotonic ms. */
   sentMs: number
 
-  /** `onFault`: the numbers cannot be kept, so the connection was cut. */
+  /** `onFault` is called if the session file cannot be written, after the connection was closed. */
   constructor(
     socket: ByteSocket,
     store: SessionStore,
@@ -69,7 +70,7 @@ export class Sender {
     return this.#socket.writableLength < unreadBytesMax / 8
   }
 
-  /** A message of the session's own. `fields` begin with its type. */
+  /** Sends a message that reports no account event. `fields` must start with MsgType. */
   own(numbers: Numbers, fields: readonly Field[]): void {
     const number = numbers.own()
     this.#store.noteOwn(number)
@@ -77,12 +78,12 @@ export class Sender {
     this.#put(number, fields)
   }
 
-  /** The report of an event. */
+  /** Sends the report of an account event. */
   event(number: number, fields: readonly Field[]): void {
     this.#put(number, fields)
   }
 
-  /** A report that was sent before, or would have been. */
+  /** Resends a message with PossDupFlag set. */
   again(number: number, fields: readonly Field[], time?: string): void {
     const original = time ?? fields.find(([name]) => name === tag.transactTime)?.[1] ?? this.#now()
     this.#put(number, fields, [
@@ -116,7 +117,7 @@ export class Sender {
     ])
   }
 
-  /** Sends what waits, and nothing more. */
+  /** Flushes the pending messages and closes the socket. */
   end(): void {
     this.#flush()
     this.#isOver = true

@@ -1,7 +1,6 @@
 /**
- * Numbers of the fields and types of the messages that are used here.
+ * The FIX tags and message types that the gateway uses. All are standard: there are no custom fields.
  *
- * Invariant: each has the meaning of the standard; no field of our own is made up.
  * Source: FIX 4.4 specification, volumes 2 to 4 and 6 (field definitions).
  */
 

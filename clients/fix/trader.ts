@@ -1,8 +1,9 @@
 /**
- * What a trader can do in a session: orders, questions about them, market data.
+ * Dispatches a session's application messages: orders, status requests and market data requests.
  *
- * Leaves numbers and heartbeats to session.ts. Invariant: nothing is decided here; the house does, by the token that the trader has
- * logged on with. Source: docs/guides/fix.md, "Messages".
+ * The gateway makes no trading decisions. The exchange does, based on the token that the trader logged on
+ * with.
+ * Source: docs/guides/fix.md, "Messages".
  */
 import type { Account } from './account.ts'
 import { MarketData, type MarketDataParts } from './market-data.ts'
@@ -32,7 +33,7 @@ export class Trader {
     this.#marketData = new MarketData(parts)
   }
 
-  /** `false`: there is no such message here. */
+  /** Handles a message. Returns false if its type is not supported. */
   take(message: FixMessage, number: number): boolean {
     if (orderTypes.includes(message.type)) this.orders.add(message, number)
     else if (message.type === type.statusRequest) this.#showOrder(message)

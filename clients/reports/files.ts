@@ -56,8 +56,8 @@ const renewMs = 5_000
 const leaseMs = 60_000
 
 /**
- * Takes the lock and returns how to release it. The lock of a dead process is taken over: at once on the same machine, and
- * otherwise when its lease ends. Throws ReportError `busy`.
+ * Takes the lock and returns the function that releases it. A dead process's lock is taken over immediately
+ * on the same machine, and otherwise when its lease expires. Throws ReportError `busy`.
  */
 export function lock(path: string): () => void {
   mkdirSync(dirname(path), { recursive: true })

@@ -1,7 +1,6 @@
 /**
- * What happened in a house, as files.
- *
- * Invariant: other rooms import this file alone.
+ * The entry point of the reports module, which exports a deployment's history as files. Other modules import
+ * only this file.
  */
 
 export { lastPeriod, type NamedPeriod, periodAt, type Unit } from './calendar.ts'

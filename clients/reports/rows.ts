@@ -18,7 +18,7 @@ import {
 } from './report.ts'
 import { type Join, joinedColumns, joiner } from './source.ts'
 
-/** A period counts as over this long after its end. The clocks of a house differ by less. */
+/** A period counts as over this long after its end. The clocks in a cluster differ by less. */
 export const settleMs = 60_000
 
 /** Everything that determines the bytes of a file. */
@@ -35,12 +35,12 @@ export type ReadPage = (
   query: { readonly from: number; readonly to: number; readonly after?: string },
 ) => Promise<ExportBody>
 
-/** The start of a batch. */
+/** A mark is the start of a batch, from which a run can resume. */
 export const markSchema = z.object({
-  /** Its first row comes `skip` rows after this cursor. */
+  /** The batch's first row comes `skip` rows after this cursor. */
   cursor: z.string().optional(),
   skip: z.int(),
-  /** Rows, bytes and notes before it. */
+  /** The numbers of rows, bytes and notes before the batch. */
   rows: z.int(),
   offset: z.int(),
   notes: z.int(),
@@ -52,7 +52,7 @@ export const firstMark: Mark = { skip: 0, rows: 0, offset: 0, notes: 0 }
 interface Chunk {
   readonly start: Mark
   readonly bytes: Uint8Array
-  /** Up to its end. */
+  /** The number of rows in the file up to the end of this chunk. */
   readonly rows: number
 }
 
@@ -61,7 +61,10 @@ export const columnsOfJob = ({ joins, report }: Job): readonly Column[] => [
   ...joins.flatMap(joinedColumns),
 ]
 
-/** The bytes of a file from a mark on. `notes` has those before the mark, and gets the new ones. */
+/**
+ * Yields a file's bytes from a mark on. `notes` holds the notes before the mark, and new ones are appended to
+ * it.
+ */
 export async function* chunksOf(
   job: Job,
   read: ReadPage,

@@ -74,7 +74,7 @@ export class SourceCache {
     return fetching
   }
 
-  /** Waits for the fetches that are under way. */
+  /** Waits for the fetches in flight. */
   async settled(): Promise<void> {
     await Promise.all(this.#fetching.values())
   }
@@ -158,7 +158,7 @@ async function download(feed: Feed, cached: CacheEntry['cached'], signal: AbortS
     ...(credentials !== ':' && { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` }),
     ...(cached?.etag !== undefined && { 'if-none-match': cached.etag }),
   }
-  // A redirect would make the recorded origin untrue, and could lead into the house's own network.
+  // A redirect would make the recorded origin untrue, and could lead into the internal network.
   const response = await fetch(`${origin}${url.search}`, { headers, signal, redirect: 'error' })
   if (response.status === 304 && cached !== undefined)
     return { origin, bytes: readCached(cached), etag: cached.etag }

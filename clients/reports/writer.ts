@@ -30,10 +30,10 @@ const progressSchema = z.object({
 })
 type Progress = z.infer<typeof progressSchema>
 
-/** What a report needs of a house. */
+/** The server calls that a report needs. */
 export interface House {
   readonly read: ReadPage
-  /** A signed checkpoint that covers the head; `undefined` if the house has no ledger. */
+  /** Fetches a signed checkpoint that covers the head, or `undefined` if the deployment has no ledger. */
   checkpoint(head: Head): Promise<string | undefined>
 }
 
@@ -52,7 +52,10 @@ export interface Writing {
   readonly onStatus: (status: Status) => void
 }
 
-/** The caller holds the report's lock. Rejects with ReportError, an error of the disk, or as the house does. */
+/**
+ * The caller must hold the report's lock. Rejects with ReportError, a disk error, or the error of a server
+ * call.
+ */
 export async function writeReport(job: Job, writing: Writing): Promise<Manifest> {
   const { destination, house, progressPath } = writing
   const described = {

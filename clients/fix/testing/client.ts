@@ -1,8 +1,8 @@
 /**
- * A client of FIX that does what a test says.
+ * A scriptable FIX client for tests.
  *
- * It counts its own messages, answers nothing by itself, and keeps all that came. Invariant: every message that it got was whole and
- * right. Source: docs/guides/fix.md.
+ * It numbers its own messages, never responds by itself, and records everything it receives. Garbled input is
+ * recorded in `faults`.
  */
 import { connect, type Socket } from 'node:net'
 import { setTimeout as delay } from 'node:timers/promises'
@@ -70,7 +70,7 @@ export class FixClient {
     ])
   }
 
-  /** Logs on, and resolves with the answer: a logon or a logout. */
+  /** Logs on and resolves with the response, which is a Logon or a Logout. */
   async logOn(...fields: readonly Field[]): Promise<FixMessage> {
     const sent = this.got.length
     this.send(
@@ -109,7 +109,7 @@ export class FixClient {
     this.send(kind, ...fields)
   }
 
-  /** Sends such a message and resolves with the next message that arrives. */
+  /** Sends a message written as for `sendText`, and resolves with the next message that arrives. */
   async ask(text: string): Promise<FixMessage> {
     const count = this.got.length
     this.sendText(text)
@@ -121,7 +121,7 @@ export class FixClient {
     return this.got.filter((one) => one.type === kind)
   }
 
-  /** What a report says of an order: id, ExecType, OrdStatus, LeavesQty, CumQty. */
+  /** Summarises each execution report as ClOrdID, ExecType, OrdStatus, LeavesQty and CumQty. */
   reports(): readonly string[] {
     const fields = [tag.clOrdId, tag.execType, tag.ordStatus, tag.leavesQty, tag.cumQty]
     return this.all(type.executionReport).map((one) => fields.map((name) => one.get(name)).join(' '))

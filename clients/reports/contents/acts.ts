@@ -1,8 +1,6 @@
 /**
- * Who did what in the house, and why.
- *
- * Invariant: it has a row for every act of the stream `house`.
- * Source: docs/guides/reports.md.
+ * The report of actions by operators, sellers and the server, with their reasons. It has one row for every
+ * audit event in the `house` stream. Source: docs/guides/reports.md.
  */
 import { columnsOf, type Report } from '../report.ts'
 

@@ -1,7 +1,7 @@
 /**
- * The audit trail: every act with its place in the journal.
+ * The audit trail: every audit event with its position in the journal.
  *
- * Invariant: group and position identify the event, so that its proof can be fetched from the ledger.
+ * The group and position identify the event, so that its proof can be fetched from the ledger.
  * Source: docs/guides/reports.md.
  */
 import { columnsOf, type Report } from '../report.ts'

@@ -32,7 +32,7 @@ export const buyers: Report<'bills'> = {
     { party = buyer },
   ) {
     if (party !== buyer) return undefined
-    // A bill that is too large for an amount has no parts.
+    // A bill whose total exceeds the largest valid amount has no breakdown.
     const total = premium === undefined ? undefined : hammerPrice + premium + (tax ?? 0) + (fee ?? 0)
     const sign = what === 'undone' ? -1 : 1
     const amounts = [hammerPrice, premium, tax, fee, total].map((one) =>

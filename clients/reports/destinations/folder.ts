@@ -9,7 +9,7 @@ import { open, rename, rm } from 'node:fs/promises'
 import { fileMode, readText, writeAtomically } from '../files.ts'
 import { type Destination, manifestBytesMax, manifestSuffix, partBytes } from './destination.ts'
 
-/** Small synced writes keep the disk responsive for a house that shares it. */
+/** Small synced writes keep the disk responsive for a server that shares it. */
 const stepBytes = 256 * 1024
 
 async function* bytesOf(path: string, from = 0, to = Number.POSITIVE_INFINITY): AsyncGenerator<Uint8Array> {

@@ -10,7 +10,7 @@ import { createS3Client, parseS3Location, unlessMissing } from '../../../lib/run
 import { ReportError } from '../report.ts'
 import { type Destination, manifestBytesMax, manifestSuffix } from './destination.ts'
 
-/** `location`: `s3://bucket/key`. `endpoint`: of a store other than AWS. */
+/** `location` is `s3://bucket/key`. `endpoint` is the URL of an S3-compatible store other than AWS. */
 export function s3Destination(location: string, endpoint?: string): Destination {
   const { bucket, key } = parseS3Location(location)
   const file = { Bucket: bucket, Key: key }

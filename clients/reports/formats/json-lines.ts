@@ -1,7 +1,8 @@
 /**
- * JSON Lines: one object a row, with the names of the columns.
+ * JSON Lines: one object per row, keyed by column name.
  *
- * Invariant: values are those of the protocol: times in epoch milliseconds, absent values left out. Source: https://jsonlines.org.
+ * Values are as in the protocol: times are epoch milliseconds, and absent values are omitted.
+ * Source: https://jsonlines.org.
  */
 import type { Cell, ReportFormat } from '../report.ts'
 

@@ -1,7 +1,6 @@
 /**
- * A made-up house with a table of bills, and a runner for tests.
- *
- * Invariant: its pages have the shape of `GET /exports/bills`, in any size.
+ * A fake server with a table of bills, and a report runner, for tests. Its pages have the shape of `GET
+ * /exports/bills` and can be of any size.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -64,7 +63,7 @@ export function houseOf(
   }
 }
 
-/** With a new folder, which is removed after the test. */
+/** Creates a runner with a temporary folder that is removed after the test. */
 export function runnerOf(house: House, clock = systemClock): Runner {
   const folder = mkdtempSync(join(tmpdir(), 'martillo-reports-'))
   onTestFinished(() => rmSync(folder, { recursive: true, force: true }))
