@@ -1,7 +1,9 @@
 /**
- * Says with each bid when it reached this server, for the fairness report, and knows which groups can check a bid's versions.
+ * Records when each bid reached this server, for the fairness report, and tracks which groups can check a
+ * bid's versions.
  *
- * Invariant: only to a group whose ledger is known to be open; any other might refuse the bid for it.
+ * The arrival time is added only for a group whose ledger is known to be open, because any other might refuse
+ * the bid.
  * Source: docs/reference/spec.md LEDGER12, COMPAT8.
  */
 
@@ -25,7 +27,7 @@ export class Arrivals {
   readonly #unopened: Set<GroupId>
   /** Groups that are not known to have the feature `catalogue`. */
   readonly #unversioned: Set<GroupId>
-  /** When the feed last made this ask (monotonic ms). */
+  /** When the feed last triggered a check of each group (monotonic ms). */
   readonly #lookedMs = new Map<GroupId, number>()
 
   constructor(options: ArrivalsOptions) {
@@ -34,7 +36,7 @@ export class Arrivals {
     this.#unversioned = new Set(options.cluster.groups)
   }
 
-  /** Asks which groups have opened their ledger. Never rejects. */
+  /** Checks which groups have opened their ledger and keep versions. Never rejects. */
   async look(groups: readonly GroupId[] = this.#options.cluster.groups): Promise<void> {
     const { cluster, fault } = this.#options
     try {
@@ -48,7 +50,10 @@ export class Arrivals {
     }
   }
 
-  /** The feed of a group brought something. A new auction comes this way, ahead of its first bid. */
+  /**
+   * Called for each batch from a group's feed. A new auction appears there before its first bid, which leaves
+   * time for a check.
+   */
   fed(groupId: GroupId, events: readonly { readonly type: string }[] = []): void {
     if (!this.#unopened.has(groupId) && !this.#unversioned.has(groupId)) return
     // A version must be checked from the first edit on, however recently the feature was switched on.
@@ -66,7 +71,9 @@ export class Arrivals {
     return this.#unversioned.size === 0 || !this.#unversioned.has(this.#options.cluster.groupOf(auctionId))
   }
 
-  /** Of a bid that has just been read. */
+  /**
+   * Returns the arrival record for a bid that was just received, or undefined if its group has no ledger yet.
+   */
   of(auctionId: AuctionId): Arrival | undefined {
     const { clock, cluster, houseTime, serverId } = this.#options
     if (this.#unopened.size > 0 && this.#unopened.has(cluster.groupOf(auctionId))) return undefined
@@ -75,5 +82,5 @@ export class Arrivals {
   }
 }
 
-/** No clock, however wrong, may make a bid unfit for the log. */
+/** Even a badly wrong clock must give a time that the log accepts. */
 const wholeMs = (ms: number): number => Math.max(0, Math.floor(ms))

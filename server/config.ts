@@ -1,9 +1,8 @@
 /**
- * The server's settings: addresses, tokens, limits.
+ * The server's settings: addresses, tokens and limits. `lib/runtime/config.ts` loads them.
  *
- * Loading is left to `lib/runtime/config.ts`. Invariant: each limit has a default, so that nothing in the server is
- * unbounded; limits that leave no room for each other are refused with the reason. Source: docs/reference/spec.md CONFIG8, RATE,
- * FLOW.
+ * Every limit has a default, so nothing in the server is unbounded. Limits that contradict each other are
+ * refused with the reason. Source: docs/reference/spec.md CONFIG8, RATE, FLOW.
  */
 
 import { mailRule, mailSettings } from '../lib/mail/settings.ts'
@@ -353,18 +352,20 @@ function isKey(value: string): boolean {
   return Buffer.from(value, 'base64url').length >= 32
 }
 
-/** Epoch milliseconds of a moment with its zone (RFC 3339); `undefined` for anything else. */
+/** Parses an RFC 3339 time with a zone into epoch ms. Returns `undefined` for anything else. */
 export function momentOf(value: string): number | undefined {
   const moment = parseMoment(value)
   return moment?.hasZone === true ? moment.atMs : undefined
 }
 
-/** An origin as browsers write it, or `*`: with a path or a capital letter it would match none. */
+/**
+ * Whether a value is `*` or an origin as browsers send it. With a path or a capital letter it would never
+ * match.
+ */
 function isOrigin(value: string): boolean {
   return value === '*' || (URL.canParse(value) && new URL(value).origin === value)
 }
 
-/** Whether a text is `value=role`. */
 function isRolePair(pair: string): boolean {
   return /^.+=(bidder|seller|operator)$/.test(pair)
 }

@@ -1,9 +1,10 @@
 /**
- * Derives ids from requests, so that a retry names the same things.
+ * Derives ids from requests, so that a retry refers to the same objects on any server.
  *
- * Any server derives the same ids. Invariant: the same subject, request id and content give the same auction or buyer
- * id, and no subject can choose the id of another's. Two strangers are the same subject only with the same random key,
- * or at the same address. Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP3, HTTP4; RFC 9562 §5.4, §5.7.
+ * The same subject, request id and content give the same auction or buyer id, and no subject can choose an id
+ * that belongs to another. Two anonymous clients count as the same subject only if they send the same
+ * idempotency key, and either it is random or they share an address.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP3, HTTP4; RFC 9562 §5.4, §5.7.
  */
 import { createHash, randomBytes } from 'node:crypto'
 import { type AuctionId, isRequestId, type RequestId, type SaleId, type SubjectId } from '../protocol/ids.ts'
@@ -11,7 +12,7 @@ import { type AuctionId, isRequestId, type RequestId, type SaleId, type SubjectI
 const alphabet = 'abcdefghijklmnopqrstuvwxyz234567'
 const derivedLength = 20
 const randomUuid = /^[\da-f]{8}-[\da-f]{4}-[47][\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/i
-/** So many characters in a row that are equal, or count up or down, were not drawn at random. */
+/** A key with a run of this many equal, ascending or descending characters is not treated as random. */
 const runLengthMin = 4
 
 /** 100 bits of SHA-256 over the parts, in lower-case base32. */
@@ -38,28 +39,31 @@ export function auctionIdOf(subject: SubjectId, requestId: RequestId): AuctionId
   return derive('auction', subject, requestId) as AuctionId
 }
 
-/** Without a colon, which lots have in their ids. */
+/** A sale id has no colon, because lot ids use one as their separator. */
 export function saleIdOf(subject: SubjectId, requestId: RequestId): SaleId {
   return derive('sale', subject, requestId) as SaleId
 }
 
-/** Other content names another buyer, so that nothing of an existing one can be replaced by its key alone. */
+/**
+ * The content is part of the id, so that knowing an idempotency key is not enough to overwrite an existing
+ * buyer.
+ */
 export function buyerIdOf(subject: SubjectId, requestId: RequestId, content: string): SubjectId {
   return derive('buyer', subject, requestId, content) as SubjectId
 }
 
 /**
- * The subject of a client that registers without a token. A random key identifies it alone, so that a retry from
- * another network is the same request; any other key can be guessed or used by two clients, so it counts only together
- * with where the client is.
+ * Derives the subject of a client that registers without a token. A random key identifies the client by
+ * itself, so a retry from another network is the same request. Any other key could be guessed or shared, so
+ * it is combined with the client's address.
  */
 export function strangerOf(requestId: RequestId, from: string): SubjectId {
   return `stranger:${derive('stranger', requestId, isRandom(requestId) ? '' : from)}` as SubjectId
 }
 
 /**
- * Whether a key says of itself that it was drawn at random: a UUID of version 4 or 7 that was not made by hand. Other
- * forms may be hashes or names, whatever their length.
+ * Whether a key looks random: a version 4 or 7 UUID that was not typed by hand. Other forms may be hashes or
+ * names, however long they are.
  */
 function isRandom(key: string): boolean {
   if (!randomUuid.test(key)) return false
@@ -74,14 +78,15 @@ function isRandom(key: string): boolean {
   return true
 }
 
-/** A request id for a request without one: a retry of it is a new request. */
+/** Creates a request id for a request that has none. A retry then counts as a new request. */
 export function newRequestId(): RequestId {
   return randomBytes(16).toString('hex') as RequestId
 }
 
 /**
- * The request id of an `Idempotency-Key` header: up to 255 visible characters, with or without quotes. A key too long
- * for a request id, or in the form of a hashed one, is hashed. `undefined`: the key is invalid.
+ * Converts an `Idempotency-Key` header (up to 255 printable characters, quoted or not) to a request id. A key
+ * is hashed if it is not a valid request id, or looks like a hashed one. Returns `undefined` if the key is
+ * invalid.
  */
 export function requestIdOf(header: string): RequestId | undefined {
   const key = /^"(.*)"$/.exec(header)?.[1] ?? header

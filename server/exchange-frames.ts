@@ -1,8 +1,9 @@
 /**
- * Events, views and commands of the exchange as the protocol has them.
+ * Converts the exchange's events, views and commands between the state machine and the protocol. frames.ts
+ * does the same for auctions.
  *
- * Leaves those of auctions to frames.ts. Invariant: what all may see names no trader, because each frame is built field by
- * field. Source: docs/guides/exchange.md.
+ * Each frame is built field by field, so that public data never names a trader. Source:
+ * docs/guides/exchange.md.
  */
 
 import { InvariantError } from '../lib/runtime/assert.ts'
@@ -45,12 +46,14 @@ export function isBookEvent(event: StreamEvent): event is MachineBookEvent {
   return streamKindOf(event) === 'book'
 }
 
-/** What happened to a trader. The same stream has what happened to it in auctions. */
+/**
+ * Whether an event is an exchange event of a trader's account. The same stream also carries auction events.
+ */
 export function isAccountEvent(event: StreamEvent): event is MachineAccountEvent {
   return streamKindOf(event) === 'account' && !('auctionId' in event)
 }
 
-/** Books are `market:name`. */
+/** A book id has the form `market:name`. */
 export const marketOf = (bookId: string): string => bookId.slice(0, Math.max(0, bookId.indexOf(':')))
 
 export function bookEventBody(event: MachineBookEvent): BookEvent {
@@ -117,7 +120,7 @@ export function marketBody({ assets, books, id }: MarketView): MarketBody {
   return { id, assets, books: books.map(bookBody) }
 }
 
-/** Where the next page begins. */
+/** Returns an order's position in the book, which is the cursor for the next page. */
 export function placeOf({ isBuy, orderId, price }: RestingOrderView): OrderPlace {
   return { side: sideOf(isBuy), price, orderId }
 }
@@ -144,10 +147,15 @@ function ownOrder(order: OwnOrder): OwnOrderBody {
   }
 }
 
-/** In the time of so many bids the machine may look through all orders that one command can meet, or that a trader has. */
+/**
+ * The cost of scanning all the orders that one command can match or one trader can have, expressed in bids.
+ */
 const bidsPerSearch = 50
 
-/** As how many bids a request counts beyond the one that it is: its reply may have taken a search that changed nothing. */
+/**
+ * Returns the extra rate-limit cost of a request, in bids. Some requests scan many orders even if they change
+ * nothing.
+ */
 export function searchCost(type: OrderRequest['type'] | 'open_session', reply: Reply): number {
   const isSearch =
     type === 'cancel_orders' ||
@@ -156,10 +164,10 @@ export function searchCost(type: OrderRequest['type'] | 'open_session', reply: R
   return isSearch ? bidsPerSearch : 0
 }
 
-/** Requests that travel together. */
+/** A batch of order requests for one book. */
 export type OrderBatch = Omit<ClientFrameOf<'batch_orders'>, 'id' | 'type'>
 
-/** The commands of a batch, in its order. `epoch`: as for `orderCommand`. */
+/** Builds the commands of a batch, in order. `epoch` is as for `orderCommand`. */
 export function batchCommands(subject: SubjectId, batch: OrderBatch, epoch = 0): readonly Command[] {
   const { bookId, requests, session } = batch
   return requests.map((request) => orderCommand(subject, { bookId, session, ...request }, epoch))
@@ -169,7 +177,7 @@ export function batchAnswers(replies: readonly Reply[]): BatchAnswers {
   return replies.map((reply) => (reply.ok ? orderAnswer(reply) : { code: reply.code }))
 }
 
-/** What an accepted request is answered over HTTP and in a batch. */
+/** Builds the response to an accepted request, for HTTP and for batches. */
 export function orderAnswer(reply: Extract<Reply, { readonly ok: true }>): OrderAnswer {
   if (reply.type === 'orders_cancelled') return { count: reply.count }
   if (reply.type !== 'order' && reply.type !== 'order_known')
@@ -180,7 +188,10 @@ export function orderAnswer(reply: Extract<Reply, { readonly ok: true }>): Order
 
 export type OrderRequest = ClientFrameOf<'place_order' | 'replace_order' | 'cancel_order' | 'cancel_orders'>
 
-/** The command of a request; `epoch`: of the session that ends with the connection, 0 where it does not. */
+/**
+ * Builds the command for an order request. `epoch` is that of a cancel-on-disconnect session, and otherwise
+ * 0.
+ */
 export function orderCommand(
   subject: SubjectId,
   request: Omit<OrderRequest, 'id'> & Pick<OrderRequest, 'type'>,

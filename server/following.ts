@@ -1,8 +1,8 @@
 /**
- * Follows requests of clients: a span for each, and its context with the command.
+ * Request tracing: starts a span for a client's request and passes its context along with the command.
  *
- * Invariant: clients that follow their requests cost the log no more than `followedPerSecondMax` short commands; beyond that
- * they are served as others are, and not followed. Source: docs/reference/spec.md TRACE1 to TRACE3.
+ * Each traced request adds a short command to the log, so tracing is limited by `followedPerSecondMax`.
+ * Further requests are served normally but not traced. Source: docs/reference/spec.md TRACE1 to TRACE3.
  */
 
 import type { Clock } from '../lib/runtime/clock.ts'
@@ -12,7 +12,10 @@ import { type Cluster, type Command, laneOf } from '../state-cluster/index.ts'
 
 export const followedPerSecondMax = 100
 
-/** `act`: an operator or a seller manages something. `write`: any other change with a token, such as a bid. */
+/**
+ * `act` is a management action by an operator or seller. `write` is any other authenticated change, such as a
+ * bid.
+ */
 export type RequestKind = 'act' | 'write' | 'other'
 
 /** The setting `logRequests`. */
@@ -23,7 +26,7 @@ export class Following {
   readonly #clock: Clock
   readonly #logged: Logged
   #second = 0
-  /** Acts count apart, so that bidders cannot push them out of the logs. */
+  /** Management actions have their own limit, so that bidders cannot crowd them out of the logs. */
   #counts = { acts: 0, others: 0 }
 
   constructor(traces: Traces, clock: Clock, logged: Logged = 'traced') {
@@ -32,7 +35,10 @@ export class Following {
     this.#logged = logged
   }
 
-  /** `parent`: what the client sent, if anything. `undefined`: the request is not followed. */
+  /**
+   * Starts a span. `parent` is the client's trace context, if any. Returns `undefined` if the request is not
+   * traced.
+   */
   begin(name: string, parent: string | undefined, kind: RequestKind = 'write'): Span | undefined {
     const isLogged = kind === 'act' ? this.#logged !== 'traced' : kind === 'write' && this.#logged === 'all'
     const isWanted = (isLogged || isFollowed(parent)) && this.#hasRoom(kind === 'act' ? 'acts' : 'others')
@@ -55,7 +61,10 @@ export class Following {
   }
 }
 
-/** Where a request is followed: the next command of this turn for the group gives its context to what it causes. */
+/**
+ * If the request is traced, attaches its context to the command that is proposed next for the group in this
+ * event-loop iteration.
+ */
 export function followNext(
   cluster: Pick<Cluster, 'add'>,
   groupId: GroupId,

@@ -1,11 +1,10 @@
 /**
- * Events, views and replies of the machine as frames of the protocol.
+ * Converts the state machine's events, views and replies to protocol frames, for HTTP, WebSocket sessions and
+ * the publisher.
  *
- * HTTP, WebSocket sessions and the publisher all show the replicated state through this file.
- *
- * Invariant: each frame is built field by field, so that nothing of an event's `secret` part, nor any field that the
- * protocol does not name, can slip into it. Source: docs/reference/protocol.md, "WebSocket"; docs/internals/design.md, "secrets stay
- * secret".
+ * Each frame is built field by field, so that neither an event's `secret` part nor any field outside the
+ * protocol can leak.
+ * Source: docs/reference/protocol.md, "WebSocket"; docs/internals/design.md, "secrets stay secret".
  */
 
 import { assertNever, InvariantError } from '../lib/runtime/assert.ts'
@@ -39,7 +38,7 @@ import {
 } from '../state-cluster/index.ts'
 import { accountEventBody, bookEventBody, isAccountEvent, isBookEvent } from './exchange-frames.ts'
 
-/** What every event of an auction has: its place in the auction, and when it was. */
+/** The fields that every auction event has: its position in the auction and its time. */
 function placeOf({
   atMs,
   auctionId,
@@ -52,21 +51,23 @@ function placeOf({
   return { auctionId, seq, epoch, serverTime: atMs }
 }
 
-/** A schedule as clients get it; events and views have one where the price falls by the clock. */
+/** Copies the price schedule, which only auctions with a falling price have. */
 function clockOf({ schedule }: { readonly schedule?: PriceSchedule }): { readonly schedule?: PriceSchedule } {
   if (schedule === undefined) return {}
   const { floor, nextAt, price, step, stepMs } = schedule
   return { schedule: { price, nextAt, step, stepMs, floor } }
 }
 
-/** How many units a bid is for. One is what every bid is for, and no state node needs a feature for it. */
+/**
+ * Copies a bid's quantity. The default of 1 is omitted, so that state nodes need no feature for such a bid.
+ */
 export function unitsOf({ quantity }: { readonly quantity?: number | undefined }): {
   readonly quantity?: number
 } {
   return quantity === undefined || quantity === 1 ? {} : { quantity }
 }
 
-/** What each of several winners got, field by field. */
+/** Copies the allocations of an auction with several winners, field by field. */
 function allocationsOf({ allocations }: Pick<AuctionView, 'allocations'>): Pick<WireView, 'allocations'> {
   if (allocations === undefined) return {}
   return { allocations: allocations.map(({ bidder, quantity, total }) => ({ bidder, quantity, total })) }
@@ -181,7 +182,7 @@ export function privateEventFrame(event: PrivateEvent): PrivateEventFrame {
   return { type: event.type, ...base, you: { status: event.type }, ...units }
 }
 
-/** Who sold to whom, and for what. */
+/** The seller, buyer and price of a sale. */
 function dealOf({
   currency,
   hammerPrice,
@@ -226,7 +227,7 @@ function saleEventBody(
   }
 }
 
-/** An event for readers of its stream, who may see all that the stream is for. */
+/** Converts an event for the readers of its stream, who are authorised to see everything in that stream. */
 export function streamEventBody(event: StreamEvent): StreamEventBody {
   if (isPublic(event)) return publicEventFrame(event)
   if (isBookEvent(event)) return bookEventBody(event)
@@ -295,7 +296,10 @@ export function streamEventBody(event: StreamEvent): StreamEventBody {
 
 type Ranking = readonly NonNullable<WireView['ranking']>[number][]
 
-/** `you` is the standing of the bidder that gets this view, `ranking` what its reader may see of others' bids. */
+/**
+ * Converts an auction view. `you` is the reading bidder's own standing, and `ranking` is what the reader may
+ * see of other bids.
+ */
 export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): WireView {
   const { item, ...rest } = view
   const hasEnded = rest.status === 'sold' || rest.status === 'passed' || rest.status === 'cancelled'
@@ -369,7 +373,7 @@ export function wireStanding({
   }
 }
 
-/** Whether this answers a sealed bid, or its withdrawal: nobody leads by one, and nobody is outbid. */
+/** Whether a reply is for a sealed bid or its withdrawal, which makes nobody lead and outbids nobody. */
 export function isSealedBid(reply: Reply): boolean {
   return reply.ok && reply.type === 'bid' && reply.you.status === 'none'
 }
@@ -404,7 +408,9 @@ export function rejectedFrame(
   }
 }
 
-/** One line of the public history; its own bidder also gets amount, kind and request id. */
+/**
+ * Builds one entry of the public bid history. The bid's own bidder also gets the amount, kind and request id.
+ */
 export function bidEntry(event: BidPlaced, reader: SubjectId | undefined): BidEntry {
   return {
     seq: event.seq,

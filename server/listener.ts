@@ -112,7 +112,10 @@ function warnOfPlainText({ config, logger }: ListenerOptions): void {
   logger.warn('no_tls', { host: config.host, remedy })
 }
 
-/** The carrier's own timeout: three heartbeats, within its range, so that ours, which sends a close code, is earlier. */
+/**
+ * The transport's own idle timeout: three heartbeats, clamped to its valid range. Our timeout, which sends a
+ * close code, fires first.
+ */
 function backstopSeconds(heartbeatMs: number): number {
   return Math.min(960, Math.max(8, Math.ceil((3 * heartbeatMs) / 1000)))
 }

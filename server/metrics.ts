@@ -1,8 +1,9 @@
 /**
- * The metrics of a server.
+ * The server's metrics.
  *
- * They are counted where the work is done. Invariant: the values of a label are a closed list of the contract's codes;
- * no id, amount or address is ever a label. Source: docs/internals/style.md, "Configuration, logs, metrics".
+ * Every label has a fixed set of values, such as the protocol's codes. An id, amount or address is never a
+ * label.
+ * Source: docs/internals/style.md, "Configuration, logs, metrics".
  */
 
 import type { Metrics } from '../lib/runtime/metrics.ts'
@@ -103,7 +104,7 @@ export function serverMetrics(
   }
 }
 
-/** Bids and orders. */
+/** The metrics of bids and orders. */
 function commandMetrics(metrics: Metrics, onLatency?: (seconds: number) => void) {
   const latency = (options: { readonly name: string; readonly help: string }) => {
     const histogram = metrics.histogram(options)

@@ -1,4 +1,4 @@
-/** What a server is given when it starts, and what the caller gets back. */
+/** The options and the result of `startServer`. */
 
 import type { Clock } from '../lib/runtime/clock.ts'
 import type { Logger } from '../lib/runtime/logger.ts'
@@ -17,25 +17,27 @@ export interface ServerOptions {
   readonly config: ServerConfig
   readonly cluster: Cluster
   readonly clock: Clock
-  /** 0 to below 1, for jitter. */
+  /** Returns a number in [0, 1), for jitter. */
   readonly random: () => number
   readonly logger: Logger
   readonly metrics: Metrics
-  /** Absent: this server publishes no notifications; they stay in the outbox. */
+  /** Without a sink, this server publishes no notifications, and they stay in the outbox. */
   readonly sink?: NotificationSink
-  /** Absent: no web push, and no dead letters. */
+  /** If absent, web push and dead letters are unavailable. */
   readonly notifications?: Notifications
-  /** The secret that signs a buyer's notifications. Absent: registration returns none. */
+  /** Returns the secret that signs a buyer's notifications. If absent, registration returns no secret. */
   readonly webhookSecretOf?: (signer: string) => string
-  /** Orders after a sale, `undefined` until they can be asked for. Absent: this house has none. */
+  /**
+   * Returns the client for after-sale queries, or `undefined` until it is ready. Absent if after-sale is off.
+   */
   readonly orderDesk?: () => OrderDesk | undefined
-  /** Default: contexts of clients are handed on, and no spans are made. */
+  /** By default, clients' trace contexts are propagated but no spans are recorded. */
   readonly traces?: Traces
-  /** Absent: this server has no access to logs. */
+  /** Absent if this server has no access to logs. */
   readonly searchLogs?: SearchLogs
-  /** Absent: this server offers no backups. */
+  /** Absent if this server offers no backups. */
   readonly openBackup?: OpenBackup
-  /** Folder of the built web page. Absent or missing: none is served. */
+  /** The folder of the built web client. If it is unset or missing, no pages are served. */
   readonly webDir?: string
 }
 
@@ -43,15 +45,16 @@ export interface RunningServer {
   /** Where clients connect, as `http://127.0.0.1:8080`. */
   readonly url: string
   /**
-   * Stops serving: the server is not ready, and `drain` goes to every socket. After the grace, or when no socket is
-   * left, it accepts no new connections and closes the remaining sockets with 1012. Further calls await the first.
+   * Starts a graceful shutdown: the server reports that it is not ready and sends `drain` to every socket.
+   * After the grace period, or when no socket is left, it stops accepting connections and closes the
+   * remaining sockets with 1012. Later calls wait for the first.
    */
   drain(): Promise<void>
-  /** Stops everything, without grace unless drained before. */
+  /** Stops everything. There is no grace period unless `drain` was called first. */
   close(): Promise<void>
-  /** The report to the monitors: number of sockets, and the epoch in each group. */
+  /** Returns the report for the monitors: the number of sockets, and the ownership epoch in each group. */
   load(): ServerLoad
-  /** Whether clients should come: every group has a leader, and the server does not drain. */
+  /** Whether the server should get traffic: every group has a leader, and the server is not draining. */
   isReady(): boolean
 }
 

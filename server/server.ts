@@ -65,7 +65,10 @@ const closeGraceMs = 5000
 /** The shortest pause between two checks of the sockets; usually it is a quarter of a heartbeat. */
 const tendMsMin = 25
 
-/** Rejects with `ListenError`, `EdgeUnavailableError`, `TlsFilesError` or `SecretFileError`; nothing runs then. */
+/**
+ * Rejects with `ListenError`, `EdgeUnavailableError`, `TlsFilesError` or `SecretFileError`, and then leaves
+ * nothing running.
+ */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const opened = await openTokens(options)
   const page: Pages = options.webDir === undefined ? () => undefined : await loadPages(options.webDir)
@@ -95,20 +98,20 @@ class Server {
   readonly #streams: StreamReaders
   readonly #books: Books
   readonly #readQueue: ReadQueue
-  /** For what several clients ask together: its reads take turns by their kind. */
+  /** The cluster handle for reads that several clients share. They are scheduled round-robin by kind. */
   readonly #clusterOfClients: Cluster
   readonly #gateway: Gateway
   readonly #http: Http
   readonly #emailSignIn: EmailSignIn
   readonly #groups: readonly GroupDuties[]
-  /** For what clients hear of the time. */
+  /** The clock for the times that are reported to clients. */
   readonly #houseTime: HouseTime
   readonly #arrivals: Arrivals
   readonly #corrections: Corrections
   readonly #revocations: Revocations
-  /** Bids and orders in progress. */
+  /** Counts the bids and orders in flight. */
   readonly #bids: Tally
-  /** Bounds those that wait for an outcome. */
+  /** Limits the bids and orders that wait for an outcome. */
   readonly #backlog: Backlog
   readonly #following: Following
   readonly #exportPace: ExportPace
@@ -209,7 +212,10 @@ class Server {
     return (this.#listener as Listener).url
   }
 
-  /** Follows the feeds, opens the port, and begins the duties. A failed start leaves nothing running. */
+  /**
+   * Subscribes to the feeds, opens the port, and starts the background jobs. A failed start leaves nothing
+   * running.
+   */
   async open(): Promise<void> {
     const { config, logger } = this.#options
     this.#endFeeds = this.#groups.map((group) => this.#follow(group))
@@ -272,7 +278,8 @@ class Server {
       publish: (topic, message) => this.#listener?.edge.publish(topic, message),
       sectionSockets,
       afterTurn: this.#faults.deliverLater,
-      // The carrier sweeps at the end of each turn, so after two more turns all earlier messages are handed over.
+      // The transport flushes published messages at the end of each event-loop iteration, so after two more
+      // iterations all earlier ones are sent.
       afterSweep: (work) => setImmediate(this.#faults.deliverLater, work),
       readFailed: this.#readFailed,
       resynced: () => this.#metrics.resyncs.add(1),
@@ -334,12 +341,12 @@ class Server {
       metrics: this.#metrics,
       serverId: config.serverId as ServerId,
       groupId,
-      // The groups of a house keep the same time; one is enough.
+      // All groups keep the same time, so the first group's timestamps are enough.
       ...(groupId === cluster.groups[0] && {
         stamped: this.#houseTime.stamped.bind(this.#houseTime),
       }),
       fault: this.#faults.reportBackground,
-      // Buyers live in the first group; the others cannot tell who has a webhook.
+      // Buyers are stored in the first group, so the others cannot tell who has a webhook.
       webhooksOnly: (sink === undefined || sink.webhooksOnly === true) && groupId === cluster.groups[0],
       sink,
       windowMax: config.publishWindow,
@@ -446,7 +453,10 @@ class Server {
     this.#cancelTending = clock.setTimer(Math.max(tendMsMin, config.heartbeatMs / 4), () => this.#tend())
   }
 
-  /** A subscription could not read the cluster: its frame gets an error, or the session ends where that was answered. */
+  /**
+   * Handles a subscription's failed read. The frame gets an error, or the session is closed if the frame was
+   * already answered.
+   */
   readonly #readFailed = (session: SocketSession, replyTo: FrameId | undefined, error: unknown): void => {
     const code = clusterFault(error)
     if (code === undefined) this.#faults.report(error, 'subscribe')

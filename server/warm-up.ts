@@ -1,9 +1,10 @@
 /**
- * Prepares at the start what would otherwise be prepared at first use.
+ * Does at startup the work that would otherwise happen on first use: compiling schemas and using the signing
+ * key.
  *
- * Schemas are compiled, and the key that signs tokens is used once. When a server dies, all its clients come at once
- * to another one, which may have started a moment ago; the first of them must not wait for this. Invariant: the work
- * has no effect that a client can see. Source: docs/reference/spec.md FLOW12.
+ * When a server dies, all its clients reconnect together to another server, which may have just started. The
+ * first of them must not wait for this work. It has no effect that a client can see.
+ * Source: docs/reference/spec.md FLOW12.
  */
 import type { ClientFrame } from '../protocol/client-frames.ts'
 import { decodeClientBinary, decodeClientText } from '../protocol/decode.ts'

@@ -1,9 +1,10 @@
 /**
- * Decides which requests, bids and sockets are within the limits.
+ * Admission control: the rate and concurrency limits for requests, bids, registrations and sockets.
  *
- * Requests, open sockets and registrations are counted by subject, or by address without a token; registrations without
- * one also all together; bids by bidder. Answering the client is left to the caller. Invariant: an operator is never limited. The address that a
- * proxy reports counts only when that proxy is configured as trusted. Source: docs/reference/spec.md RATE.
+ * Requests, sockets and registrations are counted per subject, or per IP address without a token. Anonymous
+ * registrations also have a global limit, and bids are counted per bidder. Operators are never limited. A
+ * forwarded client address counts only if the proxy is configured as trusted. Source: docs/reference/spec.md
+ * RATE.
  */
 import { isIP, isIPv6 } from 'node:net'
 import {
@@ -22,7 +23,7 @@ import { hopsOfForwarded, hopsOfList, plainAddress } from '../limits/forwarded.t
 import type { HttpRequest } from '../transport/socket.ts'
 import { hasRole, type Identity } from './auth.ts'
 
-/** Any of them says that a proxy speaks for somebody else, whichever is believed. */
+/** Any of these headers shows that a request came through a proxy, whichever one is configured as trusted. */
 const forwardingHeaders = [
   'x-forwarded-for',
   'x-forwarded-host',
@@ -40,11 +41,11 @@ export class Admission {
   readonly #registrationsOfAll: TokenBucket
   readonly #bids: KeyedBuckets
   readonly #bytes: KeyedBuckets
-  /** Requests that wait for their answer. */
+  /** Limits the requests in flight. */
   readonly slots: Budget
-  /** Bodies and early frames that are kept in memory. */
+  /** Limits the memory held by request bodies and early frames. */
   readonly heldBytes: Budget
-  /** Sockets whose token waits for the keys of an outside authority. */
+  /** Limits the sockets whose token is waiting for an identity provider's keys. */
   readonly waiting: Budget
   readonly #sockets: Budget
   readonly #connections: Connections
@@ -94,8 +95,8 @@ export class Admission {
   }
 
   /**
-   * The client's address, and those that the request names beside it, believed or not: behind a proxy that is not
-   * trusted all clients have one address, but what it adds differs. The same for all connections of a client.
+   * The client's address plus all forwarded addresses, trusted or not. This tells clients apart behind an
+   * untrusted proxy, where they share one address. It is the same for all connections of a client.
    */
   originOf(request: HttpRequest): string {
     return [this.addressOf(request), ...this.#hopsOf(request).map((hop) => hop ?? '?')].join(' ')
@@ -119,8 +120,9 @@ export class Admission {
   }
 
   /**
-   * Whether a request is an operator's, or comes from an operator network: not through an unknown proxy, nor from one
-   * that does not say for whom, nor from a page of another site in a browser there.
+   * Whether a request has an operator's token or comes from an operator network. The network does not count
+   * if the request came through an untrusted proxy, through a proxy that names no client, or from another
+   * site's web page.
    */
   isFromOperator(request: HttpRequest, identity: Identity | undefined): boolean {
     if (hasRole(identity, 'operator')) return true
@@ -131,20 +133,26 @@ export class Admission {
     return isIn(this.#operatorNetworks, address) && !isOfStrangePage(request)
   }
 
-  /** Milliseconds to wait before a request or a new socket is admitted; 0: now. `nowMs` is monotonic. */
+  /**
+   * Returns the milliseconds until a request or new socket is admitted, or 0 to admit it now. `nowMs` is
+   * monotonic.
+   */
   request(identity: Identity | undefined, address: string, nowMs: number): number {
     if (hasRole(identity, 'operator')) return 0
     return this.#requests.take(keyOf(identity, address), nowMs)
   }
 
-  /** Who pays for what a client holds and sends: its address, or its subject once a token says so. */
+  /**
+   * Returns the key to which a client's usage is charged: its subject if it has a token, and otherwise its
+   * address.
+   */
   holder(identity: Identity | undefined, address: string): Holder {
     const isExempt = hasRole(identity, 'operator')
     const key = keyOf(identity, address)
     return identity === undefined ? { key, isExempt, network: networkOf(address) } : { key, isExempt }
   }
 
-  /** Milliseconds to wait before so many bytes are looked at; 0: now. */
+  /** Returns the milliseconds until `bytes` of input may be processed, or 0 to process them now. */
   received(holder: Holder, bytes: number, nowMs: number): number {
     return holder.isExempt ? 0 : this.#bytes.take(holder.key, nowMs, bytes)
   }
@@ -157,22 +165,27 @@ export class Admission {
     return networkMs > 0 ? networkMs : this.#registrationsOfAll.take(nowMs)
   }
 
-  /** Milliseconds to wait before so many bids or orders, which came together, may be proposed; 0: now. */
+  /**
+   * Returns the milliseconds until a batch of `count` bids or orders may be proposed, or 0 to propose it now.
+   */
   bid(identity: Identity, nowMs: number, count = 1): number {
     if (hasRole(identity, 'operator')) return 0
-    // More than the burst would never pass at once: the rest is owed.
+    // A batch larger than the burst could never pass, so the excess is charged as debt.
     const atOnce = Math.min(count, this.#config.bidsBurst)
     const waitMs = this.#bids.take(identity.subject, nowMs, atOnce)
     if (waitMs === 0 && count > atOnce) this.#bids.charge(identity.subject, nowMs, count - atOnce)
     return waitMs
   }
 
-  /** What a bidder asked for has cost the house as much as so many more bids. */
+  /** Charges a bidder for an expensive request, as if it had made `bids` more bids. */
   worked(identity: Identity, bids: number, nowMs: number): void {
     if (bids > 0 && !hasRole(identity, 'operator')) this.#bids.charge(identity.subject, nowMs, bids)
   }
 
-  /** Whether a new connection may stay. One of a trusted proxy always may: it speaks for all. */
+  /**
+   * Whether a new connection may stay open. A trusted proxy's connection always may, because it carries many
+   * clients.
+   */
   connectionOpened(peerAddress: string, nowMs: number): boolean {
     const address = plainAddress(peerAddress)
     const opener = { key: rateKey(address), network: networkOf(address) }
@@ -180,7 +193,7 @@ export class Admission {
     return mayStay || isIn(this.#trustedProxies, address)
   }
 
-  /** Whether a connection may go on after its answer, with the same exception. */
+  /** Whether a connection may be kept alive after its response. A trusted proxy's connection always may. */
   connectionMayStay(peerAddress: string): boolean {
     return (
       !this.#connections.isCrowded(this.socketCount) || isIn(this.#trustedProxies, plainAddress(peerAddress))
@@ -191,12 +204,12 @@ export class Admission {
     this.#connections.closed()
   }
 
-  /** Open sockets, but those of operators. */
+  /** The number of open sockets, excluding those of operators. */
   get socketCount(): number {
     return this.#sockets.total
   }
 
-  /** Counts a new socket, or returns the bound that it exceeds. `socketClosed` uncounts each admitted one. */
+  /** Counts a new socket, or returns the limit that it exceeds. Call `socketClosed` for each admitted one. */
   socketOpened(identity: Identity | undefined, address: string): 'admitted' | 'server_full' | 'address_full' {
     if (this.#sockets.hold(this.holder(identity, address))) return 'admitted'
     return this.#sockets.total >= this.#config.socketsMax ? 'server_full' : 'address_full'
@@ -213,8 +226,8 @@ export function isLocal(request: HttpRequest): boolean {
 }
 
 /**
- * A page of another site names its origin, or has given this address a name of its own (DNS rebinding). Browsers alone
- * send `Accept-Language`, and no page can keep them from it.
+ * Detects a request from another site's page. Such a page either sends `Origin`, or reaches us under a host
+ * name of its own (DNS rebinding). `Accept-Language` identifies a browser, and a page cannot suppress it.
  */
 function isOfStrangePage(request: HttpRequest): boolean {
   const host = hostIn(request.header('host'))
@@ -231,7 +244,10 @@ function rateKey(address: string): string {
   return isIPv6(address) ? groupsOf(address).slice(0, 4).join(':') : address
 }
 
-/** What one party is given at least, who has more than an address: a /24 of IPv4, a /48 of IPv6. */
+/**
+ * The key for per-network limits: a /24 for IPv4 or a /48 for IPv6, the smallest block that an organisation
+ * usually gets.
+ */
 function networkOf(address: string): string {
   return isIPv6(address) ? groupsOf(address).slice(0, 3).join(':') : address.replace(/\.\d+$/, '')
 }

@@ -1,13 +1,14 @@
 /**
- * Issues and verifies tokens (JSON Web Tokens).
+ * Issues and verifies JSON Web Tokens.
  *
- * A token comes from this house (HS256, its own secret) or from a configured authority (its published keys). This is
- * the only file that imports jose. Where a role is needed is decided by the routes, names and roles of an authority's
- * subjects by outside.ts, when keys are fetched by key-source.ts.
- * Invariant: the algorithm selects the kind of key before a signature is checked, so a public key never serves as an
- * HMAC secret. A token without expiry or a usable subject is refused. Verified identities are cached
- * (bounded, least recently used first), and their expiry is checked at every use. Source: RFC 7519; RFC 8725 §3.1;
- * docs/reference/protocol.md, "HTTP" and "WebSocket".
+ * A token is signed either by this deployment (HS256, with its own secret) or by a configured identity
+ * provider, called the "authority" here (with its published keys). outside.ts maps the provider's subjects
+ * and roles, and key-source.ts fetches its keys.
+ *
+ * The algorithm selects the kind of key before the signature is checked, so a public key is never used as an
+ * HMAC secret. A token without an expiry or a usable subject is refused. Verified identities are kept in an
+ * LRU cache, and their expiry is checked on every use.
+ * Source: RFC 7519; RFC 8725 §3.1; docs/reference/protocol.md, "HTTP" and "WebSocket".
  */
 import { createHmac, webcrypto } from 'node:crypto'
 import {
@@ -34,16 +35,18 @@ import { isOutside, outsideRoles, outsideSubject, type RoleMapping } from './out
 /** The subject and the roles of a verified token. */
 export interface Identity {
   readonly subject: SubjectId
-  /** In the order of the contract, each once. Empty: may only watch. */
+  /** Distinct roles, in the protocol's order. A client without roles may only watch. */
   readonly roles: readonly Role[]
   readonly expiresAtMs: number
-  /** 0 where the token does not say it. */
+  /** 0 if the token has no `iat` claim. */
   readonly issuedAtMs: number
-  /** Signed by this house, not by an outside authority. */
+  /** True if this deployment signed the token, and false if an identity provider did. */
   readonly isOwn: boolean
 }
 
-/** Tokens issued until a moment (epoch ms) count no more: those of everybody, and those of single subjects. */
+/**
+ * Revocation cut-offs in epoch ms, for everyone and per subject. Tokens issued up to a cut-off are invalid.
+ */
 export interface Revoked {
   readonly allUntilMs: number
   readonly subjects: Iterable<readonly [subject: SubjectId, untilMs: number]>
@@ -51,7 +54,10 @@ export interface Revoked {
 
 export type TokenCheck =
   | { readonly ok: true; readonly identity: Identity }
-  /** `retryAfterMs`: the token may be valid then: its authority's keys could not be fetched now, or it is early. */
+  /**
+   * `retryAfterMs` is set if a retry may succeed, because the provider's keys are unavailable or the token is
+   * not valid yet.
+   */
   | { readonly ok: false; readonly message: string; readonly retryAfterMs?: number }
 
 export interface IssuedToken {
@@ -59,13 +65,13 @@ export interface IssuedToken {
   readonly expiresAtMs: number
 }
 
-/** Who else signs tokens for this house. */
+/** An external identity provider whose tokens this deployment accepts. */
 export interface Authority {
-  /** Gets the text of its published keys. */
+  /** Loads the provider's JSON Web Key Set as text. */
   readonly load: LoadKeys
-  /** Whether the keys must be there at the start, as a file must. */
+  /** Whether the keys must be readable at startup, which is the case for a file. */
   readonly isAtHand: boolean
-  /** Required `iss` of its tokens. */
+  /** The required `iss` claim. */
   readonly issuer: string
   /** The expected `aud`. In a token without `aud`, `client_id` stands in for it. */
   readonly audience: string
@@ -73,20 +79,23 @@ export interface Authority {
   readonly isAudienceRequired: boolean
   /** The operator set an audience for this provider, so Cognito tokens of other app clients are always refused. */
   readonly isAudienceExplicit?: boolean
-  /** The claim that names roles, and what its values give. */
+  /** The claim that lists roles. `roles` maps its values to Martillo's roles. */
   readonly rolesClaim: string
   readonly roles: RoleMapping
 }
 
-/** A key that signs nothing here, but whose tokens count until a moment (epoch ms). At least 32 bytes. */
+/**
+ * A second key of at least 32 bytes, for key rotation. It signs nothing here, but its tokens are accepted
+ * until `untilMs` (epoch ms).
+ */
 export interface OtherSecret {
   readonly secret: Uint8Array
   readonly untilMs: number
 }
 
-/** The keys of the house's own tokens. */
+/** The keys of the deployment's own tokens. */
 export interface HouseSecrets {
-  /** Signs them. At least 32 bytes. */
+  /** The signing key, at least 32 bytes. */
   readonly secret: Uint8Array
   readonly other?: OtherSecret
 }
@@ -104,15 +113,18 @@ export interface TokenOptions extends HouseSecrets {
 
 const authorityAlgorithms = ['RS256', 'PS256', 'ES256', 'ES384', 'EdDSA']
 const houseIssuer = 'martillo'
-/** A token that will be valid so soon is asked for again, not refused: the clocks of two houses differ. */
+/**
+ * If a token becomes valid within this time, the client is told to retry, because the issuer's clock may be
+ * ahead of ours.
+ */
 const earlyMsMax = 300_000
-/** So many published keys are tried for one token. */
+/** The maximum number of published keys that are tried for one token. */
 const triedKeysMax = 16
 
-/** What a token says, or why it is refused. `key`: the one of the house that signed it. */
+/** A token's claims, or the reason for refusing it. `key` is set if one of our own keys signed it. */
 type Read = { readonly payload: JWTPayload; readonly key?: HouseKey } | { readonly refused: TokenCheck }
 
-/** A key of the house, with the moment (epoch ms) until which its tokens count. */
+/** One of the deployment's own keys. Its tokens are accepted until `untilMs` (epoch ms). */
 interface HouseKey {
   readonly secret: Uint8Array
   /** Imported once: importing it for each token would cost more than verifying the token. */
@@ -122,9 +134,9 @@ interface HouseKey {
 
 export class Tokens {
   readonly #options: TokenOptions
-  /** The first signs. */
+  /** The accepted keys. The first one signs new tokens. */
   #keys: readonly HouseKey[] = []
-  /** Which key of the house signed the token of an identity. */
+  /** The key that signed each identity's token. */
   readonly #keyOf = new WeakMap<Identity, HouseKey>()
   readonly #authorityKeys: KeySource<readonly JWTVerifyGetKey[]> | undefined
   readonly #verified = new Map<string, Identity>()
@@ -149,12 +161,12 @@ export class Tokens {
     })
   }
 
-  /** Called from now on each time that the authority does not give its keys. */
+  /** Sets the listener that is called whenever the identity provider's keys cannot be fetched. */
   onAuthorityFailure(listener: () => void): void {
     this.#authorityFailed = listener
   }
 
-  /** Verifies a token; a cached one without a promise. Never rejects. */
+  /** Verifies a token. A cached result is returned synchronously. Never rejects. */
   verify(token: string): TokenCheck | Promise<TokenCheck> {
     const known = this.#verified.get(token)
     if (known === undefined) return this.#verifyAnew(token)
@@ -173,12 +185,12 @@ export class Tokens {
     return this.#verified.has(token)
   }
 
-  /** Whether verifying the token may take as long as its authority takes to give its keys. */
+  /** Whether verifying the token may have to wait for the identity provider's keys. */
   asksAuthority(token: string): boolean {
     return algorithmOf(token) !== 'HS256'
   }
 
-  /** From now on `secret` signs. Tokens of a key that is not among these any more count no longer. */
+  /** Replaces the keys. `secret` signs from now on, and tokens of any key that was dropped become invalid. */
   useSecrets({ secret, other }: HouseSecrets): void {
     const before = this.#keys
     const isOther = other !== undefined && Buffer.compare(other.secret, secret) !== 0
@@ -191,7 +203,7 @@ export class Tokens {
     for (const [at, key] of this.#keys.entries()) key.untilMs = wanted[at]?.untilMs ?? key.untilMs
   }
 
-  /** Whether the key that signs now has signed the token of this identity. */
+  /** Whether the current signing key signed this identity's token. */
   isOfPresentKey(identity: Identity): boolean {
     return this.#keyOf.get(identity) === this.#keys[0]
   }
@@ -202,12 +214,12 @@ export class Tokens {
     return end === undefined ? check : refused(end)
   }
 
-  /** Whether an identity that was verified counts no more: its token has expired, or was revoked. */
+  /** Whether a verified identity's token has since expired or been revoked. */
   isOver(identity: Identity): boolean {
     return this.#endOf(identity) !== undefined
   }
 
-  /** From now on these are revoked, and no others. */
+  /** Replaces the set of revocations. */
   revoke({ allUntilMs, subjects }: Revoked): void {
     this.#revokedAllMs = allUntilMs
     this.#revoked = new Map(subjects)
@@ -228,7 +240,7 @@ export class Tokens {
     return createHmac('sha256', key).update(text).digest('base64url')
   }
 
-  /** Why it counts no more, if so. */
+  /** Returns the reason why an identity is no longer valid, or undefined if it still is. */
   #endOf(identity: Identity): string | undefined {
     const { clock, toleranceSeconds } = this.#options
     const { subject, issuedAtMs, expiresAtMs } = identity
@@ -260,12 +272,12 @@ export class Tokens {
     return { token, expiresAtMs: expiresAtSeconds * 1000 }
   }
 
-  /** Fetches the authority's keys; rejects where they must be there and are not. */
+  /** Starts fetching the identity provider's keys. Rejects if they come from a file that is unusable. */
   async start(): Promise<void> {
     const { authority } = this.#options
     if (authority === undefined) return
     if (authority.isAtHand) keysOf(await authority.load(new AbortController().signal))
-    // An address may be away now, and is asked again by the tokens that come.
+    // A URL may be down now. Incoming tokens trigger another fetch.
     void this.#authorityKeys?.current()
   }
 
@@ -315,7 +327,7 @@ export class Tokens {
     return { refused: this.#refusal(fault) }
   }
 
-  /** A token of another key than the first ends with the time for which that one counts. */
+  /** A token that was signed with the second key expires no later than that key. */
   #ownIdentity({ payload, key }: Exclude<Read, { refused: TokenCheck }>): Identity | undefined {
     const read = ownIdentity(payload)
     if (read === undefined || key === undefined) return undefined
@@ -324,7 +336,10 @@ export class Tokens {
     return identity
   }
 
-  /** A token whose key is not there is refused only when the keys were asked for after the token came. */
+  /**
+   * Verifies a provider's token. One with an unknown key is refused only after a key fetch that started after
+   * the token arrived.
+   */
   async #readOutside(token: string, algorithm: string): Promise<Read> {
     const { authority } = this.#options
     const source = this.#authorityKeys
@@ -339,14 +354,14 @@ export class Tokens {
     if (first !== undefined && !('signature' in first)) return first
     if (known.fetch > fetches) return { refused: untrusted }
     const fresh = await source.after(fetches)
-    // A key of that name is known, so the token is hardly one of a key that is new.
+    // If a key with this id is already known, the token is unlikely to be from a new key, so refuse it.
     if ('retryAfterMs' in fresh)
       return { refused: first === undefined ? later(fresh.retryAfterMs) : untrusted }
     const second = await this.#readWith(token, fresh, authority)
     return second === undefined || 'signature' in second ? { refused: untrusted } : second
   }
 
-  /** Why no key would help. It spares the authority a question. */
+  /** Returns a reason to refuse the token that no key could change. This saves a request to the provider. */
   #hopeless(token: string, { issuer }: Authority): string | undefined {
     try {
       const { exp, iss } = decodeJwt(token)
@@ -361,8 +376,9 @@ export class Tokens {
   }
 
   /**
-   * Reads a token with the keys that its header allows. `undefined`: there is none that it names, or it names none and
-   * none verifies it. `signature`: the one that it names does not verify it.
+   * Verifies a token with the keys that its header allows. Returns `undefined` if the key that it names is
+   * unknown, or if it names none and no key verifies it. Returns `{ signature: 'wrong' }` if the named key
+   * does not verify it.
    */
   async #readWith(
     token: string,
@@ -378,7 +394,7 @@ export class Tokens {
     let isNamed = false
     for (const [at, key] of keys.entries())
       for await (const read of reads(token, key, options)) {
-        // A key that cannot be used says nothing about the token; another of its name may verify it.
+        // An unusable key proves nothing about the token. Another key with the same id may verify it.
         if (read instanceof errors.JWKSNoMatchingKey || !isOfToken(read)) continue
         if (read instanceof errors.JWSSignatureVerificationFailed) {
           isNamed ||= at === 0 && decodeProtectedHeader(token).kid !== undefined
@@ -399,7 +415,9 @@ export class Tokens {
     return { ...datesOf(payload), subject, roles: granted, isOwn: false }
   }
 
-  /** A key may be gone, and what it signed with it. */
+  /**
+   * Evicts the provider's tokens from the cache, because the key that signed them may have been withdrawn.
+   */
   #forgetOutside(): void {
     for (const [token, { isOwn }] of this.#verified) if (!isOwn) this.#verified.delete(token)
   }
@@ -486,8 +504,8 @@ function later(retryAfterMs: number): TokenCheck {
 const untrusted = refused('the token is not signed with a key that this server trusts')
 
 /**
- * The published keys, to be tried in order: those that a token names, then those without a name. Symmetric keys are
- * left out: a published one would let everybody sign tokens. Throws when there is none.
+ * Parses a JWKS into lookups to try in order: keys that match the token's `kid`, then keys without a `kid`.
+ * Symmetric keys are ignored, because anyone could sign with a published one. Throws if no key is usable.
  */
 function keysOf(text: string): readonly JWTVerifyGetKey[] {
   const { keys } = JSON.parse(text.replace(/^\uFEFF/, '')) as Partial<JSONWebKeySet>
@@ -499,7 +517,7 @@ function keysOf(text: string): readonly JWTVerifyGetKey[] {
   return [createLocalJWKSet({ keys: usable }), ({ alg }, token) => unnamed({ alg }, token)]
 }
 
-/** What the token says by each key that may have signed it, or the fault by that key. */
+/** Yields the token's claims, or the verification error, for each key that may have signed it. */
 async function* reads(
   token: string,
   key: JWTVerifyGetKey,
@@ -529,7 +547,10 @@ async function readBy(
   }
 }
 
-/** Whether jose read the token, or found a fault in it; all other errors are of the key. */
+/**
+ * Whether a result says something about the token. Errors that are not jose's own mean that the key is
+ * unusable.
+ */
 function isOfToken(read: JWTPayload | Error): boolean {
   return !(read instanceof Error) || read instanceof errors.JOSEError
 }
@@ -554,7 +575,7 @@ function datesOf({ exp = 0, iat = 0 }: JWTPayload): Pick<Identity, 'expiresAtMs'
   return { expiresAtMs: exp * 1000, issuedAtMs: Math.floor(iat * 1000) }
 }
 
-/** The fault that jose found, without any part of the token. */
+/** Turns a jose error into a refusal whose message contains no part of the token. */
 function refusal(error: unknown, nowMs: number): TokenCheck {
   if (error instanceof errors.JWTExpired) return refused('the token has expired')
   if (error instanceof errors.JWTClaimValidationFailed && error.claim === 'nbf') {

@@ -1,16 +1,19 @@
 /**
- * Fetches an outside authority's published keys, and again when they may have changed.
+ * Fetches and caches an identity provider's published keys.
  *
- * Which key verifies a token is left to `auth.ts`. Invariant: what the authority owes is never said to be missing: keys
- * that cannot be fetched now, or were asked for before the token came, are an answer that says when to ask again. One
- * fetch runs at a time, bounded in bytes and time, and fetches that bring nothing new become rare, so that nobody makes
- * the house ask without end. Source: docs/reference/spec.md AUTH4, AUTH15; RFC 7517 §5.
+ * A key is never reported as missing on stale information. If the keys cannot be fetched now, or were fetched
+ * before the token arrived, the caller is told when to retry. One fetch runs at a time, with size and time
+ * limits. Fetches that bring nothing new are backed off, so that clients cannot make the server flood the
+ * provider.
+ * Source: docs/reference/spec.md AUTH4, AUTH15; RFC 7517 §5.
  */
 import { readSmallFile } from '../../lib/runtime/bounded-file.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 
-/** The published keys, by which fetch they came, and when that began (monotonic). */
+/**
+ * The published keys, the number of the fetch that returned them, and when that fetch started (monotonic ms).
+ */
 export interface Published<Keys> {
   readonly keys: Keys
   readonly fetch: number
@@ -19,16 +22,16 @@ export interface Published<Keys> {
 
 export type KeyAnswer<Keys> = Published<Keys> | { readonly retryAfterMs: number }
 
-/** Fetches the text of the key set. Rejects when there is none, or when the signal ends it. */
+/** Fetches the key set as text. Rejects on failure or when the signal aborts. */
 export type LoadKeys = (signal: AbortSignal) => Promise<string>
 
 export interface KeySourceOptions<Keys> {
   readonly load: LoadKeys
-  /** Reads the text. Throws when it holds no keys. */
+  /** Parses the key set. Throws if it has no keys. */
   readonly read: (text: string) => Keys
-  /** Keys were published that were not known before, or known ones are gone. */
+  /** Called when keys were added or removed. */
   readonly changed: () => void
-  /** The authority did not give its keys, this once. */
+  /** Called each time a fetch fails. */
   readonly failed: () => void
   readonly clock: Clock
   readonly logger: Logger
@@ -36,16 +39,16 @@ export interface KeySourceOptions<Keys> {
 
 const keyBytesMax = 1024 * 1024
 const loadMsMax = 5000
-/** Keys older than this are fetched again in the background … */
+/** Keys older than this are refreshed in the background. */
 const refreshMs = 600_000
-/** … and those older than this no longer verify anything, however long the authority is away. */
+/** Keys older than this are no longer used, even if the provider is still down. */
 const staleMs = 3_600_000
-/** Between two fetches: at first, and at most, when they bring nothing new. */
+/** The interval between fetches. It grows from the minimum to the maximum while fetches bring nothing new. */
 const gapMsMin = 1000
 const gapMsMax = 30_000
-/** The most while it does not answer, so that its tokens count soon after it does. */
+/** The maximum interval while the provider is down, so that its tokens work soon after it recovers. */
 const failedGapMsMax = 5000
-/** A token waits at most this long for the next fetch; beyond, its sender gets a time to ask again. */
+/** The longest that a token waits for the next fetch. Beyond that, the client is told when to retry. */
 const waitMsMax = 1500
 
 export class KeySource<Keys> {
@@ -63,12 +66,12 @@ export class KeySource<Keys> {
     this.#options = options
   }
 
-  /** How many fetches have begun: only a later one shows what is published from now on. */
+  /** The number of fetches started so far. Pass it to `after` to get keys that are newer than this moment. */
   get fetches(): number {
     return this.#fetches
   }
 
-  /** The keys as they are known, fetched before if they are not. Never rejects. */
+  /** Returns the cached keys, and fetches them first if they are missing or stale. Never rejects. */
   async current(): Promise<KeyAnswer<Keys>> {
     const nowMs = this.#options.clock.monotonicMs()
     const known = this.#known
@@ -78,7 +81,7 @@ export class KeySource<Keys> {
     return known
   }
 
-  /** The keys of a fetch that began after so many had. Never rejects. */
+  /** Returns the keys from a fetch whose number is greater than `fetches`. Never rejects. */
   async after(fetches: number): Promise<KeyAnswer<Keys>> {
     return await this.#once(({ fetch }) => fetch > fetches)
   }
@@ -98,7 +101,7 @@ export class KeySource<Keys> {
     }
   }
 
-  /** Joins the fetch that runs, or begins one. */
+  /** Joins the fetch in flight, or starts one. */
   #fetch(): Promise<void> {
     this.#fetching ??= this.#fetchOnce().finally(() => {
       this.#fetching = undefined
@@ -145,7 +148,10 @@ export class KeySource<Keys> {
   }
 }
 
-/** Loads from an address: 200, of at most 1 MiB, whatever type it declares. Redirects are not followed. */
+/**
+ * Loads keys from a URL. The response must be a 200 of at most 1 MiB, with any content type. Redirects are
+ * not followed.
+ */
 export function fromUrl(url: string): LoadKeys {
   return async (signal) => {
     const headers = { accept: 'application/json, application/jwk-set+json' }
@@ -162,7 +168,7 @@ export function fromUrl(url: string): LoadKeys {
       }
       return Buffer.concat(chunks).toString('utf8')
     } finally {
-      // What is left of a refused answer must not keep its connection.
+      // Cancel the unread body of a refused response, so that it does not hold the connection.
       if (response.body?.locked === false) await response.body.cancel()
     }
   }

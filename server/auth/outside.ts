@@ -1,24 +1,25 @@
 /**
- * Names and roles of an outside authority's subjects in this house.
+ * Maps an identity provider's subjects and roles to Martillo's. auth.ts verifies the tokens.
  *
- * What such an authority signs is checked in `auth.ts`. Invariant: two subjects never get one name, and no name is one
- * that the house gives to its own subjects; a role comes from the mapping of the settings alone. Source: docs/reference/spec.md
- * AUTH13, AUTH14; RFC 7519 §4.1.2.
+ * Two external subjects never get the same id, and no id collides with one of the deployment's own subjects.
+ * Roles come only from the configured mapping.
+ * Source: docs/reference/spec.md AUTH13, AUTH14; RFC 7519 §4.1.2.
  */
 import { createHash } from 'node:crypto'
 import { idLengthMax, type SubjectId } from '../../protocol/ids.ts'
 import { type Role, roles } from '../../protocol/server-frames.ts'
 
 /*
- * ext:ana_2Bsales@example.com   each byte of UTF-8 outside A-Z a-z 0-9 . : @ - is _ and two hex digits
- * exth:…                        SHA-256 in base64url, where that would be longer than an id
+ * An external subject's id has one of two forms:
+ *   ext:ana_2Bsales@example.com   each UTF-8 byte outside A-Z a-z 0-9 . : @ - becomes _ and two hex digits
+ *   exth:…                        the SHA-256 in base64url, if the first form would be too long for an id
  */
 const prefix = 'ext:'
 const hashedPrefix = 'exth:'
 const subjectLengthMax = 255
 const printable = /^[^\p{C}\p{Zl}\p{Zp}]+$/u
 
-/** The name of a printable subject of 1 to 255 characters; `undefined` for anything else. */
+/** Returns the id for a `sub` claim of 1 to 255 printable characters, or `undefined` for anything else. */
 export function outsideSubject(subject: unknown): SubjectId | undefined {
   if (typeof subject !== 'string' || subject.length > 2 * subjectLengthMax) return undefined
   if (!printable.test(subject) || [...subject].length > subjectLengthMax) return undefined
@@ -27,7 +28,7 @@ export function outsideSubject(subject: unknown): SubjectId | undefined {
   return `${hashedPrefix}${createHash('sha256').update(subject).digest('base64url')}` as SubjectId
 }
 
-/** Whether a subject is one of an outside authority. */
+/** Whether a subject belongs to an identity provider. */
 export function isOutside(subject: SubjectId): boolean {
   return subject.startsWith(prefix) || subject.startsWith(hashedPrefix)
 }
@@ -39,10 +40,13 @@ function quote(character: string): string {
   ).join('')
 }
 
-/** From a value of the authority's claim to a role of the house. `*` is every token of the authority. */
+/**
+ * Maps values of the provider's roles claim to Martillo's roles. The value `*` matches every token of the
+ * provider.
+ */
 export type RoleMapping = readonly (readonly [value: string, role: Role])[]
 
-/** The mapping of texts `value=role`; others give nothing. */
+/** Parses `value=role` pairs. Malformed pairs are ignored. */
 export function roleMapping(pairs: readonly string[]): RoleMapping {
   return pairs.flatMap((pair) => {
     const at = pair.lastIndexOf('=')
@@ -52,8 +56,8 @@ export function roleMapping(pairs: readonly string[]): RoleMapping {
 }
 
 /**
- * The roles that a claim gives: a list of texts, or one text of values separated by spaces as `scope` is. A claim that
- * is not there by its whole name is a path: `realm_access.roles`.
+ * Returns the roles that a claim grants. The claim is a list of strings, or one space-separated string like
+ * `scope`. Its name may be a dotted path, such as `realm_access.roles`.
  */
 export function outsideRoles(claims: object, claim: string, mapping: RoleMapping): readonly Role[] {
   const held = claimOf(claims, claim)

@@ -1,9 +1,8 @@
 /**
- * Keeps the tokens of this server to what the house has revoked.
+ * Keeps this server's list of revoked tokens in step with the replicated state.
  *
- * It reads the revoked tokens from the replicated state several times a second, because they cause no event in a feed.
- * Left to others: refusing tokens (access/auth.ts), closing sessions (ws/gateway.ts), the command itself (http/).
- * Invariant: what was read stays in force while the cluster cannot be read. Source: docs/reference/spec.md AUTH10, AUTH11.
+ * Revocations cause no feed event, so they are polled several times per second. While the cluster cannot be
+ * read, the last list stays in force. Source: docs/reference/spec.md AUTH10, AUTH11.
  */
 
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
@@ -15,21 +14,24 @@ export interface RevocationsOptions {
   readonly cluster: Pick<Cluster, 'groups' | 'read'>
   readonly clock: Clock
   readonly tokens: Tokens
-  /** More tokens are revoked than before. */
+  /** Called when more tokens have been revoked. */
   readonly changed: () => void
-  /** Makes the operator's own token valid again. */
+  /** Renews the operator's token file if its token is no longer valid. */
   readonly keepOperatorToken: () => Promise<void>
   readonly fault: (error: unknown, where: string) => void
 }
 
-/** A revocation holds on every server within a second: this, and how far a follower is behind. */
+/**
+ * The polling interval. With a follower's lag added, a revocation takes effect on every server within a
+ * second.
+ */
 const lookEveryMs = 300
 
 export class Revocations {
   readonly #options: RevocationsOptions
   readonly #ended: EndedTokens
   #known = ''
-  /** The operator's token is to be looked at. */
+  /** Whether the operator's token must be checked at the next poll. */
   #isTokenDue = false
   #cancelNext: CancelTimer = () => undefined
   #isClosed = false
@@ -39,7 +41,7 @@ export class Revocations {
     this.#ended = new EndedTokens(options.cluster, options.tokens)
   }
 
-  /** Reads once; resolves when what was read is in force, or when nothing could be read. */
+  /** Polls once. Resolves when the result is in force, or when the read has failed. */
   async look(): Promise<void> {
     const { changed, cluster, fault } = this.#options
     const [groupId] = cluster.groups
@@ -53,7 +55,7 @@ export class Revocations {
     }
   }
 
-  /** Looks again and again until `close`. */
+  /** Polls until `close`. */
   start(): void {
     if (this.#isClosed) return
     this.#cancelNext = this.#options.clock.setTimer(lookEveryMs, () => {
@@ -78,7 +80,8 @@ export class Revocations {
     if (!this.#isTokenDue) return
     const madeMs = clock.nowMs()
     await keepOperatorToken()
-    // One that is made at the very moment of a revocation, by this clock or the leader's, is revoked with it.
+    // A token issued at the moment of a revocation, by this clock or the leader's, is revoked too, so check
+    // again.
     const latestMs = Math.max(revoked.allUntilMs, ...revoked.subjects.map(([, untilMs]) => untilMs))
     this.#isTokenDue = madeMs <= latestMs
   }

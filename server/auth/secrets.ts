@@ -1,10 +1,10 @@
 /**
- * Keeps the secret files of the data folder.
+ * Manages the secret files in the data folder: the token signing key, and the operator's token for the local
+ * CLI.
  *
- * They are the key that signs tokens, with another whose tokens count for a while, and the operator's token that the
- * local command line uses. Invariant: a file is complete or absent (written under another name, then linked or renamed),
- * and only its owner can read it (0600). Of two processes that start at once, both get the same key. Source:
- * docs/reference/spec.md AUTH1, AUTH8, AUTH16.
+ * Each file is written under a temporary name and then linked or renamed, so it is either complete or absent.
+ * Only its owner can read it (0600). Two processes that start concurrently get the same key.
+ * Source: docs/reference/spec.md AUTH1, AUTH8, AUTH16.
  */
 import { randomBytes } from 'node:crypto'
 import { link, mkdir, open, readFile, rename, stat, unlink } from 'node:fs/promises'
@@ -14,7 +14,7 @@ import type { SubjectId } from '../../protocol/ids.ts'
 import { momentOf } from '../config.ts'
 import type { HouseSecrets, Tokens } from './auth.ts'
 
-/** In the data folder. */
+/** File names in the data folder. */
 export const secretFile = 'jwt.secret'
 export const operatorFile = 'operator.token'
 const secretBytes = 32
@@ -27,18 +27,19 @@ export class SecretFileError extends Error {
 }
 
 /*
- * jwt.secret   KEY                     signs tokens; base64url
- *              KEY 2027-03-01T…Z       of another, and until when its tokens count; only after a change
+ * The lines of jwt.secret:
+ *   KEY                  the signing key, in base64url
+ *   KEY 2027-03-01T…Z    only after a rotation: the previous key, and until when its tokens are accepted
  */
 
-/** The keys in the file, which must be there. */
+/** Reads the keys. Rejects if the file is missing. */
 export async function readSecrets(path: string): Promise<HouseSecrets> {
   const text = await readIfThere(path)
   if (text === undefined) throw new SecretFileError(`${path} no longer exists`)
   return secretsOf(path, text)
 }
 
-/** The keys in the file; the first is made on the first start. */
+/** Reads the keys, and creates the file on the first start. */
 export async function keepSecret(path: string, logger: Logger): Promise<HouseSecrets> {
   const found = await readIfThere(path)
   if (found === undefined) {
@@ -50,7 +51,7 @@ export async function keepSecret(path: string, logger: Logger): Promise<HouseSec
     } finally {
       await unlink(made)
     }
-    // Beside the token of an operator there was another one, whose tokens have ended.
+    // An existing operator's token means that there was an earlier key, whose tokens are now invalid.
     const isFirst = (await readIfThere(join(dirname(path), operatorFile))) === undefined
     if (isFirst) logger.info('token_secret_made', { path })
     else
@@ -63,8 +64,9 @@ export async function keepSecret(path: string, logger: Logger): Promise<HouseSec
 }
 
 /**
- * Replaces the key in the file by a new one, which a house that runs takes from there. Tokens of the one before count until
- * `untilMs`; 0: no longer. Rejects while those of yet another count, which would end with it.
+ * Rotates the signing key in the file, from which a running server picks it up. Tokens of the previous key
+ * stay valid until `untilMs`, and 0 invalidates them immediately. Unless they are invalidated, rejects while
+ * the tokens of an even older key are still valid, because that key would be dropped.
  */
 export async function changeSecret(path: string, untilMs: number, nowMs: number): Promise<void> {
   const text = await readIfThere(path)
@@ -97,7 +99,10 @@ function secretsOf(path: string, text: string): HouseSecrets {
   return second === undefined ? { secret } : { secret, other }
 }
 
-/** Writes a new operator's token unless the file has one of the key that signs, valid for at least 30 days. */
+/**
+ * Writes a new operator's token, unless the file has one that the current key signed and that is valid for at
+ * least 30 more days.
+ */
 export async function keepOperatorToken(path: string, tokens: Tokens, nowMs: number): Promise<void> {
   const found = (await readIfThere(path))?.trim()
   if (found !== undefined) {

@@ -1,9 +1,9 @@
 /**
- * Opens the tokens of a server from its settings and its data folder.
+ * Sets up a server's token handling from its settings and data folder.
  *
- * A key that is kept in the folder is followed while the server runs.
- * Invariant: the key that signs is given, or kept in the data folder; the operator's token in that folder is always
- * one that this server accepts. Rejects with `SecretFileError`. Source: docs/reference/spec.md AUTH.
+ * The signing key comes from the settings, or else from a file in the data folder that is watched for
+ * changes. The operator's token in that folder is kept valid for this server. Rejects with `SecretFileError`.
+ * Source: docs/reference/spec.md AUTH.
  */
 import { join } from 'node:path'
 import { followChanges } from '../../lib/runtime/changes.ts'
@@ -23,7 +23,10 @@ export interface TokenOptions {
 
 export interface OpenedTokens {
   readonly tokens: Tokens
-  /** Takes a changed key from the data folder, then calls `changed`. Returns what ends it. */
+  /**
+   * Watches the key file, and calls `changed` after loading a new key. Returns the function that stops
+   * watching.
+   */
   readonly follow: (changed: () => void) => () => void
 }
 
@@ -71,7 +74,7 @@ function followSecrets(
       tokens.useSecrets(next)
       changed()
       logger.info('token_secret_changed')
-      // The key is in use by now, whether its token can be written or not.
+      // The new key is already in use, so failing to write the operator's token is only a warning.
       await keepOperatorToken(join(config.dataDir, operatorFile), tokens, clock.nowMs()).catch((error) =>
         logger.warn('operator_token_unusable', { error }),
       )
@@ -80,7 +83,7 @@ function followSecrets(
   })
 }
 
-/** The keys of the settings, if they name one. */
+/** Returns the keys from the settings, or undefined if none is configured. */
 function givenSecrets(config: ServerConfig): HouseSecrets | undefined {
   const { jwtSecret, jwtSecretOther, jwtSecretOtherUntil } = config
   if (jwtSecret === undefined) return undefined
@@ -90,13 +93,15 @@ function givenSecrets(config: ServerConfig): HouseSecrets | undefined {
   return { secret, other: { secret: Buffer.from(jwtSecretOther, 'base64url'), untilMs } }
 }
 
-/** Whether somebody on the way could put keys of their own in place of the authority's. */
+/**
+ * Whether the keys are fetched over plain HTTP from another machine, so that an attacker could replace them.
+ */
 function isExposed(url: string): boolean {
   const { protocol, hostname } = new URL(url)
   return protocol === 'http:' && !/^(localhost|127\.\d+\.\d+\.\d+|\[::1\])$/.test(hostname)
 }
 
-/** The outside authority of the settings, if they name one. */
+/** Returns the identity provider from the settings, or undefined if none is configured. */
 function authorityOf(config: ServerConfig): Authority | undefined {
   const { jwksUrl, jwksFile, tokenIssuer } = config
   if (tokenIssuer === undefined || (jwksUrl === undefined && jwksFile === undefined)) return undefined

@@ -1,27 +1,25 @@
 /**
- * Paces the notifications of accepted bids.
+ * Limits `NEW_BID` notifications to one per second per buyer and auction.
  *
- * A buyer gets one a second for each auction, and that is the latest.
- *
- * Invariant: the last one is always sent. It waits for the end of its second only while nothing else is to be sent to the buyer, so
- * that it delays neither a lost lead nor the end of an auction. Source: docs/reference/spec.md PUBLISH8.
+ * The latest one is always sent. It waits out its second only while nothing else is queued for the buyer, so
+ * it never delays an outbid or end-of-auction notification. Source: docs/reference/spec.md PUBLISH8.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 
 export const bidPaceMs = 1_000
-/** Pairs of buyer and auction whose last notification is remembered; of more, the oldest may get another one early. */
+/** How many buyer and auction pairs are remembered. An evicted pair may get its next notification early. */
 const remembered = 10_000
 
-/** What else waits for the buyer, at any moment. */
+/** Reports which other messages are currently queued for the buyer. */
 export interface Followers {
-  /** A later accepted bid in the same auction. */
+  /** Whether a later `NEW_BID` for the same auction is queued. */
   readonly hasNewer: () => boolean
   readonly hasAny: () => boolean
 }
 
 export class BidPace {
   readonly #clock: Pick<Clock, 'monotonicMs' | 'setTimer'>
-  /** When the last one was sent, by buyer and auction; the oldest first. */
+  /** When the last notification was sent, by buyer and auction, oldest first. */
   readonly #sentMs = new Map<string, number>()
   readonly #waiting = new Map<string, () => void>()
 
@@ -30,8 +28,8 @@ export class BidPace {
   }
 
   /**
-   * Resolves when the first message of a line (a buyer, or one of its further webhooks) is to be sent, or with `false` where a
-   * later one takes its place.
+   * Resolves with true when the first message in a recipient's queue (`line`) may be sent, or with false if a
+   * later one replaces it.
    */
   async turn(line: string, auctionId: string, followers: Followers): Promise<boolean> {
     const key = `${line} ${auctionId}`
@@ -53,14 +51,14 @@ export class BidPace {
     }
   }
 
-  /** Something else is to be sent in this line. */
+  /** Call when another message is queued for this recipient. */
   wake(line: string): void {
     const waiting = this.#waiting.get(line)
     this.#waiting.delete(line)
     waiting?.()
   }
 
-  /** All are looked at again: the caller stops. */
+  /** Wakes all waiters, so that they notice that the publisher is stopping. */
   wakeAll(): void {
     for (const line of [...this.#waiting.keys()]) this.wake(line)
   }

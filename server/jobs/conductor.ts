@@ -1,10 +1,12 @@
 /**
- * Proposes what falls due in the auctions that this server owns.
+ * Drives the deadlines of the auctions that this server owns.
  *
- * It sends a pulse to its group when one falls due, and also regularly, so that the machine can tell an outage from a
- * quiet hour. What a pulse opens, closes or extends is left to the machine, which decides by the leader's stamp.
- * Invariant: a pulse that is early, late or repeated changes no outcome; at most one proposal is in progress. Source:
- * docs/internals/design.md, "Owners, the monitor, and fencing"; docs/reference/spec.md OWNER and OUTAGE.
+ * The conductor proposes an owner heartbeat (a "pulse") to its group whenever a deadline is due. It also
+ * sends one regularly, so that the state machine can tell an outage from a quiet period. The state machine
+ * decides what opens, closes or is extended, using the leader's timestamp, so an early, late or duplicate
+ * heartbeat changes no outcome. At most one proposal is in flight.
+ * Source: docs/internals/design.md, "Owners, the monitor, and fencing"; docs/reference/spec.md OWNER and
+ * OUTAGE.
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -21,23 +23,28 @@ export interface ConductorContext {
   readonly metrics: Pick<ServerMetrics, 'conducted' | 'conductLateSeconds'>
   readonly serverId: ServerId
   readonly groupId: GroupId
-  /** No buyer without a webhook gets what this server publishes, and all buyers are in this group (OUTBOX8). */
+  /**
+   * True if this server's notifications reach only buyers with a webhook, and all buyers are in this group
+   * (OUTBOX8).
+   */
   readonly webhooksOnly: boolean
-  /** A pulse was answered with this stamp, at `heardMs` of the monotonic clock. */
+  /**
+   * Called with the timestamp of each heartbeat's reply. `heardMs` and `sentMs` are on the monotonic clock.
+   */
   readonly stamped?: (stampMs: number, heardMs: number, sentMs: number) => void
   /** Reports an unexpected error to the process. */
   readonly fault: (error: unknown, where: string) => void
 }
 
-/** The longest pause between pulses; the shorter one while a deadline is near. */
+/** The heartbeat interval. `nearPulseMs` applies while a deadline is less than `nearMs` away. */
 const pulseMs = 1000
 const nearPulseMs = 250
 const nearMs = 5000
-/** Between attempts while the cluster does not answer. */
+/** The retry delay while the cluster does not respond. */
 const retryMs = 100
-/** Before it enlists again after another process enlisted under its id. */
+/** The delay before registering again after another process registered with this server's id. */
 const fencedMs = 1000
-/** Time to hand over all auctions before a planned stop. The monitor finds the rest. */
+/** The time allowed for handing over all auctions before a planned stop. The monitor reassigns the rest. */
 const releaseMs = 10_000
 
 export class Conductor {
@@ -47,14 +54,14 @@ export class Conductor {
   #cancel: CancelTimer | undefined
   #working: Promise<void> | undefined
   #isStopped = false
-  /** The stamp of the last pulse, and the monotonic time of its reply. */
+  /** The timestamp of the last heartbeat, and the monotonic time of its reply. */
   #stamp: { readonly atMs: number; readonly heardMs: number } | undefined
 
   constructor(context: ConductorContext) {
     this.#context = context
   }
 
-  /** The ownership epoch that this server acts under; `undefined` until it has enlisted. */
+  /** This server's ownership epoch, or `undefined` until it has registered. */
   get epoch(): number | undefined {
     return this.#epoch
   }
@@ -63,7 +70,7 @@ export class Conductor {
     this.#arm(0)
   }
 
-  /** Sends no further pulse; resolves when the last one is decided. */
+  /** Stops the heartbeats, and resolves when the last one has its outcome. */
   async stop(): Promise<void> {
     this.#isStopped = true
     this.#cancel?.()
@@ -71,8 +78,8 @@ export class Conductor {
   }
 
   /**
-   * Prepares a planned stop: sends no further pulse, and hands this server's auctions to live servers, if there are any.
-   * Resolves when that is decided, or after `releaseMs` without an answer.
+   * Prepares a planned stop: stops the heartbeats and hands this server's auctions to other live servers, if
+   * there are any. Resolves when that is done, or after `releaseMs`.
    */
   async release(): Promise<void> {
     await this.stop()
@@ -96,35 +103,38 @@ export class Conductor {
     logger.info('conductor_released', { serverId, groupId, auctions })
   }
 
-  /** A deadline of this server at `atMs`, which may be sooner than the known ones. */
+  /** Tells the conductor of a deadline at `atMs`, which may be earlier than the known ones. */
   dueAt(atMs: number): void {
     if (atMs >= this.#nextDueMs) return
     this.#nextDueMs = atMs
     if (this.#working === undefined) this.#arm(this.#untilNext())
   }
 
-  /** Sends the next pulse at once: its reply has the deadlines of auctions that are new here. */
+  /** Sends the next heartbeat immediately. Its reply has the deadlines of newly owned auctions. */
   pulseNow(): void {
     this.dueAt(this.#leaderNowMs())
   }
 
-  /** Takes sooner deadlines from the feed. */
+  /** Picks up earlier deadlines from the feed. */
   observe(batch: FeedBatch): void {
-    // Auctions came from another server: the reply to the next pulse has their deadlines.
+    // Auctions moved here from another server. The next heartbeat's reply has their deadlines.
     if (batch.gained?.includes(this.#context.serverId) === true) this.pulseNow()
     for (const { serverId, atMs } of batch.deadlines ?? []) {
       if (serverId === this.#context.serverId) this.dueAt(atMs)
     }
   }
 
-  /** An estimate of the leader's clock, because deadlines are compared with stamps. */
+  /** Estimates the leader's clock, because deadlines are compared with the leader's timestamps. */
   #leaderNowMs(): number {
     const { clock } = this.#context
     if (this.#stamp === undefined) return clock.nowMs()
     return this.#stamp.atMs + clock.monotonicMs() - this.#stamp.heardMs
   }
 
-  /** `spentMs`: the part of the pause that has passed. */
+  /**
+   * Returns the delay until the next heartbeat. `spentMs` is the part of the interval that has already
+   * passed.
+   */
   #untilNext(spentMs = 0): number {
     const untilDueMs = this.#nextDueMs - this.#leaderNowMs()
     const pauseMs = untilDueMs <= nearMs ? nearPulseMs : pulseMs
@@ -170,7 +180,10 @@ export class Conductor {
     return 0
   }
 
-  /** Whether a monitor fenced this server as dead, so it may enlist at once; otherwise another process has its id. */
+  /**
+   * Whether a monitor fenced this server as dead, in which case it may register again immediately. Otherwise
+   * another process has its id.
+   */
   async #wasFoundDead(): Promise<boolean> {
     const { cluster, serverId, groupId } = this.#context
     const { servers } = await cluster.read(reads.owners, { groupId })

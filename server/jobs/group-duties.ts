@@ -1,8 +1,9 @@
 /**
- * The duties of a server in one group: conduct its auctions, publish their outbox entries.
+ * A server's background jobs for one group: the conductor, which drives auction deadlines, and the publisher,
+ * which sends the outbox.
  *
- * Invariant: conductor and publisher act under one epoch; after `release` neither acts any more. Leaves what falls
- * due to the conductor and who receives what to the publisher. Source: docs/internals/design.md, "Owners, the monitor, and fencing".
+ * Both act under the same ownership epoch, and both stop at `release`.
+ * Source: docs/internals/design.md, "Owners, the monitor, and fencing".
  */
 import type { GroupId } from '../../protocol/ids.ts'
 import type { FeedBatch } from '../../state-cluster/index.ts'
@@ -11,7 +12,7 @@ import { type NotificationSink, Publisher, type PublisherContext } from './publi
 
 export interface GroupDutiesOptions extends ConductorContext, Omit<PublisherContext, 'sink' | 'epoch'> {
   readonly metrics: ConductorContext['metrics'] & PublisherContext['metrics']
-  /** Absent: outbox entries are not published. */
+  /** Without a sink, outbox entries are not published. */
   readonly sink: NotificationSink | undefined
 }
 
@@ -30,7 +31,7 @@ export class GroupDuties {
       sink === undefined ? undefined : new Publisher({ ...context, sink, epoch: () => conductor.epoch })
   }
 
-  /** The epoch in this group; `undefined` until the server has enlisted. */
+  /** The ownership epoch in this group, or `undefined` until the server has registered. */
   get epoch(): number | undefined {
     return this.#conductor.epoch
   }
@@ -40,20 +41,20 @@ export class GroupDuties {
     this.#publisher?.start()
   }
 
-  /** An applied entry. */
+  /** Handles the feed batch of an applied log entry. */
   observe(batch: FeedBatch): void {
     this.#conductor.observe(batch)
     if (batch.hasOutboxEntries) this.#publisher?.wake()
     if (batch.gained?.includes(this.#serverId) === true) this.#publisher?.gained()
   }
 
-  /** The feed has a gap: auctions may have moved, and the outbox may have grown. */
+  /** Call after a gap in the feed, during which auctions may have moved and the outbox may have grown. */
   missed(): void {
     this.#conductor.pulseNow()
     this.#publisher?.gained()
   }
 
-  /** An auction of this group falls due at `atMs` (epoch ms). */
+  /** Tells the conductor that an auction of this group has a deadline at `atMs` (epoch ms). */
   dueAt(atMs: number): void {
     this.#conductor.dueAt(atMs)
   }

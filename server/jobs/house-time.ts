@@ -1,26 +1,32 @@
 /**
- * House time as a server knows it, for what it says of the time.
+ * A server's estimate of cluster time, which is the time that it reports to clients.
  *
- * Deadlines are judged by stamps, so clients count down by stamps as well, whatever the wall clock of the server shows.
- * A pulse is answered with its stamp, which is late by the way of the answer: of the last pulses the one with the
- * shortest way counts. The conductor sends pulses.
+ * Deadlines are judged by the leader's timestamps, so clients must count down by those, whatever this
+ * server's wall clock says. Each owner heartbeat (conductor.ts) returns a timestamp, which is late by the
+ * reply's latency. The estimate uses the recent heartbeat with the lowest latency.
  *
- * Invariant: durations and timers are those of the machine's clock; before the first pulse, so is the time of day.
+ * Durations and timers use the local clock. So does the time of day until the first heartbeat.
  * Source: docs/reference/spec.md TIME9, OWNER9.
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 
-/** Pulses that count: those of half a minute or less. */
+/** How many recent heartbeats are used. They cover at most half a minute. */
 const pulsesMax = 30
-/** No answer comes so late: house time was shifted. */
+/** No reply is this late, so a larger drop in the offset means that cluster time was set back. */
 const shiftMs = 10_000
 
 export class HouseTime implements Clock {
   readonly #clock: Clock
-  /** Stamps less the monotonic clock at their arrival, of the last pulses. */
+  /**
+   * For each recent heartbeat, its timestamp minus the monotonic time of its reply. These are lower bounds on
+   * the offset.
+   */
   #offsets: readonly number[] = []
   #offsetMs: number | undefined
-  /** Stamps less the monotonic clock when their pulses left: house time is no further ahead. */
+  /**
+   * For each recent heartbeat, its timestamp minus the monotonic time of its request. These are upper bounds
+   * on the offset.
+   */
   #ceilings: readonly number[] = []
   #ceilingMs = 0
 
@@ -28,18 +34,24 @@ export class HouseTime implements Clock {
     this.#clock = clock
   }
 
-  /** A pulse that left at `sentMs` was answered with this stamp at `heardMs`, both by the monotonic clock. */
+  /**
+   * Records a heartbeat's timestamp. It was sent at `sentMs` and answered at `heardMs`, both on the monotonic
+   * clock.
+   */
   stamped(stampMs: number, heardMs: number, sentMs = heardMs): void {
     const offsetMs = stampMs - heardMs
     const isShifted = this.#offsetMs !== undefined && offsetMs < this.#offsetMs - shiftMs
     this.#offsets = isShifted ? [offsetMs] : [...this.#offsets.slice(1 - pulsesMax), offsetMs]
     this.#offsetMs = Math.max(...this.#offsets)
-    // A stamp is rounded down.
+    // Add 1 ms, because timestamps are rounded down.
     this.#ceilings = [...this.#ceilings.slice(1 - pulsesMax), stampMs + 1 - sentMs]
     this.#ceilingMs = Math.min(...this.#ceilings)
   }
 
-  /** The wall clock's reading, corrected as far as the pulses prove it wrong. Unlike `nowMs` it is not late by a commit. */
+  /**
+   * Clamps a wall clock reading to the range that the heartbeats allow. Unlike `nowMs`, the result does not
+   * lag by the commit latency.
+   */
   corrected(wallMs: number): number {
     if (this.#offsetMs === undefined) return wallMs
     const nowMs = this.#clock.monotonicMs()

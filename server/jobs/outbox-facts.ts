@@ -1,9 +1,9 @@
 /**
- * Reads the auctions and buyers that a page of outbox entries names.
+ * Reads the auctions and buyers that a page of outbox entries refers to.
  *
- * Each is read once, and all at the same time, so a page of entries costs a few round trips instead of hundreds. The
- * recipients of an entry are chosen in publisher.ts. Invariant: every fact was read after the entries, so it is never
- * older than they are. Source: docs/reference/spec.md PUBLISH.
+ * Each is read once and all are read concurrently, so a page costs a few round trips instead of hundreds.
+ * They are read after the entries, so they are never older than the entries. Source: docs/reference/spec.md
+ * PUBLISH.
  */
 
 import type { AuctionView as WireView } from '../../protocol/auction-view.ts'

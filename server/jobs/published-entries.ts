@@ -1,11 +1,12 @@
 /**
- * The outbox entries that a publisher has read, until the cluster has forgotten them.
+ * Tracks the outbox entries that a publisher has read, and acknowledges them so that the cluster deletes
+ * them.
  *
- * An acknowledgement is an entry of the log, which a quorum syncs. So one at a time is under way, a pause follows in which further
- * entries gather, and the publisher reads on meanwhile.
- *
- * Invariant: an entry is acknowledged only after all its messages are handed over. One that was acknowledged is not taken for a new one
- * by a read that began before. Left to others: what the messages are (publisher.ts). Source: docs/reference/spec.md PUBLISH2, PUBLISH6.
+ * An acknowledgement is a log entry that a quorum must sync. They are therefore batched and sent one at a
+ * time, while the publisher keeps reading. An entry is acknowledged only after the sink has all its messages.
+ * A read that started before the acknowledgement may still return the entry, and it is then not treated as
+ * new.
+ * Source: docs/reference/spec.md PUBLISH2, PUBLISH6.
  */
 
 import { Backoff } from '../../lib/runtime/backoff.ts'
@@ -14,33 +15,36 @@ import type { Logger } from '../../lib/runtime/logger.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
 import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 
-/** Positions that one command acknowledges at most. */
+/** The maximum number of positions that one command acknowledges. */
 const acknowledgedPerCommandMax = 1_000
-/** Between two acknowledgements, unless there are enough for a full one. */
+/** The delay between two acknowledgements, unless a full batch is ready. */
 const gatherMs = 100
 export const retryLimits = { baseMs: 100, maxMs: 10_000 }
-/** Between looks for an epoch, while this server has none. */
+/** The polling interval while this server has no ownership epoch. */
 export const idleMs = 100
-/** After a refused acknowledgement: the conductor enlists again meanwhile. */
+/** The delay after a refused acknowledgement, during which the conductor registers again. */
 const fencedMs = 1_000
-/** At a stop: for the last acknowledgement. What the cluster does not hear is published again, under the same ids. */
+/**
+ * How long a shutdown waits for the last acknowledgement. Unacknowledged entries are published again with the
+ * same ids.
+ */
 const lastWordMs = 1_000
 
-/** Whose outbox entries they are, and what its parts work with. */
+/** The server and group that own the outbox entries, and the publisher's dependencies. */
 export interface OutboxContext {
   readonly cluster: Cluster
   readonly clock: Clock
-  /** 0 to below 1, for jitter. */
+  /** Returns a number in [0, 1), for jitter. */
   readonly random: () => number
   readonly logger: Logger
   readonly serverId: ServerId
   readonly groupId: GroupId
-  /** The epoch that this server acts under; `undefined` while it has none. */
+  /** This server's ownership epoch, or `undefined` while it has none. */
   readonly epoch: () => number | undefined
   readonly fault: (error: unknown, where: string) => void
 }
 
-/** Counts the messages of one entry that are not handed over. */
+/** Counts the messages of one entry that the sink does not have yet. */
 export interface Publication {
   begin(): void
   end(): void
@@ -49,18 +53,18 @@ export interface Publication {
 export class PublishedEntries {
   readonly #context: OutboxContext
   readonly #onRoom: () => void
-  /** Read and not acknowledged. */
+  /** The entries that were read but not acknowledged yet. */
   readonly #positions = new Set<number>()
-  /** All their messages are handed over. */
+  /** The entries whose messages are all in the sink, and which are ready to be acknowledged. */
   #done: number[] = []
-  /** Acknowledged since the current read began, which may still show them. */
+  /** The entries acknowledged since the current read started. That read may still return them. */
   #forgotten = new Set<number>()
   readonly #stopping = new AbortController()
   #isFenced = false
   #onDone: () => void = () => undefined
   #running: Promise<void> = Promise.resolve()
 
-  /** `onRoom`: entries were forgotten, so there is room for others. */
+  /** `onRoom` is called after an acknowledgement, when there is capacity for more entries. */
   constructor(context: OutboxContext, onRoom: () => void) {
     this.#context = context
     this.#onRoom = onRoom
@@ -70,7 +74,7 @@ export class PublishedEntries {
     this.#running = this.#run()
   }
 
-  /** Acknowledges what is done. The rest is published again after the next start. */
+  /** Acknowledges the finished entries. The rest are published again after the next start. */
   async stop(): Promise<void> {
     this.#stopping.abort()
     this.#onDone()
@@ -87,24 +91,24 @@ export class PublishedEntries {
     return this.#positions.size
   }
 
-  /** Another server acts under a later epoch: nothing is to be published. */
+  /** Whether a later epoch has fenced this server, which must then publish nothing. */
   get isFenced(): boolean {
     return this.#isFenced
   }
 
-  /** A read of the outbox begins. */
+  /** Call before each read of the outbox. */
   beginRead(): void {
     this.#forgotten = new Set()
   }
 
-  /** Whether an entry that the current read shows was read before. */
+  /** Whether an entry that the current read returned was already read before. */
   has(position: number): boolean {
     return this.#positions.has(position) || this.#forgotten.has(position)
   }
 
   /**
-   * An entry is being published. It is done when `end` was called once more than `begin`: the last time after its last message was
-   * begun.
+   * Starts tracking an entry. Call `begin` and `end` around each message, and `end` once more after the last
+   * message has begun. The entry is finished when all have ended.
    */
   publish(position: number): Publication {
     let underWay = 1
@@ -122,7 +126,7 @@ export class PublishedEntries {
     }
   }
 
-  /** An entry whose publication broke off is read again. */
+  /** Forgets an entry whose publication failed, so that it is read again. */
   drop(position: number): void {
     this.#positions.delete(position)
   }
@@ -166,7 +170,7 @@ export class PublishedEntries {
       this.#isFenced = false
       return
     }
-    // Entries that were done meanwhile come after these.
+    // Keep the entries that finished during the acknowledgement.
     this.#done = this.#done.slice(positions.length)
     for (const position of positions) {
       this.#positions.delete(position)

@@ -1,12 +1,11 @@
 /**
  * Publishes the outbox entries that this server owns in one group.
  *
- * It reads the entries, expands each into one message for each recipient, and hands the messages to the sink. Leaves delivery to
- * the notifier, and the acknowledgement of entries to published-entries.ts.
- *
- * Invariant: the messages of one recipient are handed over one at a time, in order of position. Their ids derive from timeline,
- * position and recipient, so the repeats of a crash can be de-duplicated. At most `windowMax` messages are in progress, beside
- * those of recipients that are behind. Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
+ * The publisher expands each entry into one message per recipient and hands the messages to the sink. Each
+ * recipient has a queue (a "line"), whose messages are handed over one at a time in outbox order. Message ids
+ * are derived from the timeline, position and recipient, so that duplicates after a crash can be detected. At
+ * most `windowMax` messages are in flight, not counting those of recipients that are behind.
+ * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
  */
 
 import { Backoff } from '../../lib/runtime/backoff.ts'
@@ -47,13 +46,16 @@ import {
 
 /** Receives notifications: the queue, or the notifier in the same process. */
 export interface NotificationSink {
-  /** `publish` waits for the receivers: one that is slow must not hold up the window. Absent: false. */
+  /**
+   * Whether `publish` waits for the webhooks. If so, slow recipients are taken out of the window. Default:
+   * false.
+   */
   readonly waitsForReceivers?: boolean
-  /** A message to a recipient without a webhook has no effect. Absent: it has, as in a queue. */
+  /** Whether messages for recipients without a webhook are useless. Default: false, as for a queue. */
   readonly webhooksOnly?: boolean
   /**
-   * Resolves when none of these messages can be lost. Rejects when that is not certain; they are then published again.
-   * Many calls may be in progress, but never two for one recipient.
+   * Resolves when none of the messages can be lost any more. If it rejects, they are published again. Many
+   * calls may be in flight, but never two for one recipient.
    */
   publish(messages: readonly Message[]): Promise<void>
 }
@@ -64,43 +66,55 @@ export interface PublisherContext extends OutboxContext {
   readonly metrics: Pick<ServerMetrics, 'notifications' | 'notificationFailures' | 'notificationsDropped'>
   readonly sink: NotificationSink
   readonly windowMax: number
-  /** Address of the house, for the schemas that notifications name. */
+  /** The deployment's public URL, for the schema links in notifications. */
   readonly publicUrl?: string
-  /** Absent: no mail server is configured, and no e-mail is published. */
+  /** Absent if no mail server is configured. No e-mail is published then. */
   readonly mailLinks?: Pick<MailLinks, 'buildFor'>
 }
 
 const outboxPageMax = 256
 const recipientsPageMax = 256
-/** Between the beginnings of two reads, so that at high rates entries gather: a page costs hardly more than an entry. */
+/**
+ * The minimum interval between reads, so that entries accumulate at high rates. A page costs little more than
+ * one entry.
+ */
 const gatherMs = 20
-/** Bound of unacknowledged entries, as a multiple of the window, so that one slow recipient does not stop the others. */
+/**
+ * The limit on unacknowledged entries, as a multiple of the window, so that one slow recipient does not stop
+ * the others.
+ */
 const readAheadFactor = 10
 
 /** A recipient whose first message has been in progress for this long is behind. */
 export const behindAfterMs = 2_000
-/** Messages of a recipient that is behind; further ones are dropped, but for those about the end of an auction. */
+/**
+ * The limit on queued messages for a recipient that is behind. Further ones are dropped, except for
+ * `keptKinds`.
+ */
 export const behindPerRecipientMax = 64
-/** Bound of all messages of recipients that are behind, as a multiple of the window. */
+/** The limit on the messages of all recipients that are behind, as a multiple of the window. */
 const behindFactor = 10
 
-/** Bidders that were noted in the first group by this publisher; beyond, all may be noted again. */
+/**
+ * How many bidders `#noteBidder` remembers. When the set is full it is cleared, and bidders are reported
+ * again.
+ */
 const notedMax = 10_000
 
 /** An outbox entry that is being published. */
 interface Published<Kind> {
   readonly entry: OutboxEntry & { readonly kind: Kind }
-  /** That of the epoch under which it was read. */
+  /** The timeline of the epoch under which the entry was read. */
   readonly timeline: number
   readonly publication: Publication
 }
 
-/** The messages of one recipient that are in progress. */
+/** The queue of one recipient's messages in flight. */
 interface Line {
-  /** The last one: whether it was handed over in the end. */
+  /** Resolves with whether the last queued message reached the sink. */
   last: Promise<boolean>
   count: number
-  /** The id of the last accepted bid among them, by auction. */
+  /** The id of the latest queued `NEW_BID` message, by auction. */
   readonly newest: Map<AuctionId, string>
   isBehind: boolean
   /** E-mail counts as behind immediately, so that a slow mail server never fills the window. */
@@ -124,7 +138,7 @@ const keptKinds: ReadonlySet<NotificationKind | MailKind> = new Set([
 
 type Recipient = Pick<BuyerView, 'id' | 'endpoint' | 'endpoints'>
 
-/** The auctions that a message is about, as they are now. */
+/** The current views of the auctions that a message is about. */
 interface Facts {
   readonly auction?: WireView
   readonly auctions?: readonly WireView[]
@@ -133,12 +147,17 @@ interface Facts {
 /** Where a message for a recipient goes. */
 interface Target {
   readonly endpoint?: string
-  /** Absent: the webhook of its registration, or none. */
+  /**
+   * The queue name of an additional webhook. Absent for the buyer's main webhook, or if the buyer has none.
+   */
   readonly line?: string
   readonly signers?: readonly string[]
 }
 
-/** The webhooks that get a kind. A secret that was replaced signs for a while beside the next one. */
+/**
+ * Returns the webhooks that receive this kind of notification. After a secret is rotated, the old and the new
+ * one both sign for a while.
+ */
 function targetsOf(
   { endpoint, endpoints = [], id }: Recipient,
   kind: NotificationKind,
@@ -166,14 +185,17 @@ const isMail = (message: Message): message is MailMessage => message.endpoint ==
 export class Publisher {
   readonly #context: PublisherContext
   readonly #entries: PublishedEntries
-  /** Of each recipient with a message in progress, and of each further webhook of it. */
+  /** One queue for each recipient or additional webhook that has a message in flight. */
   readonly #lines = new Map<string, Line>()
   readonly #noted = new Set<SubjectId>()
   readonly #pace: BidPace
   readonly #stopping = new AbortController()
   #readPosition = 0
   #hasGained = false
-  /** Messages in progress: those that count in the window, and those of recipients that are behind. */
+  /**
+   * Messages in flight: `#underWay` counts against the window, and `#behind` counts those of recipients that
+   * are behind.
+   */
   #underWay = 0
   #behind = 0
   /** The outbox may have more than the last read showed. */
@@ -193,13 +215,15 @@ export class Publisher {
     this.#running = this.#run()
   }
 
-  /** The outbox grew. */
+  /** Call when the outbox has new entries. */
   wake(): void {
     this.#isWoken = true
     this.#onWoken()
   }
 
-  /** Entries came from another server; their positions may be before those already read. */
+  /**
+   * Call when entries moved here from another server. Their positions may be lower than those already read.
+   */
   gained(): void {
     this.#hasGained = true
     this.wake()
@@ -241,7 +265,10 @@ export class Publisher {
     }
   }
 
-  /** Reads one page of entries and hands its messages over. False: there is no further page, or no room. */
+  /**
+   * Reads one page of entries and publishes its messages. Returns false if there is no further page, or no
+   * capacity.
+   */
   async #readPage(timeline: number): Promise<boolean> {
     const { cluster, groupId, serverId, windowMax } = this.#context
     const entries = this.#entries
@@ -292,7 +319,7 @@ export class Publisher {
   async #expand(published: Published<NotificationKind>, facts: OutboxFacts): Promise<void> {
     const { auctionId, recipient, kind } = published.entry
     const auction = auctionId === undefined ? undefined : await facts.auction(auctionId)
-    // The house does not keep the history for it any longer (ARCHIVE7).
+    // The auction is no longer kept, so the notification is dropped (ARCHIVE7).
     if (auctionId !== undefined && auction === undefined) {
       this.#context.metrics.notificationsDropped.add(1)
       return
@@ -315,13 +342,13 @@ export class Publisher {
       return
     }
     if (kind === 'REVEAL_BID') {
-      // Who is late has nothing left to do.
+      // After the reveal phase, a bidder can no longer act on this notification.
       if (auction.revealing === true)
         for await (const buyer of this.#hiddenBidders(auctionId, facts))
           await this.#hand(published, buyer, { auction })
       return
     }
-    // The lot is open again, and all its bidders hear that by an entry of its own.
+    // The lot was reopened, and a separate entry tells its bidders so.
     if (kind === 'END_OF_AUCTION' && auction.winner === undefined) return
     const won = [auction.winner, ...(auction.allocations ?? []).map(({ bidder }) => bidder)]
     const winners = new Set(kind === 'END_OF_AUCTION' ? won : [])
@@ -329,7 +356,10 @@ export class Publisher {
       await this.#hand(published, buyer, { auction })
   }
 
-  /** Buyers live in the first group, which does not see their bids in this one (BUYER6). */
+  /**
+   * Tells the first group that a buyer has bid. Buyers are stored there, and it does not see bids in other
+   * groups (BUYER6).
+   */
   #noteBidder(buyerId: SubjectId): void {
     const { cluster, groupId, fault } = this.#context
     const [first] = cluster.groups
@@ -374,7 +404,7 @@ export class Publisher {
       await this.#handTo(target, recipient.id, published, facts)
   }
 
-  /** Waits for room, then starts to hand the message over, after the previous one of its line. */
+  /** Waits for capacity, then queues the message behind the recipient's previous one. */
   async #handTo(
     target: Target,
     recipient: SubjectId,
@@ -422,7 +452,9 @@ export class Publisher {
     })
   }
 
-  /** Waits for room. False: the message is dropped, since its recipient is too far behind. */
+  /**
+   * Waits for capacity. Returns false if the message must be dropped because its recipient is too far behind.
+   */
   async #hasRoomFor(name: string, kind: NotificationKind | MailKind): Promise<boolean> {
     const { windowMax, metrics } = this.#context
     const behindMax = behindFactor * windowMax
@@ -453,7 +485,10 @@ export class Publisher {
     return line
   }
 
-  /** The first message of a line begins: from `behindAfterMs` on, the line does not count in the window. */
+  /**
+   * Starts the timer for a line's first message. After `behindAfterMs`, the line no longer counts against the
+   * window.
+   */
   #watchFirst(line: Line): void {
     const { clock, sink } = this.#context
     line.firstSinceMs = clock.monotonicMs()
@@ -466,7 +501,7 @@ export class Publisher {
     })
   }
 
-  /** The first message of a line has ended. */
+  /** Called when the first message of a line has finished. */
   #hasHanded(name: string, line: Line): void {
     line.cancel()
     line.count -= 1
@@ -505,7 +540,7 @@ export class Publisher {
     return false
   }
 
-  /** Whether the first message of its recipient is to be sent: a later accepted bid may take its place. */
+  /** Waits until a recipient's first message may be sent. Returns false if a later `NEW_BID` replaces it. */
   async #isDue({ event, id, line: name = event.data.recipient }: NotificationMessage): Promise<boolean> {
     const { auction, kind } = event.data
     const line = this.#lines.get(name)
@@ -529,7 +564,7 @@ export class Publisher {
         tag,
         limit: matchingAuctionsMax,
       })
-      // Where bids are being revealed nobody can bid any more.
+      // An auction in its reveal phase accepts no more bids.
       const biddable = page.auctions.filter(({ revealing }) => revealing !== true)
       for (const view of biddable.slice(0, limit)) found.set(view.id, wireView(view))
     }
@@ -550,7 +585,7 @@ export class Publisher {
     }
   }
 
-  /** Those whose bid is not revealed yet. */
+  /** Yields the bidders who have not revealed their bid yet. */
   async *#hiddenBidders(auctionId: AuctionId, facts: OutboxFacts): AsyncGenerator<Recipient> {
     for (let after = 0; ; ) {
       const page = await this.#context.cluster.read(reads.hiddenBidders, {
@@ -586,7 +621,7 @@ export class Publisher {
   }
 
   async *#buyersOf(ids: readonly SubjectId[], facts: OutboxFacts): AsyncGenerator<Recipient> {
-    // One that made sealed bids alone is known to the first group only now.
+    // The first group has not been told yet about a bidder who made only sealed bids.
     for (const id of ids) this.#noteBidder(id)
     for (const id of ids) void facts.buyer(id)
     for (const id of ids) yield (await facts.buyer(id)) ?? { id }

@@ -56,7 +56,8 @@ export class WatcherCounts {
     const { topics } = this.#options
     if (topics.size === 0 && !this.#hadWatchers) return
     this.#hadWatchers = topics.size > 0
-    // Strangers can open very many topics. Raising a threshold keeps the work linear and the list short.
+    // Anonymous clients can subscribe to very many topics. A rising threshold keeps the work linear and the
+    // list short.
     let counts: [AuctionId, number][] = []
     let least = 1
     const trim = (): void => {
