@@ -29,7 +29,7 @@ import { lotWatchers } from './lot-watchers.ts'
 import { offersPanel } from './offers-panel.ts'
 import { priceAnnouncer } from './price-announcer.ts'
 import { type Rostrum, rostrum } from './rostrum.ts'
-import { isManageable, sellerDesk } from './seller-desk.ts'
+import type { SellerDesk } from './seller-desk.ts'
 import { unitBids } from './unit-bids.ts'
 
 export function lotPage(app: App, auctionId: AuctionId): View {
@@ -67,13 +67,13 @@ function lotParts(
   requests: LotRequests,
   { said, visit }: Saleroom,
 ): LotParts {
-  const { session, identity } = app
+  const { session } = app
   const watchers = lotWatchers(app)
   const heading = lotHeading(lotOfId(auctionId)?.number, lotActions(app, auctionId, watchers.element))
   const bidding = biddingPanel(app, requests, visit)
   const paddle = visit && paddlePanel(app, visit)
   const orders = lotOrders(app)
-  const desk = identity === undefined ? undefined : sellerDesk(app, auctionId)
+  const desk = laterDesk(app, auctionId)
   const description = h('div', { class: 'lot-description' })
   const bids = bidsPanel({
     loadEarlier: () => requests.loadEarlier(),
@@ -86,7 +86,7 @@ function lotParts(
   const receipt = h('a', { class: 'button', href: `#/receipt/${auctionId}`, hidden: true }, t`Your receipt`)
   const corrections = laterCorrections(app, requests, visit)
   const beside = [said.element, corrections.notice, bidding.element, orders.element, paddle?.element]
-  const side = h('div', { class: 'lot-side' }, ...beside, desk?.element, receipt)
+  const side = h('div', { class: 'lot-side' }, ...beside, desk.element, receipt)
   const panels = [units, offers, bids, terms].map(({ element }) => element)
   const main = h('div', { class: 'lot-main' }, corrections.list, description, ...panels)
   const frame = lotFrame([heading.element, side, main], announcer.element)
@@ -121,7 +121,7 @@ function lotParts(
       terms.update(auction)
       watchers.update(auction)
       show(receipt, (state.you?.status ?? 'none') !== 'none')
-      if (desk !== undefined) drawDesk(app, desk, auction)
+      desk.update(auction)
       // An answer may have changed what the bidder owes, or say that it is no longer admitted.
       if (state.outcome !== undefined && state.outcome !== before.outcome)
         visit?.look(state.outcome.type === 'bid_rejected')
@@ -148,10 +148,27 @@ function lotParts(
   }
 }
 
-function drawDesk({ identity }: App, desk: ReturnType<typeof sellerDesk>, auction: AuctionView): void {
-  const mayManage = identity?.roles.includes('operator') === true || auction.sellerId === identity?.id
-  desk.update(auction)
-  show(desk.element, mayManage && isManageable(auction))
+/** Loads the seller's controls only for those who may use them, to keep them out of the first load. */
+function laterDesk(app: App, auctionId: AuctionId) {
+  const { identity } = app
+  const element = h('div', { hidden: true })
+  let loading: Promise<SellerDesk | undefined> | undefined
+  return {
+    element,
+    update(auction: AuctionView): void {
+      if (identity?.roles.includes('operator') !== true && auction.sellerId !== identity?.id) return
+      loading ??= import('./seller-desk.ts').then(
+        ({ sellerDesk }) => {
+          const desk = sellerDesk(app, auctionId)
+          element.replaceWith(desk.element)
+          return desk
+        },
+        // The next update tries again.
+        () => (loading = undefined),
+      )
+      void loading.then((desk) => desk?.update(auction))
+    },
+  }
 }
 
 /** Loads the code for corrections only when there is one, to keep it out of the first load. */

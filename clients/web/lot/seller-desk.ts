@@ -20,7 +20,7 @@ export interface SellerDesk {
 const extendByMs = 300_000
 
 /** Whether there is anything that its seller could do with it. */
-export function isManageable(auction: AuctionView): boolean {
+function isManageable(auction: AuctionView): boolean {
   return !isEnded(auction) || mayReopen(auction)
 }
 
