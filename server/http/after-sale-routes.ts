@@ -1,8 +1,8 @@
 /**
- * Orders after a sale over HTTP, where the house runs with them.
+ * HTTP handlers for after-sale orders, in deployments that enable them.
  *
- * What is sold goes its way without these; they show it, and let an operator go on with what is parked.
- * Invariant: an order is shown to its buyer, its seller and operators; to others there is none.
+ * Orders progress without these routes, which only show them and let an operator retry parked ones. An order
+ * is visible to its buyer, its seller and operators. To anyone else it does not exist.
  * Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER11.
  */
 import type {
@@ -22,7 +22,7 @@ import { identityOf } from './call-parts.ts'
 import { nameBuyers } from './order-names.ts'
 import type { Handlers } from './route.ts'
 
-/** Absent: of all. */
+/** A filter for orders. An absent field matches all. */
 export interface WantedOrders {
   readonly limit: number
   readonly buyer?: string
@@ -30,7 +30,7 @@ export interface WantedOrders {
   readonly auction?: string
 }
 
-/** Who knows the orders. */
+/** The queries that the after-sale services answer. */
 export interface OrderDesk {
   order(id: string): Promise<SaleOrderBody | undefined>
   orders(wanted: WantedOrders): Promise<readonly SaleOrderBody[]>
@@ -46,7 +46,7 @@ export interface OrderDesk {
   retry(id: string): Promise<OrderRetriedBody | undefined>
 }
 
-/** `desk` gives `undefined` until the services have started; without one, the house has no orders. */
+/** `desk` returns `undefined` until the services have started. Without `desk`, after-sale is disabled. */
 export function afterSaleHandlers(
   desk: (() => OrderDesk | undefined) | undefined,
 ): Pick<Handlers, keyof typeof afterSaleOperations> {
@@ -73,7 +73,7 @@ export function afterSaleHandlers(
   return {
     listSaleOrders: (call) => {
       const reader = identityOf(call)
-      // Of what somebody else sold, a reader sees what it bought.
+      // Unless the reader is an operator or the seller in question, it sees only its own purchases.
       const isAllowed = hasRole(reader, 'operator') || call.query.seller === reader.subject
       const wanted = isAllowed ? call.query : { ...call.query, buyer: reader.subject }
       return asked(async (found) =>

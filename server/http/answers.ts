@@ -1,8 +1,8 @@
 /**
- * Builds HTTP answers: JSON bodies, and problems (RFC 9457).
+ * Builds HTTP responses: JSON bodies and problem details (RFC 9457).
  *
- * Which answer applies is decided by the caller. Invariant: every answer made here is JSON of a stable shape; a
- * refusal for rate or availability says after how many seconds to try again. Source: docs/reference/protocol.md, "Problems".
+ * A refusal because of a rate limit or an outage says how many seconds to wait before retrying.
+ * Source: docs/reference/protocol.md, "Problems".
  */
 
 import { frameErrors } from '../../protocol/frame-errors.ts'
@@ -48,7 +48,10 @@ export function withIgnoredFields(answer: HttpAnswer, ignoredFields: readonly st
   }
 }
 
-/** A problem by its code. A 503 asks to retry after one second, unless `headers` say otherwise. */
+/**
+ * Builds the problem response for a code. A 503 has a Retry-After of one second, unless `headers` override
+ * it.
+ */
 export function problemAnswer(
   code: ProblemCode,
   facts: ProblemFacts = {},
@@ -72,22 +75,22 @@ export function rateAnswer(waitMs: number): HttpAnswer {
   return problemAnswer('rate_limited', {}, { 'Retry-After': String(Math.ceil(waitMs / 1000)) })
 }
 
-/** Of an `outcome_unknown` that stays so. */
+/** The detail of an `outcome_unknown` that a retry cannot resolve. */
 export const forgotten =
   'the request is too old to look up, and retrying will not help: read the auction to see whether it was applied'
 
 /** A rejection with the text of rejection-causes.ts. */
 export type Explained = Rejected & { readonly detail?: string | undefined }
 
-/** What the machine's reply does not say, and the request and its auction do. */
+/** Facts from the request and its auction that the state machine's reply lacks. */
 interface RejectionContext {
-  /** The status of a low bid depends on whether the auction has bids; that is assumed. */
+  /** The HTTP status for a low bid depends on whether the auction has bids. By default it is assumed to. */
   readonly bidCount?: number | undefined
-  /** By code, what was wrong: of terms the field, and what it must be. */
+  /** The `detail` text for each code, such as which field of the terms is invalid and why. */
   readonly details?: { readonly [code in Rejected['code']]?: string | undefined }
 }
 
-/** A rejection of the machine as a problem. */
+/** Converts a rejection by the state machine to a problem response. */
 export function rejectionAnswer(
   reply: Explained,
   { bidCount = 1, details }: RejectionContext = {},
@@ -106,7 +109,7 @@ type ClusterFault = 'unavailable' | 'outcome_unknown' | 'overloaded' | 'draining
 
 const faults: Readonly<Record<ClusterErrorCode, ClusterFault>> = {
   unavailable: 'unavailable',
-  // Another server, or the same one after the upgrade, can do it.
+  // Another server can handle the request, or this one after the upgrade.
   unsupported: 'unavailable',
   unknown: 'outcome_unknown',
   overloaded: 'overloaded',
@@ -126,12 +129,12 @@ export function faultFacts(error: unknown): ProblemFacts {
   return detail === undefined ? {} : { detail }
 }
 
-/** The same for an error frame. */
+/** Like `faultFacts`, but for the message of an error frame. */
 export function faultMessage(code: ClusterErrorCode): string {
   return (code === 'unknown' ? undefined : faultDetails[code]) ?? frameErrors[faultOf(code)].title
 }
 
-/** The code for a client where the cluster has no reply. */
+/** Maps a cluster error code to the code that clients see. */
 export function faultOf(code: ClusterErrorCode): ClusterFault {
   return faults[code]
 }

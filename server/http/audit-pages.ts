@@ -1,8 +1,8 @@
 /**
- * Gathers the events of one id for an audit, page by page.
+ * Collects the events of one id for an audit, page by page. ledger-routes.ts adds the proofs.
  *
- * An id is looked up in every kind of stream, so nobody has to say what it names. Proofs are left to ledger-routes.ts.
- * Invariant: who follows `next` gets each event of these streams once. Source: docs/reference/spec.md AUDIT1.
+ * The id is looked up in every kind of stream, so the caller need not say what it identifies. A client that
+ * follows `next` gets each event exactly once. Source: docs/reference/spec.md AUDIT1.
  */
 import type { AuctionId, GroupId, SubjectId } from '../../protocol/ids.ts'
 import type { AuditBody } from '../../protocol/ledger/answers.ts'
@@ -90,7 +90,10 @@ function relatedBy(id: string, event: StreamEvent): Related {
   return event.act === 'cancel_auction' && event.actor !== id ? [{ id: event.object, bidder: id }] : []
 }
 
-/** Running auctions that a subject leads: its account has nothing of them yet. Rejects with `ClusterError`. */
+/**
+ * Lists the running auctions in which a subject has bid, because its account stream may not show them yet.
+ * Rejects with `ClusterError`.
+ */
 export async function ledBy(reader: Reader, bidderId: SubjectId): Promise<Related> {
   const related: Related[number][] = []
   let after: string | undefined
@@ -100,7 +103,8 @@ export async function ledBy(reader: Reader, bidderId: SubjectId): Promise<Relate
       limit: 50,
       ...(after !== undefined && { after }),
     })
-    // Where bids are sealed nobody leads, and nothing may tell of them (SEALED2).
+    // An auction with sealed bids has no high bidder, and must not be listed, because that would reveal the
+    // bid (SEALED2).
     for (const { auction } of page.auctions)
       if (auction.highBidder !== undefined) related.push({ id: auction.id, bidder: bidderId })
     after = page.next

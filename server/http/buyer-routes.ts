@@ -118,7 +118,7 @@ async function registerBuyer(
   ])
   const refusal = refusalBy(after) ?? (buyer === undefined ? keyRefused(keyRemoved) : undefined)
   if (refusal !== undefined) return refusal
-  // Verifying the address ends the key and the tokens from before.
+  // Verifying the address invalidates the idempotency key and all earlier tokens.
   const endedMs = person?.tokensValidAfterMs ?? 0
   if (endedMs > 0 && !isOwn) return keyRefused(keyUsed)
   if (identity !== undefined && isEndedSession(identity, endedMs)) return revokedAnswer()
@@ -167,10 +167,14 @@ async function pickContact(cluster: Cluster, body: HttpBodyOf<'registerBuyer'>):
   return hasDetails || (await isPeopleOn(cluster)) ? contact : {}
 }
 
-/** How long the token of a registered buyer lives: no longer than the one that an outside authority gave. */
+/**
+ * The lifetime of a registered buyer's token. It never outlives the identity provider's token that was used
+ * to register.
+ */
 function ttlOf({ config, clock }: BuyerContext, identity: Identity | undefined): number {
   if (identity === undefined || !isOutside(identity.subject)) return config.tokenTtlSeconds
   const leftSeconds = Math.floor((identity.expiresAtMs - clock.nowMs()) / 1000)
-  // Negative within the tolerance of clocks: with any more, registering again and again would renew it for ever.
+  // This is negative within the clock tolerance. A minimum lifetime would let a client extend its access
+  // forever by registering again.
   return Math.min(config.tokenTtlSeconds, leftSeconds)
 }

@@ -1,7 +1,6 @@
 /**
- * The parts of a call that several routes read, and the answers that they share.
+ * Helpers that several routes share, for reading a call, proposing commands and building common responses.
  *
- * Invariant: nothing here knows a route.
  * Source: docs/reference/protocol.md, "HTTP".
  */
 import { assert } from '../../lib/runtime/assert.ts'
@@ -18,12 +17,15 @@ import { type Explained, problemAnswer, rateAnswer } from './answers.ts'
 import { causeOf } from './rejection-causes.ts'
 import type { Call } from './route.ts'
 
-/** What makes a retry count once. */
+/** The command fields that make a retry idempotent. */
 export function requestOf({ requestId, ageMs }: Call): { requestId: Call['requestId']; ageMs?: number } {
   return ageMs === undefined ? { requestId } : { requestId, ageMs }
 }
 
-/** A rejection comes with its cause. `span`: of the request, if it is traced. Rejects with `ClusterError`. */
+/**
+ * Proposes a command, and adds an explanation to a rejection. `span` is set if the request is traced. Rejects
+ * with `ClusterError`.
+ */
 export async function propose(
   cluster: Cluster,
   groupId: number,
@@ -46,7 +48,10 @@ interface Trade {
   readonly metrics: Pick<ServerMetrics, 'rateLimited'>
 }
 
-/** Why a bid, or so many orders, may not be proposed now; they count against the rate of their sender. */
+/**
+ * Charges a bid or `count` orders to the sender's rate limit. Returns the refusal if the limit is exceeded or
+ * the server is overloaded.
+ */
 export function refusalNow(
   { admission, backlog, clock, metrics }: Trade,
   identity: Identity,
@@ -74,13 +79,15 @@ export async function proposeCounted(
   }
 }
 
-/** The identity on a route that needs a role, which is never called without a token. */
+/** Returns the caller's identity on a route that requires a role, where a token is guaranteed. */
 export function identityOf(call: Call): Identity {
   assert(call.identity !== undefined, 'a route that needs a role is called with a token')
   return call.identity
 }
 
-/** Who sends a command that has no subject of its own, for the stream of the house. */
+/**
+ * Identifies the sender of a command that has no subject field, for the audit event in the `house` stream.
+ */
 export function senderOf(call: Call, reason: string | undefined): Sender {
   const { subject } = identityOf(call)
   return { subject, request: call.requestId, ...(reason !== undefined && { reason }) }

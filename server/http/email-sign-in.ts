@@ -30,7 +30,7 @@ const digits = 8
 /** A whole venue may share one IP address. A successful sign-in is refunded, so only unused codes add up. */
 const codesPerClient = { burst: 200, perSecond: 1 / 10 }
 const attemptsPerClient = { burst: 400, perSecond: 1 / 2 }
-/** Checked first, so that one guest who keeps pressing the button does not use up the venue's allowance. */
+/** Checked first, so that one guest who keeps pressing the button does not use up the venue's rate limit. */
 const repeatsPerClient = { burst: 8, perSecond: 1 / 60 }
 
 interface EmailSignInContext {

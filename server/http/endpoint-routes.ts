@@ -1,7 +1,7 @@
 /**
- * The handlers of a buyer's further webhooks.
+ * HTTP handlers for a buyer's additional webhooks.
  *
- * Invariant: only the buyer and operators see or change them; a secret is in the answer that makes it, and in no other.
+ * Only the buyer and operators can see or change them. A secret appears only in the response that creates it.
  * Source: docs/reference/protocol.md, "Notifications"; docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
  */
 import type { EndpointBody, EndpointsBody } from '../../protocol/http-answers.ts'
@@ -66,7 +66,7 @@ async function guard(call: Call, buyerId: SubjectId): Promise<ReturnType<typeof 
   return guardByToken(call.identity, await readPerson(call.cluster, buyerId))
 }
 
-/** The answer to a refusal; `undefined`: it is done. */
+/** Proposes a command. Returns the error response if it is rejected, and otherwise `undefined`. */
 async function decide({ cluster }: EndpointContext, command: Command): Promise<HttpAnswer | undefined> {
   const reply = await propose(cluster, cluster.groups[0] ?? 0, command)
   return reply.ok ? undefined : rejectionAnswer(reply)

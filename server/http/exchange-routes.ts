@@ -1,8 +1,8 @@
 /**
- * The handlers of the exchange: markets, books, accounts, transfers, orders.
+ * HTTP handlers of the exchange: markets, books, accounts, transfers and orders.
  *
- * The rules are left to the machine, tokens and rates to http.ts. Invariant: the trader is always the token's subject, never a
- * field; a repeat of any of these requests does no more than the first. Source: docs/guides/exchange.md.
+ * The trader is always the token's subject, never a field of the request. All these requests are idempotent.
+ * Source: docs/guides/exchange.md.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -173,7 +173,7 @@ async function listCandles(
   return jsonAnswer(200, answer)
 }
 
-/** `buy-PRICE-ID` */
+/** Formats an order's position as a page cursor, such as `buy-PRICE-ID`. */
 const writePlace = ({ orderId, price, side }: OrderPlace): string => `${side}-${price}-${orderId}`
 
 function readPlace(text: string): OrderPlace | undefined {
@@ -223,7 +223,7 @@ async function order(
   return jsonAnswer(200, orderAnswer(reply))
 }
 
-/** Proposes all of a batch in one turn, so that it is in one log entry. */
+/** Proposes a whole batch in one event-loop iteration, so that it shares one log entry. */
 async function batch(context: ExchangeContext, call: Call, asked: OrderBatch): Promise<HttpAnswer> {
   const { admission, backlog, clock, cluster, metrics } = context
   const identity = identityOf(call)

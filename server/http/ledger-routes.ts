@@ -1,8 +1,9 @@
 /**
- * The ledger over HTTP: checkpoints, tiles, receipts and audits.
+ * HTTP handlers of the ledger: checkpoints, tiles, receipts and audits.
  *
- * Invariant: the secrets of a bid go to its bidder and to auditors alone; an auditor gets maxima and the reserve only when
- * the auction is over. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER7, LEDGER8, AUDIT2.
+ * Only a bid's own bidder and auditors get its secret parts. An auditor gets maximum bids and the reserve
+ * only after the auction has ended. Source: docs/guides/ledger.md; docs/reference/spec.md LEDGER7, LEDGER8,
+ * AUDIT2.
  */
 
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
@@ -212,9 +213,9 @@ class LedgerRoutes {
     return events.filter(({ event }) => event.type !== 'offer_made' || !open.has(event.auctionId))
   }
 
-  /** Those of an order or a bidder that no stream of this id names. */
+  /** Finds the auctions related to an order id or a bidder id that the id's own streams do not mention. */
   async #auctionsOf(id: string): Promise<AuditBody['related']> {
-    // An audit of the auctions does not depend on the database of orders.
+    // The audit must still work while the orders database is down.
     const order = await this.#context
       .orderDesk?.()
       ?.order(id)
@@ -239,7 +240,7 @@ class LedgerRoutes {
     )
   }
 
-  /** A checkpoint that covers a position, or all that there is now. */
+  /** Waits for a signed checkpoint that covers `position`, or by default the whole current ledger. */
   async #signed(groupId: GroupId, position?: number) {
     const { clock } = this.#context
     const untilMs = clock.monotonicMs() + signedWithinMs
@@ -315,7 +316,10 @@ function idOf({ params: { id } }: Call): string {
   return isId(id) ? id : notFound('this is not an id')
 }
 
-/** Not cached, tiles either: a restored house has other ones at the same addresses. */
+/**
+ * Nothing is cached, not even tiles, because a cluster restored from a backup serves different content at the
+ * same URLs.
+ */
 function plainAnswer(body: string | Uint8Array): HttpAnswer {
   const type = typeof body === 'string' ? 'text/plain; charset=utf-8' : 'application/octet-stream'
   return {

@@ -1,8 +1,7 @@
 /**
- * Why an auction cannot be read: there is none, or its history was removed.
+ * Explains why an auction cannot be read: it does not exist, or its history was removed.
  *
- * Routes answer it as a problem, sockets as an error of a frame.
- * Invariant: an auction that can be read is never reported as missing. Source: docs/reference/spec.md ARCHIVE6.
+ * Routes report this as a problem, and sockets as an error frame. Source: docs/reference/spec.md ARCHIVE6.
  */
 import type { AuctionId } from '../../protocol/ids.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
@@ -12,7 +11,7 @@ export interface Missing {
   readonly message: string
 }
 
-/** To be asked once a read has found no auction. Rejects with `ClusterError`. */
+/** Call after a read has found no auction. Rejects with `ClusterError`. */
 export async function missingAuction(cluster: Pick<Cluster, 'read'>, auctionId: AuctionId): Promise<Missing> {
   const endedAtMs = await cluster.read(reads.removedAuction, { auctionId })
   if (endedAtMs === undefined) return { code: 'auction_not_found', message: 'there is no such auction' }

@@ -1,8 +1,9 @@
 /**
- * A route: an operation of the contract with the handler that answers it.
+ * A route pairs an operation of the protocol with its handler.
  *
- * Paths, methods, roles, parameters and bodies are those of `protocol/operations`. Invariant: a handler gets parameters and a
- * body that passed their schemas. Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
+ * `protocol/operations` defines the paths, methods, roles, parameters and bodies. A handler gets only
+ * parameters and bodies that passed their schemas. Source: docs/reference/protocol.md, "HTTP";
+ * docs/reference/spec.md HTTP30.
  */
 
 import type { Span } from '../../lib/runtime/traces.ts'
@@ -16,22 +17,25 @@ import type { Identity } from '../auth/auth.ts'
 import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 import { problemAnswer, withIgnoredFields } from './answers.ts'
 
-/** What a handler is called with. */
+/** The request as a handler receives it. */
 export interface Call<Query = unknown> {
   readonly request: HttpRequest
   /** Values of the `:name` parts of the path, decoded. */
   readonly params: Readonly<Record<string, string>>
   readonly query: Query
   readonly identity: Identity | undefined
-  /** The client's address, by the trusted proxies. */
+  /** The client's IP address, taking trusted proxies into account. */
   readonly address: string
-  /** Its reads wait for the turn of this client, so the floods of others do not hold them up. */
+  /**
+   * A cluster handle whose reads are scheduled round-robin per client, so that another client's flood does
+   * not delay them.
+   */
   readonly cluster: Cluster
   /** The same for a retry with the same `Idempotency-Key`. */
   readonly requestId: RequestId
-  /** Of a retry: how long ago the first one was sent (`Idempotency-Age`). */
+  /** For a retry, the time since the first attempt was sent (`Idempotency-Age`). */
   readonly ageMs?: number
-  /** Where this request is followed. */
+  /** Set if the request is traced. */
   readonly span?: Span
 }
 
@@ -47,7 +51,7 @@ type BodyOf<Id extends OperationId> =
       ? Uint8Array
       : undefined
 
-/** One handler for each operation: the table in which a missing one does not compile. */
+/** One handler for each operation. A missing handler is a compile error. */
 export type Handlers = {
   readonly [Id in OperationId]: (call: Call<QueryOf<Id>>, body: BodyOf<Id>) => Outcome
 }

@@ -1,9 +1,11 @@
 /**
- * The handlers of the HTTP operations, and those of auctions, bids and the house.
+ * Assembles the handlers of all HTTP operations, and implements those for auctions, bids and deployment-wide
+ * settings.
  *
- * Paths, roles, parameters and bodies are in `protocol/operations`. The rules of an auction are left to the machine, tokens and rates to http.ts. Invariant: the bidder, seller or buyer
- * is always the token's subject, never a field; ids of new things derive from subject and request id, so that a retry
- * gets the same thing. Source: docs/reference/protocol.md, "HTTP".
+ * `protocol/operations` defines the paths, roles, parameters and bodies, and http.ts checks tokens and rate
+ * limits. The bidder, seller or buyer is always the token's subject, never a field of the request. New ids
+ * are derived from the subject and request id, so a retry gets the same object. Source:
+ * docs/reference/protocol.md, "HTTP".
  */
 
 import type { Mailer } from '../../lib/mail/mailer.ts'
@@ -91,15 +93,15 @@ export interface RouteContext extends ReportContext, BackupContext {
   readonly registry: Metrics
   readonly metrics: ServerMetrics
   readonly isDraining: () => boolean
-  /** Puts in force what was just revoked. */
+  /** Applies the latest revocations to this server. */
   readonly revoked: () => Promise<void>
   /** The secret that signs the notifications of a buyer. */
   readonly webhookSecretOf?: (signer: string) => string
-  /** Orders after a sale. Absent: this house has none. */
+  /** The client for after-sale queries. Absent if after-sale is off. */
   readonly orderDesk?: () => OrderDesk | undefined
-  /** Sockets that watch an auction, on all servers. */
+  /** Counts the sockets that watch an auction, on all servers. */
   readonly watchersOf: (auctionId: AuctionId) => Promise<number>
-  /** Informs the conductor of a deadline, which may be sooner than those it knows. */
+  /** Tells the conductor of a deadline that may be earlier than the ones it knows. */
   readonly dueAt: (auctionId: AuctionId, atMs: number) => void
 }
 
@@ -136,13 +138,13 @@ export function routes(context: RouteContext): readonly Route[] {
   })
 }
 
-/** What watches the process, and how it does. */
+/** Health checks and metrics. */
 function processHandlers({ admission, cluster, isDraining, registry }: RouteContext) {
   const alive = (): HttpAnswer => jsonAnswer(200, { status: 'up' })
   return {
     isUp: alive,
     isAlive: alive,
-    // The carrier handles proper upgrades; only other requests get here.
+    // The transport handles valid WebSocket upgrades, so only other requests get here.
     openSocket: () => problemAnswer('upgrade_required', {}, { Upgrade: 'websocket' }),
     isReady: () => {
       if (isDraining()) return problemAnswer('draining')
@@ -177,7 +179,7 @@ function houseHandlers({ cluster }: RouteContext) {
   } satisfies Partial<Handlers>
 }
 
-/** What the auctioneer of a sale does with a lot. */
+/** The auctioneer's actions on a lot. */
 function lotHandlers(context: RouteContext) {
   return {
     openLot: (call, body) =>
@@ -247,7 +249,7 @@ async function createAuction(
   const { config, cluster } = context
   const { subject } = identityOf(call)
   const terms = buildTerms(body, config.defaultCurrency)
-  // No log needs to hold it: the machine finds the same fault, whatever its state is.
+  // Reject invalid terms before they reach the log. The state machine would reject them in any state.
   const fault = termsFault(terms)
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const serverId = config.serverId as ServerId
@@ -313,7 +315,7 @@ async function listBids(
   return jsonAnswer(200, answer)
 }
 
-/** A page of a stream; a reader that asks on from `next` tails it. */
+/** Returns a page of a stream. A client tails the stream by passing `next` as its cursor. */
 async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer> {
   const { cluster } = call
   const { id, kind } = call.params
@@ -330,7 +332,7 @@ async function readStream(call: Call<HttpQueryOf<'stream'>>): Promise<HttpAnswer
   const isFirst = from !== undefined && cursor === firstCursor
   const after = isFirst ? await placesFrom(cluster, stream, from) : placesOf(stream, cursor)
   const page = after && (await readPage(cluster, stream, after, limit, { type, fromMs: from, toMs: to }))
-  // Where there are events there is a stream: only a page without any needs another read.
+  // Only an empty page needs another read to check that the stream exists.
   const isEmpty = page === undefined || page.events.length === 0
   const missing = isEmpty ? await missingStream(cluster, stream) : undefined
   if (missing !== undefined) return missingAnswer(missing)
@@ -356,7 +358,7 @@ async function bid(context: RouteContext, call: Call, request: BidRequest): Prom
   const sinceMs = clock.monotonicMs()
   const command = buildBidCommand(request, identity.subject, arrivals)
   const reply = await proposeCounted(context, cluster.groupOf(auctionId), command, call.span)
-  // Counted, they would tell how many sealed bids there are.
+  // Sealed bids are not counted, because the metrics would reveal how many there are.
   if (!isSealedBid(reply)) {
     metrics.bids.add(1, { outcome: reply.ok ? 'accepted' : reply.code })
     metrics.bidSeconds.observe((clock.monotonicMs() - sinceMs) / 1000)
@@ -425,7 +427,7 @@ async function viewOf(cluster: Cluster, auctionId: AuctionId): Promise<AuctionVi
   return view
 }
 
-/** Calls `use` with the id in the path; a text that is no id is an unknown auction. */
+/** Calls `use` with the auction id from the path. A malformed id is reported as an unknown auction. */
 function withAuction<Answer>(call: Call, use: (auctionId: AuctionId) => Answer): Answer | HttpAnswer {
   const id = call.params['id']
   return isId(id) ? use(id as AuctionId) : problemAnswer('auction_not_found')

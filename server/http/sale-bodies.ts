@@ -32,7 +32,7 @@ export function ownPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
 
 export function purchaseBody(sale: SaleView, purchase: PurchasePage['purchases'][number]): PurchaseBody {
   const { bidderId, hammerPrice, lot, lotFee, paddle } = purchase
-  // A bid whose total is no amount was refused (CHARGE2).
+  // The bill always exists, because a bid whose total would exceed the largest amount is refused (CHARGE2).
   const bill = billOf(chargesOn(sale.terms.charges, lotFee), hammerPrice)
   const { fee = 0, premium = 0, tax = 0, total = 0 } = bill ?? {}
   return { lot, paddle, bidderId, hammerPrice, premium, tax, fee, total }

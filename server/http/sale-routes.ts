@@ -1,9 +1,8 @@
 /**
- * The handlers of sales: their terms, lots and paddles.
+ * HTTP handlers for sales: their terms, lots and paddles.
  *
- * A lot is an auction, and read, bid on and managed as one. Leaves its creation to the route of auctions.
- *
- * Invariant: only the bidder sees an exposure that includes its hidden amounts; the staff get `staffPaddleBody`.
+ * A lot is an auction, so the auction routes create it, read it and take its bids. Only the bidder sees an
+ * exposure that includes hidden amounts. Staff get `staffPaddleBody`.
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
 
@@ -65,7 +64,7 @@ type CreateAuction = (
   lotId: AuctionId,
 ) => Promise<HttpAnswer>
 
-/** Lots in one answer: each has its description. */
+/** The maximum number of lots per response. It is small because each lot has its description. */
 export const lotsPerPage = 100
 
 export function saleHandlers(context: SaleContext, createAuction: CreateAuction) {
@@ -121,12 +120,12 @@ async function createSale(
   const reply = await propose(cluster, groupOf(cluster, saleId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)
   const sale = await call.cluster.read(reads.sale, { saleId })
-  // Its maker may have removed it since.
+  // The sale's creator may have removed it in the meantime.
   if (sale === undefined) return problemAnswer('sale_not_found')
   return jsonAnswer(201, saleBody(sale, true), { Location: `/sales/${saleId}` })
 }
 
-/** Sales of all groups, one group after the other: `GROUP.PLACE` is the cursor. */
+/** Lists the sales of all groups, one group after another. The cursor is `GROUP.PLACE`. */
 async function listSales(cluster: Cluster, call: Call<HttpQueryOf<'sales'>>): Promise<HttpAnswer> {
   const { after: cursor = '0.', limit, staffed } = call.query
   const { identity } = call
@@ -295,7 +294,7 @@ function listPaddles(sources: DebtSources, call: Call<HttpQueryOf<'paddles'>>): 
   })
 }
 
-/** All for those who hold the sale; a bidder gets what it has bought itself. */
+/** Staff get all purchases of the sale, and a bidder gets only its own. */
 function listPurchases(sources: DebtSources, call: Call<HttpQueryOf<'purchases'>>): Promise<HttpAnswer> {
   const { cluster } = sources
   return withSale(call, async (sale) => {
@@ -349,12 +348,12 @@ async function showPaddleToStaff(
   return jsonAnswer(200, { ...staffPaddleBody(saleId, paddle), ...pickContact(holders.get(bidderId)) })
 }
 
-/** Who does something that only those who hold a sale may do. */
+/** The command fields that identify the sender of a staff-only action on a sale. */
 export function holderOf(call: Call) {
   const identity = identityOf(call)
   return { subject: identity.subject, ...requestOf(call), operator: hasRole(identity, 'operator') }
 }
 
-/** That of all its lots. */
+/** The Raft group of a sale and all its lots. */
 export const groupOf = (cluster: Cluster, saleId: SaleId): number =>
   cluster.groupOf(saleId as string as AuctionId)

@@ -1,9 +1,10 @@
 /**
- * Reads streams for clients, page by page.
+ * Reads event streams page by page, for the HTTP routes and `ws/stream-readers.ts`.
  *
- * Each group of the house has a part of a stream. The routes and `ws/stream-readers.ts` send the pages.
- * Invariant: a reader that continues from the cursor of each page gets every event of the stream once, those of a group in
- * their order, but for what is removed by age, which the page says; nobody reads the account of another, and only operators and auditors read sales and acts.
+ * A stream may span several Raft groups, so a cursor holds one position (a "place") per group. A reader that
+ * continues from each page's cursor gets every event once, in order within each group. A page reports any
+ * events that were removed by age. Only operators and auditors can read other subjects' accounts, the `sales`
+ * stream and the audit events.
  * Source: docs/reference/protocol.md, "Streams"; docs/reference/spec.md STREAM4, STREAM5.
  */
 
@@ -15,7 +16,7 @@ import { hasRole, type Identity } from '../auth/auth.ts'
 import { type Missing, missingAuction } from './missing-auction.ts'
 import { findSale } from './sale-access.ts'
 
-/** A stream, and the groups that have a part of it. */
+/** A stream, and the groups that hold its events. */
 export interface Stream {
   readonly kind: StreamName['kind']
   readonly key: string
@@ -27,14 +28,14 @@ export interface Stream {
 export const isWithheld = ({ hidesOffers }: Stream, { type }: StreamEvent): boolean =>
   hidesOffers === true && type === 'offer_made'
 
-/** The stream of a name; `role_missing` where this reader may not read it. */
+/** Resolves a stream name, or returns `role_missing` if the reader may not read the stream. */
 export function streamOf(
   cluster: Pick<Cluster, 'groupOf' | 'groups'>,
   name: StreamName,
   reader: Identity | undefined,
 ): Stream | 'role_missing' {
   const { id, kind } = name
-  // That of a sale is in the group of its lots.
+  // A sale's stream is in the same group as its lots.
   if (kind === 'auction' || kind === 'sale' || kind === 'book')
     return { kind, key: id ?? '', groups: [cluster.groupOf(id as AuctionId)] }
   if (reader === undefined) return 'role_missing'
@@ -45,9 +46,9 @@ export function streamOf(
 }
 
 /**
- * Why there is no such stream, if there is none: that of an auction or book begins with it, also where nothing has
- * happened in it yet. Every subject has an account, registered or not: one that nobody uses is empty. Rejects with
- * `ClusterError`.
+ * Returns the reason if a stream does not exist. The stream of an auction, sale or book exists as soon as the
+ * object does, even without events. Every subject has an account stream, whether registered or not. Rejects
+ * with `ClusterError`.
  */
 export async function missingStream(
   cluster: Pick<Cluster, 'read'>,
@@ -69,35 +70,42 @@ export const cursorUnknown =
   'the data was restored from a backup, or this cursor is from another deployment: start at "0", or follow from now on'
 
 export interface StreamPage {
-  /** Each with the places after it. */
+  /** The events, each with the cursor positions that follow it. */
   readonly events: readonly { readonly places: readonly Place[]; readonly event: StreamEvent }[]
   readonly places: readonly Place[]
-  /** There was nothing after these when they were read. */
+  /** Whether the page reached the end of the stream. */
   readonly isEnd: boolean
-  /** What was between the given places and the events, up to this moment (epoch ms), is removed by age; 0: nothing. */
+  /**
+   * If events after the cursor were removed by age, the time up to which they are missing (epoch ms).
+   * Otherwise 0.
+   */
   readonly removedUntilMs: number
 }
 
-/** The places that a cursor names. `undefined`: it is of a house with other groups. */
+/**
+ * Parses a cursor into one position per group. Returns `undefined` if it is malformed or has a different
+ * number of groups.
+ */
 export function placesOf({ groups }: Stream, cursor: string): readonly Place[] | undefined {
-  // Nothing was seen, so it does not matter in which timeline.
+  // The first cursor has seen no events, so its timeline does not matter.
   if (cursor === firstCursor) return groups.map(() => ({ timeline: 0, position: 0 }))
   const places = readCursor(cursor)
   return places?.length === groups.length ? places : undefined
 }
 
-/** Which events a page may have; all, where nothing is said. */
+/** A filter for a page's events. An absent field matches all. */
 export interface Wanted {
-  /** Of this type alone. */
+  /** Only events of this type. */
   readonly type?: string | undefined
-  /** Those that happened at this moment or later, and before the other (epoch ms). */
+  /** Only events with fromMs ≤ time < toMs (epoch ms). */
   readonly fromMs?: number | undefined
   readonly toMs?: number | undefined
 }
 
 /**
- * Places before the first event from a moment on (epoch ms). Rejects with `ClusterError`. Where house time was shifted, stamps are in no
- * order, and a reader begins at the beginning; otherwise a place is found in as many reads as its position has bits.
+ * Finds, by binary search, the positions just before the first event at or after `fromMs` (epoch ms). If
+ * cluster time was ever shifted, timestamps are not ordered, so the start of the stream is returned. Rejects
+ * with `ClusterError`.
  */
 export function placesFrom(
   cluster: Pick<Cluster, 'read'>,
@@ -122,9 +130,9 @@ export function placesFrom(
 }
 
 /**
- * At most `limit` events after `places`. Of one type, where it is given: `pageLimitMax` events are looked at, so that such a
- * question costs no more than another, and a page may be short, or empty, before the end. `undefined`: a place is of another
- * timeline, or later than the last event. Rejects with `ClusterError`.
+ * Reads at most `limit` events after the given positions. A type filter scans only `pageLimitMax` events, to
+ * limit its cost, so a page may be short or empty before the end. Returns `undefined` if a position is from
+ * another timeline or beyond the last event. Rejects with `ClusterError`.
  */
 export async function readPage(
   cluster: Pick<Cluster, 'read'>,
@@ -164,7 +172,8 @@ async function readAll(
       if (isWithheld(stream, event)) continue
       if (event.atMs >= fromMs && event.atMs < toMs) events.push({ places: [...places], event })
     }
-    // What comes after a later event is later still, unless house time was shifted.
+    // Timestamps only increase unless cluster time was shifted, so an event at or after `toMs` ends the
+    // search.
     const isOver = (page.shifts ?? 0) === 0 && page.events.some(({ event }) => event.atMs >= toMs)
     if (!isOver && page.events.length === left) return { events, places, isEnd: false, removedUntilMs }
     places[at] = { timeline: page.timeline, position: page.end }
@@ -172,7 +181,7 @@ async function readAll(
   return { events, places, isEnd: true, removedUntilMs }
 }
 
-/** The places after the last event that there is. Rejects with `ClusterError`. */
+/** Returns the positions after the stream's last event. Rejects with `ClusterError`. */
 export function endOf(
   cluster: Pick<Cluster, 'read'>,
   { groups, key, kind }: Stream,

@@ -47,7 +47,7 @@ async function issueToken(
     return invalid('this subject belongs to the identity provider, which issues its tokens')
   const { subject: actor, ...by } = senderOf(call, body.reason)
   const startedMs = clock.nowMs()
-  // Before the token is given out: none is in use that the house does not know of.
+  // Record the audit event first, so that no token is in use without one.
   await propose(cluster, firstGroup(cluster), {
     type: 'note_act',
     act: 'issue_token',
@@ -63,7 +63,10 @@ async function issueToken(
   return jsonAnswer(201, answer)
 }
 
-/** A new token of the same life, for the same subject and roles; an outside authority renews its own. */
+/**
+ * Issues a new token with the same lifetime, subject and roles. An identity provider's tokens must be renewed
+ * there.
+ */
 async function renewToken({ clock, cluster, tokens, config }: TokenContext, call: Call): Promise<HttpAnswer> {
   const { subject, roles, issuedAtMs, expiresAtMs, isOwn } = identityOf(call)
   if (!isOwn || isOutside(subject))
@@ -81,7 +84,7 @@ async function renewToken({ clock, cluster, tokens, config }: TokenContext, call
   return jsonAnswer(201, answer)
 }
 
-/** Answers when this server refuses them; the others do within a second. */
+/** Responds once this server refuses the tokens. Other servers follow within a second. */
 async function revokeTokens(
   { cluster, revoked }: TokenContext,
   call: Call,

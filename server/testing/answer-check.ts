@@ -1,8 +1,9 @@
 /**
- * Holds the answers of a running server to the contract.
+ * Checks a running server's responses against the protocol.
  *
- * `TestHouse.ask` gives it every answer, so that each test of the server is one of the contract too. Invariant: an answer with a
- * status, a code or a field that `protocol/operations` does not name is a fault. Source: docs/reference/spec.md HTTP30.
+ * `TestHouse.ask` passes every response through it, so each server test is also a contract test. A status,
+ * code or field that `protocol/operations` does not declare is an error. Source: docs/reference/spec.md
+ * HTTP30.
  */
 import { operations } from '../../protocol/operations/index.ts'
 import { type Operation, problemsOf } from '../../protocol/operations/operation.ts'
@@ -10,7 +11,7 @@ import { problemBody, statusesOf } from '../../protocol/problems.ts'
 
 export interface GivenAnswer {
   readonly method: string
-  /** With its query. */
+  /** The path, including the query string. */
   readonly path: string
   readonly status: number
   readonly body: unknown
@@ -22,7 +23,10 @@ const shapes = Object.entries(operations).map(([id, operation]) => ({
   shape: new RegExp(`^${operation.path.replace(/:\w+/g, '[^/]*')}/?$`),
 }))
 
-/** What of an answer the contract does not know; `undefined` also for what is no operation (pages, unknown paths). */
+/**
+ * Describes how a response violates the protocol. Returns `undefined` if it is valid or belongs to no
+ * operation (pages, unknown paths).
+ */
 export function answerFault({ body, method, path, status }: GivenAnswer): string | undefined {
   const [bare = ''] = path.split('?')
   const found = shapes.find(({ operation, shape }) => operation.method === method && shape.test(bare))

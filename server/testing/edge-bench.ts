@@ -1,7 +1,6 @@
 /**
- * A carrier with handlers that a test replaces one by one, and clients for it.
- *
- * Invariant: every edge that was opened is closed after its test.
+ * A test bench for transports: a listening transport (an "edge") with replaceable handlers, and clients for
+ * it. Every edge is closed after its test.
  */
 import { connect } from 'node:net'
 import { afterEach } from 'vitest'
@@ -9,7 +8,7 @@ import WebSocket from 'ws'
 import { systemClock } from '../../lib/runtime/clock.ts'
 import type { Edge, EdgeHandlers, EdgeOptions, HttpAnswer, Socket } from '../transport/socket.ts'
 
-/** Opens the carrier under test. */
+/** Opens the transport under test. */
 export type OpenEdge = (options: EdgeOptions, handlers: EdgeHandlers<string>) => Promise<Edge>
 
 export const ok: HttpAnswer = { status: 200, headers: { 'Content-Type': 'text/plain' }, body: 'fine' }
@@ -76,7 +75,10 @@ export function socketTo(url: string): Promise<{ readonly ws: WebSocket; readonl
   })
 }
 
-/** Sends bytes over TCP and returns all that comes back until the other side ends, or until `until` is in it. */
+/**
+ * Sends bytes over TCP and returns the response, up to the close of the connection or until it contains
+ * `until`.
+ */
 export function raw(port: number, text: string, until?: string): Promise<string> {
   return new Promise((resolve, reject) => {
     const socket = connect(port, '127.0.0.1', () => socket.write(text))

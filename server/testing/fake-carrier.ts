@@ -1,9 +1,10 @@
 /**
- * A carrier without a network, whose sockets a test can fill and block.
+ * An in-memory transport whose sockets a test can fill and block. It drops messages as the real one does.
  *
- * It drops messages as the real one does. Invariant: published messages leave at a sweep, or before a message that is
- * sent directly to the same socket. A socket over its limit takes no direct message; of the published ones it drops
- * the rest of the batch and reports the first. Source: docs/reference/spec.md EDGE7; uws.ts.
+ * Published messages are delivered at `sweep`, or before a direct message to the same socket. A socket over
+ * its buffer limit refuses direct messages. It also drops the rest of a published batch, and reports the
+ * first dropped message.
+ * Source: docs/reference/spec.md EDGE7; uws.ts.
  */
 import type { Socket } from '../transport/socket.ts'
 
@@ -33,7 +34,7 @@ export class FakeCarrier {
     for (const socket of this.sockets) if (socket.topics.has(topic)) socket.pending.push(String(message))
   }
 
-  /** The end of an event-loop turn. */
+  /** Delivers the published messages, as happens at the end of an event-loop iteration. */
   sweep(): void {
     for (const socket of this.sockets) socket.deliverPending()
   }
@@ -42,11 +43,11 @@ export class FakeCarrier {
 export class FakeSocket implements Socket {
   readonly carrier: FakeCarrier
   readonly topics = new Set<string>()
-  /** Published, not yet swept. */
+  /** Messages that were published but not delivered yet. */
   pending: string[] = []
-  /** Sent, not yet read by the client. */
+  /** Messages that were sent but that the client has not read yet. */
   unread: string[] = []
-  /** What the client has read. */
+  /** The messages that the client has read. */
   readonly received: Record<string, unknown>[] = []
   isReading = true
   isClosed = false
@@ -127,7 +128,7 @@ export class FakeSocket implements Socket {
     return messages.length
   }
 
-  /** A write uses the room of a reading client before `drained` is called, as in the real carrier. */
+  /** As in the real transport, a write to a reading client flushes its buffer before `drained` is called. */
   #put(message: string): void {
     if (this.isReading) {
       for (const earlier of this.unread.splice(0))

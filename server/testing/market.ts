@@ -1,16 +1,13 @@
-/**
- * Opens a market for tests, with a book and two traders.
- * Invariant: each market of a house has a name of its own. Source: docs/guides/exchange.md.
- */
+/** Opens a market for tests, with one book and two traders. Each market gets a unique name. */
 import type { Cluster } from '../../state-cluster/index.ts'
 import type { TestHouse } from './test-server.ts'
 
-/** What `ann` and `bob` have of each asset. */
+/** The balance of `ann` and `bob` in each asset. */
 export const fundsOfTrader = 10_000_000
 
 let markets = 0
 
-/** Returns the id of the book, `MARKET:gold`, which is paid in USD. */
+/** Returns the book's id, `MARKET:gold`. Its quote asset is USD. */
 export async function openMarket(
   house: TestHouse<Cluster>,
   terms: Readonly<Record<string, unknown>> = {},

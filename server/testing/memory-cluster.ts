@@ -1,9 +1,9 @@
 /**
- * A `Cluster` of one group in memory, around the real machine.
+ * An in-memory `Cluster` with one group that runs the real state machine.
  *
- * Tests use it for the code in front of the cluster, and cause faults through its fields. Invariant: the commands of
- * one event-loop turn are applied as one entry; then replies and feed leave in the order of the machine. Nothing
- * outlives the process. Source: docs/reference/spec.md ENTRY3; state-cluster/cluster.ts.
+ * Tests of the server use it, and inject faults through its fields. The commands of one event-loop iteration
+ * are applied as one log entry, and replies and feed follow in the state machine's order.
+ * Source: docs/reference/spec.md ENTRY3; state-cluster/cluster.ts.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -25,7 +25,7 @@ import {
 import * as machine from '../../state-cluster/machine/index.ts'
 import { MemoryHistory } from '../../state-cluster/machine/testing/memory-history.ts'
 
-/** The commands of one turn. */
+/** The commands of one event-loop iteration. */
 class TurnBatch implements Batch {
   readonly commands: Command[] = []
   settle: (outcome: BatchOutcome) => void = () => undefined
@@ -42,15 +42,15 @@ const group = 0 as GroupId
 
 export class MemoryCluster implements Cluster {
   readonly groups = [group]
-  /** False: there is no leader. */
+  /** Set to false to simulate a group without a leader. */
   isReady = true
   /** Proposals fail with this until it is cleared. */
   failure: ClusterErrorCode | Error | undefined
   /** Reads fail with this until it is cleared. */
   readFailure: Error | undefined
-  /** Reads wait for this before they take their value … */
+  /** Reads wait for this promise before they read the state. */
   readGate: Promise<void> = Promise.resolve()
-  /** … and for this before they return it. */
+  /** Reads wait for this promise before they return their result. */
   answerGate: Promise<void> = Promise.resolve()
   /** Replies wait for this; the feed does not. */
   replyGate: Promise<void> = Promise.resolve()
@@ -71,7 +71,7 @@ export class MemoryCluster implements Cluster {
 
   constructor(clock: Clock) {
     this.#clock = clock
-    // As the first leader of a new group does.
+    // Enable all features, as the first leader of a new group does.
     this.state.group.features = machine.knownFeatures
     this.state.past.connect(this.#history)
   }
@@ -87,7 +87,7 @@ export class MemoryCluster implements Cluster {
       this.#batch = new TurnBatch()
       setImmediate(() => this.#apply())
     }
-    // As a leader does.
+    // Like a real leader, replace a command that the group cannot apply with its refusal.
     const isApplicable = machine.isApplicable(command, this.state.group)
     this.#batch.commands.push(isApplicable ? command : machine.refusalOf(command))
     return this.#batch
@@ -110,7 +110,7 @@ export class MemoryCluster implements Cluster {
     }
   }
 
-  /** The feed loses the batches of `during`; its subscribers get a gap. */
+  /** Drops the feed batches produced while `during` runs, and reports a gap to the subscribers. */
   async loseFeed(during: () => Promise<unknown>): Promise<void> {
     const afterIndex = this.#index
     this.holdFeed()
@@ -130,7 +130,7 @@ export class MemoryCluster implements Cluster {
     for (const batch of this.#held.splice(0)) this.#feed(batch)
   }
 
-  /** Puts a batch into history and feed, also one without a command. */
+  /** Adds a batch to the history and the feed without applying a command. */
   inject(batch: FeedBatch): void {
     this.#history.add(batch.events, batch.firstPosition)
     this.#feed(batch)

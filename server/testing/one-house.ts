@@ -1,14 +1,14 @@
 /**
- * One house for all tests of a file, with a seller and two bidders.
+ * One server that all tests of a file share, with a seller and two bidders.
  *
- * A file calls `openOneHouse` at its top and reads the other exports in its tests. Invariant: a test leaves no fault of
- * the cluster and no socket to the next one, and no frame that it got broke the contract. Source: docs/internals/style.md, "Tests".
+ * Call `openOneHouse` at the top of the file, and use the other exports in its tests. After each test,
+ * injected faults are cleared, sockets are closed, and the received frames are checked against the protocol.
  */
 import { afterAll, afterEach, beforeAll, expect } from 'vitest'
 import { type ClientOptions, type TestClient, TestHouse } from './test-server.ts'
 
 export let house: TestHouse
-/** Tokens. */
+/** The tokens of the seller and the two bidders. */
 export let seller: string
 export let ann: string
 export let bob: string
@@ -33,7 +33,7 @@ export function openOneHouse(): void {
   })
 }
 
-/** A client that has its `hello`, for one test. */
+/** Opens a client for one test, and waits for its `hello`. */
 export async function client(options: ClientOptions = {}): Promise<TestClient> {
   const opened = await house.client(options)
   clients.push(opened)

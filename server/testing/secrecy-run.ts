@@ -29,7 +29,7 @@ const entitled = { ann: 'bidder', owen: 'seller' } as const
 export type Subject = keyof typeof observers | keyof typeof entitled
 
 export interface Received {
-  /** Who asked for what. */
+  /** The subject and the request. */
   readonly label: string
   readonly status: number
   readonly text: string

@@ -1,8 +1,6 @@
 /**
- * Sessions on fake sockets, and auctions for them to watch.
- *
- * Leaves to the tests what stands between cluster and sessions. Invariant: no rate ends such a session.
- * Source: docs/internals/style.md, "Tests".
+ * Test helpers that create sessions on fake sockets, and auctions for them to watch. No rate limit ends these
+ * sessions.
  */
 
 import { TokenBucket } from '../../lib/runtime/token-bucket.ts'
@@ -34,7 +32,7 @@ export function sessionOn(
   return session
 }
 
-/** An auction that is open for long and takes every bid that is higher. */
+/** Opens a long-running auction that accepts any higher bid. */
 export async function openAuction(cluster: MemoryCluster, name: string): Promise<AuctionId> {
   const auctionId = name as AuctionId
   await cluster.propose(0 as GroupId, {

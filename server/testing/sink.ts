@@ -1,7 +1,6 @@
 /**
- * A queue for notifications that takes all of them at once.
- *
- * Invariant: what it took is in `texts` in order, as JSON, for tests that look for what must not be in there.
+ * A notification sink that accepts everything immediately. It records the messages in `texts` as JSON, so
+ * that tests can search them for leaks.
  */
 import type { NotificationSink } from '../jobs/publisher.ts'
 

@@ -1,8 +1,7 @@
 /**
- * A real server on a free port, with a cluster in memory and clients.
+ * A real server on a free port for tests, with an in-memory cluster and clients.
  *
- * Invariant: `close` closes everything that was opened, and removes the temporary folder. Source: docs/internals/style.md,
- * "Tests".
+ * `close` closes everything that was opened and removes the temporary folder.
  */
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -22,7 +21,7 @@ import { type NotificationSink, type RunningServer, serverSection, startServer }
 import { answerFault } from './answer-check.ts'
 import { MemoryCluster } from './memory-cluster.ts'
 
-/** The project `node-carrier` of vitest.config.ts runs the same tests on the other carrier. */
+/** The project `node-carrier` in vitest.config.ts runs the same tests on the other transport. */
 export const carrierOfTests = process.env['MARTILLO_TEST_CARRIER'] ?? 'uws'
 
 export interface HouseOptions {
@@ -137,7 +136,7 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
     return { status: response.status, headers: response.headers, body: parsed, text }
   }
 
-  /** A token of the house. */
+  /** Issues a token through the server's API. */
   async tokenFor(subject: string, ...roles: readonly string[]): Promise<string> {
     const answer = await this.ask('/tokens', { token: this.operatorToken, body: { subject, roles } })
     return String(answer.body['token'])
@@ -158,7 +157,7 @@ export class TestHouse<Backend extends Cluster = MemoryCluster> {
     return client
   }
 
-  /** Opens a WebSocket. */
+  /** Opens a WebSocket without waiting for `hello`. */
   socket(options: ClientOptions = {}): TestClient {
     const client = new TestClient(this.server.url, options)
     this.#clients.add(client)
@@ -182,7 +181,7 @@ export class TestClient {
   readonly socket: WebSocket
   /** Every received frame, in order. */
   readonly frames: Frame[] = []
-  /** Faults of frames that break the contract. */
+  /** Protocol violations in the received frames. */
   readonly faults: string[] = []
   closeCode: number | undefined
   readonly #binary: boolean
@@ -219,7 +218,7 @@ export class TestClient {
     this.socket.on('error', () => this.#wake())
   }
 
-  /** Whether a frame answers another one as the contract does not say. */
+  /** Describes the violation if a frame is not a valid reply to the frame that it answers. */
   #replyFault({ replyTo, type }: Frame): string | undefined {
     const asked = this.#asked.get(replyTo)
     if (asked === undefined || type === 'error' || !Object.hasOwn(frameAnswers, asked)) return undefined
@@ -236,7 +235,7 @@ export class TestClient {
     this.socket.send(data, { binary: typeof data !== 'string' })
   }
 
-  /** Sends a frame under a new id and waits for its answer. */
+  /** Sends a frame with a new id and waits for its reply. */
   async ask(frame: Readonly<Record<string, unknown>>): Promise<Frame> {
     this.#id += 1
     const id = `q${this.#id}`
@@ -261,7 +260,7 @@ export class TestClient {
     return found as Frame
   }
 
-  /** The first frame that fits; waits for one if there is none. */
+  /** Returns the first matching frame, and waits for one if necessary. */
   async find(fits: (frame: Frame) => boolean): Promise<Frame> {
     await this.until(() => this.frames.some(fits), 'a frame that fits')
     return this.frames.find(fits) as Frame

@@ -12,10 +12,12 @@ export interface NewLot {
 }
 
 export interface Spacing {
-  /** How long a lot stays open that has no place after another. */
+  /** The duration of a lot that cannot be scheduled after another one. */
   readonly durationMs: number
   readonly everyMs: number
-  /** The sale promises its distance between closes, so later lots move to make room. */
+  /**
+   * Whether the sale guarantees the interval between closes, so that later lots are delayed to make space.
+   */
   readonly isPromised: boolean
 }
 
@@ -26,7 +28,10 @@ export interface Layout {
   readonly delays: readonly (LotClose & { readonly byMs: number })[]
 }
 
-/** A place after another lot is used only if it leaves this much time for bids, or the whole duration if that is less. */
+/**
+ * A slot after another lot is used only if it leaves this much time for bids, or the whole duration if that
+ * is less.
+ */
 const biddingMs = 60_000
 
 const byPlace = (one: { readonly lot: string }, other: { readonly lot: string }): number =>

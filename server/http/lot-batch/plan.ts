@@ -205,7 +205,7 @@ export class BatchPlanner {
     return refusedStep(lot, code, detail, fields)
   }
 
-  /** The lots that come first in the catalogue get the room. */
+  /** If the sale cannot take all new lots, those that come first in the catalogue are accepted. */
   #refuseBeyondRoom(steps: readonly Step[]): readonly Step[] {
     const { room, uses } = this.#numbers
     const added = steps.filter(({ command }, at) => command !== undefined && uses[at] === 'free')
@@ -225,7 +225,7 @@ export class BatchPlanner {
     if (closesAtMs !== undefined || durationMs === undefined) return { closes: new Map(), delays: [] }
     const added = steps.flatMap(({ command, result: { lot } }) => {
       if (command?.type !== 'create_auction' || command.terms.durationMs !== bySchedule) return []
-      // A lot that will be refused takes no place.
+      // A lot that will be refused gets no slot in the schedule.
       if (findFault(sale, { ...command.terms, durationMs }) !== undefined) return []
       return [{ lot, opensAtMs: Math.max(command.terms.opensAtMs ?? saleOpensAtMs, atMs) }]
     })
