@@ -1,8 +1,8 @@
 /**
- * What the house says of an order after a sale, as schemas.
+ * Response schemas for after-sale orders.
  *
- * Invariant: amounts are in minor units of `currency`, moments in epoch ms; who reads an order is its buyer, its seller, or an
- * operator. Source: docs/guides/after-sale.md; docs/reference/protocol.md, "HTTP".
+ * Amounts are in minor units of `currency`, and times are in epoch ms. An order can be read by its buyer, its
+ * seller and operators. Source: docs/guides/after-sale.md; docs/reference/protocol.md, "HTTP".
  */
 import { z } from 'zod'
 import { count, instantMs, list } from './fields.ts'
@@ -31,11 +31,11 @@ export const saleOrderBody = z.strictObject({
 })
 export type SaleOrderBody = z.infer<typeof saleOrderBody>
 
-/** 200 of GET /after-sale/orders: the latest first. */
+/** 200 of GET /after-sale/orders, newest first. */
 export const saleOrdersBody = z.strictObject({ orders: list(saleOrderBody) })
 export type SaleOrdersBody = z.infer<typeof saleOrdersBody>
 
-/** 200 of GET /after-sale/parked: the longest first. */
+/** 200 of GET /after-sale/parked, longest stuck first. */
 export const parkedOrdersBody = z.strictObject({
   parked: list(
     z.strictObject({
@@ -105,6 +105,6 @@ export const offerBody = z.strictObject({
 })
 export type OfferBody = z.infer<typeof offerBody>
 
-/** 200 of GET /after-sale/offers: the latest first. */
+/** 200 of GET /after-sale/offers, newest first. */
 export const offersBody = z.strictObject({ offers: list(offerBody) })
 export type OffersBody = z.infer<typeof offersBody>

@@ -27,7 +27,7 @@ const item = z
   .json()
   .refine((given) => JSON.stringify(given).length <= limits.itemLengthMax, { error: itemError })
 
-/** A new auction. */
+/** The terms of a new auction. */
 export const auctionTerms = {
   title: line(limits.titleLengthMax),
   tags: tags(limits.tagsPerAuctionMax).default([]),
@@ -57,13 +57,13 @@ export const auctionTerms = {
   private: privateFields.exactOptional(),
 }
 
-/** Members that clients know are well formed. */
+/** A lot's `item`, in which the members that clients display must be well formed (lot-details.ts). */
 const itemOfLot = item.superRefine((given, context) => {
   const fault = detailsFault(given)
   if (fault !== undefined) context.addIssue({ code: 'custom', message: `must describe a lot: ${fault}` })
 })
 
-/** The terms that a lot has in addition. */
+/** The additional terms of a lot. */
 export const lotTerms = {
   item: itemOfLot.exactOptional(),
   lotFee: amount.exactOptional().describe("Fee that the lot's buyer pays instead of the sale's fee per lot"),

@@ -1,7 +1,9 @@
 /**
- * The public view of an auction, and the standing of one bidder.
- * Invariant: nothing here is secret: the reserve is a status, bidders are aliases (`bidder-1`, the same throughout
- * one auction); `you` is added for the one bidder whose frame it is. Source: docs/reference/protocol.md, "Auction view".
+ * The public view of an auction, and one bidder's standing in it.
+ *
+ * The view has no secrets. The reserve appears only as a status, and bidders appear as aliases (such as
+ * `bidder-1`) that are stable within an auction. `you` is added only for the bidder who receives the view.
+ * Source: docs/reference/protocol.md, "Auction view".
  */
 import { z } from 'zod'
 import { auctionStatuses } from './auction-statuses.ts'
@@ -27,7 +29,7 @@ export const auctionStatus = z.enum(auctionStatuses, {
 export const reserveStatus = z.enum(['none', 'not_met', 'met'])
 export type ReserveStatus = z.infer<typeof reserveStatus>
 
-/** `maxBid` is the bidder's own hidden maximum, in minor units: for its own eyes only. */
+/** A bidder's own standing. `maxBid` is its hidden maximum in minor units, which nobody else may see. */
 export const standing = z.strictObject({
   status: z.enum(['winning', 'outbid', 'won', 'lost', 'none']),
   maxBid: amount.exactOptional(),
@@ -81,8 +83,8 @@ export const correction = z
 export type Correction = z.infer<typeof correction>
 
 /**
- * Amounts in minor units of `currency`, times in epoch ms. Every field is always there; what has no value is null,
- * so that a client may read any field that the contract names without asking first whether it came.
+ * Amounts are in minor units of `currency`, and times are in epoch ms. A field without a value is generally
+ * null rather than absent, so that clients can read it without checking.
  */
 export const auctionView = z.strictObject({
   id: auctionId,

@@ -1,10 +1,11 @@
 /**
- * What was traded in each minute: for servers and clients alike.
+ * One-minute candles of a book's trades, shared by servers and clients.
  *
- * Invariant: minutes rise, and one without a trade has no candle. Source: docs/guides/exchange.md, "Market data".
+ * Candles are in ascending order, and a minute without trades has none. Source: docs/guides/exchange.md,
+ * "Market data".
  */
 
-/** Begin of the minute (epoch ms), first, highest, lowest and last price, lots. */
+/** The start of the minute (epoch ms), the open, high, low and close prices, and the volume in lots. */
 export type Candle = readonly [
   at: number,
   open: number,
@@ -16,7 +17,7 @@ export type Candle = readonly [
 
 const minuteMs = 60_000
 
-/** Adds a trade that is not before those that are there. */
+/** Adds a trade to the candles. Trades must be added in time order. */
 export function addTrade(candles: Candle[], atMs: number, price: number, lots: number): void {
   const at = atMs - (atMs % minuteMs)
   const last = candles.at(-1)

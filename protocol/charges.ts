@@ -1,15 +1,13 @@
 /**
- * What a buyer pays beside the hammer price: premium, tax and a fee.
+ * Computes what a buyer pays on top of the hammer price: premium, tax and a fee per lot.
  *
- * That is a premium, tax, and a fee for each lot of a sale.
- * House, clients and invoices compute with this one function, so that nobody pays another amount than it saw.
- *
- * Invariant: every part is an exact integer in minor units; premium and tax are each rounded once, half a unit up.
+ * Servers, clients and invoices all use this code, so a buyer pays exactly the amount that was shown. Every
+ * part is an exact integer in minor units. Premium and tax are each rounded once, half up.
  * Source: docs/reference/spec.md CHARGE1 to CHARGE4; docs/reference/protocol.md, "Sales".
  */
 import { type Amount, amountMax, isAmount } from './money.ts'
 
-/** From this part of the hammer price on the premium is so much of it, until the next band begins. */
+/** The premium rate for the part of the hammer price between `from` and the start of the next band. */
 export interface PremiumBand {
   readonly from: Amount
   /** Hundredths of a percent, 0 to 10,000. */
@@ -19,13 +17,13 @@ export interface PremiumBand {
 export const taxBases = ['hammer', 'premium', 'both'] as const
 
 export interface Charges {
-  /** In rising order, the first from 0; none: no premium. */
+  /** Bands in ascending order, the first starting at 0. An empty list means no premium. */
   readonly premium: readonly PremiumBand[]
   /** Hundredths of a percent, 0 to 10,000. */
   readonly taxBasisPoints: number
-  /** Of what the tax is a part. */
+  /** The amount on which the tax is charged. */
   readonly taxOn: (typeof taxBases)[number]
-  /** Of a lot that has none of its own. */
+  /** The fee for a lot that has no fee of its own. */
   readonly feePerLot: Amount
 }
 
@@ -60,12 +58,12 @@ export function mayCostMore(before: Charges, after: Charges): boolean {
   )
 }
 
-/** The charges on one lot, which may have a fee of its own in the place of that of the sale. */
+/** Returns the charges for one lot, whose own fee replaces the sale's. */
 export function chargesOn(charges: Charges, lotFee: Amount | undefined): Charges {
   return lotFee === undefined ? charges : { ...charges, feePerLot: lotFee }
 }
 
-/** Why these are no charges, or `undefined` when they are. */
+/** Returns the validation error, or `undefined` if the charges are valid. */
 export function chargesFault({ feePerLot, premium, taxBasisPoints }: Charges): string | undefined {
   if (premium.length > premiumBandsMax) return `premium has at most ${premiumBandsMax} bands`
   let previous = -1
@@ -81,12 +79,12 @@ export function chargesFault({ feePerLot, premium, taxBasisPoints }: Charges): s
   return isAmount(feePerLot) ? undefined : 'feePerLot is an amount in minor units'
 }
 
-/** A sum of amounts, each times basis points, as a whole number; half a unit counts as one. */
+/** Converts a sum of amounts times basis points to minor units, rounding half up. */
 function rounded(tenThousandths: bigint): bigint {
   return (tenThousandths + 5_000n) / 10_000n
 }
 
-/** What a lot costs its buyer; `undefined` where that is no amount any more. */
+/** Computes what a lot costs its buyer. Returns `undefined` if the total exceeds the largest amount. */
 export function billOf(charges: Charges, hammer: Amount): Bill | undefined {
   const price = BigInt(hammer)
   let parts = 0n

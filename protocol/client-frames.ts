@@ -1,9 +1,10 @@
 /**
- * The registry of client frames: one entry a type, its schema is its definition.
- * A new message is a new entry; the server answers frames by a table of `ClientFrameHandlers`, in which the missing
- * handler is then a compile error. Invariant: a `ClientFrame` has only checked fields; unknown fields are dropped,
- * unknown types refused. How bytes become values: `json.ts`, `msgpack.ts`. Source: docs/reference/protocol.md, "WebSocket",
- * spec WIRE1 to WIRE9.
+ * The registry of client frames, with one schema per type.
+ *
+ * To add a frame, add an entry here. The server's `ClientFrameHandlers` table then fails to compile until it
+ * has a handler. A `ClientFrame` has only validated fields: unknown fields are dropped, and unknown types are
+ * refused. `json.ts` and `msgpack.ts` decode the bytes.
+ * Source: docs/reference/protocol.md, "WebSocket", spec WIRE1 to WIRE9.
  */
 import { z } from 'zod'
 import { bookDepth, bookId, marketId, orderRequests } from './exchange.ts'
@@ -27,7 +28,10 @@ import { findIgnoredFields } from './ignored-fields.ts'
 import { frameIdLengthMax } from './limits.ts'
 import { cursor, streamName } from './streams.ts'
 
-/** Chosen by the client, repeated as `replyTo`: text of up to 128 UTF-16 units or a safe integer. */
+/**
+ * An id that the client chooses and the server echoes as `replyTo`: a string of up to 128 UTF-16 units, or a
+ * safe integer.
+ */
 export type FrameId = string | number
 
 const frameIdError = `must be text of up to ${frameIdLengthMax} characters or an integer`
@@ -166,7 +170,7 @@ export type ClientFrameType = keyof typeof clientFrames
 const ofBids = ['bid_accepted', 'bid_rejected'] as const
 const ofOrders = ['order_placed', 'order_rejected'] as const
 
-/** The types of server frames that answer each client frame, beside `error`, which may answer all. */
+/** The server frames that can answer each client frame. `error` can answer any of them. */
 export const frameAnswers = {
   subscribe: ['subscribed', 'resumed'],
   unsubscribe: ['unsubscribed'],
@@ -198,17 +202,20 @@ const writeTypes: ReadonlySet<string> = new Set(
 export type ClientFrameOf<Type extends ClientFrameType> = z.infer<(typeof clientFrames)[Type]>
 export type ClientFrame = { [Type in ClientFrameType]: ClientFrameOf<Type> }[ClientFrameType]
 
-/** One handler for each client frame: the table in which a missing one does not compile. */
+/** One handler for each client frame. A missing handler is a compile error. */
 export type ClientFrameHandlers<Session, Result> = {
   readonly [Type in ClientFrameType]: (session: Session, frame: ClientFrameOf<Type>) => Result
 }
 
-/** Why a frame was not taken; the facts say which request is answered, and how. */
+/** Why a frame was refused, with what the server needs to reply to it. */
 export interface FrameRefused {
   readonly ok: false
-  /** `amount_invalid` is answered by `bid_rejected` (then `bid` is there), all others by `error`. */
+  /**
+   * `amount_invalid` is answered with `bid_rejected`, and `bid` is then set. All other codes are answered
+   * with `error`.
+   */
   readonly code: FrameErrorCode | 'amount_invalid'
-  /** Which field, and what was due. */
+  /** Names the invalid field and the expected value. */
   readonly message: string
   readonly replyTo?: FrameId
   readonly bid?: { readonly auctionId: AuctionId; readonly requestId: RequestId }
@@ -218,12 +225,12 @@ export type FrameRead =
   | { readonly ok: true; readonly frame: ClientFrame; readonly ignoredFields?: readonly string[] }
   | FrameRefused
 
-/** Whether a value is an object as JSON and msgpack have them (no array, no null). */
+/** Whether a value is a JSON or msgpack object, rather than an array or null. */
 function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
-/** Makes a checked frame of a decoded value, or reports precisely what is wrong with it. Never throws. */
+/** Validates a decoded value as a client frame, or reports exactly what is wrong with it. Never throws. */
 export function readClientFrame(value: unknown): FrameRead {
   if (!isRecord(value)) return { ok: false, code: 'not_an_object', message: 'a frame must be an object' }
   const type = value['type']
@@ -240,7 +247,10 @@ export function readClientFrame(value: unknown): FrameRead {
   return ignoredFields === undefined ? { ok: true, frame } : { ok: true, frame, ignoredFields }
 }
 
-/** Bids come at a high rate, and only these fields of theirs can be null. */
+/**
+ * Whether a frame has nulls to remove. Bids are frequent, so for frames with an `auctionId` only a few fields
+ * are checked.
+ */
 function hasNull(value: Readonly<Record<string, unknown>>): boolean {
   const isNull = (name: string): boolean => value[name] === null
   if (isNull('since') || isNull('kind') || isNull('quantity') || isNull('ageMs')) return true
@@ -248,12 +258,12 @@ function hasNull(value: Readonly<Record<string, unknown>>): boolean {
   return value['auctionId'] === undefined && Object.values(value).includes(null)
 }
 
-/** A field that may be left out may be null as well: many a client's library writes it so. */
+/** Treats null as an absent field, because many client libraries write optional fields that way. */
 function withoutNulls(value: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
   return Object.fromEntries(Object.entries(value).filter(([, one]) => one !== null))
 }
 
-/** The id of a frame that asks for a bid; `undefined` for any other value. Its other fields are not looked at. */
+/** Returns the id of a bid frame without validating its other fields, or `undefined` for any other value. */
 export function idOfBid(value: unknown): FrameId | undefined {
   if (!isRecord(value) || (value['type'] !== 'place_bid' && value['type'] !== 'buy_now')) return undefined
   const id = value['id']
@@ -289,7 +299,7 @@ function refusalOf(value: Readonly<Record<string, unknown>>, error: z.ZodError):
   const isAmountAlone = error.issues.every((issue) => issue.path[0] === 'amount')
   if (!isAmountAlone || typeof value['amount'] !== 'number')
     return { ok: false, code: 'field_invalid', message, ...replyOf(value) }
-  // Every other field passed, so these two are the ids that their schemas say.
+  // All other fields are valid, so these two casts are safe.
   const bid = { auctionId: value['auctionId'] as AuctionId, requestId: value['requestId'] as RequestId }
   return { ok: false, code: 'amount_invalid', message, ...replyOf(value), bid }
 }

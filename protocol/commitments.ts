@@ -1,9 +1,9 @@
 /**
- * Commitments to sealed bids: the text that a bidder binds itself to, and its digest.
+ * Commitments to sealed bids (commit and reveal).
  *
- * The bidder's client makes the commitment and keeps amount and nonce; the machine compares them when they are revealed.
- *
- * Invariant: no two bids have the same text, because no part of it contains a line feed; a released text never changes.
+ * The bidder's client sends a digest of the bid and keeps the amount and nonce. The state machine checks them
+ * against the digest when they are revealed. The hashed text is unambiguous, because none of its parts can
+ * contain a line feed. Its format must never change.
  * Source: docs/reference/protocol.md "Commitments"; docs/reference/spec.md COMMIT1, COMMIT2.
  */
 import type { AuctionId, SubjectId } from './ids.ts'
@@ -14,14 +14,14 @@ import { utf8Length, writeUtf8 } from './utf8.ts'
 /** What a bidder keeps until the close, and then reveals. */
 export interface SealedBid {
   readonly auctionId: AuctionId
-  /** The subject of its token. */
+  /** The subject of the bidder's token. */
   readonly bidder: SubjectId
   /** In minor units. */
   readonly amount: Amount
   readonly nonce: string
 }
 
-/** Random bytes of a nonce that our clients make: nobody can try them all. */
+/** The number of random bytes in the nonces of our clients, enough to prevent brute force. */
 export const nonceBytes = 16
 
 /** 32 to 64 lower-case hexadecimal digits, so 128 bits at least. */
@@ -29,12 +29,10 @@ export const nonceShape = /^[0-9a-f]{32,64}$/
 /** 64 lower-case hexadecimal digits. */
 export const commitmentShape = /^[0-9a-f]{64}$/
 
-/** Whether a text may serve as a nonce. */
 export function isNonce(value: unknown): value is string {
   return typeof value === 'string' && nonceShape.test(value)
 }
 
-/** Whether a text may be a commitment. */
 export function isCommitment(value: unknown): value is string {
   return typeof value === 'string' && commitmentShape.test(value)
 }

@@ -1,7 +1,8 @@
 /**
- * From a client's WebSocket message to a checked frame, for both subprotocols.
- * Invariant: decoding never throws; the size is checked first, then the encoding with its depth, then the fields. The
- * server decides how a refusal is answered. Source: docs/reference/protocol.md, "WebSocket", spec WIRE1 to WIRE4.
+ * Decodes a client's WebSocket message into a validated frame, for both subprotocols.
+ *
+ * Decoding never throws. It checks the size first, then the encoding and nesting depth, and then the fields.
+ * Source: docs/reference/protocol.md, "WebSocket", spec WIRE1 to WIRE4.
  */
 import { type FrameRead, readClientFrame } from './client-frames.ts'
 import { readJson } from './json.ts'
@@ -14,14 +15,17 @@ const tooLarge: FrameRead = {
   message: `a frame must be at most ${frameBytesMax} bytes`,
 }
 
-/** Reads a text frame of `martillo.v1.json`. UTF-16 units never outnumber the bytes, which the socket bounds. */
+/**
+ * Reads a text frame of `martillo.v1.json`. Counting UTF-16 units is enough here, because the socket already
+ * limits the bytes.
+ */
 export function decodeClientText(text: string): FrameRead {
   if (text.length > frameBytesMax) return tooLarge
   const read = readJson(text)
   return read.ok ? readClientFrame(read.value) : read
 }
 
-/** Reads a binary frame of `martillo.v1.msgpack`. Keeps nothing of `bytes`. */
+/** Reads a binary frame of `martillo.v1.msgpack`. The result holds no reference to `bytes`. */
 export function decodeClientBinary(bytes: Uint8Array): FrameRead {
   if (bytes.length > frameBytesMax) return tooLarge
   const read = readMsgpack(bytes)

@@ -1,7 +1,7 @@
 /**
- * A server frame as text and as bytes, encoded once for all sockets.
- * Invariant: each encoding is made at most once, when the first socket of its subprotocol needs it; both have the
- * same content. The server decides who gets a frame. Source: docs/reference/protocol.md, "Values".
+ * Encodes a server frame once for all sockets. Each of the two encodings is created when a socket first needs
+ * it.
+ * Source: docs/reference/protocol.md, "Values".
  */
 import { writeJson } from './json.ts'
 import { writeMsgpack } from './msgpack.ts'
@@ -11,11 +11,10 @@ export interface EncodedFrame {
   readonly frame: ServerFrame
   /** The text of a `martillo.v1.json` message. */
   json(): string
-  /** The payload of a `martillo.v1.msgpack` message. Not to be written to. */
+  /** The payload of a `martillo.v1.msgpack` message. It is shared, so callers must not modify it. */
   msgpack(): Uint8Array
 }
 
-/** Wraps a frame so that each subprotocol's form is made once, on demand. */
 export function encodeServerFrame(frame: ServerFrame): EncodedFrame {
   let text: string | undefined
   let bytes: Uint8Array | undefined

@@ -1,8 +1,9 @@
 /**
- * What the house answers over HTTP about the exchange, as schemas: markets, books, accounts, orders.
+ * Response schemas for the exchange: markets, books, accounts and orders. `operations/exchange.ts` assigns
+ * them to routes.
  *
- * Which request gets which is in `operations/exchange.ts`. Invariant: prices are in minor units of the quote asset a lot,
- * quantities in lots. Source: docs/guides/exchange.md; docs/reference/spec.md HTTP30.
+ * Prices are in minor units of the quote asset per lot, and quantities are in lots.
+ * Source: docs/guides/exchange.md; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
 import { levels, phase, side, timeInForce } from './exchange.ts'
@@ -28,7 +29,7 @@ const bookFields = {
   plan: list(z.strictObject({ at: instantMs, phase })),
 }
 
-/** Of GET /markets. */
+/** A book as listed by GET /markets. */
 const bookBody = z.strictObject(bookFields)
 export type BookBody = z.infer<typeof bookBody>
 
@@ -51,11 +52,11 @@ export type MarketBody = z.infer<typeof marketBody>
 export const marketsBody = z.strictObject({ markets: list(marketBody) })
 export type MarketsBody = z.infer<typeof marketsBody>
 
-/** An order that rests, for all. */
+/** The public view of a resting order. */
 const restingOrder = z.strictObject({ orderId: count, side, price: count, quantity: count })
 export type RestingOrder = z.infer<typeof restingOrder>
 
-/** 200 of GET /books/:id/orders. Pages are of different moments: order-book.ts puts them together. */
+/** 200 of GET /books/:id/orders. Each page reflects a different moment, and order-book.ts merges them. */
 export const ordersBody = z.strictObject({
   seq: count.describe('Sequence number of the last event reflected in this page'),
   phase,
@@ -91,7 +92,7 @@ export const orderPlaced = z.strictObject({
 export const ordersCancelled = z.strictObject({ count })
 export type OrderAnswer = z.infer<typeof orderPlaced> | z.infer<typeof ordersCancelled>
 
-/** Of each request of a batch, in their order; `code` says why one was refused. */
+/** One result for each request of a batch, in order. `code` is the reason for a refusal. */
 export const batchAnswers = list(
   z.union([orderPlaced, ordersCancelled, z.strictObject({ code: rejectionCode })]),
 )
@@ -100,7 +101,7 @@ export type BatchAnswers = z.infer<typeof batchAnswers>
 export const batchBody = z.strictObject({ answers: batchAnswers })
 export type BatchBody = z.infer<typeof batchBody>
 
-/** What operators do to markets, books and accounts. */
+/** The response to an operator's change to a market, book or account. */
 export const done = z.strictObject({ done: z.literal(true) })
 
 /** 200 of GET /accounts/MARKET. */

@@ -1,8 +1,9 @@
 /**
- * The exchange in the public contract: orders, books, accounts.
+ * The exchange's part of the protocol: orders, books and accounts. The frame and body registries take their
+ * entries from here.
  *
- * The registries of frames and bodies take their entries from here. Names are those that traders' libraries use (side, time in
- * force, post-only). Invariant: prices are in minor units of the quote asset a lot, quantities in lots, both integers.
+ * Field names follow trading conventions (side, time in force, post-only). Prices are integers in minor units
+ * of the quote asset per lot, and quantities are integers in lots.
  * Source: docs/guides/exchange.md.
  */
 import { z } from 'zod'
@@ -56,11 +57,11 @@ const phaseByOperator = z.enum(
   { error: 'must be pre_open, opening_auction, continuous, closing_auction, halted or closed' },
 )
 
-/** A trader has several sessions, each with numbers of its own; 0 unless said otherwise. */
+/** A trader can have several sessions, each with its own order numbers. Default: 0. */
 const session = integer(0, sessionsPerAccountMax - 1, '').default(0)
 const numbered = { bookId, session, number: positive }
 
-// ── What clients ask ─────────────────────────────────────────────────────────────────────────────────────
+// ── Requests ─────────────────────────────────────────────────────────────────────────────────────────────
 
 const placed = {
   side,
@@ -76,7 +77,7 @@ const placed = {
 }
 const replaced = { order: positive, price: positive, quantity: positive }
 
-/** A request of a batch: the fields of its frame, without those that the batch has for all. */
+/** One request in a batch. It has the fields of its frame, except those that the whole batch shares. */
 const batched = z.preprocess(
   (value) => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value
@@ -102,19 +103,25 @@ const requests = z
   .max(ordersPerBatchMax, { error: requestsError })
   .refine(isNumberedUpward, { error: 'must number its orders and replacements in ascending order' })
 
-/** A number that is not higher than one before it would be taken for a repeat. */
+/**
+ * Order numbers must increase, because a number that is not higher than an earlier one is treated as a
+ * duplicate.
+ */
 function isNumberedUpward(all: readonly BatchedRequest[]): boolean {
   const numbers = all.flatMap(({ number, type }) => (type === 'cancel_order' ? [] : [number]))
   return numbers.every((number, at) => at === 0 || number > (numbers[at - 1] as number))
 }
 
 export const orderRequests = {
-  /** Without a price it takes what there is, within the book's protection, at once. */
+  /** Without a price, this is a market order, which trades immediately within the book's price protection. */
   place_order: { ...numbered, ...placed },
-  /** `order`: the number of the order that it changes; `quantity`: lots in all, with those that are filled. */
+  /**
+   * `order` is the number of the order to change. `quantity` is the new total in lots, including those
+   * already filled.
+   */
   replace_order: { ...numbered, ...replaced },
   cancel_order: numbered,
-  /** All orders of a session up to a number, in one book or on one side where it says so. */
+  /** Cancels a session's orders up to the number `upTo`, optionally only in one book or on one side. */
   cancel_orders: {
     marketId,
     session,
@@ -122,11 +129,14 @@ export const orderRequests = {
     bookId: bookId.exactOptional(),
     side: side.exactOptional(),
   },
-  /** Taken whole or not at all; each request has an answer of its own. */
+  /** A batch is accepted or refused as a whole, and each request then gets its own result. */
   batch_orders: { bookId, session, requests },
 } as const
 
-/** How many levels of each side a subscriber may ask for: every depth is computed once for all. */
+/**
+ * The depths (levels per side) that a subscriber may choose. There are few, because each is computed once for
+ * all subscribers.
+ */
 export const bookDepths = [1, 10, bookDepthMax] as const
 export const bookDepth = z
   .literal(bookDepths, { error: `must be one of ${bookDepths.join(', ')}` })
@@ -135,7 +145,7 @@ export const bookDepth = z
 const reason = line(reasonLengthMax).exactOptional()
 const ppm = integer(0, 500_000, 'millionths').default(0)
 
-/** Bodies of operators, by their route. */
+/** The bodies of the operators' routes. */
 export const marketBodies = {
   /** POST /markets */
   createMarket: z.object({ id: marketId, feesTo: subjectId, reason }),
@@ -190,11 +200,11 @@ export const marketBodies = {
     .describe('`id` is the external reference of the transfer; each id counts once'),
 } as const
 
-// ── What the house says ──────────────────────────────────────────────────────────────────────────────────
+// ── Events ───────────────────────────────────────────────────────────────────────────────────────────────
 
 const ofBook = { bookId: z.string(), seq: count, serverTime: instantMs }
 
-/** Events of a book, for all. From them alone everybody has the same book (order-book.ts). */
+/** A book's public events. They are enough to rebuild the book (order-book.ts). */
 export const bookEvents = {
   order_added: z.strictObject({
     type: z.literal('order_added'),
@@ -228,7 +238,7 @@ export type BookEvent = {
 
 const ofOrder = { bookId: z.string(), seq: count, serverTime: instantMs, session: count, number: count }
 
-/** Events of an account, for its trader: `seq` is 1, 2, 3 … without a gap in each market. */
+/** An account's events, which are private to its trader. `seq` counts from 1 without gaps in each market. */
 export const accountEvents = {
   order_accepted: z.strictObject({
     type: z.literal('order_accepted'),
@@ -285,7 +295,7 @@ export const accountEvents = {
   }),
 } as const
 
-/** Price and lots, the best price first. In a change 0 lots: the level is gone. */
+/** Pairs of price and quantity, best price first. In an update, a quantity of 0 removes the level. */
 export const levels = list(z.tuple([count, count]).readonly())
 export type Levels = z.infer<typeof levels>
 

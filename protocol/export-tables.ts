@@ -1,8 +1,9 @@
 /**
- * The tables of `GET /exports/TABLE`: the history of a house as flat rows.
+ * The tables of `GET /exports/TABLE`, which give a deployment's history as flat rows.
  *
  * Times are epoch milliseconds and amounts are minor units. A column whose type ends in `?` may be null.
- * Invariant: released columns keep their place; new ones are appended. Source: docs/guides/reports.md, "Export API".
+ * Released columns keep their position, and new ones are appended. Source: docs/guides/reports.md, "Export
+ * API".
  */
 
 const deal = {

@@ -1,7 +1,8 @@
 /**
- * The kinds of fields in frames and bodies, as zod schemas.
- * Invariant: a field that passes is within `limits.ts`; a message says what was expected and never repeats the input.
- * The registries say which fields a frame or body has. Source: docs/reference/protocol.md, "Values".
+ * Zod schemas for the field types that frames and bodies share.
+ *
+ * A valid field is within the limits of `limits.ts`. An error message says what was expected and never
+ * repeats the input. Source: docs/reference/protocol.md, "Values".
  */
 import { z } from 'zod'
 import { chargesFault, taxBases } from './charges.ts'
@@ -29,7 +30,7 @@ import type { PriceSchedule } from './price-schedule.ts'
 import { type RejectionCode, rejections } from './rejection-codes.ts'
 import { visibleTextFault, withoutLayout } from './visible-text.ts'
 
-/** Why the machine refused a request. */
+/** The reason why the state machine rejected a request. */
 export const rejectionCode = z.enum(Object.keys(rejections) as [RejectionCode, ...RejectionCode[]])
 
 /** An integer from `min` to `max` (−0 comes out as 0); fractions, non-numbers and all beyond 2^53−1 are refused. */
@@ -42,10 +43,10 @@ export function integer(min: number, max: number, unit: string) {
     .overwrite((value) => value + 0)
 }
 
-/** 0, 1, 2 … */
+/** A non-negative safe integer. */
 export const count = integer(0, Number.MAX_SAFE_INTEGER, '')
 
-/** An array that nobody changes. */
+/** A read-only array. */
 export const list = <Item extends z.ZodType>(item: Item) => z.array(item).readonly()
 
 /** Text of 1 to `lengthMax` UTF-16 units without hidden characters (`visible-text.ts`), trimmed. */
@@ -61,7 +62,7 @@ export function line(lengthMax: number) {
     })
 }
 
-/** What hides a sealed bid until the close (`commitments.ts`). */
+/** The digest that hides a sealed bid until the close (`commitments.ts`). */
 export const commitment = z
   .string({ error: 'must be a SHA-256 digest in 64 lower-case hexadecimal digits' })
   .regex(commitmentShape, { error: 'must be a SHA-256 digest in 64 lower-case hexadecimal digits' })
@@ -71,7 +72,7 @@ export const nonce = z
 
 const idError = `must be an id: 1 to ${idLengthMax} characters of A-Z a-z 0-9 . _ : @ -`
 
-/** Text of this shape, as one of our kinds of ids. */
+/** A string that matches `shape`, typed as a branded id. */
 function shaped<Kind extends string>(shape: RegExp, error: string): z.ZodType<Kind, Kind> {
   return z.string({ error }).regex(shape, { error }) as unknown as z.ZodType<Kind, Kind>
 }
@@ -90,17 +91,20 @@ export const requestId = shaped<RequestId>(
 
 /** Minor units, 0 to 2^53−1. */
 export const amount: z.ZodType<Amount, Amount> = integer(0, amountMax, 'minor units')
-/** Epoch milliseconds of the years 2000 to 9999: another unit is not taken for them. */
+/** Epoch milliseconds in the years 2000 to 9999. The range catches times that were given in another unit. */
 export const timestampMs = integer(
   limits.timestampMsMin,
   limits.timestampMsMax,
   'epoch milliseconds of the years 2000 to 9999, not seconds',
 )
-/** Any time that the house says, in epoch ms: an extended deadline may lie beyond what can be asked for. */
+/**
+ * A time that the server reports, in epoch ms. Its range is wider than that of `timestampMs`, because
+ * deadlines can be extended.
+ */
 export const instantMs = integer(0, 8_640_000_000_000_000, 'epoch milliseconds')
 /** How long ago a request was first sent, by the sender's monotonic clock. */
 export const ageMs = integer(0, Number.MAX_SAFE_INTEGER, 'milliseconds')
-/** A malformed one is ignored, as that standard asks, and the bid counts. */
+/** A malformed value is ignored, as W3C Trace Context requires, and the bid still counts. */
 export const traceparent = z
   .string()
   .max(256)
@@ -116,7 +120,7 @@ export const currency = z
 
 /** Tags come out lower-case, in Unicode normal form C, without soft hyphens and direction marks, each once, in the given order. */
 export function tags(max: number) {
-  // Lower case can be longer than what it was made of (İ), so the length is judged once more.
+  // Lower-casing can lengthen a string (İ), so the length is checked again.
   const tag = line(limits.tagLengthMax)
     .transform((text) => withoutLayout(text).trim().normalize('NFC').toLowerCase())
     .refine((text) => text.length <= limits.tagLengthMax, {
@@ -179,7 +183,7 @@ export const lotNumber = z
   .string({ error: 'must be the number of a lot, as "12" or "12A"' })
   .regex(lotNumberShape, { error: 'must be the number of a lot, as "12" or "12A"' })
 
-/** A price that falls by the clock (`price-schedule.ts`). */
+/** The falling price of a Dutch auction (`price-schedule.ts`). */
 export const priceSchedule: z.ZodType<PriceSchedule, PriceSchedule> = z.strictObject({
   price: amount,
   nextAt: instantMs,
@@ -188,23 +192,26 @@ export const priceSchedule: z.ZodType<PriceSchedule, PriceSchedule> = z.strictOb
   floor: amount,
 })
 
-/** Of many units: how many a bid is for. The house knows how many there are. */
+/**
+ * The number of units that a bid is for in a multi-unit auction. The state machine checks it against the
+ * units on offer.
+ */
 export const quantity = integer(0, Number.MAX_SAFE_INTEGER, 'units')
 
-/** Own terms of a format; which there are, and their ranges, are in `formats.ts`. */
+/** The format-specific terms. `formats.ts` defines their names and ranges. */
 export const formatTerms = z.record(z.string(), z.union([z.number(), z.string()]), {
   error: 'must be an object of numbers and words',
 })
 
-/** A fault of a value against a schema: which field, and what was due. */
+/** A validation error: the invalid field and the expected value. */
 export interface FieldFault {
-  /** Dotted path, as `since.seq` or `increments.0.step`; empty for the whole. */
+  /** The dotted path, such as `since.seq` or `increments.0.step`. Empty if the whole value is invalid. */
   readonly field: string
-  /** As `amount must be an integer from 0 to …`. */
+  /** For example, `amount must be an integer from 0 to …`. */
   readonly message: string
 }
 
-/** The first fault that zod found, in words. */
+/** Describes the first issue of a zod error. */
 export function firstFault(error: z.ZodError): FieldFault {
   const issue = error.issues[0]
   if (issue === undefined) return { field: '', message: 'is not valid' }

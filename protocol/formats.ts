@@ -1,11 +1,12 @@
 /**
- * The formats of auctions, as clients know them, with their own terms.
+ * The auction formats and their format-specific terms (`formatTerms`, called "own terms" in the code).
  *
- * One line describes a term for everybody: its kind gives the check, the type, the option of the command line and the field
- * of a page. What a format decides, and whether its terms agree, is in the machine.
+ * Each term is declared once here, and its kind determines its validation, type, command-line option and form
+ * field. The state machine has the formats' rules and checks that the terms are consistent.
  *
- * Invariant: the formats are exactly those of the auction machine (a test compares them); a released name keeps its rules,
- * and a released term its meaning. Source: docs/reference/protocol.md, "Formats"; docs/reference/spec.md FORMAT1 to FORMAT3.
+ * A test checks that these formats match the state machine's. Released formats and terms must keep their
+ * meaning.
+ * Source: docs/reference/protocol.md, "Formats"; docs/reference/spec.md FORMAT1 to FORMAT3.
  */
 import { type Amount, amountMax } from './money.ts'
 
@@ -15,10 +16,10 @@ interface Ranged<Kind extends string> {
   readonly kind: Kind
   readonly min: number
   readonly max: number
-  /** In the place of one that is not given; absent: it must be given, unless it is optional. */
+  /** The default value. A term without one is required, unless `isOptional` is set. */
   readonly standard?: number
   readonly isOptional?: true
-  /** Half a sentence for people. */
+  /** A short description for users. */
   readonly words: string
 }
 
@@ -38,14 +39,14 @@ export type OwnTerm =
 export interface FormatFacts {
   /** Which way bids move the price. */
   readonly direction: 'rising' | 'falling'
-  /** Nobody learns of a bid until the close. */
+  /** Bids stay hidden until the close. */
   readonly isSealed?: true
-  /** Half a sentence for people. */
+  /** A short description for users. */
   readonly words: string
   readonly terms: Readonly<Record<string, OwnTerm>>
 }
 
-/** By which bids become commitments. */
+/** The terms that turn on commit and reveal for sealed bids. */
 const commitmentTerms = {
   revealForMs: {
     kind: 'duration',
@@ -143,7 +144,7 @@ type OptionalIn<Terms> = {
   [Term in keyof Terms]: Terms[Term] extends { readonly isOptional: true } ? Term : never
 }[keyof Terms]
 
-/** The own terms of a format, all of them there but for optional ones. */
+/** A format's own terms with defaults applied. Only optional terms may be absent. */
 export type OwnTermsOf<Name extends FormatName> = {
   readonly [Term in Exclude<keyof TermsOf<Name>, OptionalIn<TermsOf<Name>>>]: ValueOf<TermsOf<Name>[Term]>
 } & {
@@ -153,7 +154,10 @@ export type OwnTermsOf<Name extends FormatName> = {
 /** Own terms of any format, by name. */
 export type OwnTerms = Readonly<Record<string, number | string>>
 
-/** What is known of a format by its name; a format of a newer house is taken for one whose price rises. */
+/**
+ * Looks up a format by name. An unknown format, such as one from a newer server, is treated as having a
+ * rising price.
+ */
 export function factsOfFormat(name: string): FormatFacts {
   return Object.hasOwn(auctionFormats, name)
     ? auctionFormats[name as FormatName]
@@ -176,7 +180,7 @@ export function buyNowFault({
   return buyNow < reserve ? `buyNow must be at least reserve (${reserve})` : undefined
 }
 
-/** What an auction's rules follow from. */
+/** The fields that determine an auction's rules. */
 interface Rules {
   readonly format: string
   readonly formatTerms?: OwnTerms
@@ -187,7 +191,7 @@ export function showsRanks({ formatTerms }: Rules): boolean {
   return formatTerms?.['visibility'] === 'rank'
 }
 
-/** Whether nobody learns an amount that others bid until the close. */
+/** Whether the amounts of other bidders stay hidden until the close. */
 export function areBidsSealed(rules: Rules): boolean {
   return factsOfFormat(rules.format).isSealed === true || showsRanks(rules)
 }
@@ -199,14 +203,14 @@ function isOfKind(term: OwnTerm, value: number | string): boolean {
 
 const units = { amount: ' (minor units)', duration: ' (ms)', count: '' } as const
 
-/** What a value of this term must be. */
+/** Describes the valid values of a term, for messages. */
 export function rangeInWords(term: OwnTerm): string {
   return term.kind === 'choice'
     ? `one of ${term.of.join(', ')}`
     : `an integer from ${term.min} to ${term.max}${units[term.kind]}`
 }
 
-/** Why these are not the own terms of a format, or `undefined` when they are. */
+/** Returns the validation error for a format's own terms, or `undefined` if they are valid. */
 export function ownTermsFault(format: string, given: OwnTerms = {}): string | undefined {
   const { terms } = factsOfFormat(format)
   for (const name of Object.keys(given))
@@ -223,7 +227,10 @@ export function ownTermsFault(format: string, given: OwnTerms = {}): string | un
   return undefined
 }
 
-/** The own terms of a format with what was not given, in their fixed order; `undefined` where there are none. */
+/**
+ * Fills in the defaults and puts the terms in their declared order. Returns `undefined` if there are no
+ * terms.
+ */
 export function completeTerms(format: string, given: OwnTerms = {}): OwnTerms | undefined {
   const complete = Object.entries(factsOfFormat(format).terms).flatMap(([name, { standard }]) => {
     const value = given[name] ?? standard

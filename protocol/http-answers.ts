@@ -1,8 +1,9 @@
 /**
- * What the house answers over HTTP, as schemas: auctions, bids, buyers, tokens, settings, streams.
+ * Response schemas for auctions, bids, buyers, tokens, settings and streams. `operations/` assigns them to
+ * routes.
  *
- * Which request gets which is in `operations/`; sales and the exchange have files of their own. Invariant: an answer has the
- * fields of its schema and no other: the tests of the server hold every answer to it (`testing/answer-check.ts`).
+ * A response has only the fields of its schema, which the server's tests check
+ * (`server/testing/answer-check.ts`).
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
@@ -38,7 +39,7 @@ export const buyerRegistered = z.strictObject({
 })
 export type BuyerRegisteredBody = z.infer<typeof buyerRegistered>
 
-/** A further webhook of a buyer. */
+/** An additional webhook of a buyer. */
 export const endpointBody = z.strictObject({
   id: z.string(),
   url: z.string(),
@@ -88,7 +89,7 @@ const houseSettings = z.strictObject({
 })
 export type HouseSettings = z.infer<typeof houseSettings>
 
-/** What one group of the house has. */
+/** The settings and features of one Raft group. */
 const houseGroup = z.strictObject({ group: count, settings: houseSettings, features: list(z.string()) })
 export type HouseGroup = z.infer<typeof houseGroup>
 
@@ -107,7 +108,7 @@ export const houseBody = z.strictObject({
 })
 export type HouseBody = z.infer<typeof houseBody>
 
-/** 200 of GET /auctions, and of GET /bids, where each has `you`. */
+/** 200 of GET /auctions and of GET /bids. In the latter, each auction has `you`. */
 export const auctionsBody = z.strictObject({ auctions: list(auctionView), next: nextPage })
 export type AuctionsBody = z.infer<typeof auctionsBody>
 
@@ -136,7 +137,7 @@ export const bidsBody = z.strictObject({
 })
 export type BidsBody = z.infer<typeof bidsBody>
 
-/** 201 of POST /bids and its like: a bid reply without `replyTo`. */
+/** 201 of POST /bids and the other bid routes. It is the `bid_accepted` frame without `replyTo`. */
 export const bidPlaced = serverFrames.bid_accepted.omit({ replyTo: true })
 export type BidPlacedBody = z.infer<typeof bidPlaced>
 

@@ -1,7 +1,8 @@
 /**
- * The registry of HTTP request bodies. Invariant: a body that was read has only checked fields, in the contract's own
- * words: aliases (`basePrice`, `price`, `duration` in minutes) and nulls are gone. Which request takes which is in
- * `operations/`; answers are in `http-answers.ts`.
+ * The registry of HTTP request bodies. `operations/` assigns them to routes.
+ *
+ * A parsed body has only validated fields under their canonical names. Aliases (`basePrice`, `price`,
+ * `duration` in minutes) are translated, and nulls that mean "absent" are removed.
  * Source: docs/reference/protocol.md, "HTTP", spec WIRE20+.
  */
 
@@ -52,14 +53,14 @@ const endpoint = z
 
 const houseMs = z.number({ error: 'must be a number of milliseconds' }).exactOptional()
 
-/** A secret that was replaced may sign for 30 days; for a day by default. */
+/** After a rotation, the previous secret keeps signing for at most 30 days. Default: one day. */
 const formerSecretMsMax = 2_592_000_000
 const formerSecretMsDefault = 86_400_000
 
-/** In the place of a time. */
+/** The value of a duration setting that has no limit. */
 export const forEver = 'forever' as const
 
-/** The state in which a request is meant; in any other it is refused (`state_changed`). */
+/** A precondition. If the auction is in any other state, the request is refused with `state_changed`. */
 const expect = z
   .object(
     {
@@ -70,7 +71,7 @@ const expect = z
   )
   .exactOptional()
 
-/** Why it is done, for the stream of the house. */
+/** The reason for an action, which is recorded in its audit event. */
 const reason = line(limits.reasonLengthMax).exactOptional()
 
 export const paddleStatuses = ['waiting', 'approved', 'refused', 'blocked'] as const
@@ -281,14 +282,14 @@ export const httpBodies = {
 export type HttpBodyName = keyof typeof httpBodies
 export type HttpBodyOf<Name extends HttpBodyName> = z.output<(typeof httpBodies)[Name]>
 
-/** What a client sends: defaults may be left out. */
+/** A body as a client sends it, in which fields with defaults are optional. */
 export type HttpRequestOf<Name extends HttpBodyName> = z.input<(typeof httpBodies)[Name]>
 
 export type HttpBodyRead<Name extends HttpBodyName> =
   | { readonly ok: true; readonly body: HttpBodyOf<Name>; readonly ignoredFields?: readonly string[] }
   | { readonly ok: false; readonly code: ProblemCode; readonly message: string }
 
-/** Of each body: other words, our words for them, and how many of our units one of the other is. */
+/** For each body, maps an alias to its canonical field and to the factor that converts its unit. */
 const aliasesOf: {
   readonly [Name in HttpBodyName]?: Readonly<Record<string, readonly [field: string, scale: number]>>
 } = {
@@ -296,11 +297,13 @@ const aliasesOf: {
   createLot: { basePrice: ['openingBid', 1], duration: ['durationMs', 60_000] },
   editAuction: { basePrice: ['openingBid', 1], duration: ['durationMs', 60_000] },
   placeBid: { price: ['amount', 1] },
-  // The contract does not name this field, so what it calls a time elsewhere will do.
+  // Also accept the names that other bodies use for a duration.
   extendAuction: { durationMs: ['byMs', 1], extensionMs: ['byMs', 1], duration: ['byMs', 60_000] },
 }
 
-/** Fields whose null is a value; of all others it says that there is none, as many a client's library writes it. */
+/**
+ * Fields for which null is a real value. Elsewhere null means "absent", as many client libraries write it.
+ */
 const nullable: readonly string[] = ['item']
 /** In a PATCH, as in a JSON merge patch, null clears these. */
 const keptNulls: { readonly [Name in HttpBodyName]?: readonly string[] } = {
@@ -318,14 +321,16 @@ function withoutNulls(body: HttpBodyName, fields: Fields): Fields {
   )
 }
 
-/** What decimals lose in binary (4.35 minutes are 260,999.999… ms) is made good; a real fraction stays one. */
+/**
+ * Multiplies and corrects floating-point error (4.35 minutes gives 260,999.999… ms). A real fraction is kept.
+ */
 function scaled(value: number, scale: number): number {
   const exact = value * scale
   const whole = Math.round(exact)
   return Math.abs(exact - whole) <= 4 * Number.EPSILON * exact ? whole : exact
 }
 
-/** The body with the contract's words, or a clash: an alias next to its own word must say the same. */
+/** Replaces aliases with canonical fields. Reports a clash if a body has both with different values. */
 function withoutAliases(name: HttpBodyName, body: Fields): { fields: Fields; clash?: string } {
   let fields = body
   for (const [alias, [field, scale]] of Object.entries(aliasesOf[name] ?? {})) {
@@ -341,8 +346,8 @@ function withoutAliases(name: HttpBodyName, body: Fields): { fields: Fields; cla
 }
 
 /**
- * Reads a request body (JSON text; an empty one counts as `{}`) into its checked shape, or says precisely what
- * is wrong with it. Never throws. The caller has held it to `bodyBytesMax` already.
+ * Parses and validates a JSON request body, or reports exactly what is wrong with it. An empty body counts as
+ * `{}`. Never throws. The caller must already have enforced `bodyBytesMax`.
  */
 export function readHttpBody<Name extends HttpBodyName>(name: Name, text: string): HttpBodyRead<Name> {
   const parsed = readJson(text.trim() === '' ? '{}' : text)

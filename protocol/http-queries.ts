@@ -1,8 +1,8 @@
 /**
- * The registry of parameters in addresses (`?status=open&limit=10`), as schemas.
+ * The registry of query parameters (`?status=open&limit=10`). `operations/` assigns them to routes.
  *
- * Which request takes which is in `operations/`. Invariant: one that is empty counts as left out, one that is not known is
- * ignored; numbers are digits alone. Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP8.
+ * An empty parameter counts as absent, an unknown one is ignored, and a number may contain only digits.
+ * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP8.
  */
 import { z } from 'zod'
 import { auctionStatus } from './auction-view.ts'
@@ -12,7 +12,9 @@ import { bookDepthMax, pageLimitDefault, pageLimitMax, searchLengthMax, tagLengt
 import { lotNumberShape } from './lots.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
 
-/** Digits as a number; anything else stays the text that it is, which no number schema takes. */
+/**
+ * Converts a string of digits to a number. Anything else stays a string, which the integer schema refuses.
+ */
 const numeral = (min: number, max: number) =>
   z.preprocess((text) => (/^\d{1,16}$/.test(String(text)) ? Number(text) : text), integer(min, max, ''))
 
@@ -201,7 +203,7 @@ export type HttpQueryRead<Name extends HttpQueryName> =
   | { readonly ok: true; readonly query: HttpQueryOf<Name> }
   | { readonly ok: false; readonly message: string }
 
-/** Reads the parameters that a request takes; `valueIn` gives the first of each name, or null. */
+/** Reads and validates a request's query parameters. `valueIn` returns a parameter's first value, or null. */
 export function readHttpQuery<Name extends HttpQueryName>(
   name: Name,
   valueIn: (parameter: string) => string | null,

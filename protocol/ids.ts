@@ -1,16 +1,20 @@
 /**
- * Identifiers of the public contract, branded so that kinds cannot be confused.
- * All are strings outside and inside; only `GroupId` (which Raft group holds an auction) is an integer.
- * Invariant: a branded id has passed `isId` at the edge, so it is 1 to 128 characters of [A-Za-z0-9._:@-]; a
- * request id, which names nothing but its request, has passed `isRequestId`.
- * Source: docs/reference/protocol.md, "Values".
+ * The protocol's identifiers, as branded types so that they cannot be mixed up. All are strings except
+ * `GroupId`.
+ *
+ * An id is validated with `isId` where it enters the system, so it has 1 to 128 characters of
+ * [A-Za-z0-9._:@-]. A request id is validated with the more lenient `isRequestId`. Source:
+ * docs/reference/protocol.md, "Values".
  */
 
 declare const brand: unique symbol
 type Branded<Base, Name extends string> = Base & { readonly [brand]: Name }
 
 export type AuctionId = Branded<string, 'AuctionId'>
-/** A sale; without a colon, which stands before the number in the id of a lot (`lots.ts`). */
+/**
+ * A sale's id. It has no colon, because a lot's id uses one to separate the sale from the lot number
+ * (`lots.ts`).
+ */
 export type SaleId = Branded<string, 'SaleId'>
 /** The subject of a token (`sub`): a bidder, a seller, a buyer. */
 export type SubjectId = Branded<string, 'SubjectId'>
@@ -28,12 +32,12 @@ export const idShape = /^[A-Za-z0-9._:@-]{1,128}$/
 export const requestIdShape = /^[\x20-\x7e]{1,128}$/
 
 /**
- * Epochs of one timeline. A house that was restored or recovered goes on in another timeline, whose epochs are all
- * higher, so that an epoch says in whose history a position is.
+ * The number of epochs in a timeline. A restore or recovery starts a new timeline with higher epochs, so an
+ * epoch shows which history a position belongs to.
  */
 export const epochsPerTimeline = 2 ** 24
 
-/** The number of the timeline that an epoch belongs to: 0 in a house that was never restored or recovered. */
+/** Returns an epoch's timeline, which is 0 in a cluster that was never restored or recovered. */
 export function timelineOf(epoch: number): number {
   return Math.floor(epoch / epochsPerTimeline)
 }
@@ -43,7 +47,7 @@ export function isId(value: unknown): value is string {
   return typeof value === 'string' && idShape.test(value)
 }
 
-/** Whether a string may serve as a request id: 1 to 128 printable characters of ASCII, so that base64 will do. */
+/** Whether a string is a valid request id: 1 to 128 printable ASCII characters, which allows base64. */
 export function isRequestId(value: unknown): value is string {
   return typeof value === 'string' && requestIdShape.test(value)
 }

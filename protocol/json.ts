@@ -1,7 +1,9 @@
 /**
- * JSON text to values and back, for frames (`martillo.v1.json`) and HTTP bodies. Invariant: reading never throws,
- * and an accepted value is at most `levelsMax` levels deep, so that walks over it cannot exhaust the stack.
- * How large a text may be is checked before, what its fields are after. Source: RFC 8259, spec WIRE2.
+ * Parses and writes JSON, for frames (`martillo.v1.json`) and HTTP bodies.
+ *
+ * Parsing never throws. An accepted value is at most `levelsMax` levels deep, so that recursing over it
+ * cannot overflow the stack. Callers check the size beforehand and the fields afterwards. Source: RFC 8259,
+ * spec WIRE2.
  */
 import { depthMax } from './limits.ts'
 
@@ -12,7 +14,7 @@ export type JsonRead =
 const quote = 0x22
 const backslash = 0x5c
 
-/** Whether brackets outside strings open more than `levelsMax` levels. Right for all text that is JSON. */
+/** Whether brackets outside strings nest deeper than `levelsMax`. The result is exact for valid JSON. */
 export function isTooDeep(text: string, levelsMax: number): boolean {
   if (text.length <= levelsMax) return false
   let depth = 0
@@ -31,7 +33,9 @@ export function isTooDeep(text: string, levelsMax: number): boolean {
   return false
 }
 
-/** Parses JSON text. Never throws; the text of V8's error is not passed on, it changes between versions. */
+/**
+ * Parses JSON text. Never throws. V8's error message is not passed on, because it changes between versions.
+ */
 export function readJson(text: string, levelsMax: number = depthMax): JsonRead {
   if (isTooDeep(text, levelsMax))
     return {
@@ -46,7 +50,6 @@ export function readJson(text: string, levelsMax: number = depthMax): JsonRead {
   }
 }
 
-/** Writes a value of the protocol as JSON text. */
 export function writeJson(value: unknown): string {
   return JSON.stringify(value)
 }

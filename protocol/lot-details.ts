@@ -1,10 +1,9 @@
 /**
- * What a lot is, as members of an auction's `item`.
+ * The members of an auction's `item` that describe a lot: description, images, provenance and estimate.
  *
- * Text by language, images, provenance and estimate. All other members are facts, by names of the seller's own. Clients show texts as Markdown of a few forms.
- *
- * Invariant: an image has an https address without spaces, quotes or credentials, so that it can stand in a page as it is, or is a
- * picture of the house (`/pictures/…`).
+ * Any other member is a fact that the seller names freely. Clients render the texts as a small subset of
+ * Markdown. An image URL is either a path on this server (`/pictures/…`) or an https URL without spaces,
+ * quotes or credentials, so that a page can use it without escaping.
  * Source: docs/reference/protocol.md, "What a lot is"; docs/reference/spec.md SALE10.
  */
 import { endpointLengthMax, imageSideMax, imagesMax, languagesMax, provenanceMax } from './limits.ts'
@@ -12,24 +11,24 @@ import { type Amount, isAmount } from './money.ts'
 import { visibleTextFault } from './visible-text.ts'
 
 export interface LotImage {
-  /** As `https://…`, or as `/pictures/…` on the house. */
+  /** Either `https://…`, or `/pictures/…` on this server. */
   readonly url: string
   /** Address of a small copy for lists. Read it with `thumbnailOf`: a malformed one is ignored, not refused. */
   readonly thumbnail?: unknown
-  /** Of the file, in pixels, so that a page keeps its place. */
+  /** The image's size in pixels, so that a page can reserve space for it. */
   readonly width?: number
   readonly height?: number
-  /** What is to be seen, for those who do not see it. */
+  /** The alternative text, for screen readers. */
   readonly alt?: string
 }
 
 export interface LotDetails {
-  /** By language (BCP 47), as `{en: "…", es: "…"}`, or one text. */
+  /** One text, or one per language (BCP 47), such as `{en: "…", es: "…"}`. */
   readonly description?: string | Readonly<Record<string, string>>
   readonly images?: readonly LotImage[]
-  /** Who had it, the first owner first. */
+  /** The previous owners, earliest first. */
   readonly provenance?: readonly string[]
-  /** In minor units, or in words. */
+  /** A range in minor units, or free text. */
   readonly estimate?: string | { readonly low: Amount; readonly high: Amount }
 }
 
@@ -38,7 +37,7 @@ type Fields = Readonly<Record<string, unknown>>
 const isObject = (value: unknown): value is Fields =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** Language, script and region, in a form for which `Intl` has a name: clients show it to their readers. */
+/** Accepts a language with an optional script and region, so that clients can show its name with `Intl`. */
 const isLanguage = (tag: string): boolean => /^[a-z]{2,3}(-[a-z]{4})?(-([a-z]{2}|\d{3}))?$/i.test(tag)
 
 /** Like `visibleTextFault`, for text of several lines. */
@@ -50,7 +49,7 @@ function hiddenIn(...values: readonly unknown[]): string {
   return fault ? `, but it ${fault}` : ''
 }
 
-/** Of several lines. How long it is, is bounded by `item` as a whole. */
+/** Accepts non-blank text of any number of lines. Its length is limited by that of the whole `item`. */
 const isText = (value: unknown): value is string =>
   typeof value === 'string' && value.trim() !== '' && linesFault(value) === undefined
 
@@ -58,7 +57,7 @@ const isAddress = (value: unknown): boolean =>
   typeof value === 'string' &&
   value.length <= endpointLengthMax &&
   (/^https:\/\/[a-z\d][a-z\d.-]*(:\d{1,5})?([/?#][\w!#$%&()*+,./:;=?@[\]~-]*)?$/i.test(value) ||
-    // On the house itself.
+    // A picture stored on this server.
     /^\/pictures(\/[\w-]+)+\.\w+$/.test(value))
 
 /** The smallest copy of an image. */
@@ -79,7 +78,7 @@ function imageFault(image: unknown): string | undefined {
     : `.alt must be text${hiddenIn(image['alt'])}`
 }
 
-/** The fault of the first member that has one, after its place. */
+/** Validates a list, and returns the first error prefixed with its index. */
 function faultIn(
   list: unknown,
   max: number,
@@ -113,7 +112,10 @@ const faults: { readonly [Name in keyof LotDetails]-?: (value: unknown) => strin
 
 const names = Object.keys(faults) as (keyof LotDetails)[]
 
-/** Why an `item` does not describe a lot, as `images.0.url must be …`; or `undefined`. */
+/**
+ * Returns the validation error for a lot's `item`, such as `images.0.url must be …`, or `undefined` if it is
+ * valid.
+ */
 export function detailsFault(item: unknown): string | undefined {
   if (item === null || isText(item)) return undefined
   if (!isObject(item)) return `it must be text or an object${hiddenIn(item)}`
@@ -124,7 +126,7 @@ export function detailsFault(item: unknown): string | undefined {
   return undefined
 }
 
-/** The details that an `item` has, each where it is well formed: other auctions may have anything there. */
+/** Extracts the well-formed details from an `item`. An auction that is not a lot may have any JSON there. */
 export function detailsOf(item: unknown): LotDetails {
   if (isText(item)) return { description: item }
   if (!isObject(item)) return {}

@@ -105,7 +105,9 @@ export interface MailMessage {
   readonly event: MailEvent
 }
 
-/** Outbid notices wait for their minute in a line of their own, so that they delay no other message. */
+/**
+ * Outbid notices are limited to one per minute, so they get a queue of their own and delay no other message.
+ */
 export function buildMailMessage(place: OutboxPosition, data: MailNotice): MailMessage {
   const { recipient } = data
   const line = lineOf(recipient, data.kind === 'OUTBID' ? '~outbid' : '~mail')

@@ -1,12 +1,12 @@
 /**
- * Moments as people and other programs write them, read exactly.
- * What a moment is for (an opening, the order of bids) the caller knows. Invariant: a text without a zone gets none,
- * a day that is not in the calendar is no day, and nothing is moved to the next one. Source: RFC 3339 §5.6, spec
- * MOMENT1.
+ * Parses dates and times strictly.
+ *
+ * No zone is assumed for a text without one, and an impossible date is refused instead of rolling over into
+ * the next month. Source: RFC 3339 §5.6, spec MOMENT1.
  */
 
 export interface Moment {
-  /** Epoch milliseconds, with a fraction where the text has one; of a text without a zone, as if it were UTC. */
+  /** Epoch milliseconds, with a fraction if the text has one. A text without a zone is read as UTC. */
   readonly atMs: number
   readonly hasZone: boolean
 }
@@ -14,7 +14,10 @@ export interface Moment {
 const shape = /^(\d{4})-(\d{2})-(\d{2})[Tt ](\d{2}):(\d{2})(?::(\d{2})(\.\d{1,9})?)?([Zz]|[+-]\d{2}:?\d{2})?$/
 const minuteMs = 60_000
 
-/** Reads `2026-11-20T18:00:00Z`, `2026-11-20 18:00+01:00` and the like; `undefined` where that is no moment. */
+/**
+ * Parses forms such as `2026-11-20T18:00:00Z` and `2026-11-20 18:00+01:00`. Returns `undefined` for invalid
+ * text.
+ */
 export function parseMoment(text: string): Moment | undefined {
   const match = shape.exec(text)
   if (match === null) return undefined
@@ -23,7 +26,7 @@ export function parseMoment(text: string): Moment | undefined {
     .map((part) => Number(part ?? 0))
   if (hour > 23 || minute > 59 || second > 59) return undefined
   const wholeMs = Date.UTC(year, month - 1, day, hour, minute, second)
-  // A day or month out of range would count on into the next one. Years below 100 would become 19xx.
+  // `Date.UTC` would roll over a day or month that is out of range, and read years below 100 as 19xx.
   if (year < 100 || month < 1 || month > 12) return undefined
   if (day < 1 || Date.UTC(year, month - 1, day) >= Date.UTC(year, month, 1)) return undefined
   const offsetMs = zoneMs(match[8])

@@ -1,6 +1,7 @@
 /**
- * Money as integers in a currency's minor unit, and increment tables.
- * Invariant: an `Amount` is a safe integer from 0 to 2^53−1; nothing here makes a fraction.
+ * Money as integers in a currency's minor unit, and bid increment tables.
+ *
+ * An `Amount` is a safe integer from 0 to 2^53−1, and no function here produces a fraction.
  * Source: docs/reference/protocol.md, "Values"; ISO 4217 for the digits of each currency.
  */
 
@@ -10,8 +11,9 @@ export type Amount = number
 export const amountMax: Amount = Number.MAX_SAFE_INTEGER
 
 /**
- * One band of an increment table: from this price on (minor units), bids rise by `step` (minor units, ≥ 1), or where
- * `stepBasisPoints` is given by that part of the price, but by `step` at least.
+ * One band of an increment table. From the price `from` upwards, bids rise by `step` (at least 1). With
+ * `stepBasisPoints`, they rise by that share of the price, but by at least `step`. Amounts are in minor
+ * units.
  */
 export interface IncrementBand {
   readonly from: Amount
@@ -31,7 +33,7 @@ export function isAmount(value: unknown): value is Amount {
   return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0
 }
 
-/** Why a table is not one, or `undefined` when it is well formed. */
+/** Returns the validation error for a table, or `undefined` if it is valid. */
 export function incrementTableFault(table: IncrementTable): string | undefined {
   if (table.length === 0 || table.length > incrementBandsMax)
     return `1 to ${incrementBandsMax} bands are needed`
@@ -49,7 +51,7 @@ export function incrementTableFault(table: IncrementTable): string | undefined {
   return undefined
 }
 
-/** The place of the highest band that starts at or below the price. O(log bands). */
+/** The index of the highest band that starts at or below the price. O(log bands). */
 function bandAt(table: IncrementTable, price: Amount): number {
   let low = 0
   let high = table.length - 1
@@ -75,8 +77,8 @@ export function incrementAt(table: IncrementTable, price: Amount): Amount {
 }
 
 /*
- * The ladder of a table: in a band the amounts `from`, `from + step`, `from + 2 step` … below the next band's `from`. In
- * a band with basis points every amount is a rung.
+ * A table defines a ladder of prices. A band's rungs are `from`, `from + step`, `from + 2 step` and so on, up
+ * to the next band's `from`. In a band with basis points, every amount is a rung.
  */
 
 /** The highest rung that is not above the amount. */
@@ -91,14 +93,14 @@ export function rungAtOrAbove(table: IncrementTable, amount: Amount): Amount {
   return below === amount ? amount : nextRung(table, below)
 }
 
-/** The rung by which a bid of this amount is outbid: the next one above it, `amountMax` at the top. */
+/** The next rung above the amount, capped at `amountMax`. */
 export function nextRung(table: IncrementTable, amount: Amount): Amount {
   const at = bandAt(table, amount)
   const next = addCapped(rungAtOrBelow(table, amount), stepOf(table[at] as IncrementBand, amount))
   return Math.min(next, table[at + 1]?.from ?? amountMax)
 }
 
-/** The rung by which a bid of this amount is beaten where prices fall: the next one below it, 0 at the bottom. */
+/** The next rung below the amount, or 0 at the bottom. It is used in auctions with falling prices. */
 function nextRungDown(table: IncrementTable, amount: Amount): Amount {
   if (amount === 0) return 0
   const band = table[bandAt(table, amount - 1)] as IncrementBand
@@ -107,10 +109,10 @@ function nextRungDown(table: IncrementTable, amount: Amount): Amount {
     : Math.max(band.from, amount - stepOf(band, amount))
 }
 
-/** By what bids of an auction move its price. */
+/** The terms that determine an auction's price steps. */
 export interface Steps {
   readonly increments: IncrementTable
-  /** Prices are rungs of the ladder alone. */
+  /** If true, prices must be rungs of the ladder. */
   readonly bidsOnLadder?: boolean
 }
 
@@ -128,7 +130,10 @@ export function stepDown({ bidsOnLadder, increments }: Steps, price: Amount): Am
     : Math.max(0, price - incrementAt(increments, price))
 }
 
-/** A table as rows, entries and frames between processes have it: from, step, and −basis points where there are any. */
+/**
+ * Flattens a table for storage, log entries and internal frames. Each band becomes `from`, `step` and, if it
+ * has them, its negated basis points.
+ */
 export function flattenTable(table: IncrementTable): number[] {
   const numbers: number[] = []
   for (const { from, step, stepBasisPoints } of table) {
@@ -138,7 +143,10 @@ export function flattenTable(table: IncrementTable): number[] {
   return numbers
 }
 
-/** The table back; `undefined` where the numbers are none. Whether it is well formed: `incrementTableFault`. */
+/**
+ * The inverse of `flattenTable`. Returns `undefined` for malformed input. Validate the result with
+ * `incrementTableFault`.
+ */
 export function tableOfFlat(numbers: readonly number[]): IncrementTable | undefined {
   const bands: IncrementBand[] = []
   for (let at = 0; at < numbers.length; at += 2) {
@@ -150,7 +158,7 @@ export function tableOfFlat(numbers: readonly number[]): IncrementTable | undefi
   return bands
 }
 
-/** `a + b`, never above `amountMax`: a price at the very top of the range asks for the top itself. */
+/** Returns `a + b`, capped at `amountMax`, so that the asking bid above the highest price is still valid. */
 export function addCapped(a: Amount, b: Amount): Amount {
   return a > amountMax - b ? amountMax : a + b
 }
@@ -205,9 +213,9 @@ const defaultBandsMilli: readonly (readonly [number, number])[] = [
 ]
 
 /**
- * The contract's default increments for a currency, in its minor unit. A unit of a currency without decimals is worth
- * about what a hundredth of the others is, so bands and steps are a hundred times as many units there: at 1,000,000 JPY
- * bids rise by 10,000.
+ * The default increment table for a currency, in its minor unit. A unit of a currency without decimals is
+ * worth about a cent, so its bands and steps are 100 times as many units: at 1,000,000 JPY, bids rise by
+ * 10,000.
  */
 export function defaultIncrements(currency: string): IncrementTable {
   const digits = digitsOf(currency)
@@ -216,12 +224,12 @@ export function defaultIncrements(currency: string): IncrementTable {
   return defaultBandsMilli.map(([from, step]) => ({ from: scale(from), step: scale(step) }))
 }
 
-/** Tables of a house, by currency (three capital letters). */
+/** A deployment's increment tables, by currency code. */
 export type IncrementsByCurrency = Readonly<Record<string, IncrementTable>>
 
 export const houseTablesMax = 64
 
-/** Why tables by currency are none, or `undefined` when they are well formed. */
+/** Returns the validation error for a set of tables, or `undefined` if they are valid. */
 export function houseIncrementsFault(tables: IncrementsByCurrency): string | undefined {
   const currencies = Object.keys(tables)
   if (currencies.length > houseTablesMax) return `at most ${houseTablesMax} currencies have tables`

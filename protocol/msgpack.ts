@@ -1,10 +1,11 @@
 /**
- * msgpack bytes to values and back, for exactly the values that JSON has.
- * One pass reads and bounds, so no declared length is trusted before its bytes are there. Integers are written as
- * integers up to 32 bits and as doubles above (exact up to 2^53−1), as msgpackr does: readers in JavaScript make a
- * BigInt of a 64-bit integer. Invariant: reading never throws, allocates no more than the frame is long, and accepts
- * no extension, binary, non-text key or non-finite number. Source: msgpack specification; RFC 3629; spec WIRE2,
- * WIRE3.
+ * A msgpack reader and writer for exactly the values that JSON has.
+ *
+ * The reader never throws, and trusts no declared length before it has the bytes, so it allocates no more
+ * than the frame's size. It refuses extensions, binary values, non-string keys and non-finite numbers.
+ *
+ * Integers beyond 32 bits are written as doubles (exact up to 2^53−1), as msgpackr does, because JavaScript
+ * readers turn a 64-bit integer into a BigInt. Source: msgpack specification; RFC 3629; spec WIRE2, WIRE3.
  */
 import { depthMax } from './limits.ts'
 import { readUtf8, utf8Length, writeUtf8 } from './utf8.ts'
@@ -16,8 +17,8 @@ export type MsgpackRead =
 const two32 = 0x1_0000_0000
 
 /**
- * Names of fields that were read before, in slots by length and outer bytes: nearly every key is one of a few, and
- * a string that the engine knows already costs neither an allocation nor a lookup. Bounded by its slots.
+ * A fixed-size cache of field names, indexed by length and by first and last byte. Nearly every key is one of
+ * a few, and reusing the string saves an allocation and a lookup.
  */
 const nameSlots = 256
 const nameLengthMax = 31
@@ -32,7 +33,7 @@ function readName(bytes: Uint8Array, from: number, to: number): string | undefin
   for (let at = 0; isKnown && at < length; at += 1) isKnown = known.charCodeAt(at) === bytes[from + at]
   if (isKnown) return known
   const name = readUtf8(bytes, from, to)
-  // A name with longer characters never equals its bytes one by one, so it is not worth a slot.
+  // A non-ASCII name never matches its bytes one by one, so caching it would be useless.
   if (name?.length === length) names[slot] = name
   return name
 }
@@ -42,7 +43,7 @@ class Reader {
   readonly #view: DataView
   readonly #levelsMax: number
   #at = 0
-  /** The first thing wrong; once set, every read returns `undefined` at once. */
+  /** The first error. Once it is set, every read returns `undefined`. */
   fault: string | undefined
   isTooDeep = false
 
@@ -61,7 +62,7 @@ class Reader {
     return undefined
   }
 
-  /** Moves over `length` bytes and returns where they begin, or −1 when they are not there. */
+  /** Consumes `length` bytes and returns their offset, or −1 if the input is too short. */
   #take(length: number): number {
     const start = this.#at
     if (length > this.#bytes.length - start) {
@@ -103,7 +104,7 @@ class Reader {
     return readUtf8(this.#bytes, start, start + length) ?? this.#fail('text is not UTF-8')
   }
 
-  /** Whether `count` more values of at least one byte each can be there, one level further down. */
+  /** Whether a container of `count` values is within the depth limit and could fit in the remaining bytes. */
   #mayEnter(count: number, depth: number): boolean {
     if (depth >= this.#levelsMax) {
       this.isTooDeep = true
@@ -206,7 +207,7 @@ class Reader {
   }
 }
 
-/** Reads one value that fills all bytes. Never throws. Nothing of the result points into `bytes`. */
+/** Reads one value that spans all of `bytes`. Never throws. The result holds no reference to `bytes`. */
 export function readMsgpack(bytes: Uint8Array, levelsMax: number = depthMax): MsgpackRead {
   const reader = new Reader(bytes, levelsMax)
   const value = reader.read(0)
@@ -225,7 +226,7 @@ class Writer {
   #view = new DataView(this.#bytes.buffer)
   #at = 0
 
-  /** What was written since the last call, as bytes of its own. */
+  /** Returns a copy of the bytes written since the last call. */
   take(): Uint8Array {
     const written = this.#bytes.slice(0, this.#at)
     this.#at = 0
@@ -266,7 +267,7 @@ class Writer {
 
   #number(value: number): void {
     if (!Number.isInteger(value) || value >= two32 || value < -0x8000_0000) {
-      // Beyond 32 bits as a double, like msgpackr: its readers make a BigInt of a 64-bit integer.
+      // Integers beyond 32 bits are written as doubles, because msgpackr reads a 64-bit integer as a BigInt.
       const start = this.#room(9)
       this.#bytes[start] = 0xcb
       this.#view.setFloat64(start + 1, value)
@@ -325,8 +326,8 @@ class Writer {
 const writer = /* @__PURE__ */ new Writer()
 
 /**
- * Writes a value of the protocol (what JSON has; an `undefined` field is left out, as JSON does) as msgpack.
- * Throws a TypeError for anything else: a fault of the caller, not of a client.
+ * Encodes a JSON value as msgpack, omitting `undefined` fields as JSON does. Throws a TypeError for any other
+ * value, which is a bug in the caller.
  */
 export function writeMsgpack(value: unknown): Uint8Array {
   try {

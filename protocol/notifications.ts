@@ -1,8 +1,10 @@
 /**
- * Notifications to buyers: their kinds, and the CloudEvent that carries each.
- * Invariant: the id of a message depends on timeline, group, outbox position and recipient alone, so a repeat has the
- * same id and can be dropped, and nothing else has. The owner expands an outbox entry to recipients; the notifier delivers. Source:
- * docs/reference/protocol.md, "Notifications"; CloudEvents 1.0.2 §3.1; SQS: a deduplication id has up to 128 characters.
+ * The kinds of notifications to buyers, and the CloudEvents that carry them.
+ *
+ * A message's id depends only on the timeline, group, outbox position and recipient, so duplicates can be
+ * dropped by id.
+ * Source: docs/reference/protocol.md, "Notifications"; CloudEvents 1.0.2 §3.1; SQS: a deduplication id has up
+ * to 128 characters.
  */
 import { z } from 'zod'
 import { auctionView } from './auction-view.ts'
@@ -46,7 +48,10 @@ const facts = {
 const kinds = Object.keys(notificationKinds) as [NotificationKind, ...NotificationKind[]]
 export const notificationKind = z.enum(kinds, { error: `must be one of ${kinds.join(', ')}` })
 const notificationData = z.strictObject({ kind: notificationKind, ...facts })
-/** The facts of one notification. Amounts in minor units, times in epoch ms. Nothing in it is secret. */
+/**
+ * The data of one notification, none of which is secret. Amounts are in minor units, and times are in epoch
+ * ms.
+ */
 export type NotificationData = z.infer<typeof notificationData>
 
 const envelope = {
@@ -70,14 +75,14 @@ const notificationEvent = z.strictObject({ ...envelope, data: notificationData }
 /** CloudEvent 1.0 in JSON format. */
 export type NotificationEvent = z.infer<typeof notificationEvent>
 
-/** `martillo.outbid.v1` */
+/** Returns a kind's CloudEvent type, such as `martillo.outbid.v1`. */
 export const eventTypeOf = (kind: NotificationKind): string => `martillo.${kind.toLowerCase()}.v1`
 
-/** Where a house has the JSON Schema of the `data` of a kind. */
+/** The path at which a server serves the JSON Schema of a kind's `data`. */
 export const schemaPathOf = (kind: NotificationKind): string =>
   `/schemas/notifications/${kind.toLowerCase()}.v1.json`
 
-/** The `data` of a kind, and the event that carries it. */
+/** Returns the schemas of a kind's `data` and of its whole event. */
 export function notificationSchemas(kind: NotificationKind) {
   const data = z.strictObject({ kind: z.literal(kind), ...facts }).describe(notificationKinds[kind])
   return { data, event: z.strictObject({ ...envelope, type: z.literal(eventTypeOf(kind)), data }) }
@@ -89,20 +94,26 @@ export interface NotificationMessage {
   readonly id: string
   /** Also the message group: messages of one buyer arrive in order. */
   readonly recipient: SubjectId
-  /** Webhook of the recipient; absent: nobody to post to. */
+  /** The recipient's webhook URL. Absent if it has none. */
   readonly endpoint?: string
-  /** What keeps its order, where that is not the recipient: one of its further webhooks (`lineOf`). */
+  /** The message group of an additional webhook (`lineOf`). Default: the recipient. */
   readonly line?: string
-  /** Those whose secrets sign it (`signerOf`); absent: the recipient. */
+  /** The ids from which the signing secrets are derived (`signerOf`). Default: the recipient. */
   readonly signers?: readonly string[]
   readonly event: NotificationEvent
 }
 
-/** A further webhook of a buyer, as its message group: at most 128 characters. No id has a slash. */
+/**
+ * The message group of an additional webhook, at most 128 characters. It cannot collide with a buyer's id,
+ * which has no slash.
+ */
 export const lineOf = (buyerId: SubjectId, endpointId: string): string =>
   shortened(`${buyerId}/${endpointId}`)
 
-/** What the secret of a further webhook follows from, beside the key of the house. `secret`: its number. */
+/**
+ * The id from which an additional webhook's secret is derived, together with the webhook key. `secret` is the
+ * secret's version number.
+ */
 export const signerOf = (buyerId: SubjectId, endpointId: string, secret: number): string =>
   `${buyerId}/${endpointId}/${secret}`
 
@@ -121,23 +132,23 @@ function shortHash(text: string): string {
   return (a >>> 0).toString(16).padStart(8, '0') + (b >>> 0).toString(16).padStart(8, '0')
 }
 
-/** A name that is longer than the queue takes: its end gives way to a hash of all of it. */
+/** Shortens a name that is too long for the queue, by replacing its end with a hash of the whole name. */
 function shortened(name: string): string {
   return name.length <= idLengthMax ? name : `${name.slice(0, idLengthMax - tailLength)}-${shortHash(name)}`
 }
 
-/** Where in the outbox a notification is from. */
+/** The outbox entry from which a notification comes. */
 export interface OutboxPosition {
   readonly groupId: GroupId
   readonly position: number
-  /** The number of the house's timeline; 0 where it was never restored or recovered. */
+  /** The cluster's timeline, which is 0 if it was never restored or recovered. */
   readonly timeline: number
 }
 
 /**
- * `<group>-<position>-<recipient>`, and in a house that was restored or recovered `t<timeline>-` before it, because the
- * positions after the copy are given out again. Where that is longer than a deduplication id may be, the recipient's
- * end gives way to a hash of all of it.
+ * Builds the id `<group>-<position>-<recipient>`. After a restore or recovery it gets the prefix
+ * `t<timeline>-`, because positions are then reused. An id that is too long for deduplication is shortened
+ * with a hash.
  */
 export function notificationId({ timeline, groupId, position }: OutboxPosition, recipient: string): string {
   const place = `${groupId}-${position}-${recipient}`
@@ -145,7 +156,10 @@ export function notificationId({ timeline, groupId, position }: OutboxPosition, 
   return shortened(id)
 }
 
-/** Epoch ms (0 to the year 9999) as RFC 3339 in UTC, by the civil-from-days rule; pure code has no `Date`. */
+/**
+ * Formats epoch ms (0 to the year 9999) as RFC 3339 in UTC. It uses the civil-from-days algorithm, because
+ * pure code may not use `Date`.
+ */
 export function rfc3339(atMs: number): string {
   const days = Math.floor(atMs / 86_400_000)
   const inDay = atMs - days * 86_400_000
@@ -170,20 +184,19 @@ export function rfc3339(atMs: number): string {
   return `${String(year).padStart(4, '0')}-${two(month)}-${two(day)}T${clock}.${String(inDay % 1_000).padStart(3, '0')}Z`
 }
 
-/** What a notification is made of, beside its recipient. */
+/** The input of `notificationMessage`. */
 export interface NotificationFacts extends OutboxPosition {
   readonly atMs: number
   readonly endpoint?: string
   readonly line?: string
   readonly signers?: readonly string[]
-  /** Address of the house, without a slash at its end. */
+  /** The deployment's public URL, without a trailing slash. */
   readonly publicUrl?: string
-  /** Of the request that caused it. */
+  /** The trace context of the request that caused the notification. */
   readonly traceparent?: string
   readonly data: NotificationData
 }
 
-/** Makes the message of one notification for one recipient. */
 export function notificationMessage(facts: NotificationFacts): NotificationMessage {
   const { atMs, data, endpoint, groupId, line, publicUrl, signers, traceparent } = facts
   const id = notificationId(facts, line ?? data.recipient)

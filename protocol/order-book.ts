@@ -1,10 +1,10 @@
 /**
- * An order book, put together from what the house says: for servers and clients alike.
+ * Rebuilds an order book from the server's market data. Servers and clients both use it.
  *
  *   OrderBook   every order: pages of GET /books/:id/orders, and the events of the stream book/ID
  *   LevelBook   the best levels: book_snapshot and book_changed
  *
- * Leaves sockets to its callers. Invariant: after the same events everybody has the same levels and the same checksum.
+ * The same events always give the same levels and the same checksum.
  * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER1, TRADER3.
  */
 
@@ -12,7 +12,10 @@ import type { BookEvent, BookPhase, Levels, Side } from './exchange.ts'
 import type { RestingOrder } from './exchange-answers.ts'
 import type { ServerFrameOf } from './server-frames.ts'
 
-/** The levels of one side, sorted: most of what comes and goes is near the best, which stands last. */
+/**
+ * The sorted price levels of one side. The best price is last, because most inserts and removals happen near
+ * it.
+ */
 class PriceLevels {
   readonly #sign: 1 | -1
   readonly #prices: number[] = []
@@ -61,7 +64,7 @@ interface Known {
   readonly side: Side
   readonly price: number
   quantity: number
-  /** What happened up to here is in it. */
+  /** The last event that this order's state reflects. */
   readonly seq: number
 }
 
@@ -69,23 +72,23 @@ interface Known {
 export interface OrderPage {
   readonly seq: number
   readonly phase: BookPhase
-  /** 0: there was no trade. */
+  /** 0 if there has been no trade. */
   readonly lastPrice: number
   readonly orders: readonly RestingOrder[]
 }
 
 export class OrderBook {
-  /** Of the last event that is in it. */
+  /** The sequence number of the last event applied. */
   seq = 0
   phase: BookPhase = 'closed'
   lastPrice = 0
   readonly #orders = new Map<number, Known>()
   readonly #levels = { buy: new PriceLevels('buy'), sell: new PriceLevels('sell') }
-  /** Events that came before the last page. */
+  /** Events that arrived before the last page, and are applied after it. */
   #waiting: BookEvent[] = []
   #isLoaded = false
   #pageCount = 0
-  /** Of the last page: the book is as it was at one moment once it has come so far. */
+  /** The highest `seq` of any page. The book is consistent once it has applied the events up to there. */
   #readySeq = 0
 
   get isReady(): boolean {
@@ -96,7 +99,10 @@ export class OrderBook {
     return this.#waiting.length
   }
 
-  /** Pages in their order, the first before the first event that follows it. `false`: events are missing, begin anew. */
+  /**
+   * Adds the next page. The event stream must continue from the first page. Returns false if events are
+   * missing, and the caller must then start again.
+   */
   add({ lastPrice, orders, phase, seq }: OrderPage, isLast: boolean): boolean {
     if (this.#pageCount++ === 0) Object.assign(this, { seq, phase, lastPrice })
     this.#readySeq = Math.max(this.#readySeq, seq)
@@ -111,7 +117,10 @@ export class OrderBook {
     return waiting.every((event) => this.see(event))
   }
 
-  /** An event, in order. Those that a page has already do not count twice. `false`: one is missing, begin anew. */
+  /**
+   * Applies the next event, skipping changes that a page already reflects. Returns false on a gap, and the
+   * caller must then start again.
+   */
   see(event: BookEvent): boolean {
     if (!this.#isLoaded) {
       this.#waiting.push(event)
@@ -170,7 +179,10 @@ export class LevelBook {
     return this.#asks.best(Number.POSITIVE_INFINITY)
   }
 
-  /** `false`: the checksum is another one, so something was missed. Subscribe again. */
+  /**
+   * Applies a snapshot or an update. Returns false on a checksum mismatch, and the caller must then
+   * resubscribe.
+   */
   take(frame: ServerFrameOf<'book_snapshot' | 'book_changed'>): boolean {
     if (frame.type === 'book_snapshot') {
       this.#bids = new PriceLevels('buy')
@@ -185,7 +197,7 @@ export class LevelBook {
   }
 }
 
-/** What has changed from one list of levels to the next: those that are new or other, and those that are gone with 0 lots. */
+/** Returns the levels that were added or changed, and the removed ones with a quantity of 0. */
 export function changesOf(before: Levels, after: Levels): Levels {
   const old = new Map(before)
   const changes: [number, number][] = []
@@ -207,7 +219,8 @@ export function checksumOf(bids: Levels, asks: Levels): number {
   const best = [...bids.slice(0, checkedLevels), ...asks.slice(0, checkedLevels)]
   const text = best.map(([price, quantity]) => `${price}:${quantity}`).join(',')
   let crc = -1
-  // Browsers have no zlib, and this is a short text once in a hundred changes.
+  // Computed by hand because browsers have no zlib. The text is short and is checked only once per hundred
+  // changes.
   for (let at = 0; at < text.length; at++) {
     crc ^= text.charCodeAt(at)
     for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb88320 : 0)

@@ -1,7 +1,6 @@
 /**
- * Schemas of the answers to `operations/pages.ts`.
+ * Response schemas for `operations/pages.ts`.
  *
- * Invariant: an answer has the fields of its schema and no others.
  * Source: docs/guides/web.md; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'

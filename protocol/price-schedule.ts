@@ -1,10 +1,8 @@
 /**
- * A price that falls by the clock, for house and clients alike.
+ * The falling price of a Dutch auction, shared by servers and clients.
  *
- * The house sends a schedule when the clock starts, stops or goes on; between these events nothing is sent, and everybody
- * computes the same price from the same time.
- *
- * Invariant: the price never rises with time, and never falls below the floor.
+ * The server sends a schedule only when the clock starts, stops or resumes. In between, everyone computes the
+ * price from the time. The price never rises, and never falls below the floor.
  * Source: docs/reference/spec.md DUTCH2, DUTCH3; docs/reference/protocol.md, "Dutch auctions".
  */
 import type { Amount } from './money.ts'
@@ -13,15 +11,15 @@ import type { Amount } from './money.ts'
 export interface PriceSchedule {
   /** The price until `nextAt`. */
   readonly price: Amount
-  /** When it next falls, by `step`; then every `stepMs`. */
+  /** When the price next falls by `step`. After that it falls every `stepMs`. */
   readonly nextAt: number
   readonly step: Amount
   readonly stepMs: number
-  /** Where it stops. */
+  /** The lowest price. */
   readonly floor: Amount
 }
 
-/** How often the price has fallen at a moment, had it no floor. */
+/** How many times the price has fallen by `atMs`, ignoring the floor. */
 function stepsAt({ nextAt, stepMs }: PriceSchedule, atMs: number): number {
   return atMs < nextAt ? 0 : Math.floor((atMs - nextAt) / stepMs) + 1
 }
@@ -44,8 +42,8 @@ export function nextFallAfter(schedule: PriceSchedule, atMs: number): number | u
 }
 
 /**
- * The schedule of a clock that stood still from `fromMs` on and goes on at `toMs`: with the price from then, and the time
- * that was left until it fell, but `leastMs` at least.
+ * Returns the schedule after a pause from `fromMs` to `toMs`. It resumes at the same price, with the time
+ * that was left until the next fall, but at least `leastMs`.
  */
 export function continued(
   schedule: PriceSchedule,

@@ -1,7 +1,8 @@
 /**
- * What the house answers over HTTP about sales, as schemas: terms, lots, paddles, deposits, purchases.
+ * Response schemas for sales: terms, lots, paddles, deposits and purchases. `operations/sales.ts` assigns
+ * them to routes.
  *
- * Which request gets which is in `operations/sales.ts`. Invariant: all amounts are in minor units of the sale's currency.
+ * All amounts are in minor units of the sale's currency.
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
  */
 import { z } from 'zod'
@@ -81,14 +82,17 @@ export type LotsBody = z.infer<typeof lotsBody>
 
 const forStaff = 'Only for the staff of a sale that the person has joined'
 
-/** Who holds a paddle. A field is absent if the person has not given it, or has been erased. */
+/**
+ * The contact details of a paddle's holder. A field is absent if the person has not given it, or has been
+ * erased.
+ */
 const contact = {
   name: z.string().exactOptional().describe(forStaff),
   email: z.string().exactOptional().describe(forStaff),
   phone: z.string().exactOptional().describe(forStaff),
 }
 
-/** A bidder's place in a sale, for itself and for those who hold the sale. */
+/** A bidder's registration in a sale, as the bidder and the sale's staff see it. */
 export const paddleBody = z.strictObject({
   saleId,
   bidderId: subjectId,
@@ -143,7 +147,7 @@ export type DepositsBody = z.infer<typeof depositsBody>
 /** 200 of POST /blocks. */
 export const blockBody = z.strictObject({ bidderId: subjectId, blocked: z.boolean() })
 
-/** 200 of GET /blocks: bidders that the house lets bid in no sale, by id. */
+/** 200 of GET /blocks: the bidders who are blocked from all sales, sorted by id. */
 export const blocksBody = z.strictObject({
   blocked: list(
     z.strictObject({ bidderId: subjectId, ...contact, since: instantMs, reason: z.string().exactOptional() }),

@@ -1,8 +1,9 @@
 /**
- * The registry of server frames: one entry a type, its schema is its definition. Invariant: a frame has the
- * fields of its schema and no other, so that nothing secret leaves by accident (`serverFrameFault` says so in
- * tests and in the simulator); public events are the same bytes for everybody. How values become bytes:
- * `encode.ts`. Source: docs/reference/protocol.md, "WebSocket", spec WIRE10 to WIRE19.
+ * The registry of server frames, with one schema per type. `encode.ts` turns them into bytes.
+ *
+ * A frame has only the fields of its schema, so that no secret leaks by accident. Tests and the simulator
+ * check this with `serverFrameFault`. A public event has the same bytes for every client.
+ * Source: docs/reference/protocol.md, "WebSocket", spec WIRE10 to WIRE19.
  */
 import { z } from 'zod'
 import {
@@ -38,7 +39,7 @@ export const protocolVersion = 1
 export const roles = ['bidder', 'seller', 'operator', 'reader', 'auditor'] as const
 export type Role = (typeof roles)[number]
 
-/** What becomes of a deposit. */
+/** The kinds of deposit movements. */
 export const depositKinds = ['received', 'refunded', 'forfeited'] as const
 
 const replyTo: z.ZodType<FrameId> = z.union([z.string(), z.int()])
@@ -46,13 +47,19 @@ const replyTo: z.ZodType<FrameId> = z.union([z.string(), z.int()])
 const writeReply = { replyTo, ignoredFields: ignoredFields.exactOptional() }
 const frameErrorCode = z.enum(Object.keys(frameErrors) as [FrameErrorCode, ...FrameErrorCode[]])
 
-/** Every event of an auction: `serverTime` in epoch ms, `seq` 1, 2, 3 … without a gap over its public events. */
+/**
+ * The fields of every auction event. `serverTime` is in epoch ms, and `seq` counts the public events from 1
+ * without gaps.
+ */
 const event = { auctionId, seq: count, epoch: count, serverTime: instantMs }
 
-/** For one bidder; `seq` is that of the public event that caused it, so these leave no gap in the public ones. */
+/**
+ * The fields of an event for one bidder. It reuses the `seq` of the public event that caused it, so the
+ * public sequence has no gaps.
+ */
 const privateEvent = { ...event, price: amount, askingBid: amount.exactOptional(), you: standing }
 
-/** Where the price falls by the clock, and this event starts, stops or moves it. */
+/** Set on events that start, stop or change the falling price of a Dutch auction. */
 const schedule = priceSchedule.exactOptional()
 
 export const publicEvents = {
@@ -199,7 +206,7 @@ export const privateEvents = {
     .describe('Sent to the high bidder of a reopened lot; the other bidders get `outbid`'),
 }
 
-/** Only in the stream of a sale, which anybody may read. `lot` is its number. */
+/** Events that appear only in a sale's public stream. `lot` is the lot number. */
 const saleEvents = {
   lot_changed: z.strictObject({
     type: z.literal('lot_changed'),
@@ -245,7 +252,7 @@ const saleEvents = {
     .describe('An announcement by the auctioneer to everyone'),
 }
 
-/** Only in streams that operators read. */
+/** Events that appear only in the operators' streams. */
 const operatorEvents = {
   sale_made: z
     .strictObject({
@@ -324,7 +331,7 @@ const operatorEvents = {
     ),
 }
 
-/** What was in the stream before, up to this moment (epoch ms), is removed by age. */
+/** Set if earlier events of the stream, up to this time (epoch ms), were removed by age. */
 const removedUntil = instantMs.exactOptional()
 
 const streamEvents = {
@@ -515,14 +522,17 @@ export type ServerFrameType = keyof typeof serverFrames
 export type ServerFrameOf<Type extends ServerFrameType> = z.infer<(typeof serverFrames)[Type]>
 export type ServerFrame = { [Type in ServerFrameType]: ServerFrameOf<Type> }[ServerFrameType]
 
-/** Public events: they count in `seq`, each is one more than the one before. */
+/** The types of public events. Each such event increases `seq` by one. */
 export type PublicEventType = keyof typeof publicEvents
 export type PublicEventFrame = ServerFrameOf<PublicEventType>
 
 export type PrivateEventType = keyof typeof privateEvents
 export type PrivateEventFrame = ServerFrameOf<PrivateEventType>
 
-/** Why a value is not a server frame of this version (a field too many is a fault too), or `undefined`. */
+/**
+ * Returns the validation error if a value is not a server frame of this version, or `undefined`. An extra
+ * field is an error.
+ */
 export function serverFrameFault(value: unknown): string | undefined {
   const type = (value as { readonly type?: unknown } | null)?.type
   if (typeof type !== 'string' || !Object.hasOwn(serverFrames, type))

@@ -1,10 +1,8 @@
 /**
- * SHA-256 in plain integers, for code that has no platform.
+ * SHA-256 in plain JavaScript, for code that cannot use a platform API.
  *
- * The auction machine computes it at every replica, and pages do where a browser has no `crypto.subtle` (a house without TLS).
- * It is for short public texts: nothing here hides its time from an observer.
- *
- * Invariant: the digest is that of `node:crypto` for the same bytes (a test compares them).
+ * The state machine uses it, and so do pages served without TLS, where browsers have no `crypto.subtle`. It
+ * is meant for short public texts and is not constant-time. A test compares it with `node:crypto`.
  * Source: FIPS 180-4 §4.1.2, §4.2.2, §5.1.1, §5.3.3 and §6.2.
  */
 
@@ -28,13 +26,13 @@ function fractionOfRoot(prime: number, degree: 2 | 3): number {
   return Number(root & 0xffff_ffffn) | 0
 }
 
-/** Computed, because a table of 72 numbers can have a wrong one. */
+/** The 72 constants are computed, because a typed table could contain a mistake. */
 const roundConstants = Int32Array.from(primes(), (prime) => fractionOfRoot(prime, 3))
 const firstState = Int32Array.from(primes().slice(0, 8), (prime) => fractionOfRoot(prime, 2))
 
 const turned = (word: number, by: number): number => (word >>> by) | (word << (32 - by))
 
-/** The message, a 1 bit, zeros, and the length in bits: whole blocks. */
+/** Pads a message to whole blocks with a 1 bit, zeros, and its length in bits. */
 function padded(message: Uint8Array): DataView {
   const blocks = Math.ceil((message.length + 9) / blockBytes)
   const bytes = new Uint8Array(blocks * blockBytes)
@@ -46,7 +44,7 @@ function padded(message: Uint8Array): DataView {
   return view
 }
 
-/** The words of all rounds, of those of one block. */
+/** Expands one block into the message schedule, with one word per round. */
 function schedule(words: Int32Array, block: DataView, from: number): void {
   for (let at = 0; at < 16; at++) words[at] = block.getInt32(from + 4 * at)
   for (let at = 16; at < rounds; at++) {

@@ -1,13 +1,13 @@
 /**
- * Names of streams, and cursors in them.
+ * Stream names and cursors.
  *
- *   auction/ID      public events of an auction        account      of the reader itself: what is private to it
- *   sales           what was sold (operators)          account/ID   of a subject (operators, and itself)
- *   house           who did what (operators)            sale/ID      what happens in a sale, lot by lot
- *                                                       book/ID      what rests and is traded in a book
+ *   auction/ID   an auction's public events          account      the reader's own private events
+ *   sales        what was sold (operators)           account/ID   a subject's (operators and the subject)
+ *   house        audit events (operators)            sale/ID      a sale's events, lot by lot
+ *                                                    book/ID      a book's orders and trades
  *
- * A cursor names a place in a stream; clients keep it and never look into it. Invariant: a cursor that was read has one
- * place for each group, and says of which timeline each is. Source: docs/reference/protocol.md, "Streams".
+ * A cursor is opaque to clients. It holds one timeline and position for each Raft group of the stream.
+ * Source: docs/reference/protocol.md, "Streams".
  */
 import { z } from 'zod'
 import { isId } from './ids.ts'
@@ -16,11 +16,13 @@ export type StreamKind = 'auction' | 'account' | 'sale' | 'sales' | 'house' | 'b
 
 export interface StreamName {
   readonly kind: StreamKind
-  /** An auction, a subject, a sale or a book. */
+  /** The id of an auction, a subject, a sale or a book. */
   readonly id?: string
 }
 
-/** Reads a name; `undefined` where there is no such kind, or an id too many or too few. */
+/**
+ * Parses a stream name. Returns `undefined` if the kind is unknown, or if an id is missing or not allowed.
+ */
 export function readStreamName(text: string): StreamName | undefined {
   const slash = text.indexOf('/')
   const kind = slash < 0 ? text : text.slice(0, slash)
@@ -38,13 +40,13 @@ export const streamName = z
   .string({ error: streamNameError })
   .refine((text) => readStreamName(text) !== undefined, { error: streamNameError })
 
-/** The last event of a group that a reader has seen; 0: none. */
+/** A reader's position in one group: the last event that it has seen, or 0 for none. */
 export interface Place {
   readonly timeline: number
   readonly position: number
 }
 
-/** Room for the cursor of a house with two hundred groups. */
+/** Long enough for the cursor of a cluster with 200 groups. */
 export const cursorLengthMax = 4096
 
 /** The cursor before the first event of every stream. */
@@ -56,12 +58,12 @@ export const cursor = z
   .string({ error: cursorError })
   .refine((text) => text === firstCursor || readCursor(text) !== undefined, { error: cursorError })
 
-/** `TIMELINE-POSITION` of each group. */
+/** Formats a cursor as `TIMELINE-POSITION` for each group, joined by dots. */
 export function writeCursor(places: readonly Place[]): string {
   return places.map(({ timeline, position }) => `${timeline}-${position}`).join('.')
 }
 
-/** `undefined`: it is none of a house, or the first one. */
+/** Parses a cursor. Returns `undefined` if it is malformed, and for `firstCursor`. */
 export function readCursor(text: string): readonly Place[] | undefined {
   if (text.length > cursorLengthMax || !/^\d{1,16}-\d{1,16}(\.\d{1,16}-\d{1,16})*$/.test(text))
     return undefined

@@ -1,7 +1,8 @@
 /**
- * The names that a client offers in `Sec-WebSocket-Protocol`, and which of them the house takes. Invariant: a token
- * that came as `bearer.<token>` is never echoed, so it is never the answer. Source: docs/reference/protocol.md, "WebSocket";
- * RFC 6455 §4.2.2.
+ * Negotiates the subprotocol from a client's `Sec-WebSocket-Protocol` header.
+ *
+ * A token that is offered as `bearer.<token>` is never selected, so it is never echoed in the response.
+ * Source: docs/reference/protocol.md, "WebSocket"; RFC 6455 §4.2.2.
  */
 import { tokenLengthMax } from './limits.ts'
 
@@ -18,7 +19,7 @@ export function bearerSubprotocol(token: string): string {
 }
 
 export interface Offer {
-  /** The first offered one that the house speaks; absent: none. */
+  /** The first offered subprotocol that the server supports. Absent if there is none. */
   readonly subprotocol?: Subprotocol
   readonly token?: string
 }

@@ -1,7 +1,8 @@
 /**
- * UTF-8 to text and back over plain byte arrays; pure code has no TextDecoder. Invariant: only well-formed UTF-8
- * is read (no overlong form, no surrogate, nothing above U+10FFFF); a lone surrogate is written as U+FFFD, as
- * browsers do. Source: RFC 3629 §3 and §4.
+ * Encodes and decodes UTF-8 on plain byte arrays, because pure code has no TextDecoder.
+ *
+ * Only well-formed UTF-8 is accepted: no overlong forms, no surrogates and nothing above U+10FFFF. A lone
+ * surrogate is written as U+FFFD, as browsers do. Source: RFC 3629 §3 and §4.
  */
 
 const replacement = 0xfffd
@@ -56,11 +57,14 @@ export function writeUtf8(text: string, bytes: Uint8Array, at: number): number {
   return to
 }
 
-/** Code units of short ASCII text, gathered so that the engine makes one flat string of them. */
+/** A reused buffer of code units, from which the engine builds one flat string. */
 const units: number[] = []
 const unitsMax = 256
 
-/** Reads ASCII of at most `unitsMax` bytes, which almost all text of frames is; `undefined` where it is not. */
+/**
+ * The fast path for ASCII of at most `unitsMax` bytes, which covers almost all text in frames. Returns
+ * `undefined` for other text.
+ */
 function readShortAscii(bytes: Uint8Array, from: number, to: number): string | undefined {
   if (to - from > unitsMax) return undefined
   units.length = to - from

@@ -1,10 +1,10 @@
 /**
- * A browser's push subscription, written as the address of a webhook.
+ * Encodes a browser's push subscription as a webhook URL.
  *
  *     <endpoint>?martillo-push=<p256dh>.<auth>
  *
- * It is then stored, ordered and retried like any webhook. Invariant: `subscriptionOf` inverts `pushAddressOf`, and the keys are
- * not part of the endpoint that it returns. Source: RFC 8291; docs/reference/spec.md PUSH1.
+ * It is then stored, ordered and retried like any webhook. `subscriptionOf` is the inverse of
+ * `pushAddressOf`, and removes the keys from the endpoint. Source: RFC 8291; docs/reference/spec.md PUSH1.
  */
 export interface Subscription {
   readonly endpoint: string

@@ -1,7 +1,8 @@
 /**
- * What the house answers about its ledger, as schemas.
+ * Response schemas of the ledger routes.
  *
- * Invariant: hashes are base64, and checkpoints and receipts are their text formats, unchanged. Source: docs/guides/ledger.md.
+ * Hashes are in base64. Checkpoints and receipts are passed unchanged in their text formats. Source:
+ * docs/guides/ledger.md.
  */
 import { z } from 'zod'
 import { auctionView } from '../auction-view.ts'

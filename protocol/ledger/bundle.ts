@@ -1,12 +1,13 @@
 /**
- * A bundle: many proven events in one file of JSON lines.
+ * A bundle: many events with their proofs, in one file of JSON lines.
  *
  *   {"format":"martillo.bundle.v1"}
  *   {"checkpoint":"…","sha256":"…"}                      for the entries that follow; one for each group
  *   {"index":6,"leaf":"…","secrets":[…],"proof":[…]}     in rising order
- *   {"entries":12,"digest":"…"}                          the same for the same events, whenever they are exported
+ *   {"entries":12,"digest":"…"}                          the digest depends only on the events
  *
- * Invariant: a bundle has one spelling, so any changed byte fails its line. Source: docs/reference/spec.md LEDGER9.
+ * A bundle has exactly one valid encoding, so changing any byte makes its line fail.
+ * Source: docs/reference/spec.md LEDGER9.
  */
 import { type Policy, type SignedCheckpoint, verifyCheckpoint } from './checkpoint.ts'
 import { type Entry, type OpenedEntry, verifyEntry } from './entry.ts'
@@ -25,7 +26,7 @@ import type { Promised } from './promised.ts'
 
 export const bundleHeader = '{"format":"martillo.bundle.v1"}'
 
-/** Makes the lines after the header, without line ends. */
+/** Formats the lines that follow the header, without line endings. */
 export class BundleWriter {
   readonly #sha256: Sha256
   #digest: Uint8Array = new Uint8Array()
@@ -39,7 +40,7 @@ export class BundleWriter {
     return base64(this.#digest)
   }
 
-  /** The checksum covers signatures that a verifier has no key for. */
+  /** The checksum also protects signatures for which a verifier has no key. */
   checkpoint(checkpoint: string): string {
     return JSON.stringify({ checkpoint, sha256: base64(this.#sha256(utf8(checkpoint))) })
   }
@@ -58,7 +59,7 @@ export class BundleWriter {
 export interface Verified {
   readonly checkpoints: readonly SignedCheckpoint[]
   readonly entries: readonly OpenedEntry[]
-  /** Of a bundle. */
+  /** Set for a bundle: the digest of its entries. */
   readonly digest?: string
   /** For a receipt: the versions of the lot and of the conditions that it proves. */
   readonly promised?: Promised
@@ -74,7 +75,7 @@ export async function verifyBundle(
   const checkpoints: SignedCheckpoint[] = []
   const entries: OpenedEntry[] = []
   let [number, lastIndex, isOver] = [0, -1, false]
-  /** Verifies a line, and gives it as it should be spelled. */
+  /** Verifies a line and returns its canonical encoding. */
   const respell = async (line: string): Promise<string> => {
     const { checkpoint, index, leaf, proof, secrets } = Object(fromJson(line, 'it'))
     if (typeof checkpoint === 'string') {

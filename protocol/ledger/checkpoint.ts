@@ -1,8 +1,8 @@
 /**
- * Signed checkpoints of a ledger, verifier keys, and the policy that says whom to trust.
+ * Signed checkpoints of a ledger, verifier keys, and the policy that lists the trusted keys.
  *
- * Invariant: a checkpoint counts only with valid cosignatures of a quorum of different trusted keys. Signatures of
- * unknown keys are ignored; a wrong one of a trusted key fails the checkpoint.
+ * A checkpoint is valid only with cosignatures from a quorum of distinct trusted keys. Signatures of unknown
+ * keys are ignored, but a wrong signature of a trusted key invalidates the checkpoint.
  * Source: c2sp.org/signed-note, c2sp.org/tlog-checkpoint, c2sp.org/tlog-cosignature; docs/reference/spec.md LEDGER5.
  */
 import { hashBytes, type TreeHead } from './merkle.ts'
@@ -27,7 +27,7 @@ const publicKeyBytes = 32
 const signaturesMax = 100
 
 export interface Checkpoint extends TreeHead {
-  /** Names one ledger for ever. */
+  /** The ledger's permanent, unique name. */
   readonly origin: string
 }
 
@@ -40,7 +40,7 @@ export interface VerifierKey {
 export interface Policy {
   readonly keys: readonly VerifierKey[]
   readonly quorum: number
-  /** Empty: any. */
+  /** The trusted ledger names. An empty list accepts any. */
   readonly origins: readonly string[]
 }
 
@@ -52,14 +52,14 @@ export interface SignedCheckpoint extends Checkpoint {
 export const checkpointText = ({ origin, root, size }: Checkpoint): string =>
   `${origin}\n${size}\n${base64(root)}\n`
 
-/** What a cosigner signs. `seconds`: since the epoch. */
+/** Builds the message that a cosigner signs. `seconds` is Unix time. */
 export const cosignedMessage = (text: string, seconds: number | bigint): Uint8Array =>
   utf8(`cosignature/v1\ntime ${seconds}\n${text}`)
 
 const keyIdOf = (sha256: Sha256, { name, publicKey, type }: VerifierKey): Uint8Array =>
   sha256(concat(utf8(`${name}\n`), [type], publicKey)).subarray(0, keyIdBytes)
 
-/** One signature of a note, with its line end. A cosignature has `seconds`. */
+/** Formats one signature line of a note, with its line ending. Pass `seconds` for a cosignature. */
 export function signatureLine(
   sha256: Sha256,
   key: VerifierKey,
@@ -71,7 +71,7 @@ export function signatureLine(
   return `— ${key.name} ${base64(concat(keyIdOf(sha256, key), time, signature))}\n`
 }
 
-/** `NAME+ID+KEY` */
+/** Formats a verifier key as `NAME+ID+KEY`. */
 export function writeKey(sha256: Sha256, key: VerifierKey): string {
   const id = Array.from(keyIdOf(sha256, key), (byte) => byte.toString(16).padStart(2, '0')).join('')
   return `${key.name}+${id}+${base64(concat([key.type], key.publicKey))}`
@@ -181,7 +181,10 @@ export async function verifyCheckpoint(
   return { ...checkpoint, signers }
 }
 
-/** The names of keys that signed both, if these are two roots for one size; otherwise `undefined`. */
+/**
+ * Detects a fork: two different roots for the same size. Returns the names of the keys that signed both, or
+ * `undefined` if there is no fork.
+ */
 export function forkBetween(a: SignedCheckpoint, b: SignedCheckpoint): readonly string[] | undefined {
   if (a.origin !== b.origin || a.size !== b.size || areEqual(a.root, b.root)) return undefined
   const signedBoth = (key: VerifierKey): boolean =>

@@ -21,10 +21,10 @@ import {
 } from './primitives.ts'
 
 export interface Entry {
-  /** Of the leaf in the tree. */
+  /** The leaf's index in the tree. */
   readonly index: number
   readonly leaf: string
-  /** Those that are disclosed. */
+  /** The disclosed secrets. */
   readonly secrets: readonly string[]
   /** Hashes in base64, from the leaf's sibling up. */
   readonly proof: readonly string[]
@@ -32,15 +32,15 @@ export interface Entry {
 
 export interface LedgerEvent {
   readonly type: string
-  /** The stamp, in epoch ms. */
+  /** The event's timestamp, in epoch ms. */
   readonly atMs: number
   readonly [field: string]: unknown
 }
 
 export interface OpenedEntry {
-  /** In the journal of its group. */
+  /** The event's position in its group's journal. */
   readonly position: number
-  /** With the fields of the disclosed secrets. */
+  /** The event, including the fields of the disclosed secrets. */
   readonly event: LedgerEvent
   /** How many secrets are not disclosed. */
   readonly withheld: number
@@ -70,7 +70,7 @@ export function verifyEntry(sha256: Sha256, head: TreeHead, entry: Entry): Opene
 
 export const receiptFormat = 'c2sp.org/tlog-proof@v1'
 
-/** `checkpoint`: the signed note that the proof leads to. */
+/** Formats a receipt. `checkpoint` is the signed note that the proof leads to. */
 export function writeReceipt({ index, leaf, proof, secrets }: Entry, checkpoint: string): string {
   const extra = base64(utf8([leaf, ...secrets].join('\n')))
   return [receiptFormat, `extra ${extra}`, `index ${index}`, ...proof, '', checkpoint].join('\n')
@@ -101,7 +101,7 @@ const leading = [
 ]
 const unlisted = ['type', 'act', 'atMs', 'epoch', 'arrival', 'increments', 'item', 'conditions']
 
-/** The fields that a timeline shows, those first that people look for. */
+/** Lists the fields of an event that a timeline shows, most important first. */
 export function detailsOf(event: LedgerEvent): readonly (readonly [name: string, value: unknown])[] {
   return [...new Set([...leading, ...Object.keys(event)])]
     .filter(

@@ -1,7 +1,8 @@
 /**
- * Compares the order in which bids arrived with the order in which they counted.
+ * Compares the order in which bids arrived with the order in which they were applied.
  *
- * Invariant: it reads open fields of proven events alone. Refused bids are not in the journal, and so not here.
+ * It uses only the public fields of proven events. Rejected bids are not in the journal, so they are not
+ * included.
  * Source: docs/reference/spec.md LEDGER12.
  */
 import type { LedgerEvent } from './entry.ts'
@@ -9,28 +10,28 @@ import type { LedgerEvent } from './entry.ts'
 interface ArrivedBid {
   readonly seq: number
   readonly serverId: string
-  /** House time, epoch ms. */
+  /** In cluster time, as epoch ms. */
   readonly arrivedAt: number
   readonly stampedAt: number
   readonly clockErrorMs: number
 }
 
 export interface Fairness {
-  /** Those whose arrival is recorded, in the order in which they counted. */
+  /** The bids with a recorded arrival, in the order in which they were applied. */
   readonly bids: readonly ArrivedBid[]
-  /** Bid `seq` arrived `byMs` before bid `behind`, and counted after it. */
+  /** Each entry says that bid `seq` arrived `byMs` before bid `behind`, but was applied after it. */
   readonly inversions: readonly { readonly seq: number; readonly behind: number; readonly byMs: number }[]
   readonly servers: readonly {
     readonly serverId: string
     readonly bids: number
     readonly waitMsMedian: number
     readonly waitMsMax: number
-    /** The largest distance of its clock from house time. */
+    /** The largest difference between the server's clock and cluster time. */
     readonly clockErrorMsMax: number
   }[]
 }
 
-/** `events`: of one auction, in order. */
+/** `events` must be those of one auction, in order. */
 export function fairnessOf(events: readonly LedgerEvent[]): Fairness {
   const bids = events.flatMap(({ arrival, atMs, seq }): ArrivedBid[] => {
     if (arrival === undefined) return []

@@ -1,8 +1,8 @@
 /**
- * What a verifier needs from its platform, and how it fails.
+ * The cryptographic primitives, encodings and error type of the verifier.
  *
- * Node and browsers pass their own SHA-256 and Ed25519, so that both run the same verifier.
- * Invariant: every byte string has one base64 form; any other is refused. Source: RFC 4648 §3.5, §4.
+ * Node and browsers supply their own SHA-256 and Ed25519, so that both run the same verifier. Only canonical
+ * base64 is accepted. Source: RFC 4648 §3.5, §4.
  */
 import { readJson } from '../json.ts'
 
@@ -20,7 +20,7 @@ export interface Primitives {
   verify(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): Promise<boolean>
 }
 
-/** A proof that does not hold, or a text that is none. The message says what is wrong, and where. */
+/** A proof is invalid or malformed. The message says what is wrong, and where. */
 export class ProofError extends Error {
   override readonly name = 'ProofError'
   readonly code = 'proof_invalid'

@@ -1,7 +1,7 @@
 /**
- * Verifies a receipt, a bundle or a checkpoint, without asking the house.
+ * Verifies a receipt, a bundle or a checkpoint offline. The CLI and the web page both use this function.
  *
- * Invariant: the command line and the web page both decide by this function. Source: docs/reference/spec.md LEDGER9.
+ * Source: docs/reference/spec.md LEDGER9.
  */
 import { type Verified, verifyBundle } from './bundle.ts'
 import { type Policy, verifyCheckpoint } from './checkpoint.ts'

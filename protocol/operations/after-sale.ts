@@ -1,7 +1,7 @@
 /**
- * Operations of orders after a sale.
+ * Operations on after-sale orders. A deployment without after-sale responds to each with "not found".
  *
- * Invariant: a house that runs without them answers each as not found. Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER11, HTTP30.
+ * Source: docs/guides/after-sale.md; docs/reference/spec.md AFTER11, HTTP30.
  */
 import {
   offerBody,

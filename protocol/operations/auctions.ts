@@ -1,7 +1,6 @@
 /**
- * Operations of auctions and bids, and of what an auctioneer does with a lot.
+ * Operations on auctions and bids, including an auctioneer's actions on a lot. Every write requires a role.
  *
- * Invariant: everything that acts takes a role. The rules are left to the machine.
  * Source: docs/reference/protocol.md, "HTTP" and "Sales"; docs/reference/spec.md HTTP30.
  */
 import { auctionView } from '../auction-view.ts'
@@ -12,7 +11,7 @@ import { bidRefusals, decided, manageRefusals, type Operation } from './operatio
 const sellers = ['seller', 'operator'] as const
 const missing = ['auction_not_found', 'history_removed'] as const
 
-/** Something that a bidder does in an auction. */
+/** Defines a bidder's action in an auction. */
 const bid = <const Path extends string, const Body extends HttpBodyName>(
   path: Path,
   body: Body,
@@ -29,7 +28,7 @@ const bid = <const Path extends string, const Body extends HttpBodyName>(
     refusals: [...bidRefusals, 'reveal_early', 'reveal_late', 'reveal_mismatch', 'state_changed'],
   }) as const
 
-/** Something that a seller or an operator does to an auction. */
+/** Defines a seller's or operator's action on an auction. */
 const manage = <const Path extends string, const Body extends HttpBodyName>(
   path: Path,
   body: Body,
@@ -46,7 +45,7 @@ const manage = <const Path extends string, const Body extends HttpBodyName>(
     refusals: manageRefusals,
   }) as const
 
-/** The same to a lot, by its auctioneer too. */
+/** Like `manage`, for an action on a lot that its auctioneer may also take. */
 const direct = <const Path extends string, const Body extends HttpBodyName>(
   path: Path,
   body: Body,

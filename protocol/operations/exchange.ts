@@ -1,7 +1,7 @@
 /**
- * Operations of the exchange: markets, books, accounts, orders.
+ * Operations of the exchange: markets, books, accounts and orders. Market data is public, and accounts are
+ * private.
  *
- * Invariant: all may read the market, each its own account alone. The rules are left to the machine.
  * Source: docs/guides/exchange.md; docs/reference/spec.md HTTP30.
  */
 import {
@@ -18,7 +18,7 @@ import {
 import type { HttpBodyName } from '../http-bodies.ts'
 import { decided, type Operation } from './operation.ts'
 
-/** What an operator does; it may be sent again, and has its effect once. */
+/** Defines an operator's action. Each is idempotent. */
 const operate = <const Path extends string, const Body extends HttpBodyName, const Status extends 200 | 201>(
   path: Path,
   body: Body,

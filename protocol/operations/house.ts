@@ -1,7 +1,6 @@
 /**
- * Operations of the process and the house: probes, buyers, tokens, settings, streams.
+ * Operations on the process and the deployment: health probes, buyers, tokens, settings and streams.
  *
- * Invariant: what changes the house takes an operator.
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
 import {

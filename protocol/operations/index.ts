@@ -1,8 +1,9 @@
 /**
- * The registry of operations: every HTTP request that the house answers, by id.
+ * The registry of all HTTP operations, by id.
  *
- * A new one is a new entry; the server answers them by a table in which the missing handler is then a compile error, and
- * `openapi.json` is made of them. Invariant: a released id, path and method stay.
+ * To add an operation, add an entry here. The server's handler table then fails to compile until it has a
+ * handler, and `openapi.json` is generated from the registry. A released id, path or method must never
+ * change.
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30.
  */
 
@@ -20,7 +21,7 @@ import { reportOperations } from './reports.ts'
 import { saleOperations } from './sales.ts'
 import { signInOperations } from './sign-in.ts'
 
-/** By the part of the house that they are about. */
+/** The operations, grouped by topic. */
 export const operationGroups = {
   auctions: auctionOperations,
   sales: saleOperations,

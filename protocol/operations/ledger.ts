@@ -1,7 +1,8 @@
 /**
- * Operations of the ledger: checkpoints, tiles, receipts and audits.
+ * Operations of the ledger: checkpoints, tiles, receipts and audits. Hashes are public, but events require
+ * permission.
  *
- * Invariant: hashes are for everybody, events for those who may read them. Source: docs/guides/ledger.md; docs/reference/spec.md HTTP30.
+ * Source: docs/guides/ledger.md; docs/reference/spec.md HTTP30.
  */
 import {
   auditBody,

@@ -1,8 +1,9 @@
 /**
- * What an operation over HTTP is, and the refusals that many share.
+ * The definition of an HTTP operation, and the problem codes that many operations share.
  *
- * Invariant: the server has no path, method, role, parameter or body beside those of an operation (`server/http/http.ts`), and
- * answers with its `answer` or with a problem that `problemsOf` lists: the tests of the server hold every answer to it.
+ * The server takes its paths, methods, roles, parameters and bodies only from operations
+ * (`server/http/http.ts`). It responds with the operation's `answer` or with a problem from `problemsOf`,
+ * which the server's tests check.
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md HTTP30; RFC 9457.
  */
 import type { z } from 'zod'
@@ -13,42 +14,42 @@ import type { Role } from '../server-frames.ts'
 
 export interface Operation {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
-  /** As `/auctions/:id/bids`. A last part `:rest` takes slashes too. */
+  /** For example, `/auctions/:id/bids`. A final `:rest` parameter also matches slashes. */
   readonly path: string
   /** One sentence for people, without a full stop. */
   readonly summary: string
   /** The request needs one of these roles. Absent: anyone. */
   readonly allow?: readonly Role[]
-  /** Parts of the path that take a few words alone; all others are ids. */
+  /** The allowed values of path parameters that are enumerations. All other parameters are ids. */
   readonly parts?: Readonly<Record<string, readonly string[]>>
   readonly query?: HttpQueryName
   readonly body?: HttpBodyName
   /** Instead of `body`: the request is a file of one of these media types, of at most `pictureBytesMax`. */
   readonly upload?: readonly string[]
-  /** Media types of an answer that is not JSON. */
+  /** The media types of a response that is not JSON. */
   readonly mediaTypes?: readonly string[]
-  /** Of the answer when nothing is refused. */
+  /** The status of a successful response. */
   readonly status: 101 | 200 | 201 | 204
-  /** Its body in JSON; absent: it has none, or text. */
+  /** The schema of the JSON response. Absent if the response has no body or is not JSON. */
   readonly answer?: z.ZodType
-  /** Its body is bytes. */
+  /** The response body is binary. */
   readonly isBinary?: true
-  /** Its headers beside those of every answer. */
+  /** Response headers in addition to the common ones. */
   readonly headers?: readonly ('ETag' | 'Location')[]
   /** Takes `If-Match`. */
   readonly isConditional?: true
-  /** Why it may be refused, beside what can happen to every request. */
+  /** The operation's own problem codes, in addition to those that any request can get. */
   readonly refusals?: readonly ProblemCode[]
   /** Not rate limited: a health probe. */
   readonly isProbe?: true
-  /** An older name of another one. */
+  /** The operation is an older alias of another one. */
   readonly isDeprecated?: true
 }
 
-/** Of requests that put something into the log. */
+/** The rejections that any request with a command for the state machine can get. */
 export const decided = ['duplicate_request_differs', 'limit_exceeded', 'terms_invalid'] as const
 
-/** Of bids in all their forms. */
+/** The rejections of all kinds of bids. */
 export const bidRefusals = [
   ...decided,
   'auction_not_found',
@@ -72,7 +73,7 @@ export const bidRefusals = [
   'over_limit',
 ] as const
 
-/** Of what sellers and operators do to an auction. */
+/** The rejections of sellers' and operators' actions on an auction. */
 export const manageRefusals = [
   ...decided,
   'auction_not_found',
@@ -83,7 +84,7 @@ export const manageRefusals = [
   'state_changed',
 ] as const
 
-/** What can happen to every request, whatever it asks for. */
+/** The problems that any request can get. */
 const always = [
   'field_invalid',
   'request_malformed',
@@ -107,18 +108,18 @@ const withBody = [
   'unsupported_media_type',
 ] as const satisfies readonly ProblemCode[]
 
-/** Every problem that an operation may be answered with. */
+/** Lists every problem code that an operation can respond with. */
 export function problemsOf({ allow, body, path, refusals = [] }: Operation): readonly ProblemCode[] {
   const isForBidders = allow?.length === 1 && allow[0] === 'bidder'
   const ofRole = isForBidders ? 'not_a_bidder' : 'role_missing'
   return [
     ...new Set([
       ...refusals,
-      // Where a part of the path is no text.
+      // A path parameter may be impossible to decode.
       ...(path.includes(':') ? (['not_found'] as const) : []),
       ...(allow === undefined ? [] : (['token_missing', ofRole] as const)),
       ...(body === undefined ? [] : withBody),
-      // Where its amount is the only fault.
+      // This code is used when the amount is the body's only error.
       ...(body !== undefined && 'amount' in httpBodies[body].shape ? (['amount_invalid'] as const) : []),
       ...always,
     ]),

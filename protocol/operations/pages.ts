@@ -1,7 +1,6 @@
 /**
- * Operations that the web pages need: pictures, link previews, sign-in, profile, servers.
+ * Operations that the web pages need: pictures, link previews, sign-in, profile and servers.
  *
- * Invariant: none of them changes the replicated state.
  * Source: docs/guides/web.md; docs/reference/spec.md PICTURE, SIGNIN, HTTP30.
  */
 import {

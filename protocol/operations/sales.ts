@@ -1,7 +1,7 @@
 /**
- * Operations of sales: terms, lots, paddles, deposits, purchases, blocks.
+ * Operations on sales: terms, lots, paddles, deposits, purchases and blocks.
  *
- * Invariant: what a bidder owes is for itself and for those who hold the sale. The rules are left to the machine.
+ * Only the bidder and the sale's staff can see what a bidder owes.
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
  */
 import { auctionView } from '../auction-view.ts'
