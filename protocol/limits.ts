@@ -1,100 +1,124 @@
 /**
- * Bounds of the public contract: sizes, counts and ranges of frames and bodies.
- * Invariant: input within these bounds fits the machine's own; nothing unbounded passes the edge. Rates and numbers
- * of sockets are the server's settings, not the contract's. Source: docs/reference/protocol.md, "HTTP", "WebSocket";
+ * Limits of the public contract: sizes, counts and ranges of frames and bodies. Lengths are in UTF-16 units.
+ *
+ * Input within these limits also fits the state machine's. Rates and numbers of sockets are settings of the server.
+ * Each doc comment becomes a row of docs/reference/limits.md.
+ *
+ * Source: docs/reference/protocol.md, "HTTP", "WebSocket";
  * docs/internals/design.md, "bounded".
  */
 
-/** Client frames, either subprotocol, in bytes of payload. A bigger one is an error and ends the socket with 1009. */
+/** Payload bytes of a client frame. A larger one gets `frame_too_large`, and the socket closes with 1009. */
 export const frameBytesMax = 16 * 1024
 /**
- * Bytes of a message that are read so that its socket can end with 1009; a bigger one is cut off. It is also what a
- * socket can hold of a message that it never finishes.
+ * Bytes of a WebSocket message, finished or not, that are read so that the socket can close with 1009. A larger one is
+ * cut off.
  */
 export const messageBytesMax = 4 * frameBytesMax
-/** HTTP request bodies in bytes; a bigger one is answered 413. */
+/** Bytes of an HTTP request body (413). */
 export const bodyBytesMax = 64 * 1024
-/** Bytes of a request that are read away so that its sender gets to read the 413; beyond, it is cut off. */
+/**
+ * Bytes of an oversized request that are read and discarded so that the client receives the 413. Beyond this, the
+ * connection is cut.
+ */
 export const discardedBytesMax = 32 * 1024 * 1024
-/** Levels of arrays and objects in a frame or body. */
+/** Levels of nested arrays and objects in a frame or body (`too_deep`). */
 export const depthMax = 16
-/** The same for what the house sends: an auction's `item` is a few levels deeper there than in a request. */
+/** Levels of nesting in what the server sends. An auction's `item` is a few levels deeper there than in a request. */
 export const answerDepthMax = 24
-/** Of a client frame's `id`, in UTF-16 units, when it is a string. */
+/** Length of a client frame's `id`, if it is a string. */
 export const frameIdLengthMax = 128
 
+/** Length of a title. */
 export const titleLengthMax = 200
+/** Length of a name. */
 export const nameLengthMax = 200
 /** The highest paddle number that staff can choose. */
 export const paddleNumberMax = 999_999
+/** Length of a search text. */
 export const searchLengthMax = 100
+/** Length of a tag. */
 export const tagLengthMax = 64
+/** Tags per auction. */
 export const tagsPerAuctionMax = 16
+/** Interests per buyer. */
 export const interestsMax = 32
+/** Length of a webhook URL. */
 export const endpointLengthMax = 2048
-/** Of the reason that somebody gives for an act. */
+/** Length of the reason given for an audited action. */
 export const reasonLengthMax = 500
+/** Auctioneers per sale (`terms_invalid`). */
 export const auctioneersMax = 16
-/** Accounts related to who consigned a lot. */
+/** Accounts related to a lot's consignor. */
 export const relatedMax = 64
-/** Lots of a sale. */
+/** Lots per sale. A further one gets `limit_exceeded`. */
 export const lotsPerSaleMax = 10_000
-/** Characters in a sale's description, and in its conditions of sale. */
+/** Length of a sale's description. */
 export const saleDescriptionLengthMax = 4_000
+/** Length of the conditions of sale. */
 export const conditionsLengthMax = 32_000
-/** A lot's private fields: their number, the characters in one heading, and the characters in all headings and texts. */
+/** Private fields per lot. */
 export const privateFieldsMax = 64
+/** Length of a private field's heading. */
 export const privateHeadingLengthMax = 200
+/** Total length of the headings and texts of a lot's private fields. */
 export const privateLengthMax = 8 * 1024
-/** Of what an auctioneer says to all. */
+/** Length of an auctioneer's announcement (`terms_invalid`). */
 export const announcementLengthMax = 500
-/** Of an auction's `item`, as JSON text, in UTF-16 units. */
+/** Length of an auction's `item` as JSON. */
 export const itemLengthMax = 8 * 1024
-/** In the `item` of a lot: images, their width and height in pixels, languages of its description, former owners. */
+/** Images per lot. */
 export const imagesMax = 24
+/** The stated width or height of a lot's image, in pixels. */
 export const imageSideMax = 20_000
+/** Languages of a lot's description. */
 export const languagesMax = 16
+/** Entries in a lot's provenance. */
 export const provenanceMax = 64
-/** Of an uploaded picture: bytes, and width times height. */
+/** Bytes of an uploaded picture (413). The web page scales photos down first. */
 export const pictureBytesMax = 2 * 1024 * 1024
+/** Width times height of an uploaded picture. */
 export const picturePixelsMax = 25_000_000
-/** All headers of a request, in bytes: a token of the longest kind fits, in `Authorization` and as a subprotocol. */
+/** Bytes of all headers of a request (431). The longest token fits, both in `Authorization` and as a subprotocol. */
 export const headerBytesMax = 32 * 1024
-/** Of a token that a client presents. */
+/** Length of a token (401). */
 export const tokenLengthMax = 8 * 1024
 
 const dayMs = 24 * 60 * 60 * 1000
-/** Of an auction, and of one extension. */
+/** The longest duration of an auction, and the longest single extension. */
 export const durationMsMax = 366 * dayMs
-/** The earliest opening that can be meant: the year 2000. Seconds of any date up to the year 9999 are less. */
+/** The earliest opening time: the year 2000. A time mistakenly given in seconds is below this. */
 export const timestampMsMin = 946_684_800_000
-/** How far ahead an opening may be scheduled, counted from 1970: the year 9999. Microseconds since 2000 are more. */
+/** The latest opening time: the year 9999. A time mistakenly given in microseconds is above this. */
 export const timestampMsMax = 253_402_300_799_999
+/** The longest soft-close window or extension. */
 export const softCloseMsMax = dayMs
-/** Between the closes of two lots of a sale, where soft close of one moves the later ones. */
+/** The shortest interval between the closes of a sale's lots. */
 export const closesEveryMsMin = 1_000
+/** The largest limit on the number of soft-close extensions. */
 export const softCloseLimitMax = 10_000
-/** Of a token that the house issues. */
+/** The longest lifetime of a token that Martillo issues. */
 export const tokenTtlSecondsMax = 366 * 24 * 60 * 60
 
-/** Bytes of one page of a listing, from which on it ends early with a `next`. */
+/** Bytes after which a page of a listing ends early, with a `next`. */
 export const pageBytesMax = 1024 * 1024
-/** Entries of one page of a listing. */
+/** The most entries that a request may ask for in one page. */
 export const pageLimitMax = 1000
+/** Entries in a page if the request names no limit. */
 export const pageLimitDefault = 100
 
-/** Streams that one socket follows. */
+/** Streams that one socket follows (`limit_exceeded`). */
 export const streamsPerSocketMax = 32
 
-/** Numbers that a trader's session may have: 0 to 15. */
+/** Sessions per trading account, numbered from 0. */
 export const sessionsPerAccountMax = 16
-/** Orders, replacements and cancellations that travel together. */
+/** Orders, replacements and cancellations in one frame or request. */
 export const ordersPerBatchMax = 100
-/** Of a book. */
+/** Planned phases per book. */
 export const plannedPhasesMax = 64
-/** Levels of each side that a subscriber of a book gets. */
+/** Price levels per side that a subscriber of a book can ask for. */
 export const bookDepthMax = 100
-/** Books that one socket watches. */
+/** Books that one socket watches (`limit_exceeded`). */
 export const booksPerSocketMax = 64
 
 /** More missed events than this are not replayed: a resuming subscriber gets a snapshot instead. */

@@ -1,6 +1,6 @@
 /**
- * Every problem that HTTP answers with, by its stable code (RFC 9457, `application/problem+json`). Invariant:
- * each rejection of the house is a problem of the same code; `docs/reference/codes.md` lists them all (a test compares).
+ * Every HTTP error, by its stable code (RFC 9457, `application/problem+json`). Each rejection of the state machine is a
+ * problem with the same code. docs/reference/codes.md is generated from this table.
  * The server decides which request gets which problem. Source: docs/reference/protocol.md, "HTTP"; RFC 9457 §3.
  */
 import { z } from 'zod'

@@ -146,11 +146,11 @@ export const serverSection = configSection(
     },
     picturesFolderBytesMax: {
       is: integer(0, Number.MAX_SAFE_INTEGER).default(10 * 1024 ** 3),
-      doc: 'Maximum total size of the pictures in the folder, in bytes',
+      doc: 'Maximum total size of the pictures in the folder, in bytes. Beyond it, or with less than 256 MiB of free disk, an upload gets limit_exceeded',
     },
     pictureBytesPerDay: {
       is: integer(pictureBytesMax, Number.MAX_SAFE_INTEGER).default(4 * 1024 ** 3),
-      doc: 'Bytes that one seller may upload to this server in a day',
+      doc: 'Bytes that one seller may upload to this server in a day. Further uploads get 429',
     },
 
     trustedProxies: {
@@ -175,58 +175,61 @@ export const serverSection = configSection(
 
     socketsMax: {
       is: integer(1, 1_000_000).default(50_000),
-      doc: 'Maximum number of WebSockets on this server',
+      doc: "Maximum number of WebSockets on this server. Further sockets are closed (1013), except operators'",
     },
     socketsPerAddressMax: {
       is: integer(1, 1_000_000).default(20_000),
-      doc: 'Maximum number of WebSockets per bidder, or per IP address for anonymous clients',
+      doc: 'Maximum number of WebSockets per bidder, or per IP address for anonymous clients. Further sockets are closed (4429)',
     },
     subscriptionsPerSocketMax: {
       is: integer(1, 100_000).default(10_000),
-      doc: 'Maximum number of auctions that one socket may watch',
+      doc: 'Maximum number of auctions that one socket may watch. Further ones get limit_exceeded',
     },
     subscriptionsMax: {
       is: integer(1, 100_000_000).default(1_000_000),
-      doc: 'Maximum number of auction subscriptions across all sockets of this server',
+      doc: 'Maximum number of auction subscriptions across all sockets of this server. Further ones get overloaded',
     },
     commandsPerSocketMax: {
       is: integer(1, 100_000).default(2000),
-      doc: 'Maximum number of in-flight bids and orders per socket',
+      doc: 'Maximum number of in-flight bids and orders per socket. Further ones get overloaded',
     },
     requestsMax: {
       is: integer(1, 1_000_000).default(20_000),
-      doc: 'Maximum number of in-flight HTTP requests on this server',
+      doc: 'Maximum number of in-flight HTTP requests on this server. Further ones get 503, except probes and operators',
     },
     requestsPerAddressMax: {
       is: integer(1, 1_000_000).default(2000),
-      doc: 'Maximum number of in-flight HTTP requests per client (token subject, or IP address without a token)',
+      doc: 'Maximum number of in-flight HTTP requests per client (token subject, or IP address without a token). Further ones get 503',
     },
     heldBytesPerAddressMax: {
       is: integer(64 * 1024, 1024 * 1024 * 1024).default(16 * 1024 * 1024),
-      doc: 'Maximum bytes buffered per client (token subject or IP address) for request bodies and for frames awaiting token verification',
+      doc: 'Maximum bytes buffered per client (token subject or IP address) for request bodies and for frames awaiting token verification. Beyond it: 503, or close code 4429',
     },
     heldBytesMax: {
       is: integer(64 * 1024, 1024 * 1024 * 1024).default(256 * 1024 * 1024),
-      doc: 'Maximum bytes buffered across all clients for request bodies and for frames awaiting token verification',
+      doc: 'Maximum bytes buffered across all clients for request bodies and for frames awaiting token verification. Beyond it: 503, except for operators',
     },
     bytesPerSecond: {
       is: integer(1024, 1024 * 1024 * 1024).default(32 * 1024 * 1024),
-      doc: 'Bytes of frames and request bodies per second per client (token subject or IP address)',
+      doc: 'Bytes of frames and request bodies per second per client (token subject or IP address). Beyond it: 429, or close code 4429',
     },
     bytesBurst: {
       is: integer(64 * 1024, 1024 * 1024 * 1024).default(128 * 1024 * 1024),
       doc: 'Burst size for bytesPerSecond',
     },
-    framesPerSecond: { is: integer(1, 1_000_000).default(2000), doc: 'Frames per second per socket' },
+    framesPerSecond: {
+      is: integer(1, 1_000_000).default(2000),
+      doc: 'Frames per second per socket. Further frames get rate_limited, and a socket that keeps sending is closed (4429)',
+    },
     framesBurst: { is: integer(1, 1_000_000).default(20_000), doc: 'Burst size for framesPerSecond' },
     bidsPerSecond: {
       is: integer(1, 1_000_000).default(1000),
-      doc: 'Bids and orders per second per bidder',
+      doc: 'Bids and orders per second per bidder. Further ones get rate_limited (429)',
     },
     bidsBurst: { is: integer(1, 1_000_000).default(2000), doc: 'Burst size for bidsPerSecond' },
     requestsPerSecond: {
       is: integer(1, 1_000_000).default(10_000),
-      doc: 'HTTP requests and new sockets per second per client (token subject or IP address)',
+      doc: 'HTTP requests and new sockets per second per client (token subject or IP address). Further ones get 429',
     },
     requestsBurst: {
       is: integer(1, 1_000_000).default(20_000),
@@ -234,7 +237,7 @@ export const serverSection = configSection(
     },
     registrationsPerSecond: {
       is: integer(1, 1_000_000).default(1),
-      doc: 'Buyer registrations per second per IP address, and token renewals per second per subject',
+      doc: 'Buyer registrations per second per IP address, and token renewals per second per subject. Further ones get 429',
     },
     registrationsBurst: {
       is: integer(1, 1_000_000).default(500),
@@ -242,7 +245,7 @@ export const serverSection = configSection(
     },
     registrationsOfAllPerSecond: {
       is: integer(1, 1_000_000).default(50),
-      doc: 'Anonymous buyer registrations per second across all IP addresses',
+      doc: 'Anonymous buyer registrations per second across all IP addresses. Further ones get 429',
     },
     registrationsOfAllBurst: {
       is: integer(1, 1_000_000).default(5000),
@@ -250,12 +253,12 @@ export const serverSection = configSection(
     },
     ratedKeysMax: {
       is: integer(100, 10_000_000).default(100_000),
-      doc: 'Maximum number of addresses or bidders that each rate limiter tracks',
+      doc: 'Maximum number of addresses or bidders that each rate limiter tracks. The longest-unused one is forgotten',
     },
 
     bodyTimeoutMs: {
       is: integer(100, 600_000).default(10_000),
-      doc: 'Timeout for receiving a request body and, with the node transport, a WebSocket message',
+      doc: 'Timeout for receiving a request body and, with the node transport, a WebSocket message. A late body gets 408',
     },
     bufferedBytesMax: {
       is: integer(4096, 64 * 1024 * 1024).default(64 * 1024),
@@ -281,7 +284,7 @@ export const serverSection = configSection(
     ...mailSettings,
     publishWindow: {
       is: integer(1, 100_000).default(1000),
-      doc: 'Maximum number of notifications in flight to the queue',
+      doc: 'Maximum number of notifications in flight to the queue. Recipients that are behind do not count',
     },
   },
   [

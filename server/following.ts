@@ -10,6 +10,7 @@ import { isFollowed, type Span, type Traces } from '../lib/runtime/traces.ts'
 import type { GroupId } from '../protocol/ids.ts'
 import { type Cluster, type Command, laneOf } from '../state-cluster/index.ts'
 
+/** Requests with a `traceparent` that are traced per second. Further ones are served without tracing. */
 export const followedPerSecondMax = 100
 
 /**

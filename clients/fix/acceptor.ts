@@ -26,13 +26,14 @@ export interface AcceptorOptions extends Omit<LogonContext, 'claim' | 'fault'> {
   readonly logger: Logger
 }
 
+/** How long a connection may take to log on before it is closed. */
 const logonMsMax = 10_000
-/** How long a client gets to read the last message before the socket is destroyed. */
+/** How long a client may take to read its Logout before the connection is cut. */
 const closeMsMax = 5_000
 const lookAgainMs = 20
 /** TCP keepalive detects a dead client that has turned FIX heartbeats off. */
 const keepAliveMs = 30_000
-/** A client that sends this many garbled messages is not speaking FIX. */
+/** Garbled messages after which the session ends, because the client evidently does not speak FIX. */
 const garbledMax = 100
 
 export class Acceptor {

@@ -36,7 +36,10 @@ export class NumbersLost extends Error {
 export const resetAdvice = 'Log on with ResetSeqNumFlag=Y'
 const removedText = `Events of the account have expired. ${resetAdvice}`
 const behindText = `The account has fewer events than were already reported. Try again later, or log on with ResetSeqNumFlag=Y`
-/** How long to wait for a server that lags behind the one that was used before. */
+/**
+ * How long the gateway waits for a server that lags behind the one it used before. After that, it logs the client out
+ * and advises a fresh start.
+ */
 const behindMsMax = 5_000
 const lookAgainMs = 50
 /**

@@ -60,7 +60,9 @@ export class LogonRefused extends Error {
   }
 }
 
+/** The longest heartbeat interval. A Logon that asks for more gets a Logout. */
 const heartbeatSecondsMax = 3_600
+/** Orders of one client that wait for the server. At the limit, the gateway stops reading from that client. */
 const waitingMax = 1_000
 
 /** Reads the session's parameters from a Logon. Throws LogonRefused. */

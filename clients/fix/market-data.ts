@@ -44,9 +44,10 @@ interface Subscription {
 
 const entryKinds = { bids: '0', asks: '1', trades: '2' } as const
 const actions = { new: '0', change: '1', delete: '2' } as const
-/** The maximum number of trades that are buffered for a slow reader. */
+/** Trades kept for a client that reads slowly. It gets only the latest. */
 const lateTradesMax = 1_000
 const lookAgainMs = 50
+/** Symbols in one request for market data. A request with more is refused. */
 const symbolsMax = 64
 
 export class MarketData {

@@ -7,7 +7,7 @@
  */
 import { tag } from './tags.ts'
 
-/** The maximum message size. It fits a Logon with the longest possible token. */
+/** Bytes of one message, enough for a Logon with the longest token. A larger message ends the session. */
 export const messageBytesMax = 16 * 1024
 
 export const fixVersion = 'FIX.4.4'
@@ -19,7 +19,7 @@ const mark = String.fromCharCode(soh)
 const beginning = Buffer.from('8=FIX')
 const header = new RegExp(`^8=(FIX[A-Z]{0,2}\\.\\d\\.\\d)${mark}9=(\\d{1,9})${mark}`)
 const trailer = new RegExp(`^10=(\\d{3})${mark}$`)
-/** The length of the longest valid header, with a margin. */
+/** Bytes within which a message must state its version and length. Otherwise it counts as garbled. */
 const headerBytesMax = 32
 /** `10=123|` */
 const trailerBytes = 7

@@ -50,6 +50,7 @@ interface Prepared {
   readonly isNewCancel?: boolean
 }
 
+/** Length of a ClOrdID. A request with a longer one is rejected. */
 const clOrdIdLengthMax = 128
 const dayMs = 86_400_000
 const unknownOrder: Rejection = {

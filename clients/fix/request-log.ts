@@ -32,7 +32,10 @@ export interface NumberedRequest {
   readonly isAccepted?: boolean
 }
 
-/** Numbered requests, and cancelled orders, that are remembered. Requests of open orders are never forgotten. */
+/**
+ * Requests and cancelled orders remembered per client. At the limit, the oldest tenth is forgotten, except requests of
+ * open orders.
+ */
 const requestsMax = 100_000
 
 export class RequestLog {

@@ -22,7 +22,7 @@ export interface ByteSocket {
 /** The header fields that identify both sides (CompIDs and SubID), as the gateway sends them. */
 export type Addresses = readonly Field[]
 
-/** A client with more unread bytes than this is disconnected. */
+/** Unread bytes after which a client's connection is cut. Nothing is lost: the client can ask for a resend. */
 const unreadBytesMax = 4 * 1024 * 1024
 
 const resentTypes: readonly unknown[] = [

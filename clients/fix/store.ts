@@ -51,9 +51,12 @@ export interface SentMessage {
 }
 
 const format = 2
-/** A resend starts at the nearest checkpoint. Older checkpoints are thinned out, so older resends read more events. */
+/**
+ * Checkpoints kept per session. A resend starts at the nearest one. Older checkpoints are thinned out, so older resends
+ * take longer.
+ */
 const checkpointsMax = 64
-/** The file is compacted when this much has been appended to it. */
+/** A session's file is compacted when this much has been appended to it. */
 const fileBytesMax = 16 * 1024 * 1024
 /** Rejects and mass cancel reports that are kept for a resend. Older ones are gap-filled. */
 const sentMax = 1_000

@@ -41,7 +41,10 @@ export const violations = {
   groupCount: { reason: 16, text: 'Incorrect NumInGroup count for repeating group' },
 } as const satisfies Record<string, Violation>
 
-/** How far SendingTime may be from the gateway's clock. The standard suggests two minutes. */
+/**
+ * How far SendingTime may be from the gateway's clock. The standard suggests two minutes. A message outside this gets a
+ * Reject, and the session ends.
+ */
 const clockSkewMsMax = 120_000
 const requiredHeader = [tag.msgSeqNum, tag.senderCompId, tag.sendingTime, tag.targetCompId]
 /** BeginString, BodyLength and CheckSum. The reader has removed them, so any that is left is a second one. */

@@ -1,4 +1,6 @@
 /** The generated pages of the manual. */
+import { writeCodesPage } from './codes-page.ts'
+import { writeLimitsPage } from './limits-page.ts'
 import { writeMetricsPage } from './metrics-page.ts'
 import { writeSettingsPage } from './settings-page.ts'
 
@@ -7,5 +9,7 @@ export async function referencePages(): Promise<ReadonlyMap<string, string>> {
   return new Map([
     ['docs/reference/settings.md', await writeSettingsPage()],
     ['docs/reference/metrics.md', writeMetricsPage()],
+    ['docs/reference/limits.md', writeLimitsPage()],
+    ['docs/reference/codes.md', writeCodesPage()],
   ])
 }

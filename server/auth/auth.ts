@@ -114,11 +114,11 @@ export interface TokenOptions extends HouseSecrets {
 const authorityAlgorithms = ['RS256', 'PS256', 'ES256', 'ES384', 'EdDSA']
 const houseIssuer = 'martillo'
 /**
- * If a token becomes valid within this time, the client is told to retry, because the issuer's clock may be
- * ahead of ours.
+ * A token that becomes valid within this time gets 503 instead of 401, because the identity provider's clock may be
+ * ahead.
  */
 const earlyMsMax = 300_000
-/** The maximum number of published keys that are tried for one token. */
+/** Keys of the identity provider that are tried for one token. */
 const triedKeysMax = 16
 
 /** A token's claims, or the reason for refusing it. `key` is set if one of our own keys signed it. */

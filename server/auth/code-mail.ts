@@ -8,6 +8,7 @@ import { Semaphore } from '../../lib/runtime/semaphore.ts'
 
 /** Mail providers limit the connections of one sender. */
 const connections = 8
+/** Sign-in codes waiting for a slow mail server. A further code is not sent, and `sign_in_code_not_sent` is logged. */
 const codeMailsWaitingMax = 2_000
 const retryDelaysMs = [2_000, 15_000, 60_000]
 

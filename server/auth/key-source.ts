@@ -37,7 +37,9 @@ export interface KeySourceOptions<Keys> {
   readonly logger: Logger
 }
 
+/** Bytes of the identity provider's key set. A larger one is not read. */
 const keyBytesMax = 1024 * 1024
+/** Timeout for fetching the identity provider's keys. Its tokens get 503 until it responds. */
 const loadMsMax = 5000
 /** Keys older than this are refreshed in the background. */
 const refreshMs = 600_000
@@ -45,10 +47,13 @@ const refreshMs = 600_000
 const staleMs = 3_600_000
 /** The interval between fetches. It grows from the minimum to the maximum while fetches bring nothing new. */
 const gapMsMin = 1000
+/** The longest backoff between key fetches that tokens with unknown keys cause. */
 const gapMsMax = 30_000
-/** The maximum interval while the provider is down, so that its tokens work soon after it recovers. */
+/**
+ * The longest backoff between key fetches while the provider is down, so that its tokens work soon after it returns.
+ */
 const failedGapMsMax = 5000
-/** The longest that a token waits for the next fetch. Beyond that, the client is told when to retry. */
+/** How long a token waits for the next key fetch. After that, the client gets 503 or close code 1013 and can retry. */
 const waitMsMax = 1500
 
 export class KeySource<Keys> {

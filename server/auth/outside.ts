@@ -16,6 +16,7 @@ import { type Role, roles } from '../../protocol/server-frames.ts'
  */
 const prefix = 'ext:'
 const hashedPrefix = 'exth:'
+/** Length of the subject in an identity provider's token (401). */
 const subjectLengthMax = 255
 const printable = /^[^\p{C}\p{Zl}\p{Zp}]+$/u
 

@@ -20,7 +20,10 @@ import type { Call } from './route.ts'
 
 /** Auctions of a listing that are read from the cluster at once. */
 const listedAtOnce = 100
-/** Reads for one page: a search that finds nothing reads no more than the largest page does. */
+/**
+ * Reads for one page of auctions. A search that finds little ends its page early, with a `next`, so it costs no more
+ * than the largest page.
+ */
 const listPartsMax = 10
 
 /** What every list is asked for. */

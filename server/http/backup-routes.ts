@@ -10,7 +10,10 @@ import { problemAnswer } from './answers.ts'
 import { identityOf } from './call-parts.ts'
 import type { Handlers } from './route.ts'
 
-/** Each download holds a view of the store, which keeps the data file from reusing pages. */
+/**
+ * Concurrent backup downloads (`overloaded`). Each holds a view of the store, which keeps the data file from reusing
+ * pages.
+ */
 const downloadsMax = 2
 
 /** Rejects with a message for the operator. `body` does no work until it is read. */

@@ -17,7 +17,10 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
 import type { Call, Handlers } from './route.ts'
 
-/** Rounds in which groups follow the first one. More are needed only while others change the same bidder. */
+/**
+ * Rounds in which a bidder's block is copied from the first group to the others. More are needed only while other
+ * operators change the same bidder; the request then gets `overloaded`.
+ */
 const roundsMax = 8
 
 export function blockHandlers(cluster: Cluster): Pick<Handlers, 'blockBidder' | 'listBlocked'> {

@@ -14,7 +14,9 @@ import { type Cluster, reads } from '../../state-cluster/index.ts'
 
 /** Events of one read. */
 const pageEvents = 1_000
-/** How far back the first reading begins, in events of the group. */
+/**
+ * Events of the group that are read when a book's candles are first built. Older trades are only in the book's stream.
+ */
 const historyEventsMax = 200_000
 const minuteMs = 60_000
 

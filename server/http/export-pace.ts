@@ -16,7 +16,9 @@ const baselineSamples = 4_096
 const windowSamples = 200
 /** Exports, and bids, count as running for this long after the last one. */
 const activeMs = 2_000
+/** The longest pause between two pages of an export while bids slow it down. */
 const exportPauseMsMax = 1_000
+/** Export pages that may wait. A further request gets `overloaded`. */
 const exportsWaitingMax = 16
 /** Events of one page. A bid may have to wait for a whole page. */
 const pageEvents = { idle: 2_048, busy: 128 }

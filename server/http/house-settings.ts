@@ -36,9 +36,12 @@ import { clusterFault, jsonAnswer, problemAnswer } from './answers.ts'
 
 type Groups = Pick<Cluster, 'groups' | 'read' | 'processes' | 'propose'>
 
-/** Others may change the house meanwhile: how often what was read is read again. */
+/**
+ * Attempts to change the deployment's settings while other operators change them too. After that, the request is
+ * refused and can be retried.
+ */
 const attemptsMax = 8
-/** Processes that an answer names. */
+/** Processes of an older version that the response to an upgrade names. */
 const namesMax = 20
 
 const organisationNotEnabled =

@@ -394,6 +394,7 @@ function hasBody(request: HttpRequest): boolean {
 const pageMethods = 'GET, HEAD, OPTIONS'
 const ownHeaders = ['Authorization', 'Content-Type', 'Idempotency-Key', 'Idempotency-Age']
 const headerName = /^[\w!#$%&'*+.^`|~-]{1,64}$/
+/** Header names that one CORS preflight may ask for. Further names are not allowed. */
 const headerNamesMax = 64
 
 /**

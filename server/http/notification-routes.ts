@@ -9,6 +9,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer } from './answers.ts'
 import type { Handlers } from './route.ts'
 
+/** Dead letters in one response. If there are more, `more` is true, and the command line lists the rest. */
 const listedLettersMax = 100
 
 type Letter = Omit<DeadLettersBody['letters'][number], 'at'> & {

@@ -9,10 +9,17 @@ import { DutyCycle } from '../../lib/runtime/duty-cycle.ts'
 import { KeyedCounts } from '../../lib/runtime/keyed-counts.ts'
 import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 
+/**
+ * Requests for ledger proofs in flight. A further one gets `overloaded`, unless it comes from an operator or auditor.
+ */
 export const pacedCallsMax = 256
+/** Requests for ledger proofs in flight per client, operators included (`overloaded`). */
 export const pacedCallsPerAskerMax = 8
 const pausePerBusyMs = 2
-/** A slow read has mostly waited for the network. */
+/**
+ * The longest pause after a read of the ledger. A slow read has mostly waited for the network, so it needs no longer
+ * pause.
+ */
 const pauseMsMax = 50
 
 export class PacedReads {

@@ -30,7 +30,9 @@ const zippedEnding = '.gz'
 /** Views of the page that also have a short address. */
 const views = new Set(['/audit', '/verify', '/logs', '/reports'])
 
+/** Files in the built web pages. With more, the server does not start. */
 const filesMax = 1000
+/** Total size of the built web pages. With more, the server does not start. */
 const bytesMax = 64 * 1024 * 1024
 
 const contentSecurityPolicy = [

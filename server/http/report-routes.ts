@@ -18,7 +18,9 @@ import { jsonAnswer, problemAnswer } from './answers.ts'
 import type { ExportPace } from './export-pace.ts'
 import type { Handlers } from './route.ts'
 
+/** Report runs that `/reports` lists. The oldest is dropped. */
 const reportRunsMax = 200
+/** Concurrent log searches (`overloaded`). */
 const logSearchesMax = 4
 
 export type SearchLogs = (query: HttpQueryOf<'logLines'>) => Promise<LogLinesBody>

@@ -21,7 +21,7 @@ import { maySeePerson } from './person-access.ts'
 import { firstGroup, isRevoked, readRevoked, readTokensValidAfter, revokedAnswer } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 
-/** For a link that is opened on the spot, from a screen or a terminal. */
+/** The lifetime of a sign-in link that is opened on the spot, from a screen or a terminal. */
 export const signInCodeMsMax = 600_000
 /** How long a link signs staff in: long enough for a timed sale of two weeks and its checkout. */
 const staffSessionSeconds = 30 * 24 * 60 * 60

@@ -25,6 +25,7 @@ import { awaitRevoked, firstGroup, isRevoked } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 import { linkHandlers, redeemLink, signInCodeMsMax } from './sign-in-links.ts'
 
+/** One-time codes for operators that a server keeps in memory. The oldest is dropped. */
 const signInCodesMax = 100
 
 interface SignInContext {

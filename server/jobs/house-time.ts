@@ -10,7 +10,7 @@
  */
 import type { CancelTimer, Clock } from '../../lib/runtime/clock.ts'
 
-/** How many recent heartbeats are used. They cover at most half a minute. */
+/** Recent owner heartbeats from which a server estimates cluster time. They span half a minute or less. */
 const pulsesMax = 30
 /** No reply is this late, so a larger drop in the offset means that cluster time was set back. */
 const shiftMs = 10_000

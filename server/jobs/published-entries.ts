@@ -15,7 +15,7 @@ import type { Logger } from '../../lib/runtime/logger.ts'
 import type { GroupId, ServerId } from '../../protocol/ids.ts'
 import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
 
-/** The maximum number of positions that one command acknowledges. */
+/** Outbox positions that one command acknowledges. The next command continues. */
 const acknowledgedPerCommandMax = 1_000
 /** The delay between two acknowledgements, unless a full batch is ready. */
 const gatherMs = 100

@@ -72,7 +72,9 @@ export interface PublisherContext extends OutboxContext {
   readonly mailLinks?: Pick<MailLinks, 'buildFor'>
 }
 
+/** Outbox entries that the publisher reads at a time. */
 const outboxPageMax = 256
+/** Recipients of one outbox entry that the publisher reads at a time. */
 const recipientsPageMax = 256
 /**
  * The minimum interval between reads, so that entries accumulate at high rates. A page costs little more than
@@ -88,16 +90,16 @@ const readAheadFactor = 10
 /** A recipient whose first message has been in progress for this long is behind. */
 export const behindAfterMs = 2_000
 /**
- * The limit on queued messages for a recipient that is behind. Further ones are dropped, except for
- * `keptKinds`.
+ * Notifications waiting for one slow recipient. Further ones are dropped and counted, except those about the end of an
+ * auction.
  */
 export const behindPerRecipientMax = 64
 /** The limit on the messages of all recipients that are behind, as a multiple of the window. */
 const behindFactor = 10
 
 /**
- * How many bidders `#noteBidder` remembers. When the set is full it is cleared, and bidders are reported
- * again.
+ * Bidders from other groups that the publisher remembers having reported to the first group. At the limit it forgets
+ * them, and may report them again.
  */
 const notedMax = 10_000
 

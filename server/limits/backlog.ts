@@ -11,13 +11,19 @@
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 
-/** A queue is long if a bid would wait this long. A standing queue is held to this wait. */
+/**
+ * The longest expected wait of a bid once the queue has been long for two seconds. Beyond it, bids get `overloaded`. A
+ * queue is long if a bid would wait this long.
+ */
 const standingWaitMsMax = 200
 /** A queue that has been long for this time is a standing queue. */
 const standingMs = 2_000
 /** A queue must be short for this time before it stops counting as long. */
 const calmMs = 250
-/** How long a bid may wait in a burst. A burst of up to `burstBids` may wait twice as long. */
+/**
+ * The longest expected wait of a bid in a burst. Beyond it, bids get `overloaded` before they are checked. A burst of
+ * up to `burstBids` may wait twice as long.
+ */
 const burstMsMax = 500
 const burstBids = 4_000
 /** This many bids may always wait. */
@@ -29,7 +35,7 @@ const windowMs = 100
 const weight = 0.2
 /** After this long without a response, the cluster is assumed to have no leader, not to be slow. */
 const silenceMs = 250
-/** The longest expected wait that is accepted during such a silence. */
+/** The longest expected wait of a bid while a group is silent, as in an election. Beyond it, bids get `overloaded`. */
 const silentWaitMsMax = 2_000
 
 /** All times are monotonic ms. */

@@ -9,7 +9,10 @@
 import { isIP, isIPv4, isIPv6 } from 'node:net'
 import { parseAddress } from '../../lib/runtime/networks.ts'
 
-/** Hops read from the right. No deployment has this many proxies in a row, so the rest came from the client. */
+/**
+ * Proxy hops read from the right of a forwarding header. No deployment has this many proxies in a row, so the rest came
+ * from the client.
+ */
 const hopsMax = 32
 
 /** The hops of an `X-Forwarded-For`, the last first. Lines that came more than once are one list already. */

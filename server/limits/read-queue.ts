@@ -14,18 +14,22 @@ import { KeyedCounts } from '../../lib/runtime/keyed-counts.ts'
 import { type Cluster, ClusterError, type Read, reads } from '../../state-cluster/index.ts'
 
 /**
- * The size of the semaphore for in-flight reads. A read takes one slot per `itemsPerSlot` requested items, up
- * to `slotsPerReadMax`. A client gets more slots only while it holds fewer than are free, so slow readers
- * leave some for others.
+ * Slots for reads in flight to the cluster. Further reads wait, and clients are served round-robin.
+ *
+ * A read takes one slot per `itemsPerSlot` requested items, up to `slotsPerReadMax`. A client gets more slots only
+ * while it holds fewer than are free, so slow readers leave some for others.
  */
 export const readSlotsMax = 128
+/** The most slots that one large page takes. */
 const slotsPerReadMax = 16
 const itemsPerSlot = 64
 /** Slots used by a single-item read. The pool is sized to half of the link's in-flight request limit. */
 const slotsOfOne = 1 / 4
 /** With this many reads queued, only clients with fewer than `ownQueuedReadsMax` may add more. */
 export const queuedReadsMax = 20_000
+/** Reads that one client may have queued while the queue is full (`overloaded`). */
 const ownQueuedReadsMax = 64
+/** How long a read may wait in the queue before it gets `overloaded`. */
 export const queuedReadMsMax = 5_000
 
 interface Queued {

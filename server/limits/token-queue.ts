@@ -11,7 +11,10 @@ import pLimit, { type LimitFunction } from 'p-limit'
 import type { TokenCheck, Tokens } from '../auth/auth.ts'
 import type { Budget, Holder } from './budget.ts'
 
-/** The most concurrent checks, and the most tokens that one network may have in the shared queue. */
+/**
+ * Concurrent checks of new sockets' tokens, and the most tokens that one network may have in the shared queue. The
+ * others wait, and networks are served round-robin.
+ */
 const checksMax = 16
 /** The memory of a waiting socket, excluding its token. */
 const waitingBytes = 512

@@ -20,7 +20,7 @@ const opcodes = { text: 1, binary: 2, close: 8, ping: 9, pong: 10 } as const
 /** Calls that show that the client is there. */
 const signsOfLife = new Set(['message', 'ping', 'pong', 'drain'])
 
-/** Bytes that are written in one system call; more are offered to the network in between. */
+/** Bytes written to a socket in one system call. The rest follows in later writes. */
 const offeredBytesMax = 64 * 1024
 
 /** How long a client may take to answer our close frame before the connection is dropped. */

@@ -36,9 +36,12 @@ const pageOrders = 4_096
 const waitingMax = 100_000
 /** The delay before a book is read again. */
 const retryMs = 50
-/** How long a book that nobody watches stays in memory. */
+/**
+ * How long a book that nobody watches stays in memory. A client that watches one book after another can keep all
+ * resting orders in memory.
+ */
 const unwatchedMsMax = 60_000
-/** The most trades in one frame. Only the latest are sent. */
+/** The most trades in one frame. Only the latest are sent; the book's stream has them all. */
 const tradesMax = 100
 const changesPerChecksum = 100
 /** Once this many bytes are queued, the session is flushed to check for backpressure. */

@@ -17,7 +17,7 @@ export interface TailEvent extends Position {
   readonly prompt?: EncodedFrame | undefined
 }
 
-/** About one second of a busy auction. */
+/** Recent events kept in memory per auction, about one second of a busy one. Older events are read from the history. */
 export const eventsMax = 16
 
 export class EventTail {

@@ -44,8 +44,12 @@ import type { Audience, SubscriptionOf, TopicOf } from './subscription.ts'
 type Subscription = SubscriptionOf<SocketSession>
 type Topic = TopicOf<SocketSession>
 
-/** How many events a slow reader gets when it reads again; usually the latest price and its context. */
+/**
+ * Events that a slow reader gets when it resumes reading, usually the latest price and its context. A `resync` names
+ * those left out.
+ */
 const rejoinedMax = 4
+/** Missed events that are read at a time for a client that resumes. */
 const replayPageMax = 256
 
 export interface FanOutContext extends Omit<SectionsContext, 'settleDropped'> {

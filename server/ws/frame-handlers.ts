@@ -54,6 +54,7 @@ export interface FrameContext extends CommandContext {
 const returnsPerSecond = 4_000
 /** Clients spread their reconnects over this long by default. */
 const spreadMsMin = 50
+/** The longest time over which a server asks its clients to spread their reconnections. */
 const spreadMsMax = 10_000
 
 /**

@@ -67,7 +67,10 @@ const strikeRate = { perSecond: 10, burst: 200 }
 /** How long a client may take to read enough to make room for the close frame. */
 const closeGraceMs = 5000
 
-/** Bound of the frames kept while a token is verified: clients need not wait for `hello`. */
+/**
+ * Bytes of frames buffered while a socket's token is verified, so that clients need not wait for `hello`. With more,
+ * the socket closes with 4429.
+ */
 const earlyBytesMax = 128 * 1024
 /** The cost of a kept frame besides its bytes. */
 const earlyFrameBytes = 256

@@ -29,7 +29,10 @@ const refusalTime = { perSecond: 350, burst: 100 }
 const otherWorkMs = 0.1
 /** This many frames in one read show that a client does not wait for responses. */
 const floodFrames = 8
-/** The most time charged for one socket's read, so that only many sockets together exhaust the budget. */
+/**
+ * The most time that the refusals in one read from a socket count towards closing sockets, so that only many sockets
+ * together exhaust the budget.
+ */
 const runMsMax = 5
 
 const text = new TextDecoder()

@@ -46,6 +46,7 @@ type BatchFrame = ClientFrameOf<'batch_orders'>
 
 /** The first backoff delay between attempts to end a session. It doubles with each attempt. */
 const retryMs = 100
+/** The longest backoff between attempts to end the trading session of a closed socket. */
 const retryMsMax = 5_000
 
 export class Orders {

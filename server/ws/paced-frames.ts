@@ -13,8 +13,12 @@ import type { ClientFrame } from '../../protocol/client-frames.ts'
 import type { SocketSession } from './socket-session.ts'
 import type { Sweep, Sweeps } from './sweeps.ts'
 
-/** The most queued frames in total. Beyond it, a session with `ownPacedFramesMax` queued is closed. */
+/**
+ * Subscriptions and time requests queued for all sockets. Beyond it, a socket with `ownPacedFramesMax` queued closes
+ * with 1013.
+ */
 export const pacedFramesMax = 50_000
+/** Frames that one socket may have queued while that queue is full. */
 export const ownPacedFramesMax = 64
 /** The cost of a subscription and its response, in the units of sweeps.ts. */
 const frameCost = 16

@@ -8,7 +8,10 @@
 import type { GroupId } from '../../protocol/ids.ts'
 import type { FeedBatch } from '../../state-cluster/index.ts'
 
-/** The most events buffered per group, in addition to its latest batch. */
+/**
+ * Events buffered per group, in addition to its latest batch. A stream's follower that is further behind reads another
+ * page from the cluster.
+ */
 export const recentEventsMax = 16_384
 
 interface OfGroup {

@@ -45,7 +45,10 @@ const flushedBytes = 4 * 1024
 const retryMs = 500
 /** A stream with more followers is sent by a sweep. */
 const fewFollowers = 4
-/** The most events that wait for sweeps. Beyond it, a stream's followers read them from the cluster. */
+/**
+ * Events waiting to be written to the followers of streams. Beyond it, followers read them from the cluster and fall
+ * behind.
+ */
 export const unsweptEventsMax = 65_536
 
 const noPlace = { code: 'cursor_unknown', message: cursorUnknown } as const

@@ -11,9 +11,9 @@ import { networkInterfaces } from 'node:os'
 import { isIn, networks, parseAddress } from '../../lib/runtime/networks.ts'
 import type { Resolve } from './addresses.ts'
 
-/** The maximum length of a webhook URL, in characters. */
+/** Length of a webhook URL. A message to a longer one becomes a dead letter. */
 const endpointLengthMax = 2_048
-/** The maximum length of a host name (RFC 1035). A longer name cannot resolve. */
+/** Length of a host name (RFC 1035). A message to a longer one becomes a dead letter. */
 const hostLengthMax = 253
 
 /** Azure serves its platform services to every machine at this address, which is inside a public range. */

@@ -11,17 +11,20 @@ import { lookup as dnsLookup, type LookupAddress } from 'node:dns'
 import { isIP } from 'node:net'
 import type { Clock } from '../../lib/runtime/clock.ts'
 
-/** Half of the four threads that system lookups run on. */
+/**
+ * Concurrent DNS lookups: half of the four threads that the system's resolver has. New names wait; cached ones do not.
+ */
 const lookupsMax = 2
+/** Host names whose addresses are cached. The oldest is looked up again. */
 const hostsMax = 10_000
 const freshMs = 30_000
 const staleMs = 600_000
 const failedMs = 10_000
-/** The timeout for a caller. The lookup itself may continue. */
+/** Timeout for a DNS lookup, after which the delivery attempt fails. The lookup itself may continue. */
 const lookupMsMax = 5_000
 /** A host whose lookup took longer than this is queued behind faster hosts next time. */
 const quickMs = 1_000
-/** The maximum number of addresses kept per host, because a name's owner can publish any number. */
+/** IP addresses kept per host name, because the name's owner chooses how many it has. */
 const addressesMax = 16
 
 type Looked = (error: Error | null, addresses: LookupAddress[]) => void

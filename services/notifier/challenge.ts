@@ -13,7 +13,7 @@ import { rfc3339 } from '../../protocol/notifications.ts'
 
 export const challengeKind = 'WEBHOOK_CHALLENGE'
 
-/** How many bytes of a challenge response are read. */
+/** Bytes of the response to a challenge that are examined. */
 export const challengeAnswerBytesMax = 1_024
 
 export interface Challenge {

@@ -53,7 +53,7 @@ export const notifierConfig = configSection(
     },
     webhookAttemptsMax: {
       is: integer(1, 100).default(8),
-      doc: 'Number of delivery attempts before a notification goes to the dead-letter queue.',
+      doc: 'Number of delivery attempts before a notification goes to the dead-letter queue. Later messages to that webhook get one attempt each.',
     },
     webhookBackoffBaseMs: {
       is: integer(0, 3_600_000).default(1_000),

@@ -16,14 +16,9 @@ import { Gathering } from './gathering.ts'
 import type { Left, Lines } from './lines.ts'
 import { batchEntriesMax, type HeldMessage, type Queue } from './queue.ts'
 
-/**
- * Concurrent long polls. While one response is being handled, the next poll is already waiting at the queue.
- */
+/** Concurrent polls of the queue, so that the next poll is already waiting when one returns. */
 const readersMax = 2
-/**
- * Concurrent requests that delete or release messages. Further messages accumulate, so later batches are
- * full.
- */
+/** Concurrent requests that delete messages from the queue or make them visible. Further messages are batched. */
 const noticesMax = 2
 const pollWaitS = 20
 /** How long a reader waits for messages to accumulate after a poll that was not full. */

@@ -10,6 +10,7 @@ import { dropLines } from '../../lib/runtime/drop-lines.ts'
 import { type EraseStep, isRemovedLine } from './erasure.ts'
 import type { OutgoingMessage } from './queue.ts'
 
+/** Size of a dead-letter file, used when there is no queue. There are two files, and the older one is deleted. */
 const fileBytesMax = 10_485_760
 
 export type DeadLetterWriter = (message: OutgoingMessage, reason: string) => Promise<void>

@@ -15,15 +15,17 @@ import type { OutgoingMessage } from './queue.ts'
 import { type BuyerSource, currentEndpoint, removeWebhook } from './recipients.ts'
 import type { Post, PostResult } from './webhook.ts'
 
-/** How many ids are remembered for deduplication. This is more than a publisher or a queue can resend. */
+/**
+ * Ids of finished messages that are remembered to drop duplicates. This is more than a publisher or a queue can repeat.
+ */
 const settledIdsMax = 100_000
-/** How many failing webhooks are remembered. The oldest is evicted and gets its full retries again. */
+/** Buyers whose webhook is known to fail. The oldest is forgotten, and gets its full retries again. */
 const failingMax = 10_000
-/** How often a message may be deferred without an attempt before it is dead-lettered. */
+/** Times that a message is deferred without an attempt before it becomes a dead letter. */
 export const deferralsMax = 100
 /**
- * How many messages have their deferrals counted. The oldest is evicted, and its earlier deferrals are then
- * forgotten or counted as attempts.
+ * Messages whose deferrals are counted. Beyond this, the oldest counts from zero again, or its deferrals count as
+ * attempts.
  */
 const deferredMax = 10_000
 

@@ -13,7 +13,10 @@ import { type Addressed, type BuyerSource, currentEndpoint } from './recipients.
 
 const firstPassMs = 10_000
 const passEveryMs = 3_600_000
-/** A request waits this long for its pass, which then continues in the background. */
+/**
+ * How long a request that removes a buyer or a webhook waits for its delivery records to be erased. The erasure then
+ * continues in the background.
+ */
 const waitMsMax = 3_000
 /** The delay after a pass, as a multiple of its duration, so that many removals cannot keep the process busy. */
 const restFactor = 4

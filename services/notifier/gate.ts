@@ -21,19 +21,20 @@ import { challengeAnswerBytesMax, newChallenge, repeats } from './challenge.ts'
 import { addressFactor, Parties, type Party, slowShares } from './parties.ts'
 import { type Post, type PostResult, postRefused, type WebhookPoster } from './webhook.ts'
 
-/** A post that takes longer than this counts as slow. */
+/** A post that has not finished after this long moves to the slow lane. */
 export const slowAfterMs = 1_000
-/** How many verified endpoints are remembered. The oldest is evicted, and is challenged again. */
+/** Endpoints remembered as having answered a challenge. The oldest is forgotten, and challenged again. */
 export const answeredMax = 100_000
 /** The estimated size of a post's headers, which counts against the rate limit. */
 const overheadBytes = 512
 /**
- * The longest wait for a rate limit before the message is deferred. Also the retry delay when the slow lane
- * is full.
+ * The longest wait for a host's rate limit before the message is deferred. Also the retry delay when the slow lane is
+ * full.
  */
 const waitMsMax = 2_000
+/** The longest single deferral of a message. */
 export const deferredMsMax = 30_000
-/** How many of a host's addresses a post may try. Each is charged for the post. */
+/** IP addresses of a host that one post may connect to. The post counts against the limits of each. */
 const addressesTriedMax = 4
 /** The retry delay when too many posts are already waiting for the host. */
 const fullWaitMs = 500

@@ -44,8 +44,9 @@ export { isUnlistedPush, pushKeyOf } from './push.ts'
 export type { BuyerSource } from './recipients.ts'
 export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
 
+/** Sockets open to webhooks. Further posts wait. */
 const webhookSocketsMax = 2_048
-/** The maximum number of concurrent posts that are slow or waiting. */
+/** Posts in the slow lane, in flight or waiting. Further ones are deferred; quick webhooks are still served. */
 export const slowPostsMax = 1_024
 
 export interface NotifierParts {

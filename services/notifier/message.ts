@@ -13,8 +13,8 @@ import type { NotificationEvent, NotificationMessage } from '../../protocol/noti
 import type { OutgoingMessage } from './queue.ts'
 
 /**
- * A list of auctions is truncated to this size. Registering is cheap and the URL may be a third party's, so a
- * large body could be used to flood it.
+ * Bytes to which a notification's list of auctions is truncated. Registering is cheap and the URL may be a third
+ * party's, so a large body could be used to flood it.
  */
 export const bodyBytesMax = 8_192
 

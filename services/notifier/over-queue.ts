@@ -22,7 +22,7 @@ import { openQueue } from './sqs.ts'
  */
 const otherReceives = 10 + deferralsMax
 /**
- * The maximum number of messages held in this process. Beyond it, lines that wait for a retry go back to the
+ * Messages from the queue that one process holds. Beyond this, those that wait for their next attempt go back to the
  * queue.
  */
 const heldMessagesMax = 2_000

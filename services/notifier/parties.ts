@@ -27,18 +27,21 @@ export const allowances: Readonly<Record<Standing, Allowance>> = {
   answered: { burstBytes: 262_144, bytesPerSecond: 65_536 },
   confirmed: { burstBytes: 8_388_608, bytesPerSecond: 2_097_152 },
 }
+/** The rate and concurrency limits of an IP address, as a multiple of a host's. */
 export const addressFactor = 4
 
-/**
- * Concurrent posts per host: `slotsQuick` for endpoints that were fast, and `slotsSlow` for slow or new ones.
- */
+/** Posts in flight to one host's endpoints that have been quick. Further posts wait. */
 export const slotsQuick = 16
+/** Posts in flight to one host's slow or new endpoints. Further posts wait. */
 export const slotsSlow = 64
-/** How many posts may wait for a slot, as a multiple of the number of slots. */
+/** Posts that may wait for a host, as a multiple of its slots. Further messages are deferred. */
 export const waitingFactor = 4
 /** A destination that holds 1/`slowShares` of the slow lane may start no more slow posts. */
 export const slowShares = 4
 
+/**
+ * Hosts, and separately IP addresses, whose limits are tracked. The longest-unused one is forgotten and starts afresh.
+ */
 export const partiesMax = 20_000
 
 const rank: Readonly<Record<Standing, number>> = { unknown: 0, answered: 1, confirmed: 2 }

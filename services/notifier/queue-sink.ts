@@ -17,7 +17,7 @@ import { bytesOf, outgoingMessage } from './message.ts'
 import { batchBytesMax, batchEntriesMax, type OutgoingMessage, type Queue, type SendFault } from './queue.ts'
 import { closedError, type NotificationSink, type Waiting, waiting } from './sink.ts'
 
-/** The maximum number of concurrent requests. Further messages accumulate, so later batches are full. */
+/** Concurrent requests that send messages to the queue. Further messages are batched. */
 const requestsMax = 8
 const retryLimits = { baseMs: 200, maxMs: 10_000 }
 

@@ -6,8 +6,9 @@
  * Source: docs/reference/protocol.md, "Notifications".
  */
 
-/** SQS limits: the entries in one request, and the bytes in one request or message. */
+/** Messages in one request to the queue, as SQS allows. */
 export const batchEntriesMax = 10
+/** Bytes of one request to the queue, and of one message, as SQS allows. */
 export const batchBytesMax = 262_144
 
 export interface OutgoingMessage {

@@ -54,9 +54,12 @@ export interface QueueOptions {
   readonly create?: { readonly visibilityTimeoutS: number; readonly receivesMax: number }
 }
 
+/** The longest visibility timeout that SQS allows, in seconds. */
 const hiddenSMax = 43_200
 const requestTimeoutMs = 10_000
-/** The connection limit, including long polls. It is more than the sink and the consumer use together. */
+/**
+ * Concurrent requests to the queue, including long polls. This is more than the sender and the consumer make together.
+ */
 const socketsMax = 32
 /** A long poll waits 20 s at most; a connection that is silent for longer is dead. */
 const pollTimeoutMs = 30_000

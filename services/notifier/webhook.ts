@@ -21,8 +21,9 @@ import type { Clock } from '../../lib/runtime/clock.ts'
 import { endpointFault, guardedLookup } from './address-guard.ts'
 import type { HostAddresses, Resolve } from './addresses.ts'
 
+/** Bytes of a webhook's response that are read before the connection is dropped. */
 export const responseBytesMax = 65_536
-/** The timeout for reading a response body, after which the connection is closed. */
+/** How long the body of a webhook's response may take before the connection is dropped. */
 const drainMsMax = 1_000
 
 export type PostFailure =

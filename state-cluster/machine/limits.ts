@@ -1,7 +1,8 @@
 /**
  * All limits of the state machine.
  *
- * Production uses `limits` unchanged. Only tests lower them, to reach a limit cheaply.
+ * Production uses `limits` unchanged. Only tests lower them, to reach a limit cheaply. Lengths are in UTF-16 units.
+ * Each doc comment in `Limits` becomes a row of docs/reference/limits.md.
  *
  * Invariant: all replicas of a group apply with the same limits, because results depend on them.
  * Source: docs/reference/spec.md LIMIT1–LIMIT4, ARCHIVE1, ARCHIVE2, ARCHIVE5, ARCHIVE7, REQUEST3, REQUEST4, REQUEST7, REQUEST8, OWNER3, OWNER7, OUTBOX4; docs/internals/design.md, "bounded".
@@ -12,183 +13,269 @@ const dayMs = 86_400_000
 export const stampMsMax = 4_000_000_000_000_000
 
 export interface Limits {
-  /** The work budget of one entry, in events or equivalent searches. Further commands wait for the next. */
+  /**
+   * The work budget of one log entry, in events or equivalent searches. Further commands move to the next entries, in
+   * order, except that bids overtake waiting orders. A command that has waited for five seconds gets `outcome_unknown`
+   * and may be retried.
+   */
   readonly workPerEntryMax: number
 
-  /** Auctions in memory per group. At the limit, `create_auction` is rejected with `limit_exceeded`. */
+  /**
+   * Auctions in memory per group, including ended ones until they are archived. A further one gets `limit_exceeded`. If
+   * one seller fills it, revoke that seller's tokens.
+   */
   readonly auctionsMax: number
   /** Ended auctions in memory. Above this, those that ended first are archived early. */
   readonly endedAuctionsMax: number
   /** Corrections that an auction's view lists. Older ones remain in its history. */
   readonly correctionsMax: number
-  /** Times that a reserve may be lowered to an amount above the current bid. */
+  /**
+   * Times that a reserve may be lowered to an amount above the current bid. After that (`limit_exceeded`), it can still
+   * be removed or lowered to the current bid.
+   */
   readonly reserveCutsMax: number
-  /** Rows that one entry may archive, in addition to as many rows as ended in it. */
+  /** Rows that one entry may archive, in addition to as many rows as ended in it. The next entry continues. */
   readonly archivedRowsPerEntry: number
-  /** A page of auctions ends once it has read this many archived rows. */
+  /** A page of auctions ends early, with a `next`, once it has read this many archived rows. */
   readonly archivedRowsPerPage: number
-  /** Archived rows that commands may read per millisecond of cluster time: about a tenth of a CPU. */
+  /**
+   * Archived rows that commands may read per millisecond of cluster time: about a tenth of a CPU. Beyond that, commands
+   * on archived or unknown auctions get `outcome_unknown` and must be retried. Live auctions are unaffected.
+   */
   readonly archiveRowsPerMs: number
   /** The burst that `archiveRowsPerMs` allows, in milliseconds' worth of rows. */
   readonly archiveBurstMs: number
-  /** At the limit, a new buyer evicts one that never bid, or is rejected with `limit_exceeded`. */
+  /**
+   * Registered buyers. At the limit, a new buyer evicts the longest-idle one that never bid, or gets `limit_exceeded`.
+   * At the default rates, one IP address needs 11 days to fill it, and all together need 5 hours per server.
+   */
   readonly buyersMax: number
   /** The part of `buyersMax` that is reserved for registrations by operators. */
   readonly buyersReserved: number
   /** A buyer that never bid and was not seen for this long may be evicted. */
   readonly displacedAfterMs: number
-  /** The most buyers that one registration evicts. */
+  /** The most buyers that one registration evicts. A registration that would evict more gets `limit_exceeded`. */
   readonly displacedPerCommandMax: number
   /** A buyer that never bid is deleted after being idle for this long. */
   readonly idleBuyerMsMax: number
-  /** At the limit, a new server is rejected with `limit_exceeded`. */
+  /** Registered servers. A further one gets `limit_exceeded`. */
   readonly serversMax: number
-  /** Distinct tags in auctions and interests. At the limit, a command that adds a new tag is rejected. */
+  /**
+   * Distinct tags in auctions and interests. At the limit, interests of buyers that never bid are evicted, or the
+   * command gets `limit_exceeded`. One IP address can fill the unreserved part in about 45 minutes.
+   */
   readonly distinctTagsMax: number
   /** The part of `distinctTagsMax` that interests cannot use, unless an operator registers them. */
   readonly tagsReserved: number
-  /** Bidders per auction. At the limit, a new bidder is rejected with `limit_exceeded`. */
+  /** Bidders per auction. A new bidder gets `limit_exceeded`; earlier bidders continue. */
   readonly biddersMax: number
-  /** Bidders per multi-unit auction. */
+  /** Bidders per multi-unit auction. A new bidder gets `limit_exceeded`. */
   readonly unitBiddersMax: number
-  /** Bids per bidder in a multi-unit auction, each at a different price. */
+  /**
+   * Bids per bidder in a multi-unit auction, each at a different price. A bid at a further price gets `limit_exceeded`.
+   */
   readonly offersMax: number
-  /** Bidders per rank-only auction, where one bid may change everybody's rank. */
+  /** Bidders per rank-only auction, where one bid may change everybody's rank. A new bidder gets `limit_exceeded`. */
   readonly rankedBiddersMax: number
 
-  /** Sales per group. At the limit, `create_sale` is rejected with `limit_exceeded`. */
+  /** Sales per group, until they are removed. A further one gets `limit_exceeded`. */
   readonly salesMax: number
-  /** Lots per sale. A further lot, like a paddle above `paddlesPerSaleMax`, gets `limit_exceeded`. */
+  /** Lots per sale. A further one gets `limit_exceeded`. */
   readonly lotsPerSaleMax: number
-  /** Lots that one step moves. Also the most lots of a sale that has `closesEveryMs` but no `closesAtMs`. */
+  /**
+   * Lots whose close one log entry moves; the others follow in later entries. Also the most lots of a sale that has a
+   * closing interval but no first closing time (`limit_exceeded`).
+   */
   readonly movedLotsMax: number
+  /** The shortest interval between the closes of a sale's lots (`terms_invalid`). */
   readonly closesEveryMsMin: number
-  /** The lots that one command publishes. It takes a few milliseconds, so bids need not wait. */
+  /**
+   * Lots of a draft that one command publishes; the others follow in later commands. A step takes a few milliseconds,
+   * so bids need not wait.
+   */
   readonly publishedLotsPerStep: number
-  /** Characters in the private fields of all lots and auctions of a group. More are rejected with `limit_exceeded`. */
+  /**
+   * Characters in the private fields of all of a group's lots, including archived ones. More get `limit_exceeded` until
+   * some are cleared or their history is removed.
+   */
   readonly privateTotalMax: number
+  /** Paddles per sale. A further bidder gets `limit_exceeded`. */
   readonly paddlesPerSaleMax: number
-  /** Absentee bidders per lot. All their bids are placed in the entry that opens the lot. */
+  /**
+   * Absentee bidders per lot, whose bids are all placed in the entry that opens it. A further bidder gets
+   * `limit_exceeded`, and can bid once the lot is open.
+   */
   readonly absenteeBidsMax: number
-  /** Lots, paddles and deposits of all sales in a group. */
+  /** Lots, paddles and deposits of all sales in a group. More get `limit_exceeded` until sales are removed. */
   readonly saleRowsMax: number
-  /** Deposit records per sale. At the limit, `record_deposit` is rejected with `limit_exceeded`. */
+  /**
+   * Deposit records per sale; each step of a deposit is one. A further one gets `limit_exceeded`. Give bidders
+   * individual limits instead.
+   */
   readonly depositsPerSaleMax: number
-  /** Blocked bidders per deployment. At the limit, `block_bidder` is rejected with `limit_exceeded`. */
+  /**
+   * Blocked bidders. Blocking another gets `limit_exceeded`. Close registration or approve bidders for each sale
+   * instead.
+   */
   readonly blockedBiddersMax: number
-  /** Auctioneers per sale. More, like an announcement that is too long, gives `terms_invalid`. */
+  /** Auctioneers per sale (`terms_invalid`). */
   readonly auctioneersMax: number
-  /** Accounts related to a lot's consignor. With more, `create_auction` gets `terms_invalid`. */
+  /** Accounts related to a lot's consignor (`terms_invalid`). */
   readonly relatedMax: number
+  /** Length of an announcement (`terms_invalid`). */
   readonly announcementLengthMax: number
 
-  /** Beyond these `create_auction` and `register_buyer` are refused: `terms_invalid`. Lengths in UTF-16 units. */
+  /** Tags per auction (`terms_invalid`). */
   readonly tagsPerAuctionMax: number
+  /** Interests per buyer (`terms_invalid`). */
   readonly interestsMax: number
+  /** Length of a tag (`terms_invalid`). */
   readonly tagLengthMax: number
+  /** Length of a title (`terms_invalid`). */
   readonly titleLengthMax: number
+  /** Length of a name (`terms_invalid`). */
   readonly nameLengthMax: number
+  /** Length of a webhook URL (`terms_invalid`). */
   readonly endpointLengthMax: number
   /** Webhooks per buyer, besides the one in its registration. A further one gets `limit_exceeded`. */
   readonly endpointsMax: number
-  /** Lots on one watch list, and on all of them together. A further one is refused: `limit_exceeded`. */
+  /** Lots on one watch list. A further one gets `limit_exceeded`. */
   readonly watchedLotsMax: number
+  /** Lots on all watch lists together. A further one gets `limit_exceeded`. */
   readonly watchesMax: number
-  /** How long a sign-in code works, and how often it may be tried. */
+  /** How long a sign-in code works. */
   readonly codeLifeMs: number
+  /** Attempts after which a sign-in code stops working. Anyone who knows the address can use them up. */
   readonly codeAttemptsMax: number
-  /** Codes for one address since its last sign-in. A further one is refused: `limit_exceeded`. */
+  /**
+   * Sign-in codes per hour for one address, counted since its last sign-in. Beyond that no code is sent, and the
+   * pending one stays valid.
+   */
   readonly codesPerHourMax: number
+  /** Like `codesPerHourMax`, per day. */
   readonly codesPerDayMax: number
-  /** Addresses whose code requests are remembered. Beyond this, the oldest is forgotten. */
+  /** Addresses whose code requests are remembered. Beyond this, the oldest loses its code and its counts. */
   readonly codeAddressesMax: number
-  /** Invited staff. A further one is refused: `limit_exceeded`. */
+  /** Invited staff. A further invitation gets `limit_exceeded`. */
   readonly staffMax: number
-  /** Unused sign-in links, in all and of one issuer, so that one seller cannot use them all up. */
+  /** Unused sign-in links. A further one gets `limit_exceeded`. */
   readonly signInLinksMax: number
+  /** Unused sign-in links per issuer (`limit_exceeded`), so that one seller cannot use them all up. */
   readonly signInLinksPerIssuerMax: number
+  /** Length of an auction's `item` as JSON (`terms_invalid`). */
   readonly itemLengthMax: number
+  /** The longest duration of an auction (`terms_invalid`). */
   readonly durationMsMax: number
-  /** The last opening time (epoch ms). */
+  /** The latest opening time, in epoch ms (`terms_invalid`). */
   readonly opensAtMsMax: number
-  /** Soft close: window and extension. */
+  /** The longest soft-close window or extension (`terms_invalid`). */
   readonly softCloseMsMax: number
-  /** One `extend_auction`. */
+  /** The longest single extension by staff (`terms_invalid`). */
   readonly extendMsMax: number
-  /** The largest value of the settings `outageThresholdMs` and `outageExtensionMinMs`. */
+  /** The largest value of the settings `outageThresholdMs` and `outageExtensionMinMs` (`terms_invalid`). */
   readonly outageMsMax: number
-  /** The largest value of the setting `archiveAfterMs`. */
+  /** The largest value of the setting `archiveAfterMs` (`terms_invalid`). */
   readonly archiveAfterMsMax: number
-  /** The range of the setting `historyForMs`. */
+  /** The smallest value of the setting `historyForMs` (`terms_invalid`). */
   readonly historyForMsMin: number
+  /** The largest value of the setting `historyForMs` (`terms_invalid`). Without a value, history is kept for ever. */
   readonly historyForMsMax: number
   /** History is removed in batches that span at least this much time. */
   readonly historyStepMs: number
-  /** The longest time for which unpublished notifications delay the removal of history. */
+  /**
+   * The longest time for which unpublished notifications delay the removal of history. After that, they are dropped.
+   */
   readonly historyHeldMsMax: number
-  /** The last deadline (epoch ms); an extension that would pass it is `limit_exceeded`. */
+  /**
+   * The latest deadline, in epoch ms. An extension beyond it gets `limit_exceeded`, and soft close leaves the deadline
+   * unchanged.
+   */
   readonly closesAtMsMax: number
 
-  /** One `conduct` handles at most this many auctions … */
+  /** Auctions that one `conduct` command handles. The owner's next heartbeat continues. */
   readonly conductBatchMax: number
-  /** … and stops early once it has made this many events. */
+  /** Events after which a `conduct` command stops early. The owner's next heartbeat continues. */
   readonly conductEventsMax: number
 
-  /** Outbox entries that one hand-over command moves. `conductBatchMax` limits its auctions. */
+  /**
+   * Outbox entries that one hand-over command moves. `conductBatchMax` limits its auctions. The next command continues.
+   */
   readonly moveOutboxMax: number
   /** An owner sends heartbeats more often while a close is this near. */
   readonly outageNearMs: number
   /** The shortest heartbeat timeout near a close, unless `outageThresholdMs` is shorter. */
   readonly outageNearThresholdMs: number
-  /** A monitor's lease: shortest and longest. */
+  /** The shortest lease of a monitor (`terms_invalid`). */
   readonly leaseMsMin: number
+  /** The longest lease of a monitor (`terms_invalid`). */
   readonly leaseMsMax: number
 
-  /** How long a request id is remembered, in cluster time. */
+  /**
+   * How long a request id is remembered, in cluster time. A retry that reports a greater age gets `outcome_unknown`.
+   */
   readonly requestWindowMs: number
-  /** The number of latest request ids that are remembered of one subject … */
+  /** Request ids remembered per subject. Beyond this, the subject's own oldest one is forgotten. */
   readonly requestsPerSubjectMax: number
-  /** … and of the whole group. */
+  /**
+   * Request ids remembered per group. Beyond this, the oldest is forgotten, but each row still knows the last request
+   * that changed it.
+   */
   readonly requestsMax: number
-  /** The same for refused requests, which are remembered apart. */
+  /**
+   * Refused requests remembered per subject, separately from accepted ones. The subject's own oldest one is forgotten.
+   */
   readonly refusalsPerSubjectMax: number
+  /** Refused requests remembered per group. The oldest is forgotten. */
   readonly refusalsMax: number
-  /** A command that was repeated is applied at most this long after its sender measured `ageMs`. */
+  /** The time allowed for a retry to be applied after its sender measured `ageMs`. */
   readonly requestTransitMs: number
   /**
    * Like `requestTransitMs`, for eviction by the sender's own later requests, which mostly arrive in order.
    */
   readonly requestOwnTransitMs: number
 
-  /** Markets and books per group. A further one is rejected with `limit_exceeded`. */
+  /** Markets per group. A further one gets `limit_exceeded`. */
   readonly marketsMax: number
+  /** Books per group. A further one gets `limit_exceeded`. */
   readonly booksMax: number
+  /** Assets per market. A further one gets `limit_exceeded`. */
   readonly assetsPerMarketMax: number
   /** Accounts in all markets. Operators open them; a further one is rejected with `limit_exceeded`. */
   readonly accountsMax: number
+  /** Sessions per trading account (`terms_invalid`). */
   readonly sessionsPerAccountMax: number
-  /** Resting orders per account and per group. A further one is rejected with `limit_exceeded`. */
+  /** Resting orders per account. A further one gets `limit_exceeded`. */
   readonly ordersPerAccountMax: number
+  /** Resting orders per group. A further one gets `limit_exceeded`. */
   readonly ordersMax: number
   /**
-   * Resting orders that one incoming order may trade with or remove. An order that would exceed this is
-   * rejected with `limit_exceeded`. A call auction continues in the next entry instead. If triggered stop
-   * orders exceed the limit (each stop counts too), the book halts.
+   * Resting orders that one incoming order may trade with or remove (`limit_exceeded`). A call auction continues in the
+   * next entry instead. If triggered stop orders exceed the limit (each stop counts too), the book halts until an
+   * operator opens it.
    */
   readonly meetingsPerCommandMax: number
-  /** The most orders that one entry removes because they expired or their gateway is gone. */
+  /**
+   * The most orders that one entry removes because they expired or their gateway is gone. The next entries remove the
+   * rest. Meanwhile expired orders never trade, but those of a dead gateway may.
+   */
   readonly ordersEndedPerEntry: number
   /** Planned phases per book. With more, `plan_phases` is rejected with `limit_exceeded`. */
   readonly plannedPhasesMax: number
-  /** The longest gap between entries that is not an outage for books. Idle servers send one per second. */
+  /**
+   * The longest gap between log entries that is not an outage. After a longer one, books reopen with a call auction.
+   * Idle servers send one entry per second.
+   */
   readonly quietMsMax: number
 
-  /** Subjects with individually revoked tokens. A further one is rejected with `limit_exceeded`. */
+  /** Subjects with individually revoked tokens. A further one gets `limit_exceeded`; revoke all tokens instead. */
   readonly revokedSubjectsMax: number
   /** How long a revocation is kept: no token lives longer. */
   readonly tokenLifeMsMax: number
 
-  /** With this many outbox entries waiting, NEW_BID and OUTBID are counted and no longer queued. */
+  /**
+   * With this many outbox entries waiting, NEW_BID and OUTBID are counted and no longer queued. Other notifications are
+   * still queued.
+   */
   readonly outboxMax: number
   /**
    * Waiting MATCHING_AUCTIONS, NEW_BID and OUTBID entries per recipient. The oldest is dropped and counted.

@@ -1,0 +1,162 @@
+/**
+ * Generates docs/reference/limits.md from the limits in the code and the first paragraph of each doc comment.
+ *
+ * The page lists the state machine's `Limits`, everything in protocol/limits.ts, and every top-level constant named
+ * `…Max` in the server, the notifier and the FIX gateway whose value is a number or a product of numbers.
+ */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import * as contract from '../../protocol/limits.ts'
+import { slowAfterMs } from '../../services/notifier/gate.ts'
+import {
+  addressFactor,
+  allowances,
+  slotsQuick,
+  slotsSlow,
+  slowShares,
+  waitingFactor,
+} from '../../services/notifier/parties.ts'
+import { limits } from '../../state-cluster/machine/index.ts'
+import { formatCode, formatTable, generatedNote } from './markdown.ts'
+
+interface Limit {
+  readonly name: string
+  readonly value: number
+  readonly description: string
+}
+
+interface Source {
+  readonly path: string
+  readonly text: string
+}
+
+const root = fileURLToPath(new URL('../..', import.meta.url))
+const readSource = (path: string): Source => ({ path, text: readFileSync(join(root, path), 'utf8') })
+const formatNumber = (value: number): string => value.toLocaleString('en')
+
+/**
+ * Pairs each value with the doc comment directly above its declaration, in the order of the file. Throws if there is no
+ * such comment.
+ */
+function describeLimits({ path, text }: Source, values: Readonly<Record<string, number>>): Limit[] {
+  const found = Object.entries(values).map(([name, value]) => {
+    const declaration = String.raw`/\*\*((?:(?!\*/)[^])*)\*/\n *(?:export const|const|readonly) ${name}\b`
+    const match = new RegExp(declaration).exec(text)
+    if (match === null)
+      throw new Error(`${name} in ${path} needs a doc comment: what it limits, and what happens at the limit`)
+    const comment = (match[1] as string).replace(/^ *\*/gm, '').trim()
+    const [paragraph = ''] = comment.split(/\n\s*\n/)
+    return { index: match.index, limit: { name, value, description: paragraph.replace(/\s+/g, ' ') } }
+  })
+  return found.sort((one, other) => one.index - other.index).map(({ limit }) => limit)
+}
+
+/** Finds the constants named `…Max`. They are read from the text because most are not exported. */
+export function findLimits(source: Source): Limit[] {
+  const found = [...source.text.matchAll(/^(?:export )?const (\w+Max) = ([\d_]+(?: \* [\d_]+)*)$/gm)]
+  const multiply = (text: string): number =>
+    text.split(' * ').reduce((product, part) => product * Number(part.replaceAll('_', '')), 1)
+  return describeLimits(
+    source,
+    Object.fromEntries(found.map(([, name = '', text = '']) => [name, multiply(text)])),
+  )
+}
+
+function findLimitsInFolder(folder: string): Limit[] {
+  return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .map((name) => name.replaceAll('\\', '/'))
+    .filter((name) => /\.tsx?$/.test(name) && !/\.test\.ts$|contract\.ts$|(^|\/)testing\//.test(name))
+    .sort()
+    .flatMap((name) => findLimits(readSource(`${folder}/${name}`)))
+}
+
+function formatLimits(rows: readonly Limit[]): string {
+  const cells = rows.map(({ description, name, value }) => [
+    formatCode(name),
+    formatNumber(value),
+    description,
+  ])
+  return formatTable(['limit', 'value', 'description'], cells)
+}
+
+function formatWebhookLimits(): string {
+  const standings = {
+    unknown: 'has not answered a challenge',
+    answered: 'has answered a challenge',
+    confirmed: 'has repeated the challenge in its response',
+  } satisfies Record<keyof typeof allowances, string>
+  const rates = Object.entries(allowances).map(([standing, { burstBytes, bytesPerSecond }]) => [
+    standings[standing as keyof typeof standings],
+    formatNumber(burstBytes),
+    formatNumber(bytesPerSecond),
+  ])
+  const slots = { slotsQuick, slotsSlow, waitingFactor, addressFactor, slowShares }
+  return `${formatTable(['a host that', 'burst, bytes', 'bytes per second'], rates)}
+
+${formatLimits([
+  ...describeLimits(readSource('services/notifier/parties.ts'), slots),
+  ...describeLimits(readSource('services/notifier/gate.ts'), { slowAfterMs }),
+  ...findLimitsInFolder('services/notifier'),
+])}`
+}
+
+export function writeLimitsPage(): string {
+  return `# Limits
+
+${generatedNote}
+
+These limits are fixed. Rate limits, numbers of sockets and other limits that you can change are [settings](settings.md#limits-and-timeouts).
+Durations are in milliseconds unless the name says otherwise, sizes are in bytes, and lengths are in UTF-16 units. A code or status in
+brackets is the response to a request that exceeds the limit.
+
+* A limit counts for each IP address or token subject before it counts for everyone, so one client cannot use up a shared limit.
+* One network (an IPv4 /24 or IPv6 /48) gets at most half of a shared limit.
+* A connection that sends no request closes after 10 s. Such connections from one address never take the last quarter of the process's
+  file descriptors (\`ulimit -n\`).
+* Operators are exempt from rate limits and request budgets, and capacity is reserved for them in the state.
+* Unused data expires: buyers that never bid, their tags, remembered requests and rate counters.
+
+## Frames, bodies and terms
+
+These are checked first. Unless a row says otherwise, a request that exceeds one gets 400, and a frame gets an error.
+
+${formatLimits(describeLimits(readSource('protocol/limits.ts'), { ...contract }))}
+
+## State of a group
+
+These are the same on every node, because results depend on them.
+
+${formatLimits(describeLimits(readSource('state-cluster/machine/limits.ts'), { ...limits }))}
+
+A state node also lets at most 256 reads of archived auctions wait, for 2 s each. Further reads of the archive get \`overloaded\`, and
+reads of live auctions continue (LOAD8).
+
+## Files that commands read
+
+| file | limit |
+|---|---|
+| a catalogue, or a recorded sale for \`rehearse\` | 256 MiB, and 1,048,576 characters in a CSV record. A catalogue is not read beyond 100,000 lots |
+| a recorded sale in a workbook | as for a guest list, but any number of rows |
+| a guest list | 64 MiB, also when a workbook is unpacked; 10,000 rows, 1,000 columns and 2,000,000 cells |
+| a bundle for \`verify\` | 16,777,216 characters in a line; 256 MiB in all if it comes through a pipe |
+| cases for \`exchange replay\` | 32 MiB |
+| settings, keys, certificates, increments, a batch of orders, a saved checkpoint | 4 MiB |
+
+JSON that is nested more than ${contract.depthMax} levels deep is refused too.
+
+## Inside a server
+
+${formatLimits(findLimitsInFolder('server'))}
+
+## Webhooks
+
+A buyer chooses the webhook's address, so a host's rate limit depends on how it has responded (NOTE19 to NOTE21).
+
+${formatWebhookLimits()}
+
+## Traders by FIX
+
+${formatLimits(findLimitsInFolder('clients/fix'))}
+`
+}
