@@ -4,7 +4,7 @@
  * Both must do the same. Each seed gives a market of its own, with restarts in between. Several processes share the seeds. Leaves
  * both exchanges, and what is compared, to exchange-pair.ts.
  *
- * Invariant: a seed that finds a difference finds it again, however many processes there are. Source: docs/reference/spec.md
+ * Invariant: a seed that finds a difference finds it again, however many processes there are. Source: docs/reference/spec/exchange.md
  * "The exchange", "The order book".
  */
 import { spawn } from 'node:child_process'

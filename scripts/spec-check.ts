@@ -1,5 +1,5 @@
 /**
- * Compares docs/reference/spec.md with the titles of the tests.
+ * Compares the rules in docs/reference/spec/ with the titles of the tests.
  *
  * `npm test -- --only spec` runs it. A rule is a list item that begins `**BID1**`. Exit code 1, with the names, when
  * one is missing on either side.
@@ -23,10 +23,26 @@ function* testFiles(folder: string): Generator<string> {
   }
 }
 
-const spec = readFileSync(join(root, 'docs/reference/spec.md'), 'utf8')
-const rules = [...spec.matchAll(/^\s*[-*] \*\*([A-Z]+\d+)\*\*/gm)].map((match) => match[1] as string)
+const folder = join(root, 'docs/reference/spec')
+const pages = readdirSync(folder).map((page) => ({
+  page,
+  rules: [...readFileSync(join(folder, page), 'utf8').matchAll(/^\s*[-*] \*\*([A-Z]+\d+)\*\*/gm)].map(
+    (match) => match[1] as string,
+  ),
+}))
+const rules = pages.flatMap((page) => page.rules)
 const repeated = rules.filter((rule, at) => rules.indexOf(rule) !== at)
-const families = new Set(rules.map((rule) => rule.replace(/\d+$/, '')))
+const familyOf = (rule: string): string => rule.replace(/\d+$/, '')
+const families = new Set(rules.map(familyOf))
+
+// Source files cite spec.md, so its table must lead from every family to the page that has it.
+const index = readFileSync(`${folder}.md`, 'utf8').split('\n')
+const unlisted = pages.flatMap(({ page, rules }) => {
+  const listed: readonly string[] = index.find((row) => row.includes(`(spec/${page})`))?.match(/\w+/g) ?? []
+  return [...new Set(rules.map(familyOf))]
+    .filter((family) => !listed.includes(family))
+    .map((family) => `${family} on spec/${page}`)
+})
 
 const tested = new Map<string, string>()
 for (const path of testFiles(root)) {
@@ -39,13 +55,12 @@ for (const path of testFiles(root)) {
 }
 
 const untested = rules.filter((rule) => !tested.has(rule))
-const unknown = [...tested].filter(
-  ([rule]) => families.has(rule.replace(/\d+$/, '')) && !rules.includes(rule),
-)
-for (const rule of repeated) console.error(`spec: ${rule} stands twice in docs/reference/spec.md`)
+const unknown = [...tested].filter(([rule]) => families.has(familyOf(rule)) && !rules.includes(rule))
+for (const rule of repeated) console.error(`spec: ${rule} appears twice in docs/reference/spec/`)
 for (const rule of untested) console.error(`spec: ${rule} has no test whose title begins with it`)
 for (const [rule, path] of unknown)
-  console.error(`spec: ${path} names ${rule}, which docs/reference/spec.md does not have`)
-const wrong = repeated.length + untested.length + unknown.length
+  console.error(`spec: ${path} names ${rule}, which docs/reference/spec/ does not have`)
+for (const family of unlisted) console.error(`spec: docs/reference/spec.md does not list ${family}`)
+const wrong = repeated.length + untested.length + unknown.length + unlisted.length
 console.log(`spec: ${rules.length} rules, ${rules.length - untested.length} tested`)
 process.exit(wrong > 0 || rules.length === 0 ? 1 : 0)

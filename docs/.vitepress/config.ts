@@ -7,7 +7,13 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { defineConfig } from 'vitepress'
 
 const folder = new URL('..', import.meta.url)
-const sections = { guides: 'Guides', operating: 'Operating', reference: 'Reference', internals: 'Internals' }
+const sections = {
+  guides: 'Guides',
+  operating: 'Operating',
+  reference: 'Reference',
+  'reference/spec': 'Specification',
+  internals: 'Internals',
+}
 const pagesIn = (section: string): string[] =>
   readdirSync(new URL(section, folder))
     .flatMap((file) => /^(.+)\.md$/.exec(file)?.[1] ?? [])
@@ -42,10 +48,11 @@ export default defineConfig({
         state.src = state.src.replace(/^<!--[\s\S]*?-->$/gm, '')
       })
       // Files outside docs/ are not on the site: links to them become plain text.
-      markdown.core.ruler.push('source-links', ({ tokens }) => {
+      markdown.core.ruler.push('source-links', ({ tokens, env }) => {
+        const aboveDocs = '../'.repeat(String(env.relativePath).split('/').length)
         let isOutside = false
         for (const token of tokens.flatMap(({ children }) => children ?? [])) {
-          if (token.type === 'link_open') isOutside = token.attrGet('href')?.startsWith('../../') === true
+          if (token.type === 'link_open') isOutside = token.attrGet('href')?.startsWith(aboveDocs) === true
           if (isOutside && token.type.startsWith('link_')) token.type = 'text'
         }
       })

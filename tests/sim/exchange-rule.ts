@@ -6,7 +6,7 @@
  * balances add up (`violations`).
  *
  * Invariant: the events of committed entries are all that it knows, with the terms that traders.ts gives to its market.
- * Source: docs/reference/spec.md "The exchange", "The order book".
+ * Source: docs/reference/spec/exchange.md "The exchange", "The order book".
  */
 import type { Command, StreamEvent } from '../../state-cluster/machine/index.ts'
 import type { Checks } from './checks.ts'

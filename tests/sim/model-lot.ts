@@ -4,7 +4,7 @@
  * Leaves what happens to them to auditor.ts, and the rules of each format to twins.ts.
  *
  * Invariant: plain values and lists, which share no code with the machine.
- * Source: docs/reference/spec.md, "Auctions".
+ * Source: docs/reference/spec/auctions.md, "Auctions".
  */
 import type { AuctionStatus, AuctionTerms } from '../../state-cluster/machine/index.ts'
 import { FallingPrice, type FallingTerms } from './falling-price.ts'

@@ -4,7 +4,7 @@
  * A clerk keeps what each trader has by the trades alone. Leaves how long it goes on to its callers: a test, and
  * `npm run tool -- exchange:fuzz`.
  *
- * Invariant: a seed gives the same commands on every machine. Source: docs/reference/spec.md "The exchange", "The order book".
+ * Invariant: a seed gives the same commands on every machine. Source: docs/reference/spec/exchange.md "The exchange", "The order book".
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { apply, entryVersion } from '../apply.ts'

@@ -5,7 +5,7 @@
  * no code with the book. Leaves accounts and money, and who can pay for an order, to its caller.
  *
  * Invariant: `log` has what happened, in order, by the orders' own names.
- * Source: docs/reference/spec.md "The order book".
+ * Source: docs/reference/spec/exchange.md "The order book".
  */
 
 export interface NaiveOrder {
