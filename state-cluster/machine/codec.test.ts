@@ -362,6 +362,7 @@ describe('events and replies', () => {
       'bid_retracted',
       'bid_unsealed',
       'bids_opened',
+      'conditions_recorded',
       'deposit_recorded',
       'leading',
       'lost',
