@@ -14,6 +14,7 @@
 import { lotIdOf, numberAtPlace } from '../../../../../protocol/lots.ts'
 import type { ApplyContext } from '../../../domain.ts'
 import { mergeAfter } from '../../../ordered-set.ts'
+import { publishAct } from '../../house/acts.ts'
 import type { Auction } from '../auction.ts'
 import { applyEdit } from '../edits/edit-auction.ts'
 import type { TermsPatch } from '../edits/patch.ts'
@@ -67,7 +68,11 @@ function moveLot(context: ApplyContext, sale: Sale, work: Work, lot: Auction, wa
   const patch = buildPatch(sale, work, lot)
   if (advances || Object.keys(patch).length > 0) {
     const plan = planEdit(state, lot, { patch, closesAtMs }, atMs)
-    if (plan.ok && plan.fields.length > 0) applyEdit(context, lot, plan, undefined)
+    if (plan.ok && plan.fields.length > 0) {
+      applyEdit(context, lot, plan, undefined)
+      // The step may follow several edits of the sale, whose own audit events name the staff.
+      publishAct(context, { act: 'edit_auction', object: lot.id, role: 'house' })
+    }
   }
   if (closesAtMs > lot.closesAtMs) extend(context, lot, closesAtMs, 'operator')
 }

@@ -11,8 +11,14 @@ interface SaleCommand {
   readonly reason?: string
 }
 
-export function publishSaleAct(context: ApplyContext, act: string, command: SaleCommand): void {
-  const { operator, reason, requestId: request, saleId: object, subject: actor } = command
+/** `object` is a lot that the action changed, or by default the sale. */
+export function publishSaleAct(
+  context: ApplyContext,
+  act: string,
+  command: SaleCommand,
+  object: string = command.saleId,
+): void {
+  const { operator, reason, requestId: request, subject: actor } = command
   const role = operator ? 'operator' : 'seller'
   publishAct(context, { act, object, actor, role, request, ...(reason !== undefined && { reason }) })
 }

@@ -131,7 +131,10 @@ function editPublished(
       ...{ saleId, atMs, version, conditionsVersion, fields: shown },
       ...(reason !== undefined && { reason }),
     })
-  for (const [lot, plan] of plans) applyEdit(context, lot, plan, reason)
+  for (const [lot, plan] of plans) {
+    applyEdit(context, lot, plan, reason)
+    publishSaleAct(context, 'edit_auction', command, lot.id)
+  }
   return undefined
 }
 
