@@ -29,14 +29,14 @@ const terms = {
 
 type NaiveNeed = Pick<NaiveOffer, 'name' | 'isBuy' | 'price' | 'left'>
 
-/** Draws what comes next. */
+/** The source of random choices. */
 export interface Chance {
-  /** 0 to `bound` − 1. */
+  /** Returns an integer from 0 to `bound` − 1. */
   below(bound: number): number
   pick<T>(items: readonly T[]): T
 }
 
-/** The two have done different things; the message says which. */
+/** The exchange and the reference model disagree. The message says how. */
 export class Difference extends Error {
   override readonly name = 'Difference'
 }
@@ -48,23 +48,23 @@ function same(found: unknown, wanted: unknown, what: string): void {
 }
 
 export class ExchangePair {
-  /** What has happened at least once: answers, ends of orders, phases. */
+  /** The replies, order outcomes and phases that have occurred, for checking coverage. */
   readonly seen = new Set<string>()
   private state = emptyState(low)
   private readonly naive: NaiveBook
   private atMs = startMs
   private readonly random: Chance
   private names = 0
-  /** By number of the order. */
+  /** The trader of each order, by order number. */
   private readonly owners: SubjectId[] = []
-  /** What each trader has, by the trades and by nothing else. */
+  /** Each trader's expected balances, computed from the trades alone. */
   private readonly gold = new Map<string, number>()
   private readonly usd = new Map<string, number>()
-  /** Of each order: what its fees come to, in millionths. */
+  /** Each order's accumulated fees, in millionths of a minor unit. */
   private readonly fees = new Map<number, bigint>()
   private readonly buys = new Map<number, boolean>()
   private lines: string[] = []
-  /** The last order that was filled as the one that rested. */
+  /** The last order that was filled as the maker. */
   private maker = 0
   private isAuction = false
 
@@ -76,13 +76,13 @@ export class ExchangePair {
     this.ask({ type: 'create_market', marketId: 'm', feesTo: 'house' as SubjectId })
     const volatilityMs = band === 0 ? 0 : 40
     this.ask({ type: 'create_book', bookId, terms: { ...terms, dynamicBandPpm: band, volatilityMs } })
-    // In half of the markets nobody can pay for all that comes to mind.
+    // In half of the markets, traders have too little to pay for every order.
     const deposits = random.pick([
       { GOLD: 1e9, USD: 1e9 },
       { GOLD: 300, USD: 40_000 },
     ])
     for (const [at, subject] of subjects.entries()) {
-      // The last two are one party.
+      // The last two traders share a self-trade prevention group.
       this.ask({
         type: 'configure_account',
         marketId: 'm',
@@ -101,8 +101,8 @@ export class ExchangePair {
   }
 
   /**
-   * So many random commands to both, and restarts from rows in any order. What happened is compared after each command, the
-   * whole state after every `lookEvery`. Throws `Difference`.
+   * Sends `count` random commands to both sides, with occasional restarts from shuffled rows. Events are
+   * compared after each command, and the whole state after every `lookEvery` commands. Throws `Difference`.
    */
   run(count: number, lookEvery: number): void {
     for (let at = 1; at <= count; at++) {
@@ -115,7 +115,7 @@ export class ExchangePair {
     this.endAll()
   }
 
-  /** Who has no orders holds nothing. */
+  /** Cancels all orders, and checks that no funds stay on hold. */
   private endAll(): void {
     for (const { name: number } of [...this.naive.orders]) {
       const subject = this.owners[number] as SubjectId
@@ -135,7 +135,7 @@ export class ExchangePair {
     same(stateHash(this.state), hash, 'the hash after a restart')
   }
 
-  /** One random command to both. */
+  /** Sends one random command to both sides. */
   private step(): void {
     this.atMs += this.random.below(3)
     this.naive.atMs = this.atMs
@@ -155,9 +155,9 @@ export class ExchangePair {
     return replies[0] as Reply
   }
 
-  /** What both have done since the last comparison. */
+  /** Compares the events of both sides since the last comparison. */
   private compare(): void {
-    // An auction of many trades takes several entries.
+    // An uncrossing with many trades takes several log entries, so send no-op commands until it ends.
     const nothing: Command = {
       type: 'cancel_orders',
       marketId: 'm',
@@ -175,7 +175,7 @@ export class ExchangePair {
     same(this.book.phase, this.naive.phase, 'the phase')
   }
 
-  /** All that there is. */
+  /** Checks the invariants, and compares all resting orders and balances. */
   private look(): void {
     same(violationsOf(this.state), [], 'broken rules')
     const resting = this.state.exchange.orders.sorted().map(({ left, number }) => [number, left])
@@ -248,7 +248,7 @@ export class ExchangePair {
     this.seen.add(answer)
   }
 
-  /** Whether a trader has what an order needs, beside its others. */
+  /** Whether a trader can fund an order in addition to its other orders. */
   private canPay(subject: SubjectId, wanted: NaiveNeed): boolean {
     const own = this.naive.orders.filter(
       ({ isBuy, name }) => this.owners[name] === subject && isBuy === wanted.isBuy && name !== wanted.name,
@@ -257,7 +257,7 @@ export class ExchangePair {
     return needed <= ((wanted.isBuy ? this.usd : this.gold).get(subject) ?? 0)
   }
 
-  /** With the highest fee. */
+  /** The funds that an order needs, assuming the highest fee. */
   private needOf({ isBuy, left, name, price }: NaiveNeed): number {
     if (!isBuy) return left * terms.lotUnits
     const before = (this.fees.get(name) ?? 0n) % 1_000_000n
@@ -342,7 +342,7 @@ export class ExchangePair {
     return []
   }
 
-  /** One side of a trade, as a clerk books it. The fees of an order are rounded once, not with each trade. */
+  /** Books one side of a trade. Fees are rounded on the order's running total, not per trade. */
   private pay(event: Extract<StreamEvent, { readonly type: 'order_filled' }>): void {
     const { bidderId, fee, isMaker, number, price, quantity } = event
     const ppm = isMaker || this.isAuction ? terms.makerPpm : terms.takerPpm
@@ -361,7 +361,10 @@ function add(to: Map<string, number>, name: string, amount: number): void {
   to.set(name, (to.get(name) ?? 0) + amount)
 }
 
-/** Orders whose time is over end when they are met, or by the end of an entry: the moment is no promise. */
+/**
+ * Sorts expiries to the end. An expired order is removed when it is matched against or at the end of the
+ * entry, so its position is not specified.
+ */
 function inOrder(lines: readonly string[]): readonly string[] {
   const isExpiry = (line: string): boolean => line.includes(' expired ')
   return [...lines.filter((line) => !isExpiry(line)), ...lines.filter(isExpiry).sort()]

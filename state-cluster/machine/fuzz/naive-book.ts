@@ -18,9 +18,9 @@ export interface NaiveOrder {
   readonly selfTrade: 'cancel_newest' | 'cancel_oldest' | 'cancel_both' | 'decrement'
   readonly untilMs: number
   readonly isPostOnly: boolean
-  /** 0: it does not wait. */
+  /** 0 if this is not a waiting stop order. */
   stopPrice: number
-  /** Its place in time. */
+  /** The order's time priority. */
   since: number
   filled: number
 }
@@ -38,7 +38,7 @@ export class NaiveBook {
   readonly bandPpm: number
   readonly meetingsMax: number
   readonly volatilityMs: number
-  /** Prices traded since all stops that they reach were released. */
+  /** The prices traded since the triggered stop orders were last released. */
   private traded: number[] = []
   private time = 0
   private meetings = 0
@@ -83,7 +83,7 @@ export class NaiveBook {
     return 'ok'
   }
 
-  /** Lots in all, with those that are filled. */
+  /** `quantity` is the new total in lots, including those already filled. */
   replace(name: number, price: number, quantity: number, canPay: (left: number) => boolean): string {
     this.begin()
     const order = this.orders.find((one) => one.name === name)
@@ -111,7 +111,7 @@ export class NaiveBook {
     return 'ok'
   }
 
-  /** What time brings, after each command. */
+  /** Applies expiries and timed phase changes. Call it after each command. */
   endEntry(): void {
     this.endExpired()
     if (this.phase === 'closed')
@@ -126,8 +126,9 @@ export class NaiveBook {
   }
 
   /**
-   * The next phase, after an auction where anybody offers what another one asks. So many orders meet at a time, and another price
-   * is looked for later: in between, orders end whose time is over, also stops that the auction reaches.
+   * Moves to the next phase, after uncrossing the book if it is crossed. At most `meetingsMax` orders are
+   * matched per round. Between rounds, expired orders are removed, including stops that the auction triggers,
+   * and the price is computed again.
    */
   open(phase: 'closed' | 'continuous'): void {
     this.begin()
@@ -212,7 +213,7 @@ export class NaiveBook {
     return this.first(!isBuy, (other) => (isBuy ? other.price <= price : other.price >= price))
   }
 
-  /** Tries the order on a copy of the book. */
+  /** Returns the code with which an order must be rejected, if any, by trying it on a copy of the book. */
   private refusal(order: NaiveOrder): string | undefined {
     const isTaking = this.partner(order) !== undefined
     if (!isTaking) return order.force === 'fok' ? 'not_filled' : undefined
@@ -298,7 +299,7 @@ export class NaiveBook {
     return prices.some((price) => (isBuy ? price >= stopPrice : price <= stopPrice))
   }
 
-  /** Buyers first, then sellers; the nearest stop price first, then the earliest. */
+  /** Releases the triggered stop orders: buys before sells, then by nearest stop price, then by time. */
   private release(): void {
     this.meetings = 0
     while (this.phase === 'continuous') {

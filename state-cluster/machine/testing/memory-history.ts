@@ -1,8 +1,6 @@
 /**
- * The history of a group in memory, for tests without a store.
- *
- * Invariant: reads answer as those of storage/history.ts do, as far as events were added.
- * Source: read.ts.
+ * An in-memory event history of one group, for tests without a store. Its reads behave like those of
+ * storage/history.ts.
  */
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { PublicEvent, StreamEvent } from '../domain.ts'
@@ -41,7 +39,7 @@ export class MemoryHistory implements Omit<ReadSource, 'state'> {
       .sort()[0]
       ?.slice(`${kind} `.length)
 
-  /** As a replica takes streams off its disk. */
+  /** Deletes streams, as a replica does from its disk. */
   remove(isRemoved: (stream: StreamId) => boolean): void {
     for (const name of this.#streams.keys()) {
       const [kind = '', key = ''] = name.split(' ')

@@ -1,10 +1,8 @@
 /**
- * A naive twin of the English auction, to compare the machine with.
+ * A naive reference model of the English auction, to compare the state machine with.
  *
- * After every bid, price and high bidder are computed anew from the list of all accepted bids. It shares no code with
- * the machine, not even the search in the increment table. Leaves deadlines, requests and events out.
- *
- * Invariant: the bids are the only state.
+ * Its only state is the list of accepted bids, from which it recomputes the price and the high bidder after
+ * every bid. It shares no code with the state machine, and has no deadlines, request ids or events.
  * Source: docs/reference/protocol.md "English auction rules".
  */
 export interface NaiveTerms {
@@ -32,7 +30,7 @@ export class NaiveAuction {
     this.terms = terms
   }
 
-  /** `undefined` when the bid counts, otherwise the code of the rejection. */
+  /** Returns `undefined` if the bid is accepted, and otherwise the rejection code. */
   place(bid: NaiveBid): 'bid_too_low' | 'already_leading' | undefined {
     const { price, highBidder } = this.outcome()
     const asking = this.askingBid()
@@ -59,7 +57,7 @@ export class NaiveAuction {
     return { price, highBidder: this.highBidderOf(this.bids) }
   }
 
-  /** The winner and the price, or `undefined`: passed. */
+  /** Returns the winner and the price, or `undefined` if the lot is not sold. */
   hammer(): { readonly winner: string; readonly price: number } | undefined {
     const { price, highBidder } = this.outcome()
     if (price === undefined || highBidder === undefined) return undefined

@@ -1,6 +1,6 @@
 /**
- * Random commands about people. They are apart from streams.ts so that the seeds of recorded histories keep their entries.
- * There are few ids, addresses and codes, so that commands meet.
+ * Random commands about people. They are separate from streams.ts, so that the seeds of recorded histories
+ * keep their entries. Few ids, addresses and codes are used, so that commands collide.
  */
 import { Random } from '../../../lib/runtime/random.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'

@@ -1,7 +1,7 @@
 /**
- * Commands of traders whose orders rest, for tests of cuts.
+ * Commands that create resting orders, for tests that cut a log entry's work into parts.
  *
- * Invariant: no quote trades with another. A quote makes two events, and so does its end.
+ * No quote trades with another. Placing a quote emits two events, and so does ending it.
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { Command } from '../domain.ts'
@@ -13,7 +13,7 @@ const terms = {
   ...{ staticBandPpm: 0, dynamicBandPpm: 0, volatilityMs: 0, protectionPpm: 0 },
 }
 
-/** In this order. */
+/** The commands that open the market and fund the traders. Apply them in order. */
 export function openingOf(traders: readonly string[]): readonly Command[] {
   return [
     { type: 'create_market', marketId, feesTo: 'house' as SubjectId },
@@ -29,7 +29,7 @@ export function openingOf(traders: readonly string[]): readonly Command[] {
   ]
 }
 
-/** Offers one lot. */
+/** Builds an order to sell one lot. */
 export function quote(trader: string, number: number): Extract<Command, { type: 'place_order' }> {
   const own = { subject: trader as SubjectId, bookId, session: 0, number }
   return { type: 'place_order', ...own, isBuy: false, price: 100, quantity: 1, force: 'gtc' }

@@ -1,9 +1,6 @@
 /**
- * Restores a state in one go, for tests that have nothing else to do meanwhile.
+ * Restores a state from rows in one call, for tests. It runs the same steps as a replica (restore.ts).
  *
- * Leaves the loading to restore.ts, which works in steps.
- *
- * Invariant: the steps are those of a replica, so a test loads rows in the way that production does.
  * Source: docs/reference/spec.md HASH1, SNAP4.
  */
 import type { Row } from '../changes.ts'

@@ -64,7 +64,7 @@ export class Room extends TestSale {
     })
   }
 
-  /** A command of the auctioneer for a lot. */
+  /** Sends an auctioneer's command for a lot. */
   clerk<
     Type extends
       | 'open_lot'
@@ -83,7 +83,7 @@ export class Room extends TestSale {
     return saleReads.paddle.run([this.group.source], args)
   }
 
-  /** Restarted, it is the same, and nothing is wrong in it. */
+  /** Checks that the state has no violations, and that a restart leaves it unchanged. */
   check(): void {
     expect(violationsOf(this.state)).toEqual([])
     const before = this.state.changes.hash()

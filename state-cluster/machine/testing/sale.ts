@@ -1,10 +1,8 @@
 /**
- * A sale for tests: a state, a clock that the test sets, short commands.
+ * A test driver for the state machine, with a manual clock and shorthand commands.
  *
- * Every command is an entry of its own and goes through the codec, as in a log. Leaves expectations to the test.
- *
- * Invariant: `entries` is the whole log, so a test may replay it.
- * Source: commands.ts.
+ * Each command is its own log entry and goes through the codec. `entries` is the whole log, so a test can
+ * replay it.
  */
 import { commitmentOf } from '../../../protocol/commitments.ts'
 import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
@@ -33,10 +31,10 @@ export const terms: AuctionTerms = {
   increments: defaultIncrements('USD'),
 }
 
-/** When a sale begins: an arbitrary moment (epoch ms). */
+/** The arbitrary time at which the test clock starts (epoch ms). */
 export const startMs = 1_700_000_000_000
 
-/** A conductor's pause between two pulses while a close is near. */
+/** The conductor's heartbeat interval while a close is near. */
 const pulseMs = 250
 
 const nonce = '0123456789abcdef'.repeat(2)
@@ -47,7 +45,7 @@ export class Sale {
   readonly group: TestGroup
   atMs = startMs
   readonly entries: EntryTuple[] = []
-  /** All events so far but those for the house itself, in order. */
+  /** All events so far that the feed carries to servers, in order. */
   readonly events: StreamEvent[] = []
   private requests = 0
 
@@ -59,7 +57,7 @@ export class Sale {
     return this.group.state
   }
 
-  /** Applies commands as one entry, stamped now. */
+  /** Applies commands as one entry, with the current time as its timestamp. */
   apply(...commands: Command[]): Applied {
     const tuple = encodeEntry({ version: entryVersion, atMs: this.atMs, commands })
     this.entries.push(tuple)
@@ -82,7 +80,7 @@ export class Sale {
     return `request-${++this.requests}` as RequestId
   }
 
-  /** Creates an auction of `sam` on server `s1`, unless said otherwise. */
+  /** Creates an auction, by default for the seller `sam` on server `s1`. */
   auction(id = 'a1', change: Partial<AuctionTerms> = {}, server = 's1', seller = 'sam'): Reply {
     return this.ask({
       type: 'create_auction',
@@ -119,7 +117,7 @@ export class Sale {
     return reply
   }
 
-  /** Commits to an amount, where bids are commitments. The nonce is always the same. */
+  /** Commits to a sealed bid. The nonce is always the same. */
   commit(bidder: string, amount: number, auctionId = 'a1'): Reply {
     const bid = { auctionId: auctionId as AuctionId, bidder: bidder as SubjectId, amount, nonce }
     return this.ask({
@@ -202,7 +200,9 @@ export class Sale {
     return this.apply({ type: 'conduct', serverId: server as ServerId, epoch })
   }
 
-  /** Sets the clock to `atMs`, with pulses in between as a conductor makes them, so that no outage is measured. */
+  /**
+   * Advances the clock to `atMs` with regular owner heartbeats, so that the state machine detects no outage.
+   */
   runTo(atMs: number, server = 's1'): void {
     while (this.atMs + pulseMs < atMs) this.pass(pulseMs).conduct(server)
     this.atMs = atMs
@@ -229,7 +229,7 @@ export class Sale {
     return this
   }
 
-  /** Types of the events since a mark in `events`. */
+  /** The types of the events from index `mark` of `events` onwards. */
   typesSince(mark: number): string[] {
     return this.events.slice(mark).map((event) => event.type)
   }

@@ -1,10 +1,8 @@
 /**
- * Runs scenario files: a line is a command, the lines below are the expected trace.
+ * Runs scenario files, in which each command line is followed by its expected output.
  *
- * Leaves the comparison to scenarios.test.ts. A line outside the grammar below throws `ScenarioError`.
- *
- * Invariant: the output depends on the lines alone, so a changed rule shows as a changed trace.
- * Source: docs/internals/style.md "Tests".
+ * The output depends only on the commands, so a changed rule shows as a changed output, which
+ * scenarios.test.ts compares. A line outside the grammar below throws `ScenarioError`.
  */
 import { noCharges } from '../../../protocol/charges.ts'
 import { commitmentOf } from '../../../protocol/commitments.ts'
@@ -44,7 +42,7 @@ export class ScenarioError extends Error {
   override readonly name = 'ScenarioError'
 }
 
-/** Runs a file and returns it with the machine's outputs: blocks of a command, ----, output. */
+/** Runs a scenario and returns it with the actual outputs, as blocks of a command, `----` and its output. */
 export function runScenario(text: string): string {
   const runner = new ScenarioRunner()
   const out: string[] = []
@@ -81,7 +79,7 @@ function time(atMs: number): string {
   return `${(atMs - startMs) / 1_000}s`
 }
 
-/** The words of a line; those with = are options. */
+/** The words of a command line. Words that contain `=` are options. */
 class Words {
   readonly plain: readonly string[]
   private readonly options = new Map<string, string>()
@@ -99,7 +97,7 @@ class Words {
     return this.options.get(name)
   }
 
-  /** The word after another one. */
+  /** Returns the word that follows `word`. */
   after(word: string): string | undefined {
     const at = this.plain.indexOf(word)
     return at === -1 ? undefined : this.plain[at + 1]
@@ -318,7 +316,7 @@ function buyerOf(words: Words, requestId: RequestId, serverId: ServerId): Comman
   }
 }
 
-/** Amounts, times and words, by the name of their term. */
+/** Reads the format-specific terms from a line's options. */
 function ownTermsOf(words: Words): Pick<AuctionTerms, 'formatTerms'> {
   const given: readonly (readonly [name: string, value: number | string | undefined])[] = [
     ['floor', amountOf(words, 'floor')],

@@ -1,10 +1,8 @@
 /**
- * A domain for tests: one number that requests add to.
+ * A minimal example domain for tests: one number, at most 100, that requests add to.
  *
- * It shows all that a domain needs. Its types are not declared to the others, because only a test knows it.
- *
- * Invariant: the total is at most 100.
- * Source: domain.ts.
+ * It has every part that a domain needs (domain.ts). Its types are not registered globally, because only a
+ * test uses it.
  */
 import { count, type Plain, variant } from '../../../lib/wire/codec.ts'
 import { Stored } from '../changes.ts'

@@ -1,9 +1,7 @@
 /**
- * A state with the history that it reads, for tests without a store.
+ * A group's state together with its event history, for tests without a store.
  *
- * Leaves the log to the test.
- *
- * Invariant: events are in the history before the next entry is applied, as in a replica.
+ * As in a replica, an entry's events are in the history before the next entry is applied.
  * Source: docs/reference/spec.md ARCHIVE3.
  */
 import { apply } from '../apply.ts'
@@ -22,7 +20,7 @@ export class TestGroup {
   readonly history = new MemoryHistory()
   private readonly limits: Limits | undefined
 
-  /** Begins as a new group does, with all features of this build, unless others are given. */
+  /** Starts like a new group, by default with all features of this build. */
   constructor(limits?: Limits, features: readonly number[] = knownFeatures) {
     this.limits = limits
     this.state = this.connected(emptyState(limits))
@@ -35,12 +33,12 @@ export class TestGroup {
     return applied
   }
 
-  /** Continues from rows, as after a restart: those of the state, unless others are given. */
+  /** Simulates a restart from rows, by default those of the current state. */
   restart(from: Iterable<Row> = rows(this.state)): void {
     this.state = this.connected(restored(from, this.limits))
   }
 
-  /** For reads. */
+  /** The source that reads run against. */
   get source(): ReadSource {
     const { events, eventsAfter, positionOf } = this.history
     return { state: this.state, events, eventsAfter, positionOf }

@@ -1,9 +1,9 @@
 /**
- * Registered buyers and their indexes. Every change to a record goes through `Buyers`, which keeps the indexes in step.
+ * Registered buyers and their indexes. Every change to a record goes through `Buyers`, which keeps the
+ * indexes in step.
  *
- * Leaves the checks of a registration to register-buyer.ts, and pages to view.ts.
- *
- * Invariant: a buyer is in the set of each of its interests and in no other; it is idle exactly while it has not bid and is not kept.
+ * A buyer is indexed under exactly its interests. It is "idle" while it has not bid and is not marked as
+ * kept, and only idle buyers may be evicted or expire.
  * Source: docs/reference/spec.md BUYER1, BUYER2, BUYER5 to BUYER14.
  */
 
@@ -41,9 +41,9 @@ import type { Tags } from './tags.ts'
 
 export const buyerKind = 32
 
-/** key: buyer id */
+/** The row's key is the buyer's id. */
 const row = record('buyer', {
-  /** Empty: removed. */
+  /** An empty name marks a removed buyer. */
   name: text(),
   interests: list(text()),
   endpoint: optional(text()),
@@ -67,19 +67,22 @@ export class Buyer extends Stored {
   name: string
   interests: readonly string[]
   endpoint: string | undefined
-  /** Further ones, in order of their ids; absent: none. */
+  /** Additional webhooks, sorted by id. Undefined if there are none. */
   endpoints: readonly Endpoint[] | undefined = undefined
-  /** The request that registered it last (register-buyer.ts). */
+  /** The two halves of the key of the latest registration request (register-buyer.ts). */
   requestA = 0
   requestB = 0
-  /** When another subject than itself registered it: a repeat of that is answered for a while. 0: long ago, or never. */
+  /**
+   * When another subject registered this buyer. A retry of that request succeeds only for a limited time. 0
+   * means never, or long ago.
+   */
   madeMs = 0
-  /** When it was registered or renewed last. */
+  /** When the buyer last registered or renewed its registration. */
   seenMs = 0
-  /** Whether a bid of it was accepted in this group. */
+  /** Whether the buyer has an accepted bid, in this group or one that `note_bidder` reported. */
   hasBid = false
   contact: Contact | undefined = undefined
-  /** Never displaced or forgotten, even without a bid. */
+  /** If set, the buyer is never evicted and never expires, even without a bid. */
   isKept: true | undefined = undefined
   /** Tokens issued at or before this time are invalid. */
   tokensValidAfterMs: number | undefined = undefined
@@ -106,12 +109,12 @@ export class Buyer extends Stored {
     return this.id
   }
 
-  /** Removed, but its id stays taken: it has bid or is kept. */
+  /** Whether the buyer was removed. Its id stays reserved, because it has bid or is kept. */
   get isRemoved(): boolean {
     return this.name === ''
   }
 
-  /** Whether it may be displaced or forgotten. */
+  /** Whether the buyer may be evicted or expire. */
   get isIdle(): boolean {
     return !this.hasBid && this.isKept === undefined
   }
@@ -121,7 +124,7 @@ export class Buyer extends Stored {
     return issuedAtMs !== undefined && issuedAtMs <= (this.tokensValidAfterMs ?? -1)
   }
 
-  /** Its place among the idle ones: by age, then by id. */
+  /** The sort key in the index of idle buyers: by last activity, then by id. */
   get idleKey(): string {
     return `${String(this.seenMs).padStart(16, '0')}${this.id}`
   }
@@ -131,7 +134,7 @@ export class Buyer extends Stored {
   }
 }
 
-/** The buyer of a saved row. Throws `CodecError`. */
+/** Decodes a buyer from a saved row. Throws `CodecError`. */
 export function buyerOf(id: SubjectId, value: readonly unknown[]): Buyer {
   const { endpoint, interests, name, ...rest } = row.decode(value)
   return Object.assign(new Buyer(id, name, interests, endpoint), rest)
@@ -150,7 +153,7 @@ export class Buyers {
   private readonly byId = new Map<SubjectId, Buyer>()
   /** Idle buyers, by `idleKey`. */
   private readonly idle = new OrderedSet<string>()
-  /** Removed ones whose removal may still wait to be saved. */
+  /** Removed buyers whose removal may not be saved yet. */
   private readonly gone = new Map<SubjectId, Buyer>()
   private goneMax = 64
   private readonly changes: Changes
@@ -177,7 +180,7 @@ export class Buyers {
     return buyer?.isRemoved === true ? undefined : buyer
   }
 
-  /** A new buyer. Its row may be that of a removed one of the same id, whose removal is not saved yet. */
+  /** Adds a buyer. If one with the same id was removed and that is not saved yet, its object is reused. */
   add(id: SubjectId, { name, interests, endpoint }: Facts, atMs: number): Buyer {
     const buyer = this.gone.get(id) ?? new Buyer(id, name, interests, endpoint)
     this.gone.delete(id)
@@ -193,7 +196,7 @@ export class Buyers {
     this.changes.load(buyer)
   }
 
-  /** What is known of it now, and that it was seen at `atMs`. */
+  /** Replaces a buyer's name, interests and webhook, and records activity at `atMs`. */
   replace(buyer: Buyer, { name, interests, endpoint }: Facts, atMs: number): void {
     for (const tag of buyer.interests) this.tags.removeBuyer(tag, buyer.id)
     buyer.name = name
@@ -206,7 +209,7 @@ export class Buyers {
     this.changes.touch(buyer)
   }
 
-  /** All further webhooks of a buyer, in order of their ids. */
+  /** Replaces a buyer's additional webhooks. They must be sorted by id. */
   setEndpoints(buyer: Buyer, endpoints: readonly Endpoint[]): void {
     buyer.endpoints = endpoints.length === 0 ? undefined : endpoints
     this.changes.touch(buyer)
@@ -240,7 +243,7 @@ export class Buyers {
     this.updateContact(buyer, { emailStatus })
   }
 
-  /** Staff know this person. A verified address stays verified. */
+  /** Records that staff know this person. A verified address stays verified. */
   vouch(buyer: Buyer): void {
     if (buyer.contact?.emailStatus === 'unverified') this.setEmailStatus(buyer, 'vouched')
     this.keep(buyer)
@@ -304,7 +307,7 @@ export class Buyers {
     this.updateContact(buyer, { email: undefined, emailStatus: undefined, claim: undefined })
   }
 
-  /** A bid of this subject was accepted. */
+  /** Records that this subject has an accepted bid. */
   noteBid(id: SubjectId): void {
     const buyer = this.byId.get(id)
     if (buyer === undefined || buyer.hasBid) return
@@ -313,7 +316,9 @@ export class Buyers {
     this.changes.touch(buyer)
   }
 
-  /** Forgets all that was known of it. Its id stays taken unless it is idle, so that nobody else can get it. */
+  /**
+   * Erases a buyer's data. Unless the buyer is idle, its id stays reserved so that nobody else can get it.
+   */
   remove(buyer: Buyer): void {
     this.releaseAddress(buyer)
     for (const auctionId of buyer.watching ?? []) this.watches.delete(auctionId, buyer.id)
@@ -340,7 +345,10 @@ export class Buyers {
     this.keepGone(buyer)
   }
 
-  /** Until its removal is saved. Cleared when it has doubled, so that each costs O(1). */
+  /**
+   * Remembers a removed buyer until the removal is saved. The map is pruned whenever it has doubled, for
+   * amortised O(1) cost.
+   */
   private keepGone(buyer: Buyer): void {
     this.gone.set(buyer.id, buyer)
     if (this.gone.size < this.goneMax) return
@@ -348,7 +356,10 @@ export class Buyers {
     this.goneMax = Math.max(64, 2 * this.gone.size)
   }
 
-  /** Idle buyers that were not seen since `untilMs`, the longest unseen first. None may be removed meanwhile. */
+  /**
+   * Yields the idle buyers last seen at or before `untilMs`, oldest first. Do not remove buyers during the
+   * iteration.
+   */
   *idleSince(untilMs: number): Generator<Buyer> {
     for (let key = this.idle.firstAfter(undefined); key !== undefined; key = this.idle.firstAfter(key)) {
       const buyer = this.byId.get(key.slice(16) as SubjectId) ?? fail('an idle buyer is registered', { key })
@@ -357,7 +368,10 @@ export class Buyers {
     }
   }
 
-  /** House time was `fromMs` and is `toMs`: ages stay, and that of what was made within the window up to the window. */
+  /**
+   * Adjusts the stored times after cluster time was shifted from `fromMs` to `toMs`, so that ages stay the
+   * same. A `madeMs` older than `windowMs` is cleared.
+   */
   shift(fromMs: number, toMs: number, windowMs: number): void {
     for (const buyer of this.byId.values()) {
       this.idle.delete(buyer.idleKey)

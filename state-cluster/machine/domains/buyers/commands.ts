@@ -1,9 +1,7 @@
 /**
- * The commands of buyers: their fields and stable codes.
+ * The fields and wire codes of the buyer commands. index.ts lists the files that implement them.
  *
- * Leaves the rules to the files of the commands, which index.ts lists.
- *
- * Invariant: a released code keeps its meaning for ever, and a new field is `added` at the end.
+ * A released code must never change its meaning, and a new field must be `added` at the end.
  * Source: docs/reference/spec.md ENTRY1, BUYER1 to BUYER7.
  */
 
@@ -29,16 +27,18 @@ const ownToken = { tokenIssuedAtMs: added(count) }
 
 export const registerBuyer = variant('register_buyer', 32, {
   ...requested,
-  /** The server that will publish MATCHING_AUCTIONS to it. */
+  /** The server that will publish the buyer's MATCHING_AUCTIONS notification. */
   serverId: id<ServerId>(),
   buyerId: id<SubjectId>(),
   name: text(),
   /** Sorted, unique tags. */
   interests: list(text()),
-  /** Webhook address; absent: no webhook. */
+  /** The webhook's URL, if the buyer has one. */
   endpoint: optional(text()),
   ...resent,
-  /** An operator registers it: what is kept free of strangers may be used. */
+  /**
+   * Set for an operator's registration, which may use the capacity that is reserved from anonymous clients.
+   */
   mayUseReserve: added(mark),
   ...contactChange,
   /** `subject` is a staff member who adds this person: the address is vouched for, and the record is kept. */
@@ -46,31 +46,31 @@ export const registerBuyer = variant('register_buyer', 32, {
   ...ownToken,
 })
 
-/** Forgets a buyer. Repeated, it has the same effect. */
+/** Erases a buyer. Idempotent. */
 export const removeBuyer = variant('remove_buyer', 33, {
   buyerId: id<SubjectId>(),
   /** Retains the name and contact details, for collecting an unpaid purchase only, until `finish_erasure`. */
   retainsDetails: added(mark),
 })
 
-/** To the first group: a bid of the buyer was accepted in another one. Repeated, it has the same effect. */
+/** Tells the first group that another group accepted a bid from this buyer. Idempotent. */
 export const noteBidder = variant('note_bidder', 34, { buyerId: id<SubjectId>() })
 
-/** Makes or changes a further webhook of a buyer. It says all of it, so that a repeat has the same effect. */
+/** Creates or replaces an additional webhook. It carries the whole webhook, so it is idempotent. */
 export const setEndpoint = variant('set_endpoint', 35, {
   buyerId: id<SubjectId>(),
   endpointId: text(),
   url: text(),
   kinds: list(text()),
   isPaused: flag,
-  /** The number that its secret has now, or the next one. */
+  /** The secret's current version number, or the next number to rotate it. */
   secret: count,
-  /** For how long the former secret signs too, where this is the next one. */
+  /** On a rotation, how long the previous secret keeps signing. */
   formerForMs: count,
   ...ownToken,
 })
 
-/** Repeated, it has the same effect. */
+/** Removes an additional webhook. Idempotent. */
 export const removeEndpoint = variant('remove_endpoint', 36, {
   buyerId: id<SubjectId>(),
   endpointId: text(),
@@ -89,7 +89,7 @@ export const changeBuyer = variant('change_buyer', 37, {
   ...ownToken,
 })
 
-/** The buyer is never displaced or forgotten from now on. Idempotent. */
+/** Protects the buyer from eviction and expiry. Idempotent. */
 export const keepBuyer = variant('keep_buyer', 38, { buyerId: id<SubjectId>() })
 
 const signInCode = {

@@ -1,7 +1,7 @@
 /**
- * The domain of buyers: who is registered, with which interests, and where notifications go.
+ * The buyers domain: registered people, their interests and their webhooks.
  *
- * Invariant: buyers live in the first group of a cluster.
+ * All buyers are stored in the cluster's first Raft group.
  * Source: docs/reference/spec.md BUYER1 to BUYER7.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
@@ -21,7 +21,7 @@ import { violationsOfBuyers } from './violations.ts'
 
 declare module '../../domain.ts' {
   interface StreamKinds {
-    /** What is private to one subject. */
+    /** The stream of one subject's private events. */
     readonly account: true
   }
   interface StateParts {

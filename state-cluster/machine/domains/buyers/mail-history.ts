@@ -1,5 +1,6 @@
 /**
- * What e-mail has already told a buyer. It is replicated, so that any notifier can combine notices and keep the pace.
+ * Records what e-mail has already told a buyer. It is replicated, so that any notifier can combine notices
+ * and limit their rate.
  *
  * Source: docs/reference/spec.md OUTBOX10.
  */

@@ -11,7 +11,7 @@ import { refuse } from '../../refuse.ts'
 import { mailHistoryFields } from './mail-history.ts'
 
 const queueMailCommand = variant('queue_mail', 46, {
-  /** Publishes the entry, if it is live. */
+  /** The server that publishes the outbox entry, if it is live. */
   serverId: id<ServerId>(),
   kind: word({ INVITATION: 1, CLOSING_SOON: 2 }),
   buyerId: id<SubjectId>(),

@@ -13,7 +13,7 @@ import { OrderedSet } from '../../ordered-set.ts'
 
 export const mailboxKind = 33
 
-/** key: SHA-256 of the address, in hexadecimal */
+/** The row's key is the SHA-256 of the address, in hexadecimal. */
 const row = record('mailbox', {
   codeHash: text(),
   setAtMs: count,
@@ -99,7 +99,7 @@ export class Mailboxes {
     this.changes.load(mailbox)
   }
 
-  /** Sets the latest code, with a new allowance of attempts. */
+  /** Sets the latest code and resets the attempt counter. */
   setCode(
     email: string,
     code: Pick<Mailbox, 'codeHash' | 'setAtMs' | 'lastClaim' | 'requestedMs' | 'earlier'>,

@@ -1,10 +1,10 @@
 /**
- * note_bidder: a bid of a buyer was accepted in another group.
+ * note_bidder: records that another group accepted a bid from a buyer.
  *
- * Input: a buyer. Replies: done, also where there is none. Events and outbox entries: none. Buyers live in the first
- * group; its own bids are noted there without a command.
+ * Replies: done, also for an unknown buyer. Events and outbox entries: none.
  *
- * Invariant: a buyer that has bid, in whichever group, is neither displaced nor forgotten from then on.
+ * Buyers are stored in the first group, which records its own bids without this command. A buyer who has bid
+ * in any group is never evicted and never expires.
  * Source: docs/reference/spec.md BUYER5, BUYER6.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'

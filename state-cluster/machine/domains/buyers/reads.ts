@@ -1,7 +1,7 @@
 /**
- * The reads of buyers, who live in the first group.
+ * The reads of buyers. They go to the first group, and do not find removed buyers.
  *
- * Source: docs/reference/spec.md BUYER1, LINK1. Invariant: a removed buyer is not found.
+ * Source: docs/reference/spec.md BUYER1, LINK1.
  */
 
 import { id, list, optional, record, text } from '../../../../lib/wire/codec.ts'
@@ -20,11 +20,11 @@ const buyer = readOfGroup({
   run: ({ state }, { buyerId }) => buyerView(state, buyerId),
 })
 
-/** Buyers interested in any of the tags, in order of id, after an id. */
+/** A page of the buyers who are interested in any of the tags, sorted by id. */
 const interestedBuyers = readOfGroup({
   code: 33,
   args: record('interested buyers', {
-    /** Those of an auction: each costs a look at every buyer found. */
+    /** At most one auction's worth of tags, because each tag is checked for every buyer found. */
     tags: list(text(), limits.tagsPerAuctionMax),
     after: optional(id<SubjectId>()),
     limit: readLimit,

@@ -1,12 +1,12 @@
 /**
- * register_buyer: adds a buyer, or replaces what is known of the one that asks.
+ * register_buyer: adds a buyer, or updates the sender's own record.
  *
- * Input: buyer, name, interests, endpoint, whether the operator's reserve may be used, and the server that registers it.
- * Replies: buyer · terms_invalid · duplicate_request_differs · state_changed · limit_exceeded, checked in this order. Events: none.
- * Outbox entries: MATCHING_AUCTIONS, when the buyer has interests. Leaves the index from tags to buyers to buyers.ts,
- * and the memory of requests to request-memory.ts.
+ * Replies: buyer · terms_invalid · duplicate_request_differs · state_changed · limit_exceeded, checked in
+ * this order.
+ * Events: none. Outbox entries: MATCHING_AUCTIONS, if the buyer has interests.
  *
- * Invariant: a refused registration changes nothing; only a buyer changes itself; who has bid is never displaced.
+ * A rejected registration changes nothing. Only the buyer can update its own registration. A buyer who has
+ * bid is never evicted to make space.
  * Source: docs/reference/spec.md BUYER1–BUYER6, LIMIT1, LIMIT4.
  */
 import type { ServerId, SubjectId } from '../../../../protocol/ids.ts'
@@ -18,7 +18,7 @@ import type { Buyer } from './buyers.ts'
 import type { RegisterBuyer } from './commands.ts'
 import { hasContactChange, isValidContact } from './contact.ts'
 
-/** A registration removes at most this many buyers whose time is over. */
+/** A registration removes at most this many expired buyers. */
 const expiredPerCommand = 2
 
 export function registerBuyer(context: ApplyContext, command: RegisterBuyer): Reply {
@@ -58,8 +58,8 @@ export function hasPeopleFields(command: RegisterBuyer): boolean {
 }
 
 /**
- * The buyers that make room for this one: those that never bid, the longest unseen first. None where there is room;
- * `undefined` where there is none, and none can be made.
+ * Chooses the idle buyers to evict for this registration, least recently seen first. Returns an empty list if
+ * there is capacity, and `undefined` if not enough can be freed.
  */
 function displacedBy(
   { atMs, state }: ApplyContext,
@@ -90,7 +90,7 @@ function displacedBy(
   return undefined
 }
 
-/** Buyers that never bid, and did not come back for long, are forgotten. */
+/** Removes idle buyers that have not been seen for `idleBuyerMsMax`. */
 function expire({ atMs, state }: ApplyContext): void {
   const { buyers, limits } = state
   const expired: Buyer[] = []
@@ -101,7 +101,9 @@ function expire({ atMs, state }: ApplyContext): void {
   for (const buyer of expired) buyers.remove(buyer)
 }
 
-/** MATCHING_AUCTIONS, for the buyer's server to publish, or a live one if that is not live. */
+/**
+ * Queues MATCHING_AUCTIONS for the server that registered the buyer, or for another if that one is not live.
+ */
 function notifyBuyer(context: ApplyContext, through: ServerId, recipient: SubjectId): void {
   const { servers } = context.state
   const local = servers.get(through)
@@ -112,7 +114,7 @@ function notifyBuyer(context: ApplyContext, through: ServerId, recipient: Subjec
   context.queue({ owner: owner?.id ?? through, kind, atMs: context.atMs, recipient, ...none })
 }
 
-/** The buyer's row remembers the request that registered it last. */
+/** Deduplication rules for registrations. The buyer's row remembers the latest request that registered it. */
 export const registerBuyerRequest: RequestRules<RegisterBuyer> = {
   content(command) {
     const { buyerId, byStaff, email, endpoint, interests, language, name, phone, postalAddress } = command
@@ -123,7 +125,8 @@ export const registerBuyerRequest: RequestRules<RegisterBuyer> = {
   lastReply({ atMs, state }, { buyerId, subject }, key) {
     const buyer = state.buyers.get(buyerId)
     if (buyer === undefined || buyer.requestA !== key.a || buyer.requestB !== key.b) return undefined
-    // The answer comes with the buyer's token to everybody who knows such a request, so not for ever.
+    // Anyone who knows the request gets the buyer's token by retrying it, so retries are accepted only for a
+    // limited time.
     if (subject !== buyerId && buyer.madeMs < atMs - state.limits.requestWindowMs) return undefined
     return { ok: true, type: 'buyer', buyerId }
   },
@@ -134,7 +137,7 @@ export const registerBuyerRequest: RequestRules<RegisterBuyer> = {
     buyer.requestB = key.b
     state.changes.touch(buyer)
   },
-  // Of a buyer that another subject registered, the row itself decides.
+  // If another subject registered the buyer, the buyer's own row shows whether the request was accepted.
   wasNeverAccepted: (state, { buyerId, subject }) =>
     subject !== buyerId || state.buyers.get(buyerId) === undefined,
   isMade: (state, { buyerId, subject }) => subject !== buyerId && state.buyers.get(buyerId) !== undefined,

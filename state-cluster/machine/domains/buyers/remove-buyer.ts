@@ -10,7 +10,7 @@ import type { ApplyContext, Reply } from '../../domain.ts'
 import type { FinishErasure, RemoveBuyer } from './commands.ts'
 import { dropEmpty, type RetainedDetails } from './contact.ts'
 
-/** Bounds the work of one command. */
+/** Limits the work of one command. */
 const duplicatesPerRemoval = 100
 
 export function removeBuyer({ state: { buyers } }: ApplyContext, command: RemoveBuyer): Reply {

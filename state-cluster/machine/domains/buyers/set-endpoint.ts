@@ -1,9 +1,10 @@
 /**
- * set_endpoint and remove_endpoint: the further webhooks of a buyer.
+ * set_endpoint and remove_endpoint: manage a buyer's additional webhooks.
  *
- * Input: buyer, id, and for the first all of the webhook, with the number of its secret. Replies: done · terms_invalid ·
- * limit_exceeded · state_changed, checked in this order. Events: none. Invariant: a secret's number rises by one at a time, and a
- * repeat changes nothing. Source: docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
+ * Replies: done · terms_invalid · limit_exceeded · state_changed, checked in this order. Events: none.
+ *
+ * A secret's version number only increases by one at a time, and a retry changes nothing.
+ * Source: docs/reference/spec.md ENDPOINT1 to ENDPOINT4.
  */
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'

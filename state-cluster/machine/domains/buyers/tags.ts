@@ -1,17 +1,15 @@
 /**
- * The index of tags: auctions by status, buyers by interest.
+ * The tag index: for each tag, its auctions by status and its interested buyers.
  *
- * It is derived from terms, auctions and buyers, and has no rows of its own. Leaves pages to views.ts.
- *
- * Invariant: a tag is in the table exactly while an auction or buyer has it. Every set is sorted, so a page costs
- * O(limit), however many auctions have ended.
+ * It is derived from auctions and buyers, and has no rows of its own. A tag is present only while an auction
+ * or buyer uses it. Every set is sorted, so a page costs O(limit), however many auctions have ended.
  * Source: docs/reference/spec.md AUCTION5, BUYER1, LIMIT1.
  */
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { OrderedSet } from '../../ordered-set.ts'
 import type { AuctionStatus } from '../auctions/events.ts'
 
-/** Ordinals of auctions, one set per status; a set is made when it gets its first auction. */
+/** Auction ordinals, in one set per status. A set is created on first use. */
 export type OrdinalsByStatus = Partial<Record<AuctionStatus, OrderedSet<number>>>
 
 export interface Tag {
@@ -33,7 +31,7 @@ export class Tags {
     return this.byName.get(name)
   }
 
-  /** How many of these are not in the table yet. */
+  /** Counts the names that are not in the index yet. */
   countNew(names: readonly string[]): number {
     let fresh = 0
     for (const name of names) if (!this.byName.has(name)) fresh++

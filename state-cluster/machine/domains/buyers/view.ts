@@ -1,7 +1,6 @@
 /**
- * What others may read of buyers.
+ * Read-only views of buyers. A call costs O(limit × tags), however many buyers there are.
  *
- * Invariant: nothing here changes the state. A call costs O(limit × tags), however many buyers there are.
  * Source: docs/reference/spec.md BUYER1.
  */
 
@@ -31,7 +30,7 @@ export function buyerView(state: DomainState, id: SubjectId): BuyerView | undefi
   }
 }
 
-/** Buyers interested in any of the tags, each once, in order of id (UTF-16 units), after an id. */
+/** A page of the distinct buyers who are interested in any of the tags, sorted by id (in UTF-16 units). */
 export function interestedBuyers(
   state: DomainState,
   tags: readonly string[],

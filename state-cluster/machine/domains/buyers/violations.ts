@@ -1,7 +1,7 @@
 /**
- * Checks the buyers of a state, for the simulator and tests.
+ * Checks the invariants of the buyers, for the simulator and tests. It only reads the state, and costs
+ * O(buyers).
  *
- * Invariant: a check reads the state and never changes it. Costs O(buyers).
  * Source: docs/reference/spec.md BUYER5, BUYER8 to BUYER14, LIMIT1.
  */
 import type { DomainState } from '../../domain.ts'
