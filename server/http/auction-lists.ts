@@ -1,8 +1,8 @@
 /**
- * Lists of auctions: by creation, by deadline, by who has bid in them.
+ * Lists auctions by creation time, by deadline, or by bidder. The cluster provides the order and the cursors.
  *
- * Leaves order and cursors to the cluster. Invariant: a page ends early, with a `next`, before its entries exceed
- * `pageBytesMax`; nobody reads the bids of another.
+ * A page ends early, with a `next` cursor, before its entries exceed `pageBytesMax`. A client can list only
+ * its own bids.
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
 
@@ -18,7 +18,7 @@ import { jsonAnswer } from './answers.ts'
 import { identityOf, invalid } from './call-parts.ts'
 import type { Call } from './route.ts'
 
-/** Auctions of a listing that are read from the cluster at once. */
+/** How many auctions one read fetches from the cluster. */
 const listedAtOnce = 100
 /**
  * Reads for one page of auctions. A search that finds little ends its page early, with a `next`, so it costs no more
@@ -26,19 +26,22 @@ const listedAtOnce = 100
  */
 const listPartsMax = 10
 
-/** What every list is asked for. */
+/** The paging parameters of every list. */
 interface Part {
   readonly after?: string
   readonly limit: number
 }
 
-/** What the cluster has of a page. */
+/** The result of one read from the cluster. */
 interface Found {
   readonly auctions: readonly (readonly [AuctionView, Standing?])[]
   readonly next?: string
-  /** Where a filter left some out: how many were read. */
+  /** How many auctions were read, if a filter dropped some. */
   readonly scanned?: number
-  /** Of descriptions that were looked into. They count towards the size of the page, which bounds the work. */
+  /**
+   * The bytes of the descriptions that were searched. They count towards the page size, which limits the
+   * work.
+   */
   readonly parsedBytes?: number
 }
 
@@ -76,7 +79,7 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
   return jsonAnswer(200, page)
 }
 
-/** Of the token's subject. */
+/** Lists the auctions in which the token's subject has bid. */
 export async function listOwnBids(call: Call<HttpQueryOf<'ownBids'>>): Promise<HttpAnswer> {
   const { subject: bidderId } = identityOf(call)
   const page = await pageOf(call.query, async (one) => {
@@ -101,7 +104,7 @@ function measureFit(entries: readonly object[], bytesMax: number): { count: numb
   return fit
 }
 
-/** A page, read part by part; it ends early also after a part that did so (ARCHIVE4, LIST1, LIST2). */
+/** Builds a page from several reads. If a read ends early, so does the page (ARCHIVE4, LIST1, LIST2). */
 async function pageOf(asked: Part, read: (part: Part) => Promise<Found>): Promise<AuctionsBody> {
   const auctions: AuctionsBody['auctions'][number][] = []
   let bytes = 0

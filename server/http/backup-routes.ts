@@ -25,7 +25,7 @@ export type OpenBackup = () => Promise<{
 export interface BackupContext {
   readonly clock: Clock
   readonly logger: Logger
-  /** Absent: this server offers no backups. */
+  /** Absent if this server offers no backups. */
   readonly openBackup?: OpenBackup | undefined
 }
 

@@ -1,8 +1,8 @@
 /**
- * The bidders that the house lets bid in no sale.
+ * HTTP handlers for the deployment-wide list of bidders who are blocked from all sales.
  *
- * Each group has the whole list. Invariant: all groups have it as the first one, once nobody changes it; who repeats a request that
- * was answered by an error changes nothing twice.
+ * Every Raft group has a copy of the list, and the copies converge to that of the first group. Retrying a
+ * request after an error is safe.
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md PADDLE5.
  */
 import { randomUUID } from 'node:crypto'
@@ -30,7 +30,7 @@ export function blockHandlers(cluster: Cluster): Pick<Handlers, 'blockBidder' | 
   }
 }
 
-/** The first group decides, and has the act. */
+/** The first group decides, and records the audit event. */
 async function blockBidder(
   cluster: Cluster,
   call: Call,
@@ -51,7 +51,10 @@ async function blockBidder(
   return refusal ?? jsonAnswer(200, { bidderId, blocked })
 }
 
-/** Looks again after each change: of two that change the same bidder at once, the last one sees that groups differ. */
+/**
+ * Copies the first group's entry to the others. It checks again after each round, so that the later of two
+ * concurrent changes notices any difference.
+ */
 async function followFirst(
   cluster: Cluster,
   subject: SubjectId,

@@ -1,18 +1,16 @@
 /**
- * Candles of books, from their history.
+ * Computes one-minute candles (open, high, low, close) of order books from their events.
  *
- * A book is read from its latest events on when somebody asks for the first time, and goes on from there each time. Those who ask
- * meanwhile wait for the same reading.
- *
- * Invariant: a minute is there whole or not at all, and an event is read once. Source: docs/guides/exchange.md, "Market data";
- * docs/reference/spec.md TRADER5.
+ * The first request for a book reads its recent history, and later requests continue from there, so each
+ * event is read once. Concurrent requests share one read. A minute whose start was not read is left out.
+ * Source: docs/guides/exchange.md, "Market data"; docs/reference/spec.md TRADER5.
  */
 import { addTrade, type Candle } from '../../protocol/candles.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 
-/** Events of one read. */
+/** The number of events per read. */
 const pageEvents = 1_000
 /**
  * Events of the group that are read when a book's candles are first built. Older trades are only in the book's stream.
@@ -23,7 +21,7 @@ const minuteMs = 60_000
 interface Series {
   timeline: number
   position: number
-  /** What was traded before may be only a part of its minute. */
+  /** The start of the first minute that was read completely. Earlier trades are ignored. */
   wholeFromMs: number | undefined
   readonly candles: Candle[]
   reading: Promise<void> | undefined
@@ -39,7 +37,7 @@ export class Candles {
     this.#historyEvents = historyEvents
   }
 
-  /** The latest minutes of a book that exists, at most 1,000. Rejects with `ClusterError`. */
+  /** Returns the latest candles of an existing book, at most 1,000. Rejects with `ClusterError`. */
   async of(bookId: string): Promise<readonly Candle[]> {
     const series = await this.#seriesOf(bookId)
     series.reading ??= this.#read(bookId, series).finally(() => {
@@ -54,7 +52,7 @@ export class Candles {
     const now = await this.#cluster.read(reads.stream, { groupId, kind: 'book', key: bookId, limit: 1 })
     const { end = 0, timeline = 0 } = now ?? {}
     const known = this.#books.get(bookId)
-    // It may have been asked for long ago, or the house was restored.
+    // Start again if the cached series is too old, or if the cluster was restored from a backup.
     if (known?.timeline === timeline && known.position + this.#historyEvents >= end) return known
     const position = Math.max(0, end - this.#historyEvents)
     const wholeFromMs = position === 0 ? 0 : undefined
@@ -68,7 +66,7 @@ export class Candles {
     const of = { groupId, kind: 'book', key: bookId, limit: pageEvents } as const
     for (;;) {
       const page = await this.#cluster.read(reads.stream, { ...of, after: series.position })
-      // A node that is behind: the next request goes on.
+      // The node is lagging. The next request continues from here.
       if (page === undefined) return
       for (const { event, position } of page.events) {
         series.position = position

@@ -20,7 +20,7 @@ const activeMs = 2_000
 const exportPauseMsMax = 1_000
 /** Export pages that may wait. A further request gets `overloaded`. */
 const exportsWaitingMax = 16
-/** Events of one page. A bid may have to wait for a whole page. */
+/** The number of events per page. It is small under load, because a bid may have to wait for a whole page. */
 const pageEvents = { idle: 2_048, busy: 128 }
 
 function p99Of(samples: readonly number[]): number {
@@ -29,7 +29,7 @@ function p99Of(samples: readonly number[]): number {
 
 export class ExportPace {
   readonly #clock: Clock
-  /** A ring of latencies without exports. */
+  /** A ring buffer of latencies measured while no export ran. */
   readonly #quiet: number[] = []
   #quietCount = 0
   #baseline: number | undefined
@@ -60,7 +60,7 @@ export class ExportPace {
     }
   }
 
-  /** Calls `read` when it is its turn, with the page size and the time that it was delayed. */
+  /** Queues `read`, and calls it with the page size and the time that it waited. */
   inTurn<T>(read: (limit: number, waitedMs: number) => Promise<T>): Promise<T> {
     return this.#cycle.run(async (waitedMs) => {
       const startMs = this.#clock.monotonicMs()

@@ -1,10 +1,11 @@
 /**
- * Reads and changes the settings of the house, in every group.
+ * Reads and changes the deployment-wide settings, the enabled features and the cluster time, in every Raft
+ * group.
  *
- * They are the outage settings, the features, and the time where it has to be shifted. Who may do it is decided by the routes. Invariant: a success shows
- * what the groups held after the change. Groups that differ are listed, a change that some groups may have missed is a
- * problem that names them, and the same request again makes them equal. Source: docs/reference/spec.md HOUSE4 to HOUSE6,
- * HOUSE9.
+ * A successful response shows what the groups hold after the change, and lists any that differ. If some
+ * groups may have missed a change, the problem response names them, and retrying the request makes them
+ * equal.
+ * Source: docs/reference/spec.md HOUSE4 to HOUSE6, HOUSE9.
  */
 
 import { assert } from '../../lib/runtime/assert.ts'
@@ -52,7 +53,7 @@ export async function showHouse(cluster: Groups): Promise<HttpAnswer> {
   return jsonAnswer(200, body, { ETag: `"${version}"` })
 }
 
-/** Who changes the house, and the version that the change is meant for, as `ETag` gives it; empty or `*`: any. */
+/** The sender of a change, and the `ETag` that it expects. An empty `ifMatch` or `*` matches any version. */
 interface Change {
   readonly by: Sender
   readonly ifMatch?: string
@@ -82,12 +83,12 @@ export async function configureHouse(
       groupId,
       command: {
         type: 'configure_house' as const,
-        // Once the first group has the change, the others follow what that has by now.
+        // Once the first group has the change, the others copy its current settings.
         settings: isMade && at > 0 ? firstOf(before).settings : changed(view.settings, asked),
         features: wanted,
-        // The named settings change, the rest stays: as it is, not as it was read.
+        // Compare-and-set, so that a concurrent change to the other settings is not overwritten.
         expected: settingsVersion(view.settings),
-        // One change of the house is one act.
+        // Only the first group records the audit event.
         ...(at === 0 && { by }),
       },
     }))
@@ -106,7 +107,10 @@ function isEnabled(command: ConfigureHouse, view: HouseView | undefined): boolea
   })
 }
 
-/** Who cannot follow when the features of this build are switched on: a node that applies an unknown one ends. */
+/**
+ * Names the processes that do not know all features of this build. A node that applies an unknown feature
+ * exits, so they block the upgrade.
+ */
 async function upgradeFault(cluster: Groups): Promise<string | undefined> {
   const processes = await cluster.processes()
   const isBehind = ({ features = [] }: ClusterProcess): boolean =>
@@ -123,8 +127,8 @@ function changedSince(version: string): HttpAnswer {
 }
 
 /**
- * The first group decides which of several changes comes first; the others follow it. Without an answer, settings were
- * changed since they were read.
+ * Applies a change to the first group, which orders concurrent changes, and then to the others. A result
+ * without `answer` means that the settings changed since they were read.
  */
 async function changeHouse(
   cluster: Groups,
@@ -150,10 +154,10 @@ function isStale(outcome: PromiseSettledResult<Reply>): boolean {
   return outcome.status === 'fulfilled' && !outcome.value.ok && outcome.value.code === 'state_changed'
 }
 
-/** The way out where stamps are far from true time; the same request again shifts nothing twice. */
+/** Shifts cluster time, for when timestamps are far from real time. A retry does not shift it twice. */
 export async function shiftClock(cluster: Groups, toMs: number, by: Sender): Promise<HttpAnswer> {
   const command: ShiftClock = { type: 'shift_clock', toMs }
-  // One change of the house is one act, of the first group: without it the others are not asked.
+  // Only the first group records the audit event. The others are changed only if it succeeds.
   const changes = cluster.groups.map((groupId, at) => ({
     groupId,
     command: at === 0 ? { ...command, by } : command,
@@ -164,7 +168,10 @@ export async function shiftClock(cluster: Groups, toMs: number, by: Sender): Pro
   return await answerOf(cluster, changes, [...first, ...others], fault)
 }
 
-/** The settings with what was asked for; a currency's null takes its table away, and history for ever its bound. */
+/**
+ * Merges a change into the settings. `null` for a currency removes its increment table, and keeping history
+ * forever removes `historyForMs`.
+ */
 function changed(
   settings: HouseView['settings'],
   change: Omit<HttpBodyOf<'configureHouse'>, 'features' | 'reason'>,
@@ -211,7 +218,10 @@ async function outcomesOf(
   return await Promise.allSettled(changes.map(({ groupId, command }) => cluster.propose(groupId, command)))
 }
 
-/** What came of the changes, of which the last ones may not have been proposed; `faultOf` says why a group refuses. */
+/**
+ * Builds the response from the groups' outcomes. The last changes may not have been proposed. `faultOf`
+ * explains a rejection.
+ */
 async function answerOf(
   cluster: Groups,
   changes: readonly GroupChange[],

@@ -1,9 +1,9 @@
 /**
- * Answers HTTP requests: route, body, token, role, rate, handler.
+ * The HTTP request pipeline: routing, body, token, role, rate limit and handler. The handlers are in
+ * `routes.ts`.
  *
- * The routes are in `routes.ts`. Invariant: every request gets the answer of its route or page, or a problem with a
- * stable code; a body is read to its bound and no further. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/reference/spec.md
- * HTTP.
+ * Every request gets its route's or page's response, or a problem with a stable code. A body is read only up
+ * to its size limit. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/reference/spec.md HTTP.
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -38,11 +38,11 @@ export interface HttpContext {
 
 type Token = TokenCheck | Promise<TokenCheck> | undefined
 
-/** Who asks, and what it sends, as far as that is known. */
+/** What is known so far about the client and its request. */
 interface Asker {
   readonly token: Token
   readonly holder: Holder
-  /** A body that is being read already. */
+  /** Set if the body is already being read. */
   readonly body: Promise<BodyRead> | undefined
 }
 
@@ -54,8 +54,9 @@ interface Match {
 const utf8 = new TextDecoder('utf-8', { fatal: true })
 
 /**
- * JSON by name, no type at all, or the defaults of curl, fetch and Python's urllib. Accepting these is safe from
- * forged requests of other pages: there are no cookies, and every request that acts for a subject needs a token.
+ * The content types that are parsed as JSON: JSON itself, none, and the defaults of curl, fetch and Python's
+ * urllib. This allows no cross-site request forgery, because there are no cookies and every request for a
+ * subject needs a token.
  */
 const mayBeJson = /^(application\/([\w.+-]+\+)?json|text\/plain|application\/x-www-form-urlencoded)? *(;|$)/i
 
@@ -63,7 +64,7 @@ export class Http {
   readonly #context: HttpContext
   readonly #routes: readonly { readonly route: Route; readonly parts: readonly string[] }[]
   readonly #pending: Tally
-  /** While the server drains, each connection is closed after its answer. */
+  /** While the server drains, each connection is closed after its response. */
   isDraining = false
 
   constructor(context: HttpContext) {
@@ -72,7 +73,7 @@ export class Http {
     this.#routes = context.routes.map((route) => ({ route, parts: route.operation.path.split('/').slice(1) }))
   }
 
-  /** Answers one request. Rejects only with an unexpected error of a handler. */
+  /** Handles one request. Rejects only if a handler throws an unexpected error. */
   answer(exchange: HttpExchange): HttpAnswer | Promise<HttpAnswer> {
     const { clock } = this.#context
     const sinceMs = clock.monotonicMs()
@@ -86,7 +87,7 @@ export class Http {
       })
   }
 
-  /** Resolves when every request has its answer, or after `ms`. */
+  /** Resolves when no request is in flight, or after `ms`. */
   untilIdle(ms: number): Promise<void> {
     return this.#pending.untilZero(ms)
   }
@@ -116,8 +117,9 @@ export class Http {
   }
 
   /**
-   * Answers within a slot of the asker: its address, or its subject where the token is known. Tokens of the house are
-   * verified before a slot is taken, so that what others hold never refuses an operator.
+   * Handles a request within the client's concurrency limit, which is keyed by subject, or by address without
+   * a token. Our own tokens are verified first, so that other clients' requests can never lock an operator
+   * out.
    */
   #inSlot(exchange: HttpExchange, match: Match): Outcome {
     const { request } = exchange
@@ -132,7 +134,7 @@ export class Http {
       tokens.asksAuthority(bearerToken(request.header('authorization')) ?? '')
     )
       return this.#holdingSlot(exchange, match, token)
-    // The body must be read from now on, or it is lost.
+    // Reading must start now, or the transport discards the body.
     const body =
       match.route.operation.body !== undefined
         ? exchange.readBody(bodyBytesMax, config.bodyTimeoutMs)
@@ -162,7 +164,7 @@ export class Http {
     return outcome
   }
 
-  /** Reads the body within the budget of its holder, for as long as it takes. */
+  /** Reads the body, and charges it to the client's memory budget while it is held. */
   #withBody(exchange: HttpExchange, match: Match, { token, holder, body }: Asker): Outcome {
     const { request } = exchange
     const { admission, clock, config } = this.#context
@@ -205,7 +207,7 @@ export class Http {
     return this.#identify(request, match, text, token)
   }
 
-  /** What the token says; `undefined`: none came. */
+  /** Verifies the request's token. Returns `undefined` if it has none. */
   #tokenOf(request: HttpRequest): Token {
     const authorization = request.header('authorization')
     if (authorization === '') return undefined
@@ -305,7 +307,10 @@ export class Http {
     return { status: 204, headers, body: '' }
   }
 
-  /** Completes every answer: counts it, adds the CORS headers, and closes the connection during a drain or a crowd. */
+  /**
+   * Finishes every response: counts it, adds the CORS headers, and closes the connection if the server is
+   * draining or has too many connections.
+   */
   #finish(request: HttpRequest, answer: HttpAnswer, sinceMs: number): HttpAnswer {
     const { admission, config, metrics, clock } = this.#context
     metrics.requests.add(1, { status: `${Math.floor(answer.status / 100)}xx` })
@@ -315,7 +320,8 @@ export class Http {
     const origin = request.header('origin')
     const isForAll = config.corsOrigins.includes('*')
     const headers = { ...answer.headers }
-    // Also where none is named: a cache would give that answer to the page of a listed one.
+    // Set `Vary` even without an Origin header, or a cache could serve this response to a page of an allowed
+    // origin.
     if (!isForAll) headers['Vary'] = [answer.headers['Vary'], 'Origin'].filter(Boolean).join(', ')
     if (origin !== '' && (isForAll || config.corsOrigins.includes(origin))) {
       headers['Access-Control-Allow-Origin'] = isForAll ? '*' : origin
@@ -342,7 +348,7 @@ function handled(route: Route, call: Parameters<Route['handle']>[0], body: Conte
   }
 }
 
-/** The largest body that an operation takes; 0: none. */
+/** The maximum body size of an operation, or 0 if it takes no body. */
 function bytesMaxOf({ route: { operation } }: Match): number {
   if (operation.upload !== undefined) return pictureBytesMax
   return operation.body === undefined ? 0 : bodyBytesMax
@@ -364,14 +370,17 @@ function refusedRole(allow: readonly Role[], identity: Identity | undefined): Ht
   return problemAnswer(code, { detail: `this needs the role ${allow.join(' or ')}` })
 }
 
-/** Turns a failure of the cluster link into an answer, and throws any other error again. */
+/** Converts a cluster failure to a response, and rethrows any other error. */
 function faultAnswer(error: unknown): HttpAnswer {
   const fault = clusterFault(error)
   if (fault === undefined) throw error
   return problemAnswer(fault, faultFacts(error))
 }
 
-/** The declared length of the body, 0 without one; `undefined` where it is no length, or two. */
+/**
+ * Returns the Content-Length: 0 if it is absent, and `undefined` if it is malformed or has conflicting
+ * values.
+ */
 function lengthOf(request: HttpRequest): number | undefined {
   const header = request.header('content-length')
   if (header === '') return 0
@@ -380,9 +389,12 @@ function lengthOf(request: HttpRequest): number | undefined {
   return others.every((other) => other === first) ? length : undefined
 }
 
-/** More than is read away so that the sender gets to read the answer. */
+/**
+ * Whether the declared body is too large even to discard. A smaller oversized body is read and discarded, so
+ * that the client can see the response.
+ */
 function isDeclaredTooLarge(request: HttpRequest, bytesMax: number): boolean {
-  // A client that expects "100 Continue" (curl) has not sent the body yet, so nothing needs to be read away.
+  // A client that expects "100 Continue" (curl) has not sent the body yet, so nothing needs to be discarded.
   const isWaiting = request.header('expect') !== ''
   return (lengthOf(request) ?? 0) > (isWaiting ? bytesMax : discardedBytesMax)
 }
@@ -437,7 +449,7 @@ function paramsOf(
   return params
 }
 
-/** Milliseconds; 0 where there is no such header, `undefined` where it is no number of them. */
+/** Parses `Idempotency-Age` in milliseconds: 0 if it is absent, and `undefined` if it is malformed. */
 function ageOf(header: string): number | undefined {
   if (header === '') return 0
   return /^\d{1,15}$/.test(header) ? Number(header) : undefined

@@ -18,7 +18,7 @@ type Letter = Omit<DeadLettersBody['letters'][number], 'at'> & {
   readonly signers?: readonly string[]
 }
 
-/** What the notifier of the house offers to a server. */
+/** The notifier's functions that a server uses. */
 export interface Notifications {
   readonly pushKey: string | undefined
   /** Whether a webhook URL is a push subscription at a host that the notifier does not send to. */

@@ -1,8 +1,8 @@
 /**
- * Keeps costly reads that anybody may cause from crowding out bids.
+ * Throttles expensive reads that any client can trigger, so that they do not crowd out bids.
  *
- * Invariant: one such read runs at a time, and pauses make up for the time that they take. One asker holds a bounded
- * part of a bounded queue. Source: docs/reference/spec.md LEDGER13.
+ * One read runs at a time, followed by a pause in proportion to its duration. The queue is limited, both in
+ * total and per client. Source: docs/reference/spec.md LEDGER13.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
 import { DutyCycle } from '../../lib/runtime/duty-cycle.ts'
@@ -36,7 +36,10 @@ export class PacedReads {
     this.#cycle = new DutyCycle(clock)
   }
 
-  /** Runs a call of this asker; `undefined` where there is no room. Exempt askers have room when strangers fill the queue. */
+  /**
+   * Runs `work` for a client, or returns `undefined` if the queue is full. Exempt clients are subject only to
+   * the per-client limit.
+   */
   async admit<T>(asker: string, isExempt: boolean, work: () => Promise<T>): Promise<T | undefined> {
     const own = this.#calls.get(asker)
     if (own >= pacedCallsPerAskerMax || (this.#calls.total >= pacedCallsMax && !isExempt)) return undefined
@@ -48,7 +51,7 @@ export class PacedReads {
     }
   }
 
-  /** As `Cluster.read`, when its turn has come. */
+  /** Like `Cluster.read`, but queued and throttled. */
   readonly read: Cluster['read'] = (read, args) => {
     const earlierOutage = this.#outage
     return this.#cycle.run(async () => {

@@ -1,10 +1,10 @@
 /**
- * Serves the built web page from memory.
+ * Serves the built web client from memory. API routes take precedence (http.ts), and the build precompresses
+ * the files.
  *
- * API routes come first; http.ts sees to that. The build has compressed the files that get smaller by it.
- *
- * Invariant: a request path is only a key of a map of the files that existed at the start, so no path leads out of the folder;
- * the policy of a page forbids everything that the page does not need. Source: RFC 9111; CSP Level 3; docs/reference/spec.md HTTP12.
+ * A request path is only a key into a map of the files found at startup, so no path can escape the folder.
+ * The Content Security Policy forbids everything that the pages do not need.
+ * Source: RFC 9111; CSP Level 3; docs/reference/spec.md HTTP12.
  */
 import { createHash } from 'node:crypto'
 import { readdir, readFile } from 'node:fs/promises'
@@ -24,10 +24,10 @@ const contentTypes: Readonly<Record<string, string>> = {
   '.woff2': 'font/woff2',
   '.txt': 'text/plain; charset=utf-8',
 }
-/** Ends the name of a compressed copy, which the build puts beside a file. */
+/** The suffix of the compressed copy that the build puts beside a file. */
 const zippedEnding = '.gz'
 
-/** Views of the page that also have a short address. */
+/** Views of the web client that also have a short URL. */
 const views = new Set(['/audit', '/verify', '/logs', '/reports'])
 
 /** Files in the built web pages. With more, the server does not start. */
@@ -39,7 +39,7 @@ const contentSecurityPolicy = [
   "default-src 'none'",
   "script-src 'self'",
   "style-src 'self'",
-  // Images of lots are where their sellers have them.
+  // Sellers may host the images of their lots anywhere.
   "img-src 'self' data: https:",
   "font-src 'self'",
   "connect-src 'self'",
@@ -61,13 +61,13 @@ export class PagesError extends Error {
   readonly retryable = false
 }
 
-/** The answer to a page request; `undefined` if there is no page at its path. */
+/** Returns the response to a page request, or `undefined` if there is no page at its path. */
 export type Pages = (request: HttpRequest) => HttpAnswer | undefined
 
 /**
- * Reads every file of a folder (at most 1,000, at most 64 MiB together) and returns the function that answers GET; a
- * folder is its `index.html`. A missing folder gives no pages. Files under `assets/` have a hash in their name and may be cached
- * for ever.
+ * Loads all files of a folder (at most 1,000 files and 64 MiB) and returns their GET handler. A directory
+ * serves its `index.html`, and a missing folder serves nothing. Files under `assets/` have a hash in their
+ * name and may be cached forever.
  */
 export async function loadPages(folder: string): Promise<Pages> {
   const files = new Map<string, Uint8Array>()
@@ -101,7 +101,10 @@ export async function loadPages(folder: string): Promise<Pages> {
   }
 }
 
-/** Addresses in a page are relative to its folder, and the house may be behind a path: only the last part is known. */
+/**
+ * Redirects a directory to its URL with a trailing slash, because a page's links are relative. The redirect
+ * is relative too, because a proxy may add a path prefix.
+ */
 function folderAnswer(path: string): HttpAnswer {
   const name = path.slice(path.lastIndexOf('/') + 1)
   return { status: 308, headers: { Location: `./${name}/`, 'Cache-Control': 'no-cache' }, body: '' }

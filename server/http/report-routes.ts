@@ -29,7 +29,7 @@ export interface ReportContext {
   readonly cluster: Cluster
   readonly clock: Clock
   readonly exportPace: ExportPace
-  /** Absent: this server has no access to logs. */
+  /** Absent if this server has no access to logs. */
   readonly searchLogs?: SearchLogs | undefined
 }
 

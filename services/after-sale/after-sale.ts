@@ -1,8 +1,8 @@
 /**
- * Starts the after-sale services: all of them in one process, or only some.
+ * Starts the after-sale services, either all in one process or a subset.
  *
- * Each has its own database; between them there are only events.
- * Invariant: any of them can be away, and its work waits. One that stops hands nothing over half.
+ * Each service has its own database, and they communicate only through events. If a service is down, its work
+ * waits for it. A service that stops never leaves a handover half done.
  * Source: docs/guides/after-sale.md.
  */
 import type { Clock } from '../../lib/runtime/clock.ts'
@@ -39,14 +39,14 @@ export const subscriptions: Subscriptions = {
   reporting: eventTypes.map(fullType),
 }
 
-/** Of the services, and the books of the parties of our own. */
+/** One database per service, plus the ledger of the built-in providers. */
 export const databaseNames = [...consumerNames, 'ledger'] as const
 export type DatabaseName = (typeof databaseNames)[number]
 
 export interface AfterSaleOptions {
   /** The services that run in this process. Default: all. */
   readonly names?: readonly ConsumerName[]
-  /** Needed where orders runs. */
+  /** The stream of sales. Required in the process that runs the orders service. */
   readonly source?: SalesSource | undefined
   /** What happens to a lot whose payment is refused. Default: nothing. */
   readonly unpaid?: UnpaidPolicy | undefined
@@ -57,15 +57,15 @@ export interface AfterSaleOptions {
   readonly random: () => number
   readonly logger: Logger
   readonly metrics: Metrics
-  /** Default: from outbox to inbox, without a broker. */
+  /** Default: the direct bus, which delivers from outbox to inbox without a broker. */
   readonly bus?: Bus
-  /** Who works for a service; default: a party of our own, which keeps books and moves nothing. */
+  /** The external provider of each service. Default: a built-in provider that only keeps a ledger. */
   readonly parties?: { readonly [Service in Exclude<ServiceName, 'orders'>]?: Party }
-  /** What the party of our own answers; default: all is done. */
+  /** Decides the built-in provider's replies. Default: every request succeeds. */
   readonly decide?: (request: Request) => Reply
   /** Called for each event that a service has committed. */
   readonly onEvent?: ((service: string, orderId: string, type: string) => void) | undefined
-  /** How long a party may take, in ms. */
+  /** The timeout for a call to a provider, in ms. */
   readonly askMs?: number
 }
 
@@ -158,7 +158,7 @@ function startBuiltInParty(
   })
 }
 
-/** Returns the function that refreshes them. */
+/** Registers the backlog gauges and returns the function that refreshes them. */
 export function backlogGauges(metrics: Metrics, running: Running): () => Promise<boolean> {
   const labels = { service: serviceNames }
   const age = metrics.gauge({
@@ -208,7 +208,7 @@ export function orderCounters(metrics: Metrics): (service: ServiceName) => Count
   }
 }
 
-/** Their ids follow from the order's. */
+/** Returns a successful reply, with ids derived from the order id. */
 export function allDone({ orderId, state }: Request): Reply {
   const facts = {
     taking: { paymentId: `pay-${orderId}` },

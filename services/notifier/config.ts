@@ -1,7 +1,8 @@
 /**
  * Settings of the notifier, and of the servers that publish to its queue.
- * The AWS SDK reads its own variables (AWS_REGION, AWS_ACCESS_KEY_ID, profiles, roles) itself.
- * Invariant: without SQS_QUEUE_URL there is no queue; only a house on one machine can deliver without one.
+ *
+ * The AWS SDK reads its own settings (AWS_REGION, AWS_ACCESS_KEY_ID, profiles, roles). Without SQS_QUEUE_URL
+ * there is no queue, and only a single-machine deployment can deliver without one.
  * Source: docs/reference/protocol.md, "Notifications".
  */
 import { mailRule, mailSettings } from '../../lib/mail/settings.ts'
