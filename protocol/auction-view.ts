@@ -83,8 +83,8 @@ export const correction = z
 export type Correction = z.infer<typeof correction>
 
 /**
- * Amounts are in minor units of `currency`, and times are in epoch ms. A field without a value is generally
- * null rather than absent, so that clients can read it without checking.
+ * Amounts are in minor units of `currency`, and times are in epoch ms. A nullable field is always present,
+ * and is null if it has no value. An optional field is absent where it does not apply.
  */
 export const auctionView = z.strictObject({
   id: auctionId,

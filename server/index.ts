@@ -1,9 +1,9 @@
 /**
- * The only door of the server, as a process or as a role.
+ * The entry point of the server module.
  *
- * Reading the environment, signals and exits are left to `main.ts`. Invariant: once `startServer` resolves, the port
- * is open and every part runs; once `close` resolves, no part runs and the port is free; a start that fails leaves
- * nothing running. Source: ARCHITECTURE.md, "Processes".
+ * When `startServer` resolves, the port is open and every part is running. When `close` resolves, all parts
+ * have stopped and the port is free. A failed start leaves nothing running.
+ * Source: ARCHITECTURE.md, "Processes".
  */
 export { changeSecret, SecretFileError, secretFile } from './auth/secrets.ts'
 export { isStorageLocation, type ServerConfig, serverSection } from './config.ts'

@@ -1,13 +1,13 @@
 /**
- * One gateway, put together from its parts, started, drained and closed.
+ * Assembles one server from its parts, and starts, drains and closes it.
  *
  * ```
- *   carrier ─► Gateway (sockets) ─► FanOut ◄─ feed ─► GroupDuties (conductor, publisher)
- *          └─► Http (routes)
+ *   transport ─► Gateway (sockets) ─► FanOut ◄─ feed ─► GroupDuties (conductor, publisher)
+ *            └─► Http (routes)
  * ```
  *
- * Invariant: the port is open only while every part runs; a start that fails ends its subscriptions. Leaves what a
- * frame or a request does to ws/ and http/, and the rules to the machine. Source: ARCHITECTURE.md, "Processes".
+ * The port is open only while every part is running, and a failed start cancels its feed subscriptions.
+ * Frames are handled in ws/ and requests in http/. Source: ARCHITECTURE.md, "Processes".
  */
 
 import { join } from 'node:path'

@@ -1,10 +1,9 @@
 /**
- * The exchange and a naive one, side by side: the same random commands to both.
+ * Differential fuzzing of the exchange: sends the same random commands to it and to a naive reference model.
  *
- * A clerk keeps what each trader has by the trades alone. Leaves how long it goes on to its callers: a test, and
- * `npm run tool -- exchange:fuzz`.
- *
- * Invariant: a seed gives the same commands on every machine. Source: docs/reference/spec/exchange.md "The exchange", "The order book".
+ * The expected balances are computed independently from the trades. A test and `npm run tool --
+ * exchange:fuzz` run it. A seed gives the same commands on every machine.
+ * Source: docs/reference/spec/exchange.md "The exchange", "The order book".
  */
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { apply, entryVersion } from '../apply.ts'

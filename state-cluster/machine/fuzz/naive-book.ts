@@ -1,10 +1,8 @@
 /**
- * A second order book, to compare the fast one with.
+ * A naive order book that serves as the reference model for the real one.
  *
- * It keeps one list of orders and looks through all of them for each trade, and tries every price for an auction. It shares
- * no code with the book. Leaves accounts and money, and who can pay for an order, to its caller.
- *
- * Invariant: `log` has what happened, in order, by the orders' own names.
+ * It scans one list of all orders for each trade, and tries every price for a call auction. It shares no code
+ * with the real book, and has no accounts or balances. `log` records what happened, in order.
  * Source: docs/reference/spec/exchange.md "The order book".
  */
 
