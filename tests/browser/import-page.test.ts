@@ -189,3 +189,21 @@ test.runIf(here)(
     expect((await lotsOf(id)).map(({ openingBid }) => openingBid)).toEqual([1_000, 15_000, 1_000, 1_000])
   },
 )
+
+test.runIf(here)('private fields that someone edits during the review are not overwritten', async () => {
+  const { id } = await http.createSale({ title: 'Clocks', closesAt: Date.now() + 86_400_000 })
+  const lots = ['1', '2'].map((lot) => ({ lot, title: 'Clock', openingBid: 100, private: { donor: 'Pat' } }))
+  await http.batchLots(id, { lots })
+  const page = await openSale(id)
+  await page.getByLabel('Catalogue file').setInputFiles(csv('Lot,Title,Donor', '1,Clock,Kim', '2,Clock,Kim'))
+  await press(page, 'Review changes')
+  await page.getByRole('button', { name: 'Import', exact: true }).waitFor()
+  await http.editAuction(lotIdOf(id, '1'), { private: { donor: 'Pat', location: 'Shelf 4' } })
+  await http.editAuction(lotIdOf(id, '2'), { private: { donor: 'Lee' } })
+  await press(page, 'Import')
+  await sees(page, 'Lot 2 was left out')
+  expect((await lotsOf(id)).map((lot) => [lot.version, lot.private])).toEqual([
+    [1, { donor: 'Kim', location: 'Shelf 4' }],
+    [1, { donor: 'Lee' }],
+  ])
+})

@@ -157,6 +157,43 @@ export function listUploads<File extends Photo>({ lots, sources }: ImportPlan<Fi
   return new Map(pending.map(({ source = '' }) => [source, sources.get(source) as File]))
 }
 
+/**
+ * Private fields are replaced as a whole, and a lot's version does not cover them. So the import's changes are laid over
+ * the fields as they are now, and a lot is refused if someone has changed one of the same fields since the plan.
+ */
+async function mergePrivate<File extends Photo>(
+  http: HouseHttp,
+  { lots, sale }: ImportPlan<File>,
+): Promise<readonly PlannedLot<File>[]> {
+  const changesPrivate = ({ differences, outcome }: PlannedLot): boolean =>
+    outcome === 'changed' && differences.some(({ field }) => field.startsWith('private'))
+  if (!lots.some(changesPrivate)) return lots
+  const current = new Map((await readSaleLots(http, sale.id)).map((lot) => [lot.lot, lot.private]))
+  const toMap = (fields: unknown): Map<string, string> => new Map(Object.entries(fields ?? {}))
+  return lots.map((lot) => {
+    if (!changesPrivate(lot)) return lot
+    const [seen, wanted, merged] = [
+      toMap(lot.stored?.private),
+      toMap(lot.terms.private),
+      toMap(current.get(lot.lot)),
+    ]
+    const names = [...seen.keys(), ...wanted.keys()].filter((name) => seen.get(name) !== wanted.get(name))
+    if (names.some((name) => ![seen.get(name), wanted.get(name)].includes(merged.get(name))))
+      return {
+        ...lot,
+        outcome: 'refused',
+        code: 'state_changed',
+        detail: 'someone else has just changed the same private field',
+      }
+    const fields = [
+      ...[...merged].filter(([name]) => !names.includes(name)),
+      ...[...wanted].filter(([name]) => names.includes(name)),
+    ]
+    const { private: _planned, ...terms } = lot.terms
+    return { ...lot, terms: { ...terms, ...(fields.length > 0 && { private: Object.fromEntries(fields) }) } }
+  })
+}
+
 /** Returns the lots with their final outcomes. They differ from the plan's only if the sale changed in between. */
 export async function runImport<File extends Photo>(
   http: HouseHttp,
@@ -181,5 +218,5 @@ export async function runImport<File extends Photo>(
   })
   return plan.isAddOnly
     ? addOneByOne(http, { ...plan, lots }, onProgress)
-    : send(http, { ...plan, lots }, 'lots', onProgress)
+    : send(http, { ...plan, lots: await mergePrivate(http, { ...plan, lots }) }, 'lots', onProgress)
 }
