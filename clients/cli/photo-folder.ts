@@ -1,4 +1,4 @@
-/** The photos in the folder of `martillo sale import --pictures`. They are uploaded as they are, without scaling. */
+/** The photos in the folder of `martillo sale import --pictures`. They are uploaded without their metadata, and are not scaled. */
 import { readdirSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { extname, join } from 'node:path'
@@ -7,6 +7,7 @@ import type { LotImage } from '../../protocol/lot-details.ts'
 import type { Photo } from '../core/catalogue/photos.ts'
 import { type HouseHttp, ProblemError } from '../core/index.ts'
 import { usageFailure } from './failure.ts'
+import { removeMetadata } from './photo-metadata.ts'
 
 export interface PhotoFile extends Photo {
   readonly path: string
@@ -54,7 +55,7 @@ export function checkPhoto({ name, path, size }: PhotoFile): string | undefined 
 export async function uploadPhoto(http: HouseHttp, photo: PhotoFile): Promise<LotImage> {
   try {
     return await http.uploadPicture(
-      new Uint8Array(await photo.arrayBuffer()),
+      new Uint8Array(removeMetadata(Buffer.from(await photo.arrayBuffer()))),
       types[extname(photo.name).toLowerCase()] ?? '',
     )
   } catch (error) {

@@ -143,10 +143,10 @@ it('uploads the photos of a folder once, and replaces one that changed', async (
   const id = await create()
   const photos = join(folder.path, 'photos')
   mkdirSync(photos)
-  const png = readFileSync(new URL('../web/public/icon-192.png', import.meta.url))
-  const savePhoto = (name: string, version: number) =>
-    save(`photos/${name}`, Buffer.concat([png, Buffer.alloc(version)]))
-  for (const [at, name] of ['1_2.png', '1.png', 'Rug.png', 'cat.png'].entries()) savePhoto(name, at)
+  const readIcon = (side: number) => readFileSync(new URL(`../web/public/icon-${side}.png`, import.meta.url))
+  const savePhoto = (name: string, side: number) =>
+    save(`photos/${name}`, Buffer.concat([readIcon(side), Buffer.from('GPS 12.05S')]))
+  for (const name of ['1_2.png', '1.png', 'Rug.png', 'cat.png']) savePhoto(name, 192)
   const readUrls = async () =>
     (await readViews(id)).map(({ item }) =>
       (item as { images: { url: string }[] }).images.map(({ url }) => url),
@@ -157,10 +157,12 @@ it('uploads the photos of a folder once, and replaces one that changed', async (
     stderr: expect.stringContaining('photo "cat.png" matches no lot'),
   })
   const [[first, second] = [], rug] = await readUrls()
-  expect((await fetch(house.server.url + first)).headers.get('content-type')).toBe('image/png')
+  const published = await fetch(house.server.url + first)
+  expect(published.headers.get('content-type')).toBe('image/png')
+  expect(await published.text()).not.toContain('GPS')
   for (const flags of [[], ['--pictures', photos]])
     expect((await load(id, rows, ...flags)).stdout).toContain('2 unchanged')
-  savePhoto('1.png', 9)
+  savePhoto('1.png', 512)
   await load(id, rows, '--pictures', photos)
   expect(await readUrls()).toEqual([[expect.not.stringContaining(first ?? ''), second], rug])
 })
