@@ -108,8 +108,13 @@ export function chooseAccount(claimants: readonly Buyer[], caller: Buyer | undef
   const invited = vouched.find(({ hasBid }) => hasBid) ?? vouched[0]
   // A person who is bidding is not moved away from their bids, except to a vouched account that has bid too.
   if (caller?.hasBid === true && invited?.hasBid !== true) return caller
-  if (invited !== undefined) return invited
   const candidates = caller === undefined ? claimants : claimants.slice(0, claimants.indexOf(caller) + 1)
+  if (invited !== undefined) {
+    if (invited.hasBid || invited === caller) return invited
+    // Staff may add a guest who is bidding already, and whose bids would be out of reach from an empty verified record.
+    // A claim made after the invitation gets no such credit, so nobody can take an invited guest's place by bidding.
+    return candidates.slice(0, claimants.indexOf(invited)).find(({ hasBid }) => hasBid) ?? invited
+  }
   return candidates.find(({ hasBid }) => hasBid) ?? candidates.find(({ isKept }) => isKept) ?? candidates[0]
 }
 
