@@ -16,6 +16,9 @@ export const mailKinds = [
 ] as const
 export type MailKind = (typeof mailKinds)[number]
 
+/** The `kind` of a failure to mail a sign-in code. It is no dead letter: the person requests a new code instead. */
+export const signInCodeKind = 'SIGN_IN_CODE'
+
 export const mailBodies = {
   /** POST /buyers/ID/invitation */
   inviteBuyer: z.object({
@@ -39,15 +42,17 @@ export const mailStatus = z.strictObject({
   failures: z
     .array(
       z.strictObject({
-        id: z.string().describe('Pass it to POST /dead-letters to retry or drop the message'),
-        kind: z.string().describe(`One of ${mailKinds.join(', ')}`),
+        id: z
+          .string()
+          .describe(
+            'Pass it to POST /dead-letters to retry or drop the message, unless it is a sign-in code',
+          ),
+        kind: z.string().describe(`One of ${[...mailKinds, signInCodeKind].join(', ')}`),
         buyerId: subjectId,
         name: z.string().exactOptional(),
         reason: z.string(),
         at: instantMs,
-        retrying: z
-          .boolean()
-          .describe('True while the notifier still retries. Otherwise it is a dead letter'),
+        retrying: z.boolean().describe('True while sending is still retried. Otherwise it was given up'),
       }),
     )
     .describe('The latest 100, newest first'),

@@ -5,14 +5,25 @@ import { type Mail, MailError, type Mailer } from '../../lib/mail/mailer.ts'
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import { Semaphore } from '../../lib/runtime/semaphore.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 
 /** Mail providers limit the connections of one sender. */
 const connections = 8
 /** Sign-in codes waiting for a slow mail server. A further code is not sent, and `sign_in_code_not_sent` is logged. */
 const codeMailsWaitingMax = 2_000
 const retryDelaysMs = [2_000, 15_000, 60_000]
+const failuresRemembered = 100
+
+export interface CodeFailure {
+  readonly recipient: SubjectId
+  /** Contains neither the address nor the code. */
+  readonly reason: string
+  readonly atMs: number
+  readonly retrying: boolean
+}
 
 export interface CodeMessage {
+  readonly recipient: SubjectId
   readonly to: string
   readonly code: string
   readonly lifeMs: number
@@ -46,6 +57,7 @@ export class CodeMail {
   readonly #logger: Logger
   readonly #slots = new Semaphore(connections)
   readonly #stop = new AbortController()
+  readonly #failures = new Map<SubjectId, CodeFailure>()
 
   constructor(mailer: Mailer, { clock, logger }: { readonly clock: Clock; readonly logger: Logger }) {
     this.#mailer = mailer
@@ -57,15 +69,21 @@ export class CodeMail {
   /** Never rejects: a message that is given up is logged. */
   async send(message: CodeMessage): Promise<void> {
     const { signal } = this.#stop
+    const { code, recipient } = message
     const expiresMs = this.#clock.monotonicMs() + message.lifeMs
     for (let attempt = 0; ; attempt++) {
       try {
-        return await this.#sendOnce(message, expiresMs)
+        await this.#sendOnce(message, expiresMs)
+        this.#failures.delete(recipient)
+        return
       } catch (error) {
         const delayMs = retryDelaysMs[attempt]
         if (signal.aborted) return
-        if (delayMs === undefined || !(error instanceof MailError && error.retryable))
-          return this.#logger.warn('sign_in_code_not_sent', { reason: (error as Error).message })
+        const retrying = delayMs !== undefined && error instanceof MailError && error.retryable
+        // A content filter's reply may quote the message.
+        const reason = (error as Error).message.replaceAll(code, '[code]')
+        this.#remember({ recipient, reason, atMs: this.#clock.nowMs(), retrying })
+        if (!retrying) return this.#logger.warn('sign_in_code_not_sent', { reason })
         await sleep(this.#clock, delayMs, signal)
       }
     }
@@ -73,6 +91,18 @@ export class CodeMail {
 
   close(): void {
     this.#stop.abort()
+  }
+
+  /** The latest failure of each person, until a code reaches them. They are kept only in this server's memory. */
+  listFailures(): readonly CodeFailure[] {
+    return [...this.#failures.values()]
+  }
+
+  #remember(failure: CodeFailure): void {
+    this.#failures.delete(failure.recipient)
+    this.#failures.set(failure.recipient, failure)
+    const [oldest = failure.recipient] = this.#failures.keys()
+    if (this.#failures.size > failuresRemembered) this.#failures.delete(oldest)
   }
 
   async #sendOnce(message: CodeMessage, expiresMs: number): Promise<void> {

@@ -180,15 +180,21 @@ test('registration and bids do not wait for a silent mail server', async () => {
   expect(bid.status).toBe(201)
 })
 
-test('a code is sent again after a 451, and a 550 is logged without the address', async () => {
+test('a code is sent again after a 451, and a 550 is logged and listed without the address', async () => {
   mail.reply = (to) =>
     to !== email ? 550 : mail.attempts.filter((one) => one === email).length === 1 ? 451 : 250
-  await register({ email: 'gone@example.org' })
+  await register({ name: 'Gil', email: 'gone@example.org' })
   await register()
   expect((await finish(await nextCode())).status).toBe(200)
   await eventually(() => one.logLines.some((line) => line.includes('sign_in_code_not_sent')))
   expect(mail.attempts.filter((to) => to !== email)).toHaveLength(1)
-  expect(one.logLines.join()).not.toContain('gone@')
+  const listFailures = async () => (await one.ask('/mail', { token: one.operatorToken })).body['failures']
+  await expect
+    .poll(listFailures, { timeout: 30_000 })
+    .toMatchObject([
+      { kind: 'SIGN_IN_CODE', name: 'Gil', retrying: false, reason: expect.stringContaining('550') },
+    ])
+  expect(one.logLines.join() + JSON.stringify(await listFailures())).not.toContain('gone@')
 })
 
 test('bad input and a missing mail server get clear errors', async () => {

@@ -15,7 +15,7 @@ import type { EmailSignedInBody, EmailSignInStartedBody } from '../../protocol/s
 import { type Cluster, limits, type PersonView, type Reply, reads } from '../../state-cluster/index.ts'
 import type { Admission } from '../auth/admission.ts'
 import { bearerToken, isBuyerSession, type Tokens } from '../auth/auth.ts'
-import { CodeMail } from '../auth/code-mail.ts'
+import { type CodeFailure, CodeMail } from '../auth/code-mail.ts'
 import { isOutside } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
 import { newRequestId } from '../derived-ids.ts'
@@ -117,6 +117,10 @@ export class EmailSignIn {
     return this.#signIn(call, reply.buyerId, Math.max(startedMs, (reply.tokensValidAfterMs ?? 0) + 2))
   }
 
+  listFailures(): readonly CodeFailure[] {
+    return this.#mail?.listFailures() ?? []
+  }
+
   close(): void {
     this.#mail?.close()
   }
@@ -164,6 +168,7 @@ export class EmailSignIn {
     if (person === undefined) return
     const { language = 'en' } = person
     await this.#mail?.send({
+      recipient: buyerId,
       to,
       code,
       lifeMs: limits.codeLifeMs,

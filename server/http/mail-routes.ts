@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto'
 import { escapeHtml, layOutMail, type MailLanguage } from '../../lib/mail/layout.ts'
 import { MailError, type Mailer } from '../../lib/mail/mailer.ts'
 import { type GroupId, isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
-import { type MailStatus, mailEndpoint } from '../../protocol/mail.ts'
+import { type MailStatus, mailEndpoint, signInCodeKind } from '../../protocol/mail.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { ServerConfig } from '../config.ts'
@@ -13,6 +13,7 @@ import { readPeople } from '../people/contacts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose } from './call-parts.ts'
+import type { EmailSignIn } from './email-sign-in.ts'
 import type { Notifications } from './notification-routes.ts'
 import { maySeePerson } from './person-access.ts'
 import type { Call, Handlers } from './route.ts'
@@ -28,6 +29,7 @@ const styleHash = createHash('sha256').update(style).digest('base64')
 interface MailContext {
   readonly config: ServerConfig
   readonly cluster: Cluster
+  readonly emailSignIn: EmailSignIn
   readonly mailer: Mailer | undefined
   readonly mailLinks: MailLinks
   readonly notifications: Notifications | undefined
@@ -132,12 +134,19 @@ export function mailHandlers(context: MailContext) {
   } satisfies Partial<Handlers>
 }
 
-async function listFailures({ cluster, notifications }: MailContext): Promise<MailStatus['failures']> {
+async function listFailures({
+  cluster,
+  emailSignIn,
+  notifications,
+}: MailContext): Promise<MailStatus['failures']> {
   const found = (notifications?.listRetriedMail?.() ?? []).map((mail) => ({ ...mail, retrying: true }))
   for await (const { letter } of notifications?.visitDeadLetters(() => 'keep') ?? [])
     if (letter.endpoint === mailEndpoint)
       found.push({ ...letter, recipient: letter.signers?.[0] ?? letter.recipient, retrying: false })
-  const latest = found.sort((a, b) => b.atMs - a.atMs).slice(0, failuresListed)
+  const codes = emailSignIn
+    .listFailures()
+    .map((failure) => ({ ...failure, id: `code:${failure.recipient}`, kind: signInCodeKind }))
+  const latest = [...found, ...codes].sort((a, b) => b.atMs - a.atMs).slice(0, failuresListed)
   const ids = latest.map(({ recipient }) => recipient as SubjectId).filter(isId)
   const names = new Map((await readPeople(cluster, ids)).map(({ id, name }) => [id, name]))
   return latest.flatMap(({ id, kind, recipient, reason, atMs: at, retrying }) => {

@@ -22,6 +22,7 @@ const kindWords: Readonly<Record<string, string>> = {
   CLOSING_SOON: t`Closing reminder`,
   LOT_CORRECTED: t`Correction notice`,
   CONDITIONS_CORRECTED: t`Correction notice`,
+  SIGN_IN_CODE: t`Sign-in code`,
   WON_AUCTION: t`Winner’s notice`,
 }
 
@@ -81,8 +82,9 @@ function Failures({
   readonly reload: () => Promise<void>
 }): JSX.Element {
   const app = useApp()
-  function actions({ id, retrying, name, buyerId }: Failure): JSX.Element {
+  function actions({ id, kind, retrying, name, buyerId }: Failure): JSX.Element {
     if (retrying) return <span>{t`Still trying`}</span>
+    if (kind === 'SIGN_IN_CODE') return <span>{t`Check the address, or show their QR code.`}</span>
     const button = (label: string, action: 'retry' | 'drop'): JSX.Element => (
       <ActionButton
         class="button button-small"

@@ -84,6 +84,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Please check': 'Para revisar',
   'Postal address': 'Dirección postal',
   'QR code': 'Código QR',
+  'Sign-in code': 'Código de acceso',
+  'Check the address, or show their QR code.': 'Comprueba la dirección o muéstrale su código QR.',
   'Recent failures': 'Fallos recientes',
   Refresh: 'Actualizar',
   'Remove {0} from the staff? They are signed out everywhere.':
