@@ -40,6 +40,14 @@ function listSigns(currency: string): string[] {
 
 const currencyCodes = new Set(Intl.supportedValuesOf('currency'))
 
+let allSigns: ReadonlySet<string> | undefined
+
+/** Also recognises signs that are only letters, such as `kr` and `zł`. */
+function isCurrencySign(text: string): boolean {
+  allSigns ??= new Set([...currencyCodes].flatMap(listSigns))
+  return allSigns.has(text)
+}
+
 /** The decimal marks that these amounts show beyond doubt, as in `12,50` or `1,200,000`. */
 export function findDecimalMarks(texts: Iterable<string>): DecimalMark[] {
   const marks = new Set<DecimalMark>()
@@ -74,8 +82,22 @@ export class AmountReader {
     )
   }
 
-  read({ kind, text }: Cell): AmountCell {
+  /** The cell's text, with the sign of another currency if a workbook's number format shows one. */
+  show({ text, unit }: Cell): string {
+    if (unit === undefined) return text
+    const rest = unit.replace(this.#signs, '').trim()
+    const isOther = rest !== '' && (this.namesOtherCurrency(unit) || isCurrencySign(rest))
+    return isOther ? `${unit} ${text}` : text
+  }
+
+  read(cell: Cell): AmountCell {
+    const { kind, text } = cell
     const currency = this.#currency
+    const otherCurrency = {
+      code: 'amount_currency',
+      cause: `is not in ${currency}, the currency of the sale`,
+    } as const
+    if (this.show(cell) !== text) return otherCurrency
     if (/^\d{1,11}$/.test(text)) return { amount: Number(text) * 10 ** this.#digits }
     const bare = text
       .replace(this.#signs, ' ')
@@ -87,8 +109,7 @@ export class AmountReader {
     // More than three decimals come from a formula or from floating point, and cannot be a group of thousands.
     if (/^\d{1,11}[.,]\d{4,}$/.test(bare) || (kind === 'number' && /^\d{1,11}\.\d+$/.test(bare)))
       return this.#readFraction(bare)
-    if (/\d/.test(bare) && this.namesOtherCurrency(text))
-      return { code: 'amount_currency', cause: `is not in ${currency}, the currency of the sale` }
+    if (/\d/.test(bare) && this.namesOtherCurrency(text)) return otherCurrency
     const group = this.#findGroupMark(text)
     const notation = {
       decimal: group === '.' ? ',' : '.',

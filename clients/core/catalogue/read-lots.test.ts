@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { writeWorkbook } from '../tables/write.ts'
+import { buildWorkbook, textRow } from '../testing/workbook.ts'
 import { makeTemplate } from './template.ts'
 import { readText } from './testing/read-text.ts'
 
@@ -10,6 +11,30 @@ async function readOpenings(currency: string, ...texts: string[]) {
 }
 
 describe('amounts', () => {
+  it.each([
+    ['USD', '#,##0.00\\ [$€-407]', '€ 1200'],
+    ['USD', '&quot;£&quot;#,##0', '£ 1200'],
+    ['USD', '[$CHF]\\ 0.00', 'CHF 1200'],
+    ['USD', '[$R$-416]\\ 0.00', 'R$ 1200'],
+    ['EUR', '#,##0\\ &quot;zł&quot;', 'zł 1200'],
+    ['EUR', '_(&quot;$&quot;* #,##0.00_)', '$ 1200'],
+    ['USD', '_(&quot;$&quot;* #,##0.00_)', undefined],
+    ['CAD', '[$$-1009]#,##0.00', undefined],
+    ['DKK', '[$kr.-406]\\ 0.00', undefined],
+    ['PEN', '&quot;S/.&quot;\\ 0.00', undefined],
+    ['USD', '#,##0.00\\ _€', undefined],
+    ['USD', '[$-407]0.00E+00', undefined],
+    ['USD', '0&quot; each&quot;', undefined],
+    ['USD', 'General', undefined],
+    ['EUR', 7, undefined],
+  ])('in %s, a workbook’s number with the format %s is refused as %s', async (currency, format, value) => {
+    const row = textRow(2, '1', 'Lamp').replace('</row>', '<c s="1"><v>1200</v></c></row>')
+    const file = buildWorkbook({ Lots: textRow(1, 'lot', 'title', 'opening') + row }, { formats: [format] })
+    const { errors, lots } = await readText(file, { currency })
+    expect(errors).toMatchObject(value === undefined ? [] : [{ code: 'amount_currency', row: 2, value }])
+    if (value === undefined) expect(lots).toMatchObject([{ openingBid: 120_000 }])
+  })
+
   it.each([
     ['USD', '$1,200.00 ', 120_000],
     ['USD', '$1,200', 120_000],

@@ -130,7 +130,7 @@ class RowReader {
     cause: string,
     detail?: string | number,
   ): Problem {
-    const value = column && cellAt(this.#row, column).text
+    const value = column && this.#amounts.show(cellAt(this.#row, column))
     return cellProblem(code, { row: this.#row.number, column, value }, cause, detail)
   }
 
@@ -377,7 +377,9 @@ class RowReader {
       words.add(text)
       return null
     })
-    const text = this.#text('estimate')
+    const single = this.#byField.get('estimate')
+    const cell = single && cellAt(this.#row, single)
+    const text = cell?.unit === undefined ? this.#text('estimate') : this.#amounts.show(cell)
     const written = text === '' ? undefined : (this.#amounts.readRange(text) ?? text)
     const least = low ?? high ?? undefined
     if (least === undefined) {

@@ -12,6 +12,8 @@ export interface Cell {
   readonly text: string
   /** Absent for text, and so for every cell of a CSV file. An `error` is a formula that has no usable result. */
   readonly kind?: 'number' | 'date' | 'boolean' | 'error'
+  /** The text that a number's format shows beside the digits, such as `€` or `kg`. */
+  readonly unit?: string
 }
 
 export interface Row {

@@ -40,9 +40,22 @@ export function readNumberStyles(
     },
   })
   const readers = new Map(
-    [...new Set(ids)].map((id) => [id, readerFor(patterns.get(id) ?? builtIn(id), is1904)]),
+    [...new Set(ids)].map((id) => {
+      const read = readerFor(patterns.get(id) ?? builtIn(id), is1904)
+      // A built-in format names no currency: it shows that of the computer that opens the file.
+      const unit = findUnit(patterns.get(id) ?? '')
+      return [id, unit === '' ? read : (value: number) => ({ ...read(value), unit })]
+    }),
   )
   return ids.map((id) => readers.get(id) ?? readPlainNumber)
+}
+
+function findUnit(pattern: string): string {
+  if (pattern.length > 255 || !isValidFormat(pattern)) return ''
+  const { isDate, isPercent } = getFormatInfo(pattern)
+  if (isDate || isPercent) return ''
+  const shown = format(pattern, 1, { nbsp: false }).normalize('NFKC')
+  return shown.replace(/\d(E[+-]\d)?|[^\p{L}\p{Sc}/]/gu, ' ').trim()
 }
 
 function builtIn(id: number): string {
