@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import type { SubjectId } from '../../protocol/ids.ts'
+import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { TestHouse } from '../testing/test-server.ts'
 import { firstGroup } from './revoked.ts'
 
@@ -150,4 +150,25 @@ test('the watch list belongs to the account', async () => {
   expect((await house.ask(path, { token: secondDevice })).body).toEqual({ auctionIds: [lot], limit: 500 })
   expect([await send('DELETE', lot), await send('DELETE', lot)]).toEqual([204, 204])
   expect((await house.ask(path, { token })).body['auctionIds']).toEqual([])
+})
+
+test('a full watch list drops its oldest lot that has ended or is gone, and keeps the open ones', async () => {
+  const { id, token } = await register()
+  const create = (count: number) => Promise.all(Array.from({ length: count }, () => house.createAuction()))
+  const [open, ended, ...added] = await create(4)
+  await house.ask(`/auctions/${ended}/cancel`, { token: house.operatorToken, body: {} })
+  const gone = Array.from({ length: 498 }, (_, at) => `gone-${at}`)
+  for (const auctionId of [open, ended, ...gone] as AuctionId[])
+    await house.cluster.propose(firstGroup(house.cluster), {
+      type: 'watch_lot',
+      buyerId: id,
+      auctionId,
+      isWatching: true,
+    })
+  for (const auctionId of [...added, open])
+    expect((await house.ask(`/buyers/${id}/watching/${auctionId}`, { method: 'PUT', token })).status).toBe(
+      204,
+    )
+  const { body } = await house.ask(`/buyers/${id}/watching`, { token })
+  expect(body['auctionIds']).toEqual([open, ...gone.slice(1), ...added])
 })

@@ -1,7 +1,7 @@
 /** HTTP handlers of a buyer's watch list, which only the buyer and operators see or change. */
 import type { WatchListBody } from '../../protocol/buyers.ts'
 import { type AuctionId, isId, type SubjectId } from '../../protocol/ids.ts'
-import { type Cluster, limits, reads } from '../../state-cluster/index.ts'
+import { type Cluster, limits, type Reply, reads } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
@@ -21,8 +21,13 @@ export function watchHandlers(context: WatchContext) {
       withWatchList(call, (_, auctionIds) =>
         jsonAnswer(200, { auctionIds, limit: limits.watchedLotsMax } satisfies WatchListBody),
       ),
-    watchAuction: (call) => withWatchList(call, (buyerId) => setWatching(context, call, buyerId, true)),
-    unwatchAuction: (call) => withWatchList(call, (buyerId) => setWatching(context, call, buyerId, false)),
+    watchAuction: (call) =>
+      withWatchList(call, (buyerId, watched) => addToList(context, call, buyerId, watched)),
+    unwatchAuction: (call) =>
+      withWatchList(call, async (buyerId) => {
+        const auctionId = call.params['auctionId'] as AuctionId
+        return isId(auctionId) ? toAnswer(await setWatching(context, buyerId, auctionId, false)) : noContent
+      }),
   } satisfies Partial<Handlers>
 }
 
@@ -39,26 +44,37 @@ async function withWatchList(
   return auctionIds === undefined ? noSuchBuyer() : await respond(buyerId, auctionIds)
 }
 
-async function setWatching(
-  { cluster }: WatchContext,
+/** A full list makes room by dropping its oldest lot that has ended. */
+async function addToList(
+  context: WatchContext,
   call: Call,
   buyerId: SubjectId,
-  isWatching: boolean,
+  watched: readonly AuctionId[],
 ): Promise<HttpAnswer> {
   const auctionId = call.params['auctionId'] as AuctionId
-  if (
-    isWatching &&
-    (!isId(auctionId) || (await call.cluster.read(reads.auction, { auctionId })) === undefined)
-  )
+  if (!isId(auctionId) || (await call.cluster.read(reads.auction, { auctionId })) === undefined)
     return problemAnswer('auction_not_found')
-  if (isId(auctionId)) {
-    const reply = await propose(cluster, firstGroup(cluster), {
-      type: 'watch_lot',
-      buyerId,
-      auctionId,
-      isWatching,
-    })
-    if (!reply.ok) return rejectionAnswer(reply)
+  let reply = await setWatching(context, buyerId, auctionId, true)
+  // The loop continues if a concurrent request took the place.
+  for (const oldest of watched) {
+    if (reply.ok || reply.code !== 'limit_exceeded') break
+    const auction = await call.cluster.read(reads.auction, { auctionId: oldest })
+    if (auction !== undefined && !['sold', 'passed', 'cancelled'].includes(auction.status)) continue
+    await setWatching(context, buyerId, oldest, false)
+    reply = await setWatching(context, buyerId, auctionId, true)
   }
-  return { status: 204, headers: {}, body: '' }
+  return toAnswer(reply)
 }
+
+function setWatching(
+  { cluster }: WatchContext,
+  buyerId: SubjectId,
+  auctionId: AuctionId,
+  isWatching: boolean,
+): Promise<Reply> {
+  return propose(cluster, firstGroup(cluster), { type: 'watch_lot', buyerId, auctionId, isWatching })
+}
+
+const noContent: HttpAnswer = { status: 204, headers: {}, body: '' }
+
+const toAnswer = (reply: Reply): HttpAnswer => (reply.ok ? noContent : rejectionAnswer(reply))
