@@ -2,6 +2,7 @@
 import { writeCodesPage } from './codes-page.ts'
 import { writeLimitsPage } from './limits-page.ts'
 import { writeMetricsPage } from './metrics-page.ts'
+import { writeRoutesPage } from './routes-page.ts'
 import { writeSettingsPage } from './settings-page.ts'
 
 /** Each page's path from the project root, and its text. */
@@ -11,5 +12,6 @@ export async function referencePages(): Promise<ReadonlyMap<string, string>> {
     ['docs/reference/metrics.md', writeMetricsPage()],
     ['docs/reference/limits.md', writeLimitsPage()],
     ['docs/reference/codes.md', writeCodesPage()],
+    ['docs/reference/routes.md', writeRoutesPage()],
   ])
 }

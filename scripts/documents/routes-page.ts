@@ -1,0 +1,57 @@
+/** Generates docs/reference/routes.md from the registry of HTTP operations in protocol/operations/. */
+import { httpBodies } from '../../protocol/http-bodies.ts'
+import { httpQueries } from '../../protocol/http-queries.ts'
+import { operationGroups } from '../../protocol/operations/index.ts'
+import type { Operation } from '../../protocol/operations/operation.ts'
+import { formatCode, formatTable, generatedNote } from './markdown.ts'
+
+const headings: Readonly<Record<keyof typeof operationGroups, string>> = {
+  auctions: 'Auctions and bids',
+  sales: 'Sales, drafts and batches of lots',
+  guests: 'People',
+  buyers: 'Contact details and watch lists',
+  pages: 'Pictures, single sign-on and other routes for the web pages',
+  'sign-in': 'Sign-in and staff',
+  'personal-data': 'Personal data',
+  mail: 'E-mail',
+  'after-sale': 'After the sale',
+  reports: 'Reports and logs',
+  exchange: 'Exchange',
+  house: 'Registration, webhooks, tokens, streams and administration',
+  ledger: 'Ledger',
+}
+
+function listFields({ shape }: { readonly shape: object }): string {
+  const names = Object.keys(shape)
+  return names.length === 0 ? '' : formatCode(names.join(', '))
+}
+
+function formatRow({ method, path, allow, summary, body, query }: Operation): string[] {
+  const fields = [
+    query === undefined ? '' : `query: ${listFields(httpQueries[query])}`,
+    body === undefined ? '' : listFields(httpBodies[body]),
+  ]
+  return [formatCode(`${method} ${path}`), allow?.join(', ') ?? 'any', summary, fields.join(' ').trim()]
+}
+
+export function writeRoutesPage(): string {
+  const sections = Object.entries(headings).map(([group, heading]) => {
+    const operations: Operation[] = Object.values(operationGroups[group as keyof typeof headings])
+    const table = formatTable(['request', 'roles', 'summary', 'fields'], operations.map(formatRow))
+    return `## ${heading}\n\n${table}`
+  })
+  return `# HTTP routes
+
+${generatedNote}
+
+The [protocol](protocol.md) explains the concepts. Every server has the types of all fields and responses at \`/docs\` and
+\`/openapi.json\`.
+
+The caller needs one of the listed roles; "any" means that no role is required, although accounts, private streams and metrics are restricted.
+Many routes also check ownership: sellers
+manage only their own auctions and sales, and buyers read only their own records. Fields belong to the JSON body unless they are marked
+as query parameters. Most are optional; the OpenAPI document marks the required ones.
+
+${sections.join('\n\n')}
+`
+}
