@@ -2,7 +2,7 @@
  * `npm run tool -- web:demo`: records `martillo start --demo` as PNG frames.
  *
  * Invariant: it fails unless the page shows moving prices, a hammer and a delivered order within a minute of the start.
- * Source: docs/guides/web.md, "Measurements".
+ * Source: docs/internals/checks.md, "Web pages".
  */
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'

@@ -2,7 +2,7 @@
  * `npm run tool -- web:hot`: one lot's page under 200 bids a second, for a minute.
  *
  * Invariant: it fails unless the rate was reached and the page shows the last price. Memory is compared after garbage
- * collection, from the moment when the page's history is full. Source: docs/guides/web.md, "Measurements".
+ * collection, from the moment when the page's history is full. Source: docs/internals/checks.md, "Web pages".
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { sampleLot, screens, tokenFor } from '../tests/browser/views.ts'

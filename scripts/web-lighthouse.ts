@@ -2,7 +2,7 @@
  * `npm run tool -- web:lighthouse`: Lighthouse on the list, a catalogue and a lot.
  *
  * Invariant: it uses Lighthouse's defaults (a slow phone on 4G, empty cache) and judges the median of three runs.
- * Source: docs/guides/web.md, "Measurements".
+ * Source: docs/internals/checks.md, "Web pages".
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'

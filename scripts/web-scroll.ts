@@ -2,7 +2,7 @@
  * `npm run tool -- web:scroll`: scrolls a catalogue of 10,000 lots and times every frame.
  *
  * It scrolls as a wheel does, then to the end as a dragged scroll bar does, which replaces every row in every frame.
- * Invariant: it fails if the wheel uncovers a gap, or the last lot is not reached. Source: docs/guides/web.md, "Measurements".
+ * Invariant: it fails if the wheel uncovers a gap, or the last lot is not reached. Source: docs/internals/checks.md, "Web pages".
  */
 
 import { addLots, screens } from '../tests/browser/views.ts'

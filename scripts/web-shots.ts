@@ -1,7 +1,7 @@
 /**
  * `npm run tool -- web:shots`: screenshots every view in both themes, languages and sizes.
  *
- * Invariant: every screenshot is also checked by axe and for overflow. Source: docs/guides/web.md, "Measurements".
+ * Invariant: every screenshot is also checked by axe and for overflow. Source: docs/internals/checks.md, "Web pages".
  */
 import { join } from 'node:path'
 import { findingsOn, furnish, screens, visit } from '../tests/browser/views.ts'

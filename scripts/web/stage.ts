@@ -1,7 +1,7 @@
 /**
  * A built house and Chromium, for the commands that measure the pages.
  *
- * Invariant: both end with the command, whose exit code is 1 if any check failed. Source: docs/guides/web.md, "Measurements".
+ * Invariant: both end with the command, whose exit code is 1 if any check failed. Source: docs/internals/checks.md, "Web pages".
  */
 
 import { chmodSync, mkdirSync } from 'node:fs'
