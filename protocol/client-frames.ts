@@ -254,7 +254,7 @@ export function readClientFrame(value: unknown): FrameRead {
 function hasNull(value: Readonly<Record<string, unknown>>): boolean {
   const isNull = (name: string): boolean => value[name] === null
   if (isNull('since') || isNull('kind') || isNull('quantity') || isNull('ageMs')) return true
-  if (isNull('traceparent')) return true
+  if (isNull('traceparent') || isNull('version') || isNull('conditionsVersion')) return true
   return value['auctionId'] === undefined && Object.values(value).includes(null)
 }
 

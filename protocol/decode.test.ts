@@ -79,6 +79,9 @@ describe('frames that are refused', () => {
     expect(decode({ ...bid, kind: null })).toEqual(decode(bid))
     const subscribe = { type: 'subscribe', id: 1, auctionId: 'a1' }
     expect(decode({ ...subscribe, since: null })).toEqual({ ok: true, frame: subscribe })
+    const buyNow = { type: 'buy_now', id: 1, auctionId: 'a1', requestId: 'request-0001' }
+    for (const name of ['version', 'conditionsVersion'])
+      expect(decode({ ...buyNow, [name]: null })).toEqual({ ok: true, frame: buyNow })
     expect(decode({ ...bid, kind: null, requestId: null })).toMatchObject({
       code: 'field_invalid',
       replyTo: 7,
