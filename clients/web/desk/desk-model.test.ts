@@ -39,6 +39,14 @@ describe('CLERK11 the desk', () => {
     expect(lotAtRostrum(catalogue(), undefined)).toBeUndefined()
   })
 
+  it('shows no upcoming lot until the whole catalogue is read, and then the first', () => {
+    const lots = new SaleLots()
+    lots.add([lot(1, 'scheduled'), lot(2, 'scheduled')])
+    expect(lotAtRostrum(lots, undefined)).toBeUndefined()
+    lots.isComplete = true
+    expect(lotAtRostrum(lots, undefined)?.id).toBe(id(1))
+  })
+
   it('opens the lot at the rostrum, or the next in the catalogue; those that were skipped come last', () => {
     const lots = catalogue(lot(1, 'scheduled'), lot(2, 'sold'), lot(3, 'scheduled'), lot(4, 'scheduled'))
     const nextOf = (current: number | undefined) =>

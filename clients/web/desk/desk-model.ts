@@ -46,7 +46,9 @@ const isRunning = ({ status }: AuctionView): boolean => status === 'open' || sta
 export function lotAtRostrum(lots: SaleLots, current: AuctionId | undefined): AuctionView | undefined {
   const now = current && lots.get(current)
   const next = lots.front(current)
-  return now === undefined || (next !== undefined && isRunning(next)) ? (next ?? lots.all.at(-1)) : now
+  if (now !== undefined) return next !== undefined && isRunning(next) ? next : now
+  // The last lot of a sale that is over. While the catalogue is loading, that would be the last of its first page.
+  return next ?? (lots.isComplete ? lots.all.at(-1) : undefined)
 }
 
 /** The lot that is opened next: the one at the rostrum, or the first after it in the catalogue that has not opened. */
