@@ -3,6 +3,7 @@
  * server, and over plain HTTP on a local network without one. The steps run in order and build on each other.
  */
 import { afterAll, beforeAll, describe, expect } from 'vitest'
+import { buildWorkbook, textRow } from '../../clients/core/testing/workbook.ts'
 import { hasChromium, type Page } from '../support/browser.ts'
 import {
   defineSteps,
@@ -13,19 +14,22 @@ import {
   installMartillo,
   Journey,
   localNetworkHost,
+  nextWeek,
   openOfficeTab,
+  submitDialog,
   toCsvFile,
+  toPhotoFile,
   waitForText,
 } from '../support/journey.ts'
 import { type MailServer, startMailServer } from '../support/mail-server.ts'
-import { removeFolder, temporaryFolder } from '../support/processes.ts'
+import { removeFolder, temporaryFolder, until } from '../support/processes.ts'
 
 const canRun = hasChromium()
 const installation = temporaryFolder()
 const saleTitle = 'Spring gala'
 const lots = Array.from({ length: 60 }, (_, at) => ({
   number: at + 1,
-  title: ['Spa day', 'Signed football'][at] ?? `Gift basket ${at + 1}`,
+  title: ['Spa day', 'Signed fotball'][at] ?? `Gift basket ${at + 1}`,
   dollars: 20 + 5 * (at % 10),
 }))
 const guests = Array.from({ length: 150 }, (_, at) => ({
@@ -33,6 +37,7 @@ const guests = Array.from({ length: 150 }, (_, at) => ({
   email: `guest${at + 1}@example.org`,
 }))
 const maya = { name: 'Maya Okafor', email: 'maya@example.org' }
+const donor = { name: 'Pat Example', phone: '555-0100' }
 let command = ''
 
 beforeAll(async () => {
@@ -116,25 +121,80 @@ describe.runIf(canRun).each([
     await journey.screenshot(organiser, 'organisation')
   })
 
-  step('2. create the sale', async () => {
+  step('2. create the sale, with a closing time and conditions', async () => {
     await openOfficeTab(organiser, 'Sales')
     await organiser.getByLabel('Title').fill(saleTitle)
-    await findButton(organiser, 'Create sale').click()
-    await organiser.getByRole('heading', { name: saleTitle }).waitFor()
+    await organiser.getByLabel('First lot closes').fill(`${nextWeek()}T21:30`)
+    await organiser.getByLabel('Conditions of sale').fill('Pay and collect before you leave.')
     await journey.screenshot(organiser, 'new-sale')
+    await findButton(organiser, 'Create sale').click()
+    await waitForText(organiser, 'Only staff can see this sale.')
   })
 
-  step('3. import the lots', async () => {
-    const rows = lots.map(({ dollars, number, title }) => [number, title, dollars])
-    await organiser.getByLabel('Catalogue file').setInputFiles(toCsvFile(['lot', 'title', 'opening'], rows))
-    await findButton(organiser, 'Check and import').click()
+  step('3. import the working spreadsheet, with photos', async () => {
+    const rows = lots.map(({ dollars, number, title }) =>
+      textRow(number + 3, String(number), title, `$${dollars}.00`, donor.name, donor.phone),
+    )
+    const headings = textRow(3, 'Item #', 'Item name', 'Starting bid', 'Donor', 'Donor phone')
+    const buffer = Buffer.from(
+      buildWorkbook({ Items: [textRow(1, 'Gala items'), headings, ...rows].join('') }),
+    )
+    await organiser
+      .getByLabel('Catalogue file')
+      .setInputFiles({ name: 'items.xlsx', mimeType: 'application/octet-stream', buffer })
+    await organiser
+      .getByLabel('Photos', { exact: true })
+      .setInputFiles([
+        toPhotoFile('Spa day.png', 192),
+        toPhotoFile('2.png', 512),
+        toPhotoFile('2_2.png', 192),
+      ])
+    await waitForText(findPanel(organiser, 'Only staff see'), donor.phone)
+    await findButton(organiser, 'Review changes').click()
+    await waitForText(organiser, 'To add: 60. To change: 0. Unchanged: 0.')
+    await journey.screenshot(organiser, 'import')
     await findButton(organiser, 'Import').click()
-    await waitForText(organiser, 'Lots imported: 60.')
-    await journey.screenshot(organiser, 'lots-imported')
-    await findLink(organiser, 'Sales').click()
-    await findLink(organiser, new RegExp(saleTitle)).click()
+    await waitForText(organiser, 'Import finished. Added: 60.')
+  })
+
+  step('4. preview, fix a typo, replace a photo, add a lot, and publish', async () => {
+    await findButton(organiser, 'Preview').click()
+    const preview = organiser.getByRole('dialog', { name: 'Preview' })
+    await waitForText(preview, 'Signed fotball')
+    await journey.screenshot(organiser, 'preview')
+    await findButton(preview, 'Edit 2').click()
+    await submitDialog(organiser, { Title: 'Signed football' }, 'Save')
+    await findButton(preview, 'Edit 1').click()
+    await organiser.getByLabel('Replace picture 1').setInputFiles(toPhotoFile('better.png', 512))
+    await journey.screenshot(organiser, 'edit-lot')
+    await submitDialog(organiser, {}, 'Save')
+    await findButton(organiser, 'Back to the sale').click()
+    await findButton(organiser, 'Add a lot').click()
+    await submitDialog(organiser, { Title: 'Weekend in a cabin', 'Opening bid': '300' }, 'Add lot')
+
+    const visitor = await journey.visit('phone', journey.url)
+    await findLink(visitor, 'Sales').click()
+    await waitForText(visitor, /no sales/i)
+    await findButton(organiser, 'Publish').click()
+    await journey.screenshot(organiser, 'publish')
+    await submitDialog(organiser, {}, 'Publish now')
+    await findLink(organiser, 'Public page').click()
     await organiser.waitForURL(/#\/sale\//)
-    saleAddress = journey.url + new URL(organiser.url()).hash.replace(/^/, '/')
+    saleAddress = `${journey.url}/${new URL(organiser.url()).hash}`
+
+    await visitor.goto(saleAddress)
+    await waitForText(visitor, 'Signed football')
+    await journey.screenshot(visitor, 'catalogue')
+    await visitor.getByLabel('Search the lots').fill('cabin')
+    await waitForText(visitor, 'Weekend in a cabin')
+    await openLot(visitor, 'Spa day')
+    await until('the replacement photo is shown', () =>
+      visitor.evaluate('[...document.images].some((image) => image.naturalWidth === 512)'),
+    )
+    expect(await visitor.locator('body').textContent()).not.toMatch(
+      new RegExp(`${donor.name}|${donor.phone}`),
+    )
+    await visitor.close()
   })
 
   step('5. import the guest list and invite it', async () => {

@@ -12,7 +12,9 @@ import {
   findRow,
   installMartillo,
   Journey,
+  nextWeek,
   openOfficeTab,
+  submitDialog,
   toCsvFile,
   waitForText,
 } from '../support/journey.ts'
@@ -84,6 +86,8 @@ describe.runIf(hasChromium())('saleroom', () => {
   step('2. create the sale, with premium, tax and paddle approval', async () => {
     await openOfficeTab(manager, 'Sales')
     await manager.getByLabel('Title').fill(saleTitle)
+    await manager.getByLabel('Bidding opens').fill(`${nextWeek()}T10:00`)
+    await manager.getByLabel('First lot closes').fill(`${nextWeek()}T18:00`)
     await manager.getByLabel('Currency').selectOption('GBP')
     await manager.getByLabel('Buyer’s premium (%)').fill(String(premiumPercent))
     await manager.getByLabel('Tax (%)').fill(String(taxPercent))
@@ -95,12 +99,39 @@ describe.runIf(hasChromium())('saleroom', () => {
     await manager.getByRole('heading', { name: saleTitle }).waitFor()
   })
 
-  step('3. import the catalogue', async () => {
-    const rows = lots.map(({ number, opening, title }) => [number, title, opening])
-    await manager.getByLabel('Catalogue file').setInputFiles(toCsvFile(['lot', 'title', 'opening'], rows))
-    await findButton(manager, 'Check and import').click()
+  step('3. import the catalogue, publish it, and add a late lot', async () => {
+    const headings = [
+      'Lot #',
+      'Title',
+      'Description',
+      'Starting bid',
+      'LowEst',
+      'HighEst',
+      'Reserve Price',
+      'Consigner',
+    ]
+    const rows = lots.map(({ consignor, number, opening, title }) => {
+      const [low, high, reserve] = [2 * opening, 3 * opening, number === 1 ? opening : 2 * opening]
+      return [number, title, 'Made about 1780.', opening, low, high, reserve, consignor]
+    })
+    await manager.getByLabel('Catalogue file').setInputFiles(toCsvFile(headings, rows))
+    await waitForText(findPanel(manager, 'Only staff see'), 'Consignor 1')
+    await findButton(manager, 'Review changes').click()
+    await waitForText(manager, 'To add: 200.')
+    await journey.screenshot(manager, 'import')
     await findButton(manager, 'Import').click()
-    await waitForText(manager, 'Lots imported: 200.')
+    await waitForText(manager, 'Import finished. Added: 200.')
+    await findButton(manager, 'Publish').click()
+    await submitDialog(manager, {}, 'Publish now')
+    await findButton(manager, 'Add a lot').click()
+    await submitDialog(
+      manager,
+      { 'Lot number': '12a', Title: 'A carriage clock', 'Opening bid': '80' },
+      'Add lot',
+    )
+    await findRow(manager, 'A carriage clock').waitFor()
+    expect(await findPanel(manager, 'Lots').textContent()).toMatch(/chair 12.*12A.*carriage clock.*chair 13/s)
+    await journey.screenshot(manager, 'late-lot')
   })
 
   step('4. approve an online bidder by name, and register a walk-in with a printed paddle', async () => {
@@ -134,9 +165,36 @@ describe.runIf(hasChromium())('saleroom', () => {
     await journey.screenshot(clerk, 'people')
   })
 
+  step('5. correct a description after a bid was left, and the bidder is told', async () => {
+    await findLink(bidder, /A longcase clock/).click()
+    await waitForText(bidder, '£220')
+    expect(await bidder.locator('body').textContent()).not.toContain('Consignor')
+    await bidder.getByRole('textbox', { name: /bid/i }).fill('400')
+    await findButton(bidder, 'Leave a maximum bid').click()
+    await waitForText(bidder, 'We will bid for you when the lot opens.')
+    await bidder.goto(saleAddress)
+
+    await findButton(manager, 'Edit 2').click()
+    const correction = {
+      Description: 'Made about 1880, in an earlier style.',
+      'Reason for the change': 'Dated wrongly',
+    }
+    await submitDialog(manager, correction, 'Save')
+    await waitForText(bidder, 'A lot was corrected after you bid')
+    expect((await mail.next(online.email, /correct/i)).text).toContain('A longcase clock')
+    await findLink(findPanel(bidder, 'Notices'), /A longcase clock/).click()
+    await waitForText(bidder, 'Dated wrongly')
+    await bidder.getByText('What it said before').click()
+    await waitForText(bidder, 'Made about 1780.')
+    await findButton(bidder, 'Withdraw your bid').waitFor()
+    await journey.screenshot(bidder, 'corrected')
+  })
+
   step('6. sell a lot to the room by keyboard, across a crash', async () => {
     await openOfficeTab(clerk, 'Sales')
     await findLink(findRow(clerk, saleTitle), 'Desk').click()
+    await findButton(clerk, 'Open lot 1').waitFor()
+    await clerk.keyboard.press('n')
     await findButton(clerk, /^Pass: no bids/).waitFor()
     await clerk.keyboard.type(walkIn.paddle)
     await waitForText(clerk, walkIn.name)

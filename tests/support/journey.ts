@@ -5,7 +5,7 @@
  * installed package.
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Locator } from 'playwright-core'
 import { expect, test } from 'vitest'
@@ -42,6 +42,27 @@ export async function openOfficeTab(page: Page, tab: string): Promise<void> {
 export function toCsvFile(headings: readonly string[], rows: readonly (readonly unknown[])[]) {
   const text = [headings, ...rows].map((row) => row.join(',')).join('\r\n')
   return { name: 'list.csv', mimeType: 'text/csv', buffer: Buffer.from(text) }
+}
+
+export const toPhotoFile = (name: string, side: 192 | 512) => ({
+  name,
+  mimeType: 'image/png',
+  buffer: readFileSync(join(root, `clients/web/public/icon-${side}.png`)),
+})
+
+/** The date a week from now, as a date field takes it. */
+export const nextWeek = (): string => new Date(Date.now() + 7 * 86_400_000).toISOString().slice(0, 10)
+
+/** Fills the fields of the open dialog, presses its button, and waits until it has closed. */
+export async function submitDialog(
+  page: Page,
+  fields: Record<string, string>,
+  button: string,
+): Promise<void> {
+  const dialog = page.getByRole('dialog').filter({ has: findButton(page, button) })
+  for (const [label, value] of Object.entries(fields)) await dialog.getByLabel(label).first().fill(value)
+  await findButton(dialog, button).click()
+  await dialog.waitFor({ state: 'detached' })
 }
 
 /** Returns a function that defines one step as a test. A failed step saves screenshots, and the later steps are skipped. */
