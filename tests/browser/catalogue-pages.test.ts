@@ -196,3 +196,36 @@ test.runIf(here)('a correction after a bid needs a reason, and keeps another per
   })
   expect((await http.auction(id)).corrections?.at(-1)).toMatchObject({ reason: 'Wrong date' })
 })
+
+test.runIf(here)('the form reports and keeps another person’s edit of a private field', async () => {
+  const { id } = await http.createSale({ title: 'Clocks' })
+  await http.batchLots(id, { lots: [sampleLot(1)] })
+  const page = await open(`edit/${lotIdOf(id, '1')}`)
+  await fill(page, { Donor: 'Pat' })
+  await http.editAuction(lotIdOf(id, '1'), { private: { location: 'Shelf 4' } })
+  await findButton(page, 'Save').click()
+  await waitForText(page, 'Someone else changed this while you were editing: Storage location.')
+  await submit(page, 'Save')
+  expect(await http.auctionTerms(lotIdOf(id, '1'))).toMatchObject({
+    version: 1,
+    private: { donor: 'Pat', location: 'Shelf 4' },
+  })
+})
+
+test.runIf(here)('an open lot page drops the old bids when the number is used again', async () => {
+  const { id } = await http.createSale({ title: 'Clocks' })
+  await http.batchLots(id, { lots: [sampleLot(1)] })
+  const auctionId = lotIdOf(id, '1')
+  const bidder = houseHttp(house.url, await tokenFor(house, 'ann', 'bidder'))
+  await bidder.enterSale(id)
+  await bidder.placeBid({ auctionId, amount: 10_000 })
+  const page = await open(`auction/${auctionId}`)
+  const bids = page.getByRole('list', { name: 'Bids, newest first' }).getByRole('listitem')
+  await bids.waitFor()
+  await http.manage(auctionId, 'cancel', {})
+  await waitForText(page, /cancelled|withdrawn/i)
+  await http.batchLots(id, { lots: [{ ...sampleLot(1), title: 'Woollen rug' }] })
+  await waitForText(page, 'Woollen rug')
+  await waitForText(page, 'No bids yet. Bidding starts')
+  expect(await bids.count()).toBe(0)
+})

@@ -409,3 +409,17 @@ it('CLIENT8 a standing from before an answered bid does not replace that answer'
     lotReducer(answered, { type: 'standing', seq, you: { status: 'outbid' } }).you.status
   expect([statusAt(4), statusAt(6)]).toEqual(['winning', 'outbid'])
 })
+
+it('forgets the withdrawn lot’s bids when a snapshot shows that its number was used again', () => {
+  const bid = placed(2, 'a', 1_000)
+  const late: LotAction = { type: 'history', bids: [entry(bid, true)] }
+  const before = fed(emptyLot, { type: 'snapshot', auction: view() }, bid, late)
+  expect(before).toMatchObject({ history: [{ seq: 2 }], alias: 'a' })
+  const auction = view({ seq: 5, relistedSeq: 4 })
+  expect(fed(before, { type: 'snapshot', auction }, late)).toEqual({ ...emptyLot, auction })
+  const again = fed(before, { type: 'snapshot', auction }, placed(6, 'b', 1_000), {
+    type: 'snapshot',
+    auction,
+  })
+  expect(again.history).toMatchObject([{ seq: 6 }])
+})

@@ -79,9 +79,7 @@ export function lotReducer(state: LotState, action: LotAction): LotState {
     case 'snapshot':
       return afterSnapshot(state, action.auction)
     case 'event':
-      // An edit of an ended lot is a new lot under the same number.
-      if (action.event.type === 'auction_edited' && state.auction !== undefined && isEnded(state.auction))
-        return { ...emptyLot, auction: action.auction }
+      if (isRelisted(state.auction, action.auction)) return { ...emptyLot, auction: action.auction }
       return afterEvent({ ...state, auction: action.auction }, action.event)
     case 'private':
       return afterPrivate(state, action.event)
@@ -116,11 +114,19 @@ function afterPrivate(state: LotState, event: PrivateEventFrame): LotState {
   return withStanding(state, event.you)
 }
 
-/** In a house that was restored or recovered, what was known beside the auction is of another history. */
+/** Whether a new lot has taken the number of the withdrawn lot that the page showed. */
+function isRelisted(before: AuctionView | undefined, after: AuctionView): boolean {
+  return before !== undefined && (after.relistedSeq ?? 0) > (before.relistedSeq ?? 0)
+}
+
+/** After a restore, a recovery or the reuse of the lot's number, the known bids and standing no longer apply. */
 function afterSnapshot(state: LotState, auction: AuctionView): LotState {
   const { auction: before, staleSinceMs } = state
   const isOther = before !== undefined && timelineOf(before.epoch) !== timelineOf(auction.epoch)
-  const kept = isOther ? { ...emptyLot, ...(staleSinceMs !== undefined && { staleSinceMs }) } : state
+  const kept =
+    isOther || isRelisted(before, auction)
+      ? { ...emptyLot, ...(staleSinceMs !== undefined && { staleSinceMs }) }
+      : state
   return withStanding({ ...kept, auction }, auction.you ?? kept.you)
 }
 
@@ -163,6 +169,8 @@ function afterAnswer(state: LotState, outcome: BidOutcome): LotState {
 }
 
 function afterHistory(state: LotState, bids: readonly BidEntry[], hasEarlier = state.hasEarlier): LotState {
+  // A page of the withdrawn lot's bids may arrive after its number was reused.
+  if (bids.some(({ seq }) => seq < (state.auction?.relistedSeq ?? 0))) return state
   const alias = bids.find(({ you }) => you !== undefined)?.bidder ?? state.alias
   const history = merged(state.history, bids.map(historyBid))
   const next = { ...state, history, hasEarlier: hasEarlier && history.length < historyMax }
