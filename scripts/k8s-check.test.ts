@@ -54,6 +54,12 @@ const mistakes: readonly (readonly [what: string, title: string, change: Change,
     /must be integer/,
   ],
   [
+    'servers that cannot mail sign-in codes',
+    'NetworkPolicy/martillo-mail',
+    set(['spec', 'egress'], []),
+    /martillo-server: no network policy lets it reach a mail server/,
+  ],
+  [
     'a removed version',
     'PodDisruptionBudget/martillo-state',
     set(['apiVersion'], 'policy/v1beta1'),

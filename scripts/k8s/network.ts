@@ -167,6 +167,12 @@ function outsideFaults(
   const isAtAws = (config[role === 'state' ? 'backupS3Endpoint' : 'picturesS3Endpoint'] ?? '') === ''
   if (String(bucket).startsWith('s3://') && isAtAws && !reaches({ address: publicAddress }, 443))
     faults.push('no network policy lets it reach its bucket')
+  // Its address is usually in a secret, so the manifests do not show whether mail is set up.
+  if (
+    (role === 'server' || role === 'notifier') &&
+    ![465, 587].every((port) => reaches({ address: publicAddress }, port))
+  )
+    faults.push('no network policy lets it reach a mail server')
   if (role === 'notifier' && !reaches({ address: publicAddress }, 8443))
     faults.push('no network policy lets it reach webhooks')
   if (role === 'notifier' && reaches({ address: podAddress }, 8443))
