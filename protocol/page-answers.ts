@@ -15,12 +15,18 @@ export const pictureStored = z.strictObject({
 })
 export type PictureStoredBody = z.infer<typeof pictureStored>
 
+/** The features that the pages must be able to do without. */
+export const pageFeatures = ['people', 'catalogue'] as const
+
 export const signInMethods = z.strictObject({
   registration: z.boolean().describe('Whether anyone may register as a buyer'),
   oidc: z.boolean().describe('Whether an OpenID Connect provider is configured'),
   email: z.boolean().describe('Whether people can sign in with a code sent by e-mail'),
   required: list(z.enum(contactFields)).describe('Contact details that registration requires'),
   organisation: z.strictObject({ name: z.string().exactOptional(), timeZone: z.string() }),
+  featuresOff: list(z.enum(pageFeatures))
+    .exactOptional()
+    .describe('Present after an upgrade, until an operator switches these features on'),
 })
 export type SignInMethodsBody = z.infer<typeof signInMethods>
 

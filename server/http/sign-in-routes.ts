@@ -10,8 +10,8 @@ import { randomBytes } from 'node:crypto'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import { nameLengthMax } from '../../protocol/limits.ts'
-import type { SignInMethodsBody } from '../../protocol/page-answers.ts'
-import { type Cluster, reads } from '../../state-cluster/index.ts'
+import { pageFeatures, type SignInMethodsBody } from '../../protocol/page-answers.ts'
+import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts'
 import { type Admission, isLocal } from '../auth/admission.ts'
 import { bearerToken, type Tokens } from '../auth/auth.ts'
 import type { Provider } from '../auth/oidc.ts'
@@ -20,7 +20,6 @@ import type { ServerConfig } from '../config.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rateAnswer } from './answers.ts'
 import type { EmailSignIn } from './email-sign-in.ts'
-import { isPeopleOn } from './people-feature.ts'
 import { awaitRevoked, firstGroup, isRevoked } from './revoked.ts'
 import type { Call, Handlers } from './route.ts'
 import { linkHandlers, redeemLink, signInCodeMsMax } from './sign-in-links.ts'
@@ -42,14 +41,16 @@ export function signInHandlers(context: SignInContext) {
   const { oidcClientId, registrationOpen } = context.config
   return {
     showSignInMethods: async ({ cluster }) => {
-      const { settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
+      const { features, settings } = await cluster.read(reads.house, { groupId: firstGroup(cluster) })
       const { organisationName: name, timeZone = 'UTC', requiredContact: required = [] } = settings
+      const featuresOff = pageFeatures.filter((one) => !features.map(featureNameOf).includes(one))
       return jsonAnswer(200, {
         registration: registrationOpen,
         oidc: oidcClientId !== undefined,
-        email: context.config.smtpUrl !== undefined && (await isPeopleOn(cluster)),
+        email: context.config.smtpUrl !== undefined && !featuresOff.includes('people'),
         required,
         organisation: { ...(name !== undefined && { name }), timeZone },
+        ...(featuresOff.length > 0 && { featuresOff }),
       } satisfies SignInMethodsBody)
     },
     startEmailSignIn: (call, body) => context.emailSignIn.start(call, body),

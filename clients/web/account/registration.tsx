@@ -41,8 +41,10 @@ export function Registration({ methods }: { readonly methods: SignInMethodsBody 
 
   async function register(): Promise<void> {
     const details = readContactForm(contact, methods.required)
+    // An upgraded deployment refuses contact details until its operator switches them on. The guest can still bid.
+    const isEmailLeftOut = details.email !== undefined && methods.featuresOff?.includes('people') === true
     const body = {
-      ...details,
+      ...(isEmailLeftOut ? { name: details.name } : details),
       interests: readInterests(interests.value),
       ...readEndpoint(endpoint.value),
       language,
@@ -56,7 +58,12 @@ export function Registration({ methods }: { readonly methods: SignInMethodsBody 
     })
     if (methods.email) awaitCode(buyer.id, details.email)
     app.signIn(buyer.token, buyer.name)
-    app.say(t`Welcome, ${buyer.name}.`, 'good')
+    app.say(
+      isEmailLeftOut
+        ? t`Welcome, ${buyer.name}. Your e-mail address was not saved, because this site does not use e-mail yet.`
+        : t`Welcome, ${buyer.name}.`,
+      'good',
+    )
   }
 
   return (

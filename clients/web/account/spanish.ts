@@ -56,6 +56,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'Use another address': 'Usar otro correo',
   'We e-mail you when you are outbid or win, and when a lot that you watch is closing.':
     'Te escribimos si superan tu puja, si ganas y cuando va a cerrar un lote que sigues.',
+  'Welcome, {0}. Your e-mail address was not saved, because this site does not use e-mail yet.':
+    'Te damos la bienvenida, {0}. Tu dirección de correo no se ha guardado porque este sitio aún no usa el correo.',
   'Welcome, {0}.': 'Te damos la bienvenida, {0}.',
   'You have not confirmed {0}. If that address is wrong, you will need a member of staff to sign in again. Sign out?':
     'No has confirmado {0}. Si ese correo es incorrecto, necesitarás la ayuda del personal para volver a entrar. ¿Quieres salir?',

@@ -6,6 +6,7 @@ import { h } from '../base/dom.ts'
 import { maySell } from '../base/identity.ts'
 import type { Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { useLoad } from '../base/ui/load.tsx'
 import { Embedded, preactView, useApp } from '../base/ui/mount.tsx'
 import { EditPage } from './catalogue/lot-editor.tsx'
 import { SalePage } from './catalogue/sale-page.tsx'
@@ -15,6 +16,7 @@ import { OrganisationPage } from './organisation-page.tsx'
 import { Link, OfficeTabs, PageHead, useIsOperator } from './parts.tsx'
 import { PeoplePage } from './people/people-page.tsx'
 import { StaffPage } from './staff-page.tsx'
+import { FeaturesOff, UpgradeNotice } from './upgrade-notice.tsx'
 
 const titles: Readonly<Record<string, string>> = {
   people: t`People`,
@@ -30,7 +32,10 @@ export function officeView(app: App, route: Route): View {
 }
 
 function Office({ route }: { readonly route: Route }): JSX.Element {
-  const { identity } = useApp()
+  const { http, identity } = useApp()
+  const methods = useLoad(() => http.signInMethods())
+  const featuresOff = methods.data?.featuresOff ?? []
+  const isPageOff = featuresOff.includes('people') && ['people', 'staff'].includes(pageName(route))
   const isOperator = useIsOperator()
   if (!(operatorPages.includes(pageName(route)) ? isOperator : maySell(identity)))
     return (
@@ -45,7 +50,10 @@ function Office({ route }: { readonly route: Route }): JSX.Element {
   return (
     <section class="page stack">
       <OfficeTabs current={pageName(route)} />
-      <Page route={route} />
+      <FeaturesOff.Provider value={featuresOff}>
+        {featuresOff.length > 0 && <UpgradeNotice onUpgraded={methods.reload} />}
+        {isPageOff ? <PageHead title={titles[pageName(route)] ?? ''} /> : <Page route={route} />}
+      </FeaturesOff.Provider>
     </section>
   )
 }

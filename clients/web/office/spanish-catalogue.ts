@@ -138,4 +138,18 @@ export const spanish: Readonly<Record<string, string>> = {
   'When you publish': 'Al publicar',
   'With 0, all lots close together.': 'Con 0, todos los lotes cierran a la vez.',
   'You have changes that are not saved. Discard them?': 'Tienes cambios sin guardar. ¿Descartarlos?',
+  'Finish the upgrade': 'Terminar la actualización',
+  'Drafts, editing and private fields are still off.':
+    'Los borradores, la edición y los campos privados siguen desactivados.',
+  'Contact details, staff invitations and e-mail are still off.':
+    'Los datos de contacto, las invitaciones al personal y el correo siguen desactivados.',
+  'Switch the new features on': 'Activar las funciones nuevas',
+  'Switch on': 'Activar',
+  'Switch the new features on? After this, you cannot go back to the previous version of Martillo.':
+    '¿Activar las funciones nuevas? Después no se podrá volver a la versión anterior de Martillo.',
+  'The new features are on.': 'Las funciones nuevas están activadas.',
+  'An operator can switch them on here, or with this command:':
+    'Un operador puede activarlas aquí o con este comando:',
+  'Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.':
+    'Hasta que termine la actualización, una venta nueva es pública de inmediato y no se puede editar. Los horarios se eligen al añadir sus lotes.',
 }

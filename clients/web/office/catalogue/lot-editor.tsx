@@ -16,6 +16,7 @@ import { type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useApp } from '../../base/ui/mount.tsx'
 import { Link, PageHead } from '../parts.tsx'
+import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { isSellerOrOperator } from './catalogue.ts'
 import { isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
@@ -200,6 +201,7 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
   const app = useApp()
   const uploads = useSignal(0)
   const createOnce = useCreateOnce()
+  const hasCatalogue = useIsFeatureOn('catalogue')
   const blank: StaffTermsBody = {
     lot: suggestLotNumber(lots.map(({ lot }) => lot)),
     title: '',
@@ -247,7 +249,7 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
         uploads={uploads}
       />
       {sale.closesAt === undefined && <ClosingField value={edits.bind('closesAt')} zone={zone} />}
-      <PrivateFields edits={edits} />
+      {hasCatalogue && <PrivateFields edits={edits} />}
     </Form>
   )
 }

@@ -11,6 +11,7 @@ import { type Bound, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { useApp } from '../../base/ui/mount.tsx'
 import { listTimeZones, SelectField, useIsOperator } from '../parts.tsx'
+import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { isSellerOrOperator } from './catalogue.ts'
 import { type Edits, findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason, Section } from './form-parts.tsx'
@@ -35,20 +36,27 @@ const newSale: SaleTerms = {
   softClose: { windowMs: 120_000, extensionMs: 120_000 },
 }
 
+/** A sale has these only with the feature `catalogue`. */
+const catalogueFields = ['description', 'conditions', 'opensAt', 'closesAt', 'timeZone', 'softClose']
+
 export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   const app = useApp()
   const createOnce = useCreateOnce()
+  const hasCatalogue = useIsFeatureOn('catalogue')
   const edits = useEdits({
     ...formatSale(newSale, zone),
     closesAt: suggestClosing(app.session.serverNowMs(), zone),
   })
   async function create(): Promise<void> {
+    const shown = Object.entries(edits.values).filter(
+      ([name]) => hasCatalogue || !catalogueFields.includes(name),
+    )
     const fields = Object.entries(
-      readSaleChanges(newSale, edits.values, edits.values, app.session.serverNowMs()),
+      readSaleChanges(newSale, edits.values, Object.fromEntries(shown), app.session.serverNowMs()),
     )
     const body = {
       ...Object.fromEntries(fields.filter(([, value]) => value !== null)),
-      draft: true,
+      ...(hasCatalogue && { draft: true }),
     } as HttpRequestOf<'createSale'>
     const { id } = await createOnce(body, (key) => app.http.createSale(body, key))
     edits.clear()
@@ -56,7 +64,11 @@ export function NewSaleForm({ zone }: { readonly zone: string }): JSX.Element {
   }
   return (
     <Form submit={t`Create sale`} onSubmit={create}>
-      <p class="hint">{t`A new sale is a draft. Only staff see it until you publish it, and you can change all of this later.`}</p>
+      <p class="hint">
+        {hasCatalogue
+          ? t`A new sale is a draft. Only staff see it until you publish it, and you can change all of this later.`
+          : t`Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.`}
+      </p>
       <SaleFields sale={newSale} edits={edits} hasBids={false} canChooseClerks />
     </Form>
   )
@@ -117,6 +129,7 @@ function SaleFields({ sale, edits, hasBids, canChooseClerks }: SaleFieldsProps):
   const time = { type: 'datetime-local', readOnly: hasBids } as const
   const number = { inputMode: 'decimal', readOnly: hasBids } as const
   const currencies = [...new Set([sale.currency, ...Intl.supportedValuesOf('currency')])].sort()
+  const hasCatalogue = useIsFeatureOn('catalogue')
   const hasTiers = sale.charges.premium.length > 1
   return (
     <>
@@ -124,36 +137,44 @@ function SaleFields({ sale, edits, hasBids, canChooseClerks }: SaleFieldsProps):
         <TextField {...field('title')} maxLength={titleLengthMax} />
         <TextField {...field('place')} maxLength={titleLengthMax} optional />
       </div>
-      <TextField {...field('description')} maxLength={saleDescriptionLengthMax} rows={2} optional />
-      <TextField
-        {...field('conditions')}
-        maxLength={conditionsLengthMax}
-        rows={4}
-        optional
-        hint={t`For example, when to pay and how to collect.`}
-      />
-      <Section title={t`Schedule`} hint={locked}>
-        <div class="field-pair">
+      {hasCatalogue && (
+        <>
+          <TextField {...field('description')} maxLength={saleDescriptionLengthMax} rows={2} optional />
           <TextField
-            {...field('opensAt')}
-            {...time}
+            {...field('conditions')}
+            maxLength={conditionsLengthMax}
+            rows={4}
             optional
-            hint={t`Leave it empty to open when you publish.`}
+            hint={t`For example, when to pay and how to collect.`}
           />
-          <TextField {...field('closesAt')} {...time} hint={t`The other lots follow in catalogue order.`} />
-          <SelectField
-            {...field('timeZone')}
-            disabled={hasBids}
-            options={listTimeZones(edits.values.timeZone)}
-          />
-        </div>
+        </>
+      )}
+      <Section title={t`Schedule`} hint={locked}>
+        {hasCatalogue && (
+          <div class="field-pair">
+            <TextField
+              {...field('opensAt')}
+              {...time}
+              optional
+              hint={t`Leave it empty to open when you publish.`}
+            />
+            <TextField {...field('closesAt')} {...time} hint={t`The other lots follow in catalogue order.`} />
+            <SelectField
+              {...field('timeZone')}
+              disabled={hasBids}
+              options={listTimeZones(edits.values.timeZone)}
+            />
+          </div>
+        )}
         <div class="field-pair">
           <TextField {...field('every')} {...number} hint={t`With 0, all lots close together.`} />
-          <TextField
-            {...field('softClose')}
-            {...number}
-            hint={t`A late bid leaves the others this long to respond. 0 turns it off.`}
-          />
+          {hasCatalogue && (
+            <TextField
+              {...field('softClose')}
+              {...number}
+              hint={t`A late bid leaves the others this long to respond. 0 turns it off.`}
+            />
+          )}
         </div>
       </Section>
       <Section title={t`Amounts`} hint={locked}>

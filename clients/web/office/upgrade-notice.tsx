@@ -1,0 +1,44 @@
+/** Tells staff which features are still off after an upgrade, and lets an operator switch them on. */
+import { createContext, type JSX } from 'preact'
+import { useContext } from 'preact/hooks'
+import type { SignInMethodsBody } from '../../../protocol/page-answers.ts'
+import { t } from '../base/text.ts'
+import { ActionButton } from '../base/ui/form.tsx'
+import { useApp } from '../base/ui/mount.tsx'
+import { Panel, useIsOperator } from './parts.tsx'
+
+type Features = NonNullable<SignInMethodsBody['featuresOff']>
+
+export const FeaturesOff = createContext<Features>([])
+
+export const useIsFeatureOn = (name: Features[number]): boolean => !useContext(FeaturesOff).includes(name)
+
+export function UpgradeNotice({ onUpgraded }: { readonly onUpgraded: () => Promise<void> }): JSX.Element {
+  const app = useApp()
+  const isOperator = useIsOperator()
+  const hasPeople = useIsFeatureOn('people')
+  const hasCatalogue = useIsFeatureOn('catalogue')
+  async function upgrade(): Promise<void> {
+    const question = t`Switch the new features on? After this, you cannot go back to the previous version of Martillo.`
+    if (!(await app.ask(question, t`Switch on`))) return
+    await app.http.configureHouse({ features: 'all' })
+    app.say(t`The new features are on.`, 'good')
+    await onUpgraded()
+  }
+  return (
+    <Panel title={t`Finish the upgrade`}>
+      {!hasCatalogue && <p>{t`Drafts, editing and private fields are still off.`}</p>}
+      {!hasPeople && <p>{t`Contact details, staff invitations and e-mail are still off.`}</p>}
+      {isOperator ? (
+        <div class="actions">
+          <ActionButton label={t`Switch the new features on`} onPress={upgrade} />
+        </div>
+      ) : (
+        <p>
+          {t`An operator can switch them on here, or with this command:`}{' '}
+          <code>martillo house configure --upgrade</code>
+        </p>
+      )}
+    </Panel>
+  )
+}
