@@ -118,6 +118,9 @@ test.runIf(here)(
     await second.locator('.card').getByText('A quilt').click()
     await sees(second, 'You are in the lead')
 
+    await operatorOf(withMail).manage(lot.id, 'close')
+    await sees(second, 'You won this lot')
+
     await go(second, '#/account')
     await second.getByRole('heading', { name: '李 <b>Na</b>' }).waitFor()
     await second.getByLabel('Postal address').fill('1 High Street\nLeeds')
@@ -133,6 +136,7 @@ test.runIf(here)(
       postalAddress: '1 High Street\nLeeds',
       mailOptOut: true,
     })
+    expect(data.events.at(-1)).toMatchObject({ event: { type: 'won', auctionId: lot.id } })
     await press(second, 'Erase my account')
     await inspect(second, 'erase')
     await press(second, 'Erase permanently')

@@ -3,6 +3,7 @@ import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import type { BuyerProfileBody, SignInMethodsBody } from '../../../protocol/page-answers.ts'
+import { buyerDataOf } from '../../core/audit.ts'
 import { h } from '../base/dom.ts'
 import type { Identity } from '../base/identity.ts'
 import { loaded } from '../base/panels.ts'
@@ -135,7 +136,7 @@ export function DataPanel({ id }: { readonly id: SubjectId }): JSX.Element {
     isAsking.value = !isAsking.value
   }
   async function exportData(): Promise<void> {
-    const data = await app.http.get(`/buyers/${encodeURIComponent(id)}/export`)
+    const data = await buyerDataOf(app.http, id)
     download('my-data.json', [JSON.stringify(data, null, 2)])
   }
   async function erase(): Promise<void> {
