@@ -204,6 +204,7 @@ test.runIf(hasChromium())(
     await page.getByText('Oil, signed').waitFor()
     await ask('sam', 'PATCH', `/auctions/${absentee}`, correction)
     await page.getByText('A lot was corrected after you bid').waitFor()
+    await page.getByText('We keep bidding for you up to your maximum, unless').waitFor()
     await page.getByRole('button', { name: 'Withdraw the unused part' }).click()
     await page.getByRole('button', { name: 'Withdraw the unused part' }).waitFor({ state: 'detached' })
     expect(await ask('ann', 'GET', `/auctions/${id}`)).toMatchObject({

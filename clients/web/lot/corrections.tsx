@@ -191,7 +191,7 @@ function EarlierBid({
         <>
           <p>
             {keepsPrice
-              ? t`You may withdraw the unused part of your bid. Your bid of ${money(price, currency)} stands, and we will not bid further for you.`
+              ? t`We keep bidding for you up to your maximum, unless you withdraw the unused part. Your bid of ${money(price, currency)} stands either way.`
               : t`You may withdraw your bid.`}
           </p>
           {/* The bid box has the button for sealed and absentee bids, except while the lot is paused. */}

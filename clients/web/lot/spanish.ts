@@ -15,10 +15,10 @@ export const spanish: Readonly<Record<string, string>> = {
   'The conditions of sale changed after you bid.': 'Las condiciones de venta cambiaron después de tu puja.',
   'There was no description.': 'No había descripción.',
   'This lot was corrected after you bid.': 'Este lote se corrigió después de tu puja.',
+  'We keep bidding for you up to your maximum, unless you withdraw the unused part. Your bid of {0} stands either way.':
+    'Seguimos pujando por ti hasta tu máximo, salvo que retires la parte no utilizada. Tu puja de {0} sigue en pie en ambos casos.',
   'What it said before': 'Qué decía antes',
   'Withdraw the unused part': 'Retirar la parte no utilizada',
-  'You may withdraw the unused part of your bid. Your bid of {0} stands, and we will not bid further for you.':
-    'Puedes retirar la parte no utilizada de tu puja. Tu puja de {0} sigue en pie y no pujaremos más por ti.',
   'You may withdraw your bid.': 'Puedes retirar tu puja.',
   'Your bid no longer counts. Please bid again if you are still interested.':
     'Tu puja ya no cuenta. Vuelve a pujar si te sigue interesando.',
