@@ -6,6 +6,7 @@
  */
 import { detailsOf, type LotDetails, type LotImage, thumbnailOf } from '../../../protocol/lot-details.ts'
 import { withHiddenReplaced } from '../../../protocol/visible-text.ts'
+import { parseAmount } from '../../core/amounts.ts'
 import { h } from '../base/dom.ts'
 import { type Block, markdownOf, type Span } from '../base/markdown.ts'
 import { money } from '../base/money-text.ts'
@@ -67,12 +68,20 @@ function fieldsOf(item: unknown): Readonly<Record<string, unknown>> {
 }
 
 /** Plain members of an item, with what is expected for the thing among them. */
-function factsOf(auction: Described): readonly (readonly [name: string, text: string])[] {
+export function factsOf(auction: Described): readonly (readonly [name: string, text: string])[] {
   const estimate = estimateOf(auction)
   return Object.entries(fieldsOf(auction.item)).flatMap(([name, value]) => {
     if (name === 'estimate') return estimate === undefined ? [] : [[t`Estimate`, estimate] as const]
+    if (name === 'value' && typeof value === 'string')
+      return [[t`Value`, formatValue(value, auction.currency)] as const]
     return name !== 'description' && isPlain(value) ? [[seen(name), seen(String(value))] as const] : []
   })
+}
+
+/** A spreadsheet keeps the currency sign in the cell's format, so an imported value is often a bare number. */
+function formatValue(text: string, currency: string): string {
+  const read = /^\d+(\.\d{1,2})?$/.test(text) ? parseAmount(text, currency) : undefined
+  return read?.ok ? money(read.amount, currency) : seen(text)
 }
 
 /** A description with hidden characters, which a lot of a sale cannot have. */

@@ -4,6 +4,7 @@
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { showsRanks } from '../../../protocol/formats.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { isEnded } from '../../core/index.ts'
 import { countdown } from '../base/countdown.ts'
 import { h } from '../base/dom.ts'
@@ -26,7 +27,7 @@ export function lotTerms(): LotTerms {
   }
 }
 
-function rowsOf(auction: AuctionView): TermRow[] {
+export function rowsOf(auction: AuctionView): TermRow[] {
   const { currency, softClose, extensions } = auction
   const rows: (TermRow | undefined)[] = [
     ...formatRows(auction),
@@ -42,7 +43,8 @@ function rowsOf(auction: AuctionView): TermRow[] {
     extensions === 0
       ? undefined
       : [t`Extended`, plural(extensions, { one: t`once`, other: t`${extensions} times` })],
-    [t`Sold by`, auction.sellerId],
+    // The seller of a lot is the staff account that entered it, which means nothing to a bidder.
+    lotOfId(auction.id) === undefined ? [t`Sold by`, auction.sellerId] : undefined,
   ]
   return rows.filter((row) => row !== undefined)
 }

@@ -48,18 +48,20 @@ export function saleHeading(): SaleHeading {
       setText(stage, stageWords[stageOf(lots)])
       setAttribute(stage, 'data-status', stageOf(lots))
       const { place } = sale
-      setText(where, [place, opensAt(lots, sale.timeZone)].filter((one) => one !== undefined).join(' · '))
+      setText(
+        where,
+        [place, describeOpening(lots, sale.timeZone)].filter((one) => one !== undefined).join(' · '),
+      )
     },
   }
 }
 
-/** When the first lot opens, or has opened. */
-function opensAt({ all, isComplete }: SaleLots, timeZone: string | undefined): string | undefined {
+/** When the first lot opens, or has opened. Without a label, guests would take it for the date of the event. */
+export function describeOpening(lots: SaleLots, timeZone: string | undefined): string | undefined {
+  const { all, isComplete } = lots
   if (!isComplete || all.length === 0) return undefined
-  return momentInWords(
-    all.reduce((least, lot) => Math.min(least, lot.opensAt), Number.POSITIVE_INFINITY),
-    timeZone,
-  )
+  const first = all.reduce((least, lot) => Math.min(least, lot.opensAt), Number.POSITIVE_INFINITY)
+  return `${stageOf(lots) === 'scheduled' ? t`Opens` : t`Opened`}: ${momentInWords(first, timeZone)}`
 }
 
 /** What holds for all lots, and how far they are. */
