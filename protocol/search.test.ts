@@ -32,6 +32,17 @@ it.each([
   expect(matchPerson(search)({ name: 'Ann Lee' })).toBe(false)
 })
 
+it.each([
+  ['Blue vase', 'vase, blue'],
+  ['Ming bowl', 'bowl (Ming)'],
+  ['St Ives', 'St. Ives?'],
+  ['Ann Smith', 'Smith, Ann'],
+])('%s is found by %s, whatever the punctuation around the words', (text, search) => {
+  expect(finds({ title: text }, search)).toBe(true)
+  expect(matchPerson(search)({ name: text })).toBe(true)
+  expect(finds({ title: text }, '?')).toBe(false)
+})
+
 it('covers every public field, but no field names, private fields or picture addresses', () => {
   const lot = {
     private: { consignor: 'Quentin' },

@@ -63,10 +63,14 @@ const namesEstimate = (word: string, estimates: readonly number[]): boolean =>
     return /^[\d.]+$/.test(number) && estimates.includes(Number(number))
   })
 
-export const hasWords = ({ estimates, text }: SearchText, search: string): boolean =>
+/** Splits at spaces and drops punctuation around each word, as in `vase, blue` or `(Ming)`. */
+const splitWords = (search: string): string[] =>
   fold(search)
     .split(/\s+/)
-    .every((word) => text.includes(word) || namesEstimate(word, estimates))
+    .map((word) => /[^.,;:!?¡¿()[\]](?:.*[^.,;:!?¡¿()[\]])?/.exec(word)?.[0] ?? word)
+
+export const hasWords = ({ estimates, text }: SearchText, search: string): boolean =>
+  splitWords(search).every((word) => text.includes(word) || namesEstimate(word, estimates))
 
 interface Searchable {
   readonly name: string
@@ -77,7 +81,7 @@ interface Searchable {
 /** A person matches if every word is in the name, address or phone number. A phone number matches however it is punctuated. */
 export function matchPerson(search: string): (person: Searchable) => boolean {
   const address = normaliseEmail(search)
-  const words = fold(address.ok ? address.value : search).split(/\s+/)
+  const words = splitWords(address.ok ? address.value : search)
   const digits = /^[\d\s()+./\p{Dash}]+$/u.test(search) ? search.replace(/\D/g, '') : ''
   return ({ email = '', name, phone = '' }) => {
     if (digits !== '' && phone.replace(/\D/g, '').includes(digits)) return true
