@@ -83,6 +83,7 @@ export function countOutcomes(lots: readonly PlannedLot[]): Record<PlannedLot['o
 
 export function formatOutcomes(lots: readonly PlannedLot[], currency: string, isDryRun: boolean): string {
   const { added, changed, refused, unchanged } = countOutcomes(lots)
+  if (added === 1 && lots.length === 1) return `1 lot ${isDryRun ? 'is valid, and would be added' : 'added'}`
   if (added === lots.length) return `${added} lots ${isDryRun ? 'are valid, and would be added' : 'added'}`
   const lines = (['added', 'unchanged'] as const).flatMap((outcome) => {
     const listed = lots.filter((lot) => lot.outcome === outcome)

@@ -106,7 +106,7 @@ it('updates lots as the dry run says, and names those that bids have fixed', asy
   expect((await load(id, '3,Blue jug,10')).code).toBe(1)
   expect((await load(id, '3,Blue jug,10', '--reason', 'The colour was missing')).code).toBe(0)
   await house.ask(`/auctions/${id}:2/cancel`, { token: house.operatorToken, body: {} })
-  expect((await load(id, '2,Carpet,20')).stdout).toBe('1 lots added\n')
+  expect((await load(id, '2,Carpet,20')).stdout).toBe('1 lot added\n')
   expect((await readViews(id))[1]).toMatchObject({ title: 'Carpet', status: 'open' })
 })
 
@@ -130,7 +130,9 @@ it.each([{}, { draft: true }])(
       ),
     )
     const marked = (await sale('export', id, '--bom')).stdout
-    expect(marked).toMatch(/^\uFEFFlot,.*,name,reserve,private:donor\n1,Café table,.*,50.00,Pat\n/)
+    expect(marked).toMatch(
+      /^\uFEFFlot,.*,winner,reserve,private:donor,paddle,name\n1,Café table,.*,50.00,Pat,,\n/,
+    )
     const open = (await sale('export', id, '--public')).stdout
     expect(open).not.toMatch(/Pat|50\.00/)
     await sale('export', id, '--out', join(folder.path, 'e.xlsx'))

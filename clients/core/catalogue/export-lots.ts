@@ -88,7 +88,7 @@ function alignCells(lots: readonly (readonly NamedCell[])[]): { headings: string
   }
 }
 
-/** The public terms, then the results so far, then reserves and private fields where `terms` has any. */
+/** The public terms, the results so far, any reserves and private fields in `terms`, then the buyer's paddle and name. */
 export function layOutLots(views: readonly AuctionView[], { terms, winners }: StaffData = {}): OutputSheet {
   const lots = views.map(toSaleLot)
   const currency = views[0]?.currency ?? 'USD'
@@ -112,15 +112,21 @@ export function layOutLots(views: readonly AuctionView[], { terms, winners }: St
       status,
       formatCell(hammerPrice, currency),
       winner ?? undefined,
+      ...(secrets.rows[at] ?? []),
       buyer?.paddle,
       buyer?.name,
-      ...(secrets.rows[at] ?? []),
     ]
   })
   const first = ['lot', 'title', 'opening', 'buynow', ...(hasFees ? ['fee'] : []), 'tags']
   return {
     name: 'Catalogue',
-    headings: [...first, ...items.headings, ...resultColumns, ...secrets.headings],
+    headings: [
+      ...first,
+      ...items.headings,
+      ...resultColumns.slice(0, 3),
+      ...secrets.headings,
+      ...resultColumns.slice(3),
+    ],
     rows,
   }
 }
