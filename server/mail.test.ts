@@ -142,7 +142,7 @@ it('OUTBOX8: an outbid bidder without a webhook gets e-mail, which does not show
   await ana.bid(lot, 1_000)
   await rival.bid(lot, 987_600, { kind: 'max' })
   const { subject, text, html, parsed } = await ana.next()
-  expect(subject).toBe('Han superado su puja por Reloj <i>')
+  expect(subject).toBe('Han superado tu puja por Reloj <i>')
   expect(parsed.from?.value).toEqual([{ name: 'Amigos del Museo', address: 'bids@auction.example' }])
   expect(text).toMatch(/Puja actual: 1\d,\d\d\s€\nCierre: .*GMT\+9\n/)
   expect(text).toContain(`${house.server.url}/#/auction/${lot}`)
