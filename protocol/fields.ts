@@ -179,9 +179,9 @@ export const charges = z
     if (fault !== undefined) context.addIssue({ code: 'custom', message: `must be charges: ${fault}` })
   })
 
-export const lotNumber = z
-  .string({ error: 'must be the number of a lot, as "12" or "12A"' })
-  .regex(lotNumberShape, { error: 'must be the number of a lot, as "12" or "12A"' })
+const lotNumberError =
+  'must be a lot number in a string, such as "12" or "12A", with no leading zero or lower-case letter'
+export const lotNumber = z.string({ error: lotNumberError }).regex(lotNumberShape, { error: lotNumberError })
 
 /** The falling price of a Dutch auction (`price-schedule.ts`). */
 export const priceSchedule: z.ZodType<PriceSchedule, PriceSchedule> = z.strictObject({

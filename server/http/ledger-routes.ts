@@ -151,7 +151,9 @@ class LedgerRoutes {
       own,
       rule = '',
     } = found ??
-    notFound('the ledger has no bid of yours in this auction; a sealed one enters it at the close')
+    notFound(
+      'the ledger has no bid of yours in this auction: an absentee bid enters it when the lot opens, and a sealed bid at the close',
+    )
     const receipt = await this.#receiptOf(auctionId, own, call.query)
     const lost = decidedBy && {
       rule,
