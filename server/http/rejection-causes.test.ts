@@ -65,7 +65,11 @@ test.each([
     'own_auction',
     () => post(`${plain}/paddles`, { bidderId: 'sam', status: 'approved' }),
   ],
-  ['who created the sale', 'not_the_seller', () => post(`${plain}/lots`, { ...terms, lot: '3' })],
+  [
+    'auctioneers',
+    'not_the_seller',
+    async () => post(`${plain}/lots`, { ...terms, lot: '3' }, await house.tokenFor('eve', 'seller')),
+  ],
   [
     'already has a lot 1',
     'auction_exists',

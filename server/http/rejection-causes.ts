@@ -128,7 +128,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   },
 
   create_auction: {
-    not_the_seller: 'only the seller who created the sale may add lots to it',
+    not_the_seller: saleStaffOnly,
     auction_exists: ({ auctionId }) => {
       const lot = lotOfId(auctionId)
       return lot === undefined

@@ -21,7 +21,14 @@ import { type AuctionId, isId, type ServerId, type SubjectId } from '../../proto
 import { pageLimitMax } from '../../protocol/limits.ts'
 import { isShortOfAskingBid } from '../../protocol/rejection-codes.ts'
 import { firstCursor, readCursor, readStreamName, writeCursor } from '../../protocol/streams.ts'
-import type { AuctionView, BidPlaced, Cluster, Command, Expected } from '../../state-cluster/index.ts'
+import type {
+  AuctionView,
+  BidPlaced,
+  Cluster,
+  Command,
+  Expected,
+  SaleView,
+} from '../../state-cluster/index.ts'
 import { reads, termsFault } from '../../state-cluster/index.ts'
 import type { Arrivals } from '../arrivals.ts'
 import type { Admission } from '../auth/admission.ts'
@@ -68,7 +75,7 @@ import { pictureHandlers } from './picture-routes.ts'
 import { profileHandlers } from './profile-routes.ts'
 import { type ReportContext, reportHandlers } from './report-routes.ts'
 import { type Call, type Handlers, type Outcome, type Route, routesOf } from './route.ts'
-import { findPreview, readChanged } from './sale-access.ts'
+import { findPreview, pickStaffRole, readChanged } from './sale-access.ts'
 import { saleHandlers } from './sale-routes.ts'
 import { signInHandlers } from './sign-in-routes.ts'
 import { staffHandlers } from './staff-routes.ts'
@@ -114,7 +121,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...auctionHandlers(context),
     ...editHandlers(context),
     ...bidHandlers(context),
-    ...saleHandlers(context, (call, body, lotId) => createAuction(context, call, body, lotId)),
+    ...saleHandlers(context, (call, body, lotId, sale) => createAuction(context, call, body, lotId, sale)),
     ...draftHandlers(context),
     ...batchHandlers(context),
     ...lotHandlers(context),
@@ -245,6 +252,7 @@ async function createAuction(
   call: Call,
   body: Parameters<typeof buildTerms>[0],
   auctionId: AuctionId = auctionIdOf(identityOf(call).subject, call.requestId),
+  sale?: SaleView,
 ): Promise<HttpAnswer> {
   const { config, cluster } = context
   const { subject } = identityOf(call)
@@ -261,6 +269,7 @@ async function createAuction(
     serverId,
     terms,
     ...buildPrivate(body),
+    ...(sale && pickStaffRole(identityOf(call), sale)),
   }
   const reply = await propose(cluster, cluster.groupOf(auctionId), command, call.span)
   if (!reply.ok) return rejectionAnswer(reply)

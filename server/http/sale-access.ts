@@ -58,3 +58,12 @@ export async function readChanged(caller: Caller, auctionId: AuctionId): Promise
   // The lot may be published between the first two reads.
   return (await read()) ?? (await findPreview(caller, auctionId)) ?? read()
 }
+
+/** The `staffRole` of a command that adds a lot. It is absent for the sale's own seller and for outsiders. */
+export function pickStaffRole(
+  identity: Identity,
+  sale: SaleView,
+): { readonly staffRole?: 'operator' | 'seller' } {
+  if (identity.subject === sale.sellerId || !isStaff(identity, sale)) return {}
+  return { staffRole: hasRole(identity, 'operator') ? 'operator' : 'seller' }
+}

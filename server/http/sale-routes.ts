@@ -62,6 +62,7 @@ type CreateAuction = (
   call: Call,
   body: Omit<HttpBodyOf<'createLot'>, 'lot'>,
   lotId: AuctionId,
+  sale: SaleView,
 ) => Promise<HttpAnswer>
 
 /** The maximum number of lots per response. It is small because each lot has its description. */
@@ -83,7 +84,7 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
         if (timeFault !== undefined) return problemAnswer('field_invalid', { detail: timeFault })
         const detail = lotFault({ ...body, currency, format }, terms)
         return detail === undefined
-          ? createAuction(call, { ...body, currency }, lotIdOf(id, lot))
+          ? createAuction(call, { ...body, currency }, lotIdOf(id, lot), sale)
           : problemAnswer('terms_invalid', { detail })
       }),
     listLots: (call) => withSale(call, (sale) => listLots(call.cluster, call, sale)),

@@ -174,15 +174,43 @@ test('BATCH3: outcomes reveal neither a hidden bid nor, to an auctioneer, the re
   const raise = ['1', '2'].map((lot) => ({ lot, openingBid: 200 }))
   expect(await sale.outcomes(raise, { dryRun: true })).toEqual(['changed', 'changed'])
   const abe = await house.tokenFor('abe', 'seller')
-  const guesses = [{ lot: '1', reserve: 300 }, { lot: '2', reserve: 301 }, ...entries('3')]
+  const guesses = [
+    { lot: '1', reserve: 300 },
+    { lot: '2', reserve: 301 },
+  ]
   expect((await sale.batch(guesses, { dryRun: true }, abe)).lots.map(({ code }) => code)).toEqual(
-    Array(3).fill('not_the_seller'),
+    Array(2).fill('not_the_seller'),
   )
   const eve = await house.tokenFor('eve', 'seller')
   expect((await post(`/sales/${sale.id}/lots/batch`, { lots: [] }, eve)).status).toBe(403)
   const draft = await newSale({ draft: true })
   expect((await post(`/sales/${draft.id}/lots/batch`, { lots: [] }, eve)).status).toBe(404)
 })
+
+test.each([false, true])(
+  "SALE3: staff add lots, which belong to the sale's seller (draft: %s)",
+  async (draft) => {
+    const sale = await newSale({ closesAt: Date.now() + hour, closesEveryMs: 60_000, draft })
+    const abe = await house.tokenFor('abe', 'seller')
+    const olga = await house.tokenFor('olga', 'operator')
+    const add = async (lot: string, token: string, reserve = 300) =>
+      (await post(`/sales/${sale.id}/lots`, { ...entries(lot)[0], reserve }, token)).status
+    expect([await add('1', seller), await add('2', abe), await add('3', olga)]).toEqual([201, 201, 201])
+    expect(await add('9', await house.tokenFor('eve', 'seller'))).toBe(draft ? 404 : 403)
+    // Sending an existing lot again must not confirm a guess at its reserve.
+    expect([await add('1', abe), await add('1', abe, 301)]).toEqual([409, 409])
+    expect((await sale.batch(entries('2A'), {}, abe)).lots).toMatchObject([{ outcome: 'added' }])
+    expect((await sale.batch(entries('4'), {}, olga)).lots).toMatchObject([{ outcome: 'added' }])
+    if (draft) await post(`/sales/${sale.id}/publish`, {}, abe)
+    expect((await sale.lots()).map(({ sellerId }) => sellerId)).toEqual(Array(5).fill('sam'))
+    expect(await sale.closes()).toEqual([0, 60, 120, 180, 240])
+    const acts = await house.ask('/streams/house?type=act_done&limit=1000', { token: olga })
+    const events = (acts.body['events'] as { event: object }[]).map(({ event }) => event)
+    const act = draft ? 'add_draft_lot' : 'create_auction'
+    expect(events).toContainEqual(expect.objectContaining({ act, actor: 'abe', role: 'seller' }))
+    expect(events).toContainEqual(expect.objectContaining({ act, actor: 'olga', role: 'operator' }))
+  },
+)
 
 test("BATCH4: a draft's default times give way to a schedule, and a lot's own times do not", async () => {
   const sale = await newSale({ draft: true, closesEveryMs: 60_000 })

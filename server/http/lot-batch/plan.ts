@@ -26,6 +26,7 @@ import { buildPatch, buildPrivate, buildTerms } from '../auction-terms.ts'
 import { identityOf } from '../call-parts.ts'
 import { causeOf } from '../rejection-causes.ts'
 import type { Call } from '../route.ts'
+import { pickStaffRole } from '../sale-access.ts'
 import { type Layout, layOut } from './lay-out.ts'
 
 type Batch = HttpBodyOf<'batchLots'>
@@ -107,15 +108,19 @@ export class BatchPlanner {
   }
 
   #readCreation(at: number): Step {
-    const { batch, sale, serverId } = this.#request
+    const { batch, call, sale, serverId } = this.#request
     const entry = batch.lots[at] as Batch['lots'][number]
     const read = checkHttpBody('createLot', entry)
     if (!read.ok) return refusedStep(entry.lot, read.code, read.message)
     this.#noteIgnored(at, read.ignoredFields)
     const { lot, ...body } = read.body
     const { requestId, subject } = this.#sender()
-    if (subject !== sale.sellerId)
-      return refusedStep(lot, 'not_the_seller', 'only the seller who created the sale may add lots to it')
+    if (subject !== sale.sellerId && !this.#numbers.hasCatalogue)
+      return refusedStep(
+        lot,
+        'not_the_seller',
+        'until the feature catalogue is on, only the seller who created the sale may add lots to it',
+      )
     const { opensAt, softClose } = (sale.terms.closesAtMs === undefined && batch.defaults) || {}
     const takesSoftClose = softClose !== undefined && (body.format ?? 'english') === 'english'
     const defaults = { ...(opensAt !== undefined && { opensAt }), ...(takesSoftClose && { softClose }) }
@@ -128,6 +133,7 @@ export class BatchPlanner {
         type: 'create_auction',
         ...{ subject, requestId, serverId, auctionId, terms },
         ...(fields.length > 0 && { private: fields }),
+        ...pickStaffRole(identityOf(call), sale),
       },
     }
   }

@@ -159,6 +159,8 @@ export const createAuction = variant('create_auction', 64, {
   private: added(privateFields),
   /** The close that a batch's default times give the lot. `durationMs` only approximates it, unless the lot is a draft. */
   closesAtMs: added(count),
+  /** The sender's role, if they add a lot to a sale that someone else created. The lot belongs to that seller. */
+  staffRole: added(word({ operator: 1, seller: 2 })),
 })
 export type CreateAuction = VariantOf<typeof createAuction>
 

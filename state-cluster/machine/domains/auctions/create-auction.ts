@@ -45,13 +45,15 @@ export function createAuction(context: ApplyContext, command: CreateAuction): Re
       : refuse('auction_exists')
   if (auctions.endOfRemoved(auctionId) !== undefined) return refuse('auction_exists')
   if (!hasCapacity(state, 1, terms.tags)) return refuse('limit_exceeded')
-  const refusal = refuseLot(state, command, known !== undefined) ?? refusePrivate(state, auctionId, command.private)
+  const refusal =
+    refuseLot(state, command, known !== undefined) ?? refusePrivate(state, auctionId, command.private)
   if (refusal !== undefined) return refusal
   const owner = servers.ownerFor(command.serverId, atMs)
   if (owner === undefined) return refuse('limit_exceeded')
 
-  const audit = (): void => publishCreation(context, command, auctionId)
-  const auction = addAuction(context, command, owner, audit, known)
+  const audit = (): void => publishCreation(context, command, auctionId, command.staffRole)
+  const subject = sale?.sellerId ?? command.subject
+  const auction = addAuction(context, { ...command, subject }, owner, audit, known)
   privates.set(auctionId, command.private ?? [])
   if (owner.id !== command.serverId) context.gain(owner.id)
   return { ok: true, type: 'auction', auctionId, seq: auction.seq }

@@ -87,7 +87,7 @@ const create: CommandDefinition<commands.CreateAuction> = {
   run: createAuction,
   request: createAuctionRequest,
   feature: (command) =>
-    (command.private ?? command.closesAtMs) === undefined
+    (command.private ?? command.closesAtMs ?? command.staffRole) === undefined
       ? commands.featureOfTerms(command.terms)
       : 'catalogue',
   // An unknown format may come from a newer release.

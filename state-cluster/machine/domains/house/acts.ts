@@ -82,7 +82,8 @@ export function publishCreation(
   context: ApplyContext,
   command: { readonly type: string; readonly subject: SubjectId; readonly requestId: RequestId },
   object: string,
+  role: ActFacts['role'] = 'seller',
 ): void {
   const { requestId: request, subject: actor, type: act } = command
-  if (context.state.ledger.isOpen) publishAct(context, { act, object, actor, role: 'seller', request })
+  if (context.state.ledger.isOpen) publishAct(context, { act, object, actor, role, request })
 }

@@ -39,7 +39,7 @@ export function mostLots({ closesAtMs, closesEveryMs }: SaleTerms, limits: Limit
 /** Rejects a lot that its sale cannot take. Returns `undefined` if the auction may be created. */
 export function refuseLot(
   { group, limits, sales }: DomainState,
-  { auctionId, subject, terms }: CreateAuction,
+  { auctionId, staffRole, subject, terms }: CreateAuction,
   isRelisted = false,
 ): Rejected | undefined {
   const lot = lotOfId(auctionId)
@@ -47,7 +47,8 @@ export function refuseLot(
   const sale = sales.get(lot.saleId)
   // Until the feature `sales` is on, an ordinary auction may have an id that looks like a lot id.
   if (sale === undefined) return group.has('sales') ? refuse('sale_not_found') : undefined
-  if (sale.sellerId !== subject) return refuse('not_the_seller')
+  const isStaff = staffRole !== undefined && sale.hasStaff({ operator: staffRole === 'operator', subject })
+  if (sale.sellerId !== subject && !isStaff) return refuse('not_the_seller')
   if (lotFault(terms, sale.terms) !== undefined) return refuse('terms_invalid')
   const isFull = sale.lots.size >= mostLots(sale.terms, limits) || sales.rowCount >= limits.saleRowsMax
   return isFull && !isRelisted ? refuse('limit_exceeded') : undefined

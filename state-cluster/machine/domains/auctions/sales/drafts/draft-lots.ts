@@ -66,7 +66,13 @@ export function addDraftLot(context: ApplyContext, sale: Sale, command: CreateAu
     ...(command.closesAtMs !== undefined && { hasDefaultTimes: true }),
   })
   state.privates.set(auctionId, command.private ?? [])
-  publishSaleAct(context, 'add_draft_lot', { subject, requestId: command.requestId, saleId: sale.id })
+  const operator = command.staffRole === 'operator'
+  publishSaleAct(context, 'add_draft_lot', {
+    subject,
+    requestId: command.requestId,
+    operator,
+    saleId: sale.id,
+  })
   return replyWith(auctionId)
 }
 
