@@ -64,8 +64,16 @@ describe('editing an auction', () => {
     const command = office.command({ title: 'Clock', reserve: 6_666 }, { reason: 'A typo' })
     expect(office.ask(command)).toEqual(office.ask(command))
     expect(office.edit({ title: 'Clock', opensAtMs: 5 }).ok).toBe(true)
-    expect(office.typesSince(mark)).toEqual(['auction_edited', 'lot_edited', 'act_done'])
-    expect(JSON.stringify(office.events.slice(mark))).not.toMatch(/6666|7777/)
+    expect(office.typesSince(mark)).toEqual([
+      'terms_recorded',
+      'auction_edited',
+      'terms_recorded',
+      'lot_edited',
+      'act_done',
+    ])
+    // The ledger keeps the reserve of each version as a secret.
+    const others = office.events.slice(mark).filter(({ type }) => type !== 'terms_recorded')
+    expect(JSON.stringify(others)).not.toMatch(/6666|7777/)
     expect(office.view(one).corrections).toEqual([
       { version: 2, atMs: startMs, fields: ['title'], reason: 'A typo' },
     ])
@@ -182,7 +190,7 @@ describe('editing an auction', () => {
     office.accept('ann', 500, 'max', one)
     office.edit({ lotFee: 50 })
     expect(office.view(one).corrections).toMatchObject([{ voidsBids: true }])
-    expect(office.standing('ann', one)).toEqual({ status: 'none' })
+    expect(office.standing('ann', one)).toEqual({ status: 'none', corrected: { isVoid: true, version: 2 } })
     office.accept('ann', 500, 'max', one)
     office.accept('bob', 700, 'max', one)
     office.edit({ openingBid: 700, lotFee: 40 })
