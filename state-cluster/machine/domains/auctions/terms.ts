@@ -23,13 +23,16 @@ export function areTags(tags: readonly string[], countMax: number, limits: Limit
   return true
 }
 
-function isSoftClose(softClose: SoftClose, limits: Limits): boolean {
+export function softCloseFault(softClose: SoftClose | undefined, limits: Limits): string | undefined {
+  if (softClose === undefined) return undefined
   const { windowMs, extensionMs, limit } = softClose
-  return (
+  const isValid =
     isWithin(windowMs, 1, limits.softCloseMsMax) &&
     isWithin(extensionMs, 1, limits.softCloseMsMax) &&
     (limit === undefined || isWithin(limit, 0, Number.MAX_SAFE_INTEGER))
-  )
+  return isValid
+    ? undefined
+    : `softClose must have windowMs and extensionMs from 1 to ${limits.softCloseMsMax}, and a limit from 0`
 }
 
 /**
@@ -51,8 +54,8 @@ export function termsFault(terms: AuctionTerms, within: Limits = limits): string
     return `durationMs must be an integer from 1 to ${within.durationMsMax}`
   if (opensAtMs !== undefined && !isWithin(opensAtMs, 0, within.opensAtMsMax))
     return `opensAt must be an integer from 0 to ${within.opensAtMsMax}`
-  if (softClose !== undefined && !isSoftClose(softClose, within))
-    return `softClose must have windowMs and extensionMs from 1 to ${within.softCloseMsMax}, and a limit from 0`
+  const softFault = softCloseFault(softClose, within)
+  if (softFault !== undefined) return softFault
   if (terms.hidesReserve && (terms.reserve === undefined || terms.buyNow !== undefined))
     return 'reserveVisibility must be left out if there is no reserve, or if there is a buyNow, which would reveal the reserve'
   const { fee, related = [] } = terms.lotTerms ?? {}

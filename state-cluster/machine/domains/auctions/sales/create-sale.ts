@@ -15,6 +15,7 @@ import { isWithin, type Limits, limits } from '../../../limits.ts'
 import { refuse } from '../../../refuse.ts'
 import { publishCreation } from '../../house/acts.ts'
 import { recordConditions } from '../../ledger/versions.ts'
+import { softCloseFault } from '../terms.ts'
 import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
 import { Sale } from './sales.ts'
 import { scheduleFault } from './schedule.ts'
@@ -37,7 +38,9 @@ export function saleFault(terms: SaleTerms, within: Limits = limits): string | u
   if (auctioneers.length > within.auctioneersMax)
     return `auctioneers must be at most ${within.auctioneersMax}`
   const fault = chargesFault(charges)
-  return fault === undefined ? scheduleFault(terms, within) : `charges: ${fault}`
+  return fault === undefined
+    ? (scheduleFault(terms, within) ?? softCloseFault(terms.softClose, within))
+    : `charges: ${fault}`
 }
 
 /** The feature that must be on before this command is accepted. */

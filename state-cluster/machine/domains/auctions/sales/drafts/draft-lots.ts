@@ -16,6 +16,7 @@ import { refuse } from '../../../../refuse.ts'
 import { type AuctionTerms, bySchedule, type CreateAuction } from '../../commands.ts'
 import type { EditAuction } from '../../edits/commands.ts'
 import { changedFields, patchTerms } from '../../edits/patch.ts'
+import { formatOf } from '../../formats/registry.ts'
 import { termsFault } from '../../terms.ts'
 import type { Draft } from '../lot-row.ts'
 import { lotFault, refuseLot } from '../lots.ts'
@@ -33,7 +34,9 @@ export function findDraftSale(state: DomainState, id: AuctionId): Sale | undefin
 
 /** A draft's terms in the sale's currency, which may have changed since the lot was added. Amounts keep their numbers. */
 export function draftTerms({ terms: { closesAtMs, currency } }: Sale, draft: Draft): AuctionTerms {
-  const joinsSchedule = draft.hasDefaultTimes === true && closesAtMs !== undefined
+  // A price that falls by the clock needs a duration of its own.
+  const isClocked = formatOf(draft.terms.format)?.schedule !== undefined
+  const joinsSchedule = draft.hasDefaultTimes === true && closesAtMs !== undefined && !isClocked
   const terms = joinsSchedule
     ? patchTerms(draft.terms, { durationMs: bySchedule, opensAtMs: null })
     : draft.terms

@@ -1,10 +1,10 @@
 import fc from 'fast-check'
-import { buildDraftCommand, draftCommandKinds } from '../../../../testing/drafts.ts'
 import { describe, expect, test } from 'vitest'
 import { mayCostMore, noCharges } from '../../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../../../../protocol/ids.ts'
 import type { Command } from '../../../../domain.ts'
 import { limits } from '../../../../limits.ts'
+import { buildDraftCommand, draftCommandKinds } from '../../../../testing/drafts.ts'
 import { lot, Room, saleId, standard } from '../../../../testing/room.ts'
 import { startMs, terms } from '../../../../testing/sale.ts'
 
@@ -47,6 +47,21 @@ describe('drafts', () => {
     expect(JSON.stringify(room.events)).not.toMatch(/Secret|Dee/)
     expect([room.outbox().length, room.state.auctions.size]).toEqual([0, 0])
     room.check()
+  })
+
+  test('BATCH4 a Dutch lot keeps its default duration when the draft gets a closing time', () => {
+    const room = withDraft(0)
+    const dutch = { ...terms, format: 'dutch', formatTerms: { floor: 10, fallBy: 10, fallEveryMs: 5_000 } }
+    ask(room, 'create_auction', { auctionId: 'gala:1', terms: dutch, closesAtMs: startMs + 60_000 })
+    ask(room, 'edit_sale', { saleId: gala, patch: { closesAtMs: startMs + 1_000 } })
+    ask(room, 'publish_sale', { saleId: gala })
+    expect(room.view('gala:1').closesAt).toBe(startMs + terms.durationMs)
+  })
+
+  test("DRAFT2 the sale's soft close must be valid, because its lots take it when they are published", () => {
+    const patch = { softClose: { windowMs: 5_000, extensionMs: 1.5 } }
+    const refused = { code: 'terms_invalid', field: 'softClose' }
+    expect(ask(withDraft(1), 'edit_sale', { saleId: gala, patch })).toMatchObject(refused)
   })
 
   test('DRAFT2 lots swap numbers with their private fields, and a deleted draft leaves no rows', () => {
