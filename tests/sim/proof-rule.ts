@@ -12,6 +12,7 @@ import { leafOf, saltsFrom } from '../../state-cluster/ledger/leaves.ts'
 import {
   decodeEvent,
   encodeEvent,
+  isPublic,
   type PlacedEvent,
   replayAuction,
   type StreamEvent,
@@ -77,7 +78,9 @@ export class ProofRule {
         .get(event.type === 'act_done' ? event.object : 'auctionId' in event && event.auctionId)
         ?.push(event)
     for (const terms of allTerms) {
-      const result = replayAuction(terms, byAuction.get(terms.auctionId) ?? [])
+      const events = byAuction.get(terms.auctionId) ?? []
+      if (mayHideWithdrawals(events)) continue
+      const result = replayAuction(terms, events)
       this.#checks.hold(
         result.ok,
         'an auction replays',
@@ -85,4 +88,11 @@ export class ProofRule {
       )
     }
   }
+}
+
+/** A maximum that was withdrawn after a correction is recorded only when the auction ends (PROOF4). */
+function mayHideWithdrawals(events: readonly StreamEvent[]): boolean {
+  const lastType = events.findLast(isPublic)?.type ?? ''
+  const isOver = ['auction_sold', 'auction_passed', 'auction_cancelled'].includes(lastType)
+  return !isOver && events.some((event) => event.type === 'auction_edited' && event.correction !== undefined)
 }
