@@ -19,6 +19,7 @@ import { encodeEvent } from './events.ts'
 import { hashPlain, hexOf } from './plain.ts'
 import { stateHash } from './state.ts'
 import { commandCodes, replyCodec } from './tables.ts'
+import { CatalogueStream } from './testing/catalogue-stream.ts'
 import { PeopleStream } from './testing/people.ts'
 import { Sale } from './testing/sale.ts'
 import { Stream } from './testing/streams.ts'
@@ -569,6 +570,19 @@ function people(): EntryTuple[] {
   return one.entries
 }
 
+/** Random commands on sales that are drafted, published, edited, bid on and removed, with a ledger. */
+function catalogue(): EntryTuple[] {
+  const one = new Sale()
+  const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
+  const features = Array.from({ length: 13 }, (_, at) => at + 1)
+  one.ask({ type: 'configure_house', settings, features })
+  one.ask({ type: 'open_ledger', seed: 'seed' })
+  for (const server of ['s1', 's2']) one.enlist(server)
+  const stream = new CatalogueStream(13, one)
+  for (let at = 0; at < 600; at++) stream.step()
+  return one.entries.filter((tuple) => isJson(decodeEntry(tuple)))
+}
+
 const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-a-sale': sale,
   'v1-owners': owners,
@@ -590,6 +604,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-traces': followed,
   'v1-ledger': proven,
   'v1-people': people,
+  'v1-catalogue': catalogue,
 }
 
 if (process.env['MARTILLO_REWRITE'] === '1')

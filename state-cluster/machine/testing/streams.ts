@@ -22,7 +22,7 @@ import type { SaleTerms } from '../domains/auctions/sales/commands.ts'
 import { knownFeatures } from '../features.ts'
 import { startMs, terms } from './sale.ts'
 
-const oddAmounts = [0, -1, 1.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53, 2 ** 53 - 1, -0]
+export const oddAmounts = [0, -1, 1.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53, 2 ** 53 - 1, -0]
 const subjects = ['ann', 'bob', 'eve', 'sam', 'zoe']
 /** Where bids are commitments. */
 const revealForMs = 20_000
