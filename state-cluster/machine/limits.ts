@@ -139,7 +139,7 @@ export interface Limits {
   readonly endpointLengthMax: number
   /** Webhooks per buyer, besides the one in its registration. A further one gets `limit_exceeded`. */
   readonly endpointsMax: number
-  /** Lots on one watch list. A further one gets `limit_exceeded`. */
+  /** Lots on one watch list. A further one replaces the oldest ended lot, or else gets `limit_exceeded`. */
   readonly watchedLotsMax: number
   /** Lots on all watch lists together. A further one gets `limit_exceeded`. */
   readonly watchesMax: number
