@@ -81,12 +81,12 @@ export class CatalogueStream {
     const lot = random.pick(numbers)
     const of = { saleId, auctionId: `${saleId}:${lot}` as AuctionId }
     if (scene.atMs - (this.begunMs.get(saleId) ?? scene.atMs) > saleLifeMs) return this.windUp(sale)
-    if (sale.stage === 'draft' && random.chance(0.3))
+    if (sale.stage === 'draft' && random.chance(0.7))
       return random.pick([
         { type: 'create_auction', ...of, ...this.drawLot() },
         { type: 'create_auction', ...of, ...this.drawLot() },
-        { type: 'delete_lot', saleId, lot },
-        { type: 'publish_sale', saleId },
+        { type: 'delete_lot', saleId, lot: sale.firstDrafts(1)[0]?.split(':')[1] ?? lot },
+        sale.drafts.size > 1 ? { type: 'publish_sale', saleId } : { type: 'enter_sale', saleId },
         { type: 'delete_lot', saleId, lot },
         { type: 'edit_auction', ...of, patch: {}, lot: random.pick(numbers) },
         { type: 'edit_sale', saleId, patch: { closesAtMs: this.soon(40_000) } },
@@ -116,7 +116,7 @@ export class CatalogueStream {
     }
     for (const bidderId of bidders.slice(1))
       this.queued.push({ type: 'admit_bidder', saleId, bidderId, status: 'approved' })
-    return { type: 'create_sale', saleId, terms: drawn, ...(random.chance(0.5) && { isDraft: true }) }
+    return { type: 'create_sale', saleId, terms: drawn, ...(random.chance(0.7) && { isDraft: true }) }
   }
 
   /** Ends every lot and removes the sale. Its lots then get the commands that no longer fit. */
