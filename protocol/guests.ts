@@ -81,7 +81,9 @@ export type Guest = z.infer<typeof guest>
 export const guestBodies = {
   /** POST /people */
   addPerson: guest.extend({
-    saleId: saleId.exactOptional().describe('The sale in which the person gets a paddle. Required of sellers'),
+    saleId: saleId
+      .exactOptional()
+      .describe('The sale in which the person gets a paddle. Required of sellers'),
     allowDuplicate: flag.exactOptional().describe('Adds the person even if they look like a known one'),
   }),
   /** POST /people/import */

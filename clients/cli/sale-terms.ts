@@ -26,7 +26,9 @@ export interface SaleOptions extends TimeOptions {
   readonly deposit?: string
 }
 
-type SaleTerms = Partial<Omit<HttpRequestOf<'createSale'>, 'auctioneers' | 'currency' | 'draft' | 'needsApproval' | 'title'>> &
+type SaleTerms = Partial<
+  Omit<HttpRequestOf<'createSale'>, 'auctioneers' | 'currency' | 'draft' | 'needsApproval' | 'title'>
+> &
   Pick<HttpRequestOf<'editSale'>, 'auctioneers' | 'needsApproval'>
 
 export function withSaleOptions(command: Command): Command {

@@ -90,7 +90,10 @@ function readItem(text: string): NonNullable<HttpRequestOf<'createAuction'>['ite
 }
 
 /** Reads the terms that were given. Amounts are in units of `currency`. */
-export function readTerms(options: TermOptions, currency: string): Partial<Omit<HttpRequestOf<'createAuction'>, 'tags'> & { tags: string[] }> {
+export function readTerms(
+  options: TermOptions,
+  currency: string,
+): Partial<Omit<HttpRequestOf<'createAuction'>, 'tags'> & { tags: string[] }> {
   const { bidsOnLadder, buyNow, duration, format, hideReserve, increments, item, opening, opensAt } = options
   const { reserve, softClose, tag, title } = options
   if (!/^[A-Z]{3}$/.test(currency)) throw usageFailure(`not a currency: ${currency} (write it as EUR)`)

@@ -4,7 +4,7 @@
  * Invariant: a reserve goes only to the seller and to operators, and private fields only to the staff.
  * Source: docs/reference/protocol.md, "Drafts"; docs/reference/spec.md DRAFT1 to DRAFT6.
  */
-import type { ServerConfig } from '../config.ts'
+
 import type { CatalogueBody, StaffTermsBody } from '../../protocol/catalogue-answers.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
@@ -12,6 +12,7 @@ import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from
 import { isLotNumber, lotOfId } from '../../protocol/lots.ts'
 import { bySchedule, type Command, reads, type SaleView, type StaffTerms } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
+import type { ServerConfig } from '../config.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { identityOf, propose } from './call-parts.ts'

@@ -76,7 +76,13 @@ describe('drafts over HTTP', () => {
     )
     const clara = await house.tokenFor('clara', 'seller')
     expect((await get('/sales', clara)).text).toContain(id)
-    const pick = ({ askingBid, closesAt, id, status, title }: Record<string, unknown>) => ({ askingBid, closesAt, id, status, title })
+    const pick = ({ askingBid, closesAt, id, status, title }: Record<string, unknown>) => ({
+      askingBid,
+      closesAt,
+      id,
+      status,
+      title,
+    })
     const previews = (await get(`/sales/${id}/lots`, clara)).body['lots'] as never[]
     expect(previews).toMatchObject(
       [0, 30_000, 60_000].map((ms) => ({ draft: true, closesAt: closesAt + ms })),

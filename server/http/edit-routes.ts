@@ -4,13 +4,13 @@
  * Source: docs/reference/protocol.md, "Editing".
  */
 
-import type { ServerConfig } from '../config.ts'
 import { assert } from '../../lib/runtime/assert.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { type AuctionId, isId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import type { Cluster, Command } from '../../state-cluster/index.ts'
 import { hasRole } from '../auth/auth.ts'
+import type { ServerConfig } from '../config.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from './answers.ts'
 import { buildPatch, buildPrivate } from './auction-terms.ts'

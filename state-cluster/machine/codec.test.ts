@@ -1,5 +1,4 @@
 import fc from 'fast-check'
-import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { Packr, Unpackr } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
 import { CodecError } from '../../lib/wire/codec.ts'
@@ -17,6 +16,7 @@ import { decodeEvent, decodeHistory, encodeEvent, encodeHistory, keyOfEvent } fr
 import { emptyState, rows } from './state.ts'
 import { commandCodes, rejectionCodes, replyCodec, streamCodes, streamKindOf } from './tables.ts'
 import { accessCommands } from './testing/access.ts'
+import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { PeopleStream } from './testing/people.ts'
 import { restored } from './testing/restored.ts'
 import { Sale, startMs } from './testing/sale.ts'
@@ -27,7 +27,9 @@ const unpackr = new Unpackr({ useRecords: false })
 const throughBytes = (value: unknown): unknown => unpackr.unpack(packr.pack(value))
 
 /** Their sale does not exist, so they emit no events. */
-const draftCommands = Array.from({ length: draftCommandKinds - 1 }, (_, at) => buildDraftCommand(at + 1, at, at))
+const draftCommands = Array.from({ length: draftCommandKinds - 1 }, (_, at) =>
+  buildDraftCommand(at + 1, at, at),
+)
 
 /** Entries in which every command occurs. */
 function entries(count = 1_500, seed = 1) {
@@ -54,7 +56,12 @@ function entries(count = 1_500, seed = 1) {
   const marked: MachineEntry = {
     version: 1,
     atMs: startMs,
-    commands: [{ type: 'mark_trace', trace }, { type: 'open_ledger', seed: 'seed' }, ...accessCommands, ...draftCommands],
+    commands: [
+      { type: 'mark_trace', trace },
+      { type: 'open_ledger', seed: 'seed' },
+      ...accessCommands,
+      ...draftCommands,
+    ],
   }
   const ofPeople = new PeopleStream(seed)
   const people: MachineEntry = {

@@ -5,12 +5,11 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md BATCH1 to BATCH4.
  */
 import type { Clock } from '../../../lib/runtime/clock.ts'
-import type { ServerConfig } from '../../config.ts'
-import type { Cluster } from '../../../state-cluster/index.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { ServerId } from '../../../protocol/ids.ts'
 import { fieldsMax } from '../../../protocol/ignored-fields.ts'
 import type { LotBatchBody } from '../../../protocol/lot-batch.ts'
+import type { Cluster } from '../../../state-cluster/index.ts'
 import {
   ClusterError,
   type Command,
@@ -18,6 +17,7 @@ import {
   reads,
   type SaleView,
 } from '../../../state-cluster/index.ts'
+import type { ServerConfig } from '../../config.ts'
 import type { HttpAnswer } from '../../transport/socket.ts'
 import { type Explained, jsonAnswer, problemAnswer, withIgnoredFields } from '../answers.ts'
 import { propose } from '../call-parts.ts'
