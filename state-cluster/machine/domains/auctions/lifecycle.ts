@@ -21,7 +21,7 @@ import { hasBid } from './last-bid.ts'
 import { clockTimeOf, continueClock, startClock, stopClock } from './price-clock.ts'
 import { notify, publishPrivate, publishSale, stamp } from './publish.ts'
 import { followLot } from './sales/follow-lot.ts'
-import { laterLots } from './sales/later-lots.ts'
+import { isNextInSchedule, laterLots } from './sales/later-lots.ts'
 import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
 import { openBids } from './sealed-bids.ts'
 import { isBeyond } from './visibility.ts'
@@ -206,6 +206,7 @@ export function softClose(context: ApplyContext, auction: Auction, isNews: boole
   for (const [lot, laterMs] of later) extend(context, lot, laterMs, 'soft_close')
   const last = later.findLast(([lot]) => followsSchedule(lot))
   if (last !== undefined) makeRoom(context, last[0])
+  if (followsSchedule(auction) && !isNextInSchedule(context, auction)) makeRoom(context, auction)
 }
 
 /**

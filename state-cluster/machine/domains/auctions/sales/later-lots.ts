@@ -39,3 +39,13 @@ export function laterLots(
     .map((lot) => [lot, lot.closesAtMs + byMs] as const)
     .filter(([, closesAtMs]) => closesAtMs <= state.limits.closesAtMsMax)
 }
+
+/** Whether `laterLots` measures the gap to a lot of the schedule. If not, the schedule must be checked separately. */
+export function isNextInSchedule({ atMs, state }: ApplyContext, auction: Auction): boolean {
+  const next = state.sales
+    .ofLot(auction)
+    ?.lotsAfter(lotOfId(auction.id)?.number, nearLots)
+    .map((id) => state.auctions.inMemory(id))
+    .find((lot) => lot?.hasEnded === false)
+  return next !== undefined && followsSchedule(next) && next.closesAtMs > atMs
+}

@@ -179,6 +179,16 @@ describe("a sale's schedule", () => {
     sale.check()
   })
 
+  it('SCHEDULE5: a soft close moves the later lots of the schedule past a lot with its own time', () => {
+    const room = new Room({ closesAtMs: startMs + 10_000, closesEveryMs: 5_000, softClose })
+    for (const [number, durationMs] of Object.entries({ 1: bySchedule, 2: 600_000, 3: bySchedule }))
+      room.lot(number, { durationMs })
+    room.enter('ann')
+    room.accept('ann', 200, 'max', lot('1'))
+    const closes = ['1', '2', '3'].map((number) => room.view(lot(number)).closesAt - startMs)
+    expect(closes).toEqual([30_000, 600_000, 35_000])
+  })
+
   it('SCHEDULE5: an outage keeps the order of the closes', () => {
     const sale = new Timed('1 2 3 4')
     sale.runTo(at(590))
