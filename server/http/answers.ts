@@ -38,13 +38,15 @@ export function jsonAnswer(
 }
 
 /** Names a request's unknown fields in a header, and also in the body if that is the JSON of a success. */
-export function withIgnoredFields(answer: HttpAnswer, ignoredFields: readonly string[]): HttpAnswer {
+export function withIgnoredFields(answer: HttpAnswer, fields: readonly string[]): HttpAnswer {
   const { body, headers } = answer
   const isJson = headers['Content-Type'] === 'application/json' && typeof body === 'string' && body[0] === '{'
+  const json = isJson ? JSON.parse(body) : {}
+  const ignoredFields = [...(json.ignoredFields ?? []), ...fields]
   return {
     ...answer,
     headers: { ...headers, [ignoredFieldsHeader]: writeIgnoredFields(ignoredFields) },
-    body: isJson ? JSON.stringify({ ...JSON.parse(body), ignoredFields }) : body,
+    body: isJson ? JSON.stringify({ ...json, ignoredFields }) : body,
   }
 }
 

@@ -18,7 +18,7 @@ import type { ServerMetrics } from '../metrics.ts'
 import type { DebtSources } from '../people/debts.ts'
 import { erasePerson } from '../people/erasure.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer } from './answers.ts'
+import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer, withIgnoredFields } from './answers.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
 import { identityOf, propose, requestOf } from './call-parts.ts'
 import type { EmailSignIn } from './email-sign-in.ts'
@@ -74,9 +74,11 @@ async function registerBuyer(
   const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
   const isOwn = hasRole(identity, 'bidder') && !isOperator
   const interests = body.interests.toSorted()
-  const { name, endpoint } = body
+  const { name, endpoint, interests: _interests, ...given } = body
   const account = { name, interests: body.interests, ...(endpoint !== undefined && { endpoint }) }
-  const contact = await pickContact(cluster, body)
+  // Until the feature is on, contact details are ignored, as release 0.3.0 ignored them.
+  const contact: typeof given = (await isPeopleOn(cluster)) ? given : {}
+  const ignored = Object.keys(given).filter((field) => !(field in contact))
   const known = isOwn ? await readPerson(cluster, subject) : undefined
   const incomplete = isOperator ? undefined : await refuseMissingContact(cluster, contact, known)
   if (incomplete !== undefined) return incomplete
@@ -135,7 +137,7 @@ async function registerBuyer(
       ? {}
       : { webhookSecret: webhookSecretOf(buyerId) }),
   }
-  return jsonAnswer(201, answer)
+  return ignored.length === 0 ? jsonAnswer(201, answer) : withIgnoredFields(jsonAnswer(201, answer), ignored)
 }
 
 /** Erases a buyer's personal data. Bids and tokens stay. The response is the same if there is no such buyer. */
@@ -156,15 +158,6 @@ async function removeBuyer(context: BuyerContext, call: Call): Promise<HttpAnswe
     await notifications?.eraseRemoved?.()
   }
   return { status: 204, headers: {}, body: '' }
-}
-
-type Contact = Omit<HttpBodyOf<'registerBuyer'>, 'name' | 'interests' | 'endpoint'>
-
-/** Until the feature is on, a language or an empty field is no reason to refuse a registration: pages always send them. */
-async function pickContact(cluster: Cluster, body: HttpBodyOf<'registerBuyer'>): Promise<Contact> {
-  const { name: _name, interests: _interests, endpoint: _endpoint, ...contact } = body
-  const hasDetails = [contact.email, contact.phone, contact.postalAddress].some((text = '') => text !== '')
-  return hasDetails || (await isPeopleOn(cluster)) ? contact : {}
 }
 
 /**

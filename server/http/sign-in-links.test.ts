@@ -154,4 +154,7 @@ test('before the feature is on, renewal works and the new routes say how to swit
   expect((await post('/tokens/renew', ana.token)).status).toBe(201)
   for (const answer of [await linkFor(ana.id, operator), await post('/staff', operator, { name: 'Li' })])
     expect(answer.body['detail']).toContain('--upgrade')
+  const registered = await post('/buyers', operator, { name: 'Bo', email: 'bo@example.org', table: 4 })
+  expect(registered).toMatchObject({ status: 201, body: { ignoredFields: ['email', 'table'] } })
+  expect(registered.body).not.toHaveProperty('email')
 })

@@ -41,7 +41,7 @@ export function Registration({ methods }: { readonly methods: SignInMethodsBody 
 
   async function register(): Promise<void> {
     const details = readContactForm(contact, methods.required)
-    // An upgraded deployment refuses contact details until its operator switches them on. The guest can still bid.
+    // An upgraded deployment cannot store contact details until its operator switches them on. The guest can still bid.
     const isEmailLeftOut = details.email !== undefined && methods.featuresOff?.includes('people') === true
     const body = {
       ...(isEmailLeftOut ? { name: details.name } : details),
