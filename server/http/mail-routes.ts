@@ -49,13 +49,13 @@ const words = {
   es: {
     test: 'Mensaje de prueba',
     works:
-      'El correo funciona. Los enlaces de los mensajes llevan a esta dirección; compruebe que sus postores pueden abrirla:',
+      'El correo funciona. Los enlaces de los mensajes llevan a esta dirección; comprueba que tus postores pueden abrirla:',
     open: 'Abrir el sitio',
     unsubscribe: 'Darse de baja',
     question:
-      '¿Desea dejar de recibir correos sobre sus pujas, incluidos los avisos de puja superada y de lote ganado? Seguirá recibiendo los códigos de acceso.',
-    unsubscribed: 'Se ha dado de baja',
-    undo: 'Puede volver a activar el correo en la página de su cuenta.',
+      '¿Quieres dejar de recibir correos sobre tus pujas, incluidos los avisos de puja superada y de lote ganado? Seguirás recibiendo los códigos de acceso.',
+    unsubscribed: 'Te has dado de baja',
+    undo: 'Puedes volver a activar el correo en la página de tu cuenta.',
   },
 }
 
