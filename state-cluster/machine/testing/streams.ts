@@ -1,11 +1,8 @@
 /**
- * Random streams of entries for property tests.
+ * Generates random log entries for property tests.
  *
- * There are few names, so that commands meet; some amounts, times and ids are wrong; pulses come with and without
- * outages. Leaves the checks to the test that applies the stream.
- *
- * Invariant: a stream depends on its seed alone, so a failing stream is kept as a number.
- * Source: docs/internals/style.md "Tests".
+ * Few names are used, so that commands collide. Some amounts, times and ids are invalid, and heartbeats come
+ * with and without outages. A stream depends only on its seed, so the seed reproduces a failure.
  */
 
 import { Random } from '../../../lib/runtime/random.ts'
@@ -24,17 +21,20 @@ import { startMs, terms } from './sale.ts'
 
 export const oddAmounts = [0, -1, 1.5, Number.NaN, Number.POSITIVE_INFINITY, 2 ** 53, 2 ** 53 - 1, -0]
 const subjects = ['ann', 'bob', 'eve', 'sam', 'zoe']
-/** Where bids are commitments. */
+/** The reveal period of auctions with committed bids. */
 const revealForMs = 20_000
 const tagLists = [[], ['art'], ['art', 'clock'], ['oak'], ['b', 'a']]
 
-/** For sealed bids; most of them lawful. */
+/** Adapts terms to a sealed-bid auction. Most results are valid. */
 function withoutSteps(terms: AuctionTerms): AuctionTerms {
   const { bidsOnLadder, buyNow, softClose, ...rest } = terms
   return terms.durationMs % 9 === 0 ? terms : rest
 }
 
-/** Commits to an amount that follows from the bidder, or reveals it; at times another one. */
+/**
+ * Commits to an amount derived from the bidder's name, or reveals it. Sometimes it reveals a different
+ * amount.
+ */
 function hidden(
   base: { readonly subject: SubjectId; readonly requestId: RequestId; readonly auctionId: AuctionId },
   drawn: number,
@@ -47,7 +47,7 @@ function hidden(
     : { type: 'reveal_bid', ...base, amount: drawn % 5 < 2 ? drawn : amount, nonce }
 }
 
-/** With a price that falls by the clock; most of them lawful. */
+/** Adapts terms to a Dutch auction. Most results are valid. */
 function clocked(terms: AuctionTerms): AuctionTerms {
   const { bidsOnLadder, buyNow, reserve, softClose, ...rest } = terms
   const { durationMs } = terms
@@ -70,7 +70,7 @@ const drawnSaleTerms: SaleTerms = {
   closesEveryMs: 2_000,
 }
 
-/** In which a lot may be sold. */
+/** The formats that a lot may have. */
 const lotFormats = formats.filter(({ direction, hasUnits }) => direction === 'rising' && hasUnits !== true)
 
 const idOf = (auction: number): AuctionId =>
@@ -81,17 +81,20 @@ export class Stream {
   private atMs = startMs
   private auctions = 0
   private hasBegun = false
-  /** The auction whose bids are commitments: one at a time, until they could be revealed. */
+  /** The current commit-and-reveal auction. There is one at a time, until its reveal period is over. */
   private committed: AuctionId | undefined
   private committedUntilMs = 0
-  /** What the auctioneer takes back next, of what was done just now. */
+  /** A queued command with which the auctioneer undoes the previous one. */
   private regretted: Command | undefined
 
   constructor(seed: number) {
     this.random = new Random(seed)
   }
 
-  /** The next entry: 1 to 4 commands, stamped no earlier than the last. The first one begins a group with all features. */
+  /**
+   * Returns the next entry, with 1 to 4 commands and a timestamp that never decreases. The first entry
+   * enables all features.
+   */
   next(): MachineEntry {
     const quiet = this.chance(40) ? 10_000 : this.chance(10) ? 3_000 : 700
     this.atMs += this.random.below(quiet)
@@ -109,7 +112,7 @@ export class Stream {
     return this.auctions - ((this.auctions + 2) % 3)
   }
 
-  /** Some were sent before, and say so. */
+  /** Returns a random command, sometimes marked as a retry with `ageMs`. */
   private command(): Command {
     const command = this.fresh()
     if (!('requestId' in command) || !this.chance(6)) return command
@@ -192,7 +195,7 @@ export class Stream {
       outageExtensionMinMs,
       outageThresholdMs,
       ...(outageThresholdMs % 2 === 0 ? { increments } : {}),
-      // Below the least time of a real house: only one with lower limits takes them.
+      // These times are below the production minimum, so only a state with lower limits accepts them.
       ...(outageThresholdMs % 4 < 2
         ? {}
         : { archiveAfterMs: 2_000, historyForMs: 2_000 + outageExtensionMinMs }),
@@ -226,7 +229,10 @@ export class Stream {
     return { type: 'edit_auction', ...base, operator: !this.chance(6), patch, ...more }
   }
 
-  /** One sale, whose lots are every third auction; it is removed and made again. */
+  /**
+   * A command for the one sale, whose lots are every third auction. The sale is sometimes removed and created
+   * again.
+   */
   private saleCommand(managed: {
     readonly subject: SubjectId
     readonly requestId: RequestId
@@ -311,7 +317,6 @@ export class Stream {
     }
   }
 
-  /** Servers enlist, stop and die, under two monitors; epochs and tokens are right only sometimes. */
   private endpoint(buyerId: SubjectId): Command {
     const endpointId = this.random.pick(['shop', 'phone', 'no id'])
     if (this.chance(4)) return { type: 'remove_endpoint', buyerId, endpointId }
@@ -405,14 +410,14 @@ export class Stream {
     if (this.atMs < this.committedUntilMs || auctionId.startsWith('sale:'))
       return { auctionId, terms: sealedTerms }
     this.committed = auctionId
-    // Short, so that most of the time is for revealing.
+    // Keep the bidding short, so that most of the time is spent revealing.
     const shortMs = 500 + (durationMs % 9_000)
     this.committedUntilMs = this.atMs + shortMs + revealForMs
     const formatTerms = { revealForMs, deposit: 700 }
     return { auctionId, terms: { ...sealedTerms, durationMs: shortMs, formatTerms } }
   }
 
-  /** One time in `times`. */
+  /** Returns true with a probability of 1 in `times`. */
   private chance(times: number): boolean {
     return this.random.below(times) === 0
   }
