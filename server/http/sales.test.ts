@@ -52,7 +52,8 @@ describe('sales over HTTP', () => {
         body: { id: `${id}:${lot}`, currency: 'EUR', status: 'open' },
       })
     expect(await post(lots, seller, { ...lotTerms, lot: '012' })).toMatchObject({ status: 400 })
-    expect(await post(lots, house.operatorToken, { ...lotTerms, lot: '3' })).toMatchObject({ status: 403 })
+    const otherSeller = await house.tokenFor('otto', 'seller')
+    expect(await post(lots, otherSeller, { ...lotTerms, lot: '3' })).toMatchObject({ status: 403 })
     expect(await post('/sales/none/lots', seller, { ...lotTerms, lot: '3' })).toMatchObject({
       status: 404,
       body: { code: 'sale_not_found' },

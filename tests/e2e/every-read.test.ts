@@ -3,11 +3,13 @@
  *
  * The operations come from the protocol's registries, so a new route is covered. MARTILLO_TEST_SEED picks other arguments.
  */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Clock, systemClock } from '../../lib/runtime/clock.ts'
 import { Random } from '../../lib/runtime/random.ts'
 import { operationGroups, operations } from '../../protocol/operations/index.ts'
 import type { Operation } from '../../protocol/operations/operation.ts'
+import { MailLinks } from '../../server/mail-links.ts'
 import { openMarket } from '../../server/testing/market.ts'
 import { eventually, TestHouse } from '../../server/testing/test-server.ts'
 import { type Cluster, openSingleNode, type SingleNode } from '../../state-cluster/index.ts'
@@ -36,6 +38,13 @@ const unlimited = Object.fromEntries(
   ]),
 )
 
+const webhookSecretOf = (signer: string) => `whsec_${btoa(signer.padEnd(32))}`
+const mailLinks = new MailLinks({ publicUrl: 'http://auction.example', host: '' }, () => '', webhookSecretOf)
+const unsubscribeKey = mailLinks
+  .buildFor('ann' as never)
+  .unsubscribeUrl.split('/')
+  .at(-1) as string
+
 const bench = new NodeBench()
 const faults: string[] = []
 const onFatal = (error: Error) => faults.push(`the process would have ended: ${error.message}`)
@@ -50,7 +59,11 @@ async function stop(): Promise<void> {
 }
 
 async function serve(cluster: Cluster, clock = systemClock): Promise<Server> {
-  running = await TestHouse.openOn(cluster, { clock, settings: { ...unlimited, serverId: 'test' } })
+  running = await TestHouse.openOn(cluster, {
+    clock,
+    webhookSecretOf,
+    settings: { ...unlimited, serverId: 'test' },
+  })
   return running
 }
 
@@ -134,6 +147,7 @@ async function listTargets(server: Server, reader: Reader): Promise<Target[][]> 
   const size = String(Math.min(...groups.map((group) => group.size)))
   const target = async (id: string): Promise<Target> => ({
     parts: {
+      key: unsubscribeKey,
       ...{ id, size, group: String(server.cluster.groupOf(id as never)), rest: '0/000.p/1' },
       ...{ market: bookId.split(':')[0] as string, subject: 'ann', name: `${'0'.repeat(64)}.png` },
     },
