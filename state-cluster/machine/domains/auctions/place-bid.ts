@@ -24,7 +24,7 @@ import { currentVersions, refuseUnseen } from './binding.ts'
 import type { Arrival, BidKind, BuyNow, PlaceBid } from './commands.ts'
 import { revealForMsOf } from './commitments/terms.ts'
 import type { BidPlaced } from './events.ts'
-import { beforeBid } from './last-bid.ts'
+import { beforeBid, hasBid } from './last-bid.ts'
 import { close, softClose } from './lifecycle.ts'
 import { clockTimeOf } from './price-clock.ts'
 import { notify, publishPrivate, stamp } from './publish.ts'
@@ -173,7 +173,8 @@ export function recordBid(
     })
     context.state.auctions.addBidder(auction, bidder)
   } else {
-    if (isBeyond(auction, bidder.maxBid, outcome.maxBid))
+    // A voided bid leaves a maximum of 0, which would be the strongest bid where prices fall.
+    if (hasBid(bidder) && isBeyond(auction, bidder.maxBid, outcome.maxBid))
       fail('a maximum is never taken back', { id: auction.id, seq })
     bidder.maxBid = outcome.maxBid
     bidder.maxSeq = seq

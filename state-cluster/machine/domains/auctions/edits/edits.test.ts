@@ -4,7 +4,7 @@ import type { Command } from '../../../domain.ts'
 import { limits } from '../../../limits.ts'
 import { takeDirty } from '../../../state.ts'
 import { lot, Room } from '../../../testing/room.ts'
-import { startMs } from '../../../testing/sale.ts'
+import { Sale, startMs } from '../../../testing/sale.ts'
 import type { AuctionTerms } from '../commands.ts'
 import { auctionPage } from '../page.ts'
 import { removalOf } from '../retention/removal.ts'
@@ -201,6 +201,22 @@ describe('editing an auction', () => {
       expect.objectContaining({ bidderId: 'ann', type: expect.stringMatching(/^(lost|outbid)$/) }),
     )
     office.check()
+  })
+
+  it('EDIT6: a bidder whose sealed bid was voided can bid after a change to the reverse format', () => {
+    const sale = new Sale()
+    sale.enlist()
+    sale.auction('a1', { format: 'sealed' })
+    sale.accept('ann', 500)
+    const edit = {
+      type: 'edit_auction',
+      subject: 'sam',
+      requestId: 'to-reverse',
+      auctionId: 'a1',
+      operator: false,
+    }
+    expect(sale.ask({ ...edit, patch: { format: 'reverse', openingBid: 900 } } as never).ok).toBe(true)
+    expect(sale.bid('ann', 800)).toMatchObject({ ok: true, you: { status: 'winning', maxBid: 800 } })
   })
 
   it('EDIT7: from its deadline on, an auction cannot be edited', () => {
