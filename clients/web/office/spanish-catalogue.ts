@@ -90,7 +90,7 @@ export const spanish: Readonly<Record<string, string>> = {
   Published: 'Publicado',
   'Published lots: {0} of {1}': 'Lotes publicados: {0} de {1}',
   'Reason for the change': 'Motivo del cambio',
-  'Remove picture {0}': 'Quitar la foto {0}',
+  'Remove picture {0}': 'Eliminar la foto {0}',
   Replace: 'Cambiar',
   'Replace picture {0}': 'Cambiar la foto {0}',
   'Save changes': 'Guardar los cambios',
