@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest'
 import { hasChromium, openChromium } from '../support/browser.ts'
-import { removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { removeFolder, startHouse, temporaryFolder, until } from '../support/processes.ts'
 
 test.runIf(hasChromium())(
   'HTTP32 /docs shows the interface, asks no other host and obeys its policy',
@@ -36,7 +36,16 @@ test.runIf(hasChromium())(
         if (message.type() === 'error') complaints.push(message.text())
       })
       await page.goto(`${house.url}/docs`)
-      await page.getByText('Places a bid, by the rules of place_bid').click()
+      // Swagger UI draws a long list of operations only as it is scrolled into view.
+      const placeBid = page.getByText('Places a bid, by the rules of place_bid')
+      await until('the operation is drawn', async () => {
+        if ((await placeBid.count()) > 0) return true
+        await page.evaluate(
+          'scrollTo(0, scrollY + innerHeight + 1 >= document.documentElement.scrollHeight ? 0 : scrollY + 500)',
+        )
+        return false
+      })
+      await placeBid.click()
       await page.getByText('The bid is below the asking bid').first().waitFor()
       expect({ elsewhere, complaints }).toEqual({ elsewhere: [], complaints: [] })
     } finally {

@@ -11,7 +11,7 @@ import type { SaleId, SubjectId } from '../../protocol/ids.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
 import { houseHttp } from '../support/bidder.ts'
 import type { Browser, Page } from '../support/browser.ts'
-import { type House, until } from '../support/processes.ts'
+import { call, type House, until } from '../support/processes.ts'
 
 export const screens = { desktop: { width: 1280, height: 900 }, phone: { width: 390, height: 844 } } as const
 
@@ -123,6 +123,7 @@ export async function furnish(house: House): Promise<Views> {
   const [first, second] = [lotIdOf(id, '1'), lotIdOf(id, '2')]
   for (const [at, bidder] of [bob, ann, bob, ann].entries())
     for (const auctionId of [first, second]) await bidder.placeBid({ auctionId, amount: 12_000 + at * 3_000 })
+  await call(house.url, 'PUT', `/buyers/ann/watching/${first}`, { token: buyerToken })
   await abe.manage(second, 'close')
   await until('there is an order', async () => (await ann.saleOrders()).orders.length > 0)
   const order = encodeURIComponent((await ann.saleOrders()).orders[0]?.id ?? '')
@@ -130,7 +131,7 @@ export async function furnish(house: House): Promise<Views> {
   await operator.runMarket('/books', { id: 'nyx:gold', base: 'GOLD', quote: 'USD', tick: 5 })
   const ofBuyer: readonly View[] = [
     ['list', '', '4 bids', '4 pujas'],
-    ['lot', `auction/${first}`, 'Copy link', 'Copiar enlace', '.lot-actions [aria-pressed]'],
+    ['lot', `auction/${first}`, 'Copy link', 'Copiar enlace'],
     ['gallery', `auction/${second}`, 'Zoom', 'Ampliar', '.lot-images a'],
     ['watching', 'watching', '4 bids', '4 pujas'],
     ...(await formatViews(abe)),
