@@ -1,7 +1,7 @@
 /**
  * Injected bugs, which prove that the fuzzer's checks find them.
  *
- * Each breaks one rule of Raft from outside, by replacing a method of a node's core or by driving it wrongly.
+ * Each bug breaks one rule of Raft without editing its source: it replaces a node's method, or calls the node incorrectly.
  * Each is a defect that real implementations have had.
  */
 

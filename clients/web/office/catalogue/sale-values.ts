@@ -105,7 +105,7 @@ export function readSaleChanges(
   return patch
 }
 
-/** Returns milliseconds, or null for zero and for an empty field. */
+/** Converts a field typed in seconds to milliseconds. Returns null if the field is empty or zero. */
 function readSeconds(name: string, text: string): number | null {
   if (!/^\d*$/.test(text.trim()) || Number(text) > 86_400)
     throw new FieldError(name, t`Enter a whole number of seconds, at most 86400.`)
