@@ -3,15 +3,27 @@
  *
  * Invariant: nothing is inlined, so that the page runs under `default-src 'self'`.
  */
-import { defineConfig } from 'vite'
+import { defineConfig, type Plugin } from 'vite'
 
 const house = process.env['MARTILLO_URL'] ?? 'http://127.0.0.1:8080'
 const houseFolders =
   '^/(auctions|sales|streams|blocks|house|share|sign-in|push|dead-letters|backups|pictures(?!/demo)|bids|buyers|tokens|auction|up|livez|readyz)(/|\\?|$)'
 
+/** Tells public/warm-up.js the hashed names of the files that it fetches ahead. */
+const nameBidderPages: Plugin = {
+  name: 'name-bidder-pages',
+  transformIndexHtml(html, { bundle = {} }) {
+    const files = Object.keys(bundle).filter((name) => name.startsWith('assets/bidder-pages-'))
+    return files.length === 0
+      ? html
+      : html.replace('warm-up.js"', `$& data-bidder-pages="${files.join(' ')}"`)
+  },
+}
+
 export default defineConfig({
   root: 'clients/web',
   base: './',
+  plugins: [nameBidderPages],
   build: {
     outDir: '../../dist/web',
     emptyOutDir: true,
@@ -20,10 +32,15 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     rollupOptions: {
       input: ['clients/web/index.html', 'clients/web/docs/index.html', 'clients/web/video/index.html'],
-      // Code that later views share would otherwise split the first load into dozens of files, which compress badly.
+      // Code that later views share would otherwise split each of these into dozens of files, which compress badly
+      // and queue for the browser's six connections.
       output: {
         codeSplitting: {
-          groups: [{ name: 'first', tags: ['$initial'], test: /(?<!main)\.(tsx?|m?js)$/ }],
+          groups: [
+            { name: 'first', tags: ['$initial'], test: /(?<!main)\.(tsx?|m?js)$/, priority: 2 },
+            { name: 'bidder-pages', test: /web[\\/]bidder-pages\.ts$/, priority: 1 },
+            { name: 'giving', test: /giving[\\/]giving\.tsx$/ },
+          ],
         },
       },
     },

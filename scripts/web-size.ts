@@ -1,8 +1,8 @@
 /**
- * `npm run --silent tool -- web:size`: measures what a browser downloads to show the first page.
+ * `npm run --silent tool -- web:size`: measures what a browser downloads whichever page it opens.
  *
  * It adds up the compressed sizes of dist/web/index.html, the files that it names, and their static imports.
- * Lazily loaded files do not count. Fonts do not block rendering, so they are listed separately. Exit codes:
+ * The code of each page does not count. The bidder's pages and the fonts are listed separately. Exit codes:
  * 0 within the limit, 1 above it.
  */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
@@ -18,12 +18,20 @@ const named = {
   '.js': /(?:from|import)\s*"(\.[^"]+\.js)"/g,
 }
 
+const measureFile = (path: string): number => statSync(existsSync(`${path}.gz`) ? `${path}.gz` : path).size
+
+function sumAssets(pattern: RegExp): number {
+  return readdirSync(join(web, 'assets'))
+    .filter((name) => pattern.test(name))
+    .reduce((sum, name) => sum + measureFile(join(web, 'assets', name)), 0)
+}
+
 function firstLoad(): ReadonlyMap<string, number> {
   const sizes = new Map<string, number>()
   const take = (path: string): void => {
     const name = relative(web, path)
     if (sizes.has(name)) return
-    sizes.set(name, statSync(existsSync(`${path}.gz`) ? `${path}.gz` : path).size)
+    sizes.set(name, measureFile(path))
     const pattern = path.endsWith('.html') ? named['.html'] : path.endsWith('.js') ? named['.js'] : undefined
     if (pattern === undefined) return
     for (const [, other] of readFileSync(path, 'utf8').matchAll(pattern))
@@ -39,7 +47,6 @@ const sizes = firstLoad()
 for (const [name, bytes] of [...sizes].sort(([, a], [, b]) => b - a)) console.log(`${kB(bytes)}  ${name}`)
 const total = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0)
 console.log(`${kB(total)}  first load, at most ${firstLoadBytesMax / 1_000} kB`)
-const fonts = readdirSync(join(web, 'assets')).filter((name) => /-latin-wght-.*\.woff2$/.test(name))
-const fontBytes = fonts.reduce((sum, name) => sum + statSync(join(web, 'assets', name)).size, 0)
-console.log(`${kB(fontBytes)}  fonts for English, after it`)
+console.log(`${kB(sumAssets(/^bidder-pages-.*\.(js|css)$/))}  the home page, the sale and the lot, on demand`)
+console.log(`${kB(sumAssets(/-latin-\d+-.*\.woff2$/))}  fonts for English, after it`)
 process.exitCode = total > firstLoadBytesMax ? 1 : 0

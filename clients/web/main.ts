@@ -3,14 +3,12 @@
  * the identity changes.
  */
 
-import { money } from './base/money-text.ts'
-import { momentInWords } from './base/words.ts'
-import '@fontsource-variable/inter/wght.css'
-import '@fontsource-variable/newsreader/wght.css'
+import '@fontsource/newsreader/500.css'
 import './style/index.css'
 import './base/no-eval.ts'
 import { type App, type Connected, connect, heedBrowser } from './base/app.ts'
 import { identityStore } from './base/identity.ts'
+import { waitForNextTask } from './base/next-task.ts'
 import { loadOrganisation } from './base/organisation.ts'
 import { houseUrlOf, routeOf } from './base/route.ts'
 import { language, t } from './base/text.ts'
@@ -20,6 +18,9 @@ import { revealElsewhere } from './lot/reveal-elsewhere.ts'
 import { applyBrand } from './shell/brand.ts'
 import { leavePage, showFrame, showPage } from './shell/frame.tsx'
 import { toast } from './shell/toasts.tsx'
+
+// Starting up in one task would block a slow phone for a fifth of a second.
+await waitForNextTask()
 
 const main = document.getElementById('main') as HTMLElement
 const houseUrl = houseUrlOf(location.href)
@@ -174,13 +175,8 @@ skip?.addEventListener('click', (event) => {
   main.focus()
 })
 applyBrand(houseUrl)
-showFrame()
 follow()
-render()
 void loadOrganisation(house.http)
-// The first use of `Intl` loads locale data. Do that while the first requests are on their way, not when they are answered.
-money(0, 'USD')
-momentInWords(0)
 window.addEventListener('hashchange', async () => {
   if (unsavedForms.size > 0 && !(await askToDiscard())) {
     history.pushState(null, '', lastHash)
@@ -193,5 +189,9 @@ window.addEventListener('hashchange', async () => {
   main.focus({ preventScroll: true })
 })
 heedBrowser(() => house)
+await waitForNextTask()
+showFrame()
+await waitForNextTask()
+render()
 if (new URLSearchParams(location.search).has('state'))
   void import('./account/sign-in.ts').then(({ finishOidc }) => finishOidc(app()))

@@ -23,7 +23,7 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
       const preview =
         maySell(app.identity) && (await (await import('./lot/draft-preview.tsx')).loadPreview(app, id))
       if (preview) return preview
-      const { LotPage } = await import('./lot/lot-page.tsx')
+      const { LotPage } = await import('./bidder-pages.ts')
       return <LotPage auctionId={id} />
     }
     case 'bids': {
@@ -31,7 +31,7 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
       return <BidsPage />
     }
     case 'list': {
-      const { ListPage } = await import('./browse/list-page.tsx')
+      const { ListPage } = await import('./bidder-pages.ts')
       return <ListPage filter={route.filter} />
     }
     case 'sales': {
@@ -39,7 +39,7 @@ export async function loadPage(app: App, route: Route): Promise<JSX.Element> {
       return <SalesPage />
     }
     case 'sale': {
-      const { SalePage } = await import('./sale/sale-page.tsx')
+      const { SalePage } = await import('./bidder-pages.ts')
       return <SalePage saleId={route.id as SaleId} />
     }
     case 'account': {

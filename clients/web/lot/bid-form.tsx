@@ -117,6 +117,16 @@ type PartProps = BidFormProps & { readonly form: ReturnType<typeof useBidForm> }
 const hasKinds = (auction: AuctionView): boolean =>
   auction.schedule === undefined && !isSecret(auction) && !isAwaited(auction)
 
+/** Tells the styles how tall the lot page's bid bar is, so that notices and the footer stay clear of it. */
+function reportHeight(bar: HTMLElement | null): (() => void) | undefined {
+  if (!bar?.closest('.lot-page')) return undefined
+  const sizes = new ResizeObserver(() =>
+    document.body.style.setProperty('--bid-bar-height', `${bar.clientHeight}px`),
+  )
+  sizes.observe(bar)
+  return () => sizes.disconnect()
+}
+
 export function BidForm(props: BidFormProps): JSX.Element {
   const { feed, context, sale, paddle, isCompact } = props
   const { auction, you } = context
@@ -134,7 +144,7 @@ export function BidForm(props: BidFormProps): JSX.Element {
   return (
     <form class="bid-form" noValidate onSubmit={form.submit}>
       {!isCompact && fields}
-      <div class="bid-bar" data-typed={draft.isTyped || undefined}>
+      <div class="bid-bar" ref={reportHeight} data-typed={draft.isTyped || undefined}>
         <div class="bid-bar-summary" aria-hidden="true">
           {props.summary}
         </div>

@@ -6,6 +6,7 @@ import { lotOfId } from '../../../protocol/lots.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
+import { Later } from '../base/ui/later.tsx'
 import { Terms } from '../base/ui/terms.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { chargesInWords } from './bill-words.ts'
@@ -50,22 +51,26 @@ export function LotLayout({ auction, sale, side, notes, children }: LotLayoutPro
           <h1 dir="auto">{title}</h1>
           {estimate !== undefined && <p class="lot-estimate">{t`Estimate ${estimate}`}</p>}
         </div>
-        {side}
+        <Later>{side}</Later>
       </div>
       <div class="lot-details">
-        {notes}
-        {description}
-        {tags.length > 0 && (
-          <p class="lot-tags">
-            {tags.map((tag) => (
-              <a key={tag} class="tag" href={hashOf({ page: 'list', filter: { status: 'open', tag } })}>
-                {tag}
-              </a>
-            ))}
-          </p>
-        )}
-        <LotTerms auction={auction} sale={sale} />
-        {children}
+        <Later>
+          {notes}
+          {description}
+          {tags.length > 0 && (
+            <p class="lot-tags">
+              {tags.map((tag) => (
+                <a key={tag} class="tag" href={hashOf({ page: 'list', filter: { status: 'open', tag } })}>
+                  {tag}
+                </a>
+              ))}
+            </p>
+          )}
+        </Later>
+        <Later>
+          <LotTerms auction={auction} sale={sale} />
+        </Later>
+        <Later>{children}</Later>
       </div>
     </article>
   )

@@ -5,7 +5,6 @@
  */
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import { isEnded } from '../../core/index.ts'
@@ -71,7 +70,6 @@ function Lot({
     hasResult && identity !== undefined,
     () => import('../invoices/lot-purchase.tsx'),
   )
-  useBarHeight()
 
   const side = (
     <>
@@ -137,21 +135,4 @@ function NextStep({
       <a href={hashOf({ page: 'account' })}>{t`Change account`}</a>
     </p>
   )
-}
-
-/** Tells the styles how tall the bid bar is, so that notices and the footer stay clear of it. */
-function useBarHeight(): void {
-  const bar = useSignal<Element | null>(null)
-  useLayoutEffect(() => {
-    bar.value = document.querySelector('.bid-bar')
-  })
-  useLayoutEffect(() => {
-    const element = bar.value
-    if (element === null) return undefined
-    const sizes = new ResizeObserver(() =>
-      document.body.style.setProperty('--bid-bar-height', `${element.clientHeight}px`),
-    )
-    sizes.observe(element)
-    return () => sizes.disconnect()
-  }, [bar.value])
 }

@@ -17,6 +17,7 @@ import { t } from '../base/text.ts'
 import { throttled } from '../base/throttle.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Icon } from '../base/ui/icon.tsx'
+import { Later } from '../base/ui/later.tsx'
 import { useLoad } from '../base/ui/load.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { markOf, type OwnMark, type OwnMarks } from '../browse/own-mark.ts'
@@ -150,10 +151,12 @@ function Sale({ sale, visit, lots, revision, said, arrange }: SaleProps): JSX.El
           {join}
         </FrontLot>
       )}
-      {front !== undefined && <SaleAbout sale={sale}>{actions}</SaleAbout>}
-      <Catalogue sale={sale} lots={lots} revision={revision} marks={marks} />
+      <Later>{front !== undefined && <SaleAbout sale={sale}>{actions}</SaleAbout>}</Later>
+      <Later>
+        <Catalogue sale={sale} lots={lots} revision={revision} marks={marks} />
+      </Later>
       <div class="sale-giving" tabIndex={-1} ref={giving}>
-        {!sale.draft && <LaterGiving visit={visit} />}
+        <Later>{!sale.draft && <LaterGiving visit={visit} />}</Later>
       </div>
     </section>
   )

@@ -1,6 +1,7 @@
 /** Fills the regions of index.html: the masthead, the page, the toasts and the footer. */
 import { type ComponentChildren, type JSX, render } from 'preact'
 import type { App } from '../base/app.ts'
+import { waitForNextTask } from '../base/next-task.ts'
 import { pageTitle } from '../base/organisation.ts'
 import type { Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -34,7 +35,8 @@ export function showPage(app: App, route: Route): void {
   fill('masthead', <Masthead app={app} route={route} />)
   fill('main', <Waiting />)
   loadPage(app, route).then(
-    (page) => {
+    async (page) => {
+      await waitForNextTask()
       if (turn === visit) fill('main', <AppContext.Provider value={app}>{page}</AppContext.Provider>)
     },
     (error: unknown) => {
