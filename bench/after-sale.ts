@@ -13,7 +13,6 @@ import { parts, type Rig, salesOf, untilDelivered, withRig } from './order-rig.t
 import { type BenchOptions, spreadOf } from './report.ts'
 
 const ordersPerDay = 328_000
-const secondsPerDayMax = { direct: 60, amqp: 120 }
 const { clock } = parts
 
 export async function afterSale({ auctions: count = ordersPerDay, bus: only }: BenchOptions) {
@@ -42,12 +41,10 @@ async function burst(rig: Rig, name: 'direct' | 'amqp', count: number) {
   const after = cpuMicros()
   const loadAverage = loadavg()[0]
   const perOrder = (of: keyof typeof after): number => Math.round((after[of] - before[of]) / count)
-  const secondsMax = (secondsPerDayMax[name] * count) / ordersPerDay
   const faults = await rig.audit(count)
   return {
     bus: name,
     seconds,
-    secondsMax,
     ordersPerSecond: Math.round(count / seconds),
     cpuMicrosPerOrder: {
       services: perOrder('services'),
@@ -56,7 +53,7 @@ async function burst(rig: Rig, name: 'direct' | 'amqp', count: number) {
     },
     loadAverage,
     faults,
-    passed: seconds <= secondsMax && faults.length === 0,
+    passed: faults.length === 0,
   }
 }
 

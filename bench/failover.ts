@@ -1,16 +1,22 @@
 /**
  * Benchmark: a server with thousands of bidders dies, and another server takes them over. Needs a build.
  *
- * It passes only if all of them reconnect on their first attempt and none is refused. The other server's own
- * bidders must never wait so long that their client would switch servers (docs/reference/spec.md CLIENT17).
+ * All of them must reconnect on their first attempt, and none may be refused. The other server's own bidders must never
+ * wait so long that their client would switch servers (docs/reference/spec.md CLIENT17). The times are compared with
+ * those of an earlier release, which serves the same clients.
  */
 import { setTimeout } from 'node:timers/promises'
-import { LoadedHouse, missedZeros, type Rare, roseFrom } from './load/house.ts'
+import { alternateBuilds, baseline } from './baseline.ts'
+import { LoadedHouse, missedZeros, roseFrom } from './load/house.ts'
 import { LoadProcess } from './load/load.ts'
-import type { ReturnReport } from './load/orders.ts'
-import type { BenchOptions, Spread } from './report.ts'
+import { type BenchOptions, median } from './report.ts'
 
 const bidders = 5_000
+/**
+ * These bid as soon as their server is gone. They have a process of their own, because a process with thousands of
+ * clients needs most of a second just to notice the closed sockets.
+ */
+const eagerBidders = 50
 const lotsEach = 4
 const lots = 200
 const residents = 16
@@ -18,44 +24,82 @@ const bidsPerSecond = 100
 /** Long enough for a checkpoint of the first bids, and for every client to have asked for the time again. */
 const settleMs = 8_000
 const waitMsMax = 1_000
+const ratioTarget = 0.5
+
+interface Times {
+  /** The median time from the kill until all of a bidder's lots were current. */
+  readonly currentMs: number
+  /** The median time from the kill until an eager bidder's bid was answered. */
+  readonly bidMs: number
+  /** The longest wait of the bidders who were on the surviving server from the start. */
+  readonly residentMsMax: number
+}
+
+interface Round extends Times {
+  readonly missed: readonly string[]
+}
 
 export interface FailoverFigures {
   readonly passed: boolean
   readonly bidders: number
   readonly lotsEach: number
-  readonly moved: ReturnReport
-  /** Bid latency of the bidders who were on the surviving server from the start. */
-  readonly residentBids: Spread
-  readonly rare: Rare
+  readonly rounds: number
+  readonly baseline: string
+  /** Medians over the rounds, for the baseline and for the current build. */
+  readonly before: Times
+  readonly now: Times
+  readonly ratios: { readonly current: number; readonly bid: number }
   readonly missed: readonly string[]
 }
 
 /** `seconds` is how long the surviving server's bidders keep bidding (default 10). */
-export async function failover({ seconds = 10 }: BenchOptions): Promise<FailoverFigures> {
-  const house = await LoadedHouse.open('cluster', 0, { servers: 2 })
-  const saleroom = await LoadProcess.start()
+export async function failover({ rounds = 3, seconds = 10 }: BenchOptions): Promise<FailoverFigures> {
+  const { old, current } = await alternateBuilds(rounds, (main) => measure(main, seconds))
+  const [before, now] = [summarise(old), summarise(current)]
+  const compare = (name: keyof Times): number => Math.round((100 * now[name]) / before[name]) / 100
+  const ratios = { current: compare('currentMs'), bid: compare('bidMs') }
+  const missed = [
+    ...current.flatMap((round) => round.missed),
+    ...Object.entries(ratios)
+      .filter(([, ratio]) => ratio > ratioTarget)
+      .map(([name, ratio]) => `${name} ratio: ${ratio}, at most ${ratioTarget}`),
+  ]
+  return { passed: missed.length === 0, bidders, lotsEach, rounds, baseline, before, now, ratios, missed }
+}
+
+function summarise(rounds: readonly Round[]): Times {
+  const middle = (name: keyof Times): number => median(rounds.map((round) => round[name]))
+  return { currentMs: middle('currentMs'), bidMs: middle('bidMs'), residentMsMax: middle('residentMsMax') }
+}
+
+async function measure(main: string, seconds: number): Promise<Round> {
+  const house = await LoadedHouse.open('cluster', 0, { servers: 2, mainOf: () => main })
+  const [crowd, eager] = await Promise.all([LoadProcess.start(), LoadProcess.start()])
   try {
     const { operatorToken, urls } = house
     const [own = '', ...auctionIds] = await house.createAuctions(lots + 1)
     await house.load.connect({ urls: urls.slice(1), operatorToken, bidders: residents })
-    process.stderr.write(`failover: ${bidders} bidders take their seats\n`)
-    await saleroom.seat({ urls, operatorToken, auctionIds, bidders, lotsEach })
+    const room = { urls, operatorToken, auctionIds, lotsEach }
+    await crowd.seat({ ...room, firstSeat: 0, bidders: bidders - eagerBidders })
+    await eager.seat({ ...room, firstSeat: bidders - eagerBidders, bidders: eagerBidders })
     const bidFor = (ms: number) =>
       house.load.bid({ auctionIds: [own], ms, pace: { perSecond: bidsPerSecond } })
     await bidFor(settleMs)
     const before = await house.rare()
     const pid = house.processes.find(({ name }) => name === 'server-1')?.pid as number
-    const [{ closed, refused, unanswered, waits }, moved] = await Promise.all([
+    const killAtMs = Date.now() + 500
+    const [{ closed, refused, unanswered, waits }, watched, bid] = await Promise.all([
       bidFor(1_000 * seconds),
-      setTimeout(100).then(() => saleroom.lose(pid)),
+      crowd.lose({ killAtMs, bids: false }),
+      eager.lose({ killAtMs, bids: true }),
+      setTimeout(killAtMs - Date.now()).then(() => process.kill(pid, 'SIGKILL')),
     ])
-    const rare = roseFrom(before, await house.rare())
     const missed = [
       ...missedZeros({
-        ...rare,
-        'bidders who are not back': moved.notBack,
-        'further attempts to connect': moved.furtherAttempts,
-        'frames refused': moved.refused,
+        ...roseFrom(before, await house.rare()),
+        'bidders who are not back': watched.notBack + bid.notBack,
+        'further attempts to connect': watched.furtherAttempts + bid.furtherAttempts,
+        'frames refused': watched.refused + bid.refused,
         'failed bids at the other server': Object.values(refused).reduce(
           (sum, count) => sum + count,
           unanswered + closed,
@@ -65,9 +109,12 @@ export async function failover({ seconds = 10 }: BenchOptions): Promise<Failover
         ? [`a bid at the other server waited ${waits.maxMs} ms, at most ${waitMsMax}`]
         : []),
     ]
-    return { passed: missed.length === 0, bidders, lotsEach, moved, residentBids: waits, rare, missed }
+    const times = { currentMs: watched.current.p50Ms, bidMs: bid.bids.p50Ms, residentMsMax: waits.maxMs }
+    process.stderr.write(`failover: ${JSON.stringify(times)}\n`)
+    return { ...times, missed }
   } finally {
-    saleroom.stop()
+    crowd.stop()
+    eager.stop()
     await house.close()
   }
 }

@@ -5,21 +5,13 @@
  * is. Needs a build, and Linux.
  */
 import { spawn } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import {
-  builtMain,
-  collect,
-  listening,
-  removeFolder,
-  succeeded,
-  temporaryFolder,
-} from '../tests/support/processes.ts'
-import { keptReleases, unpackRelease } from '../tests/support/releases.ts'
+import { collect, listening, removeFolder, succeeded, temporaryFolder } from '../tests/support/processes.ts'
+import { alternateBuilds, baseline } from './baseline.ts'
 import { type BenchOptions, median } from './report.ts'
 import { cpuMsOf } from './usage.ts'
 
-const baseline = '0.3.0'
 const ratioTarget = 0.5
 
 interface Cost {
@@ -96,20 +88,13 @@ export async function importLots({
   auctions: lots = 5_000,
   rounds = 3,
 }: BenchOptions): Promise<ImportFigures> {
-  const release = keptReleases().find(({ version }) => version === baseline)
-  if (release === undefined) throw new Error(`release ${baseline} is not kept`)
   const folder = temporaryFolder()
   try {
     const file = join(folder, 'catalogue.csv')
     writeFileSync(file, catalogueOf(lots))
-    mkdirSync(join(folder, 'release'))
-    const oldMain = unpackRelease(release, join(folder, 'release'))
-    const old: Cost[] = []
-    const current: Cost[] = []
-    for (let round = 0; round < rounds; round++) {
-      old.push(await measure(oldMain, join(folder, `old-${round}`), file, lots))
-      current.push(await measure(builtMain(), join(folder, `current-${round}`), file, lots))
-    }
+    const { old, current } = await alternateBuilds(rounds, (main) =>
+      measure(main, mkdtempSync(join(folder, 'data-')), file, lots),
+    )
     const [before, now] = [summarise(old), summarise(current)]
     const ratio = Math.round((100 * now.totalMs) / before.totalMs) / 100
     const missed = ratio <= ratioTarget ? [] : [`ratio: ${ratio}, at most ${ratioTarget}`]

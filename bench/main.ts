@@ -88,7 +88,8 @@ const benches: readonly Bench[] = [
   },
   {
     name: 'failover',
-    description: 'a server dies with 5,000 bidders, and another one takes them in (needs a build)',
+    description:
+      'a server dies with 5,000 bidders, and another one takes them in, compared with release 0.3.0 (needs a build)',
     run: async (options) => (await import('./failover.ts')).failover(options),
   },
   {
@@ -136,8 +137,7 @@ const benches: readonly Bench[] = [
   },
   {
     name: 'after-sale',
-    description:
-      'sold lots (--auctions, 328,000) to their delivery: in 60 s on the direct bus, in 120 s on RabbitMQ',
+    description: 'sold lots (--auctions, 328,000) to their delivery, on the direct bus and on RabbitMQ',
     run: async (options) => (await import('./after-sale.ts')).afterSale(options),
   },
   {

@@ -42,6 +42,8 @@ export interface HouseOptions {
   readonly servers?: number
   /** Whether a cluster has a queue and a notifier. A single process always delivers notifications. */
   readonly hasNotifier?: boolean
+  /** The `main.js` that a cluster process runs. Default: the current build. */
+  readonly mainOf?: (name: string) => string
   /** Gives a cluster process an existing data folder. */
   readonly dataDirOf?: (name: string) => string | undefined
 }

@@ -12,6 +12,7 @@ import type {
   CountReport,
   EndsReport,
   GatherOrder,
+  LoseOrder,
   Order,
   QuoteOrder,
   ReturnReport,
@@ -94,8 +95,8 @@ export class LoadProcess {
     await this.#child.ask({ order: 'seat', ...order } satisfies Order)
   }
 
-  async lose(pid: number): Promise<ReturnReport> {
-    return await this.#child.ask<ReturnReport>({ order: 'lose', pid } satisfies Order)
+  async lose(order: Omit<LoseOrder, 'order'>): Promise<ReturnReport> {
+    return await this.#child.ask<ReturnReport>({ order: 'lose', ...order } satisfies Order)
   }
 
   /** Starts clients that flood the server until `stop`. */

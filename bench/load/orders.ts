@@ -115,14 +115,19 @@ export interface SaleroomOrder {
   readonly urls: readonly string[]
   readonly operatorToken: string
   readonly auctionIds: readonly string[]
+  /** The number of bidders that other processes have seated. */
+  readonly firstSeat: number
   readonly bidders: number
   readonly lotsEach: number
 }
 
-/** Kills their server, and waits until they are back. */
+/** Waits until they have lost their server and are back. */
 export interface LoseOrder {
   readonly order: 'lose'
-  readonly pid: number
+  /** When the server will be killed, in epoch ms. */
+  readonly killAtMs: number
+  /** Whether each bids as soon as the server is gone. */
+  readonly bids: boolean
 }
 
 export interface ReturnReport {

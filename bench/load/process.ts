@@ -52,7 +52,7 @@ async function follow(order: Order): Promise<object> {
       await saleroom.seat(order)
       return {}
     case 'lose':
-      return await saleroom.lose(order.pid)
+      return await saleroom.lose(order)
     case 'gather':
       await crowd.gather(order)
       return {}

@@ -5,15 +5,13 @@
 import { newId, platformClock, Session, type Transport } from '../../clients/core/index.ts'
 import type { AuctionId } from '../../protocol/ids.ts'
 import { spreadOf } from '../report.ts'
-import type { ReturnReport, SaleroomOrder } from './orders.ts'
+import type { LoseOrder, ReturnReport, SaleroomOrder } from './orders.ts'
 import { RawSocket } from './raw-socket.ts'
 import { tokenOf } from './token.ts'
 import { until } from './until.ts'
 
 const seatedAtOnce = 50
 const amountStep = 20_000
-/** One in this many bidders bids as soon as its server is gone. */
-const biddersPerBid = 100
 const returnMsMax = 60_000
 
 interface Seat {
@@ -32,8 +30,17 @@ export class Saleroom {
   #attempts = 0
 
   /** Connects the bidders. Each bids on its lots and watches them. */
-  async seat({ auctionIds, bidders, lotsEach, operatorToken, urls }: SaleroomOrder): Promise<void> {
+  async seat({
+    auctionIds,
+    bidders,
+    firstSeat,
+    lotsEach,
+    operatorToken,
+    urls,
+  }: SaleroomOrder): Promise<void> {
     const [url = '', ...otherUrls] = urls
+    // No earlier bid can be higher than this.
+    for (const id of auctionIds) this.#amounts.set(id, firstSeat * amountStep)
     const seatOne = async (at: number): Promise<void> => {
       const token = await tokenOf(url, operatorToken, `seat-${at}`)
       const platform = { clock: platformClock, random: Math.random, newId }
@@ -54,26 +61,25 @@ export class Saleroom {
     }
     for (let from = 0; from < bidders; from += seatedAtOnce)
       await Promise.all(
-        Array.from({ length: Math.min(seatedAtOnce, bidders - from) }, (_, at) => seatOne(from + at)),
+        Array.from({ length: Math.min(seatedAtOnce, bidders - from) }, (_, at) =>
+          seatOne(firstSeat + from + at),
+        ),
       )
     for (let from = 0; from < bidders; from += seatedAtOnce)
       await Promise.all(this.#seats.slice(from, from + seatedAtOnce).flatMap(watchAll))
   }
 
-  /** Kills their server, and measures the recovery from that moment. */
-  async lose(pid: number): Promise<ReturnReport> {
+  /** Measures the recovery from the moment of the kill. */
+  async lose({ bids: isBidding, killAtMs }: LoseOrder): Promise<ReturnReport> {
     this.#refused = 0
     this.#attempts = 0
-    const beganMs = performance.now()
+    const beganMs = performance.now() + killAtMs - Date.now()
     for (const seat of this.#seats) seat.currentMs = undefined
-    const bids = this.#seats
-      .filter((_, at) => at % biddersPerBid === 0)
-      .map(async ({ lots, session }) => {
-        await new Promise((resolve) => session.on('state', resolve))
-        await this.#bid(session, lots[0] as AuctionId)
-        return performance.now() - beganMs
-      })
-    process.kill(pid, 'SIGKILL')
+    const bids = (isBidding ? this.#seats : []).map(async ({ lots, session }) => {
+      await new Promise((resolve) => session.on('state', resolve))
+      await this.#bid(session, lots[0] as AuctionId)
+      return performance.now() - beganMs
+    })
     const bidWaits = await Promise.all(bids)
     const isBack = (seat: Seat): boolean => seat.currentMs !== undefined
     await until(() => this.#seats.every(isBack) || performance.now() > beganMs + returnMsMax)

@@ -118,6 +118,7 @@ Each cell gives bids per second, then the median and p99 response time in ms. ${
     [/ 64 in flight: .* rate of etcd, at least (\S+)/, "with 64, $1 times etcd's rate"],
     [/ 64 in flight: .* p99 of etcd, at most (\S+)/, "with 64, at most $1 times etcd's p99"],
     [/ 256 in flight: .* rate of etcd, at least (\S+)/, "with 256, $1 times etcd's rate"],
+    [/ 256 in flight: .* p99 of etcd, at most (\S+)/, "with 256, at most $1 times etcd's p99"],
   ],
 )
 
@@ -175,13 +176,19 @@ const failover = defineChapter(
   z.object({
     bidders: count,
     lotsEach: count,
-    moved: z.object({ current: spread, bids: spread }),
-    residentBids: spread,
+    rounds: count,
+    baseline: z.string(),
+    now: z.object({ currentMs: count, bidMs: count, residentMsMax: count }),
+    ratios: z.object({ current: count, bid: count }),
   }),
-  ({ bidders, lotsEach, moved, residentBids }) => ({
+  ({ baseline, bidders, lotsEach, now, ratios, rounds: times }) => ({
     title: 'A server dies',
-    text: `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(moved.bids.p50Ms)} (at most ${formatTime(moved.bids.maxMs)}), and lots were current after ${formatTime(moved.current.p50Ms)} (${formatTime(moved.current.maxMs)}). That server's own bidders waited up to ${formatTime(residentBids.maxMs)}.`,
+    text: `${format(bidders)} bidders, each watching ${lotsEach} lots, moved to one other server. At the median, a bid sent immediately took ${formatTime(now.bidMs)}, and lots were current after ${formatTime(now.currentMs)}: ${ratios.bid} and ${ratios.current} times as long as with the servers of release ${baseline}. That server's own bidders waited up to ${formatTime(now.residentMsMax)}. Medians of ${times} rounds.`,
   }),
+  [
+    [/current ratio: .* at most (\S+)/, "lots current in $1 of the earlier release's time"],
+    [/bid ratio: .* at most (\S+)/, "a bid in $1 of the earlier release's time"],
+  ],
 )
 
 const offered = z.object({ factor: count, committedPerSecond: count, committed: spread, closed: count })

@@ -32,21 +32,6 @@ Measured on two shared cores (Intel Xeon, 2.0 GHz, Node 20.20) **without the led
 | 10,000,000 bids on 1,000 auctions | Memory stays flat: 843 MiB halfway and 835 MiB at the end. A bid takes 31.5 bytes of disk. | \`flat --bids 10000000\` |
 | The Raft core alone, with three nodes and 100-byte entries | About 0.2 million entries per second; 0.4 million in batches of 100 | \`raft\` |`
 
-/** Copied from the output of runs that measured two programs in turn. */
-const ratios = `## Ratios
-
-Each is one short comparison on two shared cores, so expect noise. The earlier release is c4e46a54. The etcd 3.7 rows used native load
-generators and only 3 s of warm-up.
-
-| Measurement | Ratio | Target |
-|---|---|---|
-| A server dies: median time until lots are current | 0.72 of the earlier release | 0.5 |
-| A server dies: median wait of a bid | 1.04 of the earlier release | 0.5 |
-| Start-up with a million open auctions (31.5 s) | 0.84 of the earlier release | 0.5 |
-| Bid rate with 64 and 256 in flight | 1.21 and 0.65 of etcd's | 1.5 |
-| p99 with 64 and 256 in flight | 0.88 and 1.62 of etcd's | 1 |
-| Median with 1 in flight | 2.6 of etcd's | 1.25 |`
-
 export function buildPage(results: readonly Result[]): Page {
   const measured = Object.entries(chapters).flatMap(([bench, write]) => {
     const result = results.find((one) => one.bench === bench)
@@ -81,7 +66,6 @@ export function buildPage(results: readonly Result[]): Page {
     ...comparisons,
     '## Other measurements',
     formatTable(['Measurement', 'Result', 'Run'], others),
-    ratios,
     capacity,
     '## Known shortfalls',
     formatTable(['Measurement', 'Targets that it misses'], shortfalls),
