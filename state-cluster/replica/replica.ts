@@ -44,7 +44,6 @@ import { StoreError } from '../storage/store.ts'
 import { AppliedState } from './applied-state.ts'
 import { Checkpointing, slowdownMsOf } from './checkpointing.ts'
 import type { CommandBatch } from './command-batch.ts'
-import { CommitNotices } from './commit-notices.ts'
 import { Divergence, DivergenceError, isCompared } from './divergence.ts'
 import { FastElection } from './fast-election.ts'
 import { Feed, type FeedListener, type GroupWatcher, type LeaderView } from './feed.ts'
@@ -95,7 +94,6 @@ export class Replica {
   readonly #removal: HistoryRemoval
   readonly #checkpointing: Checkpointing
   readonly #fastElection: FastElection
-  readonly #notices: CommitNotices
   readonly #feed = new Feed()
   readonly #reads = new ReadIndex()
   readonly #transfers: SnapshotTransfer
@@ -159,9 +157,6 @@ export class Replica {
       random: (bound) => Math.floor(timing.random() * bound),
       applied: appliedState.appliedIndex,
     })
-    this.#notices = new CommitNotices(timing.clock, (message) =>
-      this.#guard(() => ports.transport.send(groupId, message)),
-    )
     this.#members = this.#newMembers()
     this.#transfers = this.#newTransfers()
     this.#arrival = new SnapshotArrival({ store, groupId, pause: this.#pause, failed: this.#failed })
@@ -630,7 +625,6 @@ export class Replica {
    */
   async stop(): Promise<void> {
     if (this.#end) return
-    this.#notices.flush()
     this.#finish(new ClusterError('stopped', 'this process is stopping'))
     try {
       await this.#checkpointing.ended()
@@ -720,7 +714,7 @@ export class Replica {
 
   #send(message: Message): void {
     if (message.type === 'MsgSnap') this.#transfers.send(message)
-    else this.#notices.send(message)
+    else this.#ports.transport.send(this.groupId, message)
   }
 
   #note(event: RareEvent): void {
@@ -831,8 +825,6 @@ export class Replica {
   #applyEntry(entry: Entry): void {
     const { index, term } = entry
     if (entry.type !== 'EntryNormal') {
-      // A member that this entry removes must learn of it while it is still connected.
-      this.#notices.flush()
       const { beside, confState } = this.#members.apply(entry)
       this.#checkpointing.want()
       if (beside === undefined) this.#applied.pass(entry, confState)
