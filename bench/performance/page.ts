@@ -19,7 +19,8 @@ Martillo, its peers and the load generator shared one small machine, and the mac
 differed, so compare figures only within a run. Settings are the defaults, except where a note in bold says otherwise. Clusters have three
 state nodes and no notifier.
 
-Each run is the latest, and names its benchmark, [machine](#machines) and commit. To repeat one, use \`npm run --silent bench -- NAME --json\`.`
+Each run is the latest, and names its benchmark, [machine](#machines) and commit. To repeat one, use \`npm run --silent bench -- NAME --json\`.
+[What limits speed](../internals/speed.md) explains the results.`
 
 /** These benchmarks have no file in bench/results, so their figures are copied from their output. */
 const capacity = `## Capacity
