@@ -207,3 +207,38 @@ test.runIf(here)('private fields that someone edits during the review are not ov
     [1, { donor: 'Lee' }],
   ])
 })
+
+test.runIf(here)('leaving the page during an import asks first, and staying finishes it', async () => {
+  const { id } = await http.createSale({ title: 'Maps', closesAt: Date.now() + 86_400_000 })
+  const page = await openSale(id)
+  await page.getByLabel('Catalogue file').setInputFiles(csv('Lot,Title,Starting bid', '1,Atlas,10'))
+  await press(page, 'Review changes')
+  await page.getByRole('button', { name: 'Import', exact: true }).waitFor()
+  const held = new Promise<() => Promise<void>>((resolve) => {
+    void page
+      .route('**/sales/**', (route) => resolve(() => route.continue()), { times: 1 })
+      .then(() => press(page, 'Import'))
+  })
+  const release = await held
+  await page.getByRole('link', { name: 'Sales', exact: true }).first().click()
+  await sees(page, 'You have changes that are not saved.')
+  await page.keyboard.press('Escape')
+  await release()
+  await sees(page, 'Import finished. Added: 1.')
+  expect(page.url()).toContain(`#/manage/${id}`)
+})
+
+test.runIf(here)(
+  'a lot that was closed early without bids shows neither a price nor its planned close',
+  async () => {
+    const { id } = await http.createSale({ title: 'Globes', closesAt: Date.now() + 86_400_000 })
+    await http.batchLots(id, { lots: [{ lot: '1', title: 'Globe', openingBid: 12_300 }] })
+    await fetch(`${house.url}/auctions/${lotIdOf(id, '1')}/close`, {
+      method: 'POST',
+      headers: { authorization: `Bearer ${house.operatorToken()}`, 'content-type': 'application/json' },
+      body: '{}',
+    })
+    const row = (await openSale(id)).getByRole('row').filter({ hasText: 'Ended early' })
+    expect(await row.innerText()).not.toContain('123')
+  },
+)

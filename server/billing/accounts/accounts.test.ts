@@ -270,6 +270,10 @@ test("CSV and workbook have the same rows, and users' text is never a formula", 
       credit: '',
     }),
   )
+  const { headers } = await fetch(`${house.server.url}/sales/${sale}/accounts?format=xlsx`, {
+    headers: { authorization: `Bearer ${sam}` },
+  })
+  expect(headers.get('content-disposition')).toBe('attachment; filename="accounts-Gala.xlsx"')
   const [sheet] = await readWorkbook(await download(`/sales/${sale}/accounts?format=xlsx`))
   expect(
     sheet?.data

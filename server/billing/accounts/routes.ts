@@ -1,4 +1,5 @@
 /** Serves the accounts export, a sale's totals and its workbook. Source: docs/reference/billing.md, "Accounts". */
+
 import { chunk } from 'es-toolkit'
 import { packWorkbookInSteps } from '../../../clients/core/tables/write-workbook.ts'
 import { type AccountsFormat, accountsMediaTypes } from '../../../protocol/billing/accounts.ts'
@@ -16,6 +17,7 @@ import type { Call, Handlers } from '../../http/route.ts'
 import { readPaddleHolders, readPeople } from '../../people/contacts.ts'
 import type { DebtSources } from '../../people/debts.ts'
 import type { HttpAnswer } from '../../transport/socket.ts'
+import { toFileName } from '../file-name.ts'
 import { invoicesOffAnswer, isBookStaff, missingBookAnswer, withBook } from '../find-book.ts'
 import { linkConsignors } from '../statements.ts'
 import type { Bookkeeper, Entry } from './entries.ts'
@@ -29,10 +31,13 @@ const peoplePerRead = 200
 
 type Context = ReportContext & DebtSources
 
+/** A title in another script leaves nothing for a file name. */
+const nameBook = ({ id, title }: BillingBookView): string => toFileName(title) || id
+
 function fileAnswer(name: string, format: AccountsFormat, body: Uint8Array): HttpAnswer {
   const headers = {
     'Content-Type': `${accountsMediaTypes[format]}${format === 'xlsx' ? '' : '; charset=utf-8'}`,
-    'Content-Disposition': `attachment; filename="${name.replace(/[^\w.-]/g, '_')}.${format}"`,
+    'Content-Disposition': `attachment; filename="${toFileName(name)}.${format}"`,
     'Cache-Control': 'no-store',
   }
   return { status: 200, headers, body }
@@ -89,7 +94,7 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
           entries,
           names,
         })
-        return fileAnswer(`accounts-${book.id}`, format, await reader.collect(pieces))
+        return fileAnswer(`accounts-${nameBook(book)}`, format, await reader.collect(pieces))
       }),
 
     async exportMonthAccounts({ identity, query: { format, month: given } }) {
@@ -122,7 +127,11 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
         const records = await readRecords(reader, book)
         const people = await readSalePeople(context, call, reader, book, records.keeper)
         const sheets = layOutWorkbook(records, people, await reader.readInvoiceIds(book.id))
-        return fileAnswer(`results-${book.id}`, 'xlsx', await reader.collect(packWorkbookInSteps(sheets)))
+        return fileAnswer(
+          `results-${nameBook(book)}`,
+          'xlsx',
+          await reader.collect(packWorkbookInSteps(sheets)),
+        )
       }),
   }
 }

@@ -2,6 +2,7 @@
 import { type Pdf, type Placards, renderPdf, type Sheet } from '../../../lib/pdf/index.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
 import { writeMissingGlyphs } from '../../../protocol/billing/documents.ts'
+import { toFileName } from '../file-name.ts'
 import type { Stationery } from './stationery.ts'
 
 export interface Printer {
@@ -13,7 +14,7 @@ export interface Printer {
 /** One sheet, or several sheets or placards that make one file. */
 export type Printable = Sheet | { readonly reference: string; readonly parts: readonly (Sheet | Placards)[] }
 
-/** `name` has no extension, and only characters that are safe in a header and on any file system. */
+/** `name` has no extension. */
 export async function printSheet(
   sheet: Printable,
   { language, nowMs }: Stationery,
@@ -25,12 +26,6 @@ export async function printSheet(
     createdAtMs: nowMs,
     fonts,
   })
-  const words =
-    sheet.reference
-      .normalize('NFD')
-      .replace(/\p{M}/gu, '')
-      .match(/[A-Za-z\d]+/g) ?? []
-  const name = words.join('-').slice(0, 100)
   // One character is enough to identify the script. More would spell out a name.
   const example = writeMissingGlyphs(pdf.missingGlyphs.slice(0, 1))
   if (example !== '')
@@ -41,5 +36,5 @@ export async function printSheet(
       example,
       remedy: 'set MARTILLO_PDF_FONTS to a font file that has these characters',
     })
-  return { ...pdf, name }
+  return { ...pdf, name: toFileName(sheet.reference) }
 }

@@ -5,6 +5,7 @@ import { useMemo } from 'preact/hooks'
 import { searchLengthMax } from '../../../../protocol/limits.ts'
 import { detailsOf, thumbnailOf } from '../../../../protocol/lot-details.ts'
 import { hasWords, type SearchText, searchTextOf } from '../../../../protocol/search.ts'
+import { isEnded } from '../../../core/index.ts'
 import { money } from '../../base/money-text.ts'
 import { pictureAddress } from '../../base/picture-address.ts'
 import { hashOf } from '../../base/route.ts'
@@ -138,11 +139,19 @@ function LotList({
         ],
         lots.some(({ view }) => !view.live) && [
           t`Closes`,
-          ({ view }) => view.status !== 'cancelled' && !view.live && formatMoment(view.closesAt, zone),
+          ({ view }) =>
+            view.status !== 'cancelled' &&
+            !view.live &&
+            (isEnded(view) && view.closesAt > app.session.serverNowMs()
+              ? t`Ended early`
+              : formatMoment(view.closesAt, zone)),
         ],
         [
           sale.draft ? t`Opening bid` : t`Price`,
-          ({ view }) => money(headline(view, false).amount, view.currency),
+          ({ view }) =>
+            isEnded(view) && view.status !== 'sold'
+              ? '–'
+              : money(headline(view, false).amount, view.currency),
           'end',
         ],
         [t`Actions`, actions, 'end'],

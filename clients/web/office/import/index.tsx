@@ -9,6 +9,7 @@ import { language, t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { download } from '../../proofs/parts.ts'
+import { useLeaveWarning } from '../catalogue/edits.ts'
 import { Name, Panel } from '../parts.tsx'
 import { FileDrop } from './file-drop.tsx'
 import type { Choices, StepsProps } from './steps.tsx'
@@ -34,6 +35,7 @@ export function CatalogueImport({ sale, onImported }: CatalogueImportProps): JSX
   const chosen = useSignal<{ readonly file?: File; readonly turn: number }>({ turn: 0 })
   const photos = useSignal<readonly File[]>([])
   const isBusy = useSignal(false)
+  useLeaveWarning(isBusy.value)
   const result = useSignal<readonly string[]>([])
   const choices = useRef<Choices>(new Map()).current
   const status = useRef<HTMLDivElement>(null)
