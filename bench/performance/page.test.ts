@@ -84,8 +84,11 @@ const figures = {
     ...good,
     bidders: 5_000,
     lotsEach: 4,
-    moved: { current: waits, bids: waits, notBack: 0, furtherAttempts: 0, refused: 0 },
-    residentBids: waits,
+    rounds: 3,
+    baseline: '0.3.0',
+    before: { currentMs: 8_000, bidMs: 400, residentMsMax: 500 },
+    now: { currentMs: 4_000, bidMs: 200, residentMsMax: 300 },
+    ratios: { current: 0.5, bid: 0.5 },
   } satisfies FailoverFigures,
   strangers: {
     passed: true,

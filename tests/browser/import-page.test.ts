@@ -239,6 +239,6 @@ test.runIf(here)(
       body: '{}',
     })
     const row = (await openSale(id)).getByRole('row').filter({ hasText: 'Ended early' })
-    expect(await row.innerText()).not.toContain('123')
+    expect(await row.textContent()).not.toContain('123')
   },
 )
