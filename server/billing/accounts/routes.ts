@@ -127,11 +127,8 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
         const records = await readRecords(reader, book)
         const people = await readSalePeople(context, call, reader, book, records.keeper)
         const sheets = layOutWorkbook(records, people, await reader.readInvoiceIds(book.id))
-        return fileAnswer(
-          `results-${nameBook(book)}`,
-          'xlsx',
-          await reader.collect(packWorkbookInSteps(sheets)),
-        )
+        const workbook = await reader.collect(packWorkbookInSteps(sheets))
+        return fileAnswer(`results-${nameBook(book)}`, 'xlsx', workbook)
       }),
   }
 }
