@@ -1,7 +1,7 @@
 /**
  * Benchmark: a server with thousands of bidders dies, and another server takes them over. Needs a build.
  *
- * All of them must reconnect on their first attempt, and none may be refused. The other server's own bidders must never
+ * Every bidder must reconnect on the first attempt, and none may be refused. The other server's own bidders must never
  * wait so long that their client would switch servers (docs/reference/spec.md CLIENT17). The times are compared with
  * those of an earlier release, which serves the same clients.
  */
@@ -13,7 +13,7 @@ import { type BenchOptions, median } from './report.ts'
 
 const bidders = 5_000
 /**
- * These bid as soon as their server is gone. They have a process of their own, because a process with thousands of
+ * Bidders who bid as soon as their server is gone. They run in a separate process, because a process with thousands of
  * clients needs most of a second just to notice the closed sockets.
  */
 const eagerBidders = 50

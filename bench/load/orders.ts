@@ -121,12 +121,12 @@ export interface SaleroomOrder {
   readonly lotsEach: number
 }
 
-/** Waits until they have lost their server and are back. */
+/** Waits until the seated bidders have lost their server and reconnected. */
 export interface LoseOrder {
   readonly order: 'lose'
   /** When the server will be killed, in epoch ms. */
   readonly killAtMs: number
-  /** Whether each bids as soon as the server is gone. */
+  /** Whether each bidder places a bid as soon as the server is gone. */
   readonly bids: boolean
 }
 
