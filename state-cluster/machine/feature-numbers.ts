@@ -54,4 +54,10 @@ export const featureNumbers = {
   working_lists: 21,
   /** Corrections of bids, closing times, terms and payments: removed bids, deep undo, paused sales and undone payments. */
   corrections: 22,
+  /** Merged records, linked people, check-in at the door, and limits on what one guest may bid, pledge or buy. */
+  one_account: 23,
+  /** Sections of a sale, announcements, second copies of lots, self-checkout, letters, and copied or practice sales. */
+  whole_gala: 24,
+  /** Customer accounts and transfers between sales, carried lots, charge classes, and the platform fee. */
+  customer_accounts: 25,
 } as const satisfies Readonly<Record<string, number>>
