@@ -16,7 +16,7 @@ const randomUuid = /^[\da-f]{8}-[\da-f]{4}-[47][\da-f]{3}-[89ab][\da-f]{3}-[\da-
 const runLengthMin = 4
 
 /** 100 bits of SHA-256 over the parts, in lower-case base32. */
-function derive(...parts: readonly string[]): string {
+export function derive(...parts: readonly string[]): string {
   const hash = createHash('sha256')
   for (const part of parts) hash.update(`${part.length}:${part}`)
   const bytes = hash.digest()

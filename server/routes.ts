@@ -41,6 +41,7 @@ import { type SetupContext, setupHandlers } from './deployment/setup-routes.ts'
 import { buildRoutes } from './dispatch/dispatcher.ts'
 import { exchangeHandlers } from './exchange/routes.ts'
 import type { Route } from './http/route.ts'
+import type { Intents } from './intents.ts'
 import { Prover } from './ledger/prover.ts'
 import { ledgerHandlers } from './ledger/routes.ts'
 import type { Backlog } from './limits/backlog.ts'
@@ -74,6 +75,7 @@ export interface RouteContext
   readonly cluster: Cluster
   readonly clock: Clock
   readonly emailSignIn: EmailSignIn
+  readonly intents: Intents
   readonly logger: Logger
   /** Undefined if no mail server is configured. Read this and `cards` for each request, because the office can change them. */
   readonly mailer: Mailer | undefined

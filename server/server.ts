@@ -32,6 +32,7 @@ import { Faults } from './faults.ts'
 import { Following } from './following.ts'
 import { clusterFault } from './http/answers.ts'
 import { Http } from './http/http.ts'
+import { Intents } from './intents.ts'
 import { remindWatchers } from './jobs/closing-reminders.ts'
 import { GroupDuties } from './jobs/group-duties.ts'
 import { HouseTime } from './jobs/house-time.ts'
@@ -126,6 +127,7 @@ class Server {
   readonly #following: Following
   readonly #exportPace: ExportPace
   readonly #erasures: ErasureSweeper
+  readonly #intents: Intents
   #cards: Cards | undefined
   #endFeeds: readonly (() => void)[] = []
   #listener: Listener | undefined
@@ -208,6 +210,7 @@ class Server {
       revoked: () => this.#revocations.look(),
     })
     this.#erasures = new ErasureSweeper({ ...options, fault: this.#faults.report })
+    this.#intents = new Intents({ ...options, fault: this.#faults.report })
     this.#cards = this.#newCards()
     this.#http = this.#newHttp(page)
     this.#topics = this.#newTopics(sweeps)
@@ -244,6 +247,7 @@ class Server {
     this.#watchers.start()
     if (this.#mailer !== undefined) this.#remindWatchers()
     this.#erasures.start()
+    this.#intents.start()
     drill.whenOff(() => void this.#cards?.reconciliation.run())
     this.#endTokenKeys = this.#followTokenKeys()
     logger.info('server_listening', {
@@ -463,6 +467,7 @@ class Server {
         ...shared,
         cluster: this.#clusterOfClients,
         registry,
+        intents: this.#intents,
         catalogues: this.#catalogues,
         notifications: this.#options.notifications,
         logger: this.#options.logger,
@@ -583,6 +588,7 @@ class Server {
     this.#cancelTending()
     this.#watchers.stop()
     this.#erasures.stop()
+    this.#intents.stop()
     this.#cards?.link.close()
     this.#endTokenKeys()
     this.#revocations.close()

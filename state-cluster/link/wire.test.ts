@@ -344,6 +344,8 @@ describe('the link on the wire', () => {
       relistedLots: { bookId: 'spring' },
       billingFeed: { groupId: group(1), fromMs: 5, types: ['purchase_recorded'], limit: 9 },
       incidents: { groupId: group(0) },
+      intent: { id: 'a' },
+      openIntents: {},
       bookEvents: { bookId: 'spring', after: 7, limit: 9 },
       bookPurchases: { bookId: 'spring', personId: 'bob' as SubjectId, after: 0, limit: 9 },
       booksOfPerson: { groupId: group(1), personId: 'bob' as SubjectId, after: 0, limit: 9 },

@@ -39,6 +39,7 @@ import { buyerReads } from './domains/buyers/reads.ts'
 import { exchangeReads } from './domains/exchange/reads.ts'
 import { houseReads } from './domains/house/reads.ts'
 import { incidentReads } from './domains/incidents/reads.ts'
+import { intentReads } from './domains/intents/reads.ts'
 import { ledgerReads } from './domains/ledger/reads.ts'
 import { versionReads } from './domains/ledger/version-reads.ts'
 import { ownerReads } from './domains/owners/reads.ts'
@@ -129,6 +130,7 @@ export const reads = {
   ...cardReads,
   ...givingReads,
   ...incidentReads,
+  ...intentReads,
 }
 
 const byCode = new Map<number, Read<unknown, unknown>>(

@@ -113,6 +113,7 @@ const unsimulated = [
   'revoke_links',
   'set_aside',
   'resolve_incident',
+  'save_intent',
   'change_buyer',
   'keep_buyer',
   'set_sign_in_code',

@@ -29,6 +29,7 @@ import { buyers } from './buyers/index.ts'
 import { exchange } from './exchange/index.ts'
 import { house } from './house/index.ts'
 import { incidents } from './incidents/index.ts'
+import { intents } from './intents/index.ts'
 import { ledger } from './ledger/index.ts'
 import { owners } from './owners/index.ts'
 import { traces } from './traces/index.ts'
@@ -58,4 +59,5 @@ export const domains: readonly Domain[] = [
   incidents,
   bidCorrections,
   wholeSales,
+  intents,
 ]
