@@ -132,10 +132,12 @@ async function startHouse(
   const office = new OfficeSettings(config, await readSavedSettings(dataDir), options)
   const backups = await startBackups(start, options, cluster, office)
   const { drill } = backups
+  const pictures = config.server.pictures ?? join(dataDir, 'pictures')
+  const places = { config: { ...config.server, pictures }, webDir }
   const notifier = await startNotifications(start, options, office, {
     hadBuyers,
     drill,
-    buyers: () => buyersIn(cluster),
+    buyers: () => buyersIn(cluster, places),
     traces: tracesOf('notifier'),
   })
   let orders: { readonly desk: OrderDesk; readonly providers: Providers } | undefined
@@ -145,12 +147,7 @@ async function startHouse(
     stopDeadlineMs: deadlines.stopDeadlineMs + drainGraceMs,
     start: () =>
       startServer({
-        config: {
-          ...config.server,
-          ...office.mail,
-          ...office.cards,
-          pictures: config.server.pictures ?? join(dataDir, 'pictures'),
-        },
+        config: { ...places.config, ...office.mail, ...office.cards },
         cluster,
         clock,
         random: Math.random,

@@ -16,6 +16,9 @@ export const issuerFields = ['address', 'taxId', 'contactEmail', 'paymentInstruc
 /** The settings that make the site the organisation's own. They need the feature `sale_day`. */
 export const siteFields = ['logo', 'colour', 'currency'] as const
 
+/** The settings for the paper and the wording of documents. They need the feature `whole_gala`. */
+export const stationeryFields = ['organisationKind', 'paperSize', 'receiptWording'] as const
+
 const logoError = 'must be the address of an uploaded picture (/pictures/…), or an https address'
 const colourError = 'must be a colour such as #1a5fb4'
 const logoPattern =
@@ -45,6 +48,19 @@ export const organisationChanges = {
   paymentInstructions: linesOrNone(1_000)
     .exactOptional()
     .describe('How to pay an invoice, such as bank details. An empty string removes it'),
+  organisationKind: z
+    .enum(['', 'charity', 'saleroom'], { error: 'must be charity or saleroom' })
+    .exactOptional()
+    .describe(
+      "A charity's receipts always say what was given in return, and a saleroom's office leaves out donors. An empty string removes it",
+    ),
+  paperSize: z
+    .enum(['', 'a4', 'letter'], { error: 'must be a4 or letter' })
+    .exactOptional()
+    .describe('Paper size of PDFs. An empty string restores the default, A4'),
+  receiptWording: linesOrNone(1_000)
+    .exactOptional()
+    .describe('Tax wording on receipts and on letters to donors. An empty string removes it'),
   logo: z
     .string({ error: logoError })
     .max(endpointLengthMax, { error: logoError })
@@ -78,6 +94,9 @@ export const organisationSettings = {
   taxId: z.string().exactOptional().describe('Tax or charity number on invoices'),
   contactEmail: z.string().exactOptional().describe('E-mail address on invoices'),
   paymentInstructions: z.string().exactOptional().describe('How to pay an invoice'),
+  organisationKind: z.enum(['charity', 'saleroom']).exactOptional(),
+  paperSize: z.enum(['a4', 'letter']).exactOptional().describe('Paper size of PDFs. Absent: A4'),
+  receiptWording: z.string().exactOptional().describe('Tax wording on receipts'),
   logo: z.string().exactOptional().describe('Address of the logo'),
   colour: z.string().exactOptional().describe('Colour of the buttons and links, as `#rrggbb`'),
   currency: z.string().exactOptional().describe('Default currency of new sales'),

@@ -30,6 +30,7 @@ export const signInMethods = z.strictObject({
   organisation: z.strictObject({
     name: z.string().exactOptional(),
     timeZone: z.string(),
+    kind: z.enum(['charity', 'saleroom']).exactOptional(),
     logo: z.string().exactOptional().describe('Address of the logo'),
     colour: z.string().exactOptional().describe('As `#rrggbb`'),
     currency: z.string().exactOptional().describe('Default currency of new sales'),

@@ -8,6 +8,7 @@
 
 export type { OrderDesk } from './after-sale/routes.ts'
 export { changeSecret, SecretFileError, secretFile } from './auth/secrets.ts'
+export { readLook } from './billing/documents/look.ts'
 export { writeBillingMail } from './billing/documents/mail.ts'
 export { readPurchases } from './billing/find-book.ts'
 export {
@@ -36,6 +37,7 @@ export { checkClock, checkDiskSpace } from './deployment/readiness.ts'
 export { type OfficeSetup, SetupRefusal } from './deployment/setup-routes.ts'
 export type { NotificationSink } from './jobs/publisher.ts'
 export { fileNamed, matchesName } from './pictures/picture.ts'
+export type { PicturePlaces } from './pictures/print-copies.ts'
 export type { SearchLogs } from './reports/routes.ts'
 export { type RunningServer, type ServerLoad, type ServerOptions, startServer } from './server.ts'
 export { ListenError } from './transport/socket.ts'

@@ -83,6 +83,7 @@ export interface RouteContext
   /** Undefined without a Stripe key. */
   readonly cards: Cards | undefined
   readonly notifications: Notifications | undefined
+  readonly webDir?: string | undefined
   readonly tokens: Tokens
   readonly admission: Admission
   readonly catalogues: Catalogues

@@ -25,6 +25,7 @@ import { Revocations } from './auth/revocations.ts'
 import { keepOperatorToken, operatorFile } from './auth/secrets.ts'
 import { type OpenedTokens, openTokens } from './auth/tokens.ts'
 import { type Cards, createCards } from './billing/cards/cards.ts'
+import { readLook } from './billing/documents/look.ts'
 import { ErasureSweeper } from './buyers/erasure.ts'
 import { Catalogues } from './catalogue/catalogues.ts'
 import { Corrections } from './corrections.ts'
@@ -152,7 +153,13 @@ class Server {
     this.#tokens = opened.tokens
     this.#followTokenKeys = () => opened.follow(() => this.#gateway.tend())
     this.#admission = new Admission(config)
-    this.#mailer = options.mailer ?? createMailer(config, { ...options, dataFolder: config.dataDir })
+    this.#mailer =
+      options.mailer ??
+      createMailer(config, {
+        ...options,
+        dataFolder: config.dataDir,
+        readLook: () => readLook(cluster, options),
+      })
     // The webhook key comes first, because it stays the same when the token key is rotated.
     const sign = options.webhookSecretOf ?? ((text: string) => this.#tokens.hashWithKey(text))
     this.#mailLinks = new MailLinks(config, () => this.url, sign)
@@ -468,6 +475,7 @@ class Server {
         cluster: this.#clusterOfClients,
         registry,
         intents: this.#intents,
+        webDir: this.#options.webDir,
         catalogues: this.#catalogues,
         notifications: this.#options.notifications,
         logger: this.#options.logger,

@@ -8,7 +8,13 @@ import type { Command } from 'commander'
 import type { HouseBody, HouseSettings } from '../../protocol/http-answers.ts'
 import { forEver } from '../../protocol/http-bodies.ts'
 import { defaultIncrements, type IncrementBand, type IncrementTable } from '../../protocol/money.ts'
-import { type ContactField, contactFields, issuerFields, siteFields } from '../../protocol/organisation.ts'
+import {
+  type ContactField,
+  contactFields,
+  issuerFields,
+  siteFields,
+  stationeryFields,
+} from '../../protocol/organisation.ts'
 import { amountText } from '../core/index.ts'
 import { registerBackupStatus } from './backup-status.ts'
 import { collect } from './buyer.ts'
@@ -30,6 +36,9 @@ interface ConfigureOptions extends TargetOptions {
   readonly taxId?: string
   readonly contactEmail?: string
   readonly paymentInstructions?: string
+  readonly organisationKind?: string
+  readonly paperSize?: string
+  readonly receiptWording?: string
   readonly logo?: string
   readonly colour?: string
   readonly currency?: string
@@ -111,6 +120,9 @@ function registerConfigure(verb: Command, io: Io): void {
         collect,
       )
       .option('--organisation <name>', 'name shown to bidders and in e-mail; "" removes it')
+      .option('--organisation-kind <kind>', 'charity or saleroom; "" removes it')
+      .option('--paper-size <size>', 'paper size of PDFs: a4 or letter')
+      .option('--receipt-wording <text>', 'tax wording on receipts; "" removes it')
       .option('--logo <address>', 'logo of the pages: an https address or /pictures/…; "" removes it')
       .option('--colour <colour>', 'colour of the pages, e.g. "#1a5fb4"; "" restores the default')
       .option('--currency <code>', 'default currency of new sales, e.g. EUR; "" restores the default')
@@ -168,7 +180,7 @@ async function configure(target: Target, options: ConfigureOptions, io: Io): Pro
     ...(organisation === undefined ? {} : { organisationName: organisation }),
     ...(timeZone === undefined ? {} : { timeZone }),
     ...Object.fromEntries(
-      [...issuerFields, ...siteFields].flatMap((field) =>
+      [...issuerFields, ...siteFields, ...stationeryFields].flatMap((field) =>
         field in options ? [[field, options[field]]] : [],
       ),
     ),
@@ -238,7 +250,7 @@ function settingFacts(settings: HouseSettings) {
     ['tax id', settings.taxId],
     ['contact e-mail', settings.contactEmail],
     ['how to pay', settings.paymentInstructions],
-    ...siteFields.map((field) => [field, settings[field]] as const),
+    ...[...siteFields, ...stationeryFields].map((field) => [field, settings[field]] as const),
   ] as const
   return [
     ...(organisationName === undefined ? [] : [['organisation', plain(organisationName)] as const]),

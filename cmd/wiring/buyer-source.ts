@@ -5,6 +5,7 @@ import type { ConfigOf } from '../../lib/runtime/config.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import { tcpDial } from '../../lib/wire/tcp.ts'
 import type { GroupId } from '../../protocol/ids.ts'
+import type { PicturePlaces } from '../../server/index.ts'
 import type { BuyerSource } from '../../services/notifier/index.ts'
 import { type Cluster, connectCluster, reads } from '../../state-cluster/index.ts'
 import { followClusterKeys } from './cluster-keys.ts'
@@ -15,9 +16,9 @@ import { addressesOf, createTiming, type KeySettings, type stateNodesSection } f
 const startWaitMs = 5_000
 const retryMs = 60_000
 
-export function buyersIn(cluster: Cluster): BuyerSource {
+export function buyersIn(cluster: Cluster, places: PicturePlaces = {}): BuyerSource {
   return {
-    mail: createMailSource(cluster),
+    mail: createMailSource(cluster, places),
     find: (buyerId) => cluster.read(reads.buyer, { buyerId }),
     refresh: async () => await cluster.readBarrier?.(cluster.groups[0] as GroupId),
     async removeEndpoint(buyerId, endpointId) {

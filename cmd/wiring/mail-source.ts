@@ -1,9 +1,10 @@
 /** Lets the notifier's e-mail channel read people, lots and sales from the replicated state. */
 import type { GroupId } from '../../protocol/ids.ts'
+import type { PicturePlaces } from '../../server/index.ts'
 import type { MailSource } from '../../services/notifier/index.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 
-export function createMailSource(cluster: Cluster): MailSource {
+export function createMailSource(cluster: Cluster, places: PicturePlaces): MailSource {
   const first = (): GroupId => cluster.groups[0] as GroupId
   return {
     async refresh() {
@@ -41,7 +42,8 @@ export function createMailSource(cluster: Cluster): MailSource {
     },
     // A separate notifier loads the server's code only when it first needs it.
     writeBillingMail: async (notice, parts) =>
-      (await import('../../server/index.ts')).writeBillingMail({ ...parts, cluster }, notice),
+      (await import('../../server/index.ts')).writeBillingMail({ ...parts, cluster, places }, notice),
+    readLook: async () => (await import('../../server/index.ts')).readLook(cluster, places),
     readHistory: (buyerId) => cluster.read(reads.mailHistory, { buyerId }),
     async noteHistory(buyerId, history) {
       await cluster.propose(first(), { type: 'note_mail', buyerId, ...history })

@@ -1,9 +1,10 @@
 /** Lays out an e-mail as plain text and as HTML. Every input is plain text, and is escaped here. */
+import { darkenForText } from '../runtime/colour.ts'
 
 export type MailLanguage = 'en' | 'es'
 
 export type MailBlock =
-  /** A paragraph. */
+  /** A paragraph. Its line breaks are kept. */
   | string
   /** A code for the reader to type, shown large. */
   | { readonly code: string }
@@ -29,10 +30,25 @@ export interface MailDraft {
   /** Also the heading. */
   readonly subject: string
   readonly blocks: readonly MailBlock[]
+  /** The site's address, for a logo that is stored there. */
+  readonly baseUrl?: string | undefined
   readonly unsubscribeUrl?: string | undefined
 }
 
+export interface MailLook {
+  /** As `#rrggbb`. */
+  readonly colour?: string | undefined
+  /** A PNG file. It travels with the message, so it also shows where the server cannot be reached. */
+  readonly logo?: { readonly bytes: Uint8Array; readonly width: number; readonly height: number } | undefined
+  /** The logo's address, which is used if its file cannot be read. */
+  readonly logoAddress?: string | undefined
+}
+
+export const logoContentId = 'logo@martillo'
+
 export interface MailContent {
+  /** The mailer lays it out again in the organisation's look. */
+  readonly draft?: MailDraft
   readonly language: MailLanguage
   readonly subject: string
   readonly text: string
@@ -63,7 +79,17 @@ export function toOneLine(value: string): string {
     .trim()
 }
 
-export function layOutMail(draft: MailDraft): MailContent {
+function formatLogo({ logo, logoAddress = '' }: MailLook, baseUrl = ''): string {
+  const style = 'alt="" style="display:block;max-width:100%;margin:0 0 12px"'
+  if (logo !== undefined) {
+    const width = Math.ceil(Math.min(200, (56 * logo.width) / logo.height))
+    return `<img src="cid:${logoContentId}" width="${width}" ${style}>`
+  }
+  const url = logoAddress.startsWith('/') ? baseUrl + logoAddress : logoAddress
+  return url.startsWith('http') ? `<img src="${escapeHtml(url)}" height="48" ${style}>` : ''
+}
+
+export function layOutMail(draft: MailDraft, look: MailLook = {}): MailContent {
   const { language, subject, unsubscribeUrl } = draft
   const { greeting, unsubscribe } = words[language]
   const organisation = isolate(draft.organisation || 'Martillo')
@@ -76,20 +102,22 @@ export function layOutMail(draft: MailDraft): MailContent {
     unsubscribeUrl === undefined
       ? ''
       : `<p style="margin:16px 0 0;font-size:13px;text-align:center"><a href="${escapeHtml(unsubscribeUrl)}" style="color:#57534e">${unsubscribe}</a></p>`
+  const band = look.colour === undefined ? '' : `;border-top:6px solid ${escapeHtml(look.colour)}`
+  const accent = darkenForText(look.colour ?? '#1c1917')
   const html = `<!doctype html>
 <html lang="${language}">
 <head><meta charset="utf-8"><meta name="viewport" content="width=device-width,initial-scale=1"><title>${escapeHtml(subject)}</title></head>
 <body style="margin:0;padding:16px;background:#f5f5f4;color:#1c1917;font:16px/1.5 system-ui,Arial,sans-serif">
-<div style="max-width:520px;margin:0 auto;padding:24px;background:#fff;border-radius:8px;overflow-wrap:anywhere">
-<p style="margin:0;color:#57534e;font-size:14px">${escapeHtml(organisation)}</p>
+<div style="max-width:520px;margin:0 auto;padding:24px;background:#fff;border-radius:8px;overflow-wrap:anywhere${band}">
+${formatLogo(look, draft.baseUrl)}<p style="margin:0;color:#57534e;font-size:14px">${escapeHtml(organisation)}</p>
 <h1 style="margin:4px 0 16px;font-size:22px;line-height:1.3">${escapeHtml(subject)}</h1>
-${blocks.map(formatHtml).join('\n')}
+${blocks.map((block) => formatHtml(block, accent)).join('\n')}
 </div>
 ${footer}
 </body>
 </html>
 `
-  return { language, subject, text, html, unsubscribeUrl }
+  return { draft, language, subject, text, html, unsubscribeUrl }
 }
 
 function formatText(block: MailBlock): string {
@@ -101,8 +129,8 @@ function formatText(block: MailBlock): string {
   return [block.title, ...block.details, block.url].join('\n')
 }
 
-function formatHtml(block: MailBlock): string {
-  if (typeof block === 'string') return `<p>${escapeHtml(block)}</p>`
+function formatHtml(block: MailBlock, accent: string): string {
+  if (typeof block === 'string') return `<p>${escapeHtml(block).replaceAll('\n', '<br>')}</p>`
   if ('code' in block)
     return `<p style="font:bold 32px monospace;letter-spacing:4px">${escapeHtml(block.code)}</p>`
   if ('heading' in block)
@@ -116,7 +144,7 @@ function formatHtml(block: MailBlock): string {
   }
   const href = `href="${escapeHtml(block.url)}"`
   if ('button' in block)
-    return `<p style="margin:24px 0 8px"><a ${href} style="display:inline-block;padding:12px 20px;border-radius:6px;background:#1c1917;color:#fff;font-weight:bold;text-decoration:none">${escapeHtml(block.button)}</a></p>`
+    return `<p style="margin:24px 0 8px"><a ${href} style="display:inline-block;padding:12px 20px;border-radius:6px;background:${accent};color:#fff;font-weight:bold;text-decoration:none">${escapeHtml(block.button)}</a></p>`
   const details = block.details.map((line) => `<br>${escapeHtml(line)}`).join('')
   return `<p style="padding:12px;border:1px solid #d6d3d1;border-radius:6px"><a ${href} style="color:#1c1917;font-weight:bold">${escapeHtml(block.title)}</a>${details}</p>`
 }

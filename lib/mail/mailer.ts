@@ -9,7 +9,7 @@ import { createTransport } from 'nodemailer'
 import type { Clock } from '../runtime/clock.ts'
 import type { Drill } from '../runtime/drill.ts'
 import type { Logger } from '../runtime/logger.ts'
-import { type MailContent, toOneLine } from './layout.ts'
+import { layOutMail, logoContentId, type MailContent, type MailLook, toOneLine } from './layout.ts'
 import { explainFailure, MailError } from './mail-error.ts'
 import { type MailPriority, SendQueue } from './send-queue.ts'
 import { SentCount } from './sent-count.ts'
@@ -32,6 +32,7 @@ export interface Mail extends MailContent {
   readonly toName?: string | undefined
   /** The sender's name, used if MARTILLO_MAIL_FROM has none. */
   readonly fromName?: string | undefined
+  readonly replyTo?: string | undefined
   /** The local part of the Message-ID. Keep it the same across retries, so that mail programs can hide a duplicate. */
   readonly id?: string | undefined
 }
@@ -65,6 +66,8 @@ interface MailerParts {
   /** Holds the count for the daily quota. */
   readonly dataFolder: string
   readonly timeoutMs?: number
+  /** If it rejects, the message is sent without logo and colour. */
+  readonly readLook?: () => Promise<MailLook | undefined>
   readonly drill?: Drill | undefined
 }
 
@@ -112,10 +115,11 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
       throw new MailError('The recipient is not a valid e-mail address.', false)
     const { signal } = attempt
     const { sender, server, transport } = account
+    const look = await parts.readLook?.().catch(() => undefined)
     const late = `The mail server did not respond within ${timeoutMs / 1000} s. Some hosting companies block outgoing SMTP.`
     const timer = setTimeout(() => attempt.abort(new MailError(late, true)), timeoutMs)
     try {
-      await transport.sendMail({ ...compose(mail, sender), signal })
+      await transport.sendMail({ ...compose(mail, sender, look), signal })
       unreachable = undefined
     } catch (error) {
       const failure: MailError = signal.aborted
@@ -179,15 +183,18 @@ export function createMailer(config: MailConfig, parts: MailerParts): Mailer | u
 
 type Sender = NonNullable<ReturnType<typeof parseSender>>
 
-function compose(mail: Mail, sender: Sender) {
-  const { unsubscribeUrl } = mail
+function compose(mail: Mail, sender: Sender, look: MailLook | undefined) {
+  const { draft, replyTo, unsubscribeUrl } = mail
+  const logo = draft &&
+    look?.logo && { filename: 'logo.png', cid: logoContentId, content: Buffer.from(look.logo.bytes) }
   return {
     from: { name: toOneLine(sender.name || (mail.fromName ?? '')), address: sender.address },
     to: { name: toOneLine(mail.toName ?? ''), address: mail.to },
     subject: toOneLine(mail.subject),
     text: mail.text,
-    html: mail.html,
-    attachments: [...(mail.attachments ?? [])],
+    html: draft && look ? layOutMail(draft, look).html : mail.html,
+    ...(replyTo && { replyTo: { name: '', address: replyTo } }),
+    attachments: [...(mail.attachments ?? []), ...(logo ? [logo] : [])],
     ...(mail.id === undefined ? {} : { messageId: `<${mail.id}@${sender.address.split('@')[1]}>` }),
     headers: {
       'Auto-Submitted': 'auto-generated',

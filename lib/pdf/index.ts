@@ -8,7 +8,7 @@ import { Worker } from 'node:worker_threads'
 import pLimit from 'p-limit'
 import type { Pdf, PdfJob, PdfOptions, PdfResult } from './sheet.ts'
 
-export type { Block, Column, Pdf, Placard, Placards, Row, Sheet, Total } from './sheet.ts'
+export type { Block, Column, Look, Pdf, Picture, Placard, Placards, Row, Sheet, Total } from './sheet.ts'
 
 const idleMs = 60_000
 

@@ -1,11 +1,13 @@
 /** Lays out a sheet on A4 pages. Lengths are in points. The generators yield wherever the work may be interrupted. */
-import type { Column, Party, Row, Sheet, Table, Total } from './sheet.ts'
+import { darkenForText } from '../runtime/colour.ts'
+import type { Column, Party, PdfOptions, Picture, Row, Sheet, Table, Total } from './sheet.ts'
 import type { Line, Style, Typesetter } from './typesetter.ts'
 
-/** A line of text, a QR code or a filled rectangle, by its upper left corner. */
+/** A line of text, a QR code, a picture or a filled rectangle, by its upper left corner. */
 export type Mark = { readonly x: number; readonly y: number } & (
   | { readonly line: Line }
   | { readonly url: string; readonly side: number }
+  | { readonly picture: Picture; readonly width: number; readonly height: number }
   | { readonly width: number; readonly height: number; readonly colour: string }
 )
 
@@ -24,6 +26,7 @@ const styles = {
   title: { size: 20, face: 'serif', colour: ink },
   issuer: { size: 14, face: 'serif', colour: ink },
   body: { size: 9, face: 'regular', colour: ink },
+  letter: { size: 11, face: 'regular', colour: ink },
   quiet: { size: 8.5, face: 'regular', colour: grey },
   strong: { size: 10, face: 'bold', colour: ink },
   caption: { size: 7.5, face: 'bold', colour: accent },
@@ -44,6 +47,12 @@ const addressLines = 14
 
 export const heightOf = (lines: readonly Line[]): number => lines.reduce((sum, { height }) => sum + height, 0)
 
+/** The largest size at which the whole picture fits a box. */
+export function fitPicture(picture: Picture, across: number, down: number) {
+  const scale = Math.min(across / picture.width, down / picture.height)
+  return { picture, width: picture.width * scale, height: picture.height * scale }
+}
+
 /** A table's columns, with their places on the page. */
 interface Grid {
   readonly columns: readonly (Column & { readonly x: number; readonly width: number })[]
@@ -54,14 +63,14 @@ interface Grid {
 export class Layout {
   readonly #type: Typesetter
   readonly #sheet: Sheet
-  readonly #language: 'en' | 'es'
+  readonly #options: PdfOptions
   readonly #pages: Mark[][] = [[]]
   #y = page.top
 
-  constructor(typesetter: Typesetter, sheet: Sheet, language: 'en' | 'es') {
+  constructor(typesetter: Typesetter, sheet: Sheet, options: PdfOptions) {
     this.#type = typesetter
     this.#sheet = sheet
-    this.#language = language
+    this.#options = options
   }
 
   *paginate(): Generator<void, readonly (readonly Mark[])[]> {
@@ -70,6 +79,7 @@ export class Layout {
       if ('columns' in block) yield* this.#addTable(block)
       else if ('totals' in block) this.#addTotals(block.totals)
       else if ('url' in block) this.#addCode(block.heading, block.text, block.url)
+      else if ('paragraph' in block) this.#addText(undefined, block.paragraph, styles.letter)
       else this.#addText(block.heading, block.text)
       this.#y += 16
       yield
@@ -77,7 +87,8 @@ export class Layout {
     const reference = this.#type.wrap(this.#sheet.reference, styles.small, page.width - 90)
     const count = this.#pages.length
     for (const [at, marks] of this.#pages.entries()) {
-      const number = this.#language === 'es' ? `Página ${at + 1} de ${count}` : `Page ${at + 1} of ${count}`
+      const number =
+        this.#options.language === 'es' ? `Página ${at + 1} de ${count}` : `Page ${at + 1} of ${count}`
       const y = page.bottom + 16
       marks.push(
         { x: page.left, y: y - 5, width: page.width, height: 0.4, colour: rule },
@@ -91,12 +102,16 @@ export class Layout {
 
   *#addHead(): Generator<void> {
     const { title, issuer, recipient, facts } = this.#sheet
-    const from = this.#wrapParty(issuer, styles.issuer, styles.quiet)
+    const logo = this.#options.logo && fitPicture(this.#options.logo, 96, 52)
+    const indent = logo === undefined ? 0 : logo.width + gap
+    const heading = this.#type.wrap(title, styles.title, 232 - indent / 2)
+    const room = page.width - indent - 2 * gap - Math.max(0, ...heading.map(({ width }) => width))
+    const from = this.#wrapParty(issuer, styles.issuer, styles.quiet, room)
     yield
-    const heading = this.#type.wrap(title, styles.title, 232)
-    this.#put(stack(from, page.left, this.#y + 7), stack(heading, page.right, this.#y, true))
-    this.#y += Math.max(heightOf(from) + 7, heightOf(heading)) + gap
-    this.#fill(1, accent)
+    if (logo !== undefined) this.#put([{ ...logo, x: page.left, y: this.#y + 7 }])
+    this.#put(stack(from, page.left + indent, this.#y + 7), stack(heading, page.right, this.#y, true))
+    this.#y += Math.max(Math.max(heightOf(from), logo?.height ?? 0) + 7, heightOf(heading)) + gap
+    this.#fill(1, this.#options.colour ?? accent)
     this.#y += 16
     yield
     const to = recipient && [
@@ -114,19 +129,23 @@ export class Layout {
     this.#y = Math.max(this.#y, bottom) + 22
   }
 
-  #wrapParty({ name, details }: Party, nameStyle: Style, style: Style): Line[] {
+  #wrapParty({ name, details }: Party, nameStyle: Style, style: Style, width = 260): Line[] {
     const lines = details.flatMap((text) => text?.split('\n') ?? [])
     const text = lines.join(lines.length > addressLines ? ', ' : '\n')
-    return [...this.#type.wrap(name, nameStyle, 260), ...this.#type.wrap(text, style, 260)]
+    return [...this.#type.wrap(name, nameStyle, width), ...this.#type.wrap(text, style, width)]
   }
 
   #wrapCaption(text = ''): Line[] {
-    const lines = this.#type.wrap(text.toUpperCase(), styles.caption, page.width)
+    const colour = darkenForText(this.#options.colour ?? accent)
+    const lines = this.#type.wrap(text.toUpperCase(), { ...styles.caption, colour }, page.width)
     return lines.map((line) => ({ ...line, height: line.height + 3 }))
   }
 
-  #addText(heading: string | undefined, text: string): void {
-    const style = heading === undefined ? styles.quiet : styles.body
+  #addText(
+    heading: string | undefined,
+    text: string,
+    style: Style = heading === undefined ? styles.quiet : styles.body,
+  ): void {
     const lines = [...this.#wrapCaption(heading), ...this.#type.wrap(text, style, page.width)]
     this.#makeRoom(heightOf(lines.slice(0, 8)))
     for (const line of lines) {

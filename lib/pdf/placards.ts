@@ -1,18 +1,25 @@
 /** Lays out posters and table cards on A4 pages. Lengths are in points. Everything also fits on US Letter. */
-import { colours, heightOf, type Mark, stack } from './layout.ts'
-import type { Placard, Placards } from './sheet.ts'
+import { colours, fitPicture, heightOf, type Mark, stack } from './layout.ts'
+import type { Look, Placard, Placards } from './sheet.ts'
 import type { Line, Style, Typesetter } from './typesetter.ts'
 
 const pageWidth = 595
 const margin = 50
 const width = pageWidth - 2 * margin
 const { accent, grey, ink, rule } = colours
+const halfPage = 421
+/** The width of a card's right column, which holds the photo and the code. */
+const aside = 150
+const textWidth = width - aside - 20
+const textSizes = [11, 10, 9, 8.5]
 
 export class PlacardLayout {
   readonly #type: Typesetter
   readonly #placards: Placards
+  readonly #look: Look
 
-  constructor(typesetter: Typesetter, placards: Placards) {
+  constructor(typesetter: Typesetter, placards: Placards, look: Look) {
+    this.#look = look
     this.#type = typesetter
     this.#placards = placards
   }
@@ -20,10 +27,18 @@ export class PlacardLayout {
   *paginate(): Generator<void, readonly (readonly Mark[])[]> {
     const { placards, size } = this.#placards
     const pages: Mark[][] = []
-    for (const [at, placard] of placards.entries()) {
-      if (size === 'poster') pages.push(this.#setPoster(placard))
-      else if (at % 2 === 0) pages.push([...this.#setCard(placard, 0), ...markCut(410)])
-      else pages.at(-1)?.push(...this.#setCard(placard, 410))
+    let halfEmpty: Mark[] | undefined
+    for (const placard of placards) {
+      const card = size === 'card' ? this.#setCard(placard, halfPage) : undefined
+      if (card === undefined) pages.push(this.#setPoster(placard))
+      else if (!card.isWhole) pages.push(this.#setCard(placard, 2 * halfPage).marks)
+      else if (halfEmpty === undefined) {
+        halfEmpty = [...card.marks, ...markCut(halfPage)]
+        pages.push(halfEmpty)
+      } else {
+        halfEmpty.push(...card.marks.map((mark) => ({ ...mark, y: mark.y + halfPage })))
+        halfEmpty = undefined
+      }
       yield
     }
     return pages
@@ -41,9 +56,12 @@ export class PlacardLayout {
       ...this.#fit(title, { size: 44, face: 'serif', colour: ink }, width, 126),
       ...this.#fit(caption, { size: 17, face: 'regular', colour: grey }, width, 26),
     ]
-    centre(heading, 60 + (205 - heightOf(heading)) / 2)
-    const side = 290
-    marks.push({ x: (pageWidth - side) / 2, y: 290, url, side })
+    const logo = this.#look.logo && fitPicture(this.#look.logo, 220, 64)
+    if (logo !== undefined) marks.push({ ...logo, x: (pageWidth - logo.width) / 2, y: 68 })
+    const drop = logo === undefined ? 0 : logo.height + 10
+    centre(heading, 60 + drop + (205 - heightOf(heading)) / 2)
+    const side = 290 - drop
+    marks.push({ x: (pageWidth - side) / 2, y: 290 + drop, url, side })
     let y = centre(this.#fit(prompt, { size: 28, face: 'bold', colour: ink }, width, 40), 612)
     y = centre(this.#fit(text, { size: 13, face: 'regular', colour: ink }, width, 40), y + 4)
     const lines = facts.map(([label, value]) => `${label}: ${value}`).join('\n')
@@ -52,28 +70,28 @@ export class PlacardLayout {
     return marks
   }
 
-  #setCard({ caption, facts, issuer, prompt, text, title, url }: Placard, top: number): Mark[] {
-    const side = 150
-    const left = width - side - 30
-    const codeX = margin + width - side
+  /** Lays out a card at the top of a page. `isWhole` is false if its text had to be cut. */
+  #setCard(card: Placard, height: number): { marks: Mark[]; isWhole: boolean } {
+    const { caption, credit = '', facts, issuer, title } = card
+    const foot = height - 108
     const heading = [
-      ...this.#fit(caption, { size: 26, face: 'bold', colour: ink }, left, 38),
-      ...this.#fit(title, { size: 24, face: 'serif', colour: ink }, left, 104),
+      ...this.#fit(caption, { size: 18, face: 'bold', colour: ink }, textWidth, 26),
+      ...this.#fit(title, { size: 22, face: 'serif', colour: ink }, textWidth, 68),
+      ...this.#fit(credit, { size: 10, face: 'bold', colour: grey }, textWidth, 28),
     ]
-    const textTop = top + 62 + heightOf(heading) + 6
-    const body = this.#shorten(text, { size: 10.5, face: 'regular', colour: grey }, left, top + 278 - textTop)
+    const textTop = 48 + heightOf(heading) + 6
+    const { body, conditions, isWhole } = this.#setText(card, foot - 12 - textTop)
     const column = width / Math.max(3, facts.length)
-    return [
-      { x: margin, y: top + 40, width, height: 6, colour: this.#colour },
-      ...stack(heading, margin, top + 62),
+    const logo = this.#look.logo && fitPicture(this.#look.logo, 90, 26)
+    const indent = logo === undefined ? 0 : logo.width + 8
+    const sender = this.#fit(issuer, { size: 9, face: 'regular', colour: grey }, width - indent, 26)
+    const marks = [
+      { x: margin, y: 36, width, height: 5, colour: this.#colour },
+      ...stack(heading, margin, 48),
       ...stack(body, margin, textTop),
-      { x: codeX, y: top + 72, url, side },
-      ...this.#fit(prompt, { size: 13, face: 'bold', colour: ink }, side, 19).map((line) => ({
-        line,
-        x: codeX + (side - line.width) / 2,
-        y: top + 72 + side + 16,
-      })),
-      { x: margin, y: top + 286, width, height: 0.5, colour: rule },
+      ...stack(conditions, margin, textTop + heightOf(body) + 6),
+      ...this.#setAside(card),
+      { x: margin, y: foot, width, height: 0.5, colour: rule },
       ...facts.flatMap(([label, value], at) =>
         stack(
           [
@@ -81,15 +99,45 @@ export class PlacardLayout {
             ...this.#fit(value, { size: 18, face: 'bold', colour: ink }, column - 12, 26),
           ],
           margin + at * column,
-          top + 296,
+          foot + 7,
         ),
       ),
-      ...stack(this.#fit(issuer, { size: 9, face: 'regular', colour: grey }, width, 26), margin, top + 346),
+      ...(logo === undefined ? [] : [{ ...logo, x: margin, y: foot + 61 - logo.height / 2 }]),
+      ...stack(sender, margin + indent, foot + 61 - heightOf(sender) / 2),
+    ]
+    return { marks, isWhole }
+  }
+
+  #setText({ conditions: terms = '', text }: Placard, room: number) {
+    const styleAt = (size: number, face: Style['face']): Style => ({ size, face, colour: ink })
+    for (const size of textSizes) {
+      const body = this.#type.wrap(text, styleAt(size, 'regular'), textWidth)
+      const conditions = this.#type.wrap(terms, styleAt(size - 1, 'bold'), textWidth)
+      if (heightOf([...body, ...conditions]) <= room) return { body, conditions, isWhole: true }
+    }
+    const size = Math.min(...textSizes)
+    const conditions = this.#shorten(terms, styleAt(size - 1, 'bold'), room * 0.8)
+    const body = this.#shorten(text, styleAt(size, 'regular'), room - heightOf(conditions))
+    return { body, conditions, isWhole: false }
+  }
+
+  #setAside({ photo, prompt, url }: Placard): Mark[] {
+    const middle = margin + width - aside / 2
+    const shown = photo && fitPicture(photo, aside, 124)
+    const [y, side] = shown === undefined ? [72, aside] : [190, 92]
+    return [
+      ...(shown === undefined ? [] : [{ ...shown, x: middle - shown.width / 2, y: 54 }]),
+      { x: middle - side / 2, y, url, side },
+      ...this.#fit(prompt, { size: 11, face: 'bold', colour: ink }, aside, 16).map((line) => ({
+        line,
+        x: middle - line.width / 2,
+        y: y + side + 10,
+      })),
     ]
   }
 
   get #colour(): string {
-    return this.#placards.colour ?? accent
+    return this.#look.colour ?? accent
   }
 
   /** Makes the type smaller until the whole text fits the box. */
@@ -100,15 +148,12 @@ export class PlacardLayout {
     }
   }
 
-  /** Keeps the type size, and ends the text with an ellipsis after the last word that fits the box. */
-  #shorten(text: string, style: Style, across: number, down: number): Line[] {
-    const whole = [...text]
-    for (let length = Math.min(whole.length, 800); ; length = Math.floor(length * 0.92)) {
-      const start = whole.slice(0, length).join('')
-      const shown = length === whole.length ? start : `${start.replace(/[\s,.;:]+\S{0,20}$/, '')}…`
-      const lines = this.#type.wrap(shown, style, across)
-      if (heightOf(lines) <= down || length === 0) return lines
-    }
+  /** Keeps the type size, and puts an ellipsis in place of the lines that do not fit. */
+  #shorten(text: string, style: Style, down: number): Line[] {
+    const lines = this.#type.wrap(text, style, textWidth)
+    if (heightOf(lines) <= down) return lines
+    const ellipsis = this.#type.wrap('…', style)
+    return [...lines.slice(0, Math.max(0, Math.floor(down / heightOf(ellipsis)) - 1)), ...ellipsis]
   }
 }
 

@@ -6,7 +6,7 @@ import { encode } from 'uqr'
 import { Fonts } from './fonts.ts'
 import { Layout, type Mark } from './layout.ts'
 import { PlacardLayout } from './placards.ts'
-import type { Pdf, PdfJob, PdfOptions } from './sheet.ts'
+import type { Pdf, PdfJob, PdfOptions, Picture } from './sheet.ts'
 import { Typesetter } from './typesetter.ts'
 
 /** How long to work before other events are handled. */
@@ -15,7 +15,7 @@ const stepMs = 4
 export async function render(sheets: PdfJob['sheets'], options: PdfOptions): Promise<Pdf> {
   const fonts = await Fonts.open(options.fonts)
   const document = new PdfDocument({
-    size: 'A4',
+    size: options.paperSize === 'letter' ? 'LETTER' : 'A4',
     margin: 0,
     autoFirstPage: false,
     compress: options.compress ?? true,
@@ -24,15 +24,20 @@ export async function render(sheets: PdfJob['sheets'], options: PdfOptions): Pro
     info: { Title: options.title, Creator: 'Martillo', CreationDate: new Date(options.createdAtMs) },
   })
   const typesetter = new Typesetter(document, fonts)
+  const drawPicture = createPictureDrawer(document)
   function* draw(): Generator<void> {
     for (const sheet of sheets) {
       const layout =
         'placards' in sheet
-          ? new PlacardLayout(typesetter, sheet)
-          : new Layout(typesetter, sheet, options.language)
+          ? new PlacardLayout(typesetter, sheet, options)
+          : new Layout(typesetter, sheet, options)
       for (const marks of yield* layout.paginate()) {
         document.addPage()
-        for (const mark of marks) yield drawMark(document, typesetter, mark)
+        // One layout serves both sizes, so that page breaks are the same. It is centred, and slightly smaller, on US Letter.
+        if (options.paperSize === 'letter') document.translate(306, 396).scale(0.97).translate(-297.5, -421)
+        for (const mark of marks)
+          yield 'picture' in mark ? drawPicture(mark) : drawMark(document, typesetter, mark)
+        if (options.watermark !== undefined) drawWatermark(document, typesetter, options.watermark)
       }
     }
   }
@@ -47,7 +52,32 @@ export async function render(sheets: PdfJob['sheets'], options: PdfOptions): Pro
   return { bytes: await buffer(document), missingGlyphs: [...fonts.missing] }
 }
 
-function drawMark(document: PDFKit.PDFDocument, typesetter: Typesetter, mark: Mark): void {
+type PictureMark = Extract<Mark, { picture: Picture }>
+
+/** pdfkit embeds a picture only once if it is given as a string, so a logo on every page is stored once. */
+function createPictureDrawer(document: PDFKit.PDFDocument): (mark: PictureMark) => void {
+  const sources = new Map<Picture, string>()
+  return ({ height, picture, width, x, y }) => {
+    const source =
+      sources.get(picture) ?? `data:image;base64,${Buffer.from(picture.bytes).toString('base64')}`
+    sources.set(picture, source)
+    document.image(source, x, y, { width, height })
+  }
+}
+
+/** It is faint enough for a QR code below it to be read. */
+function drawWatermark(document: PDFKit.PDFDocument, typesetter: Typesetter, word: string): void {
+  document.save().fillOpacity(0.14)
+  for (const line of typesetter.wrap(word, { size: 80, face: 'bold', colour: '#b00020' }))
+    for (const top of [190, 600]) typesetter.draw(line, (595 - line.width) / 2, top)
+  document.restore()
+}
+
+function drawMark(
+  document: PDFKit.PDFDocument,
+  typesetter: Typesetter,
+  mark: Exclude<Mark, PictureMark>,
+): void {
   if ('line' in mark) typesetter.draw(mark.line, mark.x, mark.y)
   else if ('url' in mark) drawCode(document, mark)
   else document.rect(mark.x, mark.y, mark.width, mark.height).fill(mark.colour)

@@ -1,5 +1,21 @@
 /** The content of a business document, such as an invoice. `renderPdf` in index.ts turns it into a PDF. */
 
+/** A PNG or JPEG file, with its size in pixels. */
+export interface Picture {
+  readonly bytes: Uint8Array
+  readonly width: number
+  readonly height: number
+}
+
+/** The organisation's look. It applies to every page of a file. */
+export interface Look {
+  /** As `#rrggbb`. */
+  readonly colour?: string | undefined
+  readonly logo?: Picture | undefined
+  /** Default: A4. */
+  readonly paperSize?: 'a4' | 'letter' | undefined
+}
+
 export interface Column {
   readonly heading: string
   /** `text` wraps and takes the remaining width; a table has exactly one. `amount` is aligned right. */
@@ -34,6 +50,8 @@ export type Block =
   | Table
   | { readonly totals: readonly Total[] }
   | { readonly heading?: string; readonly text: string }
+  /** A paragraph of a letter, in larger type. */
+  | { readonly paragraph: string }
   /** A QR code of `url`, with text beside it. On a screen the code is also a link. */
   | { readonly heading: string; readonly text: string; readonly url: string }
 
@@ -54,7 +72,7 @@ export interface Sheet {
   readonly blocks: readonly Block[]
 }
 
-/** A sign with a QR code of `url`. Long text gets smaller type. Only a card's `text` is ever cut short. */
+/** A sign with a QR code of `url`. Long text gets smaller type. A card is cut short only if a whole page cannot hold it. */
 export interface Placard {
   readonly issuer: string
   readonly caption: string
@@ -64,17 +82,23 @@ export interface Placard {
   readonly url: string
   /** A few words beside the code. */
   readonly prompt: string
+  /** The remaining fields are for cards. */
+  readonly photo?: Picture | undefined
+  /** A line below the title, such as the donor. */
+  readonly credit?: string | undefined
+  /** Restrictions. They follow `text`, and get their room first. */
+  readonly conditions?: string | undefined
 }
 
 export interface Placards {
-  /** A poster takes a page, and a card half a page. */
+  /** A poster takes a page, and a card half a page unless its text needs more. */
   readonly size: 'poster' | 'card'
-  /** The colour of the band at the top, as `#rrggbb`. */
-  readonly colour?: string | undefined
   readonly placards: readonly Placard[]
 }
 
-export interface PdfOptions {
+export interface PdfOptions extends Look {
+  /** A word that is drawn across every page. */
+  readonly watermark?: string | undefined
   readonly title: string
   readonly language: 'en' | 'es'
   readonly createdAtMs: number

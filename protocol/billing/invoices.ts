@@ -123,6 +123,8 @@ const issuerBody = z.strictObject({
   taxId: text.exactOptional(),
   email: text.exactOptional(),
   paymentInstructions: text.exactOptional(),
+  receiptWording: text.exactOptional(),
+  kind: z.enum(['charity', 'saleroom']).exactOptional(),
   timeZone: text.exactOptional(),
 })
 export type IssuerBody = z.infer<typeof issuerBody>

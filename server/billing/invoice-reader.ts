@@ -212,6 +212,8 @@ export async function readIssuer(cluster: Cluster): Promise<IssuerBody & { reado
     ...(taxId && { taxId }),
     ...(contactEmail && { email: contactEmail }),
     ...(paymentInstructions && { paymentInstructions }),
+    ...(settings.receiptWording && { receiptWording: settings.receiptWording }),
+    ...(settings.organisationKind && { kind: settings.organisationKind }),
     timeZone,
   }
 }

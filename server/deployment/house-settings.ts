@@ -46,7 +46,7 @@ const attemptsMax = 8
 const namesMax = 20
 
 /** An empty string removes one of these settings. */
-const textFields = [...issuerFields, ...siteFields]
+const textFields = [...issuerFields, ...siteFields, 'receiptWording'] as const
 
 const organisationNotEnabled =
   'the organisation settings need a feature that is not enabled yet: first run `martillo house configure --upgrade` on its own'
@@ -181,7 +181,10 @@ function changed(
 ): HouseView['settings'] {
   const { historyForMs, increments, ...asked } = change
   const { historyForMs: keptMs, increments: before, ...kept } = settings
-  const { organisationName, timeZone, requiredContact, ...others } = { ...kept, ...asked }
+  const { organisationName, timeZone, requiredContact, organisationKind, paperSize, ...others } = {
+    ...kept,
+    ...asked,
+  }
   for (const field of textFields) if (!others[field]) delete others[field]
   const required = contactFields.filter((field) => requiredContact?.includes(field))
   const wantedMs = historyForMs ?? keptMs ?? forEver
@@ -190,6 +193,8 @@ function changed(
     .sort(([a], [b]) => (a < b ? -1 : 1))
   return {
     ...others,
+    ...(organisationKind && { organisationKind }),
+    ...(paperSize && { paperSize }),
     ...(organisationName && { organisationName }),
     ...(timeZone && { timeZone }),
     ...(required.length > 0 && { requiredContact: required }),

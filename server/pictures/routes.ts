@@ -18,7 +18,8 @@ import { jsonAnswer, problemAnswer, rateAnswer } from '../http/answers.ts'
 import { identityOf, invalid } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
-import { bytesOnDisk, folderStore } from './folder-store.ts'
+import { bytesOnDisk } from './folder-store.ts'
+import { openStore } from './open-store.ts'
 import { fileNamed, inspect, type PictureStore } from './picture.ts'
 import { ScaledCopies } from './scaled-copies.ts'
 
@@ -80,12 +81,6 @@ export function pictureHandlers(context: PictureContext) {
         return { status: 204, headers: {}, body: '' }
       }),
   } satisfies Partial<Handlers>
-}
-
-async function openStore(location: string, config: ServerConfig): Promise<PictureStore> {
-  if (!location.startsWith('s3://')) return folderStore(location, config.picturesFolderBytesMax)
-  const { s3Store } = await import('./s3-store.ts')
-  return s3Store(location, config.picturesS3Endpoint)
 }
 
 async function upload(store: PictureStore, bytes: Uint8Array): Promise<HttpAnswer> {

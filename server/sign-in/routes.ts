@@ -58,6 +58,7 @@ export function signInHandlers(context: SignInContext) {
         organisation: {
           ...(name !== undefined && { name }),
           timeZone,
+          ...(settings.organisationKind && { kind: settings.organisationKind }),
           ...(settings.logo && { logo: settings.logo }),
           ...(settings.colour && { colour: settings.colour }),
           currency: settings.currency ?? context.config.defaultCurrency,

@@ -151,7 +151,8 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     slowMax: slowPostsMax,
   })
   const attempts = openAttemptLog({ ...parts, megabytesMax: config.webhookAttemptsMb })
-  let mailer = createMailer(config, parts)
+  const mailerParts = { ...parts, readLook: async () => await parts.buyers?.()?.mail?.readLook() }
+  let mailer = createMailer(config, mailerParts)
   const mail = new MailChannel({
     ...parts,
     get mailer() {
@@ -176,7 +177,7 @@ export async function startNotifier(parts: NotifierParts): Promise<RunningNotifi
     async changeMail(changed) {
       if (mailer?.changeServer(changed) === true) return
       const previous = mailer
-      mailer = createMailer(changed, parts)
+      mailer = createMailer(changed, mailerParts)
       await previous?.close()
     },
     sendMail: (body) => mail.send(body, stopping.signal, false),

@@ -284,15 +284,50 @@ function explainPayment({ issuer, words }: Stationery, { number }: InvoiceBody):
   return { heading: words.howToPay, text }
 }
 
+/** Says whether goods or services were given in return, and adds the organisation's own wording. */
+function stateReturn(paper: Stationery, live: readonly InvoiceLineBody[]): Block {
+  const { issuer, words } = paper
+  const goods = live.filter(({ kind }) => kind !== 'donation' && kind !== 'discount')
+  // Shipping and other extras are worth what they cost.
+  const values = goods.map(({ kind, price, value }) => (kind === 'lot' || kind === 'item' ? value : price))
+  const sentences =
+    goods.length === 0
+      ? [words.nothingInReturn]
+      : [
+          words.goodsInReturn,
+          values.includes(undefined)
+            ? words.someNotValued
+            : words.estimatedAt(paper.total('', sum(values.map(Number))).amount),
+          live.some(({ kind }) => kind === 'donation') && words.nothingForDonations,
+          goods.some(({ value }) => value !== undefined) && words.giftRule,
+          goods.some(({ price, total }) => price !== total) && words.giftExcludes,
+        ]
+  return {
+    heading: words.forTax,
+    text: `${sentences.filter(Boolean).join(' ')}\n${issuer.receiptWording ?? ''}`,
+  }
+}
+
 /** A gift is a donation, or the part of a lot's price above its fair market value. Discounts and credits reduce it. */
-function explainGifts(paper: Stationery, { balance, creditNotes, lines }: InvoiceBody): Block[] {
-  const { words } = paper
+function explainGifts(
+  paper: Stationery,
+  { balance, creditNotes, lines, paid, refunded }: InvoiceBody,
+): Block[] {
+  const { issuer, words } = paper
   const live = lines.filter(({ credited }) => !credited)
   const gifts = live
-    .filter(({ kind, value }) => kind === 'donation' || value !== undefined)
+    .filter(({ kind }) => kind === 'donation' || kind === 'lot' || kind === 'item')
     .map((line) => ({ ...line, price: (line.remaining ?? line).price }))
-    .map((line) => ({ line, value: line.value ?? 0, gift: Math.max(0, line.price - (line.value ?? 0)) }))
-  if (gifts.length === 0) return []
+    .map((line) => {
+      const value = line.kind === 'donation' ? 0 : line.value
+      return { line, value, gift: Math.max(0, line.price - (value ?? line.price)) }
+    })
+  if (gifts.length === 0 || paid <= refunded) return []
+  const hasGifts = gifts.some(({ line, value }) =>
+    issuer.kind === 'saleroom' ? line.kind === 'donation' : value !== undefined,
+  )
+  if (!hasGifts && issuer.kind === 'charity') return [stateReturn(paper, live)]
+  if (!hasGifts) return issuer.receiptWording === undefined ? [] : [{ text: issuer.receiptWording }]
   const ids = new Set(lines.map(({ id }) => id))
   const reductions = sum([
     ...live.filter(({ kind }) => kind === 'discount').map(({ price }) => -price),
@@ -317,7 +352,9 @@ function explainGifts(paper: Stationery, { balance, creditNotes, lines }: Invoic
         cells: [
           line.lot ?? '',
           describeLine(words, line),
-          ...[line.price, value, gift].map(paper.formatAmount),
+          ...[line.price, value, gift].map((one) =>
+            one === undefined ? words.notValued : paper.formatAmount(one),
+          ),
         ],
       })),
     },
@@ -327,6 +364,7 @@ function explainGifts(paper: Stationery, { balance, creditNotes, lines }: Invoic
         paper.total(words.totalGift, total > 0n ? total : 0n),
       ],
     },
-    { text: balance > 0 ? `${words.giftRule} ${words.giftIsPending}` : words.giftRule },
+    stateReturn(paper, live),
+    ...(balance > 0 ? [{ text: words.giftIsPending }] : []),
   ]
 }

@@ -19,7 +19,6 @@ import { Stationery } from './stationery.ts'
 import { type Language, wordsByLanguage } from './words.ts'
 
 interface MailParts extends Printer {
-  readonly cluster: Cluster
   readonly clock: Clock
   readonly language: Language
 }
@@ -74,7 +73,9 @@ async function writeInvoice(
             formatTime(card.payBy, await readTimeZone(cluster, bookIdOfRecord(invoice.id)), language),
           ),
         ]),
-    words.mail.invoiceLead,
+    lines.some(({ price, total }) => price !== total)
+      ? `${words.mail.invoiceLead} ${words.mail.withCharges}`
+      : words.mail.invoiceLead,
     {
       amounts: [
         ...listed,
@@ -144,7 +145,7 @@ async function writeStatement(
   const statement = book && (await readStatement(cluster, book, recipient, theServer))
   if (book === undefined || statement === undefined) return undefined
   const paper = new Stationery(await readIssuer(cluster), book.currency, language, clock.nowMs())
-  const { bytes, name } = await printSheet(composeStatement(paper, statement), paper, parts)
+  const { bytes, name } = await printSheet(composeStatement(paper, statement), paper, parts, bookId)
   const attachments: MailAttachment[] = [
     { filename: `${name}.pdf`, contentType: 'application/pdf', content: bytes },
   ]

@@ -33,6 +33,7 @@ import { Stationery } from './stationery.ts'
 interface DocumentContext extends Pick<DebtSources, 'orderDesk'> {
   readonly config: ServerConfig
   readonly clock: Clock
+  readonly webDir?: string | undefined
   readonly logger: Logger
   readonly mailLinks: Pick<MailLinks, 'baseUrl'>
   /** Undefined if no mail server is configured. */
@@ -133,8 +134,8 @@ async function printPickUpList(
 
 /** Unless the request names a language, the document is in that of its addressee, `bidderId`. */
 async function respond(
-  { clock, config, logger }: DocumentContext,
-  { cluster, query }: PrintCall,
+  { clock, config, logger, webDir }: DocumentContext,
+  { cluster, params, query }: PrintCall,
   {
     bidderId,
     currency,
@@ -147,10 +148,17 @@ async function respond(
     (bidderId && (await cluster.read(reads.person, { buyerId: bidderId }))?.language) ??
     'en'
   const paper = new Stationery(issuer ?? (await readIssuer(cluster)), currency, language, clock.nowMs())
-  const { bytes, missingGlyphs, name } = await printSheet(compose(paper), paper, {
-    fonts: config.pdfFonts,
-    logger,
-  })
+  const { bytes, missingGlyphs, name } = await printSheet(
+    compose(paper),
+    paper,
+    {
+      fonts: config.pdfFonts,
+      logger,
+      cluster,
+      places: { config, webDir },
+    },
+    params['id'],
+  )
   const headers = {
     'Content-Type': 'application/pdf',
     'Content-Disposition': `attachment; filename="${name}.pdf"`,

@@ -1,6 +1,7 @@
 /** The wording of invoices, receipts, credit notes, pick-up lists, statements and their e-mail, in English and Spanish. */
 
 const english = {
+  practice: 'PRACTICE',
   invoice: 'Invoice',
   receipt: 'Receipt',
   creditNote: 'Credit note',
@@ -90,8 +91,15 @@ const english = {
   gift: 'Gift',
   totalGift: 'Total gift',
   reductions: 'Less discounts and credits',
-  giftRule:
-    'For a lot, the gift is the part of the price above its fair market value. Premium, fees and tax are not included.',
+  giftRule: 'For a lot, the gift is the part of the price above its fair market value.',
+  giftExcludes: 'Added charges and tax are not part of the gift.',
+  forTax: 'For your tax records',
+  nothingInReturn: 'No goods or services were provided in return for this gift.',
+  nothingForDonations: 'No goods or services were provided in return for the donations.',
+  goodsInReturn: 'In return for your payment, you received the goods or services listed above.',
+  estimatedAt: (amount: string) => `Our good-faith estimate of their value is ${amount}.`,
+  notValued: 'Not stated',
+  someNotValued: 'Where no value is stated, no part of the price is counted as a gift.',
   giftIsPending: 'The gift is complete only when the invoice is paid in full.',
   buyers: 'Buyers',
   payment: 'Payment',
@@ -115,7 +123,8 @@ const english = {
   recorded:
     'This statement is recorded in the ledger. With its proof file, "martillo verify" checks it offline.',
   mail: {
-    invoiceLead: 'Here is your invoice. Each line includes any premium, fee and tax.',
+    invoiceLead: 'Here is your invoice.',
+    withCharges: 'Each line includes any charges and tax.',
     corrected: (number: string) => `Correction to invoice ${number}`,
     moreLines: (count: number) => `${count} more lines`,
     openInvoice: 'Open the invoice',
@@ -143,6 +152,7 @@ const english = {
 export type Words = typeof english
 
 const spanish: Words = {
+  practice: 'ENSAYO',
   invoice: 'Factura',
   receipt: 'Recibo',
   creditNote: 'Nota de crédito',
@@ -232,8 +242,15 @@ const spanish: Words = {
   gift: 'Donativo',
   totalGift: 'Total donado',
   reductions: 'Menos descuentos y abonos',
-  giftRule:
-    'En un lote, el donativo es la parte del precio que supera su valor de mercado. No incluye comisión, cargos ni impuestos.',
+  giftRule: 'En un lote, el donativo es la parte del precio que supera su valor de mercado.',
+  giftExcludes: 'Los cargos añadidos y los impuestos no forman parte del donativo.',
+  forTax: 'Para tu declaración de impuestos',
+  nothingInReturn: 'No se entregaron bienes ni servicios a cambio de este donativo.',
+  nothingForDonations: 'No se entregaron bienes ni servicios a cambio de los donativos.',
+  goodsInReturn: 'A cambio de tu pago recibiste los bienes o servicios indicados arriba.',
+  estimatedAt: (amount) => `Estimamos de buena fe que su valor es de ${amount}.`,
+  notValued: 'Sin indicar',
+  someNotValued: 'Si no se indica el valor, ninguna parte del precio cuenta como donativo.',
   giftIsPending: 'El donativo solo se completa cuando la factura está pagada por completo.',
   buyers: 'Compradores',
   payment: 'Pago',
@@ -257,8 +274,8 @@ const spanish: Words = {
   recorded:
     'Esta liquidación consta en el registro. Con su archivo de prueba, "martillo verify" la comprueba sin conexión.',
   mail: {
-    invoiceLead:
-      'Aquí tienes tu factura. Cada línea incluye la comisión, los cargos y los impuestos, si los hay.',
+    invoiceLead: 'Aquí tienes tu factura.',
+    withCharges: 'Cada línea incluye los cargos y los impuestos, si los hay.',
     corrected: (number) => `Corrección de la factura ${number}`,
     moreLines: (count) => `${count} líneas más`,
     openInvoice: 'Abrir la factura',

@@ -2,7 +2,8 @@
  * The content of the papers that are printed before a sale: those that lead guests to it, and those that keep it going
  * when the network fails. Only the auctioneer's book shows reserves and written bids. No paper shows a bid left online.
  */
-import type { Column, Placard, Row, Sheet } from '../../../lib/pdf/index.ts'
+import { upperFirst } from 'es-toolkit'
+import type { Column, Picture, Placard, Row, Sheet } from '../../../lib/pdf/index.ts'
 import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
 import { createAmountFormat, formatTime } from '../../../protocol/local-formats.ts'
 import { detailsOf } from '../../../protocol/lot-details.ts'
@@ -19,6 +20,8 @@ export interface PaperLot {
   readonly number: string
   readonly view: AuctionView
   readonly reserve: Amount | undefined
+  readonly photo?: Picture | undefined
+  readonly donatedBy?: string | undefined
 }
 
 export interface PaddleHolder extends Contact, Pick<PaddleView, 'paddle' | 'status'> {
@@ -28,7 +31,6 @@ export interface PaddleHolder extends Contact, Pick<PaddleView, 'paddle' | 'stat
 interface Site {
   /** Where guests' phones reach the server. */
   readonly url: string
-  readonly colour: string | undefined
 }
 
 type Fact = Sheet['facts'][number]
@@ -40,11 +42,30 @@ const titleLengthPerLine = 45
 const spareLines = 15
 /** Points. Enough for handwriting. */
 const rowHeight = 28
-const descriptionLength = 900
+/** More than a page can hold. */
+const descriptionLength = 6_000
+/** Matches the names of a lot's facts that limit its use. */
+const restrictionName = /restric|expir|valid|blackout|fine ?print|terms|conditions|condiciones|caduc|válid/i
 
 const hasEnded = (status: AuctionView['status']): status is 'sold' | 'passed' | 'cancelled' =>
   status === 'sold' || status === 'passed' || status === 'cancelled'
-const readDetails = ({ item }: AuctionView) => detailsOf(item === undefined ? undefined : JSON.parse(item))
+export const readDetails = ({ item }: AuctionView) =>
+  detailsOf(item === undefined ? undefined : JSON.parse(item))
+
+function listRestrictions({ item = 'null' }: AuctionView): string {
+  const fields: unknown = JSON.parse(item)
+  return Object.entries(typeof fields === 'object' ? (fields ?? {}) : {})
+    .filter(([name, value]) => restrictionName.test(name) && typeof value !== 'object')
+    .map(([name, value]) => `${upperFirst(name)}: ${value}`)
+    .join('\n')
+}
+
+/** Removes Markdown, and keeps paragraphs and list items apart. */
+const toPlainText = (markdown: string): string =>
+  markdown
+    .slice(0, descriptionLength)
+    .replace(/^[ \t]*[-*] +/gm, '• ')
+    .replace(/\]\([^)]*\)|[*`]|^#+ |\[(?=[^\]]*\]\()/gm, '')
 
 export class SalePapers {
   readonly #paper: Stationery
@@ -70,13 +91,12 @@ export class SalePapers {
       ...{ prompt: words.scanToBid, text: words.howToScan, url: this.#link('sale', this.#sale.id) },
       facts: closesAtMs === undefined ? [] : [[words.closes, formatTime(closesAtMs, timeZone, language)]],
     }
-    const { colour } = this.#site
-    return { reference: this.#name('poster'), parts: [{ size: 'poster', colour, placards: [poster] }] }
+    return { reference: this.#name('poster'), parts: [{ size: 'poster', placards: [poster] }] }
   }
 
   composeCards(lots: readonly PaperLot[]): Printable {
     const { issuer, language, words } = this.#paper
-    const placards = lots.map(({ number, view }): Placard => {
+    const placards = lots.map(({ donatedBy, number, photo, view }): Placard => {
       const { description = '' } = readDetails(view)
       const text =
         typeof description === 'string'
@@ -87,7 +107,10 @@ export class SalePapers {
         ...{
           caption: `${words.lot} ${number}`,
           title: view.title,
-          text: summarise(text ?? '', descriptionLength),
+          text: toPlainText(text ?? ''),
+          photo,
+          credit: donatedBy && this.#words.donatedBy(donatedBy),
+          conditions: listRestrictions(view),
         },
         ...{
           facts: this.#listPrices(view),
@@ -98,7 +121,7 @@ export class SalePapers {
     })
     return {
       reference: this.#name('table-cards'),
-      parts: [{ size: 'card', colour: this.#site.colour, placards }],
+      parts: [{ size: 'card', placards }],
     }
   }
 

@@ -14,7 +14,6 @@ import {
   type WrittenBidView,
 } from '../../../state-cluster/index.ts'
 import { may } from '../../access/policy.ts'
-import { firstGroup } from '../../access/revoked.ts'
 import { maySeeDeskReserves } from '../../access/sale-access.ts'
 import type { ServerConfig } from '../../config.ts'
 import { problemAnswer } from '../../http/answers.ts'
@@ -24,14 +23,16 @@ import type { MailLinks } from '../../mail-links.ts'
 import { readPaddleHolders } from '../../people/contacts.ts'
 import type { DebtSources } from '../../people/debts.ts'
 import { entriesPerRead } from '../../people/directory.ts'
+import { readPrintCopy } from '../../pictures/print-copies.ts'
 import { findSiteUrl } from '../../sign-in/sign-in-links.ts'
 import type { HttpAnswer } from '../../transport/socket.ts'
 import type { Printable } from '../documents/print.ts'
 import type { Stationery } from '../documents/stationery.ts'
-import { type PaddleHolder, type PaperLot, SalePapers } from './paper-sheets.ts'
+import { type PaddleHolder, type PaperLot, readDetails, SalePapers } from './paper-sheets.ts'
 
 interface Context extends Pick<DebtSources, 'orderDesk'> {
   readonly config: ServerConfig
+  readonly webDir?: string | undefined
   readonly mailLinks: Pick<MailLinks, 'baseUrl'>
 }
 
@@ -64,12 +65,9 @@ export async function composePaper(
 ): Promise<((paper: Stationery) => Printable) | HttpAnswer> {
   const { cluster, params } = call
   const kind = params['kind'] as PaperKind
-  const [sale, { settings }] = await Promise.all([
-    cluster.read(reads.sale, { saleId: book.id as SaleId }),
-    cluster.read(reads.house, { groupId: firstGroup(cluster) }),
-  ])
+  const sale = await cluster.read(reads.sale, { saleId: book.id as SaleId })
   if (sale === undefined) return problemAnswer('sale_not_found')
-  const site = { url: findGuestUrl(context, call), colour: settings.colour || undefined }
+  const site = { url: findGuestUrl(context, call) }
   const on = (paper: Stationery): SalePapers => new SalePapers(paper, sale, site)
   const needed = alsoNeeded[kind]
   if (needed !== undefined && !may(call.identity, needed, sale))
@@ -90,7 +88,14 @@ export async function composePaper(
   }
   const lots = all.filter(({ view }) => view.status !== 'cancelled')
   if (lots.length === 0) return invalid('there are no lots to print: add some, or change from and to')
-  return (paper) => (kind === 'table-cards' ? on(paper).composeCards(lots) : on(paper).composeBidSheets(lots))
+  if (kind === 'bid-sheets') return (paper) => on(paper).composeBidSheets(lots)
+  const cards: PaperLot[] = []
+  for (const lot of lots)
+    cards.push({
+      ...lot,
+      photo: await readPrintCopy(context, readDetails(lot.view).images?.[0]?.url, 'photo'),
+    })
+  return (paper) => on(paper).composeCards(cards)
 }
 
 /** The lots in the query's range, including drafts. Stops once there are too many. */

@@ -1,5 +1,5 @@
 /** The replicated state, as the mail channel reads it at delivery. Every method rejects if the state cannot be reached. */
-import type { MailDraft, MailLanguage } from '../../../lib/mail/layout.ts'
+import type { MailDraft, MailLanguage, MailLook } from '../../../lib/mail/layout.ts'
 import type { Mail } from '../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
@@ -84,6 +84,7 @@ export interface MailSource {
   refresh(): Promise<void>
   readPerson(id: SubjectId): Promise<Reader | undefined>
   readOrganisation(): Promise<Organisation>
+  readLook(): Promise<MailLook>
   readSale(saleId: SaleId, buyerId: SubjectId): Promise<Sale | undefined>
   readOwnBid(auctionId: AuctionId, buyerId: SubjectId): Promise<OwnBid | undefined>
   /** The lots that are not over and on which the buyer has bid. */

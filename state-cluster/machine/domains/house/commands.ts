@@ -78,6 +78,9 @@ export const houseSettings = record('settings', {
   colour: added(text(7)),
   /** The server applies it to new sales that name none. */
   currency: added(text(3)),
+  organisationKind: added(word({ charity: 1, saleroom: 2 })),
+  paperSize: added(word({ a4: 1, letter: 2 })),
+  receiptWording: added(text(1_000)),
 })
 export type HouseSettings = ValueOf<typeof houseSettings>
 

@@ -30,6 +30,8 @@ const configure: CommandDefinition<commands.ConfigureHouse> = {
   ...commands.configureHouse,
   run: configureHouse,
   feature: ({ settings }) => {
+    if ((settings.organisationKind ?? settings.paperSize ?? settings.receiptWording) !== undefined)
+      return 'whole_gala'
     if ((settings.logo ?? settings.colour ?? settings.currency) !== undefined) return 'sale_day'
     const { address, taxId, contactEmail, paymentInstructions } = settings
     if ((address ?? taxId ?? contactEmail ?? paymentInstructions) !== undefined) return 'invoices'
