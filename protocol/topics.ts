@@ -2,10 +2,12 @@
 import type { GivingBody, ProgressBody } from './billing/giving.ts'
 import type { InvoiceBody } from './billing/invoices.ts'
 import type { CatalogueSummary } from './browsing.ts'
+import type { IncidentsBody } from './incidents.ts'
 import type { WatchersBody } from './page-answers.ts'
+import type { ReachedLimitsBody } from './reached-limits.ts'
 import type { PaddleBody } from './sale-answers.ts'
 
-/** A topic is named `KIND/ID`. A number only says that something has changed. */
+/** A topic is named `KIND/ID`. A number or a text only says that something has changed. */
 export interface TopicValues {
   readonly catalogue: CatalogueSummary
   readonly giving: GivingBody
@@ -19,6 +21,11 @@ export interface TopicValues {
   /** Counts the public bids of the listener since it began to listen on this socket. */
   readonly bids: number
   readonly office: number
+  readonly purchases: number
+  readonly listings: number
+  readonly incidents: IncidentsBody
+  readonly limits: ReachedLimitsBody
+  readonly problems: string
 }
 
 export type TopicKind = keyof TopicValues

@@ -126,6 +126,24 @@ test('ROOM3 ROOM4 totals and invoices are pushed, and only to those who may read
   expect(await payer.ask({ type: 'listen', topic: 'constructor/x' })).toMatchObject({ code: 'field_invalid' })
 })
 
+test('ROOM4 anyone learns of a new listing, and only staff get their notices', async () => {
+  const visitor = await listen('listings/all')
+  expect(await nextValue(visitor)).toBe(0)
+  const { id } = await send('/auctions', { title: 'Urn', openingBid: 100, durationMs: 3_600_000 })
+  expect(await nextValue(visitor)).toBeGreaterThan(0)
+
+  for (const topic of ['incidents/all', 'limits/all', 'problems/all', `purchases/${id}`]) {
+    expect(await nextValue(await listen(topic, house.operatorToken)), topic).not.toBeNull()
+    for (const token of [undefined, ann])
+      expect(await nextValue(await listen(topic, token)), topic).toBeNull()
+  }
+  await send('/bids', { auctionId: id, amount: 900 }, ann)
+  const seller = await listen(`purchases/${id}`, house.operatorToken)
+  expect(await nextValue(seller)).toBe(0)
+  await send(`/auctions/${id}/close`)
+  expect(await nextValue(seller)).toBeGreaterThan(0)
+})
+
 test('ROOM4 a bidder learns of its own bid from another device', async () => {
   const id = await createSale(1)
   const phone = await listen('bids/ann', ann)

@@ -6,9 +6,14 @@
 import { type Clock, sleep } from '../../lib/runtime/clock.ts'
 import type { GroupId } from '../../protocol/ids.ts'
 import { type Cluster, type FeedBatch, reads } from '../../state-cluster/index.ts'
-import { anyAccount, bidsKey } from './sources.ts'
+import { anyAccount, anyListing, bidsKey } from './sources.ts'
 
 const pauseMs = 500
+
+function changesListing(event: FeedBatch['events'][number]): boolean {
+  if (event.type === 'act_done') return /sale|auction|job/i.test(event.act)
+  return /^(auction_(opened|ended|sold|passed|cancelled)|lot_changed|sale_edited)$/.test(event.type)
+}
 
 interface RecordChangesContext {
   readonly cluster: Cluster
@@ -39,6 +44,7 @@ export class RecordChanges {
   deliver({ events }: FeedBatch): void {
     if (this.#running === undefined) return
     for (const event of events) {
+      if (changesListing(event)) this.#context.changed(anyListing)
       // The billing event of a void does not name the buyer.
       if (event.type === 'sale_undone') this.#report(event)
       else if (event.type === 'bid_placed') this.#context.changed(bidsKey(event.secret.bidderId))

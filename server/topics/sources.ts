@@ -4,13 +4,16 @@
  * Values are the responses of HTTP operations, run through the dispatcher, so a topic shows only what its listener could
  * request. Shared topics are read without a token. Source: docs/reference/spec.md ROOM3.
  */
+import { createHash } from 'node:crypto'
 import type { ProgressBody } from '../../protocol/billing/giving.ts'
 import type { CatalogueIndex } from '../../protocol/browsing.ts'
+import { type AuctionId, isId } from '../../protocol/ids.ts'
 import type { OperationId } from '../../protocol/operations/index.ts'
 import { listRoles } from '../../protocol/operations/operation.ts'
 import type { SaleBody } from '../../protocol/sale-answers.ts'
 import type { TopicKind, TopicValues } from '../../protocol/topics.ts'
-import { type Cluster, ClusterError } from '../../state-cluster/index.ts'
+import { type Cluster, ClusterError, reads } from '../../state-cluster/index.ts'
+import { may } from '../access/policy.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { newRequestId } from '../derived-ids.ts'
 import type { Call, Route } from '../http/route.ts'
@@ -31,12 +34,17 @@ export interface Source<Value = unknown> {
   readonly gapMs?: number
   /** Present for a private topic: the ids in billing and audit events that concern it. */
   readonly keys?: (id: string, subject: string) => readonly string[]
+  /** For a shared topic: the keys that concern it. */
+  readonly sharedKeys?: readonly string[]
   /** Resolves with null if the thing does not exist for this reader. */
   read(reading: Reading): Promise<Value | null>
 }
 
 /** The key for an event that concerns a buyer without naming them. No id has a space. */
 export const anyAccount = 'any account'
+
+/** The key for an event that may add a sale or an auction to a list, or take one away. */
+export const anyListing = 'any listing'
 
 export const bidsKey = (subject: string): string => `bids ${subject}`
 
@@ -63,6 +71,9 @@ async function run<Body>(
   if (status >= 500) throw new ClusterError('unavailable', `${operationId} responded with ${status}`)
   return status === 200 ? JSON.parse(body as string) : null
 }
+
+/** Private, because each member of staff sees only their own sales. */
+const staffNotice = { everyMs: 10_000, keys: () => [] }
 
 export const sources: { readonly [Kind in TopicKind]: Source<TopicValues[Kind]> } = {
   catalogue: {
@@ -94,6 +105,23 @@ export const sources: { readonly [Kind in TopicKind]: Source<TopicValues[Kind]> 
   },
   account: { keys: (_, subject) => [subject, anyAccount], read: countOwnChanges },
   bids: { keys: (_, subject) => [bidsKey(subject)], read: countOwnChanges },
+  listings: { sharedKeys: [anyListing], gapMs: 15_000, read: async ({ changes }) => changes },
+  incidents: { ...staffNotice, read: (reading) => run('listIncidents', reading) },
+  limits: { ...staffNotice, read: (reading) => run('listReachedLimits', reading) },
+  problems: {
+    ...staffNotice,
+    async read(reading) {
+      const body = await run<object>('listPaymentProblems', reading)
+      return body && createHash('sha256').update(JSON.stringify(body)).digest('base64url')
+    },
+  },
+  purchases: {
+    keys: (id) => [id],
+    async read({ changes, cluster, id, identity }) {
+      const auction = isId(id) && (await cluster.read(reads.auction, { auctionId: id as AuctionId }))
+      return auction && may(identity, 'money.read', auction) ? changes : null
+    },
+  },
   office: {
     everyMs: 2_000,
     keys: (id) => [id],

@@ -123,7 +123,7 @@ export class Topics {
     const place = identity === undefined ? name : `${name} ${session.id}`
     const known = this.#topics.get(place)
     if (known !== undefined) return known
-    const keys = (identity && source.keys?.(id, identity.subject)) ?? []
+    const keys = (identity && source.keys?.(id, identity.subject)) ?? source.sharedKeys ?? []
     const topic: Topic = {
       name,
       place,
@@ -178,9 +178,14 @@ export class Topics {
     const value = await source.read({ buildPayUrl, changes, cluster, id, identity, routes })
     const frame = encodeServerFrame({ type: 'pushed', topic: name, value })
     if (frame.json() === topic.frame?.json()) return 0
+    const isFirst = topic.frame === undefined
     topic.frame = frame
     sweeps.add(sendLatest(topic))
-    return source.gapMs ?? listeners.size * Math.max(msPerFrame, frame.json().length / bytesPerMs)
+    // Listeners do not read again after the first value.
+    return (
+      (isFirst ? undefined : source.gapMs) ??
+      listeners.size * Math.max(msPerFrame, frame.json().length / bytesPerMs)
+    )
   }
 
   #fail(error: unknown): undefined {

@@ -6,6 +6,8 @@ import { sentenceFor } from './app.ts'
 /** The shortest time between two reads during a bidding war. */
 const gapMs = 250
 const retryMs = 3_000
+/** Every visitor of the home page learns of a new listing at the same moment. */
+const listingsSpreadMs = 10_000
 
 /** Runs one read at a time, and retries until the server responds. All requests during a read share one further read. */
 export class Rereading {
@@ -51,7 +53,8 @@ export class Rereading {
 export function onChange(session: Session, kind: TopicKind, id: string, changed: () => void): () => void {
   let isNews = !session.isLive
   return session.listen(kind, id, () => {
-    if (isNews) changed()
+    if (isNews && kind === 'listings') setTimeout(changed, Math.random() * listingsSpreadMs)
+    else if (isNews) changed()
     isNews = true
   })
 }

@@ -7,6 +7,8 @@ import { setWatched, watchedIds } from './watch-list.ts'
 /** By HTTP client, of which each session has its own. */
 const merges = new WeakMap<App['http'], Promise<void>>()
 
+const lastRead = new WeakMap<App['http'], Set<AuctionId>>()
+
 const accountOf = ({ identity }: App): SubjectId | undefined =>
   identity?.roles.includes('bidder') ? (identity.id as SubjectId) : undefined
 
@@ -43,11 +45,18 @@ export async function readWatchList(app: App): Promise<readonly AuctionId[]> {
   if (id === undefined) return watchedIds()
   await mergeWatchList(app)
   try {
-    return [...new Set([...(await app.http.watchList(id)).auctionIds.toReversed(), ...watchedIds()])]
+    const ids = [...new Set([...(await app.http.watchList(id)).auctionIds.toReversed(), ...watchedIds()])]
+    lastRead.set(app.http, new Set(ids))
+    return ids
   } catch (error) {
     if (hasNoList(error)) return watchedIds()
     throw error
   }
+}
+
+/** Reads the list once per session. A change on another device shows after the watch list has been opened. */
+export async function isOnWatchList(app: App, auctionId: AuctionId): Promise<boolean> {
+  return lastRead.get(app.http)?.has(auctionId) ?? (await readWatchList(app)).includes(auctionId)
 }
 
 export async function changeWatchList(app: App, auctionId: AuctionId, isWatched: boolean): Promise<void> {
@@ -56,6 +65,7 @@ export async function changeWatchList(app: App, auctionId: AuctionId, isWatched:
   await mergeWatchList(app)
   try {
     await app.http.setWatching(id, auctionId, isWatched)
+    lastRead.get(app.http)?.[isWatched ? 'add' : 'delete'](auctionId)
     setWatched(auctionId, false)
   } catch (error) {
     if (!hasNoList(error)) throw error

@@ -10,7 +10,8 @@ import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionsQuery } from '../../../protocol/http-queries.ts'
 import { pageLimitMax } from '../../../protocol/limits.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
-import { type App, sentenceFor } from '../base/app.ts'
+import type { App } from '../base/app.ts'
+import { onChange, Rereading } from '../base/rereading.ts'
 import { hashOf, type ListFilter } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -24,8 +25,6 @@ import { LotGrid } from './lot-card.tsx'
 import { readSales, SaleCards } from './sale-card.tsx'
 
 const pageSize = 24
-/** How often to check for new auctions and sales while the page is visible. */
-const lookAgainMs = 15_000
 const featuredSales = 3
 /** A sale stays on the home page this long after its closing time, while its guests look up the results. */
 const featuredAfterCloseMs = 3 * 86_400_000
@@ -81,13 +80,15 @@ export function ListPage({ filter }: { readonly filter: ListFilter }): JSX.Eleme
   }
   const first = useLoad(() => read({}))
   useLayoutEffect(() => {
-    const timer = window.setInterval(() => {
+    const reading = new Rereading(async () => {
       const { auctions, next } = listing.peek()
-      if (document.hidden || next !== undefined) return
-      // The masthead shows a lost connection, and the timer retries. `sentenceFor` rethrows programming errors.
-      read({ limit: Math.min(pageLimitMax, auctions.length + pageSize) }).catch(sentenceFor)
-    }, lookAgainMs)
-    return () => window.clearInterval(timer)
+      if (next === undefined) await read({ limit: Math.min(pageLimitMax, auctions.length + pageSize) })
+    })
+    const stop = onChange(app.session, 'listings', 'all', reading.request)
+    return () => {
+      stop()
+      reading.stop()
+    }
   }, [])
 
   const { auctions, next, sales } = listing.value

@@ -4,17 +4,16 @@ import type { JSX } from 'preact'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Loaded } from '../base/ui/load.tsx'
+import { useReloaded } from '../base/ui/use-pushed.ts'
 import { useTitle } from '../base/ui/use-title.ts'
-import { useRefreshed } from '../invoices/use-refreshed.ts'
 import { readSales, SaleCards } from './sale-card.tsx'
 
 const cardsStep = 24
-const lookAgainMs = 15_000
 
 export function SalesPage(): JSX.Element {
   const app = useApp()
   useTitle(t`Sales`)
-  const load = useRefreshed(() => readSales(app), lookAgainMs)
+  const load = useReloaded('listings', 'all', () => readSales(app))
   const count = useSignal(cardsStep)
   const shown = count.value
   return (

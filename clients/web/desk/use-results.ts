@@ -1,17 +1,15 @@
 /**
  * The present result of each lot. A lot's view keeps what happened at the hammer. A correction, an after-sale or a late
- * paper result changes only its purchases, and no event reports that.
+ * paper result changes only its purchases.
  */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { isEnded } from '../../core/index.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { useRefreshed } from '../invoices/use-refreshed.ts'
+import { useReloaded } from '../base/ui/use-pushed.ts'
 import { isLive, listPurchases, type Purchase } from '../office/settlement/results.ts'
 import { numberOf } from '../sale/sale-lots.ts'
 import type { DeskProps, Rostrum } from './rostrum.ts'
-
-const refreshMs = 15_000
 
 export type AmendedLot = AuctionView & { readonly purchase?: Purchase }
 
@@ -51,7 +49,7 @@ export function useResults(sale: SaleBody, rostrum: Rostrum, tab: string): Resul
       }),
     )
   }
-  const { data, reload } = useRefreshed(load, refreshMs, [tab, rostrum.all.value.length])
+  const { data, reload } = useReloaded('office', sale.id, load, [tab, rostrum.all.value.length])
   function amend(lot: AuctionView): AmendedLot {
     const amended = data?.get(lot.id)
     return amended?.seq === lot.seq ? amended : lot

@@ -24,9 +24,6 @@ import type { StandingLine } from '../lot/standing.ts'
 import { LotOrders } from '../orders/lot-orders.tsx'
 import { OfferPanel } from './account-panels.tsx'
 import { describePurchase, hasInvoices, readOwnPurchases } from './own-purchases.ts'
-import { useRefreshed } from './use-refreshed.ts'
-
-const refreshMs = 10_000
 
 interface LotPurchaseProps {
   readonly auction: AuctionView
@@ -105,11 +102,11 @@ async function listChangeable({ http }: App, auctionId: string): Promise<readonl
 function SellerInvoices({ auction }: { readonly auction: AuctionView }): JSX.Element {
   const app = useApp()
   const dialog = useSignal<JSX.Element | undefined>(undefined)
-  const { data, reload } = useRefreshed(async () => {
+  const { data, reload } = useReloaded('purchases', auction.id, async () => {
     if (!(await hasInvoices(app))) return undefined
     const listed = await listInvoices(app.http, { auctionId: auction.id }).catch(ifMissing)
     return listed && { ...listed, purchases: await listChangeable(app, auction.id) }
-  }, refreshMs)
+  })
   function close(): void {
     dialog.value = undefined
     void reload()

@@ -11,14 +11,12 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Checkbox, Form } from '../base/ui/form.tsx'
 import { Loaded } from '../base/ui/load.tsx'
+import { useReloaded } from '../base/ui/use-pushed.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { paddleLine } from '../sale/paddle-words.ts'
 import { goToStripe } from './card-payment.tsx'
-import { useRefreshed } from './use-refreshed.ts'
 import { describeSavedCard } from './words.ts'
 import './invoices.css'
-
-const refreshMs = 10_000
 
 export function SaveCardPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const app = useApp()
@@ -37,7 +35,7 @@ export function SaveCardPage({ saleId }: { readonly saleId: SaleId }): JSX.Eleme
 
 function SavedCard({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const { http } = useApp()
-  const load = useRefreshed(async () => {
+  const load = useReloaded('paddle', saleId, async () => {
     // The bidder may just have come back from Stripe. If this fails, the server finds the card later by itself.
     await checkSavedCard(http, saleId).catch(() => undefined)
     const [sale, paddle, { cards, organisation }] = await Promise.all([
@@ -49,7 +47,7 @@ function SavedCard({ saleId }: { readonly saleId: SaleId }): JSX.Element {
       http.signInMethods(),
     ])
     return { sale, paddle, isOn: cards === true, payee: organisation.name ?? t`the organiser` }
-  }, refreshMs)
+  })
   return (
     <Loaded from={load}>
       {({ isOn, paddle, payee, sale }) => (

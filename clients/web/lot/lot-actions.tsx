@@ -37,9 +37,9 @@ function WatchButton({ id }: { readonly id: AuctionId }): JSX.Element {
   useLayoutEffect(() => {
     if (app.identity === undefined) return
     loadAccountList()
-      .then(async ({ readWatchList }) => {
-        const ids = await readWatchList(app)
-        if (changing.current === undefined) isWatched.value = ids.includes(id)
+      .then(async ({ isOnWatchList }) => {
+        const isListed = await isOnWatchList(app, id)
+        if (changing.current === undefined) isWatched.value = isListed
       })
       // The masthead shows a lost connection, and the button still works.
       .catch(() => undefined)

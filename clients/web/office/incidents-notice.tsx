@@ -4,11 +4,10 @@ import type { IncidentBody, IncidentsBody } from '../../../protocol/incidents.ts
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
+import { useReloaded } from '../base/ui/use-pushed.ts'
 import { momentInWords } from '../base/words.ts'
-import { useRefreshed } from '../invoices/use-refreshed.ts'
 import { Panel, useIsOperator } from './parts.tsx'
 
-const refreshMs = 15_000
 /** One bug can fail many requests, and the page below must stay within reach. Held incidents are always shown. */
 const unheldMax = 3
 
@@ -21,7 +20,7 @@ function describeEffect({ held, kind, paused }: IncidentBody): string {
 export function IncidentsNotice(): JSX.Element | null {
   const app = useApp()
   const isOperator = useIsOperator()
-  const { data, reload } = useRefreshed(() => app.http.get<IncidentsBody>('/incidents'), refreshMs)
+  const { data, reload } = useReloaded('incidents', 'all', () => app.http.get<IncidentsBody>('/incidents'))
   if (data === undefined || data.incidents.length === 0) return null
   const { incidents } = data
   const shown = [

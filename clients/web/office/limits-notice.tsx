@@ -3,11 +3,9 @@ import type { JSX } from 'preact'
 import type { ReachedLimit, ReachedLimitsBody } from '../../../protocol/reached-limits.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
+import { useReloaded } from '../base/ui/use-pushed.ts'
 import { timeInWords } from '../base/words.ts'
-import { useRefreshed } from '../invoices/use-refreshed.ts'
 import { Panel } from './parts.tsx'
-
-const refreshMs = 15_000
 
 const labels: Readonly<Record<ReachedLimit['kind'], string>> = {
   registration: t`Registrations refused`,
@@ -19,7 +17,7 @@ const labels: Readonly<Record<ReachedLimit['kind'], string>> = {
 
 export function LimitsNotice(): JSX.Element | null {
   const { http } = useApp()
-  const { data } = useRefreshed(() => http.get<ReachedLimitsBody>('/house/limits'), refreshMs)
+  const { data } = useReloaded('limits', 'all', () => http.get<ReachedLimitsBody>('/house/limits'))
   if (!data?.limits.length) return null
   return (
     <Panel title={t`A limit is turning guests away`}>

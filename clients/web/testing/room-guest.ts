@@ -9,7 +9,7 @@ import { shareMarks } from '../account/own-marks.ts'
 import { type App, connect } from '../base/app.ts'
 import { identityOf } from '../base/identity.ts'
 import { sessionStore } from '../base/storage.ts'
-import { readWatchList } from '../browse/account-watch-list.ts'
+import { isOnWatchList } from '../browse/account-watch-list.ts'
 import { shareGiving } from '../giving/giving-feed.ts'
 import { LotFeed } from '../lot/lot-feed.ts'
 import { findLotIds, findNeighbours } from '../lot/neighbours.ts'
@@ -89,7 +89,7 @@ export class RoomGuest {
     const feed = new LotFeed(app, id)
     this.#ends = [release, feed.start(), app.session.listen('watchers', id, ignore)]
     await Promise.all([
-      readWatchList(app),
+      isOnWatchList(app, id),
       findNeighbours(app.http, id, findLotIds(app.session, this.#saleId)),
       until(() => feed.state.value.auction !== undefined),
     ])

@@ -12,8 +12,8 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, type Bound, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { momentInWords } from '../../base/words.ts'
-import { useRefreshed } from '../../invoices/use-refreshed.ts'
 import { useSendOnce } from '../checkout/use-send-once.ts'
 import { Permitted } from '../jobs/permissions.tsx'
 import { Name, PageHead, SelectField } from '../parts.tsx'
@@ -21,11 +21,9 @@ import { Table } from '../table.tsx'
 import { problemsVersion } from './state.ts'
 import { actionWords, problemAdvice, problemWords } from './words.ts'
 
-const refreshMs = 15_000
-
 function useProblems() {
   const { http } = useApp()
-  return useRefreshed(() => listPaymentProblems(http), refreshMs, [problemsVersion.value])
+  return useReloaded('problems', 'all', () => listPaymentProblems(http), [problemsVersion.value])
 }
 
 export function ProblemsNotice(): JSX.Element | null {

@@ -7,7 +7,7 @@ import { hashOf } from '../../base/route.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
-import { useRefreshed } from '../../invoices/use-refreshed.ts'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { OrdersPanel } from '../../orders/orders-panel.tsx'
 import { loadHeldSales } from '../held-sales.ts'
 import { Permitted } from '../jobs/permissions.tsx'
@@ -15,9 +15,6 @@ import { Link, PageHead, Panel, useIsOperator } from '../parts.tsx'
 import { FirstRunInvitation } from '../site/first-run-invitation.tsx'
 import { Table } from '../table.tsx'
 import { NewSaleForm } from './sale-form.tsx'
-
-/** Staff often sign in before they are added to a sale. */
-const refreshMs = 10_000
 
 /** Returns the organisation's time zone, or the browser's if none was chosen. */
 export async function loadDefaultZone({ http, identity }: App): Promise<string> {
@@ -34,7 +31,7 @@ export function SaleBadge({ sale }: { readonly sale: SaleBody }): JSX.Element {
 export function SalesPage(): JSX.Element {
   const app = useApp()
   const scope = useIsOperator() ? 'all' : 'sold'
-  const sales = useRefreshed(() => loadHeldSales(app), refreshMs)
+  const sales = useReloaded('listings', 'all', () => loadHeldSales(app))
   const zone = useLoad(() => loadDefaultZone(app))
   return (
     <>

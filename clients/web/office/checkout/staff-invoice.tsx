@@ -2,6 +2,7 @@
 
 import { type Signal, useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
 import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
 import type { InvoiceLineBody, PaymentBody } from '../../../../protocol/billing/invoices.ts'
 import { sendInvoice } from '../../../core/billing/documents.ts'
@@ -12,6 +13,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, TextField } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
 import {
   Balance,
   InvoiceDocuments,
@@ -19,7 +21,6 @@ import {
   InvoiceRows,
   StatusPill,
 } from '../../invoices/invoice-parts.tsx'
-import { useRefreshed } from '../../invoices/use-refreshed.ts'
 import { describeLine } from '../../invoices/words.ts'
 import { CardRefundDialog, isStripePayment } from '../cards/card-refund.tsx'
 import { CardWarnings, ChargeButton } from '../cards/charges.tsx'
@@ -36,17 +37,24 @@ import { loadStaffInvoice, ReservedCredit, type StaffInvoice, suggestRefund } fr
 import type { Tender } from './take-payment.ts'
 import { useSendOnce } from './use-send-once.ts'
 
-const refreshMs = 10_000
-const pausedMs = 3_600_000
-
 export function StaffInvoicePage({ id }: { readonly id: string }): JSX.Element {
   const { http } = useApp()
   const opened = useSignal<Opened | undefined>(undefined)
-  // An open form keeps the balance that the cashier saw.
-  const load = useRefreshed(() => loadStaffInvoice(http, id), opened.value ? pausedMs : refreshMs)
+  const load = useReloaded('invoice', id, () => loadStaffInvoice(http, id))
+  // An open form keeps the balance that the cashier saw, until the form itself asks for the new one.
+  const seen = useRef(load.data)
+  const isAsked = useRef(false)
+  if (!opened.value || (isAsked.current && seen.current !== load.data)) {
+    seen.current = load.data
+    isAsked.current = false
+  }
+  function reload(): Promise<void> {
+    isAsked.current = true
+    return load.reload()
+  }
   return (
     <Loaded from={load}>
-      {(invoice) => <Invoice invoice={invoice} reload={load.reload} opened={opened} />}
+      {(invoice) => <Invoice invoice={seen.current ?? invoice} reload={reload} opened={opened} />}
     </Loaded>
   )
 }
