@@ -83,7 +83,7 @@ function entries(count = 1_500, seed = 1) {
   const people: MachineEntry = {
     version: 1,
     atMs: startMs,
-    commands: Array.from({ length: 300 }, () => ofPeople.next(startMs)),
+    commands: Array.from({ length: 500 }, () => ofPeople.nextWithMerges(startMs)),
   }
   const incident: MachineEntry = {
     version: 1,

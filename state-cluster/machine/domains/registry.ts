@@ -28,6 +28,7 @@ import { resale } from './billing/resale/index.ts'
 import { buyers } from './buyers/index.ts'
 import { exchange } from './exchange/index.ts'
 import { house } from './house/index.ts'
+import { identity } from './identity/index.ts'
 import { incidents } from './incidents/index.ts'
 import { intents } from './intents/index.ts'
 import { ledger } from './ledger/index.ts'
@@ -59,5 +60,6 @@ export const domains: readonly Domain[] = [
   incidents,
   bidCorrections,
   wholeSales,
+  identity,
   intents,
 ]

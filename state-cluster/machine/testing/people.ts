@@ -63,6 +63,22 @@ export class PeopleStream {
     }
   }
 
+  /** Like `next`, mixed with the commands of the feature `one_account`. */
+  nextWithMerges(nowMs: number): Command {
+    const { random } = this
+    if (random.chance(0.7)) return this.next(nowMs)
+    const [buyerId, email, flag] = [random.pick(ids), random.pick(addresses), random.chance(0.5)]
+    const attemptId = `attempt-${this.made++}`
+    return random.pick<Command>([
+      { type: 'prove_address', email, codeHash: 'hash-0', attemptId, callerId: buyerId },
+      { type: 'claim_record', buyerId, email, nowMs, attemptId, hasToken: flag },
+      { type: 'claim_record', buyerId, email, nowMs, attemptId, hasToken: flag, endsTokens: true, invitedAtMs: nowMs },
+      { type: 'merge_records', fromId: buyerId, intoId: random.pick(ids), prefersFrom: flag },
+      { type: 'note_erased', buyerId, isErased: flag },
+      { type: 'note_bounce', buyerId, hasBounced: flag },
+    ])
+  }
+
   private registration(buyerId: SubjectId): Command {
     const byStaff = this.random.chance(0.15)
     return {

@@ -35,12 +35,14 @@ import {
 } from './contact.ts'
 import { AddressIndex, formatEndedKey, WatchIndex } from './directory.ts'
 import { type Endpoint, endpointCodec } from './endpoint.ts'
-import { type MailHistory, mailHistoryCodec } from './mail-history.ts'
+import { type Invitation, invitationCodec, type MailHistory, mailHistoryCodec } from './mail-history.ts'
 import type { Mailboxes } from './mailboxes.ts'
 import { changeSeat, type Seat, seatCodec } from './seats.ts'
 import type { Tags } from './tags.ts'
 
 export const buyerKind = 32
+/** A record remembers its invitations to this many sales. */
+const invitationsMax = 20
 
 /** The row's key is the buyer's id. */
 const row = record('buyer', {
@@ -62,6 +64,10 @@ const row = record('buyer', {
   retained: added(retainedCodec),
   mailHistory: added(mailHistoryCodec),
   seats: added(list(seatCodec)),
+  merged: added(record('merge', { intoId: id<SubjectId>(), atMs: count, serial: count })),
+  lastSignIn: added(record('sign-in', { atMs: count, attemptId: id() })),
+  invitations: added(list(invitationCodec)),
+  bouncedAtMs: added(count),
 })
 
 export class Buyer extends Stored {
@@ -95,6 +101,13 @@ export class Buyer extends Stored {
   retained: RetainedDetails | undefined = undefined
   mailHistory: MailHistory | undefined = undefined
   seats: readonly Seat[] | undefined = undefined
+  /** Set on an alias, which counts as removed. `serial` is its place in `Buyers.aliases`. */
+  merged: ValueOf<typeof row>['merged'] = undefined
+  /** The latest sign-in with a code or an invitation. It uses up all earlier invitations. */
+  lastSignIn: ValueOf<typeof row>['lastSignIn'] = undefined
+  invitations: readonly Invitation[] | undefined = undefined
+  /** When the mail server refused the current address for good. */
+  bouncedAtMs: number | undefined = undefined
 
   constructor(id: SubjectId, name: string, interests: readonly string[], endpoint: string | undefined) {
     super()
@@ -153,6 +166,10 @@ export class Buyers {
   readonly ended = new OrderedSet<string>()
   /** Buyers with retained details. */
   readonly retained = new OrderedSet<SubjectId>()
+  /** Merged records, in the order of their merges. */
+  readonly aliases: Buyer[] = []
+  /** The aliases that point directly at a record, in that order too. */
+  private readonly aliasesById = new Map<SubjectId, Buyer[]>()
   private readonly byId = new Map<SubjectId, Buyer>()
   /** Idle buyers, by `idleKey`. */
   private readonly idle = new OrderedSet<string>()
@@ -177,10 +194,37 @@ export class Buyers {
     return this.byId.get(id)
   }
 
-  /** Like `get`, but a removed buyer is not found. */
+  /** Like `get`, but an alias leads to its person, and a removed buyer is not found. */
   getPresent(id: SubjectId): Buyer | undefined {
-    const buyer = this.byId.get(id)
+    const buyer = this.byId.get(this.resolve(id))
     return buyer?.isRemoved === true ? undefined : buyer
+  }
+
+  /** The id that stands for this record's person. */
+  resolve(id: SubjectId): SubjectId {
+    const intoId = this.byId.get(id)?.merged?.intoId
+    return intoId === undefined ? id : this.resolve(intoId)
+  }
+
+  /** All records of a person, with the one that is no alias first. Empty for an unknown id. */
+  listFamily(id: SubjectId): Buyer[] {
+    const person = this.byId.get(this.resolve(id))
+    const family = person === undefined ? [] : [person]
+    for (const one of family) family.push(...(this.aliasesById.get(one.id) ?? []))
+    return family
+  }
+
+  /** `alias` must be kept and removed. */
+  makeAlias(alias: Buyer, into: Buyer, atMs: number): void {
+    alias.merged = { intoId: into.id, atMs, serial: this.aliases.length }
+    this.indexAlias(alias)
+    this.changes.touch(alias)
+  }
+
+  noteInvitation(buyer: Buyer, invitation: Invitation): void {
+    const others = (buyer.invitations ?? []).filter(({ saleId }) => saleId !== invitation.saleId)
+    buyer.invitations = [...others, invitation].slice(-invitationsMax)
+    this.changes.touch(buyer)
   }
 
   /** Adds a buyer. If one with the same id was removed and that is not saved yet, its object is reused. */
@@ -310,6 +354,11 @@ export class Buyers {
   private releaseAddress(buyer: Buyer): void {
     const email = buyer.contact?.email
     if (email === undefined) return
+    // Addresses from merged records go with the main one, which is the person's way to remove them.
+    if (buyer.merged === undefined)
+      for (const alias of this.listFamily(buyer.id).slice(1)) this.releaseAddress(alias)
+    buyer.bouncedAtMs = undefined
+    buyer.invitations = undefined
     this.addresses.delete(buyer)
     this.mailboxes.limitClaims(email, this.addresses.lastClaim(email))
     this.updateContact(buyer, { email: undefined, emailStatus: undefined, claim: undefined })
@@ -336,6 +385,7 @@ export class Buyers {
       mailHistory: undefined,
       seats: undefined,
       addedBy: undefined,
+      invitations: undefined,
     })
     if (!buyer.isIdle) {
       this.replace(buyer, { name: '', interests: [], endpoint: undefined }, buyer.seenMs)
@@ -393,6 +443,8 @@ export class Buyers {
       // A time ahead of the clock would end tokens that are yet to be issued.
       if (buyer.tokensValidAfterMs !== undefined)
         this.setTokensValidAfter(buyer, Math.min(buyer.tokensValidAfterMs, toMs))
+      buyer.merged &&= { ...buyer.merged, atMs: Math.min(buyer.merged.atMs, toMs) }
+      buyer.lastSignIn &&= { ...buyer.lastSignIn, atMs: Math.min(buyer.lastSignIn.atMs, toMs) }
       this.changes.touch(buyer)
       if (buyer.madeMs === 0) continue
       const ageMs = Math.max(0, fromMs - buyer.madeMs)
@@ -404,7 +456,19 @@ export class Buyers {
     return [...this.byId.values()].sort((x, y) => (x.id < y.id ? -1 : 1))
   }
 
+  private indexAlias(alias: Buyer): void {
+    if (alias.merged === undefined) return
+    const { intoId, serial } = alias.merged
+    const all = [...(this.aliasesById.get(intoId) ?? []), alias]
+    this.aliases[serial] = alias
+    this.aliasesById.set(
+      intoId,
+      all.sort((a, b) => (a.merged?.serial ?? 0) - (b.merged?.serial ?? 0)),
+    )
+  }
+
   private index(buyer: Buyer): void {
+    this.indexAlias(buyer)
     this.byId.set(buyer.id, buyer)
     for (const tag of buyer.interests) this.tags.addBuyer(tag, buyer.id)
     if (buyer.isIdle) this.idle.add(buyer.idleKey)

@@ -18,7 +18,8 @@ export function changeBuyer({ state }: ApplyContext, command: ChangeBuyer): Repl
   const buyer = buyers.getPresent(command.buyerId)
   const isName = name === undefined || (name.length > 0 && name.length <= limits.nameLengthMax)
   if (buyer === undefined || !isName || !isValidContact(command)) return refuse('terms_invalid')
-  if (buyer.hasEndedToken(command.tokenIssuedAtMs)) return refuse('state_changed')
+  const isOldToken = buyer.id !== command.buyerId && command.tokenIssuedAtMs !== undefined
+  if (isOldToken || buyer.hasEndedToken(command.tokenIssuedAtMs)) return refuse('state_changed')
   const isManaged = buyer.addedBy === onlyIfAddedBy && buyer.tokensValidAfterMs === undefined
   if (onlyIfAddedBy !== undefined && !isManaged) return refuse('state_changed')
   if (vouchFor !== undefined && (vouchFor === '' || vouchFor !== (command.email ?? buyer.contact?.email)))
@@ -46,7 +47,7 @@ export function watchLot({ state }: ApplyContext, { auctionId, buyerId, isWatchi
   const buyer = buyers.getPresent(buyerId)
   if (buyer === undefined) return refuse('terms_invalid')
   if (!isWatching) buyers.unwatch(buyer, auctionId)
-  else if (!buyers.watches.has(auctionId, buyerId)) {
+  else if (!buyers.watches.has(auctionId, buyer.id)) {
     if ((buyer.watching?.length ?? 0) >= limits.watchedLotsMax || buyers.watches.size >= limits.watchesMax)
       return refuse('limit_exceeded')
     buyers.watch(buyer, auctionId)

@@ -1,5 +1,5 @@
 /** The read with which servers follow `tokensValidAfterMs` of all buyers, so that checking a token needs no read. */
-import { count, id, list, message, optional, pair, record, text } from '../../../../lib/wire/codec.ts'
+import { added, count, id, list, message, optional, pair, record, text } from '../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { mergeAfter } from '../../ordered-set.ts'
 import { readOfGroup } from '../../read.ts'
@@ -18,6 +18,8 @@ export const endedTokens = readOfGroup({
     ended: list(pair(id<SubjectId>(), count)),
     next: optional(text()),
     asOfMs: count,
+    /** The number of aliases, if there are any, so that servers need not poll them separately. */
+    aliasCount: added(count),
   }),
   scope: () => 'first',
   run({ state }, { after, fromMs }) {
@@ -29,6 +31,7 @@ export const endedTokens = readOfGroup({
       ),
       ...(next !== undefined && { next }),
       asOfMs: state.group.lastAtMs,
+      ...(state.buyers.aliases.length > 0 && { aliasCount: state.buyers.aliases.length }),
     }
   },
 })

@@ -5,7 +5,7 @@
  * Source: docs/reference/spec.md OUTBOX10.
  */
 import { count, id, list, optional, record, type ValueOf } from '../../../../lib/wire/codec.ts'
-import type { AuctionId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SaleId } from '../../../../protocol/ids.ts'
 import { lotsRememberedByMail } from '../../../../protocol/mail.ts'
 
 export const mailHistoryFields = {
@@ -25,3 +25,7 @@ export const mailHistoryFields = {
 
 export const mailHistoryCodec = record('mail history', mailHistoryFields)
 export type MailHistory = ValueOf<typeof mailHistoryCodec>
+
+/** When the latest invitation to a sale was queued. */
+export const invitationCodec = record('invitation', { saleId: optional(id<SaleId>()), atMs: count })
+export type Invitation = ValueOf<typeof invitationCodec>

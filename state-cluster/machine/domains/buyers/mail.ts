@@ -6,7 +6,7 @@
  * Source: docs/reference/spec.md OUTBOX9, OUTBOX10.
  */
 import { id, optional, type VariantOf, variant, word } from '../../../../lib/wire/codec.ts'
-import type { AuctionId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
+import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../protocol/ids.ts'
 import type { ApplyContext, Domain, OutboxKind, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
 import { mailHistoryFields } from './mail-history.ts'
@@ -53,7 +53,11 @@ export function queueMailEntry(
 }
 
 function queueMail(context: ApplyContext, { about, buyerId, kind, serverId }: QueueMail): Reply {
-  if (context.state.buyers.getPresent(buyerId) === undefined) return refuse('terms_invalid')
+  const { buyers, group } = context.state
+  const buyer = buyers.getPresent(buyerId)
+  if (buyer === undefined) return refuse('terms_invalid')
+  if (kind === 'INVITATION' && group.has('one_account'))
+    buyers.noteInvitation(buyer, { atMs: context.atMs, ...(about && { saleId: about as SaleId }) })
   queueMailEntry(context, { kind, recipient: buyerId, about, through: serverId })
   return { ok: true, type: 'done' }
 }

@@ -4,6 +4,7 @@
  *
  * Source: docs/reference/spec.md BUYER8, BUYER12, BUYER14.
  */
+
 import {
   added,
   count,
@@ -25,6 +26,7 @@ import { readLimit, readOfGroup } from '../../read.ts'
 import type { Buyer } from './buyers.ts'
 import { dropEmpty, emailStatusCodec, languageCodec } from './contact.ts'
 import { endedTokens } from './ended-tokens.ts'
+import { invitationCodec } from './mail-history.ts'
 import { seatCodec } from './seats.ts'
 import { chooseAccount } from './sign-in-codes.ts'
 
@@ -52,6 +54,10 @@ const personCodec = message('person', {
   isRetained: optional(mark),
   /** Show each only to the staff of its sale. */
   seats: added(list(seatCodec)),
+  /** `id` is an alias of this person, whose details these are. */
+  mergedInto: added(id<SubjectId>()),
+  invitations: added(list(invitationCodec)),
+  bouncedAtMs: added(count),
 })
 export type PersonView = ValueOf<typeof personCodec>
 
@@ -60,14 +66,25 @@ function viewPerson(buyer: Buyer): PersonView {
   const { claim: _, mailOptOut = false, ...details } = contact ?? {}
   const account = { id, hasBid, isKept, tokensValidAfterMs }
   if (buyer.isRemoved) return { ...account, name, ...buyer.retained, mailOptOut: true, isRetained: true }
-  return dropEmpty<PersonView>({ ...account, name, ...details, mailOptOut, addedBy, seats: buyer.seats })
+  const { bouncedAtMs, invitations, seats } = buyer
+  return dropEmpty<PersonView>({
+    ...account,
+    name,
+    ...details,
+    mailOptOut,
+    addedBy,
+    seats,
+    invitations,
+    bouncedAtMs,
+  })
 }
 
 function viewPeople({ buyers }: DomainState, ids: readonly SubjectId[], withRetained = false): PersonView[] {
   return ids.flatMap((one) => {
-    const buyer = buyers.get(one)
+    const buyer = buyers.get(buyers.resolve(one))
     if (buyer === undefined) return []
-    return !buyer.isRemoved || (withRetained && buyer.retained !== undefined) ? [viewPerson(buyer)] : []
+    if (buyer.isRemoved && !(withRetained && buyer.retained !== undefined)) return []
+    return buyer.id === one ? viewPerson(buyer) : { ...viewPerson(buyer), id: one, mergedInto: buyer.id }
   })
 }
 
@@ -75,13 +92,13 @@ const scope = () => 'first' as const
 const buyerArgs = record('buyer', { buyerId: id<SubjectId>() })
 const pageArgs = { after: optional(id<SubjectId>()), limit: readLimit }
 
-/** `undefined` for an unknown or removed buyer. */
+/** `undefined` for an unknown or removed buyer. For an alias, the result has the person's own id. */
 const person = readOfGroup({
   code: 34,
   args: buyerArgs,
   answer: optional(personCodec),
   scope,
-  run: ({ state }, { buyerId }) => viewPeople(state, [buyerId])[0],
+  run: ({ state }, { buyerId }) => viewPeople(state, [state.buyers.resolve(buyerId)])[0],
 })
 
 /** In the order of `ids`. Unknown buyers are left out, and so are removed ones, except for retained details on request. */
@@ -104,7 +121,7 @@ const peopleByEmail = readOfGroup({
     const first = chooseAccount(claimants, undefined)
     if (first === undefined) return []
     const others = claimants.slice(0, claimantsPerRead - 1).filter((buyer) => buyer !== first)
-    return [first, ...others].map(viewPerson)
+    return viewPeople(state, [...new Set([first, ...others].map((one) => state.buyers.resolve(one.id)))])
   },
 })
 
@@ -125,7 +142,7 @@ const searchPeople = readOfGroup({
         return { people: found, ...(last !== undefined && { next: last }) }
       last = next
       const buyer = buyers.getPresent(next)
-      if (buyer === undefined || (addedBy !== undefined && buyer.addedBy !== addedBy)) continue
+      if (buyer?.id !== next || (addedBy !== undefined && buyer.addedBy !== addedBy)) continue
       if (matches({ name: buyer.name, ...buyer.contact })) found.push(viewPerson(buyer))
     }
   },
@@ -146,7 +163,11 @@ const tokensValidAfter = readOfGroup({
   args: buyerArgs,
   answer: count,
   scope,
-  run: ({ state }, { buyerId }) => state.buyers.get(buyerId)?.tokensValidAfterMs ?? 0,
+  run({ state }, { buyerId }) {
+    const buyer = state.buyers.get(buyerId)
+    // No new token is issued for an alias.
+    return buyer?.merged === undefined ? (buyer?.tokensValidAfterMs ?? 0) : Number.MAX_SAFE_INTEGER
+  },
 })
 
 /** A buyer's watch list, the oldest entry first. `undefined` for an unknown or removed buyer. */

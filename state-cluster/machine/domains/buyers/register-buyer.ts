@@ -33,7 +33,8 @@ export function registerBuyer(context: ApplyContext, command: RegisterBuyer): Re
   const known = buyers.get(buyerId)
   const isItself = command.subject === buyerId
   if (known !== undefined && !isItself) return refuse('duplicate_request_differs')
-  if (known?.hasEndedToken(command.tokenIssuedAtMs) === true) return refuse('state_changed')
+  if (known?.merged !== undefined || known?.hasEndedToken(command.tokenIssuedAtMs) === true)
+    return refuse('state_changed')
   const displaced = displacedBy(context, command, known)
   if (displaced === undefined) return refuse('limit_exceeded')
   const server = servers.getOrAdd(command.serverId, atMs)

@@ -14,7 +14,7 @@ import { dropEmpty, type RetainedDetails } from './contact.ts'
 const duplicatesPerRemoval = 100
 
 export function removeBuyer({ state: { buyers } }: ApplyContext, command: RemoveBuyer): Reply {
-  const buyer = buyers.get(command.buyerId)
+  const buyer = buyers.get(buyers.resolve(command.buyerId))
   if (buyer === undefined) return { ok: true, type: 'done' }
   if (command.retainsDetails === undefined) buyers.retain(buyer, undefined)
   else if (!buyer.isRemoved && buyer.retained === undefined) {

@@ -78,31 +78,48 @@ function sweep({ limits, mailboxes }: DomainState, atMs: number): void {
   }
 }
 
-export function trySignInCode(context: ApplyContext, command: TrySignInCode): Reply {
-  const { atMs, state } = context
-  const { buyers, changes, limits, mailboxes } = state
-  const { attemptId, callerId, codeHash, email } = command
-  const mailbox = isValidContact({ email }) ? mailboxes.get(email) : undefined
-  if (mailbox === undefined || atMs >= mailbox.setAtMs + limits.codeLifeMs) return reportAttempt(undefined)
-  const isRight = listCodes(mailbox, atMs - limits.codeLifeMs).some(([hash]) => hash === codeHash)
-  const reachable = (): Buyer[] =>
-    buyers.addresses.claimants(email).filter((buyer) => claimOf(buyer) <= mailbox.lastClaim)
-  const staffId = state.access.staff.find(({ id }) => id === mailbox.staffId)?.id
-  if (mailbox.lastAttemptId === attemptId)
-    return isRight && mailbox.usedBy !== undefined
-      ? reportAttempt(
-          reachable().find(({ id }) => id === mailbox.usedBy),
-          staffId,
-        )
-      : reportAttempt(undefined)
-  if (mailbox.usedBy !== undefined || mailbox.attempts >= limits.codeAttemptsMax)
-    return reportAttempt(undefined)
+interface RightCode {
+  readonly mailbox: Mailbox
+  /** The records that the code reaches, the oldest claim first. */
+  readonly claimants: readonly Buyer[]
+  readonly staffId: SubjectId | undefined
+  /** The same attempt has already used the code. */
+  readonly isRetry: boolean
+}
 
-  mailbox.attempts++
-  mailbox.lastAttemptId = attemptId
-  changes.touch(mailbox)
-  if (!isRight) return reportAttempt(undefined)
-  const claimants = reachable()
+/** Counts an attempt. Returns `undefined` if the code is wrong, expired or used. The caller marks a right code as used. */
+export function checkCode(
+  { atMs, state: { access, buyers, changes, limits, mailboxes } }: ApplyContext,
+  { attemptId, codeHash, email }: Pick<TrySignInCode, 'attemptId' | 'codeHash' | 'email'>,
+): RightCode | undefined {
+  const mailbox = isValidContact({ email }) ? mailboxes.get(email) : undefined
+  if (mailbox === undefined || atMs >= mailbox.setAtMs + limits.codeLifeMs) return undefined
+  const isRetry = mailbox.lastAttemptId === attemptId
+  if (isRetry !== (mailbox.usedBy !== undefined)) return undefined
+  if (!isRetry) {
+    if (mailbox.attempts >= limits.codeAttemptsMax) return undefined
+    mailbox.attempts++
+    mailbox.lastAttemptId = attemptId
+    changes.touch(mailbox)
+  }
+  if (!listCodes(mailbox, atMs - limits.codeLifeMs).some(([hash]) => hash === codeHash)) return undefined
+  const claimants = buyers.addresses.claimants(email).filter((buyer) => claimOf(buyer) <= mailbox.lastClaim)
+  return { mailbox, claimants, isRetry, staffId: access.staff.find(({ id }) => id === mailbox.staffId)?.id }
+}
+
+/** Servers send `prove_address` instead once the feature `one_account` is on. */
+export function trySignInCode(context: ApplyContext, command: TrySignInCode): Reply {
+  const { state } = context
+  const { callerId } = command
+  const right = checkCode(context, command)
+  if (right === undefined) return reportAttempt(undefined)
+  const { isRetry, mailbox, staffId } = right
+  const claimants = right.claimants.filter(({ isRemoved }) => !isRemoved)
+  if (isRetry)
+    return reportAttempt(
+      claimants.find(({ id }) => id === mailbox.usedBy),
+      staffId,
+    )
   const caller = claimants.find(({ id }) => id === callerId)
   const buyer = chooseAccount(claimants, caller)
   if (buyer === undefined && staffId === undefined) return reportAttempt(undefined)

@@ -20,11 +20,11 @@ export const buyerViewCodec = message('buyer', {
 export type BuyerView = ValueOf<typeof buyerViewCodec>
 
 export function buyerView(state: DomainState, id: SubjectId): BuyerView | undefined {
-  const buyer = state.buyers.get(id)
-  if (buyer === undefined || buyer.isRemoved) return undefined
+  const buyer = state.buyers.getPresent(id)
+  if (buyer === undefined) return undefined
   const { endpoint, endpoints, interests, name } = buyer
   return {
-    ...{ id, name, interests },
+    ...{ id: buyer.id, name, interests },
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(endpoints === undefined ? {} : { endpoints }),
   }

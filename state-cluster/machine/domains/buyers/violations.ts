@@ -18,7 +18,7 @@ export function violationsOfBuyers(state: DomainState): string[] {
   return violations
 }
 
-function* checkAddresses({ buyers, limits, mailboxes }: DomainState): Generator<string> {
+function* checkAddresses({ buyers, group, limits, mailboxes }: DomainState): Generator<string> {
   let claims = 0
   for (const buyer of buyers.sorted()) {
     const { claim, email, emailStatus } = buyer.contact ?? {}
@@ -30,6 +30,7 @@ function* checkAddresses({ buyers, limits, mailboxes }: DomainState): Generator<
       yield 'claims to an address have different numbers'
     if (!buyers.addresses.claimants(email).includes(buyer)) yield 'a buyer is found by its address'
     if (emailStatus !== 'unverified' && buyer.isIdle) yield 'a vouched or verified buyer is kept'
+    if (group.has('one_account')) continue
     if (emailStatus === 'verified' && others.some(({ contact }) => contact?.emailStatus === 'verified'))
       yield 'an address has one verified holder'
   }
@@ -47,7 +48,8 @@ function* checkRecords({ buyers, limits }: DomainState): Generator<string> {
     watches += watching.length
     if (watching.length > limits.watchedLotsMax) yield 'a watch list is too long'
     if (!watching.every((auctionId) => buyers.watches.has(auctionId, id))) yield 'a watcher is found by lot'
-    if (buyer.isRemoved && (contact !== undefined || watching.length > 0))
+    if (buyer.merged !== undefined && (!buyer.isRemoved || buyer.isIdle)) yield 'an alias is removed and kept'
+    if (buyers.getPresent(id) === undefined && (contact !== undefined || watching.length > 0))
       yield 'a removed buyer has no contact details or watch list'
     if ((retained !== undefined) !== buyers.retained.has(id)) yield 'retained details are indexed'
   }
