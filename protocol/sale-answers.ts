@@ -25,7 +25,7 @@ import {
 import { nextPage } from './http-answers.ts'
 import { paddleStatuses } from './http-bodies.ts'
 import { saleModes } from './sale-modes.ts'
-import { coverPicture } from './sale-terms.ts'
+import { coverPicture, guestTerms } from './sale-terms.ts'
 import { depositKinds } from './server-frames.ts'
 
 /** 200 of GET /sales/:id, and 201 of POST /sales. */
@@ -48,6 +48,11 @@ export const saleBody = z.strictObject({
   unpublishedLots: count.exactOptional().describe('Present while the sale is being published'),
   auctioneers: list(subjectId).exactOptional().describe("Only for the sale's staff"),
   permissions: list(z.string()).exactOptional().describe("What the caller may do. Only for the sale's staff"),
+  selfPaddlesFrom: guestTerms.selfPaddlesFrom.exactOptional(),
+  plausibleAmount: guestTerms.plausibleAmount.exactOptional(),
+  refusesImplausibleBids: guestTerms.refusesImplausibleBids.exactOptional(),
+  collection: guestTerms.collection.exactOptional(),
+  cardFee: guestTerms.cardFee.exactOptional(),
   consignorsMayBid: z.boolean().exactOptional().describe('Consignors may bid on their own lots'),
   timeZone: z.string().exactOptional(),
   opensAt: instantMs.exactOptional(),

@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/protocol.md, "Sales".
  */
+
 import { z } from 'zod'
 import {
   amount,
@@ -16,6 +17,7 @@ import {
   subjectId,
   timestampMs,
 } from './fields.ts'
+import { cardFeeBasisPointsMax, collectionLengthMax, selfPaddlesFromMax } from './guest-terms.ts'
 import * as limits from './limits.ts'
 import { lotBatch } from './lot-batch.ts'
 import { imageFault } from './lot-details.ts'
@@ -89,8 +91,30 @@ export const coverPicture = z
 
 const videoError = `must be an http or https address of up to ${limits.endpointLengthMax} characters, without a user name`
 
+export const guestTerms = {
+  selfPaddlesFrom: integer(1, selfPaddlesFromMax, '').describe(
+    'The first paddle number for bidders who register themselves. Default: they share the automatic numbers',
+  ),
+  plausibleAmount: amount.describe(
+    "A guest's pledges wait for staff once they add up to more. Default: about 10,000 US dollars",
+  ),
+  refusesImplausibleBids: yesOrNo.describe(
+    'A bidder without a limit cannot bid more than the highest of `plausibleAmount`, ten times the opening bid, and the asking bid',
+  ),
+  collection: paragraphs(1, collectionLengthMax).describe('Where and when buyers collect their lots'),
+  cardFee: z
+    .object(
+      { basisPoints: integer(0, cardFeeBasisPointsMax, ''), fixed: integer(0, 1_000_000_000, 'minor units') },
+      { error: 'must be {basisPoints, fixed}' },
+    )
+    .describe(
+      'The fee that guests may cover with a donation. Default: 2.9% and about 0.30 US dollars if the sale asks for donations. Two zeros turn the offer off',
+    ),
+}
+
 /** The terms that a sale can do without. In an edit, `null` removes them. */
 const optionalTerms = {
+  ...guestTerms,
   place: line(limits.titleLengthMax),
   description: paragraphs(1, limits.saleDescriptionLengthMax).describe('Introduces the sale to bidders'),
   conditions: paragraphs(1, limits.conditionsLengthMax).describe('The conditions of sale'),

@@ -10,7 +10,9 @@
  * Invariant: a bidder's own bid never takes its exposure above its limit, and sums stay safe integers.
  * Source: docs/reference/spec.md PADDLE1, PADDLE3 to PADDLE8, PADDLE10, CHARGE2, CHARGE4.
  */
+
 import { billOf, chargesOn } from '../../../../../protocol/charges.ts'
+import { findPlausibleAmount } from '../../../../../protocol/guest-terms.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
 import type { DomainState, Rejected } from '../../../domain.ts'
@@ -18,6 +20,7 @@ import { isBarredConsignor } from '../../billing/consignors/own-lots.ts'
 import type { Auction, Bidder } from '../auction.ts'
 import type { BidderFacts } from '../formats/format.ts'
 import { hasBid } from '../last-bid.ts'
+import { askingBidAt } from '../visibility.ts'
 import type { Paddle } from './sales.ts'
 
 const notAdmitted: Rejected = { ok: false, code: 'not_admitted' }
@@ -50,7 +53,7 @@ export function refuseStranger(
  * amount. A floor bid is placed by the staff, so it is measured at public prices.
  */
 export function refuseBeyondLimit(
-  { sales }: DomainState,
+  { group, sales }: DomainState,
   auction: Auction,
   subject: SubjectId,
   maxBid: Amount,
@@ -63,8 +66,21 @@ export function refuseBeyondLimit(
     return { ok: false, code: 'amount_invalid' }
   const isBeyond = isFloorBid
     ? exceedsLimitInPublic(paddle, auction, maxBid, maxBid)
-    : addCapped(exposureOf(paddle, auction), maxBid) > limitOf(paddle)
+    : addCapped(exposureOf(paddle, auction), maxBid) > limitOf(paddle) ||
+      isImplausible(paddle, auction, maxBid, group.lastAtMs)
   return isBeyond ? { ok: false, code: 'over_limit' } : undefined
+}
+
+/** A limit or a deposit says how far staff trust a bidder. Only public amounts of the lot count (GUEST3). */
+function isImplausible(
+  { limit, sale: { terms } }: Paddle,
+  auction: Auction,
+  maxBid: Amount,
+  atMs: number,
+): boolean {
+  if (!terms.refusesImplausibleBids || (limit ?? terms.limit ?? terms.deposit) !== undefined) return false
+  const { buyNow = 0, openingBid } = auction.terms
+  return maxBid > Math.max(findPlausibleAmount(terms), 10 * openingBid, buyNow, askingBidAt(auction, atMs))
 }
 
 /** Whether the staff may not give this lot's lead back to a bidder, at this price and with this maximum (CLERK6, CLERK9). */

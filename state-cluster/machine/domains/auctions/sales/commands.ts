@@ -29,6 +29,7 @@ import { accepted } from '../../../domain.ts'
 import { requested, resent } from '../../../requested.ts'
 import { reason } from '../../house/acts.ts'
 import { expected, increments, softClose } from '../commands.ts'
+import { guestTermsShape } from './guest-terms.ts'
 
 export const charges: Codec<Charges> = record('charges', {
   premium: list(record('premium', { from: number, basisPoints: number })),
@@ -91,6 +92,7 @@ export const saleTermsShape = {
   /** The people who have jobs in the sale. `set_sale_staff` changes it. */
   staff: saleStaff,
   consignorsMayBid: added(flag),
+  ...guestTermsShape,
 }
 export const saleTerms = record('terms of a sale', saleTermsShape)
 export type SaleTerms = ValueOf<typeof saleTerms>

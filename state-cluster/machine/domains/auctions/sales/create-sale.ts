@@ -18,6 +18,7 @@ import { publishCreation } from '../../house/acts.ts'
 import { recordConditions } from '../../ledger/versions.ts'
 import { softCloseFault } from '../terms.ts'
 import { type CreateSale, type SaleTerms, saleTerms } from './commands.ts'
+import { findGuestFeature } from './guest-terms.ts'
 import { modeFault, namesSaleDayTerms } from './live/terms.ts'
 import { Sale } from './sales.ts'
 import { scheduleFault } from './schedule.ts'
@@ -53,6 +54,8 @@ export const needsStaffJobs = ({ auctioneers = [], consignorsMayBid, staff }: Pa
 
 /** The feature that must be on before this command is accepted. */
 export function featureOfSale({ isDraft, terms }: CreateSale): FeatureName {
+  const forGuests = findGuestFeature(terms)
+  if (forGuests !== undefined) return forGuests
   if (needsStaffJobs(terms)) return 'staff_jobs'
   if (namesSaleDayTerms(terms)) return 'sale_day'
   if (terms.requiresCard !== undefined) return 'cards'

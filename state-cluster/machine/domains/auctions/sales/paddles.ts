@@ -34,8 +34,19 @@ export function enterSale(
   if ((conditionsVersion ?? sale.conditionsVersion) !== sale.conditionsVersion) return refuse('state_changed')
   const { needsApproval, requiresCard } = sale.terms
   const isAwaited = requiresCard === true && !needsApproval && sale.paddleOf(subject) === undefined
-  const paddle = paddleFor(state, sale, subject, needsApproval || requiresCard ? 'waiting' : 'approved')
+  const number = sale.paddleOf(subject) === undefined ? findSelfNumber(sale) : undefined
+  const paddle = paddleFor(
+    state,
+    sale,
+    subject,
+    needsApproval || requiresCard ? 'waiting' : 'approved',
+    number,
+  )
   if (!(paddle instanceof Paddle)) return paddle
+  if (number !== undefined) {
+    sale.lastSelfNumber = number
+    state.changes.touch(sale)
+  }
   if (isAwaited) state.cardPayers.set(saleId, subject, { isAwaited })
   else approveIfReady(state, paddle)
   join(state, paddle)
@@ -131,6 +142,14 @@ function paddleFor(
 function startCounting({ changes }: DomainState, sale: Sale): void {
   sale.lastAutomatic ??= sale.paddles.length
   changes.touch(sale)
+}
+
+/** The next free number for a bidder who registers, if the sale keeps these apart from its printed paddles. */
+function findSelfNumber(sale: Sale): number | undefined {
+  if (sale.terms.selfPaddlesFrom === undefined) return undefined
+  let number = Math.max(sale.terms.selfPaddlesFrom, (sale.lastSelfNumber ?? 0) + 1)
+  while (sale.paddleNumbered(number) !== undefined) number += 1
+  return number
 }
 
 /** Automatic numbers only rise, so a number that a bidder has given up is not handed to the next one. */

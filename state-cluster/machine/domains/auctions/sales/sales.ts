@@ -73,6 +73,7 @@ export const saleRow = record('sale', {
   arrangement: added(arrangement),
   pausedAtMs: added(count),
   task: added(saleTask),
+  lastSelfNumber: added(count),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -158,6 +159,8 @@ export class Sale extends Stored {
   lastOver: string | undefined
   /** The last paddle number that was given automatically. Absent until staff choose a number: then it is the count of paddles. */
   lastAutomatic: number | undefined
+  /** The last number that was given from the range `selfPaddlesFrom`. */
+  lastSelfNumber: number | undefined
   /** The sort keys of the lots (protocol/lots.ts). */
   readonly lots = new OrderedSet<string>()
   /** The sort keys of those lots that are not published yet. */
@@ -188,6 +191,7 @@ export class Sale extends Stored {
     this.opened = opened
     this.lastOver = lastOver
     this.lastAutomatic = lastAutomatic
+    this.lastSelfNumber = row.lastSelfNumber
   }
 
   get charges(): Charges {
@@ -275,6 +279,7 @@ export class Sale extends Stored {
       ...(opened !== undefined && { opened }),
       ...(lastOver !== undefined && { lastOver }),
       ...(lastAutomatic !== undefined && { lastAutomatic }),
+      ...(this.lastSelfNumber !== undefined && { lastSelfNumber: this.lastSelfNumber }),
       ...(stage !== undefined && { stage }),
       ...(version > 1 && { version }),
       ...(conditionsVersion > 1 && { conditionsVersion }),

@@ -23,6 +23,7 @@ import { isPastClose } from '../../lifecycle.ts'
 import { visibleCount } from '../../visibility.ts'
 import { type SaleTerms, saleTermsShape } from '../commands.ts'
 import { saleFault } from '../create-sale.ts'
+import { guestTermsShape } from '../guest-terms.ts'
 import { incrementsOfSale } from '../live/terms.ts'
 import { mostLots } from '../lots.ts'
 import { publishSaleAct } from '../sale-acts.ts'
@@ -32,7 +33,12 @@ import { followEdit, isCorrectable } from '../whole-sale/follow-edit.ts'
 import { type EditSale, type SalePatch, salePatch } from './commands.ts'
 
 /** The fields that concern no bid, so that changing them needs no reason. */
-const harmless: readonly string[] = ['auctioneers', 'coverPicture', 'videoUrl']
+const harmless: readonly string[] = [
+  'auctioneers',
+  'coverPicture',
+  'videoUrl',
+  ...Object.keys(guestTermsShape),
+]
 
 /** The fields that may change after a bid. New increments reach only the lots that have no public bid. */
 const descriptive: readonly string[] = [

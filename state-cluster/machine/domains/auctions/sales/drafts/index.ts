@@ -9,6 +9,7 @@ import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import { hasLotPrefix } from '../../../../../../protocol/lots.ts'
 import type { Domain, DomainState } from '../../../../domain.ts'
 import { needsStaffJobs } from '../create-sale.ts'
+import { findGuestFeature } from '../guest-terms.ts'
 import { namesSaleDayTerms } from '../live/terms.ts'
 import * as commands from './commands.ts'
 import { deleteLot, deleteLotRequest } from './draft-lots.ts'
@@ -33,6 +34,8 @@ export const drafts: Domain = {
       run: editSale,
       request: editSaleRequest,
       feature: ({ patch }: commands.EditSale) => {
+        const forGuests = findGuestFeature(patch)
+        if (forGuests !== undefined) return forGuests
         if (needsStaffJobs(patch)) return 'staff_jobs'
         if (namesSaleDayTerms(patch)) return 'sale_day'
         if (patch.requiresCard !== undefined) return 'cards'
