@@ -5,7 +5,7 @@
  * repeats the input. Source: docs/reference/protocol.md, "Values".
  */
 import { z } from 'zod'
-import { chargesFault, taxBases } from './charges.ts'
+import { chargesFault, classNameLengthMax, isTaxRate, marginGoods, taxBases } from './charges.ts'
 import { commitmentShape, nonceShape } from './commitments.ts'
 import {
   type AuctionId,
@@ -159,6 +159,50 @@ export const softClose = z.object(
 )
 export type SoftClose = z.infer<typeof softClose>
 
+const taxRateError = 'must be from 0 to 10000 hundredths of a percent, with up to two decimals'
+export const taxRate = z.number({ error: taxRateError }).refine(isTaxRate, { error: taxRateError })
+export const className = line(classNameLengthMax)
+
+const marginScheme = z
+  .strictObject({
+    goods: z.enum(marginGoods, { error: `must be one of ${marginGoods.join(', ')}` }),
+    taxBasisPoints: taxRate,
+    addsTax: z
+      .literal(true)
+      .exactOptional()
+      .describe('Raises premium and commission by this rate. Otherwise they already include it'),
+  })
+  .exactOptional()
+  .describe('Tax is owed on premium and commission together, and is not shown. The other rates are then 0')
+
+export const chargeClass = z.strictObject({
+  name: className,
+  hammerTaxBasisPoints: taxRate.default(0),
+  premiumTaxBasisPoints: taxRate.default(0),
+  commissionTaxBasisPoints: taxRate.default(0),
+  marginScheme,
+  levy: z
+    .strictObject({
+      name: className,
+      bands: z.array(z.strictObject({ from: amount, basisPoints: z.number() })).readonly(),
+      threshold: amount.exactOptional().describe('The lowest hammer price that bears the levy'),
+      cap: amount.exactOptional(),
+    })
+    .exactOptional(),
+})
+
+/** A class as it applied to one purchase. */
+export const appliedClass = z
+  .strictObject({
+    name: z.string(),
+    hammerTaxBasisPoints: z.number(),
+    premiumTaxBasisPoints: z.number(),
+    marginScheme,
+    levy: z.strictObject({ name: z.string(), amount }).exactOptional().describe('It is part of `fee`'),
+  })
+  .exactOptional()
+  .describe("The lot's charge class. `taxBasisPoints` is then the higher of its two rates")
+
 /** What a buyer pays beside the hammer price (`charges.ts`). */
 export const charges = z
   .object(
@@ -171,6 +215,16 @@ export const charges = z
       taxBasisPoints: z.number({ error: 'must be a number of hundredths of a percent' }).default(0),
       taxOn: z.enum(taxBases, { error: `must be one of ${taxBases.join(', ')}` }).default('both'),
       feePerLot: z.number({ error: 'must be an amount in minor units' }).default(0),
+      commissionTaxBasisPoints: taxRate
+        .exactOptional()
+        .describe(
+          'The tax on expenses, and on the commission of lots without a class. An edit without it keeps it',
+        ),
+      classes: z
+        .array(chargeClass, { error: 'must be an array of charge classes' })
+        .readonly()
+        .exactOptional()
+        .describe('The classes that a lot can name in `chargeClass`. An edit without them keeps them'),
     },
     { error: 'must be {premium?, taxBasisPoints?, taxOn?, feePerLot?}' },
   )

@@ -13,6 +13,7 @@ import { taxBases } from './charges.ts'
 import {
   amount,
   auctionId,
+  chargeClass,
   count,
   currency,
   increments,
@@ -66,6 +67,8 @@ export const saleBody = z.strictObject({
       taxBasisPoints: z.number().min(0).describe('Hundredths of a percent, with up to two decimals'),
       taxOn: z.enum(taxBases),
       feePerLot: amount,
+      commissionTaxBasisPoints: z.number().exactOptional(),
+      classes: list(chargeClass).exactOptional(),
     })
     .describe('What a buyer pays in addition to the hammer price'),
   needsApproval: z.boolean(),

@@ -17,6 +17,7 @@ import {
   list,
   saleId,
   subjectId,
+  taxRate,
 } from '../fields.ts'
 import { nameLengthMax } from '../limits.ts'
 import { amountMax } from '../money.ts'
@@ -76,6 +77,23 @@ export type ConsignorBody = z.infer<typeof consignorBody>
 export const consignorsBody = z.strictObject({ consignors: list(consignorBody) })
 export type ConsignorsBody = z.infer<typeof consignorsBody>
 
+const chargedTax = z.strictObject({ basisPoints: z.number(), amount }).exactOptional()
+
+const revision = z.strictObject({
+  version: count.describe('2 for the first revision'),
+  previousAt: instantMs.describe('When the previous version was settled or sent'),
+  previousDue: signedAmount,
+  changes: list(
+    z.strictObject({
+      kind: z.enum(['lot', 'expense']),
+      lot: z.string().exactOptional(),
+      description: z.string(),
+      before: signedAmount,
+      after: signedAmount,
+    }),
+  ).describe('What each changed lot or expense added to `due`, after commission and tax'),
+})
+
 const statementLot = z.strictObject({
   auctionId,
   lot: z.string().exactOptional(),
@@ -84,13 +102,18 @@ const statementLot = z.strictObject({
   purchaseId: z.string().exactOptional().describe('A lot of several units has one row for each purchase'),
   price: amount.describe('The hammer price, or 0 if the lot is unsold'),
   commission: amount,
+  tax: chargedTax.describe('On the commission'),
+  isMarginScheme: z
+    .literal(true)
+    .exactOptional()
+    .describe('The commission includes tax that must not be shown'),
   isPaid: z.boolean().describe("Whether the buyer's invoice is paid in full"),
 })
 export type StatementLot = z.infer<typeof statementLot>
 
 const recorded = { id: z.string(), by: subjectId, at: instantMs }
 
-const expenseBody = z.strictObject({ ...recorded, description: z.string(), amount })
+const expenseBody = z.strictObject({ ...recorded, description: z.string(), amount, tax: chargedTax })
 export type ExpenseBody = z.infer<typeof expenseBody>
 
 const payoutBody = z.strictObject({
@@ -105,6 +128,8 @@ export type PayoutBody = z.infer<typeof payoutBody>
 export const statementBody = z.strictObject({
   saleId,
   saleTitle: z.string(),
+  number: z.string().exactOptional().describe('Given at the first settlement, such as ST-000001'),
+  revision: revision.exactOptional().describe('Present if a different version was settled or sent before'),
   consignorId: subjectId,
   name: z.string().describe('Empty if the person was erased'),
   email: z.string().exactOptional(),
@@ -121,7 +146,8 @@ export const statementBody = z.strictObject({
   sold: amount.describe('The sum of the hammer prices'),
   commission: amount,
   expenseTotal: amount,
-  due: signedAmount.describe('sold − commission − expenseTotal'),
+  tax: amount.exactOptional().describe('On commission and expenses. Absent if there is none'),
+  due: signedAmount.describe('sold − commission − expenseTotal − tax'),
   paidOut: signedAmount.describe('Payouts less repayments'),
   balance: signedAmount.describe('due − paidOut. Negative if the consignor owes money, as after a return'),
   settledAt: instantMs.exactOptional().describe('When the latest commitment was written to the ledger'),
@@ -157,6 +183,9 @@ export type UnmatchedBody = z.infer<typeof unmatchedBody>
 export const statementsBody = z.strictObject({
   statements: list(statementBody),
   unmatched: list(unmatchedBody).describe('Texts in lots that name no consignor'),
+  withoutConsignor: list(z.string())
+    .exactOptional()
+    .describe('The numbers of sold lots that name no consignor, if other lots of the sale do'),
   openLots: count.describe('Lots that have not ended. The sale can be settled when there are none'),
 })
 export type StatementsBody = z.infer<typeof statementsBody>
@@ -205,7 +234,11 @@ export const consignorBodies = {
       .describe('A sale in which the terms also apply to the lots already sold'),
   }),
   /** POST /sales/:id/statements/:consignorId/expenses */
-  addExpense: z.object({ description: text, amount: positiveAmount }),
+  addExpense: z.object({
+    description: text,
+    amount: positiveAmount.describe('Before tax'),
+    taxBasisPoints: taxRate.exactOptional().describe("Default: the sale's `commissionTaxBasisPoints`"),
+  }),
   /** POST /sales/:id/statements/:consignorId/payouts */
   recordPayout: z.object({
     amount: positiveAmount,

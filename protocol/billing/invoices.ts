@@ -9,6 +9,7 @@ import { z } from 'zod'
 import { contactFields } from '../contact-fields.ts'
 import {
   amount,
+  appliedClass,
   auctionId,
   count,
   currency,
@@ -58,6 +59,14 @@ const invoiceLineBody = z.strictObject({
   value: amount.exactOptional().describe('The fair market value of the lot'),
   credited: z.boolean().describe('A credit note has cancelled this line'),
   collectedAt: instantMs.exactOptional(),
+  chargeClass: appliedClass,
+  premiumBasisPoints: count
+    .exactOptional()
+    .describe("The buyer's own rate, if it replaced the sale's premium"),
+  discounted: z
+    .strictObject({ premium: amount, fee: amount })
+    .exactOptional()
+    .describe('For a discount on a lot: how much comes off these two. The rest comes off the hammer price'),
   remaining: z
     .strictObject({ price: amount, premium: amount, fee: amount, tax: amount, total: amount })
     .exactOptional()

@@ -4,7 +4,17 @@
  * Source: docs/reference/billing.md; docs/reference/spec.md PURCHASE7.
  */
 import { z } from 'zod'
-import { amount, auctionId, count, currency, instantMs, list, saleId, subjectId } from '../fields.ts'
+import {
+  amount,
+  appliedClass,
+  auctionId,
+  count,
+  currency,
+  instantMs,
+  list,
+  saleId,
+  subjectId,
+} from '../fields.ts'
 import { purchaseVias } from './purchase-terms.ts'
 
 const forStaff = 'Only for staff'
@@ -34,6 +44,10 @@ export const purchaseRecord = z.strictObject({
   taxBasisPoints: z.number().exactOptional().describe('Absent if the rate is unknown'),
   fee: amount,
   total: amount.describe('The sum of price, premium, tax and fee'),
+  chargeClass: appliedClass,
+  premiumBasisPoints: count
+    .exactOptional()
+    .describe("The buyer's own rate, if it replaced the sale's premium"),
   hasUnknownCharges: z
     .literal(true)
     .exactOptional()

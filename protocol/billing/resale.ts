@@ -8,6 +8,7 @@ import { z } from 'zod'
 import {
   amount,
   auctionId,
+  className,
   count,
   currency,
   durationMs,
@@ -35,6 +36,10 @@ export const resaleBodies = {
     bidderId: subjectId.exactOptional().describe('The right buyer. Default: unchanged'),
     paddle: paddle.exactOptional().describe("Instead of `bidderId`: the right buyer's paddle number"),
     price: amount.exactOptional().describe('The right hammer price. Default: unchanged'),
+    chargeClass: className
+      .nullable()
+      .exactOptional()
+      .describe('The right charge class, or null for none. Default: unchanged'),
     value: amount
       .nullable()
       .exactOptional()

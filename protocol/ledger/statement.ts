@@ -47,6 +47,15 @@ export interface VerifiedStatement extends CommittedStatement {
   readonly via: readonly string[]
 }
 
+/** The tax on commission and expenses is committed as one last expense, which every verifier can add up. */
+export function listCommittedExpenses(
+  expenses: CommittedStatement['expenses'],
+  tax: number,
+): CommittedStatement['expenses'] {
+  const listed = expenses.map(({ amount, description }) => ({ description, amount }))
+  return tax === 0 ? listed : [...listed, { description: 'Tax on commission and expenses', amount: tax }]
+}
+
 /** Returns 64 hexadecimal digits. */
 export function commitToStatement(salt: string, statement: CommittedStatement): string {
   const { consignorId, currency, due, expenses, lots, saleId } = statement

@@ -16,6 +16,8 @@ export function purchaseRecord(purchase: PurchaseView, isForStaff: boolean): Pur
     ...{ at: purchase.soldAtMs, status: voided === undefined ? 'live' : 'void', voidedAt: voided?.atMs },
     ...{
       invoiceId,
+      chargeClass: purchase.chargeClass,
+      premiumBasisPoints: purchase.premiumBasisPoints,
       prepaid: purchase.prepaid,
       testPayment: purchase.testPayment,
       collectedAt: collectedAtMs,

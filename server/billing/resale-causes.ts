@@ -21,6 +21,7 @@ const causes: Readonly<Record<string, string>> = {
   'terms_invalid unknown_charges':
     'the charges of a purchase from an earlier release are unknown: correct it with `charges` {premium, tax, fee}',
   'terms_invalid charges': 'leave out `charges`: they follow from the terms of the sale',
+  'terms_invalid chargeClass': "chargeClass must be one of the sale's charge classes",
   'terms_invalid bidderId': 'name the buyer with `bidderId` or `paddle`',
   'terms_invalid paddle': '`bidderId` and `paddle` name different people: give only one',
   'terms_invalid into': '`from` and `into` must be different paddles',

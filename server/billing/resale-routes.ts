@@ -129,8 +129,9 @@ async function correctPurchase(
   context: ResaleContext,
   call: Call,
   book: BillingBookView,
-  { reason, reinvoice, value, ...changes }: HttpBodyOf<'correctPurchase'>,
+  { chargeClass, reason, reinvoice, value, ...given }: HttpBodyOf<'correctPurchase'>,
 ): Promise<HttpAnswer> {
+  const changes = { ...given, ...(chargeClass !== undefined && { chargeClass: chargeClass ?? '' }) }
   if (value !== undefined && Object.keys(changes).length > 0)
     return invalid('value must be corrected in a request of its own')
   const common = { ...onBook(call, book), purchaseId: idOf(call), reason }

@@ -8,7 +8,9 @@ import { randomBytes } from 'node:crypto'
 import pLimit from 'p-limit'
 import type { PayoutRecordedBody, StatementBody } from '../../protocol/billing/consignors.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
+import { type AuctionId } from '../../protocol/ids.ts'
 import { type BillingBookView, bookIdOfRecord, limits, type Reply } from '../../state-cluster/index.ts'
+import { isFeatureOn } from '../access/features.ts'
 import { theServer } from '../access/policy.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
@@ -155,9 +157,13 @@ async function settle(call: Call, book: BillingBookView): Promise<HttpAnswer> {
     })
   const by = identityOf(call).subject
   const due = statements.filter(({ isChanged, settledAt }) => settledAt === undefined || isChanged)
+  const series = (await isFeatureOn(call.cluster, 'customer_accounts')) && {
+    groupId: call.cluster.groupOf(book.id as AuctionId),
+  }
   const replies = await pLimit(settlementsAtOnce).map(due, ({ consignorId }) =>
     proposeToBook(call, {
       type: 'settle_statement',
+      ...series,
       bookId: book.id,
       consignorId,
       salt: randomBytes(16).toString('hex'),

@@ -11,7 +11,11 @@ import type {
   UnmatchedBody,
 } from '../../protocol/billing/consignors.ts'
 import { type AuctionId, isId, type SaleId, type SubjectId } from '../../protocol/ids.ts'
-import { type CommittedStatement, commitToStatement } from '../../protocol/ledger/statement.ts'
+import {
+  type CommittedStatement,
+  commitToStatement,
+  listCommittedExpenses,
+} from '../../protocol/ledger/statement.ts'
 import { placeOfLot } from '../../protocol/lots.ts'
 import type { BuyerExportBody } from '../../protocol/personal-data.ts'
 import {
@@ -39,7 +43,7 @@ export async function linkConsignors(
   cluster: Cluster,
   bookId: string,
   reprice?: SubjectId,
-): Promise<NamingLot[]> {
+): Promise<{ readonly unlinked: NamingLot[]; readonly unnamed: string[] }> {
   const groupId = cluster.groupOf(bookId as AuctionId)
   await copyRegister(cluster, groupId)
   const readUnlinked = () =>
@@ -56,7 +60,10 @@ export async function linkConsignors(
     }
     pages = await readUnlinked()
   }
-  return pages.flatMap(({ lots }) => lots)
+  const unnamed = pages
+    .flatMap((page) => page.unnamed ?? [])
+    .sort((one, other) => byLot({ lot: one }, { lot: other }))
+  return { unlinked: pages.flatMap(({ lots }) => lots), unnamed }
 }
 
 export async function readAccount(
@@ -82,7 +89,7 @@ export function findCommitted(
       price,
       commission,
     })),
-    expenses: account.expenses.map(({ amount, description }) => ({ description, amount })),
+    expenses: listCommittedExpenses(account.expenses, account.tax ?? 0),
     due,
   }
   return commitToStatement(settlement.salt, statement) === settlement.commitment ? statement : undefined
@@ -119,7 +126,8 @@ function describeAccount(
     saleTitle: book.title,
     currency: book.currency,
     lots: rows.sort(byLot),
-    expenses: expenses.map(({ amount, atMs: at, by, description, id }) => ({
+    expenses: expenses.map(({ amount, atMs: at, by, description, id, tax }) => ({
+      ...(tax && { tax }),
       id,
       description,
       amount,
@@ -165,7 +173,7 @@ async function assemble(
   only?: SubjectId,
 ): Promise<StatementsBody> {
   const bookId = book.id
-  const unlinked = await linkConsignors(cluster, bookId)
+  const { unlinked, unnamed } = await linkConsignors(cluster, bookId)
   const wanted = { bookId, ...(only && { consignorId: only }) }
   const lotPages = await readPages((after?: string) =>
     cluster.read(reads.unsoldLots, { ...wanted, ...(after && { after }) }),
@@ -217,6 +225,7 @@ async function assemble(
   return {
     statements: statements.sort(compareNames),
     unmatched: listUnmatched(unlinked),
+    ...(unnamed.length > 0 && ids.length + unlinked.length > 0 && { withoutConsignor: unnamed }),
     openLots: lotPages.reduce((sum, { open }) => sum + open, 0),
   }
 }

@@ -25,6 +25,7 @@ import { giving } from './billing/giving/index.ts'
 import { billing } from './billing/index.ts'
 import { invoices } from './billing/invoices/index.ts'
 import { resale } from './billing/resale/index.ts'
+import { tax } from './billing/tax/index.ts'
 import { buyers } from './buyers/index.ts'
 import { exchange } from './exchange/index.ts'
 import { house } from './house/index.ts'
@@ -62,4 +63,5 @@ export const domains: readonly Domain[] = [
   wholeSales,
   identity,
   intents,
+  tax,
 ]

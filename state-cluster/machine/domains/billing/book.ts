@@ -80,6 +80,9 @@ function toPurchase(bookId: BookId, facts: PurchaseFacts): Purchase {
     replaces: facts.replaces,
     by: facts.by,
     reason: facts.reason,
+    chargeClass: facts.chargeClass,
+    commissionTax: facts.commissionTax,
+    premiumBasisPoints: facts.premiumBasisPoints,
     bookId,
     lot: facts.auctionId === bookId ? undefined : lotOfId(facts.auctionId)?.number,
     voided: undefined,
@@ -216,8 +219,8 @@ export class Book {
       purchase.voided = { atMs: event.atMs, by: event.by, reason: event.reason }
       this.noteChange(purchase.auctionId, event.seq)
     } else if (event.type === 'commission_set') {
-      const { commission, consignorId } = event
-      Object.assign(this.known(event.purchaseId), { commission, consignorId })
+      const { commission, commissionTax, consignorId } = event
+      Object.assign(this.known(event.purchaseId), { commission, commissionTax, consignorId })
     }
     return joined
   }

@@ -9,6 +9,7 @@
  * Source: docs/reference/spec.md PURCHASE1, PURCHASE5.
  */
 import {
+  added,
   type Codec,
   count,
   flag,
@@ -28,6 +29,7 @@ import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
 import { eventOf } from '../auctions/archive-events.ts'
 import { charges, saleStaff } from '../auctions/sales/commands.ts'
 import { type BookId, bookId, recordId } from './ids.ts'
+import { appliedClass, chargedTax } from './tax/codecs.ts'
 
 /**
  * Defines an event of a book: `bookEvent('invoice_issued', 256, {…})`. It gets `bookId` and `atMs`. List it under
@@ -105,7 +107,15 @@ export const purchaseShape = {
   reason: optional(text()),
 }
 
-export const purchaseRecorded = bookEvent('purchase_recorded', 241, purchaseShape)
+/** Later fields of a purchase. The event and the view each have them at their end. */
+export const purchaseTaxShape = {
+  chargeClass: added(appliedClass),
+  commissionTax: added(chargedTax),
+  /** The buyer's own flat rate, if it replaced the sale's premium. */
+  premiumBasisPoints: added(count),
+}
+
+export const purchaseRecorded = bookEvent('purchase_recorded', 241, { ...purchaseShape, ...purchaseTaxShape })
 
 export const purchaseVoided = bookEvent('purchase_voided', 242, {
   purchaseId: recordId,
@@ -119,6 +129,7 @@ export const commissionSet = bookEvent('commission_set', 243, {
   purchaseId: recordId,
   consignorId: optional(id<SubjectId>()),
   commission: count,
+  commissionTax: added(chargedTax),
 })
 
 export const bookJoined = eventOf<{ readonly bidderId: SubjectId }>()('book_joined', 244, { bookId })
@@ -126,7 +137,7 @@ export const bookJoined = eventOf<{ readonly bidderId: SubjectId }>()('book_join
 /** Lists the books to which the preceding events belong, in order, with the number of events for each. */
 export const booksChanged = eventOf<object>()('books_changed', 245, { runs: list(pair(bookId, count)) })
 
-export type PurchaseFacts = RecordOf<typeof purchaseShape>
+export type PurchaseFacts = RecordOf<typeof purchaseShape & typeof purchaseTaxShape>
 
 declare module '../../domain.ts' {
   interface StreamKinds {

@@ -7,7 +7,7 @@
  * Source: docs/reference/spec.md PURCHASE1 to PURCHASE4.
  */
 
-import { billOf, chargesOn } from '../../../../protocol/charges.ts'
+import { chargesOn } from '../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { readFairValue, readLegacyFairValue } from '../../../../protocol/lot-value.ts'
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
@@ -22,6 +22,9 @@ import { type Agreement, capCharges } from './rates/agreed-rates.ts'
 import { correctWinNotice } from './resale/notices.ts'
 import { isTaxExempt } from './resale/offers.ts'
 import { tellBuyer } from './resale/outcome.ts'
+import { computeCharges, type PurchaseCharges } from './tax/classes.ts'
+import { taxCommission } from './tax/commission-tax.ts'
+import { findOwnPremium } from './tax/own-premium.ts'
 
 /** The details of a lot that a purchase records. */
 export interface LotFacts extends Pick<PurchaseFacts, 'auctionId' | 'title' | 'seq' | 'epoch'> {
@@ -30,13 +33,14 @@ export interface LotFacts extends Pick<PurchaseFacts, 'auctionId' | 'title' | 's
   readonly item?: string | undefined
   /** The lot's own fee, which replaces the sale's. */
   readonly fee: Amount | undefined
+  readonly className?: string | undefined
   /** The owner pays the winner. */
   readonly isReverse: boolean
   /** Absent: the lot is sold under the current conditions. */
   readonly agreement?: Agreement
 }
 
-export type PurchaseCharges = Pick<PurchaseFacts, 'premium' | 'tax' | 'fee' | 'taxBasisPoints'>
+export type { PurchaseCharges }
 
 export interface NewPurchase extends Pick<PurchaseFacts, 'via' | 'bidderId' | 'price' | 'hasConsent'> {
   readonly lot: LotFacts
@@ -52,18 +56,35 @@ export interface NewPurchase extends Pick<PurchaseFacts, 'via' | 'bidderId' | 'p
 export function factsOfLot({ epoch, format, id: auctionId, seq, terms }: Auction): LotFacts {
   const { item, title } = terms
   const isReverse = format.direction === 'falling'
-  return { auctionId, title, item, value: undefined, fee: terms.lotTerms?.fee, isReverse, seq, epoch }
+  return {
+    auctionId,
+    title,
+    item,
+    value: undefined,
+    fee: terms.lotTerms?.fee,
+    className: terms.chargeClass,
+    isReverse,
+    seq,
+    epoch,
+  }
+}
+
+/** An ended lot cannot be edited, so its last purchase has its corrected class. */
+export function factsOfEndedLot(book: Book, auction: Auction): LotFacts {
+  const last = book.purchasesOfLot(auction.id).at(-1)
+  return { ...factsOfLot(auction), ...(last && { className: last.chargeClass?.name }) }
 }
 
 /** The lot as an earlier purchase describes it. This works after the lot's history has been removed. */
 export function factsOfPurchase(purchase: Purchase): LotFacts {
   const { auctionId, bidderId, epoch, hasUnknownCharges, payerId, seq, title, value } = purchase
-  const fee = hasUnknownCharges ? undefined : purchase.fee
+  const fee = hasUnknownCharges ? undefined : purchase.fee - (purchase.chargeClass?.levy?.amount ?? 0)
   return {
     auctionId,
     title,
     value,
     fee,
+    className: purchase.chargeClass?.name,
     isReverse: payerId !== bidderId,
     agreement: { purchaseId: purchase.id },
     seq,
@@ -74,19 +95,19 @@ export function factsOfPurchase(purchase: Purchase): LotFacts {
 /** What this buyer pays on top of a price. `undefined` if the total is too large, or the sale's terms are lost. */
 export function chargesFor(
   book: Book,
-  { agreement, fee: lotFee }: Pick<LotFacts, 'agreement' | 'fee'>,
+  { agreement, auctionId, className, fee: lotFee }: LotFacts,
   bidderId: SubjectId,
   price: Amount,
 ): PurchaseCharges | undefined {
   const { charges: ofSale, kind } = book.header
   if (kind === 'auction') return { premium: 0, tax: 0, fee: 0, taxBasisPoints: 0 }
   if (ofSale === undefined) return undefined
-  const taxBasisPoints = isTaxExempt(book, bidderId) ? 0 : ofSale.taxBasisPoints
-  const bill = billOf(
-    { ...chargesOn(capCharges(book, ofSale, agreement, price), lotFee), taxBasisPoints },
-    price,
-  )
-  return bill && { premium: bill.premium, tax: bill.tax, fee: bill.fee, taxBasisPoints }
+  const ofLot = chargesOn(capCharges(book, ofSale, agreement, price), lotFee, className)
+  const isExempt = isTaxExempt(book, bidderId)
+  const basisPoints = findOwnPremium(book, auctionId, bidderId)
+  if (basisPoints === undefined) return computeCharges(ofLot, price, isExempt)
+  const charges = computeCharges({ ...ofLot, premium: [{ from: 0, basisPoints }] }, price, isExempt)
+  return charges && { ...charges, premiumBasisPoints: basisPoints }
 }
 
 export function recordPurchase(context: ApplyContext, book: Book, sold: NewPurchase): Purchase {
@@ -123,7 +144,7 @@ export function writePurchase(
   const { currency, sellerId } = book.header
   const readValue = context.state.group.has('working_lists') ? readFairValue : readLegacyFairValue
   const value = lot.value ?? readValue(lot.item, currency)
-  const { fee = 0, premium = 0, tax = 0, taxBasisPoints } = charges ?? {}
+  const { chargeClass, fee = 0, premium = 0, premiumBasisPoints, tax = 0, taxBasisPoints } = charges ?? {}
   const paddle = book.paddleOf(bidderId)
   // The consent in a reverse auction is the owner's, who can name anybody as the supplier.
   const hasJoined = isReverse
@@ -131,7 +152,8 @@ export function writePurchase(
     : hasConsent
   const id = context.state.books.newId(book, 'p')
   const priced = replaces === undefined ? { auctionId, price } : { auctionId, price, replaces }
-  const { commission = 0, consignorId } = hooks.commissionOn?.(context, book, priced) ?? {}
+  const { commission: net = 0, consignorId } = hooks.commissionOn?.(context, book, priced) ?? {}
+  const { commission, commissionTax } = taxCommission(book, { chargeClass, price }, net)
   // Every hammer comes here, and spreads would cost more than all the rest. The codec leaves out what is undefined.
   book.write(context, purchaseRecorded, {
     id,
@@ -162,6 +184,9 @@ export function writePurchase(
     replaces,
     by,
     reason,
+    chargeClass,
+    commissionTax,
+    premiumBasisPoints,
   } as PurchaseFacts)
   return book.purchase(id) as Purchase
 }
@@ -191,9 +216,13 @@ export function voidPurchase(context: ApplyContext, book: Book, purchase: Purcha
   for (const hook of hooks.afterVoid) hook(context, book, purchase)
 }
 
-/** Changes a purchase's consignor and commission. The buyer's side stays as it is. */
-export function setCommission(context: ApplyContext, book: Book, { id }: Purchase, to: Commission): void {
-  book.write(context, commissionSet, { ...to, purchaseId: id })
+/** Changes a purchase's consignor and commission, which is given before tax. The buyer's side stays as it is. */
+export function setCommission(context: ApplyContext, book: Book, purchase: Purchase, to: Commission): void {
+  book.write(context, commissionSet, {
+    ...to,
+    ...taxCommission(book, purchase, to.commission),
+    purchaseId: purchase.id,
+  })
 }
 
 function addToWon({ state }: ApplyContext, book: Book, bidderId: SubjectId, amount: number): void {

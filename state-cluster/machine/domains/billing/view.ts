@@ -15,7 +15,7 @@ import { saleStaff } from '../auctions/sales/commands.ts'
 import { type Disclosure, disclosureOf } from '../auctions/sales/joining.ts'
 import type { Book, Purchase } from './book.ts'
 import { hasTestPayment, isPrepaid } from './cards/cover.ts'
-import { headerShape, purchaseShape } from './events.ts'
+import { headerShape, purchaseShape, purchaseTaxShape } from './events.ts'
 import { givingOf } from './giving/giving.ts'
 import { hooks } from './hooks.ts'
 import { bookId, recordId } from './ids.ts'
@@ -56,6 +56,7 @@ export const purchaseViewCodec = message('purchase', {
   collectedAtMs: optional(count),
   collectedBy: optional(id<SubjectId>()),
   testPayment: added(mark),
+  ...purchaseTaxShape,
 })
 export type PurchaseView = ValueOf<typeof purchaseViewCodec>
 

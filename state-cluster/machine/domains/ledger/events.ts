@@ -40,6 +40,8 @@ const termsRecorded = ofAuction('terms_recorded', 176, {
   reason: added(text()),
   tags: added(list(text())),
   lotFee: added(count),
+  /** Also in version 1. */
+  chargeClass: added(text()),
 })
 
 /** A bidder's sealed bid as it stood at the close. `order` is its arrival order within the auction. */
@@ -121,9 +123,10 @@ export function splitSecrets(event: StreamEvent): Split {
     // A consignor's proof shows these two leaves, so they must say nothing about people or other lots.
     case 'purchase_recorded': {
       const { atMs, auctionId, currency, id, price, quantity, type, via, ...rest } = event
-      const { commission, fee, premium, tax, total, ...party } = rest
+      const { chargeClass, commissionTax, commission, fee, premium, tax, total, ...party } = rest
       const open = { type, atMs, id, auctionId, quantity, via, currency, price }
-      return { open, party, amount: { premium, tax, fee, total, commission } }
+      const taxes = { ...(chargeClass && { chargeClass }), ...(commissionTax && { commissionTax }) }
+      return { open, party, amount: { premium, tax, fee, total, commission, ...taxes } }
     }
     case 'statement_settled': {
       const { by, consignorId, salt, ...open } = event

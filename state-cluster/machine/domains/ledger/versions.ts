@@ -27,6 +27,7 @@ export function recordTerms(context: ApplyContext, { id: auctionId, terms }: Auc
     ...(buyNow !== undefined && { buyNow }),
     ...(softClose !== undefined && { softClose }),
     ...(item !== undefined && { item }),
+    ...(terms.chargeClass !== undefined && { chargeClass: terms.chargeClass }),
     ...(version > 1 && { version, tags, ...(lotFee !== undefined && { lotFee }) }),
     ...(reason !== undefined && { reason }),
   })

@@ -27,6 +27,7 @@ import type { Charges } from '../../../../../protocol/charges.ts'
 import type { AuctionId, SaleId, ServerId, SubjectId } from '../../../../../protocol/ids.ts'
 import { accepted } from '../../../domain.ts'
 import { requested, resent } from '../../../requested.ts'
+import { chargeClass } from '../../billing/tax/codecs.ts'
 import { reason } from '../../house/acts.ts'
 import { expected, increments, softClose } from '../commands.ts'
 import { guestTermsShape } from './guest-terms.ts'
@@ -36,6 +37,8 @@ export const charges: Codec<Charges> = record('charges', {
   taxBasisPoints: number,
   taxOn: word({ hammer: 1, premium: 2, both: 3 }),
   feePerLot: number,
+  commissionTaxBasisPoints: added(number),
+  classes: added(list(chargeClass)),
 })
 
 /** A bidder who has deposited at least `least` may owe `multiple` times the deposit. */

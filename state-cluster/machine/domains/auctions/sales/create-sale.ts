@@ -7,7 +7,7 @@
  * Source: docs/reference/spec.md SALE1, CHARGE3.
  */
 
-import { chargesFault, hasFineTaxRate } from '../../../../../protocol/charges.ts'
+import { chargesFault, hasFineTaxRate, hasTaxRules } from '../../../../../protocol/charges.ts'
 import { isAmount } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Reply, RequestRules } from '../../../domain.ts'
 import type { FeatureName } from '../../../features.ts'
@@ -54,6 +54,7 @@ export const needsStaffJobs = ({ auctioneers = [], consignorsMayBid, staff }: Pa
 
 /** The feature that must be on before this command is accepted. */
 export function featureOfSale({ isDraft, terms }: CreateSale): FeatureName {
+  if (hasTaxRules(terms.charges)) return 'customer_accounts'
   const forGuests = findGuestFeature(terms)
   if (forGuests !== undefined) return forGuests
   if (needsStaffJobs(terms)) return 'staff_jobs'

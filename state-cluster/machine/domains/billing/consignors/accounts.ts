@@ -3,15 +3,26 @@
  *
  * Source: docs/reference/spec.md CONSIGN3 to CONSIGN6.
  */
-import { count, id, type RecordOf, text, type VariantOf, word } from '../../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  mark,
+  type RecordOf,
+  text,
+  type VariantOf,
+  word,
+} from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
-import type { CommittedStatement } from '../../../../../protocol/ledger/statement.ts'
+import { type CommittedStatement, listCommittedExpenses } from '../../../../../protocol/ledger/statement.ts'
 import { placeOfLot } from '../../../../../protocol/lots.ts'
 import type { BookEvent } from '../../../domain.ts'
 import type { Book, BookPart, Purchase } from '../book.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
+import { type ChargedTax, chargedTax, countShownTax } from '../tax/codecs.ts'
 import { type CommissionTerms, commissionTerms } from './register.ts'
+import { keepSnapshot, type Snapshot } from './revisions.ts'
 
 export const consignorId = id<SubjectId>()
 const recorded = { id: recordId, consignorId, by: id<SubjectId>() }
@@ -34,16 +45,31 @@ export const termsApplied = bookEvent('commission_terms_applied', 288, {
   consignorId,
   terms: commissionTerms,
 })
-export const expenseAdded = bookEvent('expense_added', 289, expenseShape)
-/** `id` and `amount` are those of the expense. */
-export const expenseRemoved = bookEvent('expense_removed', 290, { ...recorded, amount: count })
+export const expenseAdded = bookEvent('expense_added', 289, {
+  ...expenseShape,
+  tax: added(chargedTax),
+  /** Staff gave the rate, so it does not follow the sale's. */
+  hasOwnRate: added(mark),
+})
+/** `id`, `amount` and `tax` are those of the expense. */
+export const expenseRemoved = bookEvent('expense_removed', 290, {
+  ...recorded,
+  amount: count,
+  tax: added(chargedTax),
+})
 export const payoutRecorded = bookEvent('payout_recorded', 291, payoutShape)
 /** A payout that was keyed wrongly no longer counts. `id` and the amounts are those of the payout. */
 export const payoutUndone = bookEvent('payout_undone', 293, { ...payoutShape, reason: text(512) })
 export const statementSettled = bookEvent('statement_settled', 292, settlementShape)
+export const statementNumbered = bookEvent('statement_numbered', 737, {
+  consignorId,
+  series: text(),
+  sequence: count,
+})
 
 declare module '../../../domain.ts' {
   interface BookEventTypes {
+    readonly statement_numbered: VariantOf<typeof statementNumbered>
     readonly commission_terms_applied: VariantOf<typeof termsApplied>
     readonly expense_added: VariantOf<typeof expenseAdded>
     readonly expense_removed: VariantOf<typeof expenseRemoved>
@@ -60,12 +86,17 @@ export class ConsignorAccount {
   terms: CommissionTerms | undefined = undefined
   /** The ids of the live purchases. */
   readonly purchaseIds = new Set<string>()
-  readonly expenses = new Map<string, Timed<RecordOf<typeof expenseShape>>>()
+  readonly expenses = new Map<string, VariantOf<typeof expenseAdded>>()
   payouts: Timed<RecordOf<typeof payoutShape>>[] = []
   settlement: Timed<RecordOf<typeof settlementShape>> | undefined = undefined
   sold = 0
   commission = 0
   expenseTotal = 0
+  /** On commission and expenses. */
+  tax = 0
+  number: VariantOf<typeof statementNumbered> | undefined = undefined
+  /** The statement as it was settled or sent, whenever that differed from the time before. */
+  readonly snapshots: Snapshot[] = []
   /** Payouts less repayments. */
   paidOut = 0
 
@@ -74,7 +105,7 @@ export class ConsignorAccount {
   }
 
   get due(): number {
-    return this.sold - this.commission - this.expenseTotal
+    return this.sold - this.commission - this.expenseTotal - this.tax
   }
 
   get balance(): number {
@@ -83,6 +114,7 @@ export class ConsignorAccount {
 }
 
 interface Share {
+  readonly commissionTax?: ChargedTax
   readonly price: number
   readonly commission: number
   readonly consignorId?: SubjectId | undefined
@@ -112,10 +144,12 @@ class Accounts {
       case 'expense_added':
         this.open(event.consignorId).expenses.set(event.id, event)
         this.open(event.consignorId).expenseTotal += event.amount
+        this.open(event.consignorId).tax += countShownTax(event.tax)
         break
       case 'expense_removed':
         this.open(event.consignorId).expenses.delete(event.id)
         this.open(event.consignorId).expenseTotal -= event.amount
+        this.open(event.consignorId).tax -= countShownTax(event.tax)
         break
       case 'payout_recorded':
         this.open(event.consignorId).payouts.push(event)
@@ -129,9 +163,29 @@ class Accounts {
       }
       case 'statement_settled':
         this.open(event.consignorId).settlement = event
+        this.noteIssued(event.consignorId, event.atMs)
+        break
+      case 'document_sent':
+        if (event.consignorId !== undefined) this.noteIssued(event.consignorId, event.atMs)
+        break
+      case 'statement_numbered':
+        this.open(event.consignorId).number = event
         break
       default:
     }
+  }
+
+  takeSnapshot({ due, expenses, purchaseIds }: ConsignorAccount, atMs: number): Snapshot {
+    const lots = [...purchaseIds].map((purchaseId) => {
+      const { commission, commissionTax, price } = this.shares.get(purchaseId) as Share
+      return { purchaseId, amount: price - commission - countShownTax(commissionTax) }
+    })
+    return { atMs, due, lots, expenses: [...expenses.values()] }
+  }
+
+  private noteIssued(id: SubjectId, atMs: number): void {
+    const account = this.byConsignor.get(id)
+    if (account !== undefined) keepSnapshot(account.snapshots, this.takeSnapshot(account, atMs))
   }
 
   private open(id: SubjectId): ConsignorAccount {
@@ -152,6 +206,7 @@ class Accounts {
     const account = this.open(share.consignorId)
     account.sold += sign * share.price
     account.commission += sign * share.commission
+    account.tax += sign * countShownTax(share.commissionTax)
     if (sign === 1) account.purchaseIds.add(purchaseId)
     else account.purchaseIds.delete(purchaseId)
   }
@@ -168,6 +223,9 @@ export const listAccounts = (book: Book): Iterable<ConsignorAccount> => book.par
 /** An empty account if the book does not name this consignor. Get it again after writing to the book. */
 export const findAccount = (book: Book, id: SubjectId): ConsignorAccount =>
   book.part(part).byConsignor.get(id) ?? new ConsignorAccount(id)
+
+export const takeSnapshot = (book: Book, account: ConsignorAccount): Snapshot =>
+  book.part(part).takeSnapshot(account, 0)
 
 /** In catalogue order, which does not depend on when a purchase was linked. */
 export function listSold(book: Book, { purchaseIds }: ConsignorAccount): Purchase[] {
@@ -190,7 +248,7 @@ export function buildCommitted(book: Book, account: ConsignorAccount): Committed
       price,
       commission,
     })),
-    expenses: [...account.expenses.values()].map(({ amount, description }) => ({ description, amount })),
+    expenses: listCommittedExpenses([...account.expenses.values()], account.tax),
     due: account.due,
   }
 }

@@ -1,5 +1,15 @@
 /** The fields and wire codes of the commands on consignors. index.ts lists the files that implement them. */
-import { added, id, mark, optional, text, type VariantOf, variant } from '../../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  id,
+  mark,
+  number,
+  optional,
+  text,
+  type VariantOf,
+  variant,
+} from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { accepted } from '../../../domain.ts'
 import { bookCommand } from '../book-commands.ts'
@@ -13,7 +23,12 @@ export const setConsignor = variant('set_consignor', 288, {
   isCopy: optional(mark),
 })
 export const linkConsignors = variant('link_consignors', 289, { bookId, reprice: optional(consignorId) })
-export const addExpense = bookCommand('add_expense', 290, { consignorId, ...expenseFields })
+export const addExpense = bookCommand(
+  'add_expense',
+  290,
+  { consignorId, ...expenseFields },
+  { taxBasisPoints: added(number) },
+)
 export const removeExpense = bookCommand('remove_expense', 291, { consignorId, expenseId: recordId })
 /** With `again`, it counts even if an earlier payout has the same reference. */
 export const recordPayout = bookCommand(
@@ -33,6 +48,8 @@ export const settleStatement = variant('settle_statement', 293, {
   consignorId,
   salt: text(64),
   by: id<SubjectId>(),
+  /** The Raft group, whose series gives the statement its number. Absent: it gets none. */
+  groupId: added(count),
 })
 
 export const partlyLinked = accepted('consignors_partly_linked', 288, {})

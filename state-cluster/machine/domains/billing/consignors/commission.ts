@@ -7,6 +7,7 @@ import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../domain.ts'
 import type { Book } from '../book.ts'
+import { findNetCommission } from '../tax/commission-tax.ts'
 import { findAccount, termsApplied } from './accounts.ts'
 import { matchConsignors, readConsignorText } from './own-lots.ts'
 import { type CommissionTerms, type Consignor, commissionTerms, computeCommission } from './register.ts'
@@ -65,6 +66,6 @@ export function commissionOn(
   const { terms = { bands: [] } } = findAccount(book, id)
   return {
     consignorId: id,
-    commission: earlier.price === price ? earlier.commission : computeCommission(terms, price),
+    commission: earlier.price === price ? findNetCommission(earlier) : computeCommission(terms, price),
   }
 }

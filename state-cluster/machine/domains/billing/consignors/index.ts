@@ -33,14 +33,24 @@ export const consignors: Domain = {
   commands: [
     { ...commands.setConsignor, run: setConsignor, ...repeatable },
     { ...commands.linkConsignors, run: linkConsignors, ...repeatable },
-    defineBookCommand(commands.addExpense, addExpense),
+    {
+      ...defineBookCommand(commands.addExpense, addExpense),
+      feature: ({ taxBasisPoints }: commands.AddExpense) =>
+        taxBasisPoints === undefined ? 'invoices' : 'customer_accounts',
+    },
     defineBookCommand(commands.removeExpense, removeExpense),
     {
       ...defineBookCommand(commands.recordPayout, recordPayout),
       feature: ({ again }: commands.RecordPayout) => (again ? 'corrections' : 'invoices'),
     },
     { ...defineBookCommand(commands.undoPayout, undoPayout), feature: () => 'corrections' },
-    { ...commands.settleStatement, run: settleStatement, ...repeatable },
+    {
+      ...commands.settleStatement,
+      run: settleStatement,
+      ...repeatable,
+      feature: ({ groupId }: commands.SettleStatement) =>
+        groupId === undefined ? 'invoices' : 'customer_accounts',
+    },
   ],
   replies: [commands.partlyLinked, commands.payoutAccepted],
   events: {

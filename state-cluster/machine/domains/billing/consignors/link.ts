@@ -14,6 +14,7 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { withBook } from '../book-commands.ts'
 import { bookIdOfAuction } from '../ids.ts'
 import { setCommission } from '../purchases.ts'
+import { taxCommission } from '../tax/commission-tax.ts'
 import type { LinkConsignors } from './commands.ts'
 import { applyTerms, findConsignor, hasRoomFor } from './commission.ts'
 import { readConsignorText } from './own-lots.ts'
@@ -43,7 +44,8 @@ export function linkConsignors(context: ApplyContext, command: LinkConsignors): 
         repriced !== undefined &&
         purchase.consignorId === repriced.id &&
         isLive(purchase) &&
-        purchase.commission !== computeCommission(repriced.terms, purchase.price)
+        purchase.commission !==
+          taxCommission(book, purchase, computeCommission(repriced.terms, purchase.price)).commission
       const consignor = isStale ? repriced : findLateConsignor(state, book, purchase)
       if (consignor === undefined) continue
       if (++changes > changesPerCommand) return { ok: true, type: 'consignors_partly_linked' }

@@ -4,12 +4,14 @@
  * Source: docs/reference/spec.md CONSIGN1 to CONSIGN7.
  */
 import {
+  added,
   type Codec,
   count,
   flag,
   id,
   integer,
   list,
+  mark,
   message,
   optional,
   record,
@@ -25,7 +27,9 @@ import { type Book, isLive } from '../book.ts'
 import { hasTestPayment } from '../cards/cover.ts'
 import { hooks } from '../hooks.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
+import { formatNumber } from '../invoices/series.ts'
 import { readResales } from '../resale/offers.ts'
+import { chargedTax } from '../tax/codecs.ts'
 import {
   type ConsignorAccount,
   consignorId,
@@ -35,11 +39,13 @@ import {
   listSold,
   payoutShape,
   settlementShape,
+  takeSnapshot,
 } from './accounts.ts'
 import { matchLot } from './commission.ts'
 import { findLateConsignor, isConsignable } from './link.ts'
 import { readConsignorText } from './own-lots.ts'
 import { commissionTerms, consignorRecord } from './register.ts'
+import { findRevision, revisionView } from './revisions.ts'
 
 /** A read returns after about this many lots or events, so that it does not delay bids. */
 const itemsPerRead = 500
@@ -74,9 +80,17 @@ const accountCodec = message('account of a consignor', {
   consignorId,
   terms: optional(commissionTerms),
   lots: list(
-    message('sold lot', { ...ofLot, purchaseId: recordId, price: count, commission: count, isPaid: flag }),
+    message('sold lot', {
+      ...ofLot,
+      purchaseId: recordId,
+      price: count,
+      commission: count,
+      isPaid: flag,
+      tax: added(chargedTax),
+      isMarginScheme: added(mark),
+    }),
   ),
-  expenses: list(message('expense', { ...expenseShape, atMs: count })),
+  expenses: list(message('expense', { ...expenseShape, atMs: count, tax: added(chargedTax) })),
   payouts: list(message('payout', { ...payoutShape, atMs: count })),
   settlement: optional(message('settlement', { ...settlementShape, atMs: count })),
   sold: count,
@@ -85,6 +99,9 @@ const accountCodec = message('account of a consignor', {
   due: signed,
   paidOut: signed,
   balance: signed,
+  tax: added(count),
+  number: added(text()),
+  revision: added(revisionView),
 })
 export type ConsignorAccountView = ValueOf<typeof accountCodec>
 
@@ -99,15 +116,21 @@ function viewAccount(book: Book, account: ConsignorAccount): ConsignorAccountVie
       purchaseId,
       price,
       commission,
+      ...(purchase.commissionTax && !purchase.commissionTax.isIncluded && { tax: purchase.commissionTax }),
+      ...(purchase.chargeClass?.marginScheme && { isMarginScheme: true as const }),
       isPaid: hooks.isPaid?.(book, purchase) === true && !hasTestPayment(book, purchase),
     }
   })
+  const revision = findRevision(book, [...account.snapshots, takeSnapshot(book, account)])
   return {
     ...{ consignorId, lots, sold, commission, expenseTotal, due, paidOut, balance },
     expenses: [...account.expenses.values()],
     payouts: [...account.payouts],
     ...(terms && { terms }),
     ...(settlement && { settlement }),
+    ...(account.tax > 0 && { tax: account.tax }),
+    ...(account.number && { number: formatNumber(account.number) }),
+    ...(revision && { revision }),
   }
 }
 
@@ -159,7 +182,13 @@ function describeLot(
 const unlinkedPurchases = readOfGroup({
   code: 291,
   args: record('unlinked purchases', { bookId, after: count }),
-  answer: message('unlinked purchases', { lots: list(namingLot), canLink: flag, next: optional(count) }),
+  answer: message('unlinked purchases', {
+    lots: list(namingLot),
+    canLink: flag,
+    next: optional(count),
+    /** The numbers of the sold lots that name no consignor at all. */
+    unnamed: added(list(text())),
+  }),
   scope: ofBook,
   run({ state }, { after, bookId }) {
     const book = state.books.get(bookId)
@@ -173,6 +202,9 @@ const unlinkedPurchases = readOfGroup({
         const lot = describeLot(state, book, auctionId)
         return lot === undefined ? [] : [{ ...lot, title, isSold: true }]
       }),
+      unnamed: unlinked.flatMap(({ auctionId, lot }) =>
+        lot && readConsignorText(state.privates.get(auctionId)) === undefined ? lot : [],
+      ),
       canLink: unlinked.some((one) => findLateConsignor(state, book, one) !== undefined),
       ...(next < book.purchases.length && { next }),
     }

@@ -7,18 +7,24 @@
  * | remove_expense | done | expense_removed, unless it is gone |
  * | record_payout | payout · terms_invalid · reference_used · over_balance · limit_exceeded | payout_recorded, unless it is a repeat |
  * | undo_payout | done · state_changed (it is gone) · limit_exceeded | payout_undone |
- * | settle_statement | done · terms_invalid | statement_settled, unless the statement is the recorded one |
+ * | settle_statement | done · terms_invalid | statement_numbered, once; statement_settled, unless the statement is the recorded one |
  *
  * Source: docs/reference/spec.md CONSIGN4 to CONSIGN6.
  */
+
+import { isTaxRate } from '../../../../../protocol/charges.ts'
 import { isNonce } from '../../../../../protocol/commitments.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { commitToStatement } from '../../../../../protocol/ledger/statement.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
+import { isPractice } from '../../../../../protocol/practice.ts'
 import type { ApplyContext, Reply } from '../../../domain.ts'
 import { refuse } from '../../../refuse.ts'
 import type { Book } from '../book.ts'
 import { withBook, withStaffBook } from '../book-commands.ts'
+import { takeNumber } from '../invoices/series.ts'
+import { countShownTax } from '../tax/codecs.ts'
+import { measureExpenseCapacity, taxExpense } from '../tax/expense-tax.ts'
 import {
   buildCommitted,
   type ConsignorAccount,
@@ -27,6 +33,7 @@ import {
   findAccount,
   payoutRecorded,
   payoutUndone,
+  statementNumbered,
   statementSettled,
 } from './accounts.ts'
 import type { AddExpense, RecordPayout, RemoveExpense, SettleStatement, UndoPayout } from './commands.ts'
@@ -45,30 +52,39 @@ function inAccount(
 }
 
 export function addExpense(context: ApplyContext, command: AddExpense): Reply {
-  const { amount, consignorId, description, subject: by } = command
+  const { amount, consignorId, description, subject: by, taxBasisPoints } = command
   const { books, limits } = context.state
   return withStaffBook(
     context,
     command,
-    inAccount(context, command, (book, { expenses, expenseTotal, paidOut }) => {
-      // The balance must stay an exact number even if every lot is returned.
-      if (amount === 0 || amount > amountMax - expenseTotal - Math.max(0, paidOut))
+    inAccount(context, command, (book, account) => {
+      if (!isTaxRate(taxBasisPoints ?? 0)) return refuse('terms_invalid')
+      const tax = taxExpense(book, amount, taxBasisPoints)
+      if (amount === 0 || amount > measureExpenseCapacity(account) - countShownTax(tax))
         return refuse('terms_invalid')
-      if (expenses.size >= limits.statementEntriesMax) return refuse('limit_exceeded')
-      book.write(context, expenseAdded, { id: books.newId(book, 'e'), consignorId, by, description, amount })
+      if (account.expenses.size >= limits.statementEntriesMax) return refuse('limit_exceeded')
+      book.write(context, expenseAdded, {
+        id: books.newId(book, 'e'),
+        consignorId,
+        by,
+        description,
+        amount,
+        ...(tax && { tax }),
+        ...(taxBasisPoints !== undefined && { hasOwnRate: true }),
+      })
       return done
     }),
   )
 }
 
 export function removeExpense(context: ApplyContext, command: RemoveExpense): Reply {
-  const { consignorId, expenseId: id, subject: by } = command
+  const { expenseId: id, subject: by } = command
   return withStaffBook(
     context,
     command,
     inAccount(context, command, (book, { expenses }) => {
-      const amount = expenses.get(id)?.amount
-      if (amount !== undefined) book.write(context, expenseRemoved, { id, consignorId, by, amount })
+      const expense = expenses.get(id)
+      if (expense !== undefined) book.write(context, expenseRemoved, { ...expense, by })
       return done
     }),
   )
@@ -102,11 +118,11 @@ export function undoPayout(context: ApplyContext, command: UndoPayout): Reply {
   return withStaffBook(
     context,
     command,
-    inAccount(context, command, (book, { expenseTotal, paidOut, payouts, sold }) => {
+    inAccount(context, command, (book, { expenseTotal, paidOut, payouts, sold, tax }) => {
       const payout = payouts.find(({ id }) => id === payoutId)
       if (payout === undefined) return refuse('state_changed')
       // The balance must stay an exact number even if every lot is returned.
-      const raised = payout.kind === 'payout' ? sold - paidOut : expenseTotal + paidOut
+      const raised = payout.kind === 'payout' ? sold - paidOut : expenseTotal + tax + paidOut
       if (payout.amount > amountMax - raised) return refuse('limit_exceeded')
       book.write(context, payoutUndone, { ...payout, by, reason })
       return done
@@ -115,7 +131,7 @@ export function undoPayout(context: ApplyContext, command: UndoPayout): Reply {
 }
 
 export function settleStatement(context: ApplyContext, command: SettleStatement): Reply {
-  const { by, consignorId, salt } = command
+  const { by, consignorId, groupId, salt } = command
   if (!isNonce(salt)) return refuse('terms_invalid')
   return withBook(
     context,
@@ -124,6 +140,11 @@ export function settleStatement(context: ApplyContext, command: SettleStatement)
       const statement = buildCommitted(book, account)
       const { settlement } = account
       context.searched(statement.lots.length)
+      if (groupId !== undefined && account.number === undefined && !isPractice(book.id))
+        book.write(context, statementNumbered, {
+          consignorId,
+          ...takeNumber(context.state, 'statements', groupId),
+        })
       if (settlement === undefined || settlement.commitment !== commitToStatement(settlement.salt, statement))
         book.write(context, statementSettled, {
           consignorId,

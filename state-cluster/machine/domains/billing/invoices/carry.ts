@@ -7,6 +7,7 @@
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext } from '../../../domain.ts'
 import type { Book, Purchase } from '../book.ts'
+import { isSameClass } from '../tax/classes.ts'
 import { accountsMerged, invoiceLineAdded, invoiceLineRemoved } from './events.ts'
 import { type Invoice, invoicesOf } from './invoice.ts'
 import { describeDiscount, measureDiscount } from './reductions.ts'
@@ -42,14 +43,15 @@ function grantAgain(
   all: readonly Granted[],
 ): void {
   const { by } = purchase
+  const isRetaxed =
+    old.taxBasisPoints !== purchase.taxBasisPoints || !isSameClass(old.chargeClass, purchase.chargeClass)
   let left = toShare(purchase)
   for (const granted of all) {
     const { description = 'discount', isTaxed } = granted
     const same = capShare(granted, left)
     const elsewhere = takeShare({ ...addShares(left, same, -1), tax: 0 }, sumNet(granted) - sumNet(same))
     const moved = addShares(same, elsewhere)
-    const share =
-      isTaxed && old.taxBasisPoints !== purchase.taxBasisPoints ? addTax(purchase, left, moved) : moved
+    const share = isTaxed && isRetaxed ? addTax(purchase, left, moved) : moved
     if (sumGross(share) === 0) continue
     left = addShares(left, share, -1)
     const id = context.state.books.newId(book, 'l')

@@ -29,7 +29,7 @@ import { type Account, type Invoice, type Invoices, invoicesOf, type Line, type 
 import { assignDiscounts, describeDiscount, measureDiscount } from './reductions.ts'
 import { takeNumber } from './series.ts'
 import { moveCredit, sumOf } from './settle.ts'
-import { addShares, addTax, pickPart, sumNet, sumShares, takeShare, toShare } from './shares.ts'
+import { addShares, addTax, pickPart, sumNet, sumShares, takeFromLine, toShare } from './shares.ts'
 
 /** A command starts no further invoice after this many lines, so that its entry stays short. */
 const linesPerCommand = 1_000
@@ -151,6 +151,9 @@ export function addInvoiceLine(context: ApplyContext, command: AddInvoiceLine): 
     const account = invoicesOf(book).byPayer.get(payerId)
     if (account === undefined && book.paddleOf(payerId) === undefined) return refuse('not_admitted')
     if (command.lineId !== undefined) return discountLot(context, book, account, command)
+    // Lots of different classes have no common rate.
+    if (kind === 'discount' && isTaxable && account?.waiting().some((line) => 'chargeClass' in line))
+      return refuseField('chargeClass')
     const rate = isTaxable && !book.paddleOf(payerId)?.isTaxExempt ? book.header.charges?.taxBasisPoints : 0
     const bill = rate === undefined ? undefined : billOf({ ...noCharges, taxBasisPoints: rate }, amount)
     // A line would fix the currency of a draft.
@@ -186,7 +189,7 @@ function discountLot(
   if (account === undefined || lot === undefined || kind !== 'discount') return refuseField('lineId')
   if (account.lines.size >= waitingLinesMax) return refuse('limit_exceeded')
   const left = addShares(toShare(lot), sumShares(account.listDiscounts(lineId).map(measureDiscount)), -1)
-  const share = addTax(lot, left, takeShare(pickPart(left, part), amount))
+  const share = addTax(lot, left, takeFromLine(lot, pickPart(left, part), amount))
   const line = describeDiscount(lot, share, true)
   if (sumNet(share) < amount || sumOf([...account.waiting(), line], 'total') < 0)
     return refuse('over_balance')

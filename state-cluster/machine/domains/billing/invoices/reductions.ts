@@ -18,7 +18,7 @@ import {
   type Share,
   sumGross,
   sumNet,
-  takeShare,
+  takeFromLine,
 } from './shares.ts'
 
 export type Reduction = Share & Pick<LineReduced, 'position' | 'isTaxed'>
@@ -43,7 +43,7 @@ export function planCredit(
     const left = invoice.leftOf(position)
     const available =
       part === undefined ? left : addTax(invoice.lines[position] as Line, left, pickPart(left, part))
-    const share = takeShare(available, rest)
+    const share = takeFromLine(invoice.lines[position] as Line, available, rest)
     if (sumGross(share) > 0) reductions.push({ ...share, position, isTaxed: true })
     rest -= sumGross(share)
     if (rest === 0) return reductions
@@ -123,7 +123,10 @@ function spreadDiscount(invoice: Invoice, discount: Share): Reduction[] {
   for (const position of listReducible(invoice)) {
     if (net <= 0 && tax === 0) break
     const left = invoice.leftOf(position)
-    const share = { ...takeShare({ ...left, tax: 0 }, net), tax: Math.min(tax, left.tax) }
+    const share = {
+      ...takeFromLine(invoice.lines[position] as Line, { ...left, tax: 0 }, net),
+      tax: Math.min(tax, left.tax),
+    }
     if (sumGross(share) > 0) reductions.push({ ...share, position, isTaxed: discount.tax > 0 })
     net -= sumNet(share)
     tax -= share.tax

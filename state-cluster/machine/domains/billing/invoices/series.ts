@@ -1,11 +1,11 @@
 /**
- * The gapless numbers of a group's invoices and credit notes.
+ * The gapless numbers of a group's invoices, credit notes and statements.
  *
  * The first group of a deployment that was never restored issues INV-000001. Other groups add their number
  * (INV-G2-000001). A restore may have forgotten numbers that were issued, so it starts a series that names the new
  * timeline (INV-R1K4Z-000001).
  */
-import { count, type Plain, record } from '../../../../../lib/wire/codec.ts'
+import { added, count, type Plain, record } from '../../../../../lib/wire/codec.ts'
 import { timelineOf } from '../../../../../protocol/ids.ts'
 import { Stored } from '../../../changes.ts'
 import type { DomainState } from '../../../domain.ts'
@@ -18,12 +18,14 @@ const row = record('invoice series', {
   invoices: count,
   creditNotes: count,
   recipients: count,
+  statements: added(count),
 })
 
 export class Series extends Stored {
   timeline = 0
   invoices = 0
   creditNotes = 0
+  statements = 0
   /** The last version that was given to a recipient. A new timeline does not reset it. */
   recipients = 0
 
@@ -36,8 +38,8 @@ export class Series extends Stored {
   }
 
   rowValue(): readonly Plain[] {
-    const { creditNotes, invoices, recipients, timeline } = this
-    return row.encode({ timeline, invoices, creditNotes, recipients })
+    const { creditNotes, invoices, recipients, statements, timeline } = this
+    return row.encode({ timeline, invoices, creditNotes, recipients, ...(statements > 0 && { statements }) })
   }
 
   /** Throws `CodecError`. */
@@ -53,14 +55,15 @@ export interface Numbered {
 
 export function takeNumber(
   { changes, house, invoiceSeries: counters }: DomainState,
-  kind: 'invoices' | 'creditNotes',
+  kind: 'invoices' | 'creditNotes' | 'statements',
   groupId: number,
 ): Numbered {
   const timeline = timelineOf(house.timelineEpoch)
-  if (counters.timeline !== timeline) Object.assign(counters, { timeline, invoices: 0, creditNotes: 0 })
+  if (counters.timeline !== timeline)
+    Object.assign(counters, { timeline, invoices: 0, creditNotes: 0, statements: 0 })
   changes.touch(counters)
   const parts = [
-    kind === 'invoices' ? 'INV' : 'CN',
+    { invoices: 'INV', creditNotes: 'CN', statements: 'ST' }[kind],
     ...(groupId === 0 ? [] : [`G${groupId}`]),
     ...(timeline === 0 ? [] : [`R${timeline.toString(36).toUpperCase()}`]),
   ]

@@ -5,12 +5,16 @@
  */
 import { type LinePart, lineParts } from '../../../../../protocol/billing/invoice-terms.ts'
 import { computeTax } from '../../../../../protocol/charges.ts'
+import { type AppliedClass } from '../tax/codecs.ts'
 
 export type Share = Readonly<Record<LinePart | 'tax', number>>
 
 /** A purchase or an extra line. */
 type Charged = Partial<Share> &
-  Pick<Share, 'price' | 'tax'> & { readonly taxBasisPoints?: number | undefined }
+  Pick<Share, 'price' | 'tax'> & {
+    readonly taxBasisPoints?: number | undefined
+    readonly chargeClass?: AppliedClass | undefined
+  }
 
 export const noShare: Share = { price: 0, premium: 0, fee: 0, tax: 0 }
 
@@ -53,12 +57,28 @@ export function findTaxBase(line: Charged, tolerance = 0): readonly LinePart[] |
 
 /** Adds the tax that the line charges on a part of it. `left` is what earlier reductions have left of the line. */
 export function addTax(line: Charged, left: Share, share: Share): Share {
+  if (line.chargeClass !== undefined) return addClassTax(line.chargeClass, left, share)
   const base = findTaxBase(line) ?? lineParts
   const taxed = sumNet(share, base)
   // The last share takes what rounding has left over.
   const isLast = taxed > 0 && taxed === sumNet(left, base)
   const tax = isLast ? left.tax : scale(line.tax, taxed, sumNet(toShare(line), base))
   return { ...share, tax: Math.min(left.tax, tax) }
+}
+
+function addClassTax(
+  { hammerTaxBasisPoints, premiumTaxBasisPoints }: AppliedClass,
+  left: Share,
+  share: Share,
+): Share {
+  const taxOn = ({ premium, price }: Share): number =>
+    Number(
+      computeTax(BigInt(price), hammerTaxBasisPoints) + computeTax(BigInt(premium), premiumTaxBasisPoints),
+    )
+  const tax = taxOn(share)
+  // The last share takes what rounding has left over.
+  const isLast = tax > 0 && taxOn(addShares(left, share, -1)) === 0
+  return { ...share, tax: isLast ? left.tax : Math.min(left.tax, tax) }
 }
 
 /** One part of a share, or all three, without tax. */
@@ -76,6 +96,14 @@ export function takeShare(from: Share, amount: number): Share {
     whole -= from[name]
   }
   return taken
+}
+
+/** Like `takeShare`, but takes the line's levy last, because the house still owes it. */
+export function takeFromLine({ chargeClass }: Charged, from: Share, amount: number): Share {
+  if (chargeClass?.levy === undefined) return takeShare(from, amount)
+  const levy = Math.min(from.fee, chargeClass.levy.amount)
+  const taken = takeShare({ ...from, fee: from.fee - levy }, amount)
+  return { ...taken, fee: taken.fee + Math.max(0, Math.min(levy, amount - sumGross(taken))) }
 }
 
 export const capShare = (share: Share, limit: Share): Share => ({

@@ -15,6 +15,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { disclosure } from '../events.ts'
+import { appliedClass } from '../tax/codecs.ts'
 import { issuer, lineCodes, paymentKind, provider, settlementMethod, signed, undoCause } from './events.ts'
 import { recipient } from './recipients.ts'
 
@@ -44,6 +45,9 @@ export const lineView = message('invoice line', {
     message('remainder', { price: count, premium: count, fee: count, tax: count, total: count }),
   ),
   appliesTo: added(text()),
+  chargeClass: added(appliedClass),
+  premiumBasisPoints: added(count),
+  discounted: added(message('discounted parts', { premium: count, fee: count })),
 })
 export type LineView = ValueOf<typeof lineView>
 

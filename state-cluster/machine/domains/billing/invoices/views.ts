@@ -44,6 +44,7 @@ export function viewLine(line: Line, credited = false, collectedAt?: number): Li
       fee: 0,
       ...(line.appliesTo && {
         appliesTo: line.appliesTo.lineId,
+        discounted: { premium: line.appliesTo.premium, fee: line.appliesTo.fee },
         taxBasisPoints: findRate(toShare(line), taxBasisPoints),
       }),
     }
@@ -53,6 +54,7 @@ export function viewLine(line: Line, credited = false, collectedAt?: number): Li
     ...{ ...shared, kind: 'lot' as const, description, purchaseId: id, auctionId, premium, fee },
     ...(lot !== undefined && { lot }),
     ...(collectedAt !== undefined && { collectedAt }),
+    ...compact({ chargeClass: line.chargeClass, premiumBasisPoints: line.premiumBasisPoints }),
   }
 }
 

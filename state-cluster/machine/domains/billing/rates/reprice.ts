@@ -15,9 +15,12 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { cancelLine, chargeTax, retaxOrders, writeLine } from '../giving/lines.ts'
 import { type Invoice, invoicesOf } from '../invoices/invoice.ts'
 import { issueInvoices } from '../invoices/issue.ts'
-import { chargesFor, factsOfPurchase } from '../purchases.ts'
+import { chargesFor, factsOfPurchase, setCommission } from '../purchases.ts'
 import { resell } from '../resale/resell.ts'
 import { noteSent } from '../sent-documents.ts'
+import { isSameClass } from '../tax/classes.ts'
+import { findNetCommission, taxCommission } from '../tax/commission-tax.ts'
+import { retaxExpenses } from '../tax/expense-tax.ts'
 
 interface Why {
   readonly by: SubjectId
@@ -30,6 +33,8 @@ export function repriceSome(context: ApplyContext, sale: Sale, task: SaleTask): 
   const book = books.isReady ? books.get(sale.id) : undefined
   if (book === undefined) return task
   const why = { by: task.sender.subject, reason: task.sender.reason ?? 'The rates were corrected' }
+  if (task.cursor === undefined && retaxExpenses(context, book, why.by, limits.publishedLotsPerStep))
+    return task
   let { changed, cursor = { paddle: 0, purchase: 0 } } = task
   for (let left = limits.publishedLotsPerStep; left > 0; left--) {
     const paddle = sale.paddles[cursor.paddle]
@@ -52,7 +57,7 @@ export function repriceSome(context: ApplyContext, sale: Sale, task: SaleTask): 
 }
 
 /** Returns `false` if the purchase is right as it is, or its charges cannot be computed. */
-function replacePurchase(context: ApplyContext, book: Book, old: Purchase, why: Why): boolean {
+export function replacePurchase(context: ApplyContext, book: Book, old: Purchase, why: Why): boolean {
   if (!isLive(old) || old.hasUnknownCharges) return false
   const { bidderId, hasConsent, id: replaces, price, quantity } = old
   const auction = context.state.auctions.get(old.auctionId)
@@ -62,7 +67,13 @@ function replacePurchase(context: ApplyContext, book: Book, old: Purchase, why: 
   }
   const charges = chargesFor(book, lot, bidderId, price)
   if (charges === undefined) return false
-  if (charges.premium === old.premium && charges.tax === old.tax && charges.fee === old.fee) return false
+  const isSame = (['premium', 'tax', 'fee', 'premiumBasisPoints'] as const).every(
+    (name) => charges[name] === old[name],
+  )
+  if (isSame && isSameClass(charges.chargeClass, old.chargeClass)) {
+    retaxCommission(context, book, old)
+    return false
+  }
   resell(context, book, {
     lot,
     bidderId,
@@ -75,6 +86,14 @@ function replacePurchase(context: ApplyContext, book: Book, old: Purchase, why: 
     ...why,
   })
   return true
+}
+
+function retaxCommission(context: ApplyContext, book: Book, purchase: Purchase): void {
+  const { commissionTax, consignorId } = purchase
+  const commission = findNetCommission(purchase)
+  const rate = taxCommission(book, purchase, commission).commissionTax?.basisPoints
+  if (consignorId !== undefined && rate !== commissionTax?.basisPoints)
+    setCommission(context, book, purchase, { consignorId, commission })
 }
 
 /** An extra line does not record whether it is taxable, so only one that bears tax gets the new rate. */

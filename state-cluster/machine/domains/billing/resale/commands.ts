@@ -4,6 +4,7 @@
  * Source: docs/reference/spec.md RESALE1 to RESALE9.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -24,14 +25,22 @@ const reason = text(reasonLengthMax)
 /** A buyer, by id or by paddle number. */
 const buyer = { bidderId: optional(id<SubjectId>()), paddle: optional(count) }
 
-export const correctPurchase = bookCommand('correct_purchase', 272, {
-  purchaseId: recordId,
-  ...buyer,
-  price: optional(count),
-  /** Only for a purchase whose charges are unknown. */
-  charges: optional(record('stated charges', { premium: count, tax: count, fee: count })),
-  reason,
-})
+export const correctPurchase = bookCommand(
+  'correct_purchase',
+  272,
+  {
+    purchaseId: recordId,
+    ...buyer,
+    price: optional(count),
+    /** Only for a purchase whose charges are unknown. */
+    charges: optional(record('stated charges', { premium: count, tax: count, fee: count })),
+    reason,
+  },
+  {
+    /** The right charge class. Empty: none. */
+    chargeClass: added(text()),
+  },
+)
 
 export const cancelPurchase = bookCommand('cancel_purchase', 273, { purchaseId: recordId, reason })
 

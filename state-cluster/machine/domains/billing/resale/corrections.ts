@@ -8,6 +8,7 @@
  * Source: docs/reference/spec.md RESALE1, RESALE8.
  */
 import { purchasesPerStep } from '../../../../../protocol/billing/resale-terms.ts'
+import { findClass } from '../../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped, amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../domain.ts'
@@ -19,6 +20,7 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { movePledges, retaxOrders } from '../giving/lines.ts'
 import { mergeAccounts } from '../invoices/carry.ts'
 import { chargesFor, factsOfPurchase, type PurchaseCharges, voidPurchase } from '../purchases.ts'
+import { exemptRates } from '../tax/classes.ts'
 import {
   findBuyer,
   hasPayerConsent,
@@ -68,10 +70,13 @@ function findCharges(
   old: Purchase,
   bidderId: SubjectId,
   price: Amount,
+  className: string | undefined = old.chargeClass?.name,
 ): PurchaseCharges | Rejected {
   if (old.hasUnknownCharges) return refuseField('unknown_charges')
   if (hasTerms(book))
-    return chargesFor(book, factsOfPurchase(old), bidderId, price) ?? refuse('amount_invalid')
+    return (
+      chargesFor(book, { ...factsOfPurchase(old), className }, bidderId, price) ?? refuse('amount_invalid')
+    )
   const { fee, premium, tax, taxBasisPoints } = old
   if (price !== old.price) return refuseField('unknown_charges')
   return { premium, tax, fee, ...(taxBasisPoints !== undefined && { taxBasisPoints }) }
@@ -105,7 +110,11 @@ export function correctPurchase(context: ApplyContext, book: Book, command: Corr
   if (typeof bidderId !== 'string') return bidderId
   const { charges: stated, price = old.price, reason, subject: by } = command
   const isSameBuyer = bidderId === old.bidderId
-  if (isSameBuyer && price === old.price && stated === undefined) return refuseField('unchanged')
+  const oldClass = old.chargeClass?.name ?? ''
+  const { chargeClass = oldClass } = command
+  if (command.chargeClass && !findClass(book.header.charges, chargeClass)) return refuseField('chargeClass')
+  if (isSameBuyer && price === old.price && chargeClass === oldClass && stated === undefined)
+    return refuseField('unchanged')
   // A buyer who has been blocked since can still be given a lower price.
   if (!isSameBuyer || price > old.price) {
     const auction: Auction | undefined = context.state.auctions.get(old.auctionId)
@@ -114,7 +123,9 @@ export function correctPurchase(context: ApplyContext, book: Book, command: Corr
       refuseOverLimit(book, bidderId, isSameBuyer ? price - old.price : price, 'staff')
     if (refusal !== undefined) return refusal
   }
-  const charges = stated ? checkStated(book, old, stated, price) : findCharges(book, old, bidderId, price)
+  const charges = stated
+    ? checkStated(book, old, stated, price)
+    : findCharges(book, old, bidderId, price, chargeClass)
   if ('ok' in charges) return charges
   const reply = applyChanges(context, book, [{ old, bidderId, price, charges }], { by, reason })
   publishStaffAct(context, command, old.auctionId)
@@ -182,9 +193,14 @@ export function setTaxExempt(context: ApplyContext, book: Book, command: SetTaxE
       (old) => isLive(old) && !old.hasUnknownCharges && (isExempt ? old.tax > 0 : old.taxBasisPoints === 0),
     )
     .flatMap((old): Change[] => {
-      const { fee, premium, price } = old
+      const { chargeClass, price } = old
       const charges = isExempt
-        ? { premium, fee, tax: 0, taxBasisPoints: 0 }
+        ? {
+            ...old,
+            tax: 0,
+            taxBasisPoints: 0,
+            ...(chargeClass && { chargeClass: { ...chargeClass, ...exemptRates } }),
+          }
         : chargesFor(book, factsOfPurchase(old), bidderId, price)
       return charges === undefined || charges.tax === old.tax ? [] : [{ old, bidderId, price, charges }]
     })

@@ -33,7 +33,11 @@ export const resale: Domain = {
   name: 'resale',
   firstCode: 272,
   commands: [
-    forStaff(commands.correctPurchase, correctPurchase),
+    {
+      ...forStaff(commands.correctPurchase, correctPurchase),
+      feature: ({ chargeClass }: commands.CorrectPurchase) =>
+        chargeClass === undefined ? 'invoices' : 'customer_accounts',
+    },
     forStaff(commands.cancelPurchase, cancelPurchase),
     forStaff(commands.offerLot, offerLot),
     defineBookCommand(commands.answerOffer, (context, command) =>

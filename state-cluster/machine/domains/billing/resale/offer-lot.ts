@@ -19,7 +19,7 @@ import { refuse } from '../../../refuse.ts'
 import type { Auction } from '../../auctions/auction.ts'
 import { join } from '../../auctions/sales/joining.ts'
 import { type Book, isLive } from '../book.ts'
-import { chargesFor, factsOfLot, type PurchaseCharges } from '../purchases.ts'
+import { chargesFor, factsOfEndedLot, type PurchaseCharges } from '../purchases.ts'
 import {
   findBuyer,
   hasPayerConsent,
@@ -76,7 +76,7 @@ export function offerLot(context: ApplyContext, book: Book, command: OfferLot): 
     (quantity === 0 ? refuse('quantity_invalid') : refuseUnits(book, auction, quantity, replaces)) ??
     refuseDeal(state, book, auction, { bidderId, price, replaces }, 'staff')
   if (refusal !== undefined) return refusal
-  const charges = chargesFor(book, factsOfLot(auction), bidderId, price)
+  const charges = chargesFor(book, factsOfEndedLot(book, auction), bidderId, price)
   if (charges === undefined)
     return book.header.charges === undefined ? refuseState('terms_lost') : refuse('amount_invalid')
 
@@ -112,7 +112,7 @@ function accept(
   { reason, subject: by, type }: Pick<OfferLot, 'reason' | 'subject'> & Pick<OfferLot | AnswerOffer, 'type'>,
 ): void {
   const { bidderId, offerId, price, quantity, replaces } = offer
-  const lot = factsOfLot(auction)
+  const lot = factsOfEndedLot(book, auction)
   const isOwnAnswer = type === 'answer_offer'
   const paddle = book.paddleOf(bidderId)
   if (isOwnAnswer && paddle !== undefined) join(context.state, paddle)

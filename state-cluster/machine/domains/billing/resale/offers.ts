@@ -4,6 +4,7 @@
  * Source: docs/reference/spec.md RESALE3 to RESALE8.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -18,6 +19,7 @@ import type { Auction } from '../../auctions/auction.ts'
 import type { Book, BookPart } from '../book.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
+import { appliedClass } from '../tax/codecs.ts'
 
 const person = id<SubjectId>()
 /** The lot, and its `seq` at the time. A lot that is reopened later has another result, to which the event does not apply. */
@@ -39,7 +41,7 @@ export const offerShape = {
   by: person,
 }
 
-export const offerSent = bookEvent('offer_sent', 272, offerShape)
+export const offerSent = bookEvent('offer_sent', 272, { ...offerShape, chargeClass: added(appliedClass) })
 
 export const offerEnded = bookEvent('offer_ended', 273, {
   offerId: recordId,

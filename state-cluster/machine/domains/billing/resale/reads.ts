@@ -23,7 +23,7 @@ import { type Book, isLive, type Purchase } from '../book.ts'
 import { disclosure } from '../events.ts'
 import { reopenedReason } from '../follow-auctions.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
-import { chargesFor, factsOfLot } from '../purchases.ts'
+import { chargesFor, factsOfEndedLot } from '../purchases.ts'
 import { holderIn } from '../view.ts'
 import { countFreeUnits, refuseBuyer, refuseOverLimit } from './admission.ts'
 import { listOffers, offerShape, readResales } from './offers.ts'
@@ -156,7 +156,7 @@ function findSecondChance(
     if (win === undefined)
       return { none: bidders.length < others.length ? 'nobody_eligible' : 'no_other_bids' }
     const { bidderId, price } = win
-    const charges = chargesFor(book, factsOfLot(auction), bidderId, price)
+    const charges = chargesFor(book, factsOfEndedLot(book, auction), bidderId, price)
     if (charges !== undefined && refuseOverLimit(book, bidderId, price, 'staff') === undefined) {
       const total = price + charges.premium + charges.tax + charges.fee
       return {

@@ -15,6 +15,8 @@ import { defaultIncrements, flattenTable, type IncrementTable } from '../../../.
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../domain.ts'
 import { refuse } from '../../../../refuse.ts'
 import { hasExtraLines } from '../../../billing/giving/lines.ts'
+import { dropsUsedClass } from '../../../billing/tax/classes.ts'
+import { retaxExpenses } from '../../../billing/tax/expense-tax.ts'
 import { recordConditions } from '../../../ledger/versions.ts'
 import type { Auction } from '../../auction.ts'
 import { applyEdit } from '../../edits/edit-auction.ts'
@@ -88,8 +90,12 @@ export function editSale(context: ApplyContext, command: EditSale): Reply {
   if (fields.includes('auctioneers') && !operator && subject !== sale.sellerId)
     return refuseField('not_the_seller', 'auctioneers')
   if (sale.lots.size > mostLots(terms, limits)) return refuse('limit_exceeded')
+  if (dropsUsedClass(context.state, sale, terms.charges)) return refuseField('terms_locked', 'classes')
   if (sale.stage === undefined) return editPublished(context, sale, terms, fields, command) ?? done
+  const isRetaxed = sale.charges.commissionTaxBasisPoints !== terms.charges.commissionTaxBasisPoints
   replaceTerms(context.state, sale, terms)
+  const book = isRetaxed && context.state.books.get(saleId)
+  if (book) retaxExpenses(context, book, subject, Number.POSITIVE_INFINITY)
   publishSaleAct(context, 'edit_draft', { subject, requestId: command.requestId, operator, saleId })
   return done
 }

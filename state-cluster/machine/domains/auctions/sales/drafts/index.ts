@@ -4,7 +4,7 @@
  * Source: docs/reference/spec.md DRAFT1 to DRAFT6.
  */
 
-import { hasFineTaxRate } from '../../../../../../protocol/charges.ts'
+import { hasFineTaxRate, hasTaxRules } from '../../../../../../protocol/charges.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import { hasLotPrefix } from '../../../../../../protocol/lots.ts'
 import type { Domain, DomainState } from '../../../../domain.ts'
@@ -34,6 +34,7 @@ export const drafts: Domain = {
       run: editSale,
       request: editSaleRequest,
       feature: ({ patch }: commands.EditSale) => {
+        if (hasTaxRules(patch.charges)) return 'customer_accounts'
         const forGuests = findGuestFeature(patch)
         if (forGuests !== undefined) return forGuests
         if (needsStaffJobs(patch)) return 'staff_jobs'
