@@ -11,6 +11,7 @@ import type { PrivateEvent, StreamEvent } from '../../domain.ts'
 import type { ReadSource } from '../../read.ts'
 import { isPrivate, streamCodes } from '../../tables.ts'
 import { keptAfter } from './retention/reads.ts'
+import { findOwnRow } from './sales/party.ts'
 import type { OwnSince } from './view.ts'
 import { standingOf } from './views.ts'
 import { standingAt } from './visibility.ts'
@@ -38,7 +39,7 @@ export function ownSince(
   const auction = source.state.auctions.get(auctionId)
   if (auction === undefined || auction.seq < fromSeq) return undefined
   const { seq } = auction
-  const bidder = auction.bidderOf(bidderId)
+  const bidder = findOwnRow(source.state, auction, bidderId)
   if (bidder === undefined) return { seq, you: standingOf(source.state, auctionId, bidderId), events: [] }
   const events = pickReplayed(accountBeside(source, { auctionId, bidderId, fromSeq, limit }), auctionId)
   return { seq, you: standingAt(source.state, bidder), events }
@@ -58,7 +59,7 @@ export function ownSinceEach(
   const starts = lots.map(({ auctionId, fromSeq }) => {
     const auction = state.auctions.inMemory(auctionId)
     if (auction === undefined || auction.seq < fromSeq) return undefined
-    const mayHaveEvents = auction.seq > 0 && auction.bidderOf(bidderId) !== undefined
+    const mayHaveEvents = auction.seq > 0 && findOwnRow(state, auction, bidderId) !== undefined
     return { auction, after: mayHaveEvents ? source.positionOf(auctionId, Math.max(1, fromSeq)) : never }
   })
   const earliest = Math.min(...starts.map((start) => start?.after ?? never))

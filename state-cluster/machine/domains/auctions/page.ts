@@ -16,6 +16,7 @@ import { type Auction, isFinal } from './auction.ts'
 import { keyOfPage, ordinalsPerPage, pageOf } from './by-ordinal.ts'
 import type { AuctionStatus } from './events.ts'
 import { hasBid } from './last-bid.ts'
+import { findOwnRow } from './sales/party.ts'
 import type { AuctionPage, AuctionQuery, OwnPage, OwnQuery } from './view.ts'
 import { viewOf } from './views.ts'
 import { standingAt } from './visibility.ts'
@@ -62,10 +63,16 @@ export function ownPage(state: DomainState, { after: cursor = '0', bidderId, lim
   const { auctions } = state
   const after = Number(cursor)
   if (!Number.isSafeInteger(after)) return { auctions: [] }
-  const ordinals = auctions.byBidder.after(bidderId, after, limit + 1)
+  const shared = state.sales
+    .listLinked(bidderId)
+    .flatMap(({ claims }) => [...claims.keys()].map(({ ordinal }) => ordinal))
+    .filter((ordinal) => ordinal > after)
+  const ordinals = [...new Set([...auctions.byBidder.after(bidderId, after, limit + 1), ...shared])].sort(
+    (x, y) => x - y,
+  )
   const found = ordinals.slice(0, limit).flatMap((ordinal) => {
     const auction = auctions.at(ordinal)
-    const bidder = auction?.bidderOf(bidderId)
+    const bidder = auction && findOwnRow(state, auction, bidderId)
     if (auction === undefined || bidder === undefined) return []
     const you = standingAt(state, bidder)
     // An absentee or voided bid is listed only when there is a correction to report.

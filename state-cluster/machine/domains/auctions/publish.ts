@@ -12,6 +12,7 @@ import type { ApplyContext, OutboxKind } from '../../domain.ts'
 import { recordHammer, type Won } from '../billing/follow-auctions.ts'
 import { isWanted } from '../owners/wanted.ts'
 import type { Auction, Bidder } from './auction.ts'
+import { findParty, listPartyIds } from './sales/party.ts'
 
 /** The fields that all events of an auction share. */
 export interface Stamp {
@@ -28,7 +29,7 @@ export function stamp({ atMs, state }: ApplyContext, auction: Auction): Stamp {
   return { auctionId: auction.id, seq: auction.seq, epoch: auction.epoch, atMs }
 }
 
-/** A private event for one bidder, with the seq of the auction's last public event. */
+/** A private event for a bidder and the people linked to them, with the seq of the auction's last public event. */
 export function publishPrivate(
   context: ApplyContext,
   type: 'outbid' | 'won' | 'lost' | 'leading',
@@ -37,11 +38,13 @@ export function publishPrivate(
   askingBid?: Amount,
   won: { readonly quantity?: number; readonly total?: Amount } = {},
 ): void {
-  const { auction, id: bidderId } = bidder
+  const { auction, id } = bidder
   const { epoch, id: auctionId, seq } = auction
   const { atMs } = context
-  if (askingBid === undefined) context.publish({ type, auctionId, seq, epoch, atMs, bidderId, price, ...won })
-  else context.publish({ type, auctionId, seq, epoch, atMs, bidderId, price, askingBid })
+  for (const bidderId of listPartyIds(context.state, auction, id))
+    if (askingBid === undefined)
+      context.publish({ type, auctionId, seq, epoch, atMs, bidderId, price, ...won })
+    else context.publish({ type, auctionId, seq, epoch, atMs, bidderId, price, askingBid })
 }
 
 /** Records the purchase, and publishes `sale_made`, which tells after-sale services of the sale. */
@@ -86,6 +89,8 @@ export function notify(
   price?: Amount,
 ): void {
   const { id: auctionId, owner, seq } = auction
-  if (recipient !== undefined && !isWanted(context.state, kind, owner, recipient)) return
-  context.queue({ owner: owner.id, kind, atMs: context.atMs, auctionId, seq, recipient, price })
+  const party = recipient && findParty(context.state, auction, recipient)
+  for (const one of party ? new Set(party.map(({ person }) => person.bidderId)) : [recipient])
+    if (one === undefined || isWanted(context.state, kind, owner, one))
+      context.queue({ owner: owner.id, kind, atMs: context.atMs, auctionId, seq, recipient: one, price })
 }

@@ -20,6 +20,7 @@ import {
 } from './commands.ts'
 import { isWithdrawnLot } from './edits/plan-edit.ts'
 import { findDraftSale } from './sales/drafts/draft-lots.ts'
+import { findOwnRow } from './sales/party.ts'
 import { isBeyond } from './visibility.ts'
 
 export interface OfBidder {
@@ -33,7 +34,8 @@ export function isRemoved({ auctions }: DomainState, { auctionId }: Pick<OfBidde
 }
 
 export function bidderOf(state: DomainState, { auctionId, subject }: OfBidder): Bidder | undefined {
-  return state.auctions.get(auctionId)?.bidderOf(subject)
+  const auction = state.auctions.get(auctionId)
+  return auction && findOwnRow(state, auction, subject)
 }
 
 /** Whether a bid or the end of a lot was undone, or an edit may have voided bids. If so, its rows do not show every accepted request. */

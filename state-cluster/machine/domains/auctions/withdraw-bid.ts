@@ -18,13 +18,14 @@ import { isPastClose } from './lifecycle.ts'
 import { acceptedReply, refuseUnlessBiddable } from './place-bid.ts'
 import { takesAbsenteeBids, withdrawAbsenteeBid } from './sales/absentee-bids.ts'
 import { noteClaims } from './sales/admission.ts'
+import { findOwnRow } from './sales/party.ts'
 import { takeBack } from './sealed-bids.ts'
 import { askingBidAt, isBeyond } from './visibility.ts'
 
 export function withdrawBid(context: ApplyContext, { amount, auctionId, subject }: WithdrawBid): Reply {
   const auction = context.state.auctions.get(auctionId)
   if (auction === undefined) return refuseMissing(context.state, auctionId)
-  const bidder = auction.bidderOf(subject)
+  const bidder = findOwnRow(context.state, auction, subject)
   if (takesAbsenteeBids(auction)) return withdrawAbsenteeBid(context, auction, bidder)
   // Neither a pause nor the loss of a paddle takes away the right that a correction gives.
   const isReleased =

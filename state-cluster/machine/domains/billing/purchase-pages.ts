@@ -7,6 +7,7 @@ import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../protocol/lots.ts'
 import type { DomainState } from '../../domain.ts'
 import { mergeAfter, OrderedSet } from '../../ordered-set.ts'
+import { listSharers } from '../links/shared-bills.ts'
 import { type Book, type BookPart, isLive, type Purchase } from './book.ts'
 import type { BookId } from './ids.ts'
 import { holderIn } from './view.ts'
@@ -37,7 +38,7 @@ export function pageByLot(book: Book, query: LotQuery): { purchases: Purchase[];
   const { after, bidderId, limit, paddle, withVoid } = query
   const isWanted = (one: Purchase): boolean =>
     (withVoid || isLive(one)) &&
-    (bidderId === undefined || one.bidderId === bidderId) &&
+    (bidderId === undefined || listSharers(book, bidderId).includes(one.bidderId)) &&
     (paddle === undefined || holderIn(book, one.bidderId).paddle === paddle)
   const places = mergeAfter([book.part(soldLots)], after && placeOfLot(after), lotsPerScan + 1)
   const purchases: Purchase[] = []

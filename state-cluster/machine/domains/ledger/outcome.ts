@@ -13,6 +13,7 @@ import type { ReadSource } from '../../read.ts'
 import { streamCodes } from '../../tables.ts'
 import type { Auction } from '../auctions/auction.ts'
 import type { BidPlaced } from '../auctions/events.ts'
+import { findOwnRow } from '../auctions/sales/party.ts'
 import { standingIn } from '../auctions/visibility.ts'
 
 /** How many events are searched for the rival bid. Beyond that, the high bidder's last bid is used. */
@@ -33,12 +34,12 @@ export function placedAt(source: ReadSource, { id }: Auction, seq: number): Plac
 /** Returns `undefined` if the journal has no bid of this bidder yet. */
 export function outcomeOf(source: ReadSource, auction: Auction, bidderId: SubjectId): Outcome | undefined {
   const { format, highBidder, id, seq, status } = auction
-  const bidder = auction.bidderOf(bidderId)
+  const bidder = findOwnRow(source.state, auction, bidderId)
   if (bidder === undefined || bidder.maxSeq === 0) return undefined
   const own = format.isSealed
     ? source
         .eventsAfter({ kind: streamCodes.dossier, key: id }, 0, Number.MAX_SAFE_INTEGER)
-        .find(({ event }) => event.type === 'bid_unsealed' && event.bidderId === bidderId)
+        .find(({ event }) => event.type === 'bid_unsealed' && event.bidderId === bidder.id)
     : placedAt(source, auction, bidder.maxSeq)
   if (own === undefined) return undefined
   const decided = (rule: string, at: number): Outcome => ({

@@ -339,6 +339,7 @@ class Replay implements AuctionFacts {
     this.price = price
     this.undo = undefined
     this.lot = undefined
+    if (event.seqs?.length === 0) return this.standsAs(event) ?? this.byAct('regroup_bids', event)
     const removal = this.hasAct('restart_lot', event) ? 'restart_lot' : 'remove_bids'
     return this.standsAs(event) ?? this.byAct(event.seqs === undefined ? 'retract_bid' : removal, event)
   }

@@ -20,6 +20,7 @@ import { refuseStranger } from '../sales/admission.ts'
 import { manageLot } from '../sales/auctioneer.ts'
 import { refuseUnlessRunning } from '../sales/live/hammer.ts'
 import { isUnnamedId } from '../sales/live/names.ts'
+import { findBiddingId } from '../sales/party.ts'
 import { takeBack } from '../sealed-bids.ts'
 import type { RemoveBids, RestartLot } from './commands.ts'
 import { keepBids, resolveBids, type StandingBid } from './standing-bids.ts'
@@ -35,8 +36,9 @@ export function removeBids(context: ApplyContext, command: RemoveBids): Reply {
 export function removeBidsOf(
   context: ApplyContext,
   auction: Auction,
-  bidderId: SubjectId,
+  personId: SubjectId,
 ): Rejected | undefined {
+  const bidderId = findBiddingId(context.state, auction, personId)
   const { format, status } = auction
   if (auction.hasEnded || isPastClose(auction, context.atMs)) return refuseByTime('auction_closed', auction)
   if (format.ranking !== undefined || auction.isRevealing) return refuse('bid_binding')

@@ -92,7 +92,9 @@ export function continueRemovals(context: ApplyContext): void {
 function runStep(context: ApplyContext, work: Removal): Removal[] {
   const { auctions, sales } = context.state
   let events = 0
-  for (const [done, after] of auctions.byBidder.after(work.bidderId, work.after, lotsPerStep).entries()) {
+  const party = sales.get(work.saleId)?.paddleOf(work.bidderId)?.party ?? [work]
+  const ordinals = party.flatMap(({ bidderId }) => auctions.byBidder.after(bidderId, work.after, lotsPerStep))
+  for (const [done, after] of [...new Set(ordinals)].sort((x, y) => x - y).entries()) {
     const auction = auctions.at(after)
     if (auction !== undefined && sales.ofLot(auction)?.id === work.saleId) {
       const { seq } = auction

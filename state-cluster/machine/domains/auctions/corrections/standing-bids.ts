@@ -16,6 +16,8 @@ import type { AuctionFacts, BidderFacts, Format } from '../formats/format.ts'
 export interface StandingBid {
   readonly seq: number
   readonly bidderId: SubjectId
+  /** Set while the bid counts for a linked person. */
+  readonly placedBy?: SubjectId | undefined
   /** After rounding to the ladder, and after any withdrawal of the unexecuted part. */
   readonly amount: Amount
   readonly kind: BidKind
@@ -53,6 +55,29 @@ export function keepBids(bids: readonly StandingBid[], isKept: (bid: StandingBid
     .map((bid, at) => (first === -1 || at < first ? bid : { ...bid, result: undefined }))
 }
 
+export const findPlacer = ({ bidderId, placedBy = bidderId }: StandingBid): SubjectId => placedBy
+
+export interface BidMove {
+  readonly movedSeqs?: readonly number[]
+  readonly movedTo?: number
+}
+
+/** Lets bids count for whoever placed the bid `movedTo`, and forgets each result that may depend on that. */
+export function moveBids(bids: StandingBid[], { movedSeqs = [], movedTo }: BidMove): StandingBid[] {
+  const to = bids.find(({ seq }) => seq === movedTo)
+  if (to === undefined) return bids
+  const [moved, bidderId] = [new Set(movedSeqs), findPlacer(to)]
+  return bids.map((bid) => {
+    if (!moved.has(bid.seq)) return bid.seq < (movedSeqs[0] ?? 0) ? bid : { ...bid, result: undefined }
+    return {
+      ...bid,
+      bidderId,
+      placedBy: findPlacer(bid) === bidderId ? undefined : findPlacer(bid),
+      result: undefined,
+    }
+  })
+}
+
 /** `withdrawals` names who cut their maximum to the price, by the `seq` after which they did. */
 export function listStandingBids(
   rules: Rules,
@@ -71,7 +96,11 @@ export function listStandingBids(
       bids.push({ ...readBid(rules, event, isOpening ? undefined : asked), start })
     } else if (event.type === 'bid_retracted') {
       const seqs = event.seqs && new Set(event.seqs)
-      if (seqs) bids = keepBids(bids, ({ seq }) => !seqs.has(seq))
+      if (seqs)
+        bids = moveBids(
+          keepBids(bids, ({ seq }) => !seqs.has(seq)),
+          event,
+        )
       else bids.pop()
     } else if (event.type === 'auction_edited' && event.auction.bidCount === 0) bids = []
     else if (['auction_opened', 'lot_reopened', 'auction_resumed'].includes(event.type))
@@ -128,9 +157,14 @@ export function resolveBids(rules: Rules, bids: readonly StandingBid[]): Resolve
   const { format, terms } = rules
   const standings = new Map<SubjectId, BidderFacts & { maxBid: Amount; last: StandingBid }>()
   let facts = beforeBids(rules)
+  const parties = new Set<SubjectId>()
   for (const bid of bids) {
-    const { amount, bidderId: id, kind, source, start = terms.openingBid } = bid
+    const { amount, bidderId: id, source, start = terms.openingBid } = bid
     const bidder = standings.get(id) ?? { id, maxBid: amount, order: 0, offers: [], last: bid }
+    if (bid.placedBy !== bidder.last.placedBy) parties.add(id)
+    // A bid against one's own partner only raises the maximum.
+    const isOverPartner = parties.has(id) && facts.highBidder === bidder
+    const kind = isOverPartner ? 'max' : bid.kind
     const lot = { askingBid: facts.price === undefined ? weakerOf(format, start, amount) : amount }
     const isFromBook = source === 'absentee'
     const decision = format.decideBid(
@@ -138,7 +172,8 @@ export function resolveBids(rules: Rules, bids: readonly StandingBid[]): Resolve
       { bidder, amount, kind, atMs: 0, isCalled: true, isFromBook },
     )
     const result = bid.result ?? (decision.isAccepted ? decision : undefined)
-    bidder.maxBid = decision.isAccepted ? decision.maxBid : amount
+    if (decision.isAccepted) bidder.maxBid = decision.maxBid
+    else if (!isOverPartner) bidder.maxBid = amount
     bidder.last = bid
     standings.set(id, bidder)
     if (result)

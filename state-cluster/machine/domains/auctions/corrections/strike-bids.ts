@@ -12,7 +12,13 @@ import { type Auction, aliasOf, type Bidder, isUnnamed } from '../auction.ts'
 import { publishPrivate, stamp } from '../publish.ts'
 import { exceedsLimitOnRestore, noteClaims } from '../sales/admission.ts'
 import { askingBidAt, offeredBuyNow, visibleReserve } from '../visibility.ts'
-import { listStandingBids, type Resolved, resolveBids, type StandingBid } from './standing-bids.ts'
+import {
+  type BidMove,
+  listStandingBids,
+  type Resolved,
+  resolveBids,
+  type StandingBid,
+} from './standing-bids.ts'
 
 export const listWithdrawals = ({ bidders }: Auction): Map<number, SubjectId> =>
   new Map(bidders.flatMap(({ id, withdrawals = [] }) => withdrawals.map((seq) => [seq, id] as const)))
@@ -108,6 +114,7 @@ export function publishRetraction(
   bidder: Bidder,
   before: Bidder | undefined,
   seqs?: readonly number[],
+  move?: BidMove,
 ): void {
   const { auction } = bidder
   const { bidCount, highBidder, price } = auction
@@ -124,6 +131,7 @@ export function publishRetraction(
     reserve: visibleReserve(auction),
     ...(buyNow !== undefined && { buyNow }),
     ...(seqs && { seqs }),
+    ...move,
   })
   if (highBidder === before || price === undefined || !context.state.group.has('corrections')) return
   if (highBidder && !isUnnamed(highBidder)) publishPrivate(context, 'leading', highBidder, price, askingBid)

@@ -42,10 +42,14 @@ export function refuseStranger(
   if (auction.lot === undefined) return undefined
   const sale = state.sales.ofLot(auction)
   if (sale === undefined || sale.sellerId === subject) return notAdmitted
-  const refusal = refuseBlocked(state, subject)
-  if (refusal !== undefined) return refusal
-  if (auction.terms.lotTerms?.related.includes(subject) === true) return related
-  return sale.paddleOf(subject)?.status === 'approved' ? undefined : notAdmitted
+  const paddle = sale.paddleOf(subject)
+  for (const id of paddle?.link ? paddle.party.map(({ bidderId }) => bidderId) : [subject]) {
+    const refusal = refuseBlocked(state, id)
+    if (refusal !== undefined) return refusal
+    if (auction.terms.lotTerms?.related.includes(id) === true) return related
+    if (id !== subject && isBarredConsignor(state, auction, id)) return related
+  }
+  return paddle?.main.status === 'approved' ? undefined : notAdmitted
 }
 
 /**
@@ -60,7 +64,7 @@ export function refuseBeyondLimit(
   isFloorBid = false,
 ): Rejected | undefined {
   const sale = sales.ofLot(auction)
-  const paddle = sale?.paddleOf(subject)
+  const paddle = sale?.paddleOf(subject)?.main
   if (sale === undefined || paddle === undefined) return undefined
   if (billOf(chargesOn(sale.charges, auction.terms.lotTerms?.fee), maxBid) === undefined)
     return { ok: false, code: 'amount_invalid' }
@@ -108,26 +112,32 @@ function exceedsLimitInPublic(
 }
 
 /** A paddle's limit: its own, or else a multiple of its deposit capped at the sale's, or else the sale's. */
-export function limitOf({ deposit, limit, sale }: Paddle, paid = deposit): Amount {
+export function limitOf({ main: { deposit, limit }, sale }: Paddle, paid = deposit): Amount {
   const { deposit: terms, limit: ofSale = Number.MAX_SAFE_INTEGER } = sale.terms
   if (limit !== undefined || terms === undefined) return limit ?? ofSale
   return paid < terms.least ? 0 : Math.min(ofSale, paid * terms.multiple)
 }
 
-/** The most that a bidder could owe now, in hammer prices, leaving out the lot `without`. */
-export function exposureOf({ claimed, claims, won }: Paddle, without?: Auction): Amount {
-  return addCapped(won, claimed - ((without && claims.get(without)) ?? 0))
+/** The most that a bidder's party could owe now, in hammer prices, leaving out the lot `without`. */
+export function exposureOf({ party }: Paddle, without?: Auction): Amount {
+  let exposure = 0
+  for (const { claimed, claims, won } of party)
+    exposure = addCapped(addCapped(exposure, won), claimed - ((without && claims.get(without)) ?? 0))
+  return exposure
 }
 
 /**
  * Like `exposureOf`, but at public prices: what the bidder has won, plus the current price of each lot that it leads. Hidden
  * maxima, sealed bids and absentee bids do not count. Costs O(the bidder's open lots).
  */
-export function publicExposureOf({ bidderId, claims, won }: Paddle, without?: Auction): Amount {
-  let exposure = won
-  for (const auction of claims.keys())
-    if (auction !== without && auction.highBidder?.id === bidderId)
-      exposure = addCapped(exposure, auction.price ?? 0)
+export function publicExposureOf({ party }: Paddle, without?: Auction): Amount {
+  let exposure = 0
+  for (const { bidderId, claims, won } of party) {
+    exposure = addCapped(exposure, won)
+    for (const auction of claims.keys())
+      if (auction !== without && auction.highBidder?.id === bidderId)
+        exposure = addCapped(exposure, auction.price ?? 0)
+  }
   return exposure
 }
 

@@ -30,6 +30,7 @@ import type { Announce, OpenLot, PlaceFloorBid, RetractBid, SetAskingBid } from 
 import { placeLowWrittenBids } from './live/execute-written-bid.ts'
 import { unnamedIds } from './live/names.ts'
 import { placeAbsenteeBids } from './opening-bids.ts'
+import { findOwnRow } from './party.ts'
 import { closeAfterRestart, makeRoom } from './schedule.ts'
 
 /** Like `manage`, but rejects auctions that are not lots. */
@@ -114,7 +115,7 @@ export function placeFloorBid(context: ApplyContext, command: PlaceFloorBid): Re
         origin,
       )
     if (!reply.ok) return reply
-    forgetLastRequest(context.state, auction.bidderOf(subject as SubjectId) as Bidder)
+    forgetLastRequest(context.state, findOwnRow(context.state, auction, subject as SubjectId) as Bidder)
     return undefined
   })
   return managed.ok ? reply : managed

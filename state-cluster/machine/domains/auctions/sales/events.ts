@@ -63,6 +63,9 @@ const bidRetracted = lotEvent('bid_retracted', 112, {
   buyNow: optional(count),
   /** The `seq` of each bid. Absent: the latest bid that counted. Needs the feature `corrections`. */
   seqs: added(list(count)),
+  /** After a link or its undoing: these bids now count for whoever placed the bid `movedTo`. `seqs` is then empty. */
+  movedSeqs: added(list(count)),
+  movedTo: added(count),
 })
 const askingBidSet = lotEvent('asking_bid_set', 113, { askingBid: count })
 

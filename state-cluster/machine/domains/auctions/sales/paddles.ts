@@ -67,6 +67,8 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
   const sale = state.sales.getFor(saleId, command)
   if (sale === undefined) return refuse('sale_not_found')
   if (!operator && !isLedBy(sale, actor)) return refuse('not_the_seller')
+  const mainId = sale.paddleOf(bidderId)?.main.bidderId ?? bidderId
+  if (mainId !== bidderId) return admitBidder(context, { ...command, bidderId: mainId })
   if (limit !== undefined && !isAmount(limit)) return refuse('terms_invalid')
   if (number !== undefined) {
     if (number < 1 || number > paddleNumberMax) return refuse('terms_invalid')
@@ -79,7 +81,12 @@ export function admitBidder(context: ApplyContext, command: AdmitBidder): Reply 
   if (!(paddle instanceof Paddle)) return paddle
   if (number !== undefined && number !== paddle.number) {
     startCounting(state, sale)
-    sale.renumber(paddle, number)
+    const partner = paddle.party.find(({ ownNumber }) => ownNumber === number)
+    if (partner === undefined) sale.renumber(paddle, number)
+    else {
+      sale.swapNumbers(paddle, partner)
+      state.changes.touch(partner)
+    }
   }
   if (operator || isKnown) join(state, paddle)
   state.cardPayers.set(saleId, bidderId, { isAwaited: false })
@@ -109,7 +116,7 @@ export function publishPaddleAct(
   })
 }
 
-export const replyOf = ({ number: paddle, sale, status }: Paddle): Reply => ({
+export const replyOf = ({ main: { status }, number: paddle, sale }: Paddle): Reply => ({
   ok: true,
   type: 'paddle',
   saleId: sale.id,
@@ -139,7 +146,7 @@ function paddleFor(
 }
 
 /** Call before a number is chosen: from then on, the count of paddles does not give the next automatic number. */
-function startCounting({ changes }: DomainState, sale: Sale): void {
+export function startCounting({ changes }: DomainState, sale: Sale): void {
   sale.lastAutomatic ??= sale.paddles.length
   changes.touch(sale)
 }
@@ -153,7 +160,7 @@ function findSelfNumber(sale: Sale): number | undefined {
 }
 
 /** Automatic numbers only rise, so a number that a bidder has given up is not handed to the next one. */
-function takeNextNumber({ changes }: DomainState, sale: Sale): number {
+export function takeNextNumber({ changes }: DomainState, sale: Sale): number {
   if (sale.lastAutomatic === undefined) return sale.paddles.length + 1
   do sale.lastAutomatic += 1
   while (sale.paddleNumbered(sale.lastAutomatic) !== undefined)

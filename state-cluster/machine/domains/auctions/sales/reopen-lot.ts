@@ -20,6 +20,7 @@ import { refuse } from '../../../refuse.ts'
 import { voidReopened } from '../../billing/follow-auctions.ts'
 import { refuseSettled } from '../../billing/resale/admission.ts'
 import { findBookOfLot, findChangedPrice } from '../../billing/resale/outcome.ts'
+import { regroupReopened } from '../../links/regroup-bids.ts'
 import { type Auction, aliasOf } from '../auction.ts'
 import { standingBidders } from '../lifecycle.ts'
 import { chargedOn, notify, publishPrivate, stamp } from '../publish.ts'
@@ -48,6 +49,7 @@ export function reopenLot(context: ApplyContext, command: ReopenLot, closesAtMs?
     auction.owner = owner
     if (isMoved) context.gain(owner.id)
     takeBackEnd(context, auction, sale, command.subject, closesAtMs)
+    regroupReopened(context, auction, command)
     return undefined
   })
 }

@@ -78,6 +78,16 @@ export const saleRow = record('sale', {
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
 
+/** Each field is the place of a paddle. */
+const paddleLink = record('link', {
+  /** The paddle that holds the party's number, status, limit and bill. It may be this one. */
+  main: count,
+  /** The same person's other record, into which this one was merged. */
+  sameAs: optional(count),
+  /** The former main paddle, until all of this one's purchases have come back from it. */
+  left: optional(count),
+})
+
 /** key: sale id/place */
 export const paddleRow = record('paddle', {
   bidderId: id<SubjectId>(),
@@ -91,6 +101,7 @@ export const paddleRow = record('paddle', {
   isTaxExempt: added(mark),
   hasAsked: added(mark),
   accepted: added(acceptance),
+  link: added(paddleLink),
 })
 
 /** key: sale id/number */
@@ -173,6 +184,8 @@ export class Sale extends Stored {
   private readonly byBidder = new Map<SubjectId, Paddle>()
   private readonly byNumber = new Map<number, Paddle>()
   private readonly numbers = new OrderedSet<number>()
+  /** By the place of a main paddle: the paddles that are linked to it, in order of places. */
+  readonly partners = new Map<number, readonly Paddle[]>()
 
   constructor(id: SaleId, row: ValueOf<typeof saleRow>) {
     super()
@@ -226,27 +239,63 @@ export class Sale extends Stored {
     return this.byBidder.get(bidderId)
   }
 
+  /** The number that a person had before a link leads to the shared paddle. */
   paddleNumbered(number: number): Paddle | undefined {
-    return this.byNumber.get(number)
+    return this.byNumber.get(number)?.main
   }
 
-  /** Returns up to `limit` paddles in numerical order, starting after `number`. */
+  /** Returns up to `limit` paddles in numerical order, starting after `number`. A party is never split, so it may exceed the limit. */
   paddlesAfter(number: number, limit: number): Paddle[] {
-    return mergeAfter([this.numbers], number, limit).map((one) => this.byNumber.get(one) as Paddle)
+    const page: Paddle[] = []
+    for (
+      let at = this.numbers.firstAfter(number);
+      at !== undefined && page.length < limit;
+      at = this.numbers.firstAfter(at)
+    ) {
+      const paddle = this.byNumber.get(at) as Paddle
+      if (paddle.main === paddle) page.push(...paddle.party.filter((one) => one.person === one))
+    }
+    return page
   }
 
   addPaddle(paddle: Paddle): void {
     this.paddles[paddle.place - 1] = paddle
     this.byBidder.set(paddle.bidderId, paddle)
-    this.byNumber.set(paddle.number, paddle)
-    this.numbers.add(paddle.number)
+    if (paddle.link !== undefined) this.setLink(paddle, paddle.link)
+    if (paddle.ownNumber === 0) return
+    this.byNumber.set(paddle.ownNumber, paddle)
+    this.numbers.add(paddle.ownNumber)
+  }
+
+  get hasLinks(): boolean {
+    return this.partners.size > 0
+  }
+
+  setLink(paddle: Paddle, link: ValueOf<typeof paddleLink>): void {
+    const listOthers = (main: number) => this.partners.get(main)?.filter((one) => one !== paddle) ?? []
+    if (paddle.link !== undefined) this.partners.set(paddle.link.main, listOthers(paddle.link.main))
+    paddle.link = link
+    if (link.main !== paddle.place)
+      this.partners.set(
+        link.main,
+        [...listOthers(link.main), paddle].sort((x, y) => x.place - y.place),
+      )
+  }
+
+  swapNumbers(one: Paddle, other: Paddle): void {
+    if (other.ownNumber === 0) return
+    const { ownNumber } = one
+    one.ownNumber = other.ownNumber
+    other.ownNumber = ownNumber
+    this.addPaddle(one)
+    this.addPaddle(other)
   }
 
   /** The new number must be free. The old one becomes free. */
   renumber(paddle: Paddle, number: number): void {
-    this.byNumber.delete(paddle.number)
-    this.numbers.delete(paddle.number)
-    paddle.number = number
+    this.byNumber.delete(paddle.ownNumber)
+    this.numbers.delete(paddle.ownNumber)
+    paddle.ownNumber = number
     this.addPaddle(paddle)
   }
 
@@ -298,8 +347,10 @@ export class Paddle extends Stored {
   readonly sale: Sale
   /** 1, 2, 3 … in order of registration. It never changes, so rows refer to it. */
   readonly place: number
-  /** The number that people see, unique in the sale. */
-  number: number
+  /** Unique in the sale, and kept during a link. It is 0 for a person who has only ever shared a paddle. */
+  ownNumber: number
+  /** Absent: the paddle was never linked. Change it only with `Sale.setLink`. */
+  link: PaddleFields['link']
   readonly bidderId: SubjectId
   /** Whether the staff may see who the bidder is (joining.ts). Absent: the paddle is older than the feature `people`. */
   hasJoined: boolean | undefined
@@ -327,7 +378,8 @@ export class Paddle extends Stored {
     const { bidderId, hasJoined, hasOwnBid, limit, number = place, status, won } = fields
     this.sale = sale
     this.place = place
-    this.number = number
+    this.ownNumber = number
+    this.link = fields.link
     this.hasJoined = hasJoined
     this.hasOwnBid = hasOwnBid
     this.isTaxExempt = fields.isTaxExempt
@@ -339,6 +391,27 @@ export class Paddle extends Stored {
     this.won = won
   }
 
+  /** The number that people see. */
+  get number(): number {
+    return this.main.ownNumber
+  }
+
+  /** The paddle whose number, status, limit and bill apply to this bidder. */
+  get main(): Paddle {
+    return (this.link && this.sale.paddles[this.link.main - 1]) ?? this
+  }
+
+  /** The main paddle, and then those that are linked to it. */
+  get party(): readonly Paddle[] {
+    const { main } = this
+    return [main, ...(this.sale.partners.get(main.place) ?? [])]
+  }
+
+  /** This paddle, or the one that it was merged into. */
+  get person(): Paddle {
+    return this.link?.sameAs === undefined ? this : (this.sale.paddles[this.link.sameAs - 1] as Paddle)
+  }
+
   rowKind(): number {
     return paddleKind
   }
@@ -348,7 +421,7 @@ export class Paddle extends Stored {
   }
 
   rowValue(): readonly Plain[] {
-    const { bidderId, hasJoined, hasOwnBid, limit, number, place, status, won } = this
+    const { bidderId, hasJoined, hasOwnBid, limit, ownNumber: number, place, status, won } = this
     return paddleRow.encode({
       bidderId,
       status,
@@ -360,6 +433,7 @@ export class Paddle extends Stored {
       ...(this.isTaxExempt && { isTaxExempt: true }),
       ...(this.hasAsked && { hasAsked: true }),
       ...(this.accepted && { accepted: this.accepted }),
+      ...(this.link && { link: this.link }),
     })
   }
 }
@@ -465,6 +539,16 @@ export class Sales {
   ofLot({ id, lot }: Auction): Sale | undefined {
     const found = lot === undefined ? undefined : lotOfId(id)
     return found === undefined ? undefined : this.byId.get(found.saleId)
+  }
+
+  /** The paddles of the parties that a person belongs to, in all sales. */
+  listLinked(personId: SubjectId): Paddle[] {
+    const found: Paddle[] = []
+    for (const sale of this.byId.values()) {
+      const paddle = sale.hasLinks ? sale.paddleOf(personId) : undefined
+      if (paddle?.link !== undefined) found.push(...paddle.party)
+    }
+    return found
   }
 
   /** Like `get`, but a draft is found only for its staff. */

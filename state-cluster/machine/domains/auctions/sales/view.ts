@@ -20,7 +20,7 @@ import {
   word,
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../../../protocol/ids.ts'
-import type { Bidder } from '../auction.ts'
+import { addCapped } from '../../../../../protocol/money.ts'
 import { auctionViewCodec } from '../view.ts'
 import { isKnownToBid } from '../visibility.ts'
 import { exposureOf, limitOf, publicExposureOf } from './admission.ts'
@@ -83,15 +83,21 @@ export const paddleViewCodec = message('paddle', {
   disclosure,
   isTaxExempt: added(mark),
   accepted: added(acceptance),
+  /** The person whose paddle and bill this one shares. */
+  linkedTo: added(id<SubjectId>()),
+  /** The other people with this paddle. */
+  linkedWith: added(list(id<SubjectId>())),
 })
 export type PaddleView = ValueOf<typeof paddleViewCodec>
 
 /** A bidder who is blocked from all sales shows as `blocked`, whatever the paddle's own status is. */
 export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
-  const { bidderId, claims, number, won } = paddle
-  const status = sales.blockOf(bidderId) === undefined ? paddle.status : 'blocked'
+  const { bidderId, main, number, party, person } = paddle
+  const won = party.reduce((sum, one) => addCapped(sum, one.won), 0)
+  const linkedWith = party.filter((one) => one.person === one && one !== person).map((one) => one.bidderId)
+  const status = sales.blockOf(bidderId) === undefined ? main.status : 'blocked'
   const limit = limitOf(paddle)
-  const lots = [...claims.keys()]
+  const lots = [...new Set(party.flatMap(({ claims }) => [...claims.keys()]))]
   return {
     bidderId,
     paddle: number,
@@ -102,13 +108,15 @@ export function paddleView(sales: Sales, paddle: Paddle): PaddleView {
     ...(paddle.sale.terms.deposit !== undefined && { deposit: paddle.deposit }),
     openLots: lots.map(({ id }) => id).sort(),
     publicExposure: publicExposureOf(paddle),
-    ...(paddle.isTaxExempt && { isTaxExempt: true }),
+    ...(main.isTaxExempt && { isTaxExempt: true }),
     ...(paddle.accepted && { accepted: paddle.accepted }),
     publicLots: lots
-      .filter((lot) => isKnownToBid(lot.bidderOf(bidderId) as Bidder))
+      .filter((lot) => party.flatMap((one) => lot.bidderOf(one.bidderId) ?? []).some(isKnownToBid))
       .map(({ id }) => id)
       .sort(),
     disclosure: disclosureOf(paddle),
+    ...(main !== person && { linkedTo: main.bidderId }),
+    ...(linkedWith.length > 0 && { linkedWith }),
   }
 }
 

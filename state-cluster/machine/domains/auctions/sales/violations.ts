@@ -41,7 +41,7 @@ function violationsOf({ auctions }: DomainState, sale: Sale): string[] {
     if (auction.lot === undefined) say(`${auction.id} does not know that it is a lot`)
   sale.paddles.forEach((paddle, at) => {
     if (paddle.place !== at + 1) say('paddles are in order')
-    if (sale.paddleNumbered(paddle.number) !== paddle) say('a paddle is found by its number')
+    if (sale.paddleNumbered(paddle.number) !== paddle.main) say('a paddle is found by its number')
     if (sale.paddleOf(paddle.bidderId) !== paddle) say('a paddle is found by its bidder')
     const bidsOn = open.filter((auction) => auction.bidderOf(paddle.bidderId) !== undefined)
     const { claimed, claims } = paddle

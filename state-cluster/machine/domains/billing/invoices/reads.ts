@@ -6,6 +6,7 @@
 import { count, flag, id, integer, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { readOfGroup } from '../../../read.ts'
+import { listSharers } from '../../links/shared-bills.ts'
 import { cardsOf, movesNoMoney } from '../cards/records.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { payersPerIssue } from './commands.ts'
@@ -62,12 +63,18 @@ const invoices = readOfGroup({
     const candidates =
       payerId === undefined
         ? all.slice(after, after + itemsPerScan + 1)
-        : (byPayer.get(payerId)?.invoices.filter(({ place }) => place > after) ?? [])
+        : listSharers(book, payerId)
+            .flatMap((one) => byPayer.get(one)?.invoices ?? [])
+            .filter(({ place }) => place > after)
+            .sort((x, y) => x.place - y.place)
     const page: InvoiceView[] = []
     let size = 0
     for (const [at, one] of candidates.entries()) {
       if (at === itemsPerScan) return { invoices: page, next: one.place - 1 }
-      const isParty = party === undefined || party === one.issued.payerId || party === one.issued.payeeId
+      const isParty =
+        party === undefined ||
+        listSharers(book, party).includes(one.issued.payerId) ||
+        party === one.issued.payeeId
       if (!isParty || (status !== undefined && one.status !== status)) continue
       if (page.length === limit || size >= linesPerPage) return { invoices: page, next: one.place - 1 }
       page.push(viewInvoice(state, book, one))
@@ -98,7 +105,9 @@ const waitingPayers = readOfGroup({
     if (book === undefined) return { payerIds: [] }
     const { accounts, byPayer } = invoicesOf(book)
     const candidates =
-      payerId === undefined ? accounts.slice(after, after + itemsPerScan + 1) : [byPayer.get(payerId)]
+      payerId === undefined
+        ? accounts.slice(after, after + itemsPerScan + 1)
+        : listSharers(book, payerId).map((one) => byPayer.get(one))
     const payerIds: SubjectId[] = []
     for (const [at, account] of candidates.entries()) {
       if (payerIds.length === limit || at === itemsPerScan) return { payerIds, next: after + at }

@@ -14,6 +14,7 @@ import { refuse } from '../../../refuse.ts'
 import type { Auction } from '../../auctions/auction.ts'
 import { hasBid } from '../../auctions/last-bid.ts'
 import { exposureOf, limitOf, publicExposureOf, refuseBlocked } from '../../auctions/sales/admission.ts'
+import { listSharers } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { isPrepaid } from '../cards/cover.ts'
 import { isBarredConsignor } from '../consignors/own-lots.ts'
@@ -35,7 +36,9 @@ export function findBuyer(
   const holder =
     sale === undefined ? purchases.findLast((one) => one.paddle === paddle) : sale.paddleNumbered(paddle)
   if (holder === undefined) return { ok: false, code: 'not_admitted', field: 'paddle' }
-  return (bidderId ?? holder.bidderId) === holder.bidderId ? holder.bidderId : refuseField('paddle')
+  return listSharers(book, holder.bidderId).includes(bidderId ?? holder.bidderId)
+    ? holder.bidderId
+    : refuseField('paddle')
 }
 
 /** Rejects a person who may not buy this lot at any price. `auction` is absent once its history is removed. */
@@ -50,7 +53,7 @@ export function refuseBuyer(
   if (blocked !== undefined) return blocked
   if (auction?.terms.lotTerms?.related.includes(bidderId) === true) return refuse('related_account')
   if (auction && isBarredConsignor(state, auction, bidderId)) return refuse('related_account')
-  return book.sale === undefined || book.paddleOf(bidderId)?.status === 'approved'
+  return book.sale === undefined || book.paddleOf(bidderId)?.main.status === 'approved'
     ? undefined
     : refuse('not_admitted')
 }

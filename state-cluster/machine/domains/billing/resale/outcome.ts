@@ -11,7 +11,9 @@ import type { ApplyContext, DomainState } from '../../../domain.ts'
 import type { Auction } from '../../auctions/auction.ts'
 import { aliasFrom, codeOfPaddle, type PublicAllocation, type Standing } from '../../auctions/events.ts'
 import { hasBid } from '../../auctions/last-bid.ts'
+import { findOwnRow } from '../../auctions/sales/party.ts'
 import type { AuctionView } from '../../auctions/view.ts'
+import { listSharers } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { bookIdOfAuction } from '../ids.ts'
 import { listRelistings } from './offers.ts'
@@ -106,14 +108,25 @@ function findChanged(state: DomainState, auction: Auction, personId: SubjectId):
 }
 
 const listHeld = (book: Book, auctionId: Auction['id'], personId: SubjectId): Purchase[] =>
-  book.purchasesOfLot(auctionId).filter((one) => one.bidderId === personId && isLive(one))
+  book
+    .purchasesOfLot(auctionId)
+    .filter((one) => listSharers(book, personId).includes(one.bidderId) && isLive(one))
 
 /** Tells a buyer what they hold of a lot now that one of their purchases has changed: `won`, or else `lost`. */
-export function tellBuyer(context: ApplyContext, book: Book, { auctionId, bidderId, price }: Purchase): void {
+export function tellBuyer(context: ApplyContext, book: Book, purchase: Purchase): void {
+  for (const id of listSharers(book, purchase.bidderId)) tellPerson(context, book, purchase, id)
+}
+
+function tellPerson(
+  context: ApplyContext,
+  book: Book,
+  { auctionId, price }: Purchase,
+  bidderId: SubjectId,
+): void {
   const { atMs, state } = context
   const auction = state.auctions.get(auctionId)
   if (auction === undefined) return
-  const bidder = auction.bidderOf(bidderId)
+  const bidder = findOwnRow(state, auction, bidderId)
   // The bidders of a reopened lot have just been told where they stand.
   if (!auction.hasEnded && bidder !== undefined && hasBid(bidder)) return
   const at = {

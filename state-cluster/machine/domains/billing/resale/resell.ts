@@ -60,7 +60,8 @@ export function resell(context: ApplyContext, book: Book, resale: Resale): Purch
   if (replaced !== undefined && (keepsLot || resale.isMerge)) carryDiscount(context, book, replaced, purchase)
   if (!keepsLot || replaced.price !== price) tellBuyer(context, book, purchase)
   if (keepsLot && replaced.price !== price) correctWinNotice(context, 'WIN_REPRICED', purchase)
-  const auction = keepsLot ? undefined : context.state.auctions.get(lot.auctionId)
+  const isKnown = keepsLot || (resale.isMerge && book.paddleOf(bidderId)?.link !== undefined)
+  const auction = isKnown ? undefined : context.state.auctions.get(lot.auctionId)
   if (auction !== undefined) queueNotice(context, 'WON_AUCTION', auction, bidderId, { price })
   return purchase
 }

@@ -21,6 +21,7 @@ import { placeBid } from '../../place-bid.ts'
 import { publishPrivate } from '../../publish.ts'
 import { askingBidAt } from '../../visibility.ts'
 import { refuseBeyondLimit } from '../admission.ts'
+import { findOwnRow, findWrittenRow } from '../party.ts'
 import { findHolder } from './named-buyer.ts'
 import { unnamedIds } from './names.ts'
 
@@ -31,7 +32,7 @@ export function executeWrittenBid(context: ApplyContext, command: ExecuteWritten
     const bidderId = findHolder(state, auction, command.paddle)
     if (typeof bidderId !== 'string') return bidderId
     const { highBidder, lot, price = 0, terms } = auction
-    const { amount: maximum, kind } = auction.bidderOf(bidderId)?.onLot?.written ?? {}
+    const { amount: maximum, kind } = findWrittenRow(state, auction, bidderId)?.onLot?.written ?? {}
     if (maximum === undefined) return refuse('no_bid')
     const bid = (amount: Amount, as: BidKind) => bidFromBook(context, auction, bidderId, amount, as)
     const isRunning = highBidder?.id === bidderId && lot.source === 'absentee'
@@ -66,7 +67,7 @@ export function bidFromBook(
   const requestId = `book-${seq + 1}` as RequestId
   const reply = placeBid(context, { type: 'place_bid', subject, requestId, auctionId, amount, kind }, 'book')
   if (!reply.ok) return reply
-  const bidder = auction.bidderOf(subject) as Bidder
+  const bidder = findOwnRow(context.state, auction, subject) as Bidder
   forgetLastRequest(context.state, bidder)
   if (bidder === auction.highBidder && bidder !== before)
     publishPrivate(context, 'leading', bidder, auction.price ?? 0, askingBidAt(auction, context.atMs))

@@ -14,6 +14,7 @@ import { sell } from '../../lifecycle.ts'
 import type { LotState } from '../../lot-state.ts'
 import type { Managed } from '../../managed.ts'
 import { refuseBeyondLimit, refuseStranger } from '../admission.ts'
+import { findBiddingId } from '../party.ts'
 import { findOrAddBidder, nameBidder } from './names.ts'
 
 /** The holder of a paddle, if they may bid on this lot. Refused: not_admitted · bidder_blocked · related_account. */
@@ -21,7 +22,7 @@ export function findHolder(state: DomainState, auction: Auction, paddle: number)
   const bidderId = state.sales.ofLot(auction)?.paddleNumbered(paddle)?.bidderId
   return bidderId === undefined
     ? refuse('not_admitted')
-    : (refuseStranger(state, auction, bidderId) ?? bidderId)
+    : (refuseStranger(state, auction, bidderId) ?? findBiddingId(state, auction, bidderId))
 }
 
 /**

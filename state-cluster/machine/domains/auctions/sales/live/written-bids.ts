@@ -21,6 +21,7 @@ import type { LotState } from '../../lot-state.ts'
 import { mayManage } from '../../managed.ts'
 import { askingBidAt } from '../../visibility.ts'
 import { noteClaims, refuseBeyondLimit } from '../admission.ts'
+import { findWrittenRow } from '../party.ts'
 import type { Sale } from '../sales.ts'
 import type { EnterWrittenBid, WithdrawWrittenBid } from './commands.ts'
 import { bidFromBook } from './execute-written-bid.ts'
@@ -73,7 +74,8 @@ export function enterWrittenBid(context: ApplyContext, command: EnterWrittenBid)
         ? Math.min(1, auction.terms.openingBid)
         : auction.terms.openingBid
     if (amount !== undefined && amount < least) return refuseBid('bid_too_low', auction, atMs)
-    const old = auction.bidderOf(bidderId)?.onLot?.written
+    const row = findWrittenRow(state, auction, bidderId)
+    const old = row?.onLot?.written
     const isLower = (amount ?? 0) < (old?.amount ?? 0)
     if (isLower && isPlaced(auction.bidderOf(bidderId))) return refuse('state_changed')
     if (isLower && !mayLower) return refuse('would_lower')
@@ -93,7 +95,7 @@ export function enterWrittenBid(context: ApplyContext, command: EnterWrittenBid)
     const left =
       1 + (lot.left ?? Math.max(0, ...written.map(({ onLot }) => (hasOpened && onLot?.written?.order) || 0)))
     if (!hasOpened) auction.lot = { ...lot, left }
-    const bidder = findOrAddBidder(state, auction, bidderId)
+    const bidder = row ?? findOrAddBidder(state, auction, bidderId)
     const order = old !== undefined && old.amount === amount ? old.order : left
     bidder.onLot = {
       ...bidder.onLot,
@@ -130,7 +132,7 @@ function placeNow(
 export function withdrawWrittenBid(context: ApplyContext, command: WithdrawWrittenBid): Reply {
   return changeWritten(context, command, (auction, sale) => {
     const paddle = sale.paddleNumbered(command.paddle)
-    const bidder = paddle && auction.bidderOf(paddle.bidderId)
+    const bidder = paddle && findWrittenRow(context.state, auction, paddle.bidderId)
     if (bidder?.onLot?.written === undefined) return refuse('no_bid')
     if (isPlaced(bidder)) return refuse('state_changed')
     const { written: _, ...rest } = bidder.onLot
