@@ -20,6 +20,7 @@ import {
 import * as limits from './limits.ts'
 import { detailsFault } from './lot-details.ts'
 import { privateFields } from './sale-terms.ts'
+import { sectionId } from './sections.ts'
 
 const itemError = `must be JSON of at most ${limits.itemLengthMax} characters`
 
@@ -66,6 +67,7 @@ const itemOfLot = item.superRefine((given, context) => {
 /** The additional terms of a lot. */
 export const lotTerms = {
   item: itemOfLot.exactOptional(),
+  section: sectionId.exactOptional().describe('The section that gives the lot its mode and times'),
   lotFee: amount.exactOptional().describe("Fee that the lot's buyer pays instead of the sale's fee per lot"),
   related: z
     .array(subjectId, { error: 'must be an array of subjects' })

@@ -127,6 +127,7 @@ export const auctionView = z.strictObject({
       'The auctioneer opens and closes this lot. Until then, `opensAt` and `closesAt` are far in the future',
     ),
   onPaper: z.literal(true).exactOptional().describe('Staff entered the result from paper'),
+  section: z.string().exactOptional().describe("The id of the lot's section in its sale"),
   lotFee: amount
     .exactOptional()
     .describe("The lot's own fee, which its buyer pays instead of the sale's fee per lot"),

@@ -36,6 +36,7 @@ export const staffTermsBody = z.strictObject({
   format: z.string(),
   formatTerms: formatTerms.exactOptional(),
   item: z.json().exactOptional(),
+  section: z.string().exactOptional(),
   lotFee: amount.exactOptional(),
   related: z.array(subjectId).exactOptional(),
   private: z.record(z.string(), z.string()).exactOptional(),

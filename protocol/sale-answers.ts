@@ -27,6 +27,7 @@ import { nextPage } from './http-answers.ts'
 import { paddleStatuses } from './http-bodies.ts'
 import { saleModes } from './sale-modes.ts'
 import { coverPicture, guestTerms } from './sale-terms.ts'
+import { sections } from './sections.ts'
 import { depositKinds } from './server-frames.ts'
 
 /** 200 of GET /sales/:id, and 201 of POST /sales. */
@@ -35,6 +36,7 @@ export const saleBody = z.strictObject({
   sellerId: subjectId,
   title: z.string(),
   mode: z.enum(saleModes).exactOptional(),
+  sections: sections.exactOptional(),
   increments: increments
     .exactOptional()
     .describe('Absent unless the sale names its own. Its `mode` then decides'),

@@ -9,6 +9,9 @@ import { digitsOf, type IncrementTable } from './money.ts'
 export const saleModes = ['silent', 'live'] as const
 export type SaleMode = (typeof saleModes)[number]
 
+export const sectionsMax = 30
+export const sectionIdPattern = /^[\w-]{1,40}$/
+
 /** `absentee` is any bid left before the lot opened, online or with a clerk. */
 export const bidSources = ['online', 'absentee', 'room', 'telephone'] as const
 export type BidSource = (typeof bidSources)[number]

@@ -23,6 +23,7 @@ import { lotBatch } from './lot-batch.ts'
 import { imageFault } from './lot-details.ts'
 import { timeZoneError } from './organisation.ts'
 import { saleModes } from './sale-modes.ts'
+import { sectionId, sections } from './sections.ts'
 import { visibleTextFault } from './visible-text.ts'
 
 /** Text that may span several lines. Line breaks come out as `\n`. */
@@ -146,6 +147,7 @@ const optionalTerms = {
       'In a `live` sale, lots open when the auctioneer calls them and have no deadline. It is fixed once a lot is published',
     ),
   increments: increments.describe('The increments of the lots that name none. Default: those of the `mode`'),
+  sections,
   coverPicture,
   videoUrl: z
     .string({ error: videoError })
@@ -175,6 +177,10 @@ const version = integer(1, Number.MAX_SAFE_INTEGER, '')
   .exactOptional()
   .describe("The request is refused with `state_changed` unless this is the sale's current version")
 const reason = line(limits.reasonLengthMax).exactOptional()
+const section = sectionId
+  .nullable()
+  .exactOptional()
+  .describe('Changes only the lots of this section. `null` chooses the lots without a section')
 
 export const saleBodies = {
   /** POST /sales */
@@ -200,14 +206,17 @@ export const saleBodies = {
     .describe('Omitted fields are unchanged, and `null` removes an optional one'),
   /** POST /sales/:id/lots/batch */
   batchLots: lotBatch,
-  /** POST /sales/:id/pause, /resume and /close */
+  /** POST /sales/:id/pause and /resume */
   controlSale: z.object({ version, reason }),
+  /** POST /sales/:id/close */
+  closeSale: z.object({ section, version, reason }),
   /** POST /sales/:id/extend */
-  extendSale: z.object({ byMs: durationMs, version, reason }),
+  extendSale: z.object({ byMs: durationMs, section, version, reason }),
   /** POST /sales/:id/reopen */
   reopenSale: z.object({
     forMs: durationMs.describe('No lot closes sooner than this from now'),
     endedWithinMs: durationMs.default(3_600_000).describe('Lots that ended longer ago stay closed'),
+    section,
     version,
     reason: line(limits.reasonLengthMax),
   }),

@@ -344,6 +344,7 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     ...(rest.revealing === undefined ? {} : { revealing: rest.revealing }),
     extensions: rest.extensions,
     ...(rest.lotFee === undefined ? {} : { lotFee: rest.lotFee }),
+    ...(rest.section !== undefined && { section: rest.section }),
     ...(rest.live && { live: true }),
     ...(rest.onPaper && { onPaper: true }),
     version: rest.version ?? 1,

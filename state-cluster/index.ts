@@ -34,6 +34,7 @@ export {
   limits,
   lotFault,
   namesKept,
+  noSection,
   packedLotsLength,
   packLots,
   patchSale,
@@ -52,6 +53,8 @@ export {
   settingsVersion,
   streamKindOf,
   termsFault,
+  termsOfSection,
+  unknownSectionFault,
 } from './machine/index.ts'
 export { checkBackup, type Restored, type RestoreOptions, restoreBackup } from './node/backup.ts'
 export { areHeartbeats, type BackupSource } from './node/backup-source.ts'

@@ -116,6 +116,7 @@ export const bidRefusals = [
   'not_admitted',
   'bidder_blocked',
   'would_lower',
+  'room_only',
   'related_account',
   'deposit_short',
   'over_limit',

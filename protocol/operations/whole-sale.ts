@@ -32,6 +32,7 @@ export const wholeSaleOperations = {
     ...onSale,
     path: '/sales/:id/close',
     summary: 'Closes every open, paused or uncalled lot now',
+    body: 'closeSale',
   },
   reopenSale: {
     ...onSale,

@@ -14,6 +14,7 @@ import {
   reads,
   type TermsPatch,
   termsFault,
+  unknownSectionFault,
 } from '../../state-cluster/index.ts'
 import { beingPublished, privateFull } from './draft-causes.ts'
 
@@ -30,8 +31,13 @@ async function whyInvalid({ auctionId, patch }: Edit, cluster: Reader, { field }
     field === undefined ? undefined : (await cluster.read(reads.staffTerms, { auctionId }))?.terms
   if (current === undefined) return 'this request was refused earlier: retry with a new Idempotency-Key'
   const terms = patchTerms(current, patch)
-  const isLot = lotOfId(auctionId) !== undefined
-  const fault = termsFault(terms) ?? (isLot ? lotFault(terms, current) : undefined)
+  const saleId = lotOfId(auctionId)?.saleId
+  const isLot = saleId !== undefined
+  const sale = saleId && (await cluster.read(reads.sale, { saleId }))
+  const fault =
+    unknownSectionFault(sale?.terms, terms.section) ??
+    termsFault(terms) ??
+    (isLot ? lotFault(terms, current) : undefined)
   if (fault !== undefined) return fault
   if (terms.durationMs === bySchedule)
     return "durationMs is required, unless the lot's sale has a closesAt that is after the lot's opening"
@@ -52,11 +58,13 @@ export const editCauses = {
   auction_closed:
     'an auction that has ended cannot be edited, because its description is the record of what was offered',
   terms_locked: (_edit: Edit, _cluster: Reader, { field }: Rejected): string =>
-    field === 'lot'
-      ? 'lot cannot be changed: only the lots of a draft sale can be renumbered'
-      : field === 'reserve'
-        ? 'reserve cannot be added or raised after a bid: it can only be lowered (raised, in a reverse auction) or removed'
-        : `${field} cannot be changed after a bid: only the title, item and tags can be corrected, and the reserve lowered`,
+    field === 'section'
+      ? 'section: after a bid, a lot can move only to a section of the same mode in which it closes no earlier'
+      : field === 'lot'
+        ? 'lot cannot be changed: only the lots of a draft sale can be renumbered'
+        : field === 'reserve'
+          ? 'reserve cannot be added or raised after a bid: it can only be lowered (raised, in a reverse auction) or removed'
+          : `${field} cannot be changed after a bid: only the title, item and tags can be corrected, and the reserve lowered`,
   reason_required: 'reason is required after a bid: bidders see it beside the correction',
   limit_exceeded(_edit: Edit, _cluster: Reader, { field }: Rejected): string {
     if (field === 'private') return privateFull

@@ -22,6 +22,7 @@ import {
   controlSaleCauses,
   deleteLotCauses,
   editSaleCauses,
+  explainSection,
   privateFull,
   publishLotsCauses,
   publishSaleCauses,
@@ -66,6 +67,7 @@ async function whyNotAdmitted(
 
 const ofBids: Causes<Pick<CommandOf<'place_bid'>, 'auctionId' | 'subject'>> = {
   not_admitted: whyNotAdmitted,
+  room_only: 'the section of this lot takes no online bids: raise your paddle, or leave a bid with the staff',
   would_lower: 'you have left a higher bid: to lower it, repeat the bid without mayLower: false',
   limit_exceeded: biddersFull,
   state_changed:
@@ -190,8 +192,10 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   },
 
   create_sale: {
-    terms_invalid: (_command, _cluster, { field }) =>
-      field === 'closesAt' ? 'closesAt must be in the future' : refusedEarlier,
+    terms_invalid: (_command, _cluster, reply) =>
+      reply.field === 'closesAt'
+        ? 'closesAt must be in the future'
+        : (explainSection(reply) ?? refusedEarlier),
     sale_exists: 'this Idempotency-Key has already created a sale with other terms: use a new key',
     limit_exceeded: `there are ${limits.salesMax} sales: remove finished ones`,
   },

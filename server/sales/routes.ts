@@ -45,6 +45,7 @@ import {
   buildSalePatch,
   findTaxRateFault,
   findTimeZoneFault,
+  inferMode,
   ownPaddleBody,
   saleBody,
   staffPaddleBody,
@@ -75,7 +76,7 @@ export function saleHandlers(context: SaleContext, createAuction: CreateAuction)
     createLot: (call, { lot, ...body }, sale) => {
       const { id, terms } = sale
       const { currency = terms.currency, durationMs = bySchedule, format = 'english', opensAt = 0 } = body
-      const timeFault = placeFault({ durationMs, format, opensAtMs: opensAt }, sale)
+      const timeFault = placeFault({ durationMs, format, opensAtMs: opensAt, section: body.section }, sale)
       if (timeFault !== undefined) return problemAnswer('field_invalid', { detail: timeFault })
       const detail = lotFault({ ...body, currency, format }, terms)
       return detail === undefined
@@ -105,7 +106,7 @@ async function createSale(
     (await cluster.read(reads.house, { groupId: firstGroup(cluster) })).settings.currency ??
     config.defaultCurrency
   const defaults = { title, currency, charges: noCharges, needsApproval, auctioneers }
-  const terms = patchSale(defaults, buildSalePatch(others))
+  const terms = patchSale(defaults, buildSalePatch({ ...inferMode(others), ...others }))
   const fault = saleFault(terms) ?? findTimeZoneFault(others) ?? (await findTaxRateFault(cluster, others))
   if (fault !== undefined) return problemAnswer('terms_invalid', { detail: fault })
   const command = {

@@ -6,6 +6,7 @@ import type { SaleId } from '../../protocol/ids.ts'
 import { isTimeZone } from '../../protocol/local-time.ts'
 import { timeZoneError } from '../../protocol/organisation.ts'
 import type { PaddleBody, SaleBody } from '../../protocol/sale-answers.ts'
+import type { SectionBody } from '../../protocol/sections.ts'
 import type { Cluster, PaddleView, SalePatch, SaleView } from '../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
 import { isStaff, listPermissions, type Principal } from '../access/policy.ts'
@@ -61,11 +62,12 @@ export async function addCards<Paddle extends PaddleBody>(
 /** Only the staff learn who the auctioneers are. */
 export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
   const { conditionsVersion = 1, id, lots, paddles, sellerId, stage, unpublishedLots, version = 1 } = sale
-  const { auctioneers, closesAtMs, opensAtMs, staff: _, ...terms } = sale.terms
+  const { auctioneers, closesAtMs, opensAtMs, sections, staff: _, ...terms } = sale.terms
   return {
     id,
     sellerId,
     ...terms,
+    ...(sections && { sections: sections.map(sectionBody) }),
     ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
     ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
     ...(sale.pausedAtMs !== undefined && { pausedAt: sale.pausedAtMs }),
@@ -83,11 +85,13 @@ export function buildSalePatch({
   closesAt,
   opensAt,
   requiresCard,
+  sections,
   softClose,
   ...same
 }: SaleChanges): SalePatch {
   return {
     ...same,
+    ...(sections !== undefined && { sections: sections?.length ? sections.map(buildSection) : null }),
     ...(consignorsMayBid !== undefined && { consignorsMayBid: consignorsMayBid || null }),
     ...(requiresCard !== undefined && { requiresCard: requiresCard || null }),
     ...(charges !== undefined && { charges: charges ?? noCharges }),
@@ -95,6 +99,28 @@ export function buildSalePatch({
     ...(closesAt !== undefined && { closesAtMs: closesAt }),
     ...(softClose !== undefined && { softClose: softClose && buildSoftClose(softClose) }),
   }
+}
+
+type Section = NonNullable<SaleView['terms']['sections']>[number]
+
+const sectionBody = ({ closesAtMs, opensAtMs, ...same }: Section): SectionBody => ({
+  ...same,
+  ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
+  ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
+})
+
+const buildSection = ({ closesAt, extendsTogether, opensAt, roomOnly, ...same }: SectionBody): Section => ({
+  ...same,
+  ...(opensAt !== undefined && { opensAtMs: opensAt }),
+  ...(closesAt !== undefined && { closesAtMs: closesAt }),
+  ...(extendsTogether && { extendsTogether }),
+  ...(roomOnly && { roomOnly }),
+})
+
+/** The default mode of a new sale with sections: live if nothing in it is timed, otherwise silent. */
+export function inferMode({ closesAt, sections }: SaleChanges): Pick<SaleChanges, 'mode'> {
+  if (!sections?.length) return {}
+  return { mode: closesAt === undefined && sections.every(({ mode }) => mode === 'live') ? 'live' : 'silent' }
 }
 
 /** The state machine cannot check a zone, because the known zones depend on the version of Node. */

@@ -1,7 +1,7 @@
 /** The handlers that change all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5. */
 import type { SaleId } from '../../protocol/ids.ts'
 import type { SaleChangeBody } from '../../protocol/sale-answers.ts'
-import type { Command } from '../../state-cluster/index.ts'
+import { type Command, noSection } from '../../state-cluster/index.ts'
 import { findSale } from '../access/sale-access.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { actorOf, propose } from '../http/call-parts.ts'
@@ -13,7 +13,7 @@ import { saleBody } from './sale-bodies.ts'
 type Control = Pick<
   Extract<Command, { type: 'control_sale' }>,
   'action' | 'endedWithinMs' | 'reason' | 'spanMs' | 'version'
->
+> & { readonly section?: string | null }
 
 export const wholeSaleHandlers = {
   extendSale: (call, { byMs, ...body }, { id }) =>
@@ -38,7 +38,8 @@ export async function finishTask(
   }
 }
 
-async function control(call: Call, saleId: SaleId, fields: Control): Promise<HttpAnswer> {
+async function control(call: Call, saleId: SaleId, { section, ...rest }: Control): Promise<HttpAnswer> {
+  const fields = { ...rest, ...(section !== undefined && { section: section ?? noSection }) }
   const reply = await finishTask(call, saleId, { type: 'control_sale', ...actorOf(call), saleId, ...fields })
   if (!reply.ok) return rejectionAnswer(reply)
   const sale = await findSale(call, saleId)

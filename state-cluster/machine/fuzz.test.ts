@@ -220,7 +220,7 @@ describe('random streams of commands', () => {
       'reference_used',
     ]
     // live-fuzz.test.ts reaches these.
-    const ofDesk = ['paddle_needed', 'reserve_not_met', 'would_lower']
+    const ofDesk = ['paddle_needed', 'reserve_not_met', 'would_lower', 'room_only']
     const others = [
       // Only an incident causes this one.
       'set_aside',

@@ -69,6 +69,7 @@ export type { WrittenBidView } from './domains/auctions/sales/live/reads.ts'
 export { lotFault } from './domains/auctions/sales/lots.ts'
 export { isLedBy, placeOfSale } from './domains/auctions/sales/sales.ts'
 export { placeFault } from './domains/auctions/sales/schedule.ts'
+export { noSection, termsOfSection, unknownSectionFault } from './domains/auctions/sales/sections/terms.ts'
 export type { PaddleView, PurchasePage, SaleView } from './domains/auctions/sales/view.ts'
 export { termsFault } from './domains/auctions/terms.ts'
 export {

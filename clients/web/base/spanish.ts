@@ -73,6 +73,8 @@ export const spanish: Readonly<Record<string, string>> = {
   'An auction': 'Una subasta',
   'An order': 'Un pedido',
   Announce: 'Anunciar',
+  'Raise your paddle in the room to bid on this lot.':
+    'Levanta tu paleta en la sala para pujar por este lote.',
   Announcement: 'Anuncio',
   'Another bidder had already set a limit that beat your bid.':
     'Otro postor ya había fijado un límite que superaba tu puja.',

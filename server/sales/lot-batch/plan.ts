@@ -20,6 +20,7 @@ import {
   reads,
   type SaleView,
   termsFault,
+  termsOfSection,
 } from '../../../state-cluster/index.ts'
 import { findReserveEditFault } from '../../access/hidden-reserve.ts'
 import { may } from '../../access/policy.ts'
@@ -125,14 +126,15 @@ export class BatchPlanner {
         'not_the_seller',
         'until the feature catalogue is on, only the seller who created the sale may add lots to it',
       )
-    const { opensAt, softClose } = (sale.terms.closesAtMs === undefined && batch.defaults) || {}
+    const inherited = termsOfSection(sale.terms, body.section)
+    const { opensAt, softClose } = (inherited.closesAtMs === undefined && batch.defaults) || {}
     const takesSoftClose = softClose !== undefined && (body.format ?? 'english') === 'english'
     const defaults = { ...(opensAt !== undefined && { opensAt }), ...(takesSoftClose && { softClose }) }
     const given = { ...defaults, ...body }
     const { atMs, hasCatalogue } = this.#numbers
     const isDraft = sale.stage === 'draft'
     if (closesAt !== undefined) {
-      const opensAtMs = Math.max(given.opensAt ?? sale.terms.opensAtMs ?? atMs, atMs)
+      const opensAtMs = Math.max(given.opensAt ?? inherited.opensAtMs ?? atMs, atMs)
       if (closesAt <= opensAtMs)
         return refusedStep(
           lot,
@@ -259,6 +261,7 @@ export class BatchPlanner {
       return { closes: new Map(), delays: [] }
     const added = steps.flatMap(({ command, result: { lot } }) => {
       if (command?.type !== 'create_auction' || command.terms.durationMs !== bySchedule) return []
+      if (isTimedBySection(sale, command.terms)) return []
       // A lot that will be refused gets no slot in the schedule.
       if (findFault(sale, { ...command.terms, durationMs }) !== undefined) return []
       return [{ lot, opensAtMs: Math.max(command.terms.opensAtMs ?? saleOpensAtMs, atMs) }]
@@ -273,6 +276,7 @@ export class BatchPlanner {
     const { atMs } = this.#numbers
     const { command, result } = step
     if (command?.type !== 'create_auction' || command.terms.durationMs !== bySchedule) return step
+    if (isTimedBySection(sale, command.terms)) return step
     const closesAtMs = closes.get(result.lot)
     const opensAtMs = Math.max(command.terms.opensAtMs ?? sale.terms.opensAtMs ?? atMs, atMs)
     const ownMs = sale.terms.closesAtMs === undefined ? batch.defaults?.durationMs : undefined
@@ -301,6 +305,11 @@ export class BatchPlanner {
         }
       : { type: 'edit_auction', ...base, patch: { durationMs: durationMs + byMs }, makesRoom: true }
   }
+}
+
+function isTimedBySection(sale: SaleView, { section }: Creation['terms']): boolean {
+  const { closesAtMs, mode } = termsOfSection(sale.terms, section)
+  return section !== undefined && (closesAtMs !== undefined || mode === 'live')
 }
 
 function findFault(sale: SaleView, terms: Creation['terms']): string | undefined {

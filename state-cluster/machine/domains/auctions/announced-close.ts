@@ -6,6 +6,7 @@
 import type { ApplyContext } from '../../domain.ts'
 import type { Auction } from './auction.ts'
 import { followsSchedule } from './sales/schedule.ts'
+import { termsOfLot } from './sales/sections/terms.ts'
 
 /**
  * The earliest close that an open auction may get after a shift from `fromMs`; 0 if it only keeps its remaining time. Events
@@ -16,7 +17,7 @@ export function findAnnouncedClose({ atMs, state }: ApplyContext, auction: Aucti
   // A Dutch auction's close belongs to its price clock.
   if (!state.group.has('lost_time') || fromMs <= atMs || clock !== undefined) return 0
   if (extensions === 0 && opensAtMs <= atMs) return closesAtMs
-  const scheduledMs = followsSchedule(auction) ? (state.sales.ofLot(auction)?.terms.closesAtMs ?? 0) : 0
+  const scheduledMs = followsSchedule(auction) ? (termsOfLot(state, auction)?.closesAtMs ?? 0) : 0
   let announcedMs = 0
   let wasMovedByClock = false
   for (const event of state.past.eventsOf('auction', id)) {

@@ -15,10 +15,12 @@ import type { BuyNow } from './commands.ts'
 import { sell } from './lifecycle.ts'
 import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'
 import { refuseBeyondLimit } from './sales/admission.ts'
+import { isRoomOnly } from './sales/sections/terms.ts'
 
 export function buyNow(context: ApplyContext, command: BuyNow): Reply {
   const auction = context.state.auctions.get(command.auctionId)
   if (auction === undefined) return refuseMissing(context.state, command.auctionId)
+  if (isRoomOnly(context.state, auction)) return refuse('room_only')
   const refusal =
     refuseUnseen(context.state, auction, command.seen) ??
     refuseUnlessBiddable(context, auction, command.subject)

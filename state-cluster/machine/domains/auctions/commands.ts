@@ -102,6 +102,8 @@ export const addedTerms = {
   lotTerms: added(lotTerms),
   /** The auctioneer opens and closes this lot. Only its sale can set this (sales/live/terms.ts). */
   isLive: added(mark),
+  /** The id of a section of the lot's sale. */
+  section: added(text()),
 }
 
 /** The seller's terms of an auction; amounts in minor units of `currency`. */

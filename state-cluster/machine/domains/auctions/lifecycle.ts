@@ -24,6 +24,7 @@ import { notify, publishPrivate, publishSale, stamp } from './publish.ts'
 import { followLot } from './sales/follow-lot.ts'
 import { isNextInSchedule, laterLots } from './sales/later-lots.ts'
 import { followsSchedule, keepPlace, makeRoom } from './sales/schedule.ts'
+import { listExtendedTogether } from './sales/sections/extend-together.ts'
 import { openBids } from './sealed-bids.ts'
 import { isBeyond } from './visibility.ts'
 
@@ -209,7 +210,7 @@ export function softClose(context: ApplyContext, auction: Auction, isNews: boole
   auction.softExtensions++
   extend(context, auction, closesAtMs, 'soft_close')
   if (auction.lot === undefined) return
-  const later = laterLots(context, auction)
+  const later = listExtendedTogether(context, auction) ?? laterLots(context, auction)
   for (const [lot, laterMs] of later) extend(context, lot, laterMs, 'soft_close')
   const last = later.findLast(([lot]) => followsSchedule(lot))
   if (last !== undefined) makeRoom(context, last[0])

@@ -39,7 +39,7 @@ export function buildAuction(state: DomainState, given: NewAuction, owner: Owner
   const status = opensAtMs > atMs ? 'scheduled' : 'open'
   if (terms.isLive) return new Auction(own, owner, { status, opensAtMs, closesAtMs: noDeadlineMs })
   const isExact = opensAtMs < exactMs && exactMs <= state.limits.closesAtMsMax
-  const closesAtMs = isExact ? exactMs : findClose(state, auctionId, terms.durationMs, opensAtMs)
+  const closesAtMs = isExact ? exactMs : findClose(state, auctionId, terms, opensAtMs)
   return new Auction(own, owner, { status, opensAtMs, closesAtMs })
 }
 

@@ -1,7 +1,7 @@
 /**
  * place_bid: a bid on an open auction, decided by its format.
  *
- * Input: bidder, auction, amount, kind. Replies: bid · amount_invalid · auction_not_found · state_changed · own_auction ·
+ * Input: bidder, auction, amount, kind. Replies: bid · amount_invalid · auction_not_found · state_changed · room_only · own_auction ·
  * would_lower · auction_not_open or auction_closed · not_admitted · commitment_needed · already_leading or bid_too_low · limit_exceeded · over_limit,
  * checked in this order.
  * Events: bid_placed; private outbid to the bidder who lost the lead, or whose bid did not take it; then
@@ -34,6 +34,7 @@ import type { BidAccepted } from './replies.ts'
 import { leaveBid, takesAbsenteeBids } from './sales/absentee-bids.ts'
 import { noteClaims, refuseBeyondLimit, refuseStranger } from './sales/admission.ts'
 import { isUnnamedId, nameBidder } from './sales/live/names.ts'
+import { isRoomOnly } from './sales/sections/terms.ts'
 import { keepSealed } from './sealed-bids.ts'
 import { isBeyond, standingIn, visibleBids, visibleReserve } from './visibility.ts'
 
@@ -47,6 +48,7 @@ export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOr
   if (auction === undefined) return refuseMissing(context.state, command.auctionId)
   const unseen = refuseUnseen(context.state, auction, command.seen)
   if (unseen !== undefined) return unseen
+  if (origin === 'bidder' && isRoomOnly(context.state, auction)) return refuse('room_only')
   if (command.mustNotLower && wouldLower(auction, command)) return refuse('would_lower')
   const isFromBook = origin === 'book'
   if (kind === 'max' && !isFromBook && (quantity ?? 1) === 1 && takesAbsenteeBids(auction))

@@ -77,6 +77,7 @@ export const viewShape = {
   relistedAs: added(id<AuctionId>()),
   live: added(mark),
   onPaper: added(mark),
+  section: added(text()),
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

@@ -61,6 +61,7 @@ function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
     ...(auction.clock === undefined ? {} : { schedule: auction.clock.schedule }),
     ...(terms.lotTerms?.fee === undefined ? {} : { lotFee: terms.lotTerms.fee }),
     ...(auction.isRevealing && !auction.hasEnded ? { revealing: true as const } : {}),
+    ...(terms.section !== undefined && { section: terms.section }),
     ...(terms.isLive && { live: true }),
     ...(auction.lot?.named?.onPaper && { onPaper: true }),
     ...(revision && { version: revision.version, corrections: revision.corrections }),

@@ -109,7 +109,8 @@ export function applyEdit(
     Terms.of(state.interned, auction.id, plan.terms, { ordinal, sellerId, revision }),
   )
   retime(context, auction, plan)
-  if (plan.terms.durationMs !== oldDurationMs) makeRoom(context, auction)
+  if (plan.terms.durationMs !== oldDurationMs || plan.terms.section !== old.section)
+    makeRoom(context, auction)
   reprice(auction, plan)
   publishEdit(context, auction, fields, correction)
   const sale = state.sales.ofLot(auction)

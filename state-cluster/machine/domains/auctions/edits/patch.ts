@@ -61,6 +61,7 @@ export function patchTerms(terms: AuctionTerms, patch: TermsPatch): AuctionTerms
 /** The terms that the protocol calls by another name. */
 const protocolNames: Partial<Record<TermName, string>> = {
   opensAtMs: 'opensAt',
+  isLive: 'section',
   hidesReserve: 'reserveVisibility',
   usesHouseIncrements: 'increments',
 }

@@ -9,6 +9,7 @@ import { chargesOn } from '../../../../../protocol/charges.ts'
 import { completeTerms } from '../../../../../protocol/formats.ts'
 import { lotOfId, placeOfLot } from '../../../../../protocol/lots.ts'
 import { stepsToFloor } from '../../../../../protocol/price-schedule.ts'
+import { noDeadlineMs } from '../../../../../protocol/sale-modes.ts'
 import type { DomainState, Rejected, RejectionCode } from '../../../domain.ts'
 import { refuseByTime } from '../../../refuse.ts'
 import type { Auction } from '../auction.ts'
@@ -17,9 +18,11 @@ import { revealForMsOf } from '../commitments/terms.ts'
 import { formatOf } from '../formats/registry.ts'
 import { isPastClose } from '../lifecycle.ts'
 import type { SaleTerms } from '../sales/commands.ts'
-import { fitPatch, incrementsOfSale } from '../sales/live/terms.ts'
+import { fitPatch, incrementsOfSale, isCalled } from '../sales/live/terms.ts'
 import { lotFault } from '../sales/lots.ts'
 import { findClose, followsSchedule, placeFault } from '../sales/schedule.ts'
+import { completeMove } from '../sales/sections/move-lot.ts'
+import { termsOfSection, unknownSectionFault } from '../sales/sections/terms.ts'
 import { termsFault } from '../terms.ts'
 import { isBeyond } from '../visibility.ts'
 import { changedFields, patchTerms, type TermsPatch } from './patch.ts'
@@ -73,7 +76,10 @@ export function resolveIncrements(
   const { usesHouseIncrements: _, ...terms } = given
   return {
     ...terms,
-    increments: incrementsOfSale(sale) ?? house.settings.increments?.[terms.currency] ?? terms.increments,
+    increments:
+      incrementsOfSale(sale && termsOfSection(sale, terms.section)) ??
+      house.settings.increments?.[terms.currency] ??
+      terms.increments,
   }
 }
 
@@ -86,16 +92,29 @@ export function planEdit(
 ): EditPlan | Rejected {
   const { limits, sales, tags } = state
   const before = currentTerms(auction)
-  const patch = fitPatch(wanted, before.isLive)
   const sale = sales.ofLot(auction)
+  const isMoved = wanted.section !== undefined && wanted.section !== (before.section ?? null)
+  if (isMoved && unknownSectionFault(sale?.terms, wanted.section ?? undefined))
+    return refuseField('terms_invalid', 'section')
+  const patch =
+    sale && isMoved && !isLocked(auction)
+      ? completeMove(before, wanted, sale.terms)
+      : fitPatch(wanted, before.isLive)
   const patched = resolveIncrements(state, patchTerms(before, patch), saleTerms ?? sale?.terms)
   const opensAtMs = planOpening(auction, patch, atMs)
-  const isRetimed = opensAtMs !== auction.opensAtMs || patched.durationMs !== before.durationMs
+  const isRetimed = isMoved || opensAtMs !== auction.opensAtMs || patched.durationMs !== before.durationMs
   const fault =
     termsFault(patched, limits) ??
     (sale && lotFault(patched, saleTerms ?? sale.terms)) ??
-    (isRetimed
-      ? placeFault({ durationMs: patched.durationMs, opensAtMs: opensAtMs > atMs ? opensAtMs : 0 }, sale)
+    (isRetimed && !patched.isLive && !(isMoved && isLocked(auction))
+      ? placeFault(
+          {
+            durationMs: patched.durationMs,
+            opensAtMs: opensAtMs > atMs ? opensAtMs : 0,
+            section: patched.section,
+          },
+          sale,
+        )
       : undefined)
   if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
   if (auction.lot === undefined && patched.lotTerms !== undefined)
@@ -116,7 +135,7 @@ export function planEdit(
   if (fields.length === 0) return plan
   if (auction.hasEnded || isPastClose(auction, atMs)) return refuseByTime('auction_closed', auction)
   const decided = isLocked(auction)
-    ? planCorrection(state, auction, plan, reason)
+    ? planCorrection(state, auction, plan, reason, atMs)
     : planChange(state, auction, plan, atMs)
   const hasTooManyTags = tags.size + tags.countNew(terms.tags) > limits.distinctTagsMax
   return decided.ok && hasTooManyTags ? refuseField('limit_exceeded', 'tags') : decided
@@ -135,14 +154,19 @@ function planOpening(
 
 /** After a public bid: only the description may change, and the reserve may be eased. */
 function planCorrection(
-  { limits }: DomainState,
+  state: DomainState,
   auction: Auction,
   plan: EditPlan,
   reason: string | undefined,
+  atMs: number,
 ): EditPlan | Rejected {
   const { price, terms: old } = auction
   const { reserve } = plan.terms
+  const closesAtMs = plan.fields.includes('section')
+    ? findCloseAfterMove(state, auction, plan.terms, atMs)
+    : plan.closesAtMs
   const isAllowed = (field: string): boolean => {
+    if (field === 'section') return closesAtMs >= auction.closesAtMs
     if (field === 'reserveVisibility') return reserve === undefined
     if (field !== 'reserve') return descriptive.includes(field)
     return reserve === undefined || (old.reserve !== undefined && isBeyond(auction, old.reserve, reserve))
@@ -156,19 +180,29 @@ function planCorrection(
     reserve !== undefined &&
     price !== undefined &&
     isBeyond(auction, reserve, price)
-  if (cutsReserve && (old.revision?.reserveCuts ?? 0) >= limits.reserveCutsMax)
+  if (cutsReserve && (old.revision?.reserveCuts ?? 0) >= state.limits.reserveCutsMax)
     return refuseField('limit_exceeded', 'reserve')
-  return { ...plan, cutsReserve }
+  return { ...plan, closesAtMs, cutsReserve }
+}
+
+/** The close of a lot with bids in its new section; 0 if that section is of the other mode, or is not taking bids. */
+function findCloseAfterMove(state: DomainState, lot: Auction, terms: AuctionTerms, atMs: number): number {
+  const sale = state.sales.ofLot(lot)
+  const to = sale && termsOfSection(sale.terms, terms.section)
+  if (isCalled(terms.format, to) !== (terms.isLive === true)) return 0
+  if (!followsSchedule(lot)) return lot.closesAtMs
+  return (to?.closesAtMs ?? 0) > atMs ? findClose(state, lot.id, terms, atMs) : 0
 }
 
 function planClose(state: DomainState, auction: Auction, plan: EditPlan, atMs: number): number {
   const { fields, opensAtMs, terms } = plan
-  if (terms.isLive) return auction.closesAtMs
+  if (terms.isLive) return auction.terms.isLive ? auction.closesAtMs : noDeadlineMs
   if (terms.durationMs === bySchedule)
-    return followsSchedule(auction) && plan.closesAtMs > opensAtMs
+    return followsSchedule(auction) && plan.closesAtMs > opensAtMs && !fields.includes('section')
       ? plan.closesAtMs
-      : findClose(state, auction.id, bySchedule, Math.max(opensAtMs, atMs))
-  if (fields.includes('opensAt') || followsSchedule(auction)) return opensAtMs + terms.durationMs
+      : findClose(state, auction.id, terms, Math.max(opensAtMs, atMs))
+  if (fields.includes('opensAt') || auction.terms.durationMs === bySchedule)
+    return opensAtMs + terms.durationMs
   // A new duration keeps the extensions and pauses so far.
   return auction.closesAtMs + terms.durationMs - auction.terms.durationMs
 }

@@ -22,7 +22,8 @@ import { isLocked, planEdit } from '../edits/plan-edit.ts'
 import { extend, isPastClose } from '../lifecycle.ts'
 import type { Arrangement, Work } from './arrangement.ts'
 import type { Sale } from './sales.ts'
-import { closeAfter, followsSchedule, quietMs, slotOf } from './schedule.ts'
+import { closeAfter, findSlotBefore, followsSchedule, quietMs, slotOf } from './schedule.ts'
+import { noSection, termsOfSection } from './sections/terms.ts'
 
 /** Rescheduling is never postponed if a lot may close this soon. The largest sale takes ten heartbeats, one per second. */
 const urgentMs = 15_000
@@ -52,19 +53,28 @@ export function arrangeLots(context: ApplyContext): void {
 function arrangePlaces(context: ApplyContext, sale: Sale, work: Work, places: readonly string[]): number {
   const { auctions, limits } = context.state
   let { previousMs } = work
+  const hasSections = sale.terms.sections !== undefined
+  const slots = new Map<string | undefined, number>()
   for (const place of places) {
     const lot = auctions.inMemory(lotIdOf(sale.id, numberAtPlace(place)))
-    if (lot === undefined || !followsSchedule(lot) || sale.terms.closesAtMs === undefined) continue
+    if (lot === undefined || !followsSchedule(lot)) continue
+    const { section } = lot.terms
+    const terms = termsOfSection(sale.terms, section)
+    if (terms.closesAtMs === undefined) continue
+    if (hasSections)
+      previousMs = slots.get(section) ?? findSlotBefore(context.state, sale, place, section) ?? 0
     if (!lot.hasEnded && !isPastClose(lot, context.atMs))
-      moveLot(context, sale, work, lot, Math.min(closeAfter(sale.terms, previousMs), limits.closesAtMsMax))
+      moveLot(context, sale, work, lot, Math.min(closeAfter(terms, previousMs), limits.closesAtMsMax))
     previousMs = Math.max(previousMs, slotOf(lot))
+    slots.set(section, previousMs)
   }
   return previousMs
 }
 
 function moveLot(context: ApplyContext, sale: Sale, work: Work, lot: Auction, wantedMs: number): void {
   const { atMs, state } = context
-  const advances = work.mayAdvance === true && !isLocked(lot) && atMs < wantedMs && wantedMs < lot.closesAtMs
+  const mayAdvance = work.mayAdvance ?? work.advancing?.includes(lot.terms.section ?? noSection)
+  const advances = mayAdvance === true && !isLocked(lot) && atMs < wantedMs && wantedMs < lot.closesAtMs
   const closesAtMs = advances ? wantedMs : Math.max(wantedMs, lot.closesAtMs)
   const patch = buildPatch(sale, work, lot)
   if (advances || Object.keys(patch).length > 0) {
@@ -79,7 +89,10 @@ function moveLot(context: ApplyContext, sale: Sale, work: Work, lot: Auction, wa
 }
 
 /** The terms that the lot takes from its sale and that have changed there. A soft close of the lot's own is kept. */
-function buildPatch({ terms }: Sale, { movesOpening, oldSoftCloses }: Work, lot: Auction): TermsPatch {
+function buildPatch(sale: Sale, work: Work, lot: Auction): TermsPatch {
+  const { section = noSection } = lot.terms
+  const terms = termsOfSection(sale.terms, section)
+  const { movesOpening = work.opening?.includes(section), oldSoftCloses } = work
   const hadDefault = oldSoftCloses?.some((old) => JSON.stringify(old) === JSON.stringify(lot.terms.softClose))
   return {
     ...(movesOpening && { opensAtMs: terms.opensAtMs ?? null }),

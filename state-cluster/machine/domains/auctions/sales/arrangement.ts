@@ -1,5 +1,14 @@
 /** The stored progress of moving a sale's lots to their places (arrange-lots.ts). */
-import { count, list, mark, optional, record, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  list,
+  mark,
+  optional,
+  record,
+  text,
+  type ValueOf,
+} from '../../../../../lib/wire/codec.ts'
 import { softClose } from '../commands.ts'
 
 const work = record('lots to arrange', {
@@ -14,6 +23,9 @@ const work = record('lots to arrange', {
   movesOpening: optional(mark),
   /** The sale's previous soft closes. A lot that has one of them gets the current one. */
   oldSoftCloses: optional(list(optional(softClose))),
+  /** In a sale with sections, these replace `mayAdvance` and `movesOpening`, and list the sections concerned. */
+  advancing: added(list(text())),
+  opening: added(list(text())),
 })
 export type Work = ValueOf<typeof work>
 

@@ -55,6 +55,20 @@ const picture = record('picture', {
 export const jobList = list(word({ manager: 1, clerk: 2, cashier: 3, door: 4 }), 4)
 export const saleStaff = added(list(record('jobs of a person', { id: id<SubjectId>(), jobs: jobList })))
 
+const mode = word({ silent: 1, live: 2 })
+
+const section = record('section', {
+  id: text(),
+  title: text(),
+  mode,
+  /** An absent time is the sale's. */
+  opensAtMs: optional(number),
+  closesAtMs: optional(number),
+  extendsTogether: optional(mark),
+  roomOnly: optional(mark),
+})
+export type Section = ValueOf<typeof section>
+
 /** Append new terms: their positions are stored. */
 export const saleTermsShape = {
   title: text(),
@@ -86,7 +100,7 @@ export const saleTermsShape = {
   softClose: added(softClose),
   /** A bidder who asks for a paddle waits until they have saved a card, or the staff approve them. */
   requiresCard: added(flag),
-  mode: added(word({ silent: 1, live: 2 })),
+  mode: added(mode),
   /** The increments of the lots that name none. Absent: those of the mode. */
   increments: added(increments),
   /** No rule depends on these two. */
@@ -96,6 +110,8 @@ export const saleTermsShape = {
   staff: saleStaff,
   consignorsMayBid: added(flag),
   ...guestTermsShape,
+  /** Read a lot's mode and times through `termsOfSection`. */
+  sections: added(list(section)),
 }
 export const saleTerms = record('terms of a sale', saleTermsShape)
 export type SaleTerms = ValueOf<typeof saleTerms>

@@ -22,6 +22,8 @@ import { findGuestFeature } from './guest-terms.ts'
 import { modeFault, namesSaleDayTerms } from './live/terms.ts'
 import { Sale } from './sales.ts'
 import { scheduleFault } from './schedule.ts'
+import { refusePastSection } from './sections/edit-sections.ts'
+import { sectionsFault } from './sections/terms.ts'
 
 /** Returns a validation error (the field and what it must be), or `undefined` if the terms are valid. */
 export function saleFault(terms: SaleTerms, within: Limits = limits): string | undefined {
@@ -42,7 +44,10 @@ export function saleFault(terms: SaleTerms, within: Limits = limits): string | u
     return `auctioneers must be at most ${within.auctioneersMax}`
   const fault = chargesFault(charges)
   return fault === undefined
-    ? (modeFault(terms) ?? scheduleFault(terms, within) ?? softCloseFault(terms.softClose, within))
+    ? (modeFault(terms) ??
+        scheduleFault(terms, within) ??
+        softCloseFault(terms.softClose, within) ??
+        sectionsFault(terms, within))
     : `charges: ${fault}`
 }
 
@@ -57,6 +62,7 @@ export function featureOfSale({ isDraft, terms }: CreateSale): FeatureName {
   if (hasTaxRules(terms.charges)) return 'customer_accounts'
   const forGuests = findGuestFeature(terms)
   if (forGuests !== undefined) return forGuests
+  if (terms.sections !== undefined) return 'whole_gala'
   if (needsStaffJobs(terms)) return 'staff_jobs'
   if (namesSaleDayTerms(terms)) return 'sale_day'
   if (terms.requiresCard !== undefined) return 'cards'
@@ -78,6 +84,8 @@ export function createSale(context: ApplyContext, command: CreateSale): Reply {
   if (state.group.has('invoices') && state.books.has(saleId)) return refuse('sale_exists')
   const isOver = command.isDraft === undefined && (terms.closesAtMs ?? Number.POSITIVE_INFINITY) <= atMs
   if (isOver) return { ok: false, code: 'terms_invalid', field: 'closesAt' }
+  const past = command.isDraft ? undefined : refusePastSection(terms, atMs)
+  if (past !== undefined) return past
   if (sales.size >= limits.salesMax) return refuse('limit_exceeded')
   sales.add(
     new Sale(saleId, { sellerId: subject, madeMs: atMs, terms, ...(command.isDraft && { stage: 'draft' }) }),

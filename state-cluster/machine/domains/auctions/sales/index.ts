@@ -43,6 +43,7 @@ declare module '../../../domain.ts' {
     readonly deposit_short: true
     readonly sale_moved_on: true
     readonly paddle_taken: true
+    readonly room_only: true
   }
   interface OutboxKinds {
     readonly REOPENED_AUCTION: true
@@ -113,6 +114,7 @@ export const sales: Domain = {
     sale_moved_on: { code: 121, mayTurn: true },
     deposit_short: { code: 122, mayTurn: true },
     paddle_taken: { code: 123, mayTurn: true },
+    room_only: { code: 127, mayTurn: true },
   },
   /** Sent to all of the lot's bidders, because they were told that it had ended. */
   outboxKinds: { REOPENED_AUCTION: { code: 112, isReplaceable: false, isDroppable: false } },

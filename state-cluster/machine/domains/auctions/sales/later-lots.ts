@@ -11,6 +11,7 @@ import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { ApplyContext } from '../../../domain.ts'
 import type { Auction } from '../auction.ts'
 import { followsSchedule } from './schedule.ts'
+import { termsOfLot } from './sections/terms.ts'
 
 /** The next unfinished lot is usually among this many, so most bids avoid a scan of all lots. */
 const nearLots = 4
@@ -21,7 +22,7 @@ export function laterLots(
   auction: Auction,
 ): readonly (readonly [lot: Auction, closesAtMs: number])[] {
   const sale = state.sales.ofLot(auction)
-  const stepMs = sale?.terms.closesEveryMs
+  const stepMs = termsOfLot(state, auction)?.closesEveryMs
   if (sale === undefined || stepMs === undefined) return []
   /** A paused lot's deadline moves by the length of its pause so far, unless it has a place in the schedule. */
   const closeOf = (lot: Auction): number =>
@@ -29,6 +30,7 @@ export function laterLots(
   const laterOf = (limit: number): Auction[] =>
     sale.lotsAfter(lotOfId(auction.id)?.number, limit).flatMap((id) => {
       const lot = state.auctions.inMemory(id)
+      if (lot?.terms.section !== auction.terms.section) return []
       return lot === undefined || lot.hasEnded || lot.terms.isLive || closeOf(lot) <= atMs ? [] : [lot]
     })
   const next = laterOf(nearLots)[0] ?? laterOf(state.limits.movedLotsMax)[0]
@@ -46,6 +48,6 @@ export function isNextInSchedule({ atMs, state }: ApplyContext, auction: Auction
     .ofLot(auction)
     ?.lotsAfter(lotOfId(auction.id)?.number, nearLots)
     .map((id) => state.auctions.inMemory(id))
-    .find((lot) => lot?.hasEnded === false)
+    .find((lot) => lot?.hasEnded === false && lot.terms.section === auction.terms.section)
   return next !== undefined && followsSchedule(next) && next.closesAtMs > atMs
 }

@@ -32,7 +32,8 @@ export function lotFault(
 }
 
 /** Without a schedule, a soft close must move all later lots in one log entry, so the sale has fewer. */
-export function mostLots({ closesAtMs, closesEveryMs }: SaleTerms, limits: Limits): number {
+export function mostLots({ closesAtMs, closesEveryMs, sections }: SaleTerms, limits: Limits): number {
+  if (sections?.some((section) => section.closesAtMs !== undefined)) return limits.lotsPerSaleMax
   return closesEveryMs === undefined || closesAtMs !== undefined ? limits.lotsPerSaleMax : limits.movedLotsMax
 }
 

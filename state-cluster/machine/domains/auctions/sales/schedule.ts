@@ -3,7 +3,7 @@
  *
  * A lot follows the schedule if it has no duration of its own. The first such lot closes at the sale's `closesAtMs`, and
  * each later one `closesEveryMs` after the one before it. This file gives one lot its place, and notes when later lots have
- * to make room. arrange-lots.ts moves them.
+ * to make room. arrange-lots.ts moves them. Each section has a schedule of its own.
  *
  * Source: docs/reference/spec.md SCHEDULE1 to SCHEDULE6.
  */
@@ -17,6 +17,7 @@ import type { Work } from './arrangement.ts'
 import type { SaleTerms } from './commands.ts'
 import { isCalled, withMode } from './live/terms.ts'
 import type { Sale } from './sales.ts'
+import { noSection, termsOfLot, termsOfSection, unknownSectionFault } from './sections/terms.ts'
 
 /** The least time for bids on a lot whose place in the schedule has passed. */
 const graceMs = 60_000
@@ -48,16 +49,22 @@ export function placeFault(
     durationMs,
     format = '',
     opensAtMs = 0,
-  }: Pick<AuctionTerms, 'durationMs' | 'opensAtMs'> & { readonly format?: string },
+    section,
+  }: Pick<AuctionTerms, 'durationMs' | 'opensAtMs'> & {
+    readonly format?: string
+    readonly section?: string | undefined
+  },
   sale: (Pick<Sale, 'terms'> & { readonly stage?: Sale['stage'] }) | undefined,
 ): string | undefined {
-  if (durationMs !== bySchedule || isCalled(format, sale?.terms)) return undefined
-  const closesAtMs = sale?.terms.closesAtMs
+  const unknown = unknownSectionFault(sale?.terms, section)
+  const terms = sale && termsOfSection(sale.terms, section)
+  if (unknown !== undefined || durationMs !== bySchedule || isCalled(format, terms)) return unknown
+  const closesAtMs = terms?.closesAtMs
   // A draft can get its closing time later.
   if (closesAtMs === undefined)
     return sale?.stage === 'draft'
       ? undefined
-      : 'durationMs is required, unless the lot is in a sale that has a closesAt'
+      : `durationMs is required, unless the lot is in a ${terms?.sections ? 'section' : 'sale'} that has a closesAt`
   return opensAtMs < closesAtMs
     ? undefined
     : "opensAt must be before the sale's closesAt, unless the lot has a durationMs"
@@ -65,8 +72,9 @@ export function placeFault(
 
 /** Adds the sale's opening time, soft close and increments to the terms of a new lot that names none. */
 export function withSaleDefaults(given: AuctionTerms, sale: Pick<Sale, 'terms'> | undefined): AuctionTerms {
-  const terms = withMode(given, sale?.terms)
-  const { opensAtMs, softClose } = sale?.terms ?? {}
+  const defaults = sale && termsOfSection(sale.terms, given.section)
+  const terms = withMode(given, defaults)
+  const { opensAtMs, softClose } = defaults ?? {}
   if ((opensAtMs ?? softClose) === undefined || terms.isLive) return terms
   // Sealed formats have no soft close.
   const takesSoftClose = softClose !== undefined && terms.format === 'english'
@@ -88,14 +96,21 @@ export function slotOf(lot: Auction | undefined): number {
 
 const placeOf = (id: string): string => placeOfLot(lotOfId(id)?.number ?? '')
 
-/** The latest slot before this place: 0 if there is none, `undefined` if none is near. */
-function findSlotBefore({ auctions }: DomainState, sale: Sale, place: string): number | undefined {
+/** The section's latest slot before this place: 0 if there is none, `undefined` if none is near. */
+export function findSlotBefore(
+  { auctions }: DomainState,
+  sale: Sale,
+  place: string,
+  section: string | undefined,
+): number | undefined {
   let slotMs = 0
   let at: string | undefined = place
-  for (let seen = 0; seen < nearLots; seen++) {
+  for (let seen = 0; seen < nearLots; ) {
     at = sale.lots.lastBefore(at)
     if (at === undefined) return slotMs
     const lot = auctions.inMemory(lotIdOf(sale.id, numberAtPlace(at)))
+    if (sale.terms.sections !== undefined && (lot?.terms.section !== section || slotOf(lot) === 0)) continue
+    seen++
     slotMs = Math.max(slotMs, slotOf(lot))
     if (lot !== undefined && followsSchedule(lot) && !lot.hasEnded) return slotMs
   }
@@ -111,15 +126,22 @@ export function saleOfLotId({ sales }: DomainState, id: string): Sale | undefine
 }
 
 /** When an auction closes that opens at `atMs`: after its duration, or at its place. Call `makeRoom` once it has that time. */
-export function findClose(state: DomainState, id: string, durationMs: number, atMs: number): number {
+export function findClose(
+  state: DomainState,
+  id: string,
+  { durationMs, section }: AuctionTerms,
+  atMs: number,
+): number {
   const sale = durationMs === bySchedule ? saleOfLotId(state, id) : undefined
   if (sale === undefined) return atMs + durationMs
-  const closesAtMs = closeAfter(sale.terms, findSlotBefore(state, sale, placeOf(id)) ?? 0)
+  const previousMs = findSlotBefore(state, sale, placeOf(id), section) ?? 0
+  const closesAtMs = closeAfter(termsOfSection(sale.terms, section), previousMs)
   if (closesAtMs > atMs) return Math.min(closesAtMs, state.limits.closesAtMsMax)
   const last = sale.lots.lastBefore(undefined)
   const lastLot =
     last === undefined ? undefined : state.auctions.inMemory(lotIdOf(sale.id, numberAtPlace(last)))
-  const isOver = lastLot === undefined || lastLot.hasEnded
+  const isOver =
+    sale.terms.sections === undefined ? lastLot === undefined || lastLot.hasEnded : previousMs <= atMs
   return atMs + Math.max(graceOf(sale), isOver ? afterSaleMs : 0)
 }
 
@@ -159,11 +181,12 @@ export function leaveSchedule({ state }: ApplyContext, lot: Auction): void {
 /** Notes that this lot has a new close, so that the lots of the schedule from here on must be checked. */
 export function makeRoom(context: ApplyContext, lot: Auction): void {
   const sale = followsSchedule(lot) ? context.state.sales.ofLot(lot) : undefined
-  if (sale?.terms.closesEveryMs === undefined) return
+  const terms = sale && termsOfLot(context.state, lot)
+  if (sale === undefined || terms?.closesEveryMs === undefined) return
   const place = placeOf(lot.id)
-  const previousMs = findSlotBefore(context.state, sale, place)
+  const previousMs = findSlotBefore(context.state, sale, place, lot.terms.section)
   const isLast = sale.lots.firstAfter(place) === undefined
-  if (isLast && previousMs !== undefined && lot.closesAtMs >= closeAfter(sale.terms, previousMs)) return
+  if (isLast && previousMs !== undefined && lot.closesAtMs >= closeAfter(terms, previousMs)) return
   const after = previousMs === undefined ? '' : (sale.lots.lastBefore(place) ?? '')
   noteChange(context, sale, { after, previousMs: previousMs ?? 0, dueMs: lot.closesAtMs })
 }
@@ -181,17 +204,38 @@ export function reschedule(context: ApplyContext, sale: Sale, before: SaleTerms,
   const movesClose = closesAtMs !== before.closesAtMs || closesEveryMs !== before.closesEveryMs
   const movesOpening = opensAtMs !== before.opensAtMs
   const hasNewSoftClose = JSON.stringify(softClose) !== JSON.stringify(before.softClose)
-  if (!movesClose && !movesOpening && !hasNewSoftClose) return
+  const bySection = listSectionMoves(sale, before)
+  if (!movesClose && !movesOpening && !hasNewSoftClose && bySection === undefined) return
   noteChange(context, sale, {
     after: '',
     previousMs: 0,
     dueMs: context.atMs,
-    ...(movesClose && mayAdvance && { mayAdvance: true }),
-    ...(movesOpening && { movesOpening: true }),
+    ...(bySection ?? {
+      ...(movesClose && mayAdvance && { mayAdvance: true }),
+      ...(movesOpening && { movesOpening: true }),
+    }),
     ...(hasNewSoftClose && {
       oldSoftCloses: [...(sale.arrangement?.work?.oldSoftCloses ?? []), before.softClose],
     }),
   })
+}
+
+/** The sections whose times differ from `before`, or `undefined` if none do. Bids have already ruled out an earlier close. */
+function listSectionMoves({ arrangement, terms }: Sale, before: SaleTerms): Partial<Work> | undefined {
+  if (terms.sections === undefined) return undefined
+  const advancing = new Set(arrangement?.work?.advancing)
+  const opening = new Set(arrangement?.work?.opening)
+  let hasMoved = false
+  for (const id of [noSection, ...terms.sections.map((section) => section.id)]) {
+    const [old, now] = [termsOfSection(before, id), termsOfSection(terms, id)]
+    const changes = (['closesAtMs', 'closesEveryMs'] as const).map(
+      (name) => (now[name] ?? 0) - (old[name] ?? 0),
+    )
+    if (changes.some((ms) => ms < 0)) advancing.add(id)
+    if (now.opensAtMs !== old.opensAtMs) opening.add(id)
+    hasMoved ||= opening.has(id) || changes.some((ms) => ms !== 0)
+  }
+  return hasMoved ? { advancing: [...advancing], opening: [...opening] } : undefined
 }
 
 /** Merges new work with unfinished work: it continues from whichever place comes first. */

@@ -23,6 +23,7 @@ import { lotFault, refuseLot } from '../lots.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
 import { placeFault, saleOfLotId } from '../schedule.ts'
+import { termsOfSection, unknownSectionFault } from '../sections/terms.ts'
 import type { DeleteLot } from './commands.ts'
 import { editPrivate, hasPrivate, refusePrivate } from './private-fields.ts'
 
@@ -33,13 +34,15 @@ export function findDraftSale(state: DomainState, id: AuctionId): Sale | undefin
 }
 
 /** A draft's terms in the sale's currency, which may have changed since the lot was added. Amounts keep their numbers. */
-export function draftTerms({ terms: { closesAtMs, currency } }: Sale, draft: Draft): AuctionTerms {
+export function draftTerms(sale: Sale, draft: Draft): AuctionTerms {
+  const { section, ...unsectioned } = draft.terms
+  const { closesAtMs, currency } = termsOfSection(sale.terms, section)
+  // The lots of a removed section follow the sale.
+  const own = unknownSectionFault(sale.terms, section) ? unsectioned : draft.terms
   // A price that falls by the clock needs a duration of its own.
   const isClocked = formatOf(draft.terms.format)?.schedule !== undefined
   const joinsSchedule = draft.hasDefaultTimes === true && closesAtMs !== undefined && !isClocked
-  const terms = joinsSchedule
-    ? patchTerms(draft.terms, { durationMs: bySchedule, opensAtMs: null })
-    : draft.terms
+  const terms = joinsSchedule ? patchTerms(own, { durationMs: bySchedule, opensAtMs: null }) : own
   if (terms.currency === currency) return terms
   return { ...terms, currency, ...(terms.usesHouseIncrements && { increments: defaultIncrements(currency) }) }
 }

@@ -31,6 +31,8 @@ import { mostLots } from '../lots.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
 import { followsSchedule, postpones, reschedule } from '../schedule.ts'
+import { refusePastSection, refuseSectionEdit } from '../sections/edit-sections.ts'
+import { termsOfSection } from '../sections/terms.ts'
 import { followEdit, isCorrectable } from '../whole-sale/follow-edit.ts'
 import { type EditSale, type SalePatch, salePatch } from './commands.ts'
 
@@ -50,6 +52,8 @@ const descriptive: readonly string[] = [
   'conditions',
   'timeZone',
   'increments',
+  // Sections have their own rules.
+  'sections',
   ...harmless,
 ]
 
@@ -117,6 +121,8 @@ function editPublished(
   const { reason } = command
   const lots = sale.lotsAfter(undefined, sale.lots.size).flatMap((id) => state.auctions.inMemory(id) ?? [])
   context.searched(sale.lots.size)
+  const unfit = refuseSectionEdit(sale.terms, terms, lots) ?? refusePastSection(terms, atMs, sale.terms)
+  if (unfit !== undefined) return unfit
   const hasBids = hasPublicBid(sale, lots)
   if (hasBids) {
     const locked = fields.find(
@@ -135,7 +141,8 @@ function editPublished(
   if (sale.deposits.length > 0 && terms.deposit === undefined) return refuseField('terms_locked', 'deposit')
   if (fields.includes('closesAt')) {
     const { closesAtMs } = terms
-    const isNeeded = (lot: Auction): boolean => followsSchedule(lot) && !lot.hasEnded
+    const isNeeded = (lot: Auction): boolean =>
+      followsSchedule(lot) && !lot.hasEnded && lot.terms.section === undefined
     if (closesAtMs === undefined ? lots.some(isNeeded) : closesAtMs <= atMs)
       return refuseField('terms_invalid', 'closesAt')
   }
@@ -188,16 +195,14 @@ function planLots(
   const { charges, currency } = terms
   const plans: (readonly [Auction, EditPlan])[] = []
   const changesCurrency = currency !== sale.terms.currency
-  const [oldTable, newTable] = [sale.terms, terms].map(
-    (one) =>
-      incrementsOfSale(one) ??
-      state.house.settings.increments?.[one.currency] ??
-      defaultIncrements(one.currency),
-  ) as [IncrementTable, IncrementTable]
-  const changesTable =
-    (incrementsOfSale(sale.terms) ?? incrementsOfSale(terms)) !== undefined &&
-    !isSameTable(oldTable, newTable)
+  const tables = new Map<string | undefined, TableChange>()
   for (const lot of lots) {
+    const { section } = lot.terms
+    const change =
+      tables.get(section) ??
+      compareTables(state, termsOfSection(sale.terms, section), termsOfSection(terms, section))
+    tables.set(section, change)
+    const { changesTable, newTable, oldTable } = change
     const fee = lot.terms.lotTerms?.fee
     const mayBeBidOn = sale.paddles.length > 0 && !lot.hasEnded && mayHaveHiddenBids(lot)
     const voidsBids =
@@ -215,6 +220,21 @@ function planLots(
     plans.push([lot, voidsBids ? { ...plan, fields: ['charges', ...plan.fields], voidsBids } : plan])
   }
   return plans
+}
+
+interface TableChange {
+  readonly oldTable: IncrementTable
+  readonly newTable: IncrementTable
+  readonly changesTable: boolean
+}
+
+function compareTables({ house }: DomainState, before: SaleTerms, after: SaleTerms): TableChange {
+  const [oldTable, newTable] = [before, after].map(
+    (one) =>
+      incrementsOfSale(one) ?? house.settings.increments?.[one.currency] ?? defaultIncrements(one.currency),
+  ) as [IncrementTable, IncrementTable]
+  const hasTable = (incrementsOfSale(before) ?? incrementsOfSale(after)) !== undefined
+  return { oldTable, newTable, changesTable: hasTable && !isSameTable(oldTable, newTable) }
 }
 
 const isSameTable = (one: IncrementTable, other: IncrementTable): boolean =>

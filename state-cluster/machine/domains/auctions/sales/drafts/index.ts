@@ -37,6 +37,7 @@ export const drafts: Domain = {
         if (hasTaxRules(patch.charges)) return 'customer_accounts'
         const forGuests = findGuestFeature(patch)
         if (forGuests !== undefined) return forGuests
+        if (patch.sections !== undefined) return 'whole_gala'
         if (needsStaffJobs(patch)) return 'staff_jobs'
         if (namesSaleDayTerms(patch)) return 'sale_day'
         if (patch.requiresCard !== undefined) return 'cards'

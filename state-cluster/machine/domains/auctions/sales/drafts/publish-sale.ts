@@ -22,6 +22,8 @@ import type { Draft } from '../lot-row.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
 import { placeFault } from '../schedule.ts'
+import { refusePastSection } from '../sections/edit-sections.ts'
+import { termsOfSection } from '../sections/terms.ts'
 import type { PublishLots, PublishSale } from './commands.ts'
 import { draftTerms } from './draft-lots.ts'
 
@@ -56,10 +58,15 @@ function refusePublication(context: ApplyContext, sale: Sale): Rejected | undefi
   const { closesAtMs } = sale.terms
   if (closesAtMs !== undefined && closesAtMs <= atMs)
     return { ok: false, code: 'terms_invalid', field: 'closesAt' }
+  const past = refusePastSection(sale.terms, atMs)
+  if (past !== undefined) return past
+  const defaultsOf = ({ section }: AuctionTerms): Sale['terms'] => termsOfSection(sale.terms, section)
   const drafts = readDrafts(state, sale, sale.drafts.size)
   context.searched(drafts.length)
-  const timed = drafts.filter(([, terms]) => !isCalled(terms.format, sale.terms))
-  if (closesAtMs === undefined && timed.some(([, terms]) => terms.durationMs === bySchedule))
+  const timed = drafts.filter(([, terms]) => !isCalled(terms.format, defaultsOf(terms)))
+  if (
+    timed.some(([, terms]) => defaultsOf(terms).closesAtMs === undefined && terms.durationMs === bySchedule)
+  )
     return { ok: false, code: 'terms_invalid', field: 'durationMs' }
   const isMistimed = (terms: AuctionTerms): boolean =>
     terms.durationMs === bySchedule
@@ -90,7 +97,7 @@ export function continuePublishing(context: ApplyContext, serverId: ServerId): b
 function keepPlannedClose({ atMs, state }: ApplyContext, sale: Sale, terms: AuctionTerms): AuctionTerms {
   const { durationMs, format, opensAtMs: plannedMs = atMs } = terms
   if (plannedMs >= atMs || format !== 'english' || !state.group.has('working_lists')) return terms
-  const opensAtMs = Math.max(atMs, sale.terms.opensAtMs ?? 0)
+  const opensAtMs = Math.max(atMs, termsOfSection(sale.terms, terms.section).opensAtMs ?? 0)
   const kept = { ...terms, opensAtMs, durationMs: plannedMs + durationMs - opensAtMs }
   return kept.durationMs > 0 && termsFault(kept, state.limits) === undefined ? kept : terms
 }

@@ -34,6 +34,7 @@ import { incrementsOfSale } from '../live/terms.ts'
 import { lotsPerPageMax, ofSale, pageOf } from '../reads.ts'
 import type { Sale } from '../sales.ts'
 import { closeAfter, followsSchedule } from '../schedule.ts'
+import { findSection, termsOfLot, termsOfSection } from '../sections/terms.ts'
 import { lotPageCodec } from '../view.ts'
 import { draftTerms, findDraftSale } from './draft-lots.ts'
 
@@ -68,15 +69,19 @@ function buildPreview(state: DomainState, auctionId: AuctionId) {
 function startPreviews(sale: Sale): (state: DomainState, auctionId: AuctionId) => AuctionView | undefined {
   const ids = sale.firstDrafts(sale.drafts.size)
   let next = 0
-  let slotMs = 0
+  const slots = new Map<string | undefined, number>()
   return (state, auctionId) => {
     const preview = buildPreview(state, auctionId)
     if (preview === undefined) return undefined
     const { auction, version } = preview
     for (let id: AuctionId | undefined; id !== auctionId && next < ids.length; next++) {
       id = ids[next] as AuctionId
-      if (state.sales.draftOf(id)?.terms.durationMs === bySchedule) slotMs = closeAfter(sale.terms, slotMs)
+      const terms = state.sales.draftOf(id)?.terms
+      const section = findSection(sale.terms, terms?.section)?.id
+      if (terms?.durationMs === bySchedule)
+        slots.set(section, closeAfter(termsOfSection(sale.terms, section), slots.get(section) ?? 0))
     }
+    const slotMs = slots.get(auction.terms.section) ?? 0
     if (followsSchedule(auction) && slotMs > 0 && sale.stage === 'draft') auction.closesAtMs = slotMs
     return { ...viewOf(state, auction), version }
   }
@@ -104,7 +109,7 @@ function describeDraft(state: DomainState, auctionId: AuctionId): StaffTerms | u
 function describeAuction(state: DomainState, auction: Auction): StaffTerms {
   const terms = currentTerms(auction)
   const usual =
-    incrementsOfSale(state.sales.ofLot(auction)?.terms) ??
+    incrementsOfSale(termsOfLot(state, auction)) ??
     state.house.settings.increments?.[terms.currency] ??
     defaultIncrements(terms.currency)
   const isUsual = JSON.stringify(usual) === JSON.stringify(terms.increments)

@@ -16,7 +16,7 @@ export const isUnnamedId = (id: SubjectId): boolean => id === unnamedIds.room ||
 /** Sets a bidder's public name on a lot from their paddle. Call it at each bid, as paddles can be renumbered. */
 export function nameBidder({ sales }: DomainState, bidder: Bidder): void {
   const sale = sales.ofLot(bidder.auction)
-  if (sale?.terms.mode === undefined) return
+  if (sale === undefined || (sale.terms.mode ?? bidder.auction.terms.isLive) === undefined) return
   const paddle = sale.paddleOf(bidder.id)
   const unnamed = bidder.id === unnamedIds.room ? unnamedCodes.room : unnamedCodes.telephone
   bidder.onLot = { ...bidder.onLot, name: paddle === undefined ? unnamed : codeOfPaddle(paddle.number) }

@@ -19,6 +19,8 @@ import { reopenLot } from '../reopen-lot.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
 import { followsSchedule, makeRoom } from '../schedule.ts'
+import { postponeSections } from '../sections/edit-sections.ts'
+import { findSection, noSection } from '../sections/terms.ts'
 import type { ControlSale } from './commands.ts'
 import type { SaleTask } from './task.ts'
 
@@ -101,7 +103,8 @@ export function changeSomeLots(context: ApplyContext, sale: Sale, task: SaleTask
   context.searched(ids.length)
   for (const id of ids) {
     const lot = auctions.inMemory(id)
-    const reply = lot && change(context, lot, task, sale)
+    const section = findSection(sale.terms, lot?.terms.section)?.id ?? noSection
+    const reply = lot && section === (task.section ?? section) ? change(context, lot, task, sale) : undefined
     next.afterLot = lotOfId(id)?.number ?? ''
     if (reply?.ok) next.changed++
     else if (reply !== undefined && ++next.skippedCount <= namedLotsMax)
@@ -121,13 +124,11 @@ function updateSale(context: ApplyContext, sale: Sale, task: SaleTask): void {
   const fields = action === 'extend' || action === 'reopen' ? [] : ['pausedAt']
   if (action === 'resume' || (changed > 0 && (action === 'extend' || action === 'reopen'))) {
     fields.unshift('closesAt')
-    if (terms.closesAtMs !== undefined) {
-      const wantedMs = Math.max(
-        terms.closesAtMs,
-        (action === 'reopen' ? startedMs : terms.closesAtMs) + spanMs,
-      )
-      sale.terms = { ...terms, closesAtMs: Math.min(wantedMs, state.limits.opensAtMsMax) }
-    }
+    if (terms.sections !== undefined) fields.push('sections')
+    sale.terms = postponeSections(state, sale, task.section, (closesAtMs) => {
+      const wantedMs = Math.max(closesAtMs, (action === 'reopen' ? startedMs : closesAtMs) + spanMs)
+      return Math.min(wantedMs, state.limits.opensAtMsMax)
+    })
   }
   context.publish({
     type: 'sale_edited',

@@ -1,5 +1,15 @@
 /** The commands that change all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5. */
-import { count, flag, id, optional, type VariantOf, variant, word } from '../../../../../../lib/wire/codec.ts'
+import {
+  added,
+  count,
+  flag,
+  id,
+  optional,
+  text,
+  type VariantOf,
+  variant,
+  word,
+} from '../../../../../../lib/wire/codec.ts'
 import type { SaleId } from '../../../../../../protocol/ids.ts'
 import { accepted } from '../../../../domain.ts'
 import { requested, resent } from '../../../../requested.ts'
@@ -19,6 +29,8 @@ export const controlSale = variant('control_sale', 432, {
   version: optional(count),
   ...resent,
   reason,
+  /** Limits the change to one section, or to `noSection`. A pause always concerns the whole sale. */
+  section: added(text()),
 })
 
 /** Takes the next step of the sale's task, if it is unfinished. */

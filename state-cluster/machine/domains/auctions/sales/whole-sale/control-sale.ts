@@ -11,25 +11,26 @@ import { isWithin } from '../../../../limits.ts'
 import { refuse } from '../../../../refuse.ts'
 import { publishSaleAct } from '../sale-acts.ts'
 import type { Sale } from '../sales.ts'
+import { findSection, noSection, termsOfSection } from '../sections/terms.ts'
 import type { ControlSale } from './commands.ts'
 import { startTask } from './run-task.ts'
 
 export function controlSale(context: ApplyContext, command: ControlSale): Reply {
   const { atMs, state } = context
-  const { action, endedWithinMs = 0, saleId, spanMs = 0 } = command
+  const { action, endedWithinMs = 0, saleId, section, spanMs = 0 } = command
   const sale = state.sales.getFor(saleId, command)
   if (sale === undefined) return refuse('sale_not_found')
   const refusal = refuseControl(context, sale, command)
   if (refusal !== undefined) return refusal
   const { pausedAtMs = atMs } = sale
   sale.version++
-  if (action !== 'extend') sale.pausedAtMs = action === 'pause' ? atMs : undefined
+  if (action !== 'extend' && section === undefined) sale.pausedAtMs = action === 'pause' ? atMs : undefined
   publishSaleAct(context, `${action}_sale`, command)
   const times =
     action === 'resume'
       ? { spanMs: Math.max(0, atMs - pausedAtMs), sinceMs: pausedAtMs }
       : { spanMs, sinceMs: Math.max(0, atMs - endedWithinMs) }
-  return startTask(context, sale, action, command, times)
+  return startTask(context, sale, action, command, { ...times, ...(section !== undefined && { section }) })
 }
 
 const refuseState = (field: string): Rejected => ({ ok: false, code: 'state_changed', field })
@@ -39,27 +40,31 @@ function refuseControl(
   sale: Sale,
   command: ControlSale,
 ): Rejected | undefined {
-  const { action, spanMs = 0, version = sale.version } = command
+  const { action, section, spanMs = 0, version = sale.version } = command
   const isPaused = sale.pausedAtMs !== undefined
   if (!sale.hasStaff(command)) return refuse('not_the_seller')
   if (sale.stage !== undefined) return refuseState('unpublished')
   if (version !== sale.version) return refuseState('version')
   if (sale.isBusy) return refuseState('busy')
+  const isKnown = section === noSection || findSection(sale.terms, section) !== undefined
+  if (section !== undefined && (!isKnown || action === 'pause' || action === 'resume'))
+    return { ok: false, code: 'terms_invalid', field: 'section' }
   if (isPaused && (action === 'pause' || action === 'reopen')) return refuseState('paused')
   if (!isPaused && action === 'resume') return refuse('not_paused')
   if (action !== 'extend' && action !== 'reopen') return undefined
   if (!isWithin(spanMs, 1, limits.extendMsMax)) return refuse('terms_invalid')
-  const latestMs = Math.max(atMs, sale.terms.closesAtMs ?? 0) + spanMs
+  const latestMs = Math.max(atMs, termsOfSection(sale.terms, section).closesAtMs ?? 0) + spanMs
   return latestMs > limits.opensAtMsMax ? refuse('limit_exceeded') : undefined
 }
 
 export const controlSaleRequest: RequestRules<ControlSale> = {
-  content: ({ action, endedWithinMs, saleId, spanMs, version }) => [
+  content: ({ action, endedWithinMs, saleId, section, spanMs, version }) => [
     saleId,
     action,
     spanMs ?? null,
     endedWithinMs ?? null,
     version ?? null,
+    ...(section === undefined ? [] : [section]),
   ],
   isOwnRow: false,
   lastReply: () => undefined,

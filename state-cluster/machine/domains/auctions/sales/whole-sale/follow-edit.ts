@@ -12,6 +12,7 @@ import { isPastClose } from '../../lifecycle.ts'
 import type { SaleTerms } from '../commands.ts'
 import type { Sale } from '../sales.ts'
 import { followsSchedule } from '../schedule.ts'
+import { termsOfSection } from '../sections/terms.ts'
 import { postponeLot } from './change-lots.ts'
 import { startTask } from './run-task.ts'
 import type { SaleTask } from './task.ts'
@@ -35,12 +36,15 @@ interface Edit {
 export function followEdit(context: ApplyContext, sale: Sale, { before, fields, lots, sender }: Edit): void {
   const { atMs, state } = context
   if (!state.group.has('corrections')) return
-  const { closesAtMs: fromMs } = before
-  if (fromMs !== undefined && fields.includes('closesAt'))
+  if (fields.includes('closesAt') || fields.includes('sections'))
     for (const lot of lots) {
+      const [fromMs, toMs] = [before, sale.terms].map(
+        (one) => termsOfSection(one, lot.terms.section).closesAtMs,
+      )
+      if (fromMs === undefined) continue
       const wasExtended = lot.extensions > lot.softExtensions && lot.closesAtMs > fromMs
       if (wasExtended && !followsSchedule(lot) && !isPastClose(lot, atMs))
-        postponeLot(context, lot, lot.closesAtMs + (sale.terms.closesAtMs ?? fromMs) - fromMs)
+        postponeLot(context, lot, lot.closesAtMs + (toMs ?? fromMs) - fromMs)
     }
   if (fields.includes('requiresCard') || fields.includes('needsApproval'))
     for (const paddle of sale.paddles) approveIfReady(state, paddle)

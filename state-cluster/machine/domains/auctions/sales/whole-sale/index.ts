@@ -16,7 +16,12 @@ export const wholeSales: Domain = {
   name: 'whole sales',
   firstCode: 432,
   commands: [
-    { ...commands.controlSale, run: controlSale, request: controlSaleRequest, feature },
+    {
+      ...commands.controlSale,
+      run: controlSale,
+      request: controlSaleRequest,
+      feature: ({ section }: commands.ControlSale) => (section === undefined ? 'corrections' : 'whole_gala'),
+    },
     { ...commands.continueSaleTask, run: continueSaleTask, mayRepeat: true, feature },
   ],
   replies: [commands.saleProgress],

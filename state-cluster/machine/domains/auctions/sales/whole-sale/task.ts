@@ -1,5 +1,6 @@
 /** The stored progress of a change to a whole sale. A sale keeps its latest task, so that the result can be read. */
 import {
+  added,
   count,
   flag,
   id,
@@ -41,5 +42,6 @@ export const saleTask = record('task on a sale', {
   afterLot: optional(text(8)),
   /** For `reprice`: the index of the next paddle and of its next purchase, and that paddle's last credited invoice. */
   cursor: optional(record('repricing', { paddle: count, purchase: count, invoiceId: optional(text()) })),
+  section: added(text()),
 })
 export type SaleTask = ValueOf<typeof saleTask>
