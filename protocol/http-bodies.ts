@@ -16,6 +16,7 @@ import { paymentProblemBodies } from './billing/payment-problems.ts'
 import { resaleBodies } from './billing/resale.ts'
 import { buyerChanges } from './buyers.ts'
 import { contactFields } from './contact-fields.ts'
+import { doorBodies } from './door.ts'
 import { marketBodies, orderRequests } from './exchange.ts'
 import {
   amount,
@@ -132,6 +133,7 @@ export const httpBodies = {
   ...saleBodies,
   ...resaleBodies,
   ...givingBodies,
+  ...doorBodies,
   /** POST /sales/:id/paddle */
   enterSale: z.object({
     conditionsVersion: integer(1, Number.MAX_SAFE_INTEGER, '')

@@ -9,6 +9,7 @@ import { z } from 'zod'
 import { auctionStatus } from './auction-view.ts'
 import { accountsQueries } from './billing/accounts.ts'
 import { invoiceStatuses } from './billing/invoice-terms.ts'
+import { doorQuery } from './door.ts'
 import { firstFault, integer } from './fields.ts'
 import { idShape, requestIdShape } from './ids.ts'
 import {
@@ -188,6 +189,7 @@ export const httpQueries = {
       .exactOptional()
       .describe('Instead of `q`: this buyer'),
   }),
+  door: doorQuery,
   till: z.object({
     day: word(/^[2-8]\d{3}-\d\d-\d\d$/, 'must be a date such as 2027-03-06')
       .exactOptional()

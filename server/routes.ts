@@ -24,6 +24,7 @@ import { invoiceHandlers } from './billing/invoice-routes.ts'
 import { paymentProblemHandlers } from './billing/payment-problem-routes.ts'
 import { purchaseHandlers } from './billing/purchase-routes.ts'
 import { resaleHandlers } from './billing/resale-routes.ts'
+import { selfCheckoutHandlers } from './billing/self-checkout.ts'
 import { statementHandlers } from './billing/statement-routes.ts'
 import { blockHandlers } from './buyers/block-routes.ts'
 import { endpointHandlers } from './buyers/endpoint-routes.ts'
@@ -39,6 +40,7 @@ import { type ReadinessContext, readinessHandlers } from './deployment/readiness
 import { houseHandlers, processHandlers } from './deployment/routes.ts'
 import { type SetupContext, setupHandlers } from './deployment/setup-routes.ts'
 import { buildRoutes } from './dispatch/dispatcher.ts'
+import { doorHandlers } from './door/routes.ts'
 import { exchangeHandlers } from './exchange/routes.ts'
 import type { Route } from './http/route.ts'
 import type { Intents } from './intents.ts'
@@ -122,6 +124,8 @@ export function routes(context: RouteContext): readonly Route[] {
     ...draftHandlers(context),
     ...batchHandlers(context),
     ...givingHandlers(context),
+    ...doorHandlers(context),
+    ...selfCheckoutHandlers(context),
     ...resaleHandlers(context),
     ...lotHandlers(context),
     ...liveHandlers(context),

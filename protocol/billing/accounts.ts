@@ -38,6 +38,10 @@ const signed = z.number().int()
 
 /** 200 of GET /sales/:id/totals. */
 export const saleTotalsBody = z.strictObject({
+  capped: z
+    .literal(true)
+    .exactOptional()
+    .describe('A sum has reached the largest amount, so these figures are not exact'),
   saleId,
   title: z.string(),
   currency,

@@ -50,7 +50,15 @@ const returnTo = z
 const bidderId = subjectId.exactOptional().describe('Staff name the buyer. Default: the caller')
 
 export const cardBodies = {
-  /** POST /invoices/:id/card-checkout and POST /sales/:id/card-setup */
+  /** POST /invoices/:id/card-checkout */
+  openCardCheckout: z.object({
+    returnTo,
+    wholeBill: z
+      .boolean({ error: 'must be true or false' })
+      .exactOptional()
+      .describe("One payment also covers the buyer's other open invoices in this sale"),
+  }),
+  /** POST /sales/:id/card-setup */
   openCardPage: z.object({ returnTo }),
   /** POST /sales/:id/card-check */
   checkSavedCard: z.object({ bidderId }),

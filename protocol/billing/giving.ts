@@ -38,6 +38,7 @@ export const saleItemBody = z.strictObject({
   taxable: z.boolean(),
   stock: count.exactOptional().describe('All units, including the sold ones. Absent if there is no limit'),
   sold: count,
+  perPerson: count.exactOptional().describe('The most units that one guest can order'),
   open: z.boolean().describe('Guests can order. Staff can enter orders at any time'),
 })
 export type SaleItemBody = z.infer<typeof saleItemBody>
@@ -71,7 +72,9 @@ export const pledgeBody = z.strictObject({
   by: subjectId.exactOptional().describe('Only for staff: who entered it'),
   byStaff: z.literal(true).exactOptional().describe('Staff entered it, so only staff can cancel it'),
   at: instantMs,
-  status: z.enum(['pledged', 'invoiced', 'cancelled']),
+  status: z
+    .enum(['pledged', 'invoiced', 'cancelled', 'waiting'])
+    .describe('A `waiting` pledge counts only once staff approve it'),
   invoiceId: text.exactOptional(),
 })
 export type PledgeBody = z.infer<typeof pledgeBody>
@@ -163,6 +166,9 @@ export const givingBodies = {
     price: positive,
     value: integer(0, amountMax, 'minor units').exactOptional(),
     stock: integer(0, itemUnitsMax, '').exactOptional(),
+    perPerson: integer(1, itemUnitsMax, '')
+      .exactOptional()
+      .describe('The most units that one guest can order. Staff can enter more'),
     taxable: flag.exactOptional().describe("Applies the sale's tax rate. Default: true"),
     open: flag.exactOptional().describe('Default: true'),
   }),

@@ -42,7 +42,7 @@ const recorded = {
   at: instantMs,
 }
 
-const invoiceLineBody = z.strictObject({
+export const invoiceLineBody = z.strictObject({
   id: text,
   kind: z.enum(['lot', ...extraLineKinds, 'item']),
   description: text,
@@ -265,6 +265,7 @@ const checkoutBuyerBody = z.strictObject({
   balance: signed.describe(
     'What the buyer has to pay now: the balances of the invoices plus the uninvoiced total, less prepayments and the usable deposit',
   ),
+  capped: z.literal(true).exactOptional().describe('A sum has reached the largest amount, so these figures are not exact'),
   stillBidding: z.boolean().describe('The buyer has bids on lots that have not closed'),
 })
 export type CheckoutBuyerBody = z.infer<typeof checkoutBuyerBody>
@@ -283,6 +284,7 @@ export type MethodTotalBody = z.infer<typeof methodTotalBody>
 
 /** 200 of GET /sales/:id/till. Deposits and moved credit are not takings, so they are left out. */
 export const tillBody = z.strictObject({
+  capped: z.literal(true).exactOptional().describe('A sum has reached the largest amount, so these figures are not exact'),
   day: text.describe('YYYY-MM-DD'),
   timeZone: text,
   currency,

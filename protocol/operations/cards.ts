@@ -23,7 +23,7 @@ export const cardOperations = {
     permission: 'payments.record',
     allowsOwn: true,
     audit: 'none',
-    body: 'openCardPage',
+    body: 'openCardCheckout',
     answer: cardPageBody,
   },
   checkCardPayment: {

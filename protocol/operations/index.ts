@@ -15,6 +15,7 @@ import { buyerOperations } from './buyers.ts'
 import { cardOperations } from './cards.ts'
 import { consignorOperations } from './consignors.ts'
 import { documentOperations } from './documents.ts'
+import { doorOperations } from './door.ts'
 import { exchangeOperations } from './exchange.ts'
 import { givingOperations } from './giving.ts'
 import { guestOperations } from './guests.ts'
@@ -44,6 +45,7 @@ export const operationGroups = {
   cards: cardOperations,
   'payment-problems': paymentProblemOperations,
   guests: guestOperations,
+  door: doorOperations,
   buyers: buyerOperations,
   pages: pageOperations,
   'sign-in': signInOperations,
@@ -71,6 +73,7 @@ export const operations = {
   ...cardOperations,
   ...paymentProblemOperations,
   ...guestOperations,
+  ...doorOperations,
   ...buyerOperations,
   ...pageOperations,
   ...signInOperations,

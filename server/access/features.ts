@@ -14,7 +14,7 @@ export async function isFeatureOn(
 
 export const isPeopleOn = (cluster: Cluster): Promise<boolean> => isFeatureOn(cluster, 'people')
 
-export const featureOffAnswer = (name: 'people' | 'staff_jobs'): HttpAnswer =>
+export const featureOffAnswer = (name: ReturnType<typeof featureNameOf>): HttpAnswer =>
   problemAnswer('not_found', {
     detail: `this needs the feature "${name}": the operator switches it on with \`martillo house configure --upgrade\``,
   })

@@ -33,6 +33,7 @@ import type { Call, Handlers } from '../http/route.ts'
 import { entriesPerRead } from '../people/directory.ts'
 import { parseQuery } from '../people/search.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import { capSum, markCapped } from './capped-sums.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
 
@@ -50,16 +51,8 @@ export function checkoutHandlers({ clock }: { readonly clock: Clock }) {
   } satisfies Partial<Handlers>
 }
 
-/** The exact sum, or `NaN` if that is beyond the safe integers. */
-function sum(amounts: readonly number[]): number {
-  const total = Number(amounts.reduce((all, amount) => all + BigInt(amount), 0n))
-  return Number.isSafeInteger(total) ? total : Number.NaN
-}
-
-const tooLarge = (): HttpAnswer =>
-  problemAnswer('limit_exceeded', {
-    detail: 'a sum exceeds the largest amount: read the invoices one by one',
-  })
+const sum = (amounts: readonly number[]): number =>
+  capSum(amounts.reduce((all, amount) => all + BigInt(amount), 0n))
 
 async function searchCheckout(
   call: Call<HttpQueryOf<'checkout'>>,
@@ -89,10 +82,10 @@ async function searchCheckout(
       ...(name !== undefined && { name }),
       ...(email !== undefined && { email }),
       ...(prepaid > 0 && { prepaid }),
+      ...markCapped({ balance, total }),
       ...{ taxExempt, uninvoiced: { purchases, lines, total }, invoices, deposit, balance, stillBidding },
     }
   })
-  if (buyers.some(({ balance }) => Number.isNaN(balance))) return tooLarge()
   return jsonAnswer(200, {
     currency: book.currency,
     buyers,
@@ -101,13 +94,12 @@ async function searchCheckout(
 }
 
 /** What the next issue will invoice, and what the buyer will owe then. This follows the state machine's issue.ts. */
-function sumAccount({ deposit, invoices, lines, prepaid, purchases }: PayerAccountView): {
+export function sumAccount({ deposit, invoices, lines, prepaid, purchases }: PayerAccountView): {
   total: number
   balance: number
 } {
   let total = sum([...purchases, ...lines].map((line) => Math.max(0, line.total)))
   for (const line of lines) if (line.total < 0 && -line.total <= total) total += line.total
-  if (Number.isNaN(total)) return { total, balance: total }
   const owed = sum([total, -prepaid, ...invoices.map(({ balance }) => balance)])
   return { total, balance: total === 0 ? owed : owed - Math.max(0, Math.min(deposit, owed)) }
 }
@@ -242,7 +234,6 @@ async function getTill(
     after = page.next
   }
   const totals = sumByMethod(all)
-  if (Number.isNaN(totals.net)) return tooLarge()
   const cashiers = [...new Set(all.map(({ by }) => by))].map((by) => {
     const byName = by && names.get(by)
     return {
@@ -251,7 +242,14 @@ async function getTill(
       ...sumByMethod(all.filter((one) => one.by === by)),
     }
   })
-  return jsonAnswer(200, { day, timeZone, currency: book.currency, cashiers, ...totals } satisfies TillBody)
+  return jsonAnswer(200, {
+    day,
+    timeZone,
+    currency: book.currency,
+    cashiers,
+    ...totals,
+    ...markCapped(totals),
+  } satisfies TillBody)
 }
 
 function sumTakings(takings: readonly TakingView[]): Omit<MethodTotalBody, 'method'> {

@@ -202,7 +202,7 @@ test('a currency with three decimals is exact in every document', async () => {
   expect(await must(`${sale.path}/totals`)).toMatchObject({ total: 1_467_592, commission: 123_457 })
 })
 
-test('amounts near 2^53 stay exact, and a sum beyond that is split or refused', async () => {
+test('amounts near 2^53 stay exact, and a sum beyond that is split or capped', async () => {
   const { id } = await must('/consignors', { name: 'Midas', commission })
   const [sale, ann, bob] = [await openSale(), await register('Ann'), await register('Bob')]
   const price = amountMax - 2
@@ -218,13 +218,14 @@ test('amounts near 2^53 stay exact, and a sum beyond that is split or refused', 
         return status === 200 ? text : `${status} ${JSON.parse(text).code}`
       }),
     )
-  const tooLarge = '422 limit_exceeded'
-  expect(await listResults()).toEqual([tooLarge, expect.stringContaining('"net":0'), tooLarge, tooLarge])
+  const capped = expect.stringContaining('"capped":true')
+  const workbook = expect.stringMatching(/^PK/)
+  expect(await listResults()).toEqual([capped, expect.stringContaining('"net":0'), capped, workbook])
   const invoices = await sale.issue()
   expect(invoices.map(({ total }) => total)).toEqual([price, 1_000, price])
   for (const { id, total } of invoices)
     await must(`/invoices/${id}/payments`, { amount: total, method: 'cash' })
-  expect(await listResults()).toEqual([expect.stringContaining('"balance":0'), tooLarge, tooLarge, tooLarge])
+  expect(await listResults()).toEqual([expect.stringContaining('"balance":0'), capped, capped, workbook])
   for (const document of ['pdf', 'receipt'])
     expect(await download(`/invoices/${invoices[0]?.id}/${document}`)).toContain('90,071,992,547,409.89 USD')
   expect(await must(`${sale.path}/statements`)).toMatchObject({

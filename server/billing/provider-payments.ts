@@ -150,6 +150,8 @@ export interface NewCharge {
   readonly kind?: AttemptView['kind'] | undefined
   /** After a restore, the first call returns `look_first`. Record the payments that the provider lists, then retry with `true`. */
   readonly hasLooked?: boolean | undefined
+  /** Asks for all of the payer's open invoices in the book. */
+  readonly isWholeBill?: true | undefined
   readonly by?: SubjectId | undefined
 }
 
@@ -181,10 +183,10 @@ export type ChargeDecision =
     }
 
 export async function beginCharge(cluster: Books, charge: NewCharge): Promise<ChargeDecision> {
-  const { by, hasLooked = false, invoiceId, kind = 'charge', provider, purchaseId } = charge
+  const { by, hasLooked = false, invoiceId, isWholeBill, kind = 'charge', provider, purchaseId } = charge
   const bookId = bookIdOfRecord(purchaseId ?? invoiceId ?? '')
   if (bookId === undefined) return { outcome: 'not_found' }
-  const fields = compact({ bookId, invoiceId, purchaseId, provider, kind, hasLooked, by })
+  const fields = compact({ bookId, invoiceId, purchaseId, provider, kind, hasLooked, by, isWholeBill })
   const { attempt, outcome } = await send(cluster, { type: 'begin_charge', ...fields }, 'charge_decided')
   return { outcome, ...(attempt && { attempt: keyAttempt(attempt) }) } as ChargeDecision
 }

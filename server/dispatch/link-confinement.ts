@@ -33,6 +33,7 @@ const ofAccount: ReadonlySet<OperationId> = new Set([
 const lists: ReadonlySet<OperationId> = new Set([
   'listOwnBids',
   'listBuyerInvoices',
+  'listBills',
   'listBuyerPurchases',
   'listBuyerOffers',
   'listOffers',

@@ -32,6 +32,7 @@ import { bookEvents } from './domains/billing/book-events.ts'
 import { cardReads } from './domains/billing/cards/reads.ts'
 import { consignorReads } from './domains/billing/consignors/reads.ts'
 import { givingReads } from './domains/billing/giving/reads.ts'
+import { guestReads } from './domains/billing/guests/reads.ts'
 import { invoiceReads } from './domains/billing/invoices/reads.ts'
 import { billingReads } from './domains/billing/reads.ts'
 import { resaleReads } from './domains/billing/resale/reads.ts'
@@ -129,6 +130,7 @@ export const reads = {
   ...invoiceReads,
   ...cardReads,
   ...givingReads,
+  ...guestReads,
   ...incidentReads,
   ...intentReads,
 }

@@ -8,10 +8,10 @@ import { readFairValue } from '../../../protocol/lot-value.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { BillingBookView, StaffTerms } from '../../../state-cluster/index.ts'
 import type { Details } from '../../people/contacts.ts'
+import { capSum, markCapped } from '../capped-sums.ts'
 import { findDonorContact } from './donor-contact.ts'
 import { accounts, type Bookkeeper, type Entry, type KeptPurchase } from './entries.ts'
 import { toDecimalCell } from './formats.ts'
-import { TooLargeError } from './reader.ts'
 
 export interface SaleRecords {
   readonly book: BillingBookView
@@ -23,20 +23,14 @@ export interface SaleRecords {
 
 export type Person = Details & { readonly paddle?: number | undefined }
 
-function toAmount(sum: bigint): number {
-  if (!Number.isSafeInteger(Number(sum)))
-    throw new TooLargeError('a total exceeds the largest supported amount: use the accounts export')
-  return Number(sum)
-}
-
 const addUp = (amounts: Iterable<number>): number =>
-  toAmount([...amounts].reduce((sum, amount) => sum + BigInt(amount), 0n))
+  capSum([...amounts].reduce((sum, amount) => sum + BigInt(amount), 0n))
 
 export function computeTotals({ book, entries, keeper, lots }: SaleRecords): SaleTotalsBody {
   const balances = new Map<string, bigint>()
   for (const { postings } of entries)
     for (const { amount, kind } of postings) balances.set(kind, (balances.get(kind) ?? 0n) + BigInt(amount))
-  const debit = (kind: string): number => toAmount(balances.get(kind) ?? 0n)
+  const debit = (kind: string): number => capSum(balances.get(kind) ?? 0n)
   const credit = (kind: string): number => 0 - debit(kind)
   const purchases = [...keeper.live.values()]
   const soldIds = new Set(purchases.map(({ auctionId }) => auctionId))
@@ -83,6 +77,7 @@ export function computeTotals({ book, entries, keeper, lots }: SaleRecords): Sal
     ...{ ...parts, discounts, total, uninvoiced, paid: addUp([total, -outstanding]), outstanding },
     ...(debit(accounts.simulated) !== 0 && { simulated: debit(accounts.simulated) }),
     ...(testPayments !== 0 && { testPayments }),
+    ...markCapped({ ...parts, discounts, total, uninvoiced, outstanding }),
     commission: credit(accounts.commission),
     incomplete: purchases.filter(({ hasUnknownCharges }) => hasUnknownCharges).length,
   }
@@ -210,6 +205,7 @@ function listTotals(totals: SaleTotalsBody): Rows {
   return [
     ['Sale', totals.title],
     ['Currency', totals.currency],
+    ...(totals.capped ? [['Warning', 'Some sums are too large to show. Correct the absurd amounts.']] : []),
     ['Lots sold', totals.sold],
     ['Lots unsold', totals.unsold],
     ['Lots still open', totals.open],

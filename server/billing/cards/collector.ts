@@ -47,13 +47,14 @@ export class Collector {
   }
 
   /** Returns the address of the one page on which the balance can be paid. `backUrl` is where the buyer goes afterwards. */
-  openCheckout(invoice: InvoiceBody, backUrl: string): Promise<string> {
+  openCheckout(invoice: InvoiceBody, backUrl: string, isWholeBill?: true): Promise<string> {
     const link = this.#link
-    const fault = invoice.balance > 0 ? findChargeFault(invoice.balance, invoice.currency) : undefined
+    const fault =
+      invoice.balance > 0 && !isWholeBill ? findChargeFault(invoice.balance, invoice.currency) : undefined
     if (fault !== undefined) throw new CardRefusal('amount', fault)
     return link.exclusively(invoice.id, async () => {
       for (let round = 0; round <= rivalsPerRequest; round++) {
-        const { attempt, outcome } = await this.#begin(invoice, { kind: 'checkout' })
+        const { attempt, outcome } = await this.#begin(invoice, { kind: 'checkout', isWholeBill })
         if (outcome === 'begun' || outcome === 'resumed')
           return await this.#openPage(invoice, attempt, backUrl)
         if (outcome === 'paid' || outcome === 'void')
@@ -64,7 +65,7 @@ export class Collector {
             'a lot on this invoice may be paid already, so staff must check it first',
           )
         if (attempt === undefined) break
-        const url = await this.#reusePage(attempt, backUrl)
+        const url = attempt.isWholeBill === isWholeBill ? await this.#reusePage(attempt, backUrl) : undefined
         if (url !== undefined) return url
         if (attempt.kind === 'charge' && round > 0) break
         await this.#follow(attempt, { closesPage: true })
@@ -155,7 +156,7 @@ export class Collector {
   }
 
   /** Asks Stripe about the undecided attempts of an invoice's payer. */
-  async check({ bidderId, bookId }: Debt): Promise<void> {
+  async check({ bidderId, bookId }: Pick<Debt, 'bidderId' | 'bookId'>): Promise<void> {
     const { attempts } = await readUndecided(this.#link.cluster, bookId)
     for (const attempt of attempts) if (attempt.payerId === bidderId) await this.follow(attempt)
   }
@@ -170,6 +171,9 @@ export class Collector {
   }
 
   async #isOutdated(attempt: ChargeAttempt): Promise<boolean> {
+    const { amount, bookId, isWholeBill, payerId } = attempt
+    if (isWholeBill)
+      return (await this.#link.cluster.read(reads.openInvoicesTotal, { bookId, payerId })) !== amount
     return (await readInvoice(this.#link, attempt))?.balance !== attempt.amount
   }
 
@@ -283,7 +287,7 @@ export class Collector {
     })
   }
 
-  async #begin(invoice: Debt, how: Pick<NewCharge, 'by' | 'kind'>): Promise<ChargeDecision> {
+  async #begin(invoice: Debt, how: Pick<NewCharge, 'by' | 'kind' | 'isWholeBill'>): Promise<ChargeDecision> {
     const { cluster, report } = this.#link
     const { bidderId: payerId, bookId, id: invoiceId, lines } = invoice
     const charge = { ...how, invoiceId, provider: 'stripe' } as const

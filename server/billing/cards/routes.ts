@@ -1,10 +1,13 @@
 /** HTTP handlers for card payments: Checkout, the pay page, saved cards, charges and Stripe's webhook. Source: docs/reference/billing.md. */
+
 import { StripeCallError } from '../../../lib/stripe/errors.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
 import type { CardCheckBody, ChargeOutcome, ChargesBody } from '../../../protocol/billing/cards.ts'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
 import { type BillingBookView, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../access/features.ts'
 import { may, theServer } from '../../access/policy.ts'
 import type { ServerConfig } from '../../config.ts'
 import { jsonAnswer, problemAnswer } from '../../http/answers.ts'
@@ -64,9 +67,9 @@ export function cardHandlers(context: CardContext) {
     (await findInvoice(call, invoice.id))?.invoice ?? invoice
 
   return {
-    openCardCheckout: (call, { returnTo }, found) =>
+    openCardCheckout: (call, body, found) =>
       withInvoice(call, found, async (cards, invoice) => ({
-        url: await openCheckout(context, cards, call, invoice, returnTo),
+        url: await openCheckout(context, cards, call, invoice, body),
       })),
     checkCardPayment: (call, _, found) =>
       withInvoice(call, found, async ({ collector, link }, invoice) => {
@@ -143,10 +146,14 @@ function openCheckout(
   { collector, link }: Cards,
   call: Call,
   invoice: InvoiceBody,
-  returnTo?: string,
+  { returnTo, wholeBill }: HttpBodyOf<'openCardCheckout'> = {},
 ): Promise<string> {
   const path = returnTo === undefined ? `${context.mailLinks.buildPayPath(invoice.id)}?check` : `/${returnTo}`
-  return link.forRequest(async () => await collector.openCheckout(invoice, findBaseUrl(context, call) + path))
+  return link.forRequest(async () => {
+    if (wholeBill && !(await isFeatureOn(call.cluster, 'whole_gala')))
+      throw new CardRefusal('other', 'wholeBill needs the feature "whole_gala": pay each invoice by itself')
+    return await collector.openCheckout(invoice, findBaseUrl(context, call) + path, wholeBill || undefined)
+  })
 }
 
 /** An invoice whose outcome is not known in time counts as pending. */

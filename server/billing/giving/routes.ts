@@ -26,6 +26,7 @@ import {
   type Rejected,
   reads,
 } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../access/features.ts'
 import { may } from '../../access/policy.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../../http/answers.ts'
 import type { Call, Handlers } from '../../http/route.ts'
@@ -51,10 +52,17 @@ const causes: Readonly<Record<string, string>> = {
   'not_admitted ': 'the giver needs an approved paddle in this sale',
   'not_the_seller ': 'only the staff of the sale can do this for a paddle, or undo what they entered',
   'terms_invalid paddle': 'paddle and bidderId name different people',
+  'state_changed declined': 'this pledge was declined or taken back: enter it again for the paddle',
+  'state_changed removed': 'its appeal or item was removed: decline this pledge',
+  'limit_exceeded held': 'too many of your pledges have had to wait for the staff: please speak to them',
+  'limit_exceeded perPerson': 'this would be more units than one person may order',
   'amount_invalid ': 'the amount is too large',
   'limit_exceeded waiting': `${waitingLinesMax} lines are waiting for this person's next invoice: issue it first`,
   'limit_exceeded pledges': `a guest can pledge ${pledgesPerPersonMax} times in a sale: ask the staff to enter more`,
 }
+
+/** The record that each command names by id. */
+const named = { donate: 'appeal', order_item: 'item', approve_pledge: 'waiting pledge' } as const
 
 const missing = (what: string): HttpAnswer =>
   problemAnswer('not_found', { detail: `this sale has no such ${what}` })
@@ -98,6 +106,12 @@ export function givingHandlers(context: Context) {
             quantity,
           })
         : missing('item'),
+    approvePledge: (call, _, book) => {
+      const id = call.params['pledgeId'] ?? ''
+      return isOf(book, id)
+        ? pledge(context, call, book, { type: 'approve_pledge', ...onBook(call, book), id })
+        : missing(named.approve_pledge)
+    },
     listDonations: (call, _, book) => listPledges(context, call, book, 'donation'),
     listItemOrders: (call, _, book) => listPledges(context, call, book, 'item'),
     cancelDonation: (call, _, book) => cancelPledge(call, book, 'donation'),
@@ -199,10 +213,10 @@ async function pledge(
   context: Context,
   call: Call,
   book: BillingBookView,
-  command: Extract<Command, { readonly type: 'donate' | 'order_item' }>,
+  command: Extract<Command, { readonly type: keyof typeof named }>,
 ): Promise<HttpAnswer> {
   const reply = await proposeToBook(call, command)
-  if (!reply.ok) return explain(reply, command.type === 'donate' ? 'appeal' : 'item')
+  if (!reply.ok) return explain(reply, named[command.type])
   if (reply.type !== 'giving_record') throw new Error(`${command.type} got the reply ${reply.type}`)
   const view = await call.cluster.read(reads.pledge, { bookId: book.id, id: reply.id })
   const [made] = await describePledges(context, call, book, view === undefined ? [] : [view])
@@ -228,8 +242,13 @@ async function listPledges(
     after,
     ...(payerId && { payerId }),
   })
+  const addsWaiting = page.next === undefined && (await isFeatureOn(cluster, 'one_account'))
+  const waiting = addsWaiting
+    ? await cluster.read(reads.waitingPledges, { bookId: book.id, ...(payerId && { payerId }) })
+    : []
+  const pledges = [...page.pledges, ...waiting.filter((one) => one.kind === kind)]
   return jsonAnswer(200, {
-    [kind === 'item' ? 'orders' : 'donations']: await describePledges(context, call, book, page.pledges),
+    [kind === 'item' ? 'orders' : 'donations']: await describePledges(context, call, book, pledges),
     ...(page.next !== undefined && { next: String(page.next) }),
   })
 }

@@ -10,12 +10,12 @@
  */
 import { payWithinMs } from '../../../../../protocol/billing/card-terms.ts'
 import { type SubjectId, timelineOf } from '../../../../../protocol/ids.ts'
-import type { Amount } from '../../../../../protocol/money.ts'
+import { type Amount, addCapped } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../../domain.ts'
 import { queueMailEntry } from '../../buyers/mail.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
-import type { Invoice } from '../invoices/invoice.ts'
+import { type Invoice, listPooledInvoices } from '../invoices/invoice.ts'
 import type { BeginCharge, ChargeDecided, RecordAttempt } from './commands.ts'
 import { dueFor, findParking, lotOf } from './cover.ts'
 import { type AttemptRecorded, attemptRecorded } from './events.ts'
@@ -45,6 +45,14 @@ export function beginCharge(context: ApplyContext, command: BeginCharge): Reply 
   })
 }
 
+const listOpenInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
+  listPooledInvoices(book, payerId).filter(
+    ({ balance, issued }) => balance > 0 && issued.payeeId === undefined,
+  )
+
+export const sumOpenInvoices = (book: Book, payerId: SubjectId): Amount =>
+  listOpenInvoices(book, payerId).reduce((sum, { balance }) => addCapped(sum, balance), 0)
+
 function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void' | 'paid' {
   const invoice = invoiceFor(book, command)
   const purchase = book.purchase(command.purchaseId ?? '')
@@ -52,6 +60,12 @@ function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void'
   if (payerId === undefined) return 'not_found'
   if (purchase ? !isLive(purchase) : invoice?.status === 'credited') return 'void'
   const amount = purchase ? dueFor(book, purchase) : (invoice as Invoice).balance
+  if (amount > 0 && command.isWholeBill) {
+    const purchases = listOpenInvoices(book, payerId).flatMap(({ id }) =>
+      purchasesFor(book, { invoiceId: id }),
+    )
+    return { payerId, amount: sumOpenInvoices(book, payerId), invoice, purchases }
+  }
   return amount > 0 ? { payerId, amount, invoice, purchases: purchasesFor(book, command) } : 'paid'
 }
 
@@ -60,7 +74,7 @@ function decide(
   book: Book,
   command: BeginCharge,
 ): { readonly outcome: ChargeDecided['outcome']; readonly attempt?: Attempt } {
-  const { by, hasLooked, kind, provider, purchaseId } = command
+  const { by, hasLooked, isWholeBill, kind, provider, purchaseId } = command
   const { atMs, state } = context
   const debt = findDebt(book, command)
   if (typeof debt === 'string') return { outcome: debt }
@@ -75,7 +89,10 @@ function decide(
   const target = purchaseId === undefined ? { invoiceId: invoice?.id } : { purchaseId }
   const isSameTarget = ({ last }: Attempt): boolean =>
     last.purchaseId === target.purchaseId && last.invoiceId === target.invoiceId
-  const rivals = findRivals(book, attempts, debt, purchaseId === undefined)
+  const rivals = [
+    ...findRivals(book, attempts, debt, purchaseId === undefined),
+    ...attempts.filter((one) => isUndecided(one) && (isWholeBill || one.last.isWholeBill)),
+  ]
   const own = rivals.find(isSameTarget)
   if (own !== undefined && canResume(own.last, command, amount)) {
     if (atMs - own.last.atMs >= resumeEveryMs) updateAttempt(context, book, own, {})
@@ -100,7 +117,7 @@ function decide(
   const id = state.books.newId(book, 'c')
   const payByMs = isAllowed ? undefined : findDeadline(context, attempts, target)
   const fields = { id, payerId, provider, kind, status, amount, currency: book.header.currency } as const
-  book.append(context, attemptRecorded, { ...fields, ...compact({ ...target, by, payByMs }) })
+  book.append(context, attemptRecorded, { ...fields, ...compact({ ...target, by, payByMs, isWholeBill }) })
   if (status === 'no_card' && invoice !== undefined) mailInvoice(context, invoice)
   return isAllowed
     ? { outcome: 'begun', attempt: cardsOf(book).attempts.get(id) as Attempt }

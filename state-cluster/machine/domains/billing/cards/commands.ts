@@ -41,6 +41,8 @@ export const beginCharge = variant('begin_charge', 304, {
   /** The caller has reported the provider's earlier payments for this book. */
   hasLooked: flag,
   by: optional(person),
+  /** Asks for all of the payer's open invoices. The excess on this invoice then moves to the others as credit. */
+  isWholeBill: added(mark),
 })
 
 export const recordAttempt = variant('record_attempt', 305, {

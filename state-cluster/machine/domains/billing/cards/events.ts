@@ -46,6 +46,7 @@ export const attemptRecorded = bookEvent('attempt_recorded', 304, {
   pageId: optional(text()),
   reason: optional(text()),
   payByMs: optional(count),
+  isWholeBill: added(mark),
 })
 
 export const providerPaymentRecorded = bookEvent('provider_payment_recorded', 305, {

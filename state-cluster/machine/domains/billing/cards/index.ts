@@ -22,7 +22,12 @@ export const cards: Domain = {
   name: 'cards',
   firstCode: 304,
   commands: [
-    { ...commands.beginCharge, run: beginCharge, ...repeatable },
+    {
+      ...commands.beginCharge,
+      run: beginCharge,
+      ...repeatable,
+      feature: ({ isWholeBill }: commands.BeginCharge) => (isWholeBill ? 'whole_gala' : 'cards'),
+    },
     { ...commands.recordAttempt, run: recordAttempt, ...repeatable },
     {
       ...commands.recordProviderPayment,

@@ -5,6 +5,7 @@ import {
   flag,
   id,
   list,
+  mark,
   message,
   optional,
   text,
@@ -42,6 +43,7 @@ export const attemptView = message('attempt', {
   pageId: optional(text()),
   reason: optional(text()),
   payByMs: optional(count),
+  isWholeBill: added(mark),
 })
 export type AttemptView = ValueOf<typeof attemptView>
 

@@ -51,6 +51,7 @@ export function viewAttempt(book: Book, { begunAtMs, last }: Attempt): AttemptVi
   return {
     ...viewAbout(last, begunAtMs),
     ...compact({ kind, status, lots: packLotsFor(book, last), changedAtMs, pageId, reason, payByMs }),
+    ...(last.isWholeBill && { isWholeBill: true }),
   }
 }
 

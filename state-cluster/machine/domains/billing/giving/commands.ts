@@ -5,12 +5,17 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { accepted } from '../../../domain.ts'
 import { bookCommand } from '../book-commands.ts'
 import { recordId } from '../ids.ts'
-import { appealShape, itemShape, settingsShape } from './events.ts'
+import { appealShape, itemShape, perPerson, settingsShape } from './events.ts'
 
 export const setGiving = bookCommand('set_giving', 336, settingsShape)
 /** These two commands create a new record if `id` is absent. */
 export const setAppeal = bookCommand('set_appeal', 337, { id: optional(recordId), ...appealShape })
-export const setSaleItem = bookCommand('set_sale_item', 338, { id: optional(recordId), ...itemShape })
+export const setSaleItem = bookCommand(
+  'set_sale_item',
+  338,
+  { id: optional(recordId), ...itemShape },
+  { perPerson },
+)
 export const removeOffering = bookCommand('remove_offering', 339, { id: recordId })
 
 /** The donor or buyer. Default: the sender of the command. */

@@ -4,6 +4,7 @@
  * They are appended without the book's header, because a draft can still change its currency or be deleted.
  */
 import {
+  added,
   count,
   flag,
   id,
@@ -49,9 +50,12 @@ export const itemShape = {
   open: flag,
 }
 
+/** The most units that one guest can order. */
+export const perPerson = added(integer(1, itemUnitsMax))
+
 export const givingSet = bookEvent('giving_set', 336, { by, ...settingsShape })
 export const appealSet = bookEvent('appeal_set', 337, { id: recordId, by, ...appealShape })
-export const saleItemSet = bookEvent('sale_item_set', 338, { id: recordId, by, ...itemShape })
+export const saleItemSet = bookEvent('sale_item_set', 338, { id: recordId, by, ...itemShape, perPerson })
 /** An appeal or an item is removed. */
 export const offeringRemoved = bookEvent('offering_removed', 339, { id: recordId, by })
 /** A draft is deleted. Its id is free again, and a new sale with that id must start empty. */

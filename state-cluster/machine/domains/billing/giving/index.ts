@@ -38,7 +38,11 @@ export const giving: Domain = {
   commands: [
     define(commands.setGiving, 'staff', setGiving),
     define(commands.setAppeal, 'staff', setAppeal),
-    define(commands.setSaleItem, 'staff', setSaleItem),
+    {
+      ...define(commands.setSaleItem, 'staff', setSaleItem),
+      feature: ({ perPerson }: commands.SetSaleItem) =>
+        perPerson === undefined ? 'sale_day' : 'one_account',
+    },
     define(commands.removeOffering, 'staff', removeOffering),
     define(commands.donate, 'guests', donate),
     define(commands.orderItem, 'guests', orderItem),

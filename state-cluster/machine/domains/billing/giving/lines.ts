@@ -37,8 +37,13 @@ export function chargeTax(
 }
 
 /** Returns the id of the new line. */
-export function writeLine(context: ApplyContext, book: Book, giver: Paddle, line: NewLine): string {
-  const id = context.state.books.newId(book, 'l')
+export function writeLine(
+  context: ApplyContext,
+  book: Book,
+  giver: Paddle,
+  line: NewLine,
+  id = context.state.books.newId(book, 'l'),
+): string {
   const holder = { payerId: giver.bidderId, paddle: giver.number, disclosure: disclosureOf(giver) }
   book.write(context, invoiceLineAdded, { ...line, ...holder, id })
   return id

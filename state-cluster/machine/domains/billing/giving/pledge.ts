@@ -3,11 +3,12 @@
  *
  * | command | rejections, in the order of the checks | events |
  * |---|---|---|
- * | donate, order_item | state_changed (`draft`) · not_the_seller · not_admitted · bidder_blocked · terms_invalid (`id`) · state_changed (`closed`, `price`, `stock`) · amount_invalid · limit_exceeded | invoice_line_added |
- * | cancel_pledge | terms_invalid (`id`) · not_the_seller · state_changed (`invoiced`) | invoice_line_removed, or credit_note_issued and payment_recorded |
+ * | donate, order_item | state_changed (`draft`) · not_the_seller · not_admitted · bidder_blocked · terms_invalid (`id`) · state_changed (`closed`, `price`, `stock`) · amount_invalid · limit_exceeded | invoice_line_added, or pledge_held |
+ * | cancel_pledge | terms_invalid (`id`) · not_the_seller · state_changed (`invoiced`) | pledge_declined, invoice_line_removed, or credit_note_issued and payment_recorded |
  *
  * Source: docs/reference/spec.md GIVE2 to GIVE4.
  */
+
 import { doubleTapMs, pledgesPerPersonMax } from '../../../../../protocol/billing/giving-terms.ts'
 import { waitingLinesMax } from '../../../../../protocol/billing/invoice-terms.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../domain.ts'
@@ -16,6 +17,7 @@ import { refuseBlocked } from '../../auctions/sales/admission.ts'
 import { join } from '../../auctions/sales/joining.ts'
 import type { Paddle } from '../../auctions/sales/sales.ts'
 import type { Book } from '../book.ts'
+import { heldPledgesOf, holdPledge, isImplausible, pledgeDeclined } from '../guests/held-pledges.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { findBuyer, refuseField, refuseState } from '../resale/admission.ts'
 import type { CancelPledge, Donate, OrderItem } from './commands.ts'
@@ -24,6 +26,8 @@ import { cancelLine, chargeTax, type NewLine, writeLine } from './lines.ts'
 
 /** The pledges of a sale stay far enough below the largest amount for its totals and accounts to be computed. */
 const pledgedAtMost = 2 ** 50
+/** So one pledge, even from staff, cannot use up that sum. */
+const pledgeAtMost = 2 ** 45
 
 type Wanted = Pick<NewLine, 'kind' | 'price' | 'offeringId' | 'quantity'>
 
@@ -52,7 +56,41 @@ function findRepeat({ atMs }: ApplyContext, book: Book, giver: Paddle, wanted: W
   return earlier && { ok: true, type: 'giving_record', id: earlier.line.id, isRepeat: true }
 }
 
-function addPledge(context: ApplyContext, book: Book, giver: Paddle, line: NewLine): Reply {
+function addOrHold(
+  context: ApplyContext,
+  book: Book,
+  giver: Paddle,
+  command: Donate | OrderItem,
+  line: NewLine,
+): Reply {
+  if (context.state.group.has('one_account')) {
+    if (line.total > pledgeAtMost) return refuse('amount_invalid')
+    if (!book.hasStaff(command) && isImplausible(book, giver, line))
+      return holdPledge(context, book, giver, line, command.again)
+  }
+  return addPledge(context, book, giver, line)
+}
+
+/** The units of an item that a person has ordered, including those that wait for staff. */
+function countUnits(book: Book, { bidderId }: Paddle, itemId: string): number {
+  const { byPayer, waiting } = heldPledgesOf(book)
+  const live = (givingOf(book).byPayer.get(bidderId) ?? []).filter(({ status }) => status === 'live')
+  return [
+    ...live.map(({ line }) => line),
+    ...(byPayer.get(bidderId) ?? []).filter(({ id }) => waiting.has(id)),
+  ]
+    .filter(({ offeringId }) => offeringId === itemId)
+    .reduce((sum, { quantity = 1 }) => sum + quantity, 0)
+}
+
+/** `id` is that of a pledge which has waited for staff. */
+export function addPledge(
+  context: ApplyContext,
+  book: Book,
+  giver: Paddle,
+  line: NewLine,
+  id?: string,
+): Reply {
   const { byPayer, totals } = givingOf(book)
   const { bidderId } = giver
   if (line.total > pledgedAtMost - totals.donation.amount - totals.item.amount)
@@ -64,7 +102,7 @@ function addPledge(context: ApplyContext, book: Book, giver: Paddle, line: NewLi
   if (isOwn && (byPayer.get(bidderId)?.length ?? 0) >= pledgesPerPersonMax)
     return { ok: false, code: 'limit_exceeded', field: 'pledges' }
   if (isOwn) join(context.state, giver)
-  return { ok: true, type: 'giving_record', id: writeLine(context, book, giver, line), isRepeat: false }
+  return { ok: true, type: 'giving_record', id: writeLine(context, book, giver, line, id), isRepeat: false }
 }
 
 export function donate(context: ApplyContext, book: Book, command: Donate): Reply {
@@ -79,7 +117,7 @@ export function donate(context: ApplyContext, book: Book, command: Donate): Repl
   if (repeat !== undefined) return repeat
   if ((appeal?.open ?? donations) === false && !book.hasStaff(command)) return refuseState('closed')
   const description = appeal?.title ?? 'Donation'
-  return addPledge(context, book, giver, {
+  return addOrHold(context, book, giver, command, {
     ...wanted,
     description,
     tax: 0,
@@ -103,12 +141,19 @@ export function orderItem(context: ApplyContext, book: Book, command: OrderItem)
   if ((command.price ?? item.price) !== item.price) return refuseState('price')
   if (item.stock !== undefined && quantity > item.stock - giving.tallyOf(offeringId).count)
     return refuseState('stock')
+  const { perPerson } = item
+  if (
+    perPerson !== undefined &&
+    !book.hasStaff(command) &&
+    quantity > perPerson - countUnits(book, giver, offeringId)
+  )
+    return { ok: false, code: 'limit_exceeded', field: 'perPerson' }
   const value = item.value === undefined ? undefined : item.value * quantity
   const taxed =
     Math.max(wanted.price, value ?? 0) <= pledgedAtMost && chargeTax(giver, item.taxable, wanted.price)
   if (!taxed) return refuse('amount_invalid')
   const described = { description: item.title, ...(value !== undefined && { value }) }
-  return addPledge(context, book, giver, { ...wanted, ...described, ...taxed, by })
+  return addOrHold(context, book, giver, command, { ...wanted, ...described, ...taxed, by })
 }
 
 /** Guests cancel only what they entered themselves, and only until it is invoiced. A repeat changes nothing. */
@@ -116,6 +161,12 @@ export function cancelPledge(context: ApplyContext, book: Book, command: CancelP
   const { id, subject: by } = command
   const isStaff = book.hasStaff(command)
   const pledge = givingOf(book).byId.get(id)
+  const { byId, waiting } = heldPledgesOf(book)
+  const held = pledge === undefined ? byId.get(id) : undefined
+  if (held !== undefined && (isStaff || held.payerId === by)) {
+    if (waiting.has(id)) book.write(context, pledgeDeclined, { id, payerId: held.payerId, by })
+    return { ok: true, type: 'done' }
+  }
   if (pledge === undefined || pledge.status === 'replaced' || !(isStaff || pledge.line.payerId === by))
     return refuseField('id')
   if (pledge.status === 'cancelled') return { ok: true, type: 'done' }

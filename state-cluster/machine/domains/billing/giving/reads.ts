@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/spec.md GIVE6.
  */
+
 import {
   count,
   flag,
@@ -22,10 +23,11 @@ import { readOfGroup } from '../../../read.ts'
 import { visibleCount, visibleReserve } from '../../auctions/visibility.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { disclosure } from '../events.ts'
+import { type HeldPledge, heldPledgesOf } from '../guests/held-pledges.ts'
 import { bookId, ofBook, recordId } from '../ids.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
 import { holderIn } from '../view.ts'
-import { appealShape, itemShape } from './events.ts'
+import { appealShape, itemShape, perPerson } from './events.ts'
 import { givingOf, isSpent, type Pledge } from './giving.ts'
 
 /** Pledges or lots that one read looks at. */
@@ -38,7 +40,7 @@ const givingView = message('giving', {
   donors: count,
   ordered: count,
   appeals: list(message('appeal', { id: recordId, ...appealShape, raised: count, pledges: count })),
-  items: list(message('item', { id: recordId, ...itemShape, sold: count })),
+  items: list(message('item', { id: recordId, ...itemShape, sold: count, perPerson })),
 })
 export type GivingView = ValueOf<typeof givingView>
 
@@ -77,7 +79,7 @@ const giving = readOfGroup({
 
 const pledgeKind = word({ donation: 1, item: 2 })
 
-const pledgeView = message('pledge', {
+export const pledgeView = message('pledge', {
   id: recordId,
   kind: pledgeKind,
   description: text(),
@@ -91,7 +93,7 @@ const pledgeView = message('pledge', {
   disclosure,
   by: optional(id<SubjectId>()),
   at: count,
-  status: word({ pledged: 1, invoiced: 2, cancelled: 3 }),
+  status: word({ pledged: 1, invoiced: 2, cancelled: 3, waiting: 4 }),
   invoiceId: optional(recordId),
 })
 export type PledgeView = ValueOf<typeof pledgeView>
@@ -124,6 +126,15 @@ function viewPledge(book: Book, { line, status }: Pledge): PledgeView {
   }
 }
 
+/** For a held pledge that has not been approved. */
+export function viewHeldPledge(book: Book, held: HeldPledge): PledgeView {
+  const view = viewPledge(book, {
+    line: { ...held, type: 'invoice_line_added', taxBasisPoints: 0 },
+    status: 'cancelled',
+  })
+  return heldPledgesOf(book).waiting.has(held.id) ? { ...view, status: 'waiting' } : view
+}
+
 const pledge = readOfGroup({
   code: 337,
   args: record('pledge', { bookId, id: recordId }),
@@ -131,8 +142,9 @@ const pledge = readOfGroup({
   scope: ofBook,
   run({ state }, { bookId, id }) {
     const book = state.books.get(bookId)
-    const found = book && givingOf(book).byId.get(id)
-    return book && found && viewPledge(book, found)
+    if (book === undefined) return undefined
+    const [found, held] = [givingOf(book).byId.get(id), heldPledgesOf(book).byId.get(id)]
+    return found ? viewPledge(book, found) : held && viewHeldPledge(book, held)
   },
 })
 

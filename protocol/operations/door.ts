@@ -1,0 +1,90 @@
+/** Operations for check-in, pledges that wait for staff, and self-checkout. */
+import { pledgeMadeBody } from '../billing/giving.ts'
+import { billsBody, checkedOutBody, doorBody, doorGuestBody } from '../door.ts'
+import { decided, type Operation } from './operation.ts'
+
+const staff = ['seller', 'operator'] as const
+const changes = [
+  ...decided,
+  'not_found',
+  'sale_not_found',
+  'not_the_seller',
+  'not_admitted',
+  'state_changed',
+] as const
+const atDoor = {
+  allow: staff,
+  resource: 'sale',
+  permission: 'paddles.admit',
+  audit: 'dispatcher',
+  status: 200,
+  answer: doorGuestBody,
+} as const
+
+export const doorOperations = {
+  showDoor: {
+    method: 'GET',
+    path: '/sales/:id/door',
+    summary: 'Finds guests, counts arrivals, and lists what waits for staff',
+    allow: staff,
+    resource: 'sale',
+    permission: 'paddles.read',
+    audit: 'none',
+    query: 'door',
+    status: 200,
+    answer: doorBody,
+    refusals: ['not_found', 'sale_not_found', 'not_the_seller'],
+  },
+  checkIn: {
+    ...atDoor,
+    method: 'POST',
+    path: '/sales/:id/arrivals',
+    summary: 'Marks a guest as arrived, with their paddle number and corrected details',
+    body: 'checkIn',
+    refusals: [...changes, 'bidder_blocked', 'paddle_taken'],
+  },
+  undoCheckIn: {
+    ...atDoor,
+    method: 'DELETE',
+    path: '/sales/:id/arrivals/:subject',
+    summary: "Takes back a guest's arrival. The paddle stays",
+    refusals: changes,
+  },
+  approvePledge: {
+    method: 'POST',
+    path: '/sales/:id/pledges/:pledgeId/approval',
+    summary: 'Approves a donation or order that waits for staff. To decline it, cancel it',
+    allow: staff,
+    resource: 'sale-book',
+    permission: 'pledges.enter',
+    audit: 'dispatcher',
+    status: 201,
+    answer: pledgeMadeBody,
+    refusals: [...changes, 'bidder_blocked', 'amount_invalid'],
+  },
+  listBills: {
+    method: 'GET',
+    path: '/buyers/:id/bills',
+    summary: "Lists the caller's own total in each sale, including what is not invoiced yet",
+    allow: ['bidder'],
+    resource: 'none',
+    permission: 'bids.place',
+    audit: 'none',
+    status: 200,
+    answer: billsBody,
+    refusals: ['not_found'],
+  },
+  checkOut: {
+    method: 'POST',
+    path: '/sales/:id/self-checkout',
+    summary: 'Invoices what the caller owes so far. Later wins and pledges go on a further invoice',
+    allow: ['bidder'],
+    resource: 'sale-book',
+    permission: 'bids.place',
+    audit: 'none',
+    body: 'checkOut',
+    status: 200,
+    answer: checkedOutBody,
+    refusals: [...changes, 'balance_changed', 'amount_invalid', 'card_refused'],
+  },
+} as const satisfies Record<string, Operation>

@@ -1,0 +1,49 @@
+/** Decides which of a guest's details the door may correct. Source: docs/reference/spec.md GUEST1. */
+import { pick, pickBy } from 'es-toolkit'
+import { checkGuest } from '../../protocol/same-guest.ts'
+import type { Command, PersonView } from '../../state-cluster/index.ts'
+import { may } from '../access/policy.ts'
+import { problemAnswer } from '../http/answers.ts'
+import { identityOf, invalid } from '../http/call-parts.ts'
+import type { Call } from '../http/route.ts'
+import { isAccountInUse } from '../people/account-use.ts'
+import { isUsedElsewhere } from '../sign-in/sign-in-links.ts'
+import type { HttpAnswer } from '../transport/socket.ts'
+
+const fields = ['name', 'email', 'phone'] as const
+type Details = Partial<Record<(typeof fields)[number], string>>
+
+/** Returns the command, a refusal, or `undefined` if nothing differs. */
+export async function planCorrection(
+  call: Call,
+  person: PersonView,
+  given: Details,
+): Promise<Extract<Command, { readonly type: 'change_buyer' }> | HttpAnswer | undefined> {
+  const checked = checkGuest({ ...pickBy(given, Boolean), name: given.name ?? person.name })
+  if (!checked.ok) return invalid(`${checked.field} ${checked.fault}`)
+  const wanted = { email: '', phone: '', ...checked.guest }
+  const changed = fields.filter((field) => field in given && wanted[field] !== (person[field] ?? ''))
+  if (changed.length === 0) return undefined
+  const changes: Details = pick(wanted, changed)
+  const command = {
+    type: 'change_buyer',
+    buyerId: person.id,
+    ...changes,
+    ...(changes.email && { vouchFor: changes.email }),
+  } as const
+  if (may(call.identity, 'people.manage')) return command
+  if (person.addedBy !== undefined && !(await isClaimed(call, person, changes)))
+    return { ...command, onlyIfAddedBy: person.addedBy }
+  return problemAnswer('role_missing', {
+    detail: 'this guest uses their account, so only they or an operator can change these details',
+  })
+}
+
+/** A new address would hand over the account, so a bid or a saved card locks it too. */
+async function isClaimed(call: Call, person: PersonView, { email }: Details): Promise<boolean> {
+  return (
+    person.tokensValidAfterMs > 0 ||
+    (email !== undefined && (await isAccountInUse(call.cluster, person))) ||
+    (await isUsedElsewhere(call.cluster, identityOf(call).subject, person.id))
+  )
+}
