@@ -7,6 +7,7 @@ export const purchaseVias = [
   'correction',
   'second_chance',
   'after_sale',
+  'second_one',
   'relisting',
   'derived',
   'paper',

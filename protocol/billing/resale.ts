@@ -134,7 +134,7 @@ export const offerStatuses = ['open', 'accepted', 'declined', 'withdrawn', 'expi
 
 export const purchaseOfferBody = z.strictObject({
   id: z.string(),
-  kind: z.enum(['second_chance', 'after_sale']),
+  kind: z.enum(['second_chance', 'after_sale', 'second_one']),
   saleId: saleId.exactOptional(),
   auctionId,
   lot: z.string().exactOptional(),

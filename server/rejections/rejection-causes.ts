@@ -251,6 +251,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
     state_changed: ({ expected }, _cluster, { field }) => {
       if (field === 'paid')
         return 'the buyer has paid for the lot: undo the payment or cancel the purchase first'
+      if (field === 'released') return 'the lot has moved to another sale or gone back to its owner: restore it first'
       if (field === 'relisted') return 'the lot was listed again as another auction'
       return expected === undefined ? 'only a lot that has ended can be reopened' : undefined
     },

@@ -3,11 +3,13 @@
  *
  * Every step waits for its turn among the exports (export-pace.ts), so bids go first. Source: docs/reference/spec.md REPORT6.
  */
+
 import { setImmediate } from 'node:timers/promises'
 import { postingsMax } from '../../../protocol/billing/accounts.ts'
 import type { CalendarPeriod } from '../../../protocol/calendar.ts'
 import { exportTables, type TableRecord } from '../../../protocol/export-tables.ts'
 import type { AuctionId, GroupId, SaleId } from '../../../protocol/ids.ts'
+import { isPractice } from '../../../protocol/practice.ts'
 import {
   type BookEvent,
   type Cluster,
@@ -165,7 +167,8 @@ export class AccountsReader {
     for (let page = await readPage({ fromMs }); ; page = await readPage({ after: page.next })) {
       if (!page.isReady)
         throw new ClusterError('unavailable', 'earlier sales are still being entered in the books')
-      for (const { event } of page.events) if (isWanted(event)) bookIds.add(event.bookId)
+      for (const { event } of page.events)
+        if (isWanted(event) && !isPractice(event.bookId)) bookIds.add(event.bookId)
       if (page.isEnd) return bookIds
     }
   }

@@ -1,5 +1,6 @@
 /** HTTP handlers for card payments: Checkout, the pay page, saved cards, charges and Stripe's webhook. Source: docs/reference/billing.md. */
 
+import { isPractice } from '../../../protocol/practice.ts'
 import { StripeCallError } from '../../../lib/stripe/errors.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
 import type { CardCheckBody, ChargeOutcome, ChargesBody } from '../../../protocol/billing/cards.ts'
@@ -110,6 +111,7 @@ async function withCards(
   call: Call,
   use: (cards: Cards) => Promise<object>,
 ): Promise<HttpAnswer> {
+  if (isPractice(call.params['id'])) return problemAnswer('cards_off', { detail: 'a practice sale takes no cards' })
   if (cards === undefined)
     return problemAnswer('cards_off', { detail: 'the operator must set MARTILLO_STRIPE_KEY' })
   try {
@@ -232,7 +234,7 @@ async function redirectToStripe(context: CardContext, call: Call, invoice: Invoi
     headers: { Location: location, 'Cache-Control': 'no-store' },
     body: '',
   })
-  if (context.cards === undefined) return redirect('?problem=off')
+  if (context.cards === undefined || isPractice(invoice.id)) return redirect('?problem=off')
   try {
     return redirect(await openCheckout(context, context.cards, call, requireOwedToUs(invoice)))
   } catch (error) {

@@ -20,6 +20,7 @@ import {
 } from '../../../lib/wire/codec.ts'
 import { exportTables, type TableName } from '../../../protocol/export-tables.ts'
 import { type AuctionId, type GroupId, idLengthMax, timelineOf } from '../../../protocol/ids.ts'
+import { isPractice } from '../../../protocol/practice.ts'
 import type { PlacedEvent } from '../events.ts'
 import { type Read, type ReadSource, readOfGroup } from '../read.ts'
 import { streamCodes } from '../tables.ts'
@@ -125,9 +126,10 @@ function scan(
   let { floor, key, position } = start
   for (let left = limit; left > 0; ) {
     const isRemoved = mayBeRemoved && auctions.endOfRemoved(key as AuctionId) !== undefined
-    const events = isRemoved
-      ? []
-      : source.eventsAfter({ kind: streamCodes[kind], key }, Math.max(position, floor), left)
+    const events =
+      isRemoved || isPractice(key)
+        ? []
+        : source.eventsAfter({ kind: streamCodes[kind], key }, Math.max(position, floor), left)
     const end = events.findIndex((one) => one.position > start.head || (isOrdered && one.event.atMs >= toMs))
     for (const placed of end === -1 ? events : events.slice(0, end)) {
       const { atMs } = placed.event

@@ -3,8 +3,10 @@
  *
  * Source: docs/reference/spec.md PURCHASE8.
  */
+
 import { id, list, message, type ValueOf } from '../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../protocol/ids.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
 import type { DomainState } from '../../domain.ts'
 import { type Book, isLive } from './book.ts'
 import { findAccount } from './consignors/accounts.ts'
@@ -21,6 +23,7 @@ export const debtCodec = message('debt', {
 export type Debt = ValueOf<typeof debtCodec>
 
 export function findDebt(state: DomainState, book: Book, payerId: SubjectId): Debt | undefined {
+  if (isPractice(book.id)) return undefined
   if (findAccount(book, payerId).balance !== 0) return { bookId: book.id, kind: book.header.kind, lots: [] }
   const hasOpenInvoice = hooks.hasOpenInvoice?.(state, book, payerId) === true
   const lots = book

@@ -62,6 +62,7 @@ const via: Codec<PurchaseVia> = word({
   relisting: 6,
   derived: 7,
   paper: 16,
+  second_one: 24,
 })
 
 export const disclosure = word({ id: 1, name: 2, contact: 3 })

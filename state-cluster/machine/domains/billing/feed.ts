@@ -3,7 +3,9 @@
  *
  * Source: docs/reference/spec.md PURCHASE5.
  */
-import type { SubjectId } from '../../../../protocol/ids.ts'
+
+import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
 import type { BookEvent, DomainState } from '../../domain.ts'
 import type { BookId } from './ids.ts'
 
@@ -60,15 +62,20 @@ export function findFeedStart({ group, past }: DomainState, fromMs: number): num
   return low
 }
 
+export const isDeletedPractice = ({ sales }: DomainState, bookId: BookId): boolean =>
+  isPractice(bookId) && sales.get(bookId as SaleId) === undefined
+
 /** The books that name a person, oldest first. `next` is present if there may be more. */
 export function readBooksOf(
-  { past }: DomainState,
+  state: DomainState,
   personId: SubjectId,
   after: number,
   limit: number,
 ): { readonly bookIds: readonly BookId[]; readonly next?: number } {
-  const placed = past.eventsAfter('booksOf', personId, after, limit)
-  const bookIds = placed.flatMap(({ event }) => (event.type === 'book_joined' ? [event.bookId] : []))
+  const placed = state.past.eventsAfter('booksOf', personId, after, limit)
+  const bookIds = placed.flatMap(({ event }) =>
+    event.type === 'book_joined' && !isDeletedPractice(state, event.bookId) ? [event.bookId] : [],
+  )
   const last = placed.length === limit ? placed.at(-1) : undefined
   return { bookIds, ...(last && { next: last.position }) }
 }

@@ -3,12 +3,14 @@
  *
  * Source: docs/reference/spec.md PURCHASE7.
  */
+
 import type { SaleId, SubjectId } from '../../../../protocol/ids.ts'
 import { lotIdOf, lotOfId, numberAtPlace, placeOfLot } from '../../../../protocol/lots.ts'
 import type { DomainState } from '../../domain.ts'
 import { mergeAfter, OrderedSet } from '../../ordered-set.ts'
 import { listSharers } from '../links/shared-bills.ts'
 import { type Book, type BookPart, isLive, type Purchase } from './book.ts'
+import { isDeletedPractice } from './feed.ts'
 import type { BookId } from './ids.ts'
 import { holderIn } from './view.ts'
 
@@ -57,18 +59,20 @@ const eventsPerRead = 10_000
 
 /** Some of the books that name a person, each with its position in the person's index. `next` continues after them. */
 export function openBooksOf(
-  { books, past }: DomainState,
+  state: DomainState,
   personId: SubjectId,
   after: number,
 ): { readonly found: readonly { readonly position: number; readonly book: Book }[]; readonly next?: number } {
+  const { books, past } = state
   const placed = past.eventsAfter('booksOf', personId, after, booksPerRead)
   const found: { position: number; book: Book }[] = []
   let events = 0
   for (const { event, position } of placed) {
     const book = books.get((event as { readonly bookId: BookId }).bookId)
-    if (book !== undefined) found.push({ position, book })
+    if (book !== undefined && !isDeletedPractice(state, book.id)) found.push({ position, book })
     events += book?.events.length ?? 0
-    if (events >= eventsPerRead || found.length === booksPerRead) return { found, next: position }
+    if (events >= eventsPerRead || position === placed[booksPerRead - 1]?.position)
+      return { found, next: position }
   }
   return { found }
 }

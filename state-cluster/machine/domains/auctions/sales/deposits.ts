@@ -13,6 +13,7 @@
  */
 
 import { amountMax, isAmount } from '../../../../../protocol/money.ts'
+import { isPractice } from '../../../../../protocol/practice.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../domain.ts'
 import type { Limits } from '../../../limits.ts'
 import { refuse } from '../../../refuse.ts'
@@ -57,6 +58,7 @@ function writeDeposit(
   const { bidderId, sale } = paddle
   const facts = { kind, amount, reference, atMs: context.atMs }
   context.state.sales.addDeposit(new Deposit(paddle, sale.deposits.length + 1, facts))
+  if (isPractice(sale.id)) return
   context.publish({
     type: 'deposit_recorded',
     saleId: sale.id,

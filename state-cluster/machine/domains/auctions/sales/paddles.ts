@@ -125,7 +125,7 @@ export const replyOf = ({ main: { status }, number: paddle, sale }: Paddle): Rep
 })
 
 /** The bidder's paddle; a new one has this status, and the chosen number or the next free one. */
-function paddleFor(
+export function paddleFor(
   state: DomainState,
   sale: Sale,
   bidderId: SubjectId,

@@ -74,6 +74,7 @@ export const saleRow = record('sale', {
   pausedAtMs: added(count),
   task: added(saleTask),
   lastSelfNumber: added(count),
+  isHidden: added(mark),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -160,6 +161,8 @@ export class Sale extends Stored {
   hadBids: true | undefined
   /** Change it only with `Sales.setArrangement`. */
   arrangement: Arrangement | undefined
+  /** The sale and its ended lots are left out of public lists. */
+  isHidden: true | undefined
   /** When staff paused the whole sale. */
   pausedAtMs: number | undefined
   /** Change it only with `Sales.setTask`. */
@@ -201,6 +204,7 @@ export class Sale extends Stored {
     this.arrangement = row.arrangement
     this.pausedAtMs = row.pausedAtMs
     this.task = row.task
+    this.isHidden = row.isHidden
     this.opened = opened
     this.lastOver = lastOver
     this.lastAutomatic = lastAutomatic
@@ -336,6 +340,7 @@ export class Sale extends Stored {
       ...(this.arrangement !== undefined && { arrangement: this.arrangement }),
       ...(this.pausedAtMs !== undefined && { pausedAtMs: this.pausedAtMs }),
       ...(this.task !== undefined && { task: this.task }),
+      ...(this.isHidden && { isHidden: true }),
     })
   }
 }

@@ -8,6 +8,7 @@
  *
  * Source: docs/reference/spec.md CARD1 to CARD3, CARD8.
  */
+import { isPractice } from '../../../../../protocol/practice.ts'
 import { payWithinMs } from '../../../../../protocol/billing/card-terms.ts'
 import { type SubjectId, timelineOf } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
@@ -57,7 +58,7 @@ function findDebt(book: Book, command: BeginCharge): Debt | 'not_found' | 'void'
   const invoice = invoiceFor(book, command)
   const purchase = book.purchase(command.purchaseId ?? '')
   const payerId = (purchase ?? invoice?.issued)?.payerId
-  if (payerId === undefined) return 'not_found'
+  if (payerId === undefined || isPractice(book.id)) return 'not_found'
   if (purchase ? !isLive(purchase) : invoice?.status === 'credited') return 'void'
   const amount = purchase ? dueFor(book, purchase) : (invoice as Invoice).balance
   if (amount > 0 && command.isWholeBill) {

@@ -3,12 +3,15 @@
  *
  * The first group of a deployment that was never restored issues INV-000001. Other groups add their number
  * (INV-G2-000001). A restore may have forgotten numbers that were issued, so it starts a series that names the new
- * timeline (INV-R1K4Z-000001).
+ * timeline (INV-R1K4Z-000001). A practice sale counts by itself (PRACTICE-000001).
  */
+
 import { added, count, type Plain, record } from '../../../../../lib/wire/codec.ts'
 import { timelineOf } from '../../../../../protocol/ids.ts'
+import { isPractice } from '../../../../../protocol/practice.ts'
 import { Stored } from '../../../changes.ts'
 import type { DomainState } from '../../../domain.ts'
+import type { Book, BookPart } from '../book.ts'
 
 export const seriesKind = 244
 
@@ -53,15 +56,29 @@ export interface Numbered {
   readonly sequence: number
 }
 
+const issuedCounts: BookPart<{ invoices: number; creditNotes: number }> = {
+  create: () => ({ invoices: 0, creditNotes: 0 }),
+  fold(counts, { type }) {
+    if (type === 'invoice_issued') counts.invoices++
+    else if (type === 'credit_note_issued') counts.creditNotes++
+  },
+}
+
 export function takeNumber(
   { changes, house, invoiceSeries: counters }: DomainState,
   kind: 'invoices' | 'creditNotes' | 'statements',
   groupId: number,
+  book?: Book,
 ): Numbered {
   const timeline = timelineOf(house.timelineEpoch)
   if (counters.timeline !== timeline)
     Object.assign(counters, { timeline, invoices: 0, creditNotes: 0, statements: 0 })
   changes.touch(counters)
+  if (book && kind !== 'statements' && isPractice(book.id))
+    return {
+      series: kind === 'invoices' ? 'PRACTICE' : 'PRACTICE-CN',
+      sequence: book.part(issuedCounts)[kind] + 1,
+    }
   const parts = [
     { invoices: 'INV', creditNotes: 'CN', statements: 'ST' }[kind],
     ...(groupId === 0 ? [] : [`G${groupId}`]),

@@ -133,7 +133,7 @@ export function writeCreditNote(
   const isAdjusted = total !== linesTotal || tax !== linesTax
   const written = book.write(context, creditNoteIssued, {
     ...{ invoiceId, payerId, currency, reason, positions, tax, total },
-    ...takeNumber(context.state, 'creditNotes', groupId),
+    ...takeNumber(context.state, 'creditNotes', groupId, book),
     id: context.state.books.newId(book, 'n'),
     ...(isAdjusted && { adjustment: { price: total - tax - (linesTotal - linesTax), tax: tax - linesTax } }),
     ...(by !== undefined && { by }),

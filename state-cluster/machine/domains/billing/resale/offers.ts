@@ -8,6 +8,7 @@ import {
   count,
   flag,
   id,
+  mark,
   number,
   optional,
   text,
@@ -16,7 +17,7 @@ import {
 } from '../../../../../lib/wire/codec.ts'
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import type { Auction } from '../../auctions/auction.ts'
-import type { Book, BookPart } from '../book.ts'
+import { type Book, type BookPart, isLive, type Purchase } from '../book.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
 import { appliedClass } from '../tax/codecs.ts'
@@ -41,7 +42,10 @@ export const offerShape = {
   by: person,
 }
 
-export const offerSent = bookEvent('offer_sent', 272, { ...offerShape, chargeClass: added(appliedClass) })
+/** The offer is for a second one of a sold lot. */
+export const isSecond = added(mark)
+
+export const offerSent = bookEvent('offer_sent', 272, { ...offerShape, chargeClass: added(appliedClass), isSecond })
 
 export const offerEnded = bookEvent('offer_ended', 273, {
   offerId: recordId,
@@ -110,6 +114,14 @@ export const listOffers = (book: Book, { id: auctionId, seq }: Auction): LotOffe
 
 export const listRelistings = (book: Book, { id: auctionId, seq }: Auction): Relisting[] =>
   (readResales(book).relistings.get(auctionId) ?? []).filter(({ lotSeq }) => lotSeq === seq)
+
+/** A second one is a unit of its own, and so is every purchase that replaces it. */
+export const isSecondOne = (book: Book, purchaseId: string | undefined): boolean =>
+  purchaseId !== undefined && book.purchase(purchaseId)?.via === 'second_one'
+
+/** The live purchase of the lot itself, as opposed to a second one. */
+export const findWinningPurchase = (book: Book, auctionId: AuctionId): Purchase | undefined =>
+  book.purchasesOfLot(auctionId).find((one) => isLive(one) && one.via !== 'second_one')
 
 export function isTaxExempt(book: Book, payerId: SubjectId): boolean {
   const paddle = book.paddleOf(payerId)

@@ -32,7 +32,7 @@ function listHoldings(book: Book, auction: Auction): PublicAllocation[] {
     const known = auction.bidderOf(bidderId)?.alias ?? others.get(bidderId)
     const alias = known ?? auction.bidders.length + others.size + 1
     if (known === undefined) others.set(bidderId, alias)
-    if (!isLive(purchase)) continue
+    if (!isLive(purchase) || purchase.via === 'second_one') continue
     const before = holdings.get(alias) ?? { quantity: 0, total: 0 }
     holdings.set(alias, {
       bidder: aliasFrom(

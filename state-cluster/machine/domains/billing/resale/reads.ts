@@ -26,7 +26,7 @@ import { bookId, ofBook, recordId } from '../ids.ts'
 import { chargesFor, factsOfEndedLot } from '../purchases.ts'
 import { holderIn } from '../view.ts'
 import { countFreeUnits, refuseBuyer, refuseOverLimit } from './admission.ts'
-import { listOffers, offerShape, readResales } from './offers.ts'
+import { isSecond, listOffers, offerShape, readResales } from './offers.ts'
 import { findNewWin, readStandingBids, replayWith } from './replay-without.ts'
 import { findStatus } from './resell.ts'
 
@@ -47,6 +47,7 @@ const offerView = message('offer of a lot', {
   status: word({ open: 0, accepted: 1, declined: 2, withdrawn: 3, expired: 4 }),
   endedAtMs: optional(count),
   purchaseId: optional(recordId),
+  isSecond,
 })
 export type OfferView = ValueOf<typeof offerView>
 

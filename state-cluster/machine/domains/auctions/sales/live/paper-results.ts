@@ -8,11 +8,11 @@
  * Invariant: the decision reads no maximum or absentee bid.
  * Source: docs/reference/spec.md LIVE9.
  */
+
 import type { SubjectId } from '../../../../../../protocol/ids.ts'
 import { type Amount, isAmount } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../../domain.ts'
 import { refuse, refuseByTime } from '../../../../refuse.ts'
-import { isLive } from '../../../billing/book.ts'
 import { bookOf } from '../../../billing/follow-auctions.ts'
 import { chargesFor, factsOfLot } from '../../../billing/purchases.ts'
 import {
@@ -21,6 +21,7 @@ import {
   refuseState,
   refuseUnits,
 } from '../../../billing/resale/admission.ts'
+import { findWinningPurchase } from '../../../billing/resale/offers.ts'
 import { resell, withdrawOvertaken } from '../../../billing/resale/resell.ts'
 import { type Auction, isUnnamed } from '../../auction.ts'
 import { manageLot } from '../auctioneer.ts'
@@ -86,7 +87,7 @@ function replaceResult(
   if (!context.state.books.isReady) return refuseState('not_ready')
   const { amount: price, reason = 'Entered from paper', subject: by } = command
   const book = bookOf(context, auction)
-  const old = book.purchasesOfLot(auction.id).find(isLive)
+  const old = findWinningPurchase(book, auction.id)
   // This buyer and price are already recorded, so nothing changes.
   if (old?.bidderId === bidderId && old.price === price) return undefined
   const lot = factsOfLot(auction)

@@ -4,6 +4,7 @@
  * Invariant: no result depends on a maximum that a bidder left online.
  * Source: docs/reference/spec.md LIVE8, LIVE10.
  */
+
 import {
   count,
   id,
@@ -19,7 +20,7 @@ import {
 import type { AuctionId, SaleId, SubjectId } from '../../../../../../protocol/ids.ts'
 import type { DomainState } from '../../../../domain.ts'
 import { readOfGroup } from '../../../../read.ts'
-import { isLive } from '../../../billing/book.ts'
+import { findWinningPurchase } from '../../../billing/resale/offers.ts'
 import { findBookOfLot } from '../../../billing/resale/outcome.ts'
 import type { Auction } from '../../auction.ts'
 import { bidSource, writtenKind } from '../../lot-state.ts'
@@ -72,7 +73,8 @@ function listWritten(sale: Sale, { bidders, id: auctionId, terms: { title } }: A
 /** Describes the lot's current purchase, or its leading bid if there is no purchase. */
 function findCurrent(state: DomainState, sale: Sale, auction: Auction): Desk['current'] {
   const { highBidder, lot, price } = auction
-  const purchase = findBookOfLot(state, auction)?.purchasesOfLot(auction.id).find(isLive)
+  const book = findBookOfLot(state, auction)
+  const purchase = book && findWinningPurchase(book, auction.id)
   const [bidderId, amount] = purchase ? [purchase.bidderId, purchase.price] : [highBidder?.id, price]
   if (bidderId === undefined || amount === undefined) return undefined
   const isFromBidding = purchase?.via !== 'paper' && bidderId === highBidder?.id
