@@ -21,6 +21,7 @@ import { consignorCommands } from './testing/consignors.ts'
 import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { givingCommands } from './testing/giving.ts'
 import { invoiceCommands } from './testing/invoices.ts'
+import { letterCommands } from './testing/letters.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
 import { PeopleStream } from './testing/people.ts'
 import { recordResale } from './testing/resale.ts'
@@ -72,6 +73,7 @@ function entries(count = 1_500, seed = 1) {
       ...wholeSaleCommands(),
       ...cardCommands(),
       ...givingCommands(),
+      ...letterCommands,
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)
         .filter((command) => 'bookId' in command),
@@ -382,6 +384,8 @@ describe('entries', () => {
       record_return: 308,
       save_card: 309,
       resolve_problem: 310,
+      set_letter: 640,
+      send_letters: 641,
       set_giving: 336,
       set_appeal: 337,
       set_sale_item: 338,

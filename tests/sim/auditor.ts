@@ -114,6 +114,8 @@ const unsimulated = [
   'set_aside',
   'resolve_incident',
   'save_intent',
+  'set_letter',
+  'send_letters',
   'change_buyer',
   'keep_buyer',
   'set_sign_in_code',

@@ -24,6 +24,7 @@ import { consignors } from './billing/consignors/index.ts'
 import { giving } from './billing/giving/index.ts'
 import { billing } from './billing/index.ts'
 import { invoices } from './billing/invoices/index.ts'
+import { letters } from './billing/letters/index.ts'
 import { resale } from './billing/resale/index.ts'
 import { tax } from './billing/tax/index.ts'
 import { buyers } from './buyers/index.ts'
@@ -62,6 +63,7 @@ export const domains: readonly Domain[] = [
   bidCorrections,
   wholeSales,
   identity,
+  letters,
   intents,
   tax,
 ]

@@ -9,6 +9,7 @@ import { Books, booksKind } from './books.ts'
 import { watchPayers } from './cards/problems.ts'
 import { deriveSome } from './derive.ts'
 import * as events from './events.ts'
+import { mailReceipts } from './letters/send.ts'
 import { resendCorrected } from './sent-documents.ts'
 
 export const billing: Domain = {
@@ -47,6 +48,7 @@ export const billing: Domain = {
     if (state.books.written.length > 0) {
       watchPayers(state, state.books.written)
       resendCorrected(context)
+      if (state.group.has('whole_gala')) mailReceipts(context)
     }
     state.books.endEntry(context)
   },

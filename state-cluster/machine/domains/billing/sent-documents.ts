@@ -86,7 +86,10 @@ function resendOfBook(context: ApplyContext, book: Book, events: readonly BookEv
     if (event.type !== 'credit_note_issued' && event.type !== 'payment_undone') continue
     const hasBounced = event.type === 'payment_undone' && event.cause === 'bounced'
     const invoice = invoicesOf(book).byId.get(event.invoiceId)?.findLatest()
-    if (invoice !== undefined && (hasBounced || invoices.has(invoice.id)))
+    // The payer holds a receipt that is no longer true.
+    const hasReceipt =
+      context.state.group.has('whole_gala') && invoice?.acts.some(({ type }) => type === 'payment_recorded')
+    if (invoice !== undefined && (hasBounced || hasReceipt || invoices.has(invoice.id)))
       changed.set(invoice.id, event.payerId)
   }
   for (const [about, recipient] of changed)
