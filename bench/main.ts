@@ -1,5 +1,5 @@
 /**
- * Runs benchmarks by name: `npm run --silent bench -- raft --json`.
+ * Runs benchmarks by name: `npm run --silent bench -- room --json`.
  *
  * A benchmark is one module and one entry in the table below. Exit codes: 0 measured, 1 any benchmark failed
  * or missed a target, 2 wrong usage.
@@ -14,36 +14,6 @@ const benches: readonly Bench[] = [
     description:
       "5,000 guests who run the pages' data code, beside bare sockets and a real browser (needs a build)",
     run: async (options) => (await import('./room/room.ts')).room(options),
-  },
-  {
-    name: 'raft',
-    description: 'the Raft core alone: three nodes in one process, storage in memory',
-    run: async () => (await import('./raft.ts')).benchRaft(),
-  },
-  {
-    name: 'machine',
-    description: 'the auction machine alone: bids, checkpoints, a million open auctions in memory',
-    run: async ({ against }) =>
-      against === undefined
-        ? (await import('./machine.ts')).benchMachine()
-        : await (await import('./machine-against.ts')).machineAgainst(against),
-  },
-  {
-    name: 'replica',
-    description: 'one replica on a real disk: commands committed with 1, 64 and 256 in flight',
-    run: async ({ seconds }) => (await import('./replica.ts')).replica({ seconds }),
-  },
-  {
-    name: 'link',
-    description:
-      "the same over a server's link, with both sides in one process: what the way to the leader costs",
-    run: async ({ seconds }) => (await import('./replica.ts')).replica({ seconds, isLinked: true }),
-  },
-  {
-    name: 'replica-set',
-    description:
-      'three state nodes on real disks: commands committed with 64 and 256 in flight (needs a build)',
-    run: async (options) => (await import('./replica-set.ts')).replicaSet(options),
   },
   {
     name: 'commit',
@@ -108,11 +78,6 @@ const benches: readonly Bench[] = [
     name: 'stalls',
     description: 'the longest event-loop turns of a cluster under load, and what filled them (needs a build)',
     run: async (options) => (await import('./stalls.ts')).stalls(options),
-  },
-  {
-    name: 'import',
-    description: 'processor time of importing 5,000 lots, compared with release 0.3.0 (needs a build)',
-    run: async (options) => (await import('./import.ts')).importLots(options),
   },
   {
     name: 'invoices',
@@ -190,11 +155,6 @@ const benches: readonly Bench[] = [
     run: async () => (await import('./carrier.ts')).carrier(),
   },
   {
-    name: 'open-auctions',
-    description: 'a house with many open auctions, killed and started again (needs a build)',
-    run: async () => (await import('./open-auctions.ts')).openAuctions(),
-  },
-  {
     name: 'flat',
     description: 'memory and disk of one replica over two million bids on 1,000 auctions (or --bids N)',
     run: async (options) => (await import('./flat.ts')).flat(options),
@@ -217,13 +177,12 @@ Options:
   --json         one line of JSON a bench: figures, rounds, parameters, Node version, number of cpus
   --bids N       for flat: how many; ten million take minutes, fewer than two are not judged
   --auctions N   for ended, scale and close: how many
-  --seconds N    how long each run takes: replica and link 6, replica-set 60, commit and fanout 4,
+  --seconds N    how long each run takes: commit and fanout 4,
                  exhaust 10, payments 20, stalls and notify 30, exchange and room 60, latency 300 by default
   --guests N     for room and failover: 5,000 by default
   --lots N       for room: 3,000 by default
   --rounds N     for commit and fanout: how often each is measured; 5 by default
   --peers LIST   also these, where they are installed; ${peerTexts.join('; ')}
-  --against DIR  for machine: bids and orders alone, beside another checkout of the project that has its packages
   --bus NAME     for after-sale: only direct, or only amqp
   --keep DIR     for reports: keep the seeded month here, and reuse it
   --record       for guard: later runs are compared with this one (bench/guard.json)
@@ -250,7 +209,6 @@ async function main(): Promise<number> {
         peers: { type: 'string' },
         bus: { type: 'string' },
         keep: { type: 'string' },
-        against: { type: 'string' },
         record: { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
       },
@@ -277,7 +235,6 @@ async function main(): Promise<number> {
       ...busOf(values.bus),
       record: values.record,
       ...(values.keep !== undefined && { keep: values.keep }),
-      ...(values.against !== undefined && { against: values.against }),
     }
   } catch (error) {
     process.stderr.write(`${(error as Error).message}\n\n${help()}`)

@@ -27,8 +27,6 @@ export interface BenchOptions {
   readonly record?: boolean
   /** A folder that keeps seeded data for the next run. */
   readonly keep?: string
-  /** Another checkout to compare with. */
-  readonly against?: string
 }
 
 export interface Bench {

@@ -24,17 +24,14 @@ const outboxPage = 1_000
 /** Rejects when the command is refused. */
 type Must = (command: Command) => Promise<Reply>
 
-export interface MeasuredNode {
+export interface BenchNode {
   readonly node: Pick<SingleNode, 'load' | 'status'>
   readonly must: Must
-}
-
-export interface BenchNode extends MeasuredNode {
   readonly cluster: SingleNode
   emptyOutbox(): Promise<void>
 }
 
-export function mustOf(propose: (command: Command) => Promise<Reply>): Must {
+function mustOf(propose: (command: Command) => Promise<Reply>): Must {
   return (command) =>
     propose(command).then((reply) => {
       if (!reply.ok) throw new Error(`${command.type} was refused: ${reply.code}`)

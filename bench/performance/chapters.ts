@@ -299,15 +299,6 @@ const sockets = defineChapter(z.object({ bytesPerSocket: z.number() }), ({ bytes
   text: `Each takes ${format(bytesPerSocket)} bytes of memory. **With forced garbage collection.**`,
 }))
 
-const importCost = z.object({ totalMs: z.number() })
-const importLots = defineChapter(
-  z.object({ lots: count, rounds: count, baseline: z.string(), before: importCost, now: importCost }),
-  ({ baseline, before, lots, now, rounds: times }) => ({
-    title: 'Catalogue import',
-    text: `${format(lots)} lots took ${formatTime(now.totalMs)} of CPU, client included. Release ${baseline} took ${formatTime(before.totalMs)}. ${times === 1 ? 'One round' : `Median of ${times} rounds`}.`,
-  }),
-)
-
 const issueCost = z.object({ lots: count, cpuMs: z.number(), slowestBidMs: z.number() })
 const invoices = defineChapter(
   z.object({ small: issueCost, large: issueCost, idleSlowestBidMs: z.number() }),
@@ -435,7 +426,6 @@ export const chapters: Readonly<Record<string, Write>> = {
   stalls,
   scale,
   sockets,
-  import: importLots,
   invoices,
   exchange,
   'mass-cancel': massCancel,

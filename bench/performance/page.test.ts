@@ -8,7 +8,6 @@ import type { ConsumersFigures } from '../experiments/consumers.ts'
 import type { ReplicasFigures } from '../experiments/replicas.ts'
 import type { FailoverFigures } from '../failover.ts'
 import type { FanoutFigures } from '../fanout.ts'
-import type { ImportFigures } from '../import.ts'
 import type { LatencyFigures } from '../latency.ts'
 import type { MassCancelFigures } from '../mass-cancel.ts'
 import type { Spread } from '../report.ts'
@@ -164,12 +163,6 @@ const figures = {
   'steady-orders': { orders: 1_000, seconds: 60, first: waits, last: waits, p99RatioMax: 1.2, faults: [] },
   payments: { providerMs: 200, runs: [{ processes: 4, ordersPerSecond: 900 }] },
   'csv-report': { ...good, rows: 1_000, bytes: 130_000, seconds: 1, rssMegabytes: 90 },
-  import: {
-    ...good,
-    ...{ lots: 5_000, rounds: 3, baseline: '0.3.0', ratio: 0.25 },
-    before: { clientMs: 3_000, serverMs: 5_000, totalMs: 8_000 },
-    now: { clientMs: 500, serverMs: 1_500, totalMs: 2_000 },
-  } satisfies ImportFigures,
   sockets: {
     ...good,
     bytesPerSocket: 2_345,

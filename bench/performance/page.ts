@@ -29,9 +29,7 @@ Measured on two shared cores (Intel Xeon, 2.0 GHz, Node 20.20) **without the led
 
 | Measurement | Result | Run |
 |---|---|---|
-| Creating 100,000 auctions through the API | 1,682 per second; 680 MiB of memory and 69 MiB of disk | \`open-auctions\` |
-| 10,000,000 bids on 1,000 auctions | Memory stays flat: 843 MiB halfway and 835 MiB at the end. A bid takes 31.5 bytes of disk. | \`flat --bids 10000000\` |
-| The Raft core alone, with three nodes and 100-byte entries | About 0.2 million entries per second; 0.4 million in batches of 100 | \`raft\` |`
+| 10,000,000 bids on 1,000 auctions | Memory stays flat: 843 MiB halfway and 835 MiB at the end. A bid takes 31.5 bytes of disk. | \`flat --bids 10000000\` |`
 
 export function buildPage(results: readonly Result[]): Page {
   const measured = Object.entries(chapters).flatMap(([bench, write]) => {
