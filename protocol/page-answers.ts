@@ -16,7 +16,15 @@ export const pictureStored = z.strictObject({
 export type PictureStoredBody = z.infer<typeof pictureStored>
 
 /** The features that the pages must be able to do without. */
-export const pageFeatures = ['people', 'catalogue', 'invoices', 'sale_day', 'corrections'] as const
+export const pageFeatures = [
+  'people',
+  'catalogue',
+  'invoices',
+  'sale_day',
+  'corrections',
+  'one_account',
+  'whole_gala',
+] as const
 
 export const signInMethods = z.strictObject({
   registration: z.boolean().describe('Whether anyone may register as a buyer'),

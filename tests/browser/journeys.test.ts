@@ -208,7 +208,7 @@ test.runIf(here)('a whole purchase by keyboard alone', async () => {
   await http.manage(lotIdOf(id, '25'), 'close')
   await sees(page, 'You won this lot')
   await reach(page.locator('.account-link'))
-  await sees(panelOf(page, 'Totals by sale'), '$100.00')
+  await sees(page.getByRole('region', { name: 'Your bill' }), '$100.00')
 })
 
 test.runIf(here)('a long catalogue keeps its filters and its place; a lot is watched', async () => {

@@ -27,7 +27,7 @@ const salePath = (id: string): string => `/sales/${encodeURIComponent(id)}`
 export const openCardCheckout = (
   http: Http,
   invoiceId: string,
-  back: ReturnAddress = {},
+  back: ReturnAddress & { readonly wholeBill?: boolean } = {},
 ): Promise<CardPageBody> => http.send('POST', `${invoicePath(invoiceId)}/card-checkout`, back)
 
 /** Asks Stripe about the invoice's undecided payments now, and returns the invoice. */

@@ -1,4 +1,5 @@
 /** "My bids": what the reader is winning, losing and owing. */
+
 import type { JSX } from 'preact'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
@@ -6,6 +7,7 @@ import { useApp } from '../base/ui/app-context.ts'
 import { useLoad } from '../base/ui/load.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { InvoicesAndOffers } from '../invoices/account-panels.tsx'
+import { OwnBills } from '../invoices/own-bills.tsx'
 import { OwnBids } from './own-bids.tsx'
 import { SecondChances } from './second-chances.tsx'
 
@@ -13,11 +15,13 @@ import { SecondChances } from './second-chances.tsx'
 export function BidsAndBills({ buyerId }: { readonly buyerId: string }): JSX.Element {
   const { http } = useApp()
   const methods = useLoad(() => http.signInMethods()).data
+  const hasBills = methods && !methods.featuresOff?.includes('whole_gala')
   return (
     <>
+      {hasBills && <OwnBills buyerId={buyerId} />}
       {methods && !methods.featuresOff?.includes('invoices') && <InvoicesAndOffers buyerId={buyerId} />}
       <SecondChances buyerId={buyerId} />
-      <OwnBids />
+      <OwnBids showsCosts={hasBills === false} />
     </>
   )
 }

@@ -100,8 +100,8 @@ function ResultLine({ result }: { readonly result: OwnResult }): JSX.Element {
   )
 }
 
-/** The bids, followed by the cost of the wins in each sale. */
-export function OwnBids(): JSX.Element {
+/** `showsCosts` adds the cost of the wins in each sale, for a deployment that has no bills until its upgrade is finished. */
+export function OwnBids({ showsCosts }: { readonly showsCosts: boolean }): JSX.Element {
   const { data, error } = useOwnBids()
   const count = useSignal(linesStep)
   const { results = [], running = [] } = data ?? {}
@@ -131,7 +131,7 @@ export function OwnBids(): JSX.Element {
         </p>
         {data !== undefined && lines.length === 0 && <a class="button" href="#/">{t`Browse the lots`}</a>}
       </section>
-      {won.length > 0 && <Costs won={won.map(({ auctionId }) => auctionId)} />}
+      {showsCosts && won.length > 0 && <Costs won={won.map(({ auctionId }) => auctionId)} />}
     </>
   )
 }

@@ -185,7 +185,10 @@ function OwnPledges({ saleId, pledges, reload }: OwnPledgesProps): JSX.Element {
       <ul>
         {pledges.map((pledge) => (
           <li key={pledge.id}>
-            <bdi>{describePledge(pledge)}</bdi>
+            <bdi>
+              {describePledge(pledge)}
+              {pledge.status === 'waiting' && ` (${t`Waiting for staff`})`}
+            </bdi>
             <Money amount={pledge.total} currency={pledge.currency} />
             {pledge.invoiceId !== undefined ? (
               <a href={hashOf({ page: 'invoice', id: pledge.invoiceId })}>{t`Invoice`}</a>

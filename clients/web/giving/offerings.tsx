@@ -231,12 +231,14 @@ function ItemDialog({
   const price = useSignal(formatField(known?.price, currency))
   const value = useSignal(formatField(known?.value, currency))
   const stock = useSignal(String(known?.stock ?? ''))
+  const perPerson = useSignal(String(known?.perPerson ?? ''))
   const taxable = useSignal(known?.taxable ?? true)
   function save(described: Described): Promise<unknown> {
     const terms = {
       ...described,
       price: readRequiredAmount('price', price.value, currency),
       taxable: taxable.value,
+      ...(perPerson.value.trim() !== '' && { perPerson: readQuantity('perPerson', perPerson.value) }),
     }
     const units = stock.value.trim() !== '' && { stock: readQuantity('stock', stock.value, known?.sold ?? 0) }
     const worth = readAmountField('value', value.value, currency)
@@ -252,6 +254,13 @@ function ItemDialog({
         inputMode="numeric"
         optional
         hint={t`Leave it empty if there is no limit.`}
+      />
+      <TextField
+        label={t`Limit for each guest`}
+        name="perPerson"
+        value={perPerson}
+        inputMode="numeric"
+        optional
       />
       <TextField
         label={t`Value`}

@@ -1,4 +1,5 @@
 /** A sale's giving in the office: the clerk's entry, what has been pledged, and what the sale asks for. */
+
 import type { JSX } from 'preact'
 import type { PledgeBody } from '../../../protocol/billing/giving.ts'
 import { cancelPledge, getGiving, getProgress, listAllPledges } from '../../core/billing/giving.ts'
@@ -11,6 +12,7 @@ import { Loaded } from '../base/ui/load.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { usePushed, useReloaded } from '../base/ui/use-pushed.ts'
 import { SaleFrame } from '../office/checkout/sale-frame.tsx'
+import { DoorSummary } from '../office/door/summary.tsx'
 import { Permitted } from '../office/jobs/permissions.tsx'
 import { Name, Panel } from '../office/parts.tsx'
 import { Table } from '../office/table.tsx'
@@ -50,6 +52,9 @@ export function GivingPage({ saleId }: { readonly saleId: string }): JSX.Element
                 </div>
               ))}
             </dl>
+            {pledges.some(({ status }) => status === 'waiting') && (
+              <DoorSummary saleId={saleId} hidesArrivals />
+            )}
             <PledgeEntry saleId={saleId} giving={giving} reload={load.reload} />
             <Permitted to="giving.edit">
               <Offerings saleId={saleId} giving={giving} reload={load.reload} />
@@ -85,6 +90,7 @@ function Pledges({ saleId, pledges, reload }: PledgesProps): JSX.Element {
   }
   function showStatus({ invoiceId, status }: PledgeBody): JSX.Element | string {
     if (status === 'cancelled') return t`Cancelled`
+    if (status === 'waiting') return t`Waiting for staff`
     if (invoiceId === undefined) return t`Not invoiced yet`
     return <a href={hashOf({ page: 'manage', id: invoiceId, section: 'invoice' })}>{t`Invoiced`}</a>
   }

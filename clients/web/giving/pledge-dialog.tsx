@@ -45,7 +45,7 @@ export function PledgeDialog({
 
   async function pledge<Request extends object>(request: Request, send: Send<Request>): Promise<void> {
     try {
-      const { repeated, total } = await sendOnce(request, (key) => send(request, key))
+      const { repeated, status, total } = await sendOnce(request, (key) => send(request, key))
       const sum = money(total, currency)
       if (
         repeated &&
@@ -53,10 +53,14 @@ export function PledgeDialog({
       )
         return onClose()
       const again = { ...request, again: true } as const
-      if (repeated) await sendOnce(again, (key) => send(again, key))
-      app.say(t`Thank you! ${sum} will be on your invoice.`, 'good')
+      const made = repeated ? await sendOnce(again, (key) => send(again, key)) : { status }
+      if (made.status === 'waiting')
+        app.say(t`Thank you! The staff will confirm ${sum} with you before it counts.`, 'plain')
+      else app.say(t`Thank you! ${sum} will be on your invoice.`, 'good')
       onClose()
     } catch (error) {
+      if (findCode(error) === 'limit_exceeded')
+        throw new InputError(t`That is over the limit for one guest. Please ask the staff.`)
       if (findCode(error) !== 'state_changed' && findCode(error) !== 'not_found') throw error
       await reload()
       throw new InputError(t`This has just changed or is no longer available. Please check it again.`)
@@ -107,6 +111,7 @@ export function PledgeDialog({
     <Dialog title={item.title} onClose={onClose}>
       <Form submit={total === undefined ? t`Buy` : t`Buy for ${money(total, currency)}`} onSubmit={submit}>
         <p>{taxBasisPoints > 0 ? t`${each} each, plus tax.` : t`${each} each.`}</p>
+        {item.perPerson && <p>{t`Up to ${item.perPerson} for each guest.`}</p>}
         <TextField
           label={t`Quantity`}
           name="quantity"

@@ -26,6 +26,8 @@ const cardAdvice: Readonly<Record<CardStatus, string>> = {
 
 const returnMark = '?from=stripe'
 
+export const buildReturnAddress = (id: string): string => hashOf({ page: 'invoice', id }) + returnMark
+
 export const isBackFromStripe = (): boolean => location.hash.endsWith(returnMark)
 
 /** A second payment is not offered while the bank decides the first. */
@@ -72,7 +74,7 @@ export function PayByCardButton({
 }: InvoiceProps & { readonly size: 'small' | 'wide' }): JSX.Element {
   const { http } = useApp()
   const { id, number } = invoice
-  const returnTo = hashOf({ page: 'invoice', id }) + returnMark
+  const returnTo = buildReturnAddress(id)
   return (
     <ActionButton
       class={`button button-primary button-${size}`}

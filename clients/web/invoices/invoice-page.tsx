@@ -12,7 +12,14 @@ import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { usePushed } from '../base/ui/use-pushed.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { CardNotice, canPayByCard, isBackFromStripe, PayByCardButton } from './card-payment.tsx'
-import { Balance, InvoiceDocuments, InvoiceParties, InvoiceRows, StatusPill } from './invoice-parts.tsx'
+import {
+  Balance,
+  Collection,
+  InvoiceDocuments,
+  InvoiceParties,
+  InvoiceRows,
+  StatusPill,
+} from './invoice-parts.tsx'
 
 export function InvoicePage({ id }: { readonly id: string }): JSX.Element {
   const app = useApp()
@@ -68,6 +75,8 @@ function OwnInvoice({ id }: { readonly id: string }): JSX.Element {
 }
 
 function Invoice({ invoice }: { readonly invoice: InvoiceBody }): JSX.Element {
+  const { http } = useApp()
+  const sale = useLoad(async () => invoice.saleId && http.sale(invoice.saleId)).data
   return (
     <>
       <div class="page-head">
@@ -81,6 +90,7 @@ function Invoice({ invoice }: { readonly invoice: InvoiceBody }): JSX.Element {
         <Balance {...invoice} />
         <CardNotice invoice={invoice} />
         {invoice.balance > 0 && invoice.card?.status !== 'pending' && <HowToPay invoice={invoice} />}
+        <Collection text={sale?.collection} lines={invoice.lines} />
         {invoice.balance < 0 && (
           <p>{t`You have paid more than you owe. Ask the organiser for your refund.`}</p>
         )}

@@ -166,6 +166,25 @@ export function Balance({ balance, currency }: Pick<InvoiceBody, 'balance' | 'cu
   )
 }
 
+interface CollectionProps {
+  readonly text: string | undefined
+  readonly lines: readonly InvoiceLineBody[]
+}
+
+/** Says where to collect, while there is something to collect. */
+export function Collection({ text, lines }: CollectionProps): JSX.Element | null {
+  const isDue = lines.some(
+    ({ collectedAt, credited, kind }) => (kind === 'lot' || kind === 'item') && !credited && !collectedAt,
+  )
+  return text && isDue ? (
+    <p class="invoice-text">
+      <strong>{t`Where to collect`}</strong>
+      <br />
+      <bdi>{text}</bdi>
+    </p>
+  ) : null
+}
+
 export function ReceiptButton({ invoice: { id, number } }: InvoiceProps): JSX.Element {
   return <DownloadButton label={t`Receipt (PDF)`} about={number} path={documentPaths.receipt(id)} />
 }

@@ -6,6 +6,7 @@ import type {
   SettlementMethod,
 } from '../../../protocol/billing/invoice-terms.ts'
 import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../protocol/billing/invoices.ts'
+import { feeCoverDescription } from '../../../protocol/guest-terms.ts'
 import type { PaddleBody } from '../../../protocol/sale-answers.ts'
 import { money } from '../base/money-text.ts'
 import { locale, t } from '../base/text.ts'
@@ -51,6 +52,7 @@ export const formatSigned = (amount: number, currency: string): string =>
   `${amount < 0 ? '−' : ''}${money(Math.abs(amount), currency)}`
 
 export function describeLine({ description, kind, lot, quantity = 1 }: InvoiceLineBody): string {
+  if (description === feeCoverDescription) return t`Donation to cover the card fee`
   // The server names a line without a description after its kind, in English.
   if (kind !== 'lot' && kind !== 'item')
     return description.toLowerCase() === kind ? lineKindWords[kind] : description

@@ -18,6 +18,7 @@ import { SalesPage } from './catalogue/sales-page.tsx'
 import { CheckoutPage } from './checkout/checkout-page.tsx'
 import { InvoicesPage } from './checkout/invoices-page.tsx'
 import { StaffInvoicePage } from './checkout/staff-invoice.tsx'
+import { DoorPage } from './door/door-page.tsx'
 import { DrillNotice } from './drill-notice.tsx'
 import { AdministrationPage } from './house/administration-page.tsx'
 import { IncidentsNotice } from './incidents-notice.tsx'
@@ -44,6 +45,7 @@ const titles: Readonly<Record<string, string>> = {
   organisation: t`Organisation`,
   consignors: t`Consignors`,
   giving: t`Giving`,
+  door: t`Check-in`,
   print: t`Print`,
   jobs: t`Jobs`,
   history: t`History`,
@@ -58,6 +60,7 @@ const featureOfPage: Readonly<Record<string, string>> = {
   staff: 'people',
   consignors: 'invoices',
   giving: 'sale_day',
+  door: 'one_account',
   print: 'invoices',
   checkout: 'invoices',
   invoices: 'invoices',
@@ -152,6 +155,8 @@ function ManagePage({
       return <JobsPage saleId={id} />
     case 'history':
       return <HistoryPage saleId={id} />
+    case 'door':
+      return <DoorPage saleId={id as SaleId} />
     case 'giving':
       return <GivingPage saleId={id} />
     case 'print':

@@ -78,6 +78,7 @@ export function SaleTabs({ id, current }: { readonly id: string; readonly curren
   const tabs: readonly Tab[] = [
     ['manage', { page: 'manage', id }, t`Catalogue`],
     ['print', { page: 'manage', id, section: 'print' }, t`Print`],
+    ['door', { page: 'manage', id, section: 'door' }, t`Check-in`],
     ['giving', { page: 'manage', id, section: 'giving' }, t`Giving`],
     ['checkout', { page: 'manage', id, section: 'checkout' }, t`Checkout`],
     ['invoices', { page: 'manage', id, section: 'invoices' }, t`Invoices`],
@@ -131,6 +132,14 @@ export function listTimeZones(current: string): readonly (readonly [string, stri
 
 export function listCurrencies(current: string): readonly (readonly [string, string])[] {
   return [...new Set([current, ...Intl.supportedValuesOf('currency')])].sort().map((code) => [code, code])
+}
+
+export function CappedWarning({ capped }: { readonly capped?: true }): JSX.Element | undefined {
+  return (
+    capped && (
+      <p class="office-warning">{t`Some sums are too large to be exact. Correct or cancel the largest amounts.`}</p>
+    )
+  )
 }
 
 export function LocalLinkWarning({ url }: { readonly url: string }): JSX.Element | false {

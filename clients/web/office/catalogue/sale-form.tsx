@@ -80,6 +80,7 @@ export function NewSaleForm({ zone, title = '', onCreated }: NewSaleProps): JSX.
   const createOnce = useCreateOnce()
   const hasCatalogue = useIsFeatureOn('catalogue')
   const hasKinds = useIsFeatureOn('sale_day')
+  const hasGuestTerms = useIsFeatureOn('one_account')
   const chosenKind = useSignal<SaleKind>('silent')
   const kind = hasKinds ? chosenKind.value : 'timed'
   const upload: Upload = useSignal(undefined)
@@ -101,6 +102,7 @@ export function NewSaleForm({ zone, title = '', onCreated }: NewSaleProps): JSX.
     const body = {
       ...Object.fromEntries(fields.filter(([, value]) => value !== null)),
       ...(hasCatalogue && { draft: true }),
+      ...(hasGuestTerms && { selfPaddlesFrom: 1_000, refusesImplausibleBids: true }),
     } as HttpRequestOf<'createSale'>
     const { id } = await createOnce(body, (key) => app.http.createSale(body, key))
     edits.clear()

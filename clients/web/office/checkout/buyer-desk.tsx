@@ -26,6 +26,7 @@ import { describeLine, formatSigned } from '../../invoices/words.ts'
 import { CardWarnings } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
+import { CappedWarning } from '../parts.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
 import { balanceChanged, explainFailure, isOutcomeUnknown } from './failures.ts'
@@ -61,6 +62,7 @@ export function BuyerDesk(props: BuyerDeskProps): JSX.Element {
         {buyer.stillBidding && (
           <p class="office-warning">{t`This buyer has bids on lots that are still open. Later wins go on a further invoice.`}</p>
         )}
+        <CappedWarning {...buyer} />
         <Balance balance={buyer.balance} currency={currency} />
         {buyer.invoices.map((invoice) => (
           <CardWarnings key={invoice.id} invoice={invoice} />

@@ -1,4 +1,5 @@
 /** The checkout screen. The focus moves from the search to the payment and back, so a queue needs no mouse. */
+
 import type { JSX } from 'preact'
 import { useEffect, useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import type { CheckoutBody } from '../../../../protocol/billing/invoices.ts'
@@ -13,7 +14,10 @@ import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { ReceiptButton } from '../../invoices/invoice-parts.tsx'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
+import { CheckoutSettings } from '../door/settings.tsx'
+import { Permitted } from '../jobs/permissions.tsx'
 import { Panel } from '../parts.tsx'
+import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { BuyerDesk } from './buyer-desk.tsx'
 import { CheckoutQueue } from './queue.ts'
 import { SaleFrame } from './sale-frame.tsx'
@@ -28,6 +32,7 @@ const focusTargets = {
 } as const
 
 export function CheckoutPage({ saleId }: { readonly saleId: string }): JSX.Element {
+  const hasSelfCheckout = useIsFeatureOn('whole_gala')
   return (
     <SaleFrame
       saleId={saleId}
@@ -41,6 +46,7 @@ export function CheckoutPage({ saleId }: { readonly saleId: string }): JSX.Eleme
       }
     >
       <Checkout saleId={saleId} />
+      <Permitted to="sale.edit">{hasSelfCheckout && <CheckoutSettings saleId={saleId} />}</Permitted>
     </SaleFrame>
   )
 }
@@ -50,6 +56,7 @@ function Checkout({ saleId }: { readonly saleId: string }): JSX.Element {
   const root = useRef<HTMLDivElement>(null)
   const queue = useMemo(() => new CheckoutQueue(http, saleId), [http, saleId])
   const [focus, matches, served] = [queue.focus.value, queue.matches.value, queue.served.value]
+  useReloaded('office', saleId, () => queue.followCharges())
   function moveFocus(): void {
     const find = (selector: string): HTMLElement | null | undefined => root.current?.querySelector(selector)
     const target = find(focusTargets[queue.focus.value.on]) ?? find(focusTargets.search)

@@ -16,6 +16,9 @@ interface Served {
   readonly payment?: TakenPayment | undefined
 }
 
+const sumCharges = ({ invoices, uninvoiced }: CheckoutBuyerBody): number =>
+  invoices.reduce((sum, { credited, total }) => sum + total - credited, uninvoiced.total)
+
 export class CheckoutQueue {
   readonly query = signal('')
   /** Present while the cashier has to choose between several people. */
@@ -59,6 +62,18 @@ export class CheckoutQueue {
     const isStale = this.served.value?.buyer.balance !== buyer.balance
     this.#update(bidderId, { buyer, ...(isStale && { payment: undefined }) })
     return buyer
+  }
+
+  /**
+   * Follows returns, corrections and new lines from elsewhere. A payment alone is left for the warning on the next attempt,
+   * because this cashier may already be holding the same money.
+   */
+  async followCharges(): Promise<void> {
+    const shown = this.served.value?.buyer
+    if (shown === undefined) return
+    const { buyer } = await this.#read(shown.bidderId)
+    if (this.served.value?.buyer === shown && sumCharges(buyer) !== sumCharges(shown))
+      this.#update(buyer.bidderId, { buyer, payment: undefined })
   }
 
   /** After a full payment the focus returns to the search, while the change and the receipt stay in view. */

@@ -1,4 +1,5 @@
 /** What each cashier took on one day, by method. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { paymentMethods } from '../../../../protocol/billing/invoice-terms.ts'
@@ -11,7 +12,7 @@ import { Loaded } from '../../base/ui/load.tsx'
 import { useReloaded } from '../../base/ui/use-pushed.ts'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
 import { formatZone } from '../catalogue/typed-values.ts'
-import { Name, Panel } from '../parts.tsx'
+import { CappedWarning, Name, Panel } from '../parts.tsx'
 import { Table } from '../table.tsx'
 
 export function TillPanel({ saleId }: { readonly saleId: string }): JSX.Element {
@@ -52,6 +53,7 @@ function Takings({ till }: { readonly till: TillBody }): JSX.Element {
   const all: readonly Row[] = cashiers.length > 1 ? [{ ...till, byName: t`All cashiers` }] : []
   return (
     <>
+      <CappedWarning {...till} />
       <Table<Row>
         rows={[...cashiers, ...all]}
         keyOf={({ by, byName }) => by ?? byName ?? ''}

@@ -27,6 +27,7 @@ export function Permitted({
 
 const sectionPermissions: Readonly<Record<string, Permission>> = {
   print: 'papers.print',
+  door: 'paddles.admit',
   giving: 'pledges.enter',
   checkout: 'payments.record',
   invoices: 'money.read',

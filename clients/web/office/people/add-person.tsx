@@ -23,8 +23,8 @@ import {
 
 interface AddPersonProps extends SaleChoice {
   readonly onAdded: (person: PersonBody) => void
-  /** The reader chose a known person instead. */
-  readonly onChosen: (person: PersonBody) => void
+  /** The reader chose a known person instead, for the paddle number and the sale in the form. */
+  readonly onChosen: (person: PersonBody, paddle: number | undefined, saleId: string) => void
   readonly onClose: () => void
 }
 
@@ -74,7 +74,12 @@ export function AddPersonDialog(props: AddPersonProps): JSX.Element {
             />
           )}
         </div>
-        {duplicates.value !== undefined && <Duplicates people={duplicates.value} onChosen={props.onChosen} />}
+        {duplicates.value !== undefined && (
+          <Duplicates
+            people={duplicates.value}
+            onChosen={(person) => props.onChosen(person, readPaddle(paddle), saleId.value)}
+          />
+        )}
       </Form>
     </Dialog>
   )
@@ -83,7 +88,10 @@ export function AddPersonDialog(props: AddPersonProps): JSX.Element {
 function Duplicates({
   people,
   onChosen,
-}: Pick<AddPersonProps, 'onChosen'> & { readonly people: readonly DuplicateBody[] }): JSX.Element {
+}: {
+  readonly people: readonly DuplicateBody[]
+  readonly onChosen: (person: PersonBody) => void
+}): JSX.Element {
   return (
     <div class="office-warning" role="alert" ref={(box) => box?.scrollIntoView({ block: 'center' })}>
       <strong>{t`This person may already be registered.`}</strong>

@@ -18,22 +18,26 @@ export interface People extends Load<PeopleBody> {
   loadMore(): void
 }
 
-/** Loads the people who match `search`, once the reader pauses in typing. */
-export function usePeople(search: string, sale: SaleBody | undefined): People {
-  const { http } = useApp()
+/** The search as it was when the reader last paused in typing. */
+export function useSettled(search: string): string {
   const words = useSignal('')
-  const wanted = useSignal(pageSize)
   useEffect(() => {
     const timer = setTimeout(() => {
       words.value = search.trim()
     }, typingPauseMs)
     return () => clearTimeout(timer)
   }, [search])
+  return words.value
+}
 
+export function usePeople(search: string, sale: SaleBody | undefined): People {
+  const { http } = useApp()
+  const words = useSettled(search)
+  const wanted = useSignal(pageSize)
   const list = useLoad(async () => {
     const query = {
       limit: pageSize,
-      ...(words.value !== '' && { q: words.value }),
+      ...(words !== '' && { q: words }),
       ...(sale && { saleId: sale.id }),
     }
     let page = await http.people(query)
@@ -44,7 +48,7 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
       people.push(...page.people)
     }
     return { ...page, people }
-  }, [words.value, sale?.id, wanted.value])
+  }, [words, sale?.id, wanted.value])
   return {
     ...list,
     loadMore() {

@@ -118,10 +118,15 @@ function PageActions({ dialogs, hasMail }: ActionsProps): JSX.Element {
       onAdded={({ name, paddle }) =>
         dialogs.onDone(paddle === undefined ? t`${name} was added.` : t`${name} has paddle ${paddle}.`)
       }
-      onChosen={(person) =>
+      onChosen={(person, number, saleId) =>
         dialogs.open(
           dialogs.sales.length > 0 ? (
-            <PaddleDialog {...dialogs} person={person} />
+            <PaddleDialog
+              {...dialogs}
+              person={person}
+              number={number}
+              sale={dialogs.sales.find(({ id }) => id === saleId)}
+            />
           ) : (
             <DetailsDialog {...dialogs} person={person} />
           ),

@@ -77,11 +77,11 @@ export function DetailsDialog({ person, onDone, onClose }: PersonProps): JSX.Ele
   )
 }
 
-export function PaddleDialog(props: PersonProps): JSX.Element {
+export function PaddleDialog(props: PersonProps & { readonly number?: number | undefined }): JSX.Element {
   const { person, sales, onDone, onClose } = props
   const { http } = useApp()
   const saleId = useSaleId(props)
-  const typed = useSignal('')
+  const typed = useSignal(String(props.number ?? ''))
   const sale = sales.find(({ id }) => id === saleId.value) as SaleBody
   const current = useLoad(() => findPaddle(http, sale, person), [sale.id]).data
   async function save(): Promise<void> {

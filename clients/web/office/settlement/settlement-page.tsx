@@ -1,4 +1,5 @@
 /** The end of a sale: its totals, the consignors' statements, and the files for the accountant. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleTotalsBody } from '../../../../protocol/billing/accounts.ts'
@@ -17,7 +18,7 @@ import { formatSigned } from '../../invoices/words.ts'
 import { CloseLotsButton } from '../catalogue/close-lots.tsx'
 import { Permitted } from '../jobs/permissions.tsx'
 import { QuotaWarning } from '../mail-sending.tsx'
-import { Name, PageHead, Panel, SaleTabs, useIsOperator } from '../parts.tsx'
+import { CappedWarning, Name, PageHead, Panel, SaleTabs, useIsOperator } from '../parts.tsx'
 import { Table } from '../table.tsx'
 import { MonthAccounts, SaleAccounts } from './accounts.tsx'
 import { formatPercent } from './consignors-page.tsx'
@@ -122,6 +123,7 @@ function Totals({ totals }: { readonly totals: SaleTotalsBody }): JSX.Element {
           ifAny(t`Commission`, totals.commission),
         ]}
       />
+      <CappedWarning {...totals} />
       {totals.testPayments !== undefined && (
         <p class="office-warning">{t`Test payments: ${formatSigned(totals.testPayments, currency)}. No money has moved for them, so they count as outstanding.`}</p>
       )}

@@ -1,0 +1,115 @@
+/** A guest's one total in each sale, with the way to pay it and the place to collect. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { BillBody } from '../../../protocol/door.ts'
+import { openCardCheckout } from '../../core/billing/cards.ts'
+import { checkOut, listBills } from '../../core/door.ts'
+import { InputError } from '../base/errors.ts'
+import { money } from '../base/money-text.ts'
+import { hashOf } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { ActionButton, Checkbox } from '../base/ui/form.tsx'
+import { Loaded } from '../base/ui/load.tsx'
+import { useReloaded } from '../base/ui/use-pushed.ts'
+import { findCode } from '../giving/words.ts'
+import { buildReturnAddress, goToStripe } from './card-payment.tsx'
+import { Balance, Collection, LineRow } from './invoice-parts.tsx'
+
+export function OwnBills({ buyerId }: { readonly buyerId: string }): JSX.Element {
+  const { http } = useApp()
+  const load = useReloaded('account', buyerId, () => listBills(http, buyerId))
+  return (
+    <Loaded from={load}>
+      {({ bills }) => bills.map((bill) => <Bill key={bill.id} bill={bill} reload={load.reload} />)}
+    </Loaded>
+  )
+}
+
+interface BillProps {
+  readonly bill: BillBody
+  reload(): Promise<void>
+}
+
+function Bill({ bill, reload }: BillProps): JSX.Element {
+  const { card, collection, currency, id, lines, mayWinMore, title } = bill
+  const owed = bill.balance + bill.unpaidCover
+  return (
+    <section class="panel stack" aria-label={`${t`Your bill`}: ${title}`}>
+      <div>
+        <h2>{t`Your bill`}</h2>
+        <a href={hashOf({ page: 'sale', id })}>{title}</a>
+      </div>
+      <ul class="invoice-rows">
+        {lines.map((line) => (
+          <LineRow key={line.id} line={line} currency={currency} />
+        ))}
+      </ul>
+      <Balance balance={owed} currency={currency} />
+      {mayWinMore && (
+        <p>{t`Your bids on open lots still stand. Anything more that you win will be added here, to pay later.`}</p>
+      )}
+      {card === 'pending' ? (
+        <p>{t`Your card payment is waiting for the bank. Please do not pay again.`}</p>
+      ) : (
+        owed > 0 && <Payment bill={bill} reload={reload} />
+      )}
+      <Collection text={collection} lines={lines} />
+    </section>
+  )
+}
+
+function Payment({ bill, reload }: BillProps): JSX.Element {
+  const app = useApp()
+  const { balance, card, currency, feeCover = 0, hasUninvoiced, id, paymentInstructions, unpaidCover } = bill
+  const coversFee = useSignal(unpaidCover > 0)
+  /** Resolves with the invoice to pay, if there is one. */
+  async function invoice(coverFee: boolean): Promise<string | undefined> {
+    try {
+      return (await checkOut(app.http, id, { coverFee, ...(balance > 0 && { balance }) })).invoiceId
+    } catch (error) {
+      throw findCode(error) === 'balance_changed'
+        ? new InputError(t`Your bill has just changed. Please check it again.`)
+        : error
+    } finally {
+      void reload()
+    }
+  }
+  async function pay(): Promise<void> {
+    const invoiceId = await invoice(coversFee.value)
+    if (invoiceId !== undefined)
+      await goToStripe(
+        openCardCheckout(app.http, invoiceId, { returnTo: buildReturnAddress(invoiceId), wholeBill: true }),
+      )
+  }
+  async function payOtherwise(): Promise<void> {
+    coversFee.value = false
+    const invoiceId = await invoice(false)
+    if (invoiceId !== undefined) app.go(hashOf({ page: 'invoice', id: invoiceId }))
+  }
+  return (
+    <>
+      {feeCover > 0 && (
+        <Checkbox label={t`Donate ${money(feeCover, currency)} to cover the card fee`} checked={coversFee} />
+      )}
+      {card === 'offered' && (
+        <ActionButton
+          class="button button-primary button-wide"
+          label={t`Pay ${money(balance + (coversFee.value ? feeCover : 0), currency)}`}
+          onPress={pay}
+        />
+      )}
+      {card === 'off' && (
+        <p class="invoice-text">
+          {paymentInstructions ?? t`Pay at the checkout desk, or ask the seller how to pay.`}
+        </p>
+      )}
+      {(hasUninvoiced || unpaidCover > 0) && (
+        <ActionButton
+          label={card === 'off' ? t`Get my invoice` : t`Pay another way`}
+          onPress={payOtherwise}
+        />
+      )}
+    </>
+  )
+}

@@ -1,0 +1,178 @@
+/** One guest at the door: first their details and paddle, and then their way to sign in. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { DoorGuestBody } from '../../../../protocol/door.ts'
+import { nameLengthMax } from '../../../../protocol/limits.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { isStandIn } from '../../../../protocol/same-guest.ts'
+import type { SignInLinkBody } from '../../../../protocol/sign-in.ts'
+import { checkIn, undoCheckIn } from '../../../core/door.ts'
+import { InputError } from '../../base/errors.ts'
+import { hashOf, houseUrlOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { ActionButton, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { QrCode } from '../../base/ui/qr-code.tsx'
+import { momentInWords } from '../../base/words.ts'
+import { findCode } from '../../giving/words.ts'
+import { useSendOnce } from '../checkout/use-send-once.ts'
+import { Permitted } from '../jobs/permissions.tsx'
+import { LocalLinkWarning, SignInLink } from '../parts.tsx'
+import { blameField, readDetails, readPaddle, useDetails } from '../people/fields.tsx'
+import { describeSeat } from '../people/people-list.tsx'
+import { StaffBidForm } from './staff-bid.tsx'
+
+interface GuestProps {
+  readonly sale: SaleBody
+  readonly guest: DoorGuestBody
+}
+
+export function GuestDialog({
+  sale,
+  guest: first,
+  onClose,
+}: GuestProps & { readonly onClose: () => void }): JSX.Element {
+  const { http } = useApp()
+  const current = useSignal(first)
+  const step = useSignal<'details' | 'code' | 'bid'>(first.arrivedAt === undefined ? 'details' : 'code')
+  const guest = current.value
+  const goTo = (next: typeof step.value) => async (): Promise<void> => {
+    step.value = next
+  }
+  function showSaved(saved: DoorGuestBody): void {
+    current.value = saved
+    step.value = 'code'
+  }
+  return (
+    <Dialog title={guest.name} onClose={onClose}>
+      {step.value !== 'details' && <p class="door-paddle">{t`Paddle ${guest.paddle ?? ''}`}</p>}
+      <p>{describeSeat(guest)}</p>
+      {step.value === 'details' && <DetailsForm sale={sale} guest={guest} onSaved={showSaved} />}
+      {step.value === 'bid' && <StaffBidForm sale={sale} paddle={guest.paddle ?? 0} />}
+      {step.value === 'code' && (
+        <>
+          <div class="door-bar">
+            <p
+              class="door-arrived"
+              role="status"
+            >{t`Checked in ${momentInWords(guest.arrivedAt ?? 0, sale.timeZone)}`}</p>
+            <button type="button" class="button button-primary" onClick={onClose}>{t`Next guest`}</button>
+          </div>
+          <WayIn sale={sale} guest={guest} />
+          <div class="actions">
+            <ActionButton label={t`Edit`} onPress={goTo('details')} />
+            <ActionButton
+              label={t`Undo check-in`}
+              onPress={() => undoCheckIn(http, sale.id, guest.id).then(onClose)}
+            />
+          </div>
+        </>
+      )}
+      <Permitted to="lots.call">
+        {step.value !== 'bid' && guest.paddleStatus === 'approved' && (
+          <ActionButton label={t`Bid for this guest`} onPress={goTo('bid')} />
+        )}
+      </Permitted>
+    </Dialog>
+  )
+}
+
+const refusals: Readonly<Record<string, string>> = {
+  state_changed: t`Another volunteer has just checked this guest in. Nothing was changed.`,
+  role_missing: t`This guest uses their account, so only they or an operator can change these details.`,
+  bidder_blocked: t`This person may not bid. Ask the manager of the sale.`,
+  not_admitted: t`This person may not bid. Ask the manager of the sale.`,
+}
+
+function explain(error: unknown): never {
+  const refusal = refusals[findCode(error) ?? '']
+  if (refusal !== undefined) throw new InputError(refusal)
+  blameField(error)
+}
+
+function DetailsForm({
+  sale,
+  guest,
+  onSaved,
+}: GuestProps & { readonly onSaved: (guest: DoorGuestBody) => void }): JSX.Element {
+  const { http } = useApp()
+  const sendOnce = useSendOnce()
+  const again = guest.arrivedAt !== undefined
+  const isUnnamed = isStandIn(guest.name)
+  // A placeholder's contact details are its host's.
+  const details = useDetails(isUnnamed ? { ...guest, name: '', email: '', phone: '' } : guest)
+  const typed = useSignal(String(guest.paddle ?? ''))
+  const approves = useSignal(!sale.requiresCard)
+  async function save(): Promise<void> {
+    const { id: bidderId } = guest
+    const keepsPlaceholder =
+      isUnnamed && [details.name, details.email, details.phone].every(({ value }) => value.trim() === '')
+    const paddle = readPaddle(typed)
+    const request = {
+      bidderId,
+      again,
+      approve: approves.value,
+      ...(paddle && { paddle }),
+      ...(!keepsPlaceholder && readDetails(details, guest)),
+    }
+    if (guest.paddleStatus === undefined)
+      await http
+        .admitBidder(sale.id, { bidderId, status: 'approved', ...(paddle && { number: paddle }) })
+        .catch(explain)
+    onSaved(await sendOnce(request, (key) => checkIn(http, sale.id, request, key).catch(explain)))
+  }
+  return (
+    <Form submit={again ? t`Save` : t`Check in`} onSubmit={save}>
+      <TextField
+        label={t`Name`}
+        name="name"
+        value={details.name}
+        maxLength={nameLengthMax}
+        hint={
+          isUnnamed
+            ? t`Ask this guest for their own name and details. Leave all three empty to keep the list’s.`
+            : undefined
+        }
+      />
+      <TextField label={t`E-mail`} name="email" value={details.email} inputMode="email" optional />
+      <TextField label={t`Phone`} name="phone" value={details.phone} type="tel" optional />
+      <TextField label={t`Paddle number`} name="paddle" value={typed} inputMode="numeric" />
+      {guest.paddleStatus === 'waiting' && <Checkbox label={t`Approve this paddle`} checked={approves} />}
+    </Form>
+  )
+}
+
+/** Only an operator gets a sign-in link for an account that is in use. */
+function WayIn({ sale, guest: { email, id, name } }: GuestProps): JSX.Element {
+  const { http } = useApp()
+  const load = useLoad(() =>
+    http
+      .send<SignInLinkBody>('POST', `/buyers/${encodeURIComponent(id)}/sign-in-link`, { saleId: sale.id })
+      .catch((error: unknown) => {
+        if (findCode(error) === 'role_missing') return null
+        throw error
+      }),
+  )
+  const url = `${houseUrlOf(location.href)}/${hashOf({ page: 'sale', id: sale.id })}`
+  return (
+    <Loaded from={load}>
+      {(link) =>
+        link ? (
+          <SignInLink link={link} name={name} />
+        ) : (
+          <>
+            <p>
+              {email === undefined
+                ? t`This guest already uses their account. Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on this page.`
+                : t`This guest already uses their account. This code opens the sale, where they sign in with ${email}.`}
+            </p>
+            <QrCode text={url} label={sale.title} />
+            <LocalLinkWarning url={url} />
+          </>
+        )
+      }
+    </Loaded>
+  )
+}

@@ -1,0 +1,128 @@
+/** The terms that limit one guest, and those that guests see when they check themselves out. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { formatPercent } from '../../../../protocol/charges.ts'
+import {
+  cardFeeBasisPointsMax,
+  collectionLengthMax,
+  findCardFee,
+  findPlausibleAmount,
+  selfPaddlesFromMax,
+} from '../../../../protocol/guest-terms.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { money } from '../../base/money-text.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
+import { formatAmountField, readAmountField, readPercent } from '../catalogue/typed-values.ts'
+
+interface SettingsProps {
+  readonly sale: SaleBody
+  readonly onSaved: () => Promise<void>
+}
+
+export function GuestSettings({ sale, onSaved }: SettingsProps): JSX.Element {
+  const { http } = useApp()
+  const { currency } = sale
+  const first = useSignal(String(sale.selfPaddlesFrom ?? ''))
+  const plausible = useSignal(formatAmountField(sale.plausibleAmount, currency))
+  const refusesBids = useSignal(sale.refusesImplausibleBids === true)
+  async function save(): Promise<string> {
+    const text = first.value.trim()
+    if (!/^([1-9]\d*)?$/.test(text) || Number(text) > selfPaddlesFromMax)
+      throw new FieldError('first', t`Enter a whole number from 1 to ${selfPaddlesFromMax}.`)
+    await http.editSale(sale.id, {
+      selfPaddlesFrom: Number(text) || null,
+      plausibleAmount: readAmountField('plausible', plausible.value, currency),
+      refusesImplausibleBids: refusesBids.value || null,
+    })
+    await onSaved()
+    return t`Saved.`
+  }
+  return (
+    <details class="panel stack">
+      <summary>{t`Numbers and limits for guests`}</summary>
+      <Form submit={t`Save`} onSubmit={save}>
+        <TextField
+          label={t`First number for guests who register themselves`}
+          name="first"
+          value={first}
+          inputMode="numeric"
+          optional
+          hint={t`Choose a number above your printed paddles.`}
+        />
+        <TextField
+          label={t`Pledges wait for staff above`}
+          name="plausible"
+          value={plausible}
+          inputMode="decimal"
+          optional
+          hint={t`For all of one guest’s pledges together. Default: ${money(findPlausibleAmount({ currency }), currency)}.`}
+        />
+        <Checkbox label={t`Also refuse implausible bids`} checked={refusesBids} />
+        <p class="hint">{t`These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list of paddles.`}</p>
+      </Form>
+    </details>
+  )
+}
+
+/** Renders nothing once the sale is removed. */
+export function CheckoutSettings({ saleId }: { readonly saleId: string }): JSX.Element | null {
+  const { http } = useApp()
+  const { data: sale, reload } = useLoad(() => http.sale(saleId as SaleId))
+  const isOpen = useSignal(false)
+  return sale === undefined ? null : (
+    <details class="panel stack" onToggle={(event) => (isOpen.value = event.currentTarget.open)}>
+      <summary>{t`Guests who pay on their phones`}</summary>
+      {isOpen.value && <CheckoutForm sale={sale} onSaved={reload} />}
+    </details>
+  )
+}
+
+function CheckoutForm({ sale, onSaved }: SettingsProps): JSX.Element {
+  const { http } = useApp()
+  const { cardFee, currency } = sale
+  const usual = findCardFee({ currency })
+  const collection = useSignal(sale.collection ?? '')
+  const rate = useSignal(cardFee ? formatPercent(cardFee.basisPoints) : '')
+  const fixed = useSignal(formatAmountField(cardFee?.fixed || undefined, currency))
+  async function save(): Promise<string> {
+    const fee = {
+      basisPoints: readPercent('rate', rate.value || '0', 2),
+      fixed: readAmountField('fixed', fixed.value, currency) ?? 0,
+    }
+    if (fee.basisPoints > cardFeeBasisPointsMax)
+      throw new FieldError('rate', t`Enter at most ${cardFeeBasisPointsMax / 100}%.`)
+    await http.editSale(sale.id, {
+      collection: collection.value.trim() || null,
+      cardFee: (rate.value + fixed.value).trim() === '' ? null : fee,
+    })
+    await onSaved()
+    return t`Saved.`
+  }
+  return (
+    <Form submit={t`Save`} onSubmit={save}>
+      <TextField
+        label={t`Where to collect`}
+        name="collection"
+        value={collection}
+        rows={2}
+        maxLength={collectionLengthMax}
+        optional
+      />
+      <div class="field-pair">
+        <TextField label={t`Card fee (%)`} name="rate" value={rate} inputMode="decimal" optional />
+        <TextField
+          label={t`Card fee for each payment`}
+          name="fixed"
+          value={fixed}
+          inputMode="decimal"
+          optional
+        />
+      </div>
+      <p class="hint">{t`Guests can cover this fee with a donation. If both are empty, a sale that asks for donations uses ${formatPercent(usual.basisPoints)}% and ${money(usual.fixed, currency)}. Enter 0% to turn the offer off.`}</p>
+    </Form>
+  )
+}

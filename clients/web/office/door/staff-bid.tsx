@@ -1,0 +1,60 @@
+/** Places a bid for a guest who has no working phone. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { isLotNumber, lotIdOf } from '../../../../protocol/lots.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { placeFloorBid } from '../../../core/live-sales.ts'
+import { ifMissing } from '../../account/buyer-panels.ts'
+import { InputError } from '../../base/errors.ts'
+import { money } from '../../base/money-text.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { explainRefusal } from '../../desk/desk-words.ts'
+import { readHolders } from '../../desk/use-lot-details.ts'
+import { readAmountField } from '../catalogue/typed-values.ts'
+
+export function StaffBidForm({
+  sale,
+  paddle,
+}: {
+  readonly sale: SaleBody
+  readonly paddle: number
+}): JSX.Element {
+  const app = useApp()
+  const { currency, id } = sale
+  const typedLot = useSignal('')
+  const typedAmount = useSignal('')
+  async function bid(): Promise<string | undefined> {
+    const number = typedLot.value.trim().toUpperCase()
+    const lot = isLotNumber(number) && (await app.http.auction(lotIdOf(id, number)).catch(ifMissing))
+    if (!lot) throw new FieldError('lot', t`This sale has no lot with that number.`)
+    const amount = readAmountField('amount', typedAmount.value, currency) ?? lot.askingBid
+    const sum = money(amount, currency)
+    if (!(await app.ask(t`Bid ${sum} on “${lot.title}” for paddle ${paddle}?`, t`Bid ${sum}`)))
+      return undefined
+    const after = await placeFloorBid(app.http, lot.id, { paddle, amount }).catch((error: unknown) => {
+      throw new InputError(explainRefusal(error))
+    })
+    typedAmount.value = ''
+    const leader = after.highBidder && (await readHolders(app.http, id, after)).get(after.highBidder)
+    if (leader && leader.paddle !== paddle)
+      throw new InputError(
+        t`Another bidder’s maximum is higher. The next bid is ${money(after.askingBid, currency)}.`,
+      )
+    return t`Paddle ${paddle} has bid ${sum}.`
+  }
+  return (
+    <Form submit={t`Place bid`} onSubmit={bid}>
+      <TextField label={t`Lot number`} name="lot" value={typedLot} />
+      <TextField
+        label={t`Amount`}
+        name="amount"
+        value={typedAmount}
+        inputMode="decimal"
+        optional
+        hint={t`Leave it empty for the next bid.`}
+      />
+    </Form>
+  )
+}

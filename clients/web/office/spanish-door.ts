@@ -1,0 +1,60 @@
+/** Spanish for check-in and the limits on guests. */
+export const spanish: Readonly<Record<string, string>> = {
+  'Check-in': 'Recepción',
+  'Find a guest': 'Buscar a un invitado',
+  'A few letters of a name or party, or a paddle or table number.':
+    'Unas letras del nombre o del grupo, o un número de paleta o de mesa.',
+  'Hide arrivals': 'Ocultar llegadas',
+  Arrived: 'Ha llegado',
+  Arrivals: 'Llegadas',
+  'Checked in {0}': 'Llegada: {0}',
+  'Next guest': 'Siguiente invitado',
+  'Undo check-in': 'Deshacer la llegada',
+  'Bid for this guest': 'Pujar por este invitado',
+  'Another volunteer has just checked this guest in. Nothing was changed.':
+    'Otra persona acaba de registrar la llegada de este invitado. No se ha cambiado nada.',
+  'This guest uses their account, so only they or an operator can change these details.':
+    'Este invitado usa su cuenta, así que solo él o un operador pueden cambiar estos datos.',
+  'This person may not bid. Ask the manager of the sale.':
+    'Esta persona no puede pujar. Consulta al responsable del remate.',
+  'Check in': 'Registrar llegada',
+  'Ask this guest for their own name and details. Leave all three empty to keep the list’s.':
+    'Pide al invitado su nombre y sus datos. Deja los tres vacíos para conservar los de la lista.',
+  'Approve this paddle': 'Aprobar esta paleta',
+  'This guest already uses their account. Without their phone, an operator can sign them in on another one, or a clerk can bid for them. Both do that on this page.':
+    'Este invitado ya usa su cuenta. Si no tiene su teléfono, un operador puede darle acceso en otro, o el personal de mesa puede pujar por él. Ambas cosas se hacen en esta página.',
+  'This guest already uses their account. This code opens the sale, where they sign in with {0}.':
+    'Este invitado ya usa su cuenta. Este código abre el remate, donde puede entrar con {0}.',
+  'This sale has no lot with that number.': 'Este remate no tiene ningún lote con ese número.',
+  'Bid {0} on “{1}” for paddle {2}?': '¿Pujar {0} por «{1}» con la paleta {2}?',
+  'Another bidder’s maximum is higher. The next bid is {0}.':
+    'El máximo de otro postor es más alto. La siguiente puja es de {0}.',
+  'Paddle {0} has bid {1}.': 'La paleta {0} ha pujado {1}.',
+  'Leave it empty for the next bid.': 'Déjalo vacío para la siguiente puja.',
+  '{0} of {1} guests have arrived': 'Han llegado {0} de {1} invitados',
+  'Count {0} from {1}? It goes on their bill and on the projector.':
+    '¿Contar {0} de {1}? Irá a su factura y al proyector.',
+  'Block {0}, remove their bids on open lots, and cancel their pledges that are not invoiced? Removed bids cannot be restored.':
+    '¿Bloquear a {0}, quitar sus pujas de los lotes abiertos y cancelar sus aportaciones sin facturar? Las pujas quitadas no se pueden restaurar.',
+  'Numbers and limits for guests': 'Números y límites de los invitados',
+  'First number for guests who register themselves': 'Primer número para quienes se registran por su cuenta',
+  'Choose a number above your printed paddles.': 'Elige un número mayor que los de tus paletas impresas.',
+  'Pledges wait for staff above': 'Las aportaciones esperan al personal por encima de',
+  'For all of one guest’s pledges together. Default: {0}.':
+    'Para la suma de las aportaciones de un invitado. Por defecto: {0}.',
+  'Also refuse implausible bids': 'Rechazar también las pujas inverosímiles',
+  'These are jumps above that amount and above ten times the opening bid. To allow one, set that guest’s limit in the list of paddles.':
+    'Son saltos por encima de ese importe y de diez veces la puja inicial. Para permitir uno, fija el límite de ese invitado en la lista de paletas.',
+  'Guests who pay on their phones': 'Invitados que pagan desde el teléfono',
+  'Enter at most {0}%.': 'Escribe como máximo un {0} %.',
+  'Card fee (%)': 'Comisión de la tarjeta (%)',
+  'Card fee for each payment': 'Comisión de la tarjeta por cada pago',
+  'Guests can cover this fee with a donation. If both are empty, a sale that asks for donations uses {0}% and {1}. Enter 0% to turn the offer off.':
+    'Los invitados pueden cubrir esta comisión con un donativo. Si ambos campos están vacíos, un remate que pide donativos usa el {0} % y {1}. Escribe 0 % para no ofrecerlo.',
+  'Limit for each guest': 'Límite por invitado',
+  'Some sums are too large to be exact. Correct or cancel the largest amounts.':
+    'Algunas sumas son demasiado grandes para ser exactas. Corrige o cancela los importes mayores.',
+  'Checked a guest in': 'Registró una llegada',
+  'Undid a check-in': 'Deshizo una llegada',
+  'Approved a pledge': 'Aprobó una aportación',
+}
