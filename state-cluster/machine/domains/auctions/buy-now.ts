@@ -15,9 +15,11 @@ import type { BuyNow } from './commands.ts'
 import { sell } from './lifecycle.ts'
 import { acceptedReply, recordBid, refuseUnlessBiddable } from './place-bid.ts'
 import { refuseBeyondLimit } from './sales/admission.ts'
+import { sendAsParty } from './sales/party.ts'
 import { isRoomOnly } from './sales/sections/terms.ts'
 
-export function buyNow(context: ApplyContext, command: BuyNow): Reply {
+export function buyNow(context: ApplyContext, sent: BuyNow): Reply {
+  const command = sendAsParty(context.state, sent)
   const auction = context.state.auctions.get(command.auctionId)
   if (auction === undefined) return refuseMissing(context.state, command.auctionId)
   if (isRoomOnly(context.state, auction)) return refuse('room_only')

@@ -34,6 +34,7 @@ import type { BidAccepted } from './replies.ts'
 import { leaveBid, takesAbsenteeBids } from './sales/absentee-bids.ts'
 import { noteClaims, refuseBeyondLimit, refuseStranger } from './sales/admission.ts'
 import { isUnnamedId, nameBidder } from './sales/live/names.ts'
+import { findParty, sendAsParty } from './sales/party.ts'
 import { isRoomOnly } from './sales/sections/terms.ts'
 import { keepSealed } from './sealed-bids.ts'
 import { isBeyond, standingIn, visibleBids, visibleReserve } from './visibility.ts'
@@ -41,7 +42,8 @@ import { isBeyond, standingIn, visibleBids, visibleReserve } from './visibility.
 /** Who places a bid: the bidder, the staff of a sale for the room, the telephone or a written bid, or the server for an absentee bidder as the lot opens. */
 type BidOrigin = 'bidder' | 'room' | 'telephone' | 'book' | 'absentee'
 
-export function placeBid(context: ApplyContext, command: PlaceBid, origin: BidOrigin = 'bidder'): Reply {
+export function placeBid(context: ApplyContext, sent: PlaceBid, origin: BidOrigin = 'bidder'): Reply {
+  const command = sendAsParty(context.state, sent)
   const { amount, kind, quantity, subject } = command
   if (!isAmount(amount)) return refuse('amount_invalid')
   const auction = context.state.auctions.get(command.auctionId)
@@ -266,6 +268,9 @@ export function recordBid(
   if (bidder.binding !== undefined) Object.assign(event, pickVersions(bidder.binding))
   if (outcome.via !== undefined) event.via = outcome.via
   context.publish(event)
+  // A partner's phone gets no reply to this bid.
+  if (outcome.leads && !outcome.isAbsentee && findParty(context.state, auction, bidder.id))
+    publishPrivate(context, 'leading', bidder, price, askingBid)
   return { bidder, seq, price, askingBid }
 }
 

@@ -10,6 +10,7 @@ import type { DomainState } from '../../domain.ts'
 import { withOutcome, withPurchases } from '../billing/resale/outcome.ts'
 import { type Auction, aliasOf, isUnnamed } from './auction.ts'
 import type { Standing } from './events.ts'
+import { findOwnRow } from './sales/party.ts'
 import type { AuctionView } from './view.ts'
 import { offeredBuyNow, standingAt, visibleBids, visibleCount, visibleReserve } from './visibility.ts'
 
@@ -77,7 +78,7 @@ export function epochOf({ house }: DomainState, auction: Auction): number {
 /** A bidder's private standing. The status is also `none` if the auction is unknown. */
 export function standingOf(state: DomainState, auctionId: AuctionId, bidderId: SubjectId): Standing {
   const auction = state.auctions.get(auctionId)
-  const bidder = auction?.bidderOf(bidderId)
+  const bidder = auction && findOwnRow(state, auction, bidderId)
   if (auction === undefined) return { status: 'none' }
   return bidder === undefined
     ? withPurchases(state, auction, bidderId, { status: 'none' })

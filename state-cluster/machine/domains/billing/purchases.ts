@@ -15,6 +15,7 @@ import { fail } from '../../assert.ts'
 import type { ApplyContext } from '../../domain.ts'
 import type { Auction } from '../auctions/auction.ts'
 import { disclosureOf } from '../auctions/sales/joining.ts'
+import { findPayerId } from '../links/shared-bills.ts'
 import type { Book, Purchase } from './book.ts'
 import { commissionSet, type PurchaseFacts, purchaseRecorded, purchaseVoided } from './events.ts'
 import { type Commission, hooks } from './hooks.ts'
@@ -110,7 +111,15 @@ export function chargesFor(
   return charges && { ...charges, premiumBasisPoints: basisPoints }
 }
 
-export function recordPurchase(context: ApplyContext, book: Book, sold: NewPurchase): Purchase {
+/** A corrected purchase stays with a partner who has it, because their payment is for it. */
+function billToParty(book: Book, won: NewPurchase): NewPurchase {
+  const bidderId = book.paddleOf(won.bidderId)?.main.bidderId ?? won.bidderId
+  const stays = bidderId === won.bidderId || book.purchase(won.replaces ?? '')?.bidderId === won.bidderId
+  return stays ? won : { ...won, bidderId }
+}
+
+export function recordPurchase(context: ApplyContext, book: Book, won: NewPurchase): Purchase {
+  const sold = billToParty(book, won)
   const { bidderId, lot, price, via } = sold
   const isAtClose = via === 'hammer' || via === 'buy_now' || via === 'relisting'
   // Consumers of the `sales` stream identify a sale by its lot, buyer and `seq`, so each change needs a new one.
@@ -211,7 +220,8 @@ export function voidPurchase(context: ApplyContext, book: Book, purchase: Purcha
   book.write(context, purchaseVoided, { ...why, purchaseId, seq })
   addToWon(context, book, bidderId, -price)
   context.publish(saleEventOf('sale_undone', context, book, purchase, { seq, epoch }))
-  if (why.keepsLot !== true) tellBuyer(context, book, purchase)
+  if (why.keepsLot !== true && !(why.isMerge && findPayerId(book, bidderId) !== bidderId))
+    tellBuyer(context, book, purchase)
   if (!why.keepsLot && !why.isMerge) correctWinNotice(context, 'WIN_UNDONE', purchase)
   for (const hook of hooks.afterVoid) hook(context, book, purchase)
 }

@@ -4,6 +4,7 @@ import {
   count,
   flag,
   id,
+  list,
   mark,
   message,
   optional,
@@ -13,6 +14,7 @@ import {
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { saleStaff } from '../auctions/sales/commands.ts'
 import { type Disclosure, disclosureOf } from '../auctions/sales/joining.ts'
+import { describeSharing } from '../links/shared-bills.ts'
 import type { Book, Purchase } from './book.ts'
 import { hasTestPayment, isPrepaid } from './cards/cover.ts'
 import { headerShape, purchaseShape, purchaseTaxShape } from './events.ts'
@@ -57,6 +59,7 @@ export const purchaseViewCodec = message('purchase', {
   collectedBy: optional(id<SubjectId>()),
   testPayment: added(mark),
   ...purchaseTaxShape,
+  sharedWith: added(list(id<SubjectId>())),
 })
 export type PurchaseView = ValueOf<typeof purchaseViewCodec>
 
@@ -81,6 +84,7 @@ export function purchaseView(book: Book, purchase: Purchase): PurchaseView {
     ...(lot !== undefined && { lot }),
     ...(voided && { voided: { ...why, ...(by !== undefined && { by }) } }),
     ...holderIn(book, purchase.bidderId),
+    ...describeSharing(book, purchase.bidderId),
     ...(isPrepaid(book, purchase) && { prepaid: true as const }),
     ...(hasTestPayment(book, purchase) && { testPayment: true as const }),
     ...hooks.invoicingOf?.(book, purchase),

@@ -70,7 +70,11 @@ function listLivePledges(book: Book, payerId: SubjectId): InvoiceLineAdded[] {
 }
 
 /** What an order costs this paddle at the sale's rate. `undefined` for a donation. */
-function retax(book: Book, { offeringId = '', price }: InvoiceLineAdded, paddle: Paddle): Taxed | undefined {
+export function retax(
+  book: Book,
+  { offeringId = '', price }: InvoiceLineAdded,
+  paddle: Paddle,
+): Taxed | undefined {
   const item = givingOf(book).items.get(offeringId)
   return item && chargeTax(paddle, item.taxable, price)
 }

@@ -16,6 +16,7 @@ import { refuse } from '../../../refuse.ts'
 import { refuseBlocked } from '../../auctions/sales/admission.ts'
 import { join } from '../../auctions/sales/joining.ts'
 import type { Paddle } from '../../auctions/sales/sales.ts'
+import { listSharers } from '../../links/shared-bills.ts'
 import type { Book } from '../book.ts'
 import { heldPledgesOf, holdPledge, isImplausible, pledgeDeclined } from '../guests/held-pledges.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
@@ -38,7 +39,7 @@ function findGiver({ state }: ApplyContext, book: Book, command: Donate | OrderI
     return refuse('not_the_seller')
   const giverId = findBuyer(book, command) ?? subject
   if (typeof giverId !== 'string') return giverId
-  const paddle = book.paddleOf(giverId)
+  const paddle = book.paddleOf(giverId)?.main
   return refuseBlocked(state, giverId) ?? (paddle?.status === 'approved' ? paddle : refuse('not_admitted'))
 }
 
@@ -98,7 +99,7 @@ export function addPledge(
   if ((invoicesOf(book).byPayer.get(bidderId)?.lines.size ?? 0) >= waitingLinesMax)
     return { ok: false, code: 'limit_exceeded', field: 'waiting' }
   // A guest could otherwise fill the book by pledging and cancelling.
-  const isOwn = line.by === bidderId
+  const isOwn = giver.party.some((one) => one.bidderId === line.by)
   if (isOwn && (byPayer.get(bidderId)?.length ?? 0) >= pledgesPerPersonMax)
     return { ok: false, code: 'limit_exceeded', field: 'pledges' }
   if (isOwn) join(context.state, giver)
@@ -167,10 +168,15 @@ export function cancelPledge(context: ApplyContext, book: Book, command: CancelP
     if (waiting.has(id)) book.write(context, pledgeDeclined, { id, payerId: held.payerId, by })
     return { ok: true, type: 'done' }
   }
-  if (pledge === undefined || pledge.status === 'replaced' || !(isStaff || pledge.line.payerId === by))
+  if (
+    pledge === undefined ||
+    pledge.status === 'replaced' ||
+    !(isStaff || listSharers(book, by).includes(pledge.line.payerId))
+  )
     return refuseField('id')
   if (pledge.status === 'cancelled') return { ok: true, type: 'done' }
-  if (!isStaff && pledge.line.by !== by) return refuse('not_the_seller')
+  if (!isStaff && !listSharers(book, by).some((one) => one === pledge.line.by))
+    return refuse('not_the_seller')
   if (!isStaff && invoicesOf(book).placements.has(id)) return refuseState('invoiced')
   const reason = pledge.line.kind === 'item' ? 'The order was cancelled' : 'The donation was cancelled'
   cancelLine(context, book, pledge.line, { by, reason })

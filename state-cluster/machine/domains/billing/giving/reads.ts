@@ -21,6 +21,7 @@ import { lotOfId } from '../../../../../protocol/lots.ts'
 import { addCapped } from '../../../../../protocol/money.ts'
 import { readOfGroup } from '../../../read.ts'
 import { visibleCount, visibleReserve } from '../../auctions/visibility.ts'
+import { listSharers } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { disclosure } from '../events.ts'
 import { type HeldPledge, heldPledgesOf } from '../guests/held-pledges.ts'
@@ -162,7 +163,10 @@ const pledges = readOfGroup({
   run({ state }, { after, bookId, kind, payerId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { pledges: [] }
-    const all = payerId === undefined ? givingOf(book).pledges : (givingOf(book).byPayer.get(payerId) ?? [])
+    const all =
+      payerId === undefined
+        ? givingOf(book).pledges
+        : listSharers(book, payerId).flatMap((one) => givingOf(book).byPayer.get(one) ?? [])
     const next = after + itemsPerPage
     const page = all
       .slice(after, next)

@@ -17,6 +17,7 @@ import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext, Reply } from '../../../domain.ts'
 import { refuse } from '../../../refuse.ts'
+import { findPayerId } from '../../links/shared-bills.ts'
 import type { Book } from '../book.ts'
 import { withBook, withStaffBook } from '../book-commands.ts'
 import { applyPrepayments } from '../cards/pay.ts'
@@ -146,8 +147,9 @@ function wasCollected({ byPayer, lines, placements }: Invoices, { payerId, repla
 }
 
 export function addInvoiceLine(context: ApplyContext, command: AddInvoiceLine): Reply {
-  const { amount, description, isTaxable, kind, payerId, subject: by } = command
+  const { amount, description, isTaxable, kind, subject: by } = command
   return withStaffBook(context, command, (book) => {
+    const payerId = findPayerId(book, command.payerId)
     const account = invoicesOf(book).byPayer.get(payerId)
     if (account === undefined && book.paddleOf(payerId) === undefined) return refuse('not_admitted')
     if (command.lineId !== undefined) return discountLot(context, book, account, command)

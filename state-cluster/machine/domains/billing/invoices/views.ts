@@ -3,7 +3,9 @@
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState } from '../../../domain.ts'
+import { findOwnRow } from '../../auctions/sales/party.ts'
 import { isKnownToBid } from '../../auctions/visibility.ts'
+import { describeSharing } from '../../links/shared-bills.ts'
 import type { Book } from '../book.ts'
 import { prepaidBy } from '../cards/cover.ts'
 import { compact, viewCardsOn, viewSource } from '../cards/views.ts'
@@ -160,6 +162,7 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
   return {
     ...{ id, number: formatNumber(issued), series, sequence, bidderId, currency, issuedAt },
     ...{ total, credited, paid, refunded, balance, status },
+    ...describeSharing(book, bidderId),
     ...(payeeId !== undefined && { payeeId }),
     ...(paddle !== undefined && { paddle }),
     ...(recipient !== undefined && { recipient }),
@@ -194,10 +197,12 @@ export function viewAccount(
   if (account === undefined && paddle === undefined) return undefined
   const waiting = account?.waiting().map((line) => viewLine(line)) ?? []
   // A sealed or absentee bid must not show, because staff may not learn of it before the close.
-  const stillBidding = [...(paddle?.claims.keys() ?? [])].some((lot) => {
-    const bidder = lot.bidderOf(payerId)
-    return bidder !== undefined && !lot.hasEnded && isKnownToBid(bidder)
-  })
+  const stillBidding = (paddle?.party ?? [])
+    .flatMap(({ claims }) => [...claims.keys()])
+    .some((lot) => {
+      const bidder = findOwnRow(state, lot, payerId)
+      return bidder !== undefined && !lot.hasEnded && isKnownToBid(bidder)
+    })
   return {
     ...viewPayer(book, payerId),
     taxExempt: paddle?.isTaxExempt === true,

@@ -16,6 +16,7 @@ import { refuse } from '../../../refuse.ts'
 import type { Auction } from '../../auctions/auction.ts'
 import { limitOf, publicExposureOf } from '../../auctions/sales/admission.ts'
 import { moveDeposit, refuseDepositMove } from '../../auctions/sales/deposits.ts'
+import { findPayerId } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { movePledges, retaxOrders } from '../giving/lines.ts'
 import { mergeAccounts } from '../invoices/carry.ts'
@@ -40,7 +41,7 @@ interface Change {
   readonly charges: PurchaseCharges
 }
 
-function applyChanges(
+export function applyChanges(
   context: ApplyContext,
   book: Book,
   changes: readonly Change[],
@@ -65,7 +66,7 @@ function applyChanges(
 }
 
 /** The charges at a new price or for a new buyer. They are computed from the sale's terms, or kept, but never guessed. */
-function findCharges(
+export function findCharges(
   book: Book,
   old: Purchase,
   bidderId: SubjectId,
@@ -177,7 +178,8 @@ export function mergePaddles(context: ApplyContext, book: Book, command: MergePa
 
 /** Corrects up to `purchasesPerStep` purchases. One whose charges are unknown waits for its own correction. */
 export function setTaxExempt(context: ApplyContext, book: Book, command: SetTaxExempt): Reply {
-  const { bidderId, isExempt, subject: by } = command
+  const { isExempt, subject: by } = command
+  const bidderId = findPayerId(book, command.bidderId)
   const paddle = book.paddleOf(bidderId)
   if (paddle === undefined) return refuse('not_admitted')
   const isChanged = isTaxExempt(book, bidderId) !== isExempt
