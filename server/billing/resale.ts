@@ -31,7 +31,10 @@ const deriveRequestId = (...parts: readonly (string | number)[]): RequestId =>
 /** Repeats a command that corrects a limited number of purchases, until it has corrected them all. */
 export async function proposeInSteps(
   cluster: Cluster,
-  command: Extract<Command, { readonly type: 'merge_paddles' | 'set_tax_exempt' }>,
+  command: Extract<
+    Command,
+    { readonly type: 'link_paddles' | 'unlink_paddle' | 'merge_paddles' | 'set_tax_exempt' }
+  >,
 ): Promise<Reply> {
   const voided: string[] = []
   const created: string[] = []

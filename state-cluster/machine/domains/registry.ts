@@ -34,6 +34,7 @@ import { identity } from './identity/index.ts'
 import { incidents } from './incidents/index.ts'
 import { intents } from './intents/index.ts'
 import { ledger } from './ledger/index.ts'
+import { links } from './links/index.ts'
 import { owners } from './owners/index.ts'
 import { traces } from './traces/index.ts'
 
@@ -62,6 +63,7 @@ export const domains: readonly Domain[] = [
   incidents,
   bidCorrections,
   wholeSales,
+  links,
   identity,
   letters,
   intents,

@@ -4,6 +4,7 @@
  * Source: docs/reference/spec.md PURCHASE5, PURCHASE7.
  */
 import {
+  added,
   type Codec,
   count,
   flag,
@@ -19,6 +20,8 @@ import type { AuctionId, GroupId, SubjectId } from '../../../../protocol/ids.ts'
 import { timelineOf } from '../../../../protocol/ids.ts'
 import { placedEvent } from '../../events.ts'
 import { readOfGroup } from '../../read.ts'
+import { billedPayers, linkPreview, paddleHolder } from '../links/reads.ts'
+import { listAffectedSharers, listSharedPurchases } from '../links/shared-bills.ts'
 import { debtCodec, findDebt } from './debts.ts'
 import { type FeedPage, findFeedStart, readBooksOf, readFeed } from './feed.ts'
 import { bookId, bookIdOfRecord, ofBook, recordId } from './ids.ts'
@@ -68,7 +71,7 @@ const bookPurchases = readOfGroup({
   run({ state }, { after, auctionId, bookId, limit, personId }) {
     const book = state.books.get(bookId)
     if (book === undefined) return { purchases: [] }
-    const ofPerson = personId === undefined ? book.purchases : book.purchasesOf(personId)
+    const ofPerson = personId === undefined ? book.purchases : listSharedPurchases(book, personId)
     const all = auctionId === undefined ? ofPerson : book.purchasesOfLot(auctionId)
     const purchases = all.slice(after, after + limit).map((one) => purchaseView(book, one))
     return { purchases, ...(after + limit < all.length && { next: after + limit }) }
@@ -103,13 +106,23 @@ const billingFeed = readOfGroup({
     shifts: count,
     /** False while earlier sales are being derived, so that events are still missing. */
     isReady: flag,
+    /** The people who share a bill with a payer of these events. */
+    sharers: added(list(id<SubjectId>())),
   }),
   scope: ({ groupId }) => ({ groupId }),
   run({ state }, { after, fromMs, limit, types }) {
     const from = after ?? (fromMs === undefined ? 0 : findFeedStart(state, fromMs))
     const timeline = timelineOf(state.house.timelineEpoch)
     const { books, group } = state
-    return { ...readFeed(state, from, limit, types), timeline, shifts: group.shifts, isReady: books.isReady }
+    const page = readFeed(state, from, limit, types)
+    const sharers = page.events.flatMap(({ event }) => listAffectedSharers(state, event))
+    return {
+      ...page,
+      ...(sharers.length > 0 && { sharers }),
+      timeline,
+      shifts: group.shifts,
+      isReady: books.isReady,
+    }
   },
 })
 
@@ -155,7 +168,7 @@ const personPurchases = readOfGroup({
     const { found, next } = openBooksOf(state, personId, after)
     const purchases: PurchaseView[] = []
     for (const [at, { book, position }] of found.entries()) {
-      const all = book.purchasesOf(personId)
+      const all = listSharedPurchases(book, personId)
       const from = at === 0 ? skip : 0
       const until = from + limit - purchases.length
       purchases.push(...all.slice(from, until).map((one) => purchaseView(book, one)))
@@ -193,6 +206,9 @@ export const billingReads = {
   booksOfPerson,
   debtsOfPerson,
   personPurchases,
+  billedPayers,
+  paddleHolder,
+  linkPreview,
   purchase,
   salePurchases,
 }
