@@ -7,6 +7,7 @@
  * Source: docs/internals/design.md "Domains"; CONTRIBUTING.md.
  */
 
+import { copies } from './copies/index.ts'
 import type { Domain } from '../domain.ts'
 import { access } from './access/index.ts'
 import { commitments } from './auctions/commitments/index.ts'
@@ -66,6 +67,7 @@ export const domains: readonly Domain[] = [
   links,
   identity,
   letters,
+  copies,
   intents,
   tax,
 ]

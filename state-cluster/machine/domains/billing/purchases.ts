@@ -2,11 +2,12 @@
  * The only two ways to change who has bought what: `recordPurchase` and `voidPurchase`.
  *
  * Neither refuses. A command checks admission and the lot's free units first. Both keep the paddle's `won` in step, and tell
- * the `sales` stream.
+ * the `sales` stream unless the sale is for practice.
  *
  * Source: docs/reference/spec.md PURCHASE1 to PURCHASE4.
  */
 
+import { isPractice } from '../../../../protocol/practice.ts'
 import { chargesOn } from '../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { readFairValue, readLegacyFairValue } from '../../../../protocol/lot-value.ts'
@@ -21,7 +22,7 @@ import { commissionSet, type PurchaseFacts, purchaseRecorded, purchaseVoided } f
 import { type Commission, hooks } from './hooks.ts'
 import { type Agreement, capCharges } from './rates/agreed-rates.ts'
 import { correctWinNotice } from './resale/notices.ts'
-import { isTaxExempt } from './resale/offers.ts'
+import { isSecondOne, isTaxExempt } from './resale/offers.ts'
 import { tellBuyer } from './resale/outcome.ts'
 import { computeCharges, type PurchaseCharges } from './tax/classes.ts'
 import { taxCommission } from './tax/commission-tax.ts'
@@ -130,9 +131,10 @@ export function recordPurchase(context: ApplyContext, book: Book, won: NewPurcha
   addToWon(context, book, bidderId, price)
   const event = saleEventOf('sale_made', context, book, purchase, purchase)
   const { quantity } = sold
-  context.publish(
-    quantity !== undefined && (isAtClose || quantity > 1) ? Object.assign(event, { quantity }) : event,
-  )
+  if (!isPractice(book.id))
+    context.publish(
+      quantity !== undefined && (isAtClose || quantity > 1) ? Object.assign(event, { quantity }) : event,
+    )
   for (const hook of hooks.afterPurchase) hook(context, book, purchase)
   return purchase
 }
@@ -169,7 +171,7 @@ export function writePurchase(
     auctionId,
     title,
     quantity,
-    via,
+    via: isSecondOne(book, replaces) ? 'second_one' : via,
     bidderId,
     payerId: isReverse ? sellerId : bidderId,
     payeeId: isReverse ? bidderId : sellerId,
@@ -219,7 +221,8 @@ export function voidPurchase(context: ApplyContext, book: Book, purchase: Purcha
   const epoch = Math.max(lot?.epoch ?? 0, purchase.epoch, house.timelineEpoch)
   book.write(context, purchaseVoided, { ...why, purchaseId, seq })
   addToWon(context, book, bidderId, -price)
-  context.publish(saleEventOf('sale_undone', context, book, purchase, { seq, epoch }))
+  if (!isPractice(book.id))
+    context.publish(saleEventOf('sale_undone', context, book, purchase, { seq, epoch }))
   if (why.keepsLot !== true && !(why.isMerge && findPayerId(book, bidderId) !== bidderId))
     tellBuyer(context, book, purchase)
   if (!why.keepsLot && !why.isMerge) correctWinNotice(context, 'WIN_UNDONE', purchase)

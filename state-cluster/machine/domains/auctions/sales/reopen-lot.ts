@@ -13,12 +13,13 @@
  * Source: docs/reference/spec.md CLERK7 to CLERK9.
  */
 
+import { findRelease } from '../../copies/moves.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../domain.ts'
 import { refuse } from '../../../refuse.ts'
 import { voidReopened } from '../../billing/follow-auctions.ts'
-import { refuseSettled } from '../../billing/resale/admission.ts'
+import { refuseSettled, refuseState } from '../../billing/resale/admission.ts'
 import { findBookOfLot, findChangedPrice } from '../../billing/resale/outcome.ts'
 import { regroupReopened } from '../../links/regroup-bids.ts'
 import { type Auction, aliasOf } from '../auction.ts'
@@ -66,9 +67,10 @@ function refuseToReopen(
   const isLast = sale.lastOver !== undefined && sale.lastOver === lotOfId(id)?.number
   const isAnyLot = state.group.has('corrections')
   if (!(isLast || isAnyLot) || state.auctions.inMemory(id) === undefined) return refuse('sale_moved_on')
+  const book = findBookOfLot(state, auction)
+  if (book && findRelease(book, auction)) return refuseState('released')
   // A saved card may be charged at the hammer, so a payment does not stop the clerk from undoing the latest one.
-  const book = isOneOfMany || !isLast ? findBookOfLot(state, auction) : undefined
-  const settled = book && refuseSettled(book, auction)
+  const settled = book && (isOneOfMany || !isLast) ? refuseSettled(book, auction) : undefined
   if (settled !== undefined) return settled
   const { leader, maxBid, price = 0 } = findRestoredLead(auction)
   const paddle = leader && sale.paddleOf(leader.id)

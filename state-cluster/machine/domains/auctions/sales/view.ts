@@ -42,6 +42,7 @@ export const saleViewCodec = message('sale', {
   /** How many lots are still drafts, while the sale is being published. */
   unpublishedLots: added(count),
   pausedAtMs: added(count),
+  isHidden: added(mark),
 })
 export type SaleView = ValueOf<typeof saleViewCodec>
 
@@ -50,6 +51,7 @@ export function saleView(sale: Sale): SaleView {
   return {
     ...{ id, sellerId, madeMs, terms, lots: lots.size, paddles: paddles.length, version, conditionsVersion },
     ...(stage !== undefined && { stage }),
+    ...(sale.isHidden && { isHidden: true }),
     ...(sale.pausedAtMs !== undefined && { pausedAtMs: sale.pausedAtMs }),
     ...(stage === 'publishing' && { unpublishedLots: sale.drafts.size }),
   }

@@ -101,7 +101,7 @@ export function writeInvoice(
   const billTo = replaces ? undefined : invoicesOf(book).byPayer.get(payerId)?.billTo
   const details = state.recipients.get(payerId, billTo) ?? recipient
   // This also marks the row of the series as changed, which has the counter of recipients.
-  const number = takeNumber(state, 'invoices', groupId)
+  const number = takeNumber(state, 'invoices', groupId, book)
   const nextVersion = (): number => ++state.invoiceSeries.recipients
   const supplier = suppliers?.find((one) => one.payeeId === payeeId)
   const { invoiceId } = book.write(context, invoiceIssued, {

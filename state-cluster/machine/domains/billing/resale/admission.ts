@@ -4,9 +4,10 @@
  * They are the checks of a bid (auctions/sales/admission.ts). As there, what staff do is measured at public prices, so that a
  * refusal reveals no hidden maximum on another lot.
  *
- * Invariant: a lot's live purchases and relisted units never exceed its units.
+ * Invariant: a lot's live purchases and relisted units never exceed its units, apart from second ones.
  * Source: docs/reference/spec.md RESALE2, RESALE3, RESALE9.
  */
+import { findRelease } from '../../copies/moves.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { DomainState, Rejected } from '../../../domain.ts'
@@ -20,7 +21,7 @@ import { isPrepaid } from '../cards/cover.ts'
 import { isBarredConsignor } from '../consignors/own-lots.ts'
 import { hasBidInPerson } from '../follow-auctions.ts'
 import { invoicesOf } from '../invoices/invoice.ts'
-import { listRelistings } from './offers.ts'
+import { isSecondOne, type LotOffer, listRelistings } from './offers.ts'
 
 /** `state_changed` has many causes here. The server explains each by its `field`. */
 export const refuseState = (field: string): Rejected => ({ ok: false, code: 'state_changed', field })
@@ -73,9 +74,17 @@ export function refuseOverLimit(
 
 /** The units that nobody has bought and no other auction offers, once `replaced` is void. */
 export function countFreeUnits(book: Book, auction: Auction, replaced?: Purchase): number {
+  if (replaced?.via === 'second_one') {
+    const successors = [...book.purchasesOfLot(auction.id), ...listRelistings(book, auction)]
+    return successors.some(({ replaces }) => replaces === replaced.id) ? 0 : 1
+  }
+  if (findRelease(book, auction) !== undefined) return 0
   const units = auction.format.hasUnits === true ? (auction.terms.own?.['quantity'] as number) : 1
-  const sold = book.purchasesOfLot(auction.id).filter((one) => isLive(one) && one !== replaced)
-  const taken = [...sold, ...listRelistings(book, auction)].reduce((sum, { quantity }) => sum + quantity, 0)
+  const sold = book
+    .purchasesOfLot(auction.id)
+    .filter((one) => isLive(one) && one !== replaced && one.via !== 'second_one')
+  const relisted = listRelistings(book, auction).filter(({ replaces }) => !isSecondOne(book, replaces))
+  const taken = [...sold, ...relisted].reduce((sum, { quantity }) => sum + quantity, 0)
   // The books lack a sale whose event was removed before they existed.
   const isUnrecorded = auction.status === 'sold' && book.purchasesOfLot(auction.id).length === 0
   return isUnrecorded ? 0 : units - taken
@@ -106,8 +115,25 @@ export function refuseUnits(
   if (replaces !== undefined && replaced?.auctionId !== auction.id) return refuseField('replaces')
   if (replaced !== undefined && isLive(replaced) && isPaid(book, replaced)) return refuseState('paid')
   const free = countFreeUnits(book, auction, replaced)
+  if (free === 0 && findRelease(book, auction) !== undefined) return refuseState('released')
   if (free === 0) return refuseState(listRelistings(book, auction).length > 0 ? 'relisted' : 'sold')
   return quantity > free ? refuse('quantity_invalid') : undefined
+}
+
+/** Like `refuseUnits`. A second one needs no free unit, but nobody gets it who has the lot already. */
+export function refuseOffered(
+  book: Book,
+  auction: Auction,
+  {
+    bidderId,
+    isSecond,
+    quantity,
+    replaces,
+  }: Pick<LotOffer, 'bidderId' | 'isSecond' | 'quantity' | 'replaces'>,
+): Rejected | undefined {
+  if (!isSecond) return refuseUnits(book, auction, quantity, replaces)
+  const hasLot = book.purchasesOfLot(auction.id).some((one) => isLive(one) && one.bidderId === bidderId)
+  return hasLot ? refuseState('has_lot') : undefined
 }
 
 interface Deal {

@@ -25,9 +25,9 @@ import {
   hasPayerConsent,
   refuseBuyer,
   refuseField,
+  refuseOffered,
   refuseOverLimit,
   refuseState,
-  refuseUnits,
 } from './admission.ts'
 import type { AnswerOffer, OfferLot, WithdrawOffer } from './commands.ts'
 import { queueNotice } from './notices.ts'
@@ -61,9 +61,13 @@ function refuseDeal(
   )
 }
 
-export function offerLot(context: ApplyContext, book: Book, command: OfferLot): Reply {
+export function offerLot(
+  context: ApplyContext,
+  book: Book,
+  command: OfferLot & Pick<LotOffer, 'isSecond'>,
+): Reply {
   const { atMs, state } = context
-  const { auctionId, expiresInMs, isAccepted, price, replaces, subject: by } = command
+  const { auctionId, expiresInMs, isAccepted, isSecond, price, replaces, subject: by } = command
   const auction = findLot(state, book, auctionId)
   if (auction === undefined) return refuse('auction_not_found')
   if (auction.status !== 'sold' && auction.status !== 'passed')
@@ -73,7 +77,9 @@ export function offerLot(context: ApplyContext, book: Book, command: OfferLot): 
   const quantity =
     command.quantity ?? (replaces === undefined ? undefined : book.purchase(replaces)?.quantity) ?? 1
   const refusal =
-    (quantity === 0 ? refuse('quantity_invalid') : refuseUnits(book, auction, quantity, replaces)) ??
+    (quantity === 0
+      ? refuse('quantity_invalid')
+      : refuseOffered(book, auction, { ...command, bidderId, quantity })) ??
     refuseDeal(state, book, auction, { bidderId, price, replaces }, 'staff')
   if (refusal !== undefined) return refusal
   const charges = chargesFor(book, factsOfEndedLot(book, auction), bidderId, price)
@@ -93,6 +99,7 @@ export function offerLot(context: ApplyContext, book: Book, command: OfferLot): 
     ...{ offerId, auctionId, lotSeq: auction.seq, title: auction.terms.title, bidderId, quantity, price, by },
     ...charges,
     ...(replaces !== undefined && { replaces }),
+    ...(isSecond && { isSecond }),
     expiresAtMs: Math.min(addCapped(atMs, expiresInMs), state.limits.closesAtMsMax),
   })
   const offer = readResales(book).offers.get(offerId) as LotOffer
@@ -120,7 +127,7 @@ function accept(
   const current = chargesFor(book, lot, bidderId, price)
   const { id: purchaseId } = resell(context, book, {
     ...{ lot, bidderId, price, quantity, replaces, by },
-    via: replaces === undefined ? 'after_sale' : 'second_chance',
+    via: offer.isSecond ? 'second_one' : replaces === undefined ? 'after_sale' : 'second_chance',
     charges: current !== undefined && sumOf(current) <= sumOf(offer) ? current : offer,
     hasConsent: (isOwnAnswer && !lot.isReverse) || hasPayerConsent(book, auction, offer),
     reason:

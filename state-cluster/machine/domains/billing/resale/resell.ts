@@ -11,7 +11,7 @@ import { publishAct } from '../../house/acts.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { carryDiscount } from '../invoices/carry.ts'
 import { type NewPurchase, recordPurchase, voidPurchase } from '../purchases.ts'
-import { refuseUnits } from './admission.ts'
+import { refuseOffered } from './admission.ts'
 import { correctWinNotice, queueNotice } from './notices.ts'
 import { type LotOffer, listOffers, offerEnded } from './offers.ts'
 import { tellBuyer } from './outcome.ts'
@@ -25,13 +25,11 @@ export function findStatus(
   offer: LotOffer,
   atMs: number,
 ): OfferStatus {
-  const { auctionId, ended, expiresAtMs, lotSeq, quantity, replaces } = offer
+  const { auctionId, ended, expiresAtMs, lotSeq } = offer
   if (ended !== undefined) return ended.status
   if (atMs >= expiresAtMs) return 'expired'
   const auction = auctions.get(auctionId)
-  return auction?.seq === lotSeq && refuseUnits(book, auction, quantity, replaces) === undefined
-    ? 'open'
-    : 'withdrawn'
+  return auction?.seq === lotSeq && refuseOffered(book, auction, offer) === undefined ? 'open' : 'withdrawn'
 }
 
 /** Withdraws the offers whose units are taken, so that they do not come back if those become free again. */

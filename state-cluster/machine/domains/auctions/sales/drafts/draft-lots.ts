@@ -8,6 +8,7 @@
  * Source: docs/reference/spec.md DRAFT1, DRAFT2.
  */
 
+import { followDraft } from '../../../copies/moves.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import { isLotNumber, lotIdOf } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
@@ -112,6 +113,7 @@ export function editDraftLot(context: ApplyContext, sale: Sale, command: EditAuc
   if (isMoved) {
     privates.set(newId, privates.get(auctionId))
     dropDraft(state, sale, auctionId)
+    followDraft(context, auctionId, newId)
   }
   const keepsTimes =
     command.makesRoom ?? (terms.durationMs === before.durationMs && terms.opensAtMs === before.opensAtMs)
@@ -135,6 +137,7 @@ export function deleteLot(context: ApplyContext, command: DeleteLot): Reply {
   const id = lotIdOf(saleId, lot)
   if (state.sales.draftOf(id) === undefined) return refuse('auction_not_found')
   dropDraft(state, sale, id)
+  followDraft(context, id)
   publishSaleAct(context, 'delete_draft_lot', command)
   return { ok: true, type: 'sale', saleId }
 }
