@@ -94,6 +94,12 @@ const guest = z.object(
 
 const listedGuest = guest.extend({
   ...seatShape,
+  sharesPaddle: z
+    .boolean()
+    .exactOptional()
+    .describe(
+      'Links the guest to the holder of `paddle`. Default: true if another guest of this batch has that number',
+    ),
   namesake: count
     .exactOptional()
     .describe(

@@ -145,6 +145,12 @@ export const paddleBody = z.strictObject({
     .exactOptional()
     .describe('The latest conditions of sale that the bidder has accepted'),
   card: savedCardBody.exactOptional().describe('The card that the bidder has saved for this sale'),
+  linkedTo: subjectId.exactOptional().describe('The person whose paddle and bill this bidder shares'),
+  linkedWith: z
+    .array(subjectId)
+    .readonly()
+    .exactOptional()
+    .describe('The other people with this paddle number'),
   taxExempt: z.literal(true).exactOptional().describe('Present if the bidder pays no tax in this sale'),
   deposit: amount.exactOptional().describe("The bidder's deposit balance, if the sale takes deposits"),
   openLots: list(auctionId).describe(

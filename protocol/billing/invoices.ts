@@ -197,6 +197,7 @@ export const invoiceBody = z.strictObject({
   creditNotes: list(creditNoteBody),
   replaces: otherInvoice.describe('The invoice of which this is a reissue'),
   replacedBy: otherInvoice,
+  sharedWith: z.array(subjectId).readonly().exactOptional().describe('The linked people who share this bill'),
   payUrl: text
     .exactOptional()
     .describe('A page on which anybody who has this address can pay the balance by card'),
@@ -265,7 +266,10 @@ const checkoutBuyerBody = z.strictObject({
   balance: signed.describe(
     'What the buyer has to pay now: the balances of the invoices plus the uninvoiced total, less prepayments and the usable deposit',
   ),
-  capped: z.literal(true).exactOptional().describe('A sum has reached the largest amount, so these figures are not exact'),
+  capped: z
+    .literal(true)
+    .exactOptional()
+    .describe('A sum has reached the largest amount, so these figures are not exact'),
   stillBidding: z.boolean().describe('The buyer has bids on lots that have not closed'),
 })
 export type CheckoutBuyerBody = z.infer<typeof checkoutBuyerBody>
@@ -284,7 +288,10 @@ export type MethodTotalBody = z.infer<typeof methodTotalBody>
 
 /** 200 of GET /sales/:id/till. Deposits and moved credit are not takings, so they are left out. */
 export const tillBody = z.strictObject({
-  capped: z.literal(true).exactOptional().describe('A sum has reached the largest amount, so these figures are not exact'),
+  capped: z
+    .literal(true)
+    .exactOptional()
+    .describe('A sum has reached the largest amount, so these figures are not exact'),
   day: text.describe('YYYY-MM-DD'),
   timeZone: text,
   currency,

@@ -65,6 +65,7 @@ export const purchaseRecord = z.strictObject({
     .literal(true)
     .exactOptional()
     .describe('A provider has paid for it, whatever its invoice still asks for'),
+  sharedWith: z.array(subjectId).readonly().exactOptional().describe('The linked people who share this bill'),
   testPayment: z
     .literal(true)
     .exactOptional()

@@ -147,7 +147,8 @@ export const resaleOperations = {
   mergePaddles: {
     method: 'POST',
     path: '/sales/:id/paddles/merge',
-    summary: 'Moves the purchases of a person who registered twice to one paddle, and closes the other',
+    summary:
+      'Joins the two paddles of a person who registered twice, with their bids and purchases. This is final',
     allow: staff,
     resource: 'book',
     permission: 'purchases.correct',

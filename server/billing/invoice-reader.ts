@@ -70,7 +70,8 @@ export async function findInvoice(
   })
   const isStaff = seesAll(reader, book)
   const subject = subjectOf(reader.identity)
-  const isParty = subject !== undefined && (subject === view?.bidderId || subject === view?.payeeId)
+  const isParty =
+    subject !== undefined && [view?.bidderId, view?.payeeId, ...(view?.sharedWith ?? [])].includes(subject)
   if (view === undefined || !(isStaff || isParty)) return undefined
   const [invoice] = await describeInvoices(reader, book, [view])
   return invoice && { book, invoice }

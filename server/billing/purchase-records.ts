@@ -19,6 +19,7 @@ export function purchaseRecord(purchase: PurchaseView, isForStaff: boolean): Pur
       chargeClass: purchase.chargeClass,
       premiumBasisPoints: purchase.premiumBasisPoints,
       prepaid: purchase.prepaid,
+      sharedWith: purchase.sharedWith,
       testPayment: purchase.testPayment,
       collectedAt: collectedAtMs,
     },

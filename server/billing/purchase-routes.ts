@@ -90,7 +90,11 @@ async function listOfAuction(
   if (!isId(auctionId) || (book.kind === 'sale') === (auctionId === book.id)) return missingBookAnswer(call)
   const all = await readPurchases(cluster, { bookId: book.id, auctionId })
   const isForStaff = may(identity, 'money.read', book)
-  const seen = isForStaff ? all : all.filter(({ bidderId }) => bidderId === identity?.subject)
+  const seen = isForStaff
+    ? all
+    : all.filter(({ bidderId, sharedWith = [] }) =>
+        [bidderId, ...sharedWith].includes(identity?.subject as SubjectId),
+      )
   const exists = seen.length > 0 || (isForStaff && (await cluster.read(reads.auction, { auctionId })))
   if (!exists) return missingBookAnswer(call)
   // Purchases are only ever appended, so an index stays valid.

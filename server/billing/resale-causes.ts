@@ -6,6 +6,8 @@ import type { HttpAnswer } from '../transport/socket.ts'
 
 /** By the code of a rejection and its `field`, or by the code alone. */
 const causes: Readonly<Record<string, string>> = {
+  'state_changed leading':
+    'this paddle leads an open lot: wait until the lot ends, or ask an operator to join the paddles',
   'state_changed void': 'this purchase is already void: read the purchases again',
   'state_changed sold': 'the lot is sold: name the unpaid purchase in `replaces`, or void it first',
   'state_changed relisted': 'the lot has been listed again',

@@ -23,6 +23,7 @@ import {
   type Reply,
   reads,
 } from '../../state-cluster/index.ts'
+import { isFeatureOn } from '../access/features.ts'
 import { may } from '../access/policy.ts'
 import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
@@ -33,6 +34,7 @@ import type { DebtSources } from '../people/debts.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { findBook, onBook, proposeToBook, readBookIdsOf } from './find-book.ts'
 import { type Issuer, issueInvoices } from './issue-invoices.ts'
+import { joinWithBids } from './paddle-links.ts'
 import { proposeInSteps, readOffer, relistAuction } from './resale.ts'
 import { resaleRefusal } from './resale-causes.ts'
 
@@ -74,6 +76,9 @@ export function resaleHandlers(context: ResaleContext) {
       return changeAnswer(await proposeToBook(call, command), true)
     },
     mergePaddles: async (call, body, book) => {
+      const joined =
+        (await isFeatureOn(call.cluster, 'one_account')) && (await joinWithBids(context, call, book, body))
+      if (joined) return changeAnswer(joined)
       const reply = await proposeInSteps(call.cluster, {
         type: 'merge_paddles',
         ...onBook(call, book),

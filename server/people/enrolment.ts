@@ -22,6 +22,7 @@ import { propose } from '../http/call-parts.ts'
 import type { Directory } from './directory.ts'
 import { buildUpdate, planUpdate, type UpdateOptions } from './guest-updates.ts'
 import { importConcurrency, needsApproval, planImport, refuseStep, type Step } from './import-plan.ts'
+import { explainLinkRefusal, mayLink } from './link-rules.ts'
 
 export interface EnrolmentContext {
   readonly cluster: Cluster
@@ -62,7 +63,7 @@ export class Enrolment {
       requestId: newRequestId(),
       serverId: config.serverId as ServerId,
       buyerId,
-      ...omit(guest, ['paddle', 'namesake', ...seatFields]),
+      ...omit(guest, ['paddle', 'namesake', 'sharesPaddle', ...seatFields]),
       interests: [],
       byStaff: true,
       ...(isOperator && { mayUseReserve: true as const }),
@@ -153,8 +154,12 @@ export class Enrolment {
     )
     // Printed numbers go first, so that no automatic number takes one of them.
     await run(
-      ({ guest }) => guest.paddle !== undefined,
+      ({ guest, isPartner }) => guest.paddle !== undefined && !isPartner,
       (step) => this.#savePaddle(step),
+    )
+    await run(
+      ({ isPartner }) => isPartner === true,
+      (step) => this.#linkPartner(step),
     )
     await run(
       ({ guest }) => guest.paddle === undefined,
@@ -188,6 +193,25 @@ export class Enrolment {
       step,
       'this person has been erased several times: add them individually if they have asked for it',
     )
+  }
+
+  async #linkPartner(step: Step): Promise<void> {
+    const { caller, cluster, isOperator: operator, sale } = this.#directory
+    if (step.person === undefined || sale === undefined) return
+    const holder = await cluster.read(reads.paddleHolder, { bookId: sale.id, number: step.paddle ?? 0 })
+    if (holder === undefined) return this.#savePaddle(step)
+    const link = { bookId: sale.id, bidderId: step.person.id, intoId: holder.bidderId }
+    const command = {
+      type: 'link_paddles',
+      subject: caller.subject,
+      requestId: newRequestId(),
+      operator,
+      ...link,
+    } as const
+    const reply: Reply = (await mayLink(cluster, caller, [link.bidderId, link.intoId]))
+      ? await propose(cluster, cluster.groupOf(sale.id as string as AuctionId), command)
+      : { ok: false, code: 'not_the_seller' }
+    if (!reply.ok) refuseStep(step, explainLinkRefusal(reply))
   }
 
   async #savePaddle(step: Step): Promise<void> {

@@ -17,6 +17,7 @@ import {
   orderedNameKey,
 } from '../../protocol/same-guest.ts'
 import { limits, reads } from '../../state-cluster/index.ts'
+import { isFeatureOn } from '../access/features.ts'
 import type { Directory, Person, Roster } from './directory.ts'
 
 /** Reads or commands that one import has in flight, so that it leaves room for bids. */
@@ -33,6 +34,8 @@ export interface Step {
   /** The number that the guest has or will get; absent for the next free one. */
   paddle?: number | undefined
   readonly details: string[]
+  /** The guest will be linked to the holder of `paddle`. */
+  isPartner?: boolean
   /** Nothing but the row's position chose `person` among people of one name. */
   isOneOfSeveral?: boolean
   /** The paddle shows that the guest is `person`, under a corrected name. */
@@ -101,6 +104,7 @@ function checkBatch(guests: readonly Guest[]): readonly Step[] {
       continue
     }
     const { guest } = checked
+    if (given.sharesPaddle !== undefined) guest.sharesPaddle = given.sharesPaddle
     const key = orderedNameKey(guest.name)
     const namesakes = earlier.filter((one) => one.key === key)
     const repeats = given.namesake
@@ -182,7 +186,9 @@ class Matcher {
   matchByPaddle(step: Step, mayRename: boolean): void {
     const { email, paddle } = step.guest
     if (step.person !== undefined || paddle === undefined) return
-    const holder = this.#roster.people.find(({ id }) => this.#roster.paddles.get(id)?.paddle === paddle)
+    const holder = this.#roster.people.find(
+      ({ id }) => this.#roster.paddles.get(id)?.paddle === paddle && !this.#taken.has(id),
+    )
     if (holder === undefined) return
     const hasAddress = email !== undefined && holder.email === email
     if (
@@ -280,6 +286,12 @@ export const needsApproval = ({ sale }: Directory, { person }: Step): boolean =>
 async function planPaddles(directory: Directory, { paddles }: Roster, steps: readonly Step[]): Promise<void> {
   const blocked = await directory.findBlocked(steps.flatMap(({ person }) => person?.id ?? []))
   const numbers = new Set<number | undefined>([...paddles.values()].map(({ paddle }) => paddle))
+  const canLink = await isFeatureOn(directory.cluster, 'one_account')
+  const listed = new Set(
+    steps.flatMap(({ guest, person }) =>
+      person && paddles.get(person.id)?.paddle === guest.paddle ? [guest.paddle] : [],
+    ),
+  )
   let free = limits.paddlesPerSaleMax - paddles.size
   for (const step of steps) {
     const { details, guest, person } = step
@@ -293,11 +305,17 @@ async function planPaddles(directory: Directory, { paddles }: Roster, steps: rea
       refuseStep(step, 'this person is blocked from all sales')
     else if (person !== undefined && person.id === directory.sale?.sellerId)
       refuseStep(step, 'the seller of a sale cannot have a paddle in it')
-    else if (numbers.has(guest.paddle))
+    else if (
+      numbers.has(guest.paddle) &&
+      !(canLink && (guest.sharesPaddle ?? listed.has(guest.paddle)) && !needsApproval(directory, step))
+    )
       refuseStep(step, `paddle ${guest.paddle} belongs to someone else in this sale`)
     else if (free <= 0) refuseStep(step, `a sale can have at most ${limits.paddlesPerSaleMax} paddles`)
     else {
       free -= 1
+      step.isPartner = numbers.has(guest.paddle)
+      if (step.isPartner) details.push(`shares paddle ${guest.paddle} and its bill`)
+      listed.add(guest.paddle)
       if (guest.paddle !== undefined) numbers.add(guest.paddle)
       Object.assign(step, { outcome: person === undefined ? 'added' : 'joined', paddle: guest.paddle })
       if (needsApproval(directory, step))

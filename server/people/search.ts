@@ -50,16 +50,19 @@ export async function searchPeople(
     const page = await readPage(directory, query, next, limit - entries.length)
     entries.push(...page.entries)
     next = page.next
-    if (next === undefined || entries.length === limit) break
+    if (next === undefined || entries.length >= limit) break
   }
   return { entries, next }
 }
 
-/** Ends a page after `limit` entries. */
+/** Ends a page after `limit` entries, and any more that share the last one's paddle. */
 function cut({ entries, next }: Page, limit: number, cursorOf: (entry: Entry) => string): Page {
   const last = entries[limit - 1]
   return entries.length > limit && last !== undefined
-    ? { entries: entries.slice(0, limit), next: cursorOf(last) }
+    ? {
+        entries: entries.filter((one, at) => at < limit || cursorOf(one) === cursorOf(last)),
+        next: cursorOf(last),
+      }
     : { entries, next }
 }
 
@@ -75,7 +78,7 @@ async function readSale(
     paddles.filter(({ paddle }) => !query.isPaddleOnly || paddle === query.paddle),
   )
   const entries = holders.filter(({ paddle, person }) => paddle?.paddle === query.paddle || matches(person))
-  const next = paddles.length === entriesPerRead ? String(paddles.at(-1)?.paddle) : undefined
+  const next = paddles.length >= entriesPerRead ? String(paddles.at(-1)?.paddle) : undefined
   return cut({ entries, next }, limit, ({ paddle }) => String(paddle?.paddle))
 }
 

@@ -318,7 +318,7 @@ async function listPaddles(
   const last = paddles.at(-1)
   const answer: PaddlesBody = {
     paddles: await addCards(cluster, paddles),
-    ...(paddles.length === limit && last !== undefined && { next: last.paddle }),
+    ...(paddles.length >= limit && last !== undefined && { next: last.paddle }),
   }
   return jsonAnswer(200, answer)
 }

@@ -47,6 +47,7 @@ export class RecordChanges {
       if (changesListing(event)) this.#context.changed(anyListing)
       // The billing event of a void does not name the buyer.
       if (event.type === 'sale_undone') this.#report(event)
+      else if (event.type === 'leading') this.#context.changed(bidsKey(event.bidderId))
       else if (event.type === 'bid_placed') this.#context.changed(bidsKey(event.secret.bidderId))
       else if (event.type === 'act_done') this.#context.changed(event.object?.split(/[:/]/)[0] ?? '')
     }
@@ -68,6 +69,7 @@ export class RecordChanges {
         for (const { event } of page.events) this.#report(event)
         if (page.events.some(({ event }) => event.type === 'offer_ended' && event.status === 'withdrawn'))
           changed(anyAccount)
+        for (const id of page.sharers ?? []) changed(id)
         after = page.next
         isEnd = page.isEnd
       } catch (error) {

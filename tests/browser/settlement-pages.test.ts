@@ -186,12 +186,6 @@ test.runIf(here)('staff cancel a purchase, relist its lot, and join two paddles'
   await choose(page, 2, 'Correct the buyer or price')
   await submitDialog(page, { 'Hammer price': '20', Reason: 'Misheard' }, 'Save correction')
   await findButton(page, 'Join two paddles').click()
-  await waitForText(page.getByRole('dialog'), 'once every lot has ended')
-  expect(await page.getByLabel('Paddle to give up').count()).toBe(0)
-  await http.manage(lotIdOf(id, '1A'), 'close')
-  await page.keyboard.press('Escape')
-  await findButton(page, 'Join two paddles').click()
-  await waitForText(page.getByRole('dialog'), 'can no longer bid')
   await submitDialog(page, { 'Paddle to give up': '1', 'Paddle to keep': '2', Reason: 'One person' }, 'Join')
   expect(await listBuyers(id)).toEqual([
     ['2', 'bob', 2_000],

@@ -85,8 +85,8 @@ it('names the row, the column and the value of each fault', async () => {
     expect.stringMatching(/^row 4, column C \(Phone\): "4.47701E\+11" lost digits/),
     expect.stringMatching(/^row 5, column D \(Paddle\): "1.000" must be a whole number/),
     expect.stringMatching(/^row 6, column A \(Name\): "#REF!" is a formula/),
-    expect.stringMatching(/^row 8: paddle 5 already belongs to "F" in row 7/),
   ])
+  expect(list.notices).toMatchObject([{ code: 'paddle_repeated', row: 8 }])
   await expect(read('Ann,a@x.example', 'Bob,b@x.example')).rejects.toThrow(/no column is called "Name"/)
 })
 

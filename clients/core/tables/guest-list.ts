@@ -51,8 +51,9 @@ type GuestNotice = Notice<
   | 'row_skipped'
   | 'name_repeated'
   | 'buyer_absent'
+  | 'paddle_repeated'
 >
-type GuestFault = Notice<'value_invalid' | 'paddle_repeated'>
+type GuestFault = Notice<'value_invalid'>
 
 export interface GuestList {
   /** Valid, normalised and without duplicates. Pass them to `importGuests`. */
@@ -347,13 +348,13 @@ class Guests {
   add(row: number, given: Guest): void {
     const namesakes = this.#byName.get(orderedNameKey(given.name)) ?? []
     const same = namesakes.find(({ guest }) => isRepeatedRow(guest, given))
-    const holder = this.#byPaddle.get(given.paddle)
-    if (holder !== undefined && holder !== same) {
-      const message = `row ${row}: paddle ${given.paddle} already belongs to ${quote(holder.guest.name)} in row ${holder.row}: give each guest their own number, or put a couple in one row`
-      this.faults.push({ code: 'paddle_repeated', message, row, value: String(given.paddle) })
-      return
-    }
     const guest = { ...given }
+    const holder = this.#byPaddle.get(given.paddle)
+    if (holder !== undefined && same?.guest.paddle !== given.paddle) {
+      const message = `row ${row}: paddle ${given.paddle} already belongs to ${quote(holder.guest.name)} in row ${holder.row}: the two are linked, and share a bill`
+      this.#notices.push({ code: 'paddle_repeated', message, row, value: String(given.paddle) })
+      guest.sharesPaddle = true
+    }
     const owner = this.#byEmail.get(guest.email)
     if (owner !== undefined && owner !== same) {
       const message = `row ${row}: ${quote(guest.name)} shares ${guest.email} with row ${owner.row}, and is imported without it, because an address signs in to one account`

@@ -139,7 +139,9 @@ export function OwnBids({ showsCosts }: { readonly showsCosts: boolean }): JSX.E
 async function readCost({ http, identity }: App, id: SaleId) {
   const sale = await http.sale(id)
   const pages = await allPages<string, PurchasesBody>((query) => http.purchases(id, query))
-  const own = pages.flatMap(({ purchases }) => purchases).filter(({ bidderId }) => bidderId === identity?.id)
+  const own = pages
+    .flatMap(({ purchases }) => purchases)
+    .filter(({ bidderId, sharedWith = [] }) => [bidderId, ...sharedWith].some((id) => id === identity?.id))
   return { ...sale, own, total: own.reduce((sum, { total }) => addCapped(sum, total), 0) }
 }
 

@@ -67,7 +67,10 @@ function OwnPurchase({ auction, you, identity, onStanding }: LotPurchaseProps): 
   })
   useLayoutEffect(() => onStanding(data && describePurchase(data.purchases, you, auction)), [data])
   const toPay =
-    data?.purchases.filter(({ payerId, status }) => status === 'live' && payerId === identity.id) ?? []
+    data?.purchases.filter(
+      ({ payerId, sharedWith = [], status }) =>
+        status === 'live' && [payerId, ...sharedWith].some((id) => id === identity.id),
+    ) ?? []
   const invoiceIds = [...new Set(toPay.flatMap(({ invoiceId }) => invoiceId ?? []))]
   return (
     <>

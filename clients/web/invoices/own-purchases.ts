@@ -32,7 +32,9 @@ export async function readOwnPurchases(app: App, auctionId?: string): Promise<re
     const pages = await allPages<string, PurchaseRecordsBody>((page) =>
       app.http.get(`${path}/purchases`, { ...page, include: 'void' }),
     )
-    return pages.flatMap(({ purchases }) => purchases).filter(({ bidderId }) => bidderId === buyerId)
+    return pages
+      .flatMap(({ purchases }) => purchases)
+      .filter(({ bidderId, sharedWith = [] }) => [bidderId, ...sharedWith].some((id) => id === buyerId))
   } catch (error) {
     // 404: the reader bought nothing there. 503: an upgraded server is still deriving earlier purchases.
     if (error instanceof ProblemError && [404, 503].includes(error.problem.status)) return []

@@ -113,7 +113,18 @@ function afterPrivate(state: LotState, event: PrivateEventFrame): LotState {
   if (!('you' in event) || event.seq < state.youSeq) return state
   // A rank says nothing of how the auction ended.
   if (event.type === 'ranked') return withStanding(state, { ...event.you, status: state.you.status })
-  return withStanding(state, event.you)
+  return withStanding(event.seq === state.auction?.seq ? learnAlias(state, event.you) : state, event.you)
+}
+
+/** Linked people bid under one alias, so the reader's alias can change without a bid of theirs. */
+function learnAlias(state: LotState, you: Standing | undefined): LotState {
+  const { alias, ...rest } = state
+  const { allocations, highBidder, price } = state.auction ?? {}
+  if (you === undefined || highBidder == null || allocations) return state
+  if (you.status !== 'winning' && you.status !== 'won') return alias === highBidder ? rest : state
+  // A partner has raised the maximum that this page knew.
+  const isRaised = state.auction?.format === 'english' && (state.you.maxBid ?? 0) < (price ?? 0)
+  return { ...state, alias: highBidder, ...(isRaised && { you }) }
 }
 
 /** Whether a new lot has taken the number of the withdrawn lot that the page showed. */
@@ -129,7 +140,7 @@ function afterSnapshot(state: LotState, auction: AuctionView): LotState {
     isOther || isRelisted(before, auction)
       ? { ...emptyLot, ...(staleSinceMs !== undefined && { staleSinceMs }) }
       : state
-  return withStanding({ ...kept, auction }, auction.you ?? kept.you)
+  return withStanding(learnAlias({ ...kept, auction }, auction.you), auction.you ?? kept.you)
 }
 
 type OptionalField = 'pending' | 'outcome' | 'staleSinceMs'
@@ -180,7 +191,7 @@ function afterAnswer(state: LotState, outcome: BidOutcome): LotState {
 function afterHistory(state: LotState, bids: readonly BidEntry[], hasEarlier = state.hasEarlier): LotState {
   // A page of the withdrawn lot's bids may arrive after its number was reused.
   if (bids.some(({ seq }) => seq < (state.auction?.relistedSeq ?? 0))) return state
-  const alias = bids.find(({ you }) => you !== undefined)?.bidder ?? state.alias
+  const alias = state.alias ?? bids.find(({ you }) => you !== undefined)?.bidder
   const history = merged(state.history, bids.map(historyBid))
   const next = { ...state, history, hasEarlier: hasEarlier && history.length < historyMax }
   return alias === undefined ? next : inferred({ ...next, alias })

@@ -80,10 +80,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Para un remate benéfico. El recibo muestra como donación lo que se pague por encima.',
   'For a person who registered twice. All their purchases go to one paddle.':
     'Para una persona que se registró dos veces. Todas sus compras pasan a una sola paleta.',
-  'You can join paddles once every lot has ended. Bids do not move, so until then the paddle that you give up could still win a lot.':
-    'Podrás unir paletas cuando terminen todos los lotes. Las pujas no se trasladan, así que hasta entonces la paleta que se deja aún podría ganar un lote.',
-  'The paddle that you give up can no longer bid in this sale.':
-    'La paleta que se deja ya no podrá pujar en este remate.',
+  'For a couple, link the two people under Paddles instead.':
+    'Si son una pareja, vincula a las dos personas en Paletas.',
   'Go to results': 'Ir a los resultados',
   'Hammer total': 'Total rematado',
   'Hours of bidding': 'Horas para pujar',

@@ -98,6 +98,7 @@ export function JoinSale({ visit }: JoinSaleProps): JSX.Element | null {
         )}
         <span>
           <strong>{title}</strong> <span class="hint">{text}</span>
+          {paddle?.linkedWith && <span class="hint"> {t`You share this paddle and its bill.`}</span>}
         </span>
       </p>
       <JoinButton visit={visit} />

@@ -1,12 +1,12 @@
 /** HTTP handlers for card payments: Checkout, the pay page, saved cards, charges and Stripe's webhook. Source: docs/reference/billing.md. */
 
-import { isPractice } from '../../../protocol/practice.ts'
 import { StripeCallError } from '../../../lib/stripe/errors.ts'
 import { isLiveKey } from '../../../lib/stripe/settings.ts'
 import type { CardCheckBody, ChargeOutcome, ChargesBody } from '../../../protocol/billing/cards.ts'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { isPractice } from '../../../protocol/practice.ts'
 import { type BillingBookView, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../access/features.ts'
 import { may, theServer } from '../../access/policy.ts'
@@ -43,7 +43,7 @@ export function cardHandlers(context: CardContext) {
     use: (cards: Cards, invoice: InvoiceBody) => Promise<object>,
   ): Promise<HttpAnswer> => {
     // The dispatcher admits both owners of an invoice, but its payee has no business with the payer's card.
-    const isPayer = invoice.bidderId === identityOf(call).subject
+    const isPayer = [invoice.bidderId, ...(invoice.sharedWith ?? [])].includes(identityOf(call).subject)
     if (!isPayer && !may(call.identity, 'payments.record', book)) return problemAnswer('invoice_not_found')
     return await withCards(context, call, (cards) => use(cards, requireOwedToUs(invoice)))
   }
@@ -111,7 +111,8 @@ async function withCards(
   call: Call,
   use: (cards: Cards) => Promise<object>,
 ): Promise<HttpAnswer> {
-  if (isPractice(call.params['id'])) return problemAnswer('cards_off', { detail: 'a practice sale takes no cards' })
+  if (isPractice(call.params['id']))
+    return problemAnswer('cards_off', { detail: 'a practice sale takes no cards' })
   if (cards === undefined)
     return problemAnswer('cards_off', { detail: 'the operator must set MARTILLO_STRIPE_KEY' })
   try {

@@ -108,6 +108,7 @@ const special: Readonly<Record<string, Describe>> = {
   correctPurchase: withBody({ price: 900 }),
   makeOffer: on((scene) => scene.unsoldLot(), { bidderId: 'buyer' }),
   relistAuction: on((scene) => scene.unsoldLot(), { durationMs: 60_000 }),
+  linkPeople: withBody({ bidderId: 'rival', withId: 'buyer', dryRun: true }),
   mergePaddles: withBody({ from: 1, into: 2 }),
   addConsignor: () => ({ body: { code: crypto.randomUUID().slice(0, 8), commission: { bands: [] } } }),
   'changeConsignor reprice': async (scene) => ({ body: { repriceSaleId: await scene.sale() } }),

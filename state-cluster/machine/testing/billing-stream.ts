@@ -399,6 +399,13 @@ export class BillingStream {
         ...this.some(0.15, { ...changes, dropsReserve: true, durationMs: this.amount() }),
       },
       { type: 'merge_paddles', from: 1 + random.below(4), into: 1 + random.below(3), reason },
+      {
+        type: 'link_paddles',
+        bidderId: this.person(),
+        intoId: this.person(),
+        ...this.some(0.3, { isMerge: true }),
+      },
+      { type: 'unlink_paddle', bidderId: this.person() },
       { type: 'set_tax_exempt', bidderId: this.person(), isExempt: random.chance(0.5) },
     ])
   }

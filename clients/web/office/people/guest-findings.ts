@@ -16,7 +16,7 @@ const summaries: Readonly<Record<Finding['code'], string>> = {
   column_unused: t`This column is not imported.`,
   duplicate: t`This repeats an earlier guest, who is imported once.`,
   empty: t`The file has no guests.`,
-  paddle_repeated: t`Someone else in this sale has that number.`,
+  paddle_repeated: t`An earlier guest has this paddle number, so the two are linked and share a bill.`,
   row_skipped: t`This row is not a guest and is skipped.`,
   value_invalid: t`This value is missing or not valid.`,
   value_unused: t`This value is not imported, because a guest can have only one.`,

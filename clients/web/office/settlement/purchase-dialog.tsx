@@ -165,11 +165,8 @@ function CancelForm({ purchase, onClose }: PurchaseProps): JSX.Element {
 
 export function JoinDialog({
   saleId,
-  hasLotsLeft,
   onClose,
 }: {
-  /** Staff cannot see sealed or absentee bids, so any paddle may still win a lot that has not ended. */
-  readonly hasLotsLeft: boolean
   readonly saleId: SaleId
   readonly onClose: () => void
 }): JSX.Element {
@@ -184,18 +181,12 @@ export function JoinDialog({
     app.say(t`Purchases moved to paddle ${paddles.into}: ${created.length}.`, 'good')
     onClose()
   }
-  if (hasLotsLeft)
-    return (
-      <Dialog title={t`Join two paddles`} onClose={onClose}>
-        <p>{t`You can join paddles once every lot has ended. Bids do not move, so until then the paddle that you give up could still win a lot.`}</p>
-      </Dialog>
-    )
   return (
     <Dialog title={t`Join two paddles`} onClose={onClose}>
       <Form submit={t`Join`} onSubmit={join}>
         <p>
           {t`For a person who registered twice. All their purchases go to one paddle.`}{' '}
-          {t`The paddle that you give up can no longer bid in this sale.`} {t`This cannot be undone.`}
+          {t`For a couple, link the two people under Paddles instead.`} {t`This cannot be undone.`}
         </p>
         <HolderField saleId={saleId} label={t`Paddle to give up`} name="from" value={from} />
         <HolderField saleId={saleId} label={t`Paddle to keep`} name="into" value={into} />

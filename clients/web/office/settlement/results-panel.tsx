@@ -52,7 +52,6 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
     await Promise.all([reload(), results.reload(), offers.reload()])
   }
   async function openJoin(): Promise<void> {
-    await reload()
     isJoining.value = true
   }
   function close(): void {
@@ -100,7 +99,7 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
         </>
       )}
       {changed.value && <PurchaseDialog catalogue={catalogue} purchase={changed.value} onClose={close} />}
-      {isJoining.value && <JoinDialog saleId={sale.id} hasLotsLeft={ended < lots.length} onClose={close} />}
+      {isJoining.value && <JoinDialog saleId={sale.id} onClose={close} />}
     </>
   )
 }

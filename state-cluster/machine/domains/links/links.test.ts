@@ -66,7 +66,7 @@ function play(seed: number): number {
       () => send(random.pick(['retract_bid', 'remove_bids', 'close_auction']), { bidderId }),
       () => send('place_floor_bid', { amount, paddle }),
       () => send('enter_written_bid', { amount, paddle, kind: 'written' }),
-      () => send(random.pick(['withdraw_bid', 'donate']), { amount }, bidderId),
+      () => send(random.pick(['withdraw_bid', 'donate']), { amount, again: true }, bidderId),
     ])()
     if (random.chance(0.03)) room.check()
   }

@@ -100,7 +100,7 @@ const paymentProblems = readOfGroup({
 
 const savedCards = readOfGroup({
   code: 308,
-  args: record('saved cards', { bookId, payerIds: list(person, 1_000) }),
+  args: record('saved cards', { bookId, payerIds: list(person, 2_000) }),
   answer: list(pair(person, savedCard)),
   scope: ofBook,
   run: ({ state }, { bookId, payerIds }) =>

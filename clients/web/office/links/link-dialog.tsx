@@ -1,0 +1,112 @@
+/** Links two people, so that they share a paddle and a bill, and undoes that. Source: docs/reference/spec.md COUPLE1, COUPLE5. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { LinkBody } from '../../../../protocol/billing/links.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import type { PaddlesBody } from '../../../../protocol/sale-answers.ts'
+import { allPages } from '../../base/all-pages.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { FieldError, Form } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { SelectField } from '../parts.tsx'
+
+interface Person {
+  readonly bidderId: string
+  readonly name?: string
+}
+
+interface Props {
+  readonly saleId: SaleId
+  /** The person who joins. If absent, the user chooses. */
+  readonly person?: Person | undefined
+  readonly onDone?: () => void
+  readonly onClose: () => void
+}
+
+const pathOf = (saleId: SaleId): string => `/sales/${encodeURIComponent(saleId)}/links`
+
+export function LinkDialog({ onClose, onDone = onClose, person, saleId }: Props): JSX.Element {
+  const app = useApp()
+  const [joining, holder] = [useSignal(person?.bidderId ?? ''), useSignal('')]
+  const people = useLoad(async () => {
+    const pages = await allPages<number, PaddlesBody>((query) => app.http.paddles(saleId, query))
+    return pages
+      .flatMap(({ paddles }) => paddles)
+      .map(({ bidderId, name = bidderId, paddle }) => [bidderId, `${name} (${paddle})`] as const)
+      .sort((one, other) => one[1].localeCompare(other[1]))
+  }, [saleId])
+  const [bidderId, withId] = [joining.value, holder.value]
+  const isChosen = bidderId !== '' && withId !== '' && bidderId !== withId
+  const send = (dryRun: boolean): Promise<LinkBody> =>
+    app.http.send('POST', pathOf(saleId), { bidderId, withId, dryRun })
+  const preview = useLoad(async () => (isChosen ? send(true) : undefined), [bidderId, withId]).data
+  async function link(): Promise<void> {
+    if (!isChosen) throw new FieldError('withId', t`Choose two different people.`)
+    app.say(t`Both now use paddle ${(await send(false)).paddle}.`, 'good')
+    onDone()
+  }
+  return (
+    <Dialog title={t`Link two people`} onClose={onClose}>
+      <Loaded from={people}>
+        {(options) => (
+          <Form submit={t`Link them`} onSubmit={link}>
+            <p>{t`They keep their own phones, share one paddle and one bill, and never bid each other up. Each sees the other’s bids, so ask both. You can undo this.`}</p>
+            {person === undefined ? (
+              <SelectField
+                label={t`Person who joins`}
+                name="bidderId"
+                value={joining}
+                options={[['', ''], ...options]}
+              />
+            ) : (
+              <p>
+                <strong>
+                  <bdi>{person.name}</bdi>
+                </strong>
+              </p>
+            )}
+            <SelectField
+              label={t`Shares the paddle and bill of`}
+              name="withId"
+              value={holder}
+              options={[['', ''], ...options]}
+            />
+            <div role="status">{preview && <Preview {...preview} />}</div>
+          </Form>
+        )}
+      </Loaded>
+    </Dialog>
+  )
+}
+
+function Preview({ contestedLots, invoices, paddle, pledges, purchases }: LinkBody): JSX.Element {
+  return (
+    <ul>
+      <li>{t`Both will use paddle ${paddle}.`}</li>
+      {contestedLots.length > 0 && (
+        <li>{t`They have bid against each other, so the price may fall on these lots: ${contestedLots.join(', ')}.`}</li>
+      )}
+      {purchases + pledges > 0 && (
+        <li>{t`Purchases and gifts that move to the shared bill: ${purchases + pledges}.`}</li>
+      )}
+      {invoices > 0 && <li>{t`One new invoice replaces their unpaid invoices.`}</li>}
+    </ul>
+  )
+}
+
+export function UnlinkDialog({ onClose, person, saleId }: Props & { readonly person: Person }): JSX.Element {
+  const { http } = useApp()
+  async function unlink(): Promise<void> {
+    await http.call('DELETE', `${pathOf(saleId)}/${encodeURIComponent(person.bidderId)}`)
+    onClose()
+  }
+  return (
+    <Dialog title={person.name ?? person.bidderId} onClose={onClose}>
+      <Form submit={t`Undo the link`} onSubmit={unlink}>
+        <p>{t`This person gets back their own paddle, bids and unpaid charges. Prices rise again on open lots where the two had competed. Paid invoices stay as they are.`}</p>
+      </Form>
+    </Dialog>
+  )
+}

@@ -1,0 +1,33 @@
+/** Operations that let people share a paddle and a bill. Source: docs/reference/spec.md COUPLE1 to COUPLE7. */
+import { linkBody } from '../billing/links.ts'
+import { purchaseChangeBody } from '../billing/resale.ts'
+import { decided, type Operation } from './operation.ts'
+
+const onPaddles = {
+  allow: ['seller', 'operator'],
+  resource: 'sale-book',
+  permission: 'paddles.admit',
+  audit: 'command',
+  status: 200,
+} as const
+const refusals = [...decided, 'sale_not_found', 'not_the_seller', 'not_admitted'] as const
+
+export const linkOperations = {
+  linkPeople: {
+    ...onPaddles,
+    method: 'POST',
+    path: '/sales/:id/links',
+    summary: 'Links two people, who then share a paddle number and a bill, and never bid each other up',
+    body: 'linkPeople',
+    answer: linkBody,
+    refusals: [...refusals, 'own_auction', 'bidder_blocked', 'related_account', 'over_limit'],
+  },
+  unlinkPerson: {
+    ...onPaddles,
+    method: 'DELETE',
+    path: '/sales/:id/links/:subject',
+    summary: 'Undoes a link: the person gets back their own paddle, bids and unpaid charges',
+    answer: purchaseChangeBody,
+    refusals,
+  },
+} as const satisfies Record<string, Operation>

@@ -1,0 +1,42 @@
+/** Who may link people, and why a link was refused. Source: docs/reference/spec.md COUPLE7. */
+import type { SubjectId } from '../../protocol/ids.ts'
+import { problems } from '../../protocol/problems.ts'
+import { type Cluster, type Rejected, reads } from '../../state-cluster/index.ts'
+import { may } from '../access/policy.ts'
+import type { Identity } from '../auth/auth.ts'
+import { isAccountInUse } from './account-use.ts'
+
+/** Linked people see each other's maxima, so an independent seller could read a bidder's through an account of their own. */
+export async function mayLink(
+  cluster: Cluster,
+  caller: Identity,
+  ids: readonly SubjectId[],
+): Promise<boolean> {
+  if (may(caller, 'people.manage')) return true
+  if ((await cluster.read(reads.invitedStaff, {})).some(({ id }) => id === caller.subject)) return true
+  for (const buyerId of ids) {
+    const person = await cluster.read(reads.person, { buyerId })
+    if (person?.addedBy !== caller.subject || (await isAccountInUse(cluster, person))) return false
+  }
+  return true
+}
+
+/** By the code of a rejection and its `field`, or by the code alone. */
+const causes: Readonly<Record<string, string>> = {
+  'terms_invalid into': 'choose two different people',
+  'terms_invalid main': 'several people share the paddle of this person: unlink each of the others',
+  'not_admitted bidderId': 'add this person to the sale first',
+  not_admitted: 'the person whose paddle is shared needs an approved paddle in this sale',
+  not_the_seller:
+    'you can link only people whom you added and who have not used their accounts: ask an operator',
+  own_auction: 'the staff of a sale cannot share a paddle in it',
+  bidder_blocked: 'one of these people is blocked',
+  related_account:
+    'one of these people has bid on a lot on which the other may not bid: remove that bid first',
+  over_limit: 'together they would exceed the limit of the shared paddle: raise it first',
+  limit_exceeded:
+    'the paddle or the sale has too many people, or their lots have too many bids to work out again',
+}
+
+export const explainLinkRefusal = ({ code, field }: Rejected): string =>
+  causes[`${code} ${field}`] ?? causes[code] ?? problems[code].title
