@@ -12,6 +12,7 @@ import { auctionTerms, lotTerms, termsChanges, version } from './auction-terms.t
 import { consignorBodies } from './billing/consignors.ts'
 import { givingBodies } from './billing/giving.ts'
 import { invoiceBodies } from './billing/invoices.ts'
+import { letterBodies } from './billing/letters.ts'
 import { paymentProblemBodies } from './billing/payment-problems.ts'
 import { resaleBodies } from './billing/resale.ts'
 import { buyerChanges } from './buyers.ts'
@@ -133,6 +134,7 @@ export const httpBodies = {
   ...saleBodies,
   ...resaleBodies,
   ...givingBodies,
+  ...letterBodies,
   ...doorBodies,
   /** POST /sales/:id/paddle */
   enterSale: z.object({

@@ -10,7 +10,7 @@ import { auctionStatus } from './auction-view.ts'
 import { accountsQueries } from './billing/accounts.ts'
 import { invoiceStatuses } from './billing/invoice-terms.ts'
 import { doorQuery } from './door.ts'
-import { firstFault, integer } from './fields.ts'
+import { firstFault, integer, subjectId } from './fields.ts'
 import { idShape, requestIdShape } from './ids.ts'
 import {
   bookDepthMax,
@@ -93,6 +93,11 @@ export const httpQueries = {
     versions,
   }),
   document: z.object({ language: language.describe("Default: the addressee's language, or English") }),
+  letter: z.object({
+    language: language.describe('The language of the standard words. Default: English'),
+    recipientId: subjectId.optional().describe('Only this recipient'),
+    only: z.enum(['without-email']).optional().describe('Only the recipients whom e-mail cannot reach'),
+  }),
   paper: z.object({
     language: language.describe('Default: English'),
     from: after(lotNumberShape, 'must be the number of a lot').describe('The first lot to print'),

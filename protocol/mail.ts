@@ -5,8 +5,19 @@ import { instantMs, saleId, subjectId } from './fields.ts'
 import type { SubjectId } from './ids.ts'
 import { lineOf, notificationId, type OutboxPosition } from './notifications.ts'
 
+/** The kinds that follow from one event in a book. */
+const letterMailKinds = [
+  'RECEIPT',
+  'REMINDER',
+  'THANKS',
+  'DONOR_THANKS',
+  'ANNOUNCEMENT',
+  'SECTION_WON',
+] as const
+export const isLetterMail = (kind: MailKind): boolean => letterMailKinds.some((one) => one === kind)
+
 /** The kinds whose text is written from a sale's books. */
-export const billingMailKinds = ['INVOICE', 'OFFER', 'STATEMENT'] as const
+export const billingMailKinds = ['INVOICE', 'OFFER', 'STATEMENT', ...letterMailKinds] as const
 
 export const mailKinds = [
   'INVITATION',
@@ -106,14 +117,18 @@ export type MailStatus = z.infer<typeof mailStatus>
 /** Stands in for the webhook URL of a message that goes by e-mail. The address itself is looked up at delivery. */
 export const mailEndpoint = 'mailto:'
 
+/** Marks a message to a donor of lots, who has no record that could be removed. It is not a valid id. */
+export const donorSigner = '~donor'
+
 /** Watchers are reminded this long before a lot closes. */
 export const closingNoticeMs = 10 * 60_000
 
 /** Lots that a buyer's mail history holds, for each kind of notice. It is enough for a full watch list. */
 export const lotsRememberedByMail = 500
 
-/** Invoices and statements are records of money, so unsubscribing does not stop them. An invoice is also the receipt and the payment request. */
-export const isAlwaysSent = (kind: MailKind): boolean => kind === 'INVOICE' || kind === 'STATEMENT'
+/** Unsubscribing does not stop records of money, or requests to pay. */
+export const isAlwaysSent = (kind: MailKind): boolean =>
+  kind === 'INVOICE' || kind === 'STATEMENT' || kind === 'RECEIPT' || kind === 'REMINDER'
 
 /** An address gets only invitations until its owner verifies it or staff vouch for it. A removed buyer gets nothing. */
 export function mayReceiveMail(
@@ -141,6 +156,10 @@ export interface MailNotice {
   readonly unsubscribeUrl: string
   /** For INVOICE, while card payments are on: the page that pays it. */
   readonly payUrl?: string
+  /** For REMINDER: the same, by invoice id. */
+  readonly payUrls?: Readonly<Record<string, string | undefined>>
+  /** For a letter: the place of its cause in the book that `about` names. */
+  readonly seq?: number
 }
 
 interface MailEvent {
@@ -173,5 +192,6 @@ export function buildMailMessage(place: OutboxPosition, data: MailNotice): MailM
   const id = notificationId(place, line)
   const source = `/groups/${place.groupId}`
   const event = { specversion: '1.0', id, source, type: 'martillo.mail.v1', data } as const
-  return { id, recipient, endpoint: mailEndpoint, line, signers: [recipient], event }
+  const signers = data.kind === 'DONOR_THANKS' ? [donorSigner, recipient] : [recipient]
+  return { id, recipient, endpoint: mailEndpoint, line, signers, event }
 }

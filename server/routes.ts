@@ -21,6 +21,7 @@ import { consignorHandlers } from './billing/consignor-routes.ts'
 import { documentHandlers } from './billing/documents/routes.ts'
 import { givingHandlers } from './billing/giving/routes.ts'
 import { invoiceHandlers } from './billing/invoice-routes.ts'
+import { letterHandlers } from './billing/letters/routes.ts'
 import { paymentProblemHandlers } from './billing/payment-problem-routes.ts'
 import { purchaseHandlers } from './billing/purchase-routes.ts'
 import { resaleHandlers } from './billing/resale-routes.ts'
@@ -132,6 +133,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...notificationHandlers(retryAllMail.guarded),
     ...mailHandlers(context, retryAllMail),
     ...documentHandlers(context),
+    ...letterHandlers(context),
     ...pageHandlers(context),
     ...invoiceHandlers(context),
     ...paymentProblemHandlers,

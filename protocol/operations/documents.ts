@@ -1,5 +1,7 @@
 /** Operations for documents as PDF, and for sending them by e-mail. See docs/reference/billing.md. */
+
 import { invitationQueued } from '../mail.ts'
+import { letterOperations } from './letters.ts'
 import type { Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -69,6 +71,7 @@ export const documentOperations = {
     audit: 'none',
     refusals: ['sale_not_found'],
   },
+  ...letterOperations,
   sendInvoice: {
     ...mail,
     path: '/invoices/:id/send',

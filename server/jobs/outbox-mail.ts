@@ -2,12 +2,13 @@
 import type { SubjectId } from '../../protocol/ids.ts'
 import {
   buildMailMessage,
+  isLetterMail,
   type MailKind,
   type MailMessage,
   mailKinds,
   mayReceiveMail,
 } from '../../protocol/mail.ts'
-import type { OutboxEntry } from '../../state-cluster/index.ts'
+import { type OutboxEntry, reads } from '../../state-cluster/index.ts'
 import { listEarlierBidders } from '../corrections.ts'
 import type { MailLinks } from '../mail-links.ts'
 import type { OutboxFacts } from './outbox-facts.ts'
@@ -44,17 +45,26 @@ export async function* prepareMail(
   if (mailLinks === undefined || !isMailKind(kind)) return
   const payUrl = kind === 'INVOICE' && about !== undefined ? mailLinks.buildPayUrl(about) : undefined
   for await (const recipient of listRecipients(context, entry)) {
-    if (!mayReceiveMail(await facts.person(recipient), kind)) continue
+    if (kind !== 'DONOR_THANKS' && !mayReceiveMail(await facts.person(recipient), kind)) continue
     yield buildMailMessage(
       { timeline, groupId, position },
       {
         ...{ kind, recipient, atMs, ...mailLinks.buildFor(recipient) },
         ...(about !== undefined && { about }),
         ...(payUrl !== undefined && { payUrl }),
+        ...(isLetterMail(kind) && { seq: entry.seq ?? 0 }),
+        ...(kind === 'REMINDER' && { payUrls: await buildPayUrls(context, about ?? '', recipient) }),
         ...((kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') && price !== undefined && { price }),
       },
     )
   }
+}
+
+/** Only servers have the key for these links, so they are made here and not at delivery. */
+async function buildPayUrls({ cluster, findMailLinks }: MailContext, bookId: string, payerId: SubjectId) {
+  const { invoices } = await cluster.read(reads.invoices, { bookId, payerId, after: 0, limit: 100 })
+  const open = invoices.filter(({ balance }) => balance > 0)
+  return Object.fromEntries(open.map(({ id }) => [id, findMailLinks?.()?.buildPayUrl(id)]))
 }
 
 /** A correction names no recipient. It goes to everyone who bid before it. */

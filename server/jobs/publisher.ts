@@ -12,7 +12,7 @@ import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import type { AuctionView as WireView } from '../../protocol/auction-view.ts'
 import { type AuctionId, type SubjectId, timelineOf } from '../../protocol/ids.ts'
-import { type MailKind, type MailMessage, mailEndpoint } from '../../protocol/mail.ts'
+import { billingMailKinds, type MailKind, type MailMessage, mailEndpoint } from '../../protocol/mail.ts'
 import {
   lineOf,
   matchingAuctionsMax,
@@ -111,9 +111,7 @@ interface Line {
 
 const keptKinds: ReadonlySet<NotificationKind | MailKind> = new Set([
   'INVITATION',
-  'INVOICE',
-  'OFFER',
-  'STATEMENT',
+  ...billingMailKinds,
   'PADDLE_APPROVED',
   'CLOSING_SOON',
   'LOT_CORRECTED',

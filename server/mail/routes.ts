@@ -4,7 +4,7 @@ import { layOutMail } from '../../lib/mail/layout.ts'
 import { MailError } from '../../lib/mail/mail-error.ts'
 import type { Mailer } from '../../lib/mail/mailer.ts'
 import { judgeReach } from '../../lib/runtime/reach.ts'
-import { type GroupId, isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
+import { type AuctionId, type GroupId, isId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
 import { type MailStatus, mailEndpoint, signInCodeKind } from '../../protocol/mail.ts'
 import { type Cluster, reads } from '../../state-cluster/index.ts'
 import type { ServerConfig } from '../config.ts'
@@ -165,7 +165,7 @@ async function listFailures(
   const visit = withDeadLetters ? notifications?.visitDeadLetters(() => 'keep') : undefined
   for await (const { letter } of visit ?? [])
     if (letter.endpoint === mailEndpoint)
-      found.push({ ...letter, recipient: letter.signers?.[0] ?? letter.recipient, retrying: false })
+      found.push({ ...letter, recipient: letter.signers?.at(-1) ?? letter.recipient, retrying: false })
   const codes = emailSignIn
     .listFailures()
     .map((failure) => ({ ...failure, id: `code:${failure.recipient}`, kind: signInCodeKind }))
@@ -173,6 +173,14 @@ async function listFailures(
   const ids = latest.map(({ recipient }) => recipient as SubjectId).filter(isId)
   const staff = codes.length === 0 ? [] : await cluster.read(reads.invitedStaff, {})
   const names = new Map([...staff, ...(await readPeople(cluster, ids))].map(({ id, name }) => [id, name]))
+  for (const { kind, recipient } of latest) {
+    const lot =
+      kind === 'DONOR_THANKS'
+        ? await cluster.read(reads.staffTerms, { auctionId: recipient as AuctionId })
+        : undefined
+    if (lot !== undefined)
+      names.set(recipient as SubjectId, new Map(lot.private).get('donor') ?? lot.terms.title)
+  }
   return latest.flatMap(({ id, kind, recipient, reason, atMs: at, retrying }) => {
     const buyerId = recipient as SubjectId
     const name = names.get(buyerId)

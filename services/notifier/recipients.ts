@@ -5,7 +5,7 @@
  * removed in between, so delivery and erasure look the webhook up again.
  */
 import type { SubjectId } from '../../protocol/ids.ts'
-import { mailEndpoint } from '../../protocol/mail.ts'
+import { donorSigner, mailEndpoint } from '../../protocol/mail.ts'
 import { lineOf } from '../../protocol/notifications.ts'
 import type { MailSource } from './mail/source.ts'
 
@@ -64,6 +64,7 @@ export async function currentEndpoint(
   const { recipient } = addressed
   const id = buyerIdOf(addressed)
   if (addressed.endpoint === mailEndpoint) {
+    if (id === donorSigner) return mailEndpoint
     if ((await buyers.find(id)) === undefined) await buyers.refresh()
     return (await buyers.find(id)) === undefined ? undefined : mailEndpoint
   }

@@ -34,6 +34,7 @@ import { consignorReads } from './domains/billing/consignors/reads.ts'
 import { givingReads } from './domains/billing/giving/reads.ts'
 import { guestReads } from './domains/billing/guests/reads.ts'
 import { invoiceReads } from './domains/billing/invoices/reads.ts'
+import { letterReads } from './domains/billing/letters/reads.ts'
 import { billingReads } from './domains/billing/reads.ts'
 import { resaleReads } from './domains/billing/resale/reads.ts'
 import { buyerReads } from './domains/buyers/reads.ts'
@@ -130,6 +131,7 @@ export const reads = {
   ...invoiceReads,
   ...cardReads,
   ...givingReads,
+  ...letterReads,
   ...guestReads,
   ...incidentReads,
   ...intentReads,

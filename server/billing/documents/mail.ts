@@ -1,15 +1,16 @@
 /** Writes the e-mail for an invoice, an offer or a statement. The notifier calls it at delivery, so the amounts are current. */
 
 import { isolate, type MailBlock, type MailDraft } from '../../../lib/mail/layout.ts'
-import type { MailAttachment } from '../../../lib/mail/mailer.ts'
+import type { Mail, MailAttachment } from '../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { createAmountFormat, formatTime } from '../../../protocol/local-formats.ts'
-import type { MailNotice } from '../../../protocol/mail.ts'
+import { isLetterMail, type MailNotice } from '../../../protocol/mail.ts'
 import { bookIdOfRecord, type Cluster, reads } from '../../../state-cluster/index.ts'
 import { theServer } from '../../access/policy.ts'
 import { Prover } from '../../ledger/prover.ts'
 import { findInvoice, readIssuer } from '../invoice-reader.ts'
+import { writeLetter } from '../letters/mail.ts'
 import { buildStatementProof } from '../statement-proof.ts'
 import { readStatement } from '../statements.ts'
 import { describeLine, describeUndone, isSimulated, listMoney } from './invoice-sheets.ts'
@@ -18,17 +19,20 @@ import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
 import { type Language, wordsByLanguage } from './words.ts'
 
-interface MailParts extends Printer {
+export interface MailParts extends Printer {
   readonly clock: Clock
   readonly language: Language
 }
 
-type Letter = Pick<MailDraft, 'subject' | 'blocks'> & { readonly attachments?: readonly MailAttachment[] }
+/** `name` and `to` replace those of the recipient's record. */
+export type Letter = Pick<MailDraft, 'subject' | 'blocks' | 'name'> &
+  Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>>
 
 const linesListed = 50
 
 /** Returns `undefined` if there is nothing to send any more, as for a withdrawn offer. Rejects with `ClusterError`. */
 export function writeBillingMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
+  if (isLetterMail(notice.kind)) return writeLetter(parts, notice)
   if (notice.kind === 'INVOICE') return writeInvoice(parts, notice)
   return notice.kind === 'OFFER' ? writeOffer(parts, notice) : writeStatement(parts, notice)
 }

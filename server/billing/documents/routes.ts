@@ -21,6 +21,7 @@ import { readPurchases } from '../find-book.ts'
 import { composePaper, locateSale } from '../giving/papers.ts'
 import { describePledges, readPledges } from '../giving/pledges.ts'
 import { readInvoices, readIssuer } from '../invoice-reader.ts'
+import { composeLetters } from '../letters/routes.ts'
 import { noteSent } from '../note-sent.ts'
 import { describeAll } from '../purchase-routes.ts'
 import { withStatement } from '../statement-routes.ts'
@@ -93,6 +94,10 @@ export function documentHandlers(context: DocumentContext) {
     showPapers: (call, _, book) => jsonAnswer(200, locateSale(context, call, book)),
     getPaper: limited(async (call: Call<HttpQueryOf<'paper'>>, book: BillingBookView) => {
       const compose = await composePaper(context, call, book)
+      return typeof compose === 'function' ? respond(context, call, book, compose) : compose
+    }),
+    printLetters: limited(async (call: Call<HttpQueryOf<'letter'>>, book: BillingBookView) => {
+      const compose = await composeLetters(context, call, book)
       return typeof compose === 'function' ? respond(context, call, book, compose) : compose
     }),
     getStatementPdf: limited((call: PrintCall, book: BillingBookView) =>

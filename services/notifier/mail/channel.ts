@@ -2,6 +2,7 @@
  * The notifier's e-mail channel: makes one attempt to send a queued notice. Retries and dead letters are in delivery.ts.
  * The address is read here and goes only to the mail server. Source: docs/operating/mail.md.
  */
+
 import { createHash } from 'node:crypto'
 import { layOutMail, type MailContent } from '../../../lib/mail/layout.ts'
 import { MailError } from '../../../lib/mail/mail-error.ts'
@@ -16,6 +17,7 @@ import {
   type MailNotice,
   mayReceiveMail,
 } from '../../../protocol/mail.ts'
+import { isPractice } from '../../../protocol/practice.ts'
 import { BoundedSet } from '../bounded-set.ts'
 import type { PostFailure, PostResult } from '../webhook.ts'
 import { findNews, type News } from './news.ts'
@@ -49,6 +51,10 @@ interface ChannelParts {
 
 const fail = (failure: PostFailure, detail: string): PostResult => ({ ok: false, failure, detail })
 const obsolete = fail('obsolete', 'the notice is no longer true, or its recipient gets no e-mail')
+
+/** A donor of lots has no record. The letter brings the name and address that staff entered. */
+const donor: Reader = { name: '', email: '', emailStatus: 'vouched', mailOptOut: false }
+const practiceWords = { en: '[PRACTICE]', es: '[ENSAYO]' }
 
 interface Written {
   readonly mail: Mail
@@ -156,7 +162,7 @@ export class MailChannel {
       return { ok: false, failure: 'deferred', detail, retryAfterMs: found.waitMs }
     }
     const organisation = await source.readOrganisation()
-    const reader = await source.readPerson(notice.recipient)
+    const reader = notice.kind === 'DONOR_THANKS' ? donor : await source.readPerson(notice.recipient)
     if (reader?.email === undefined || !mayReceiveMail(reader, notice.kind)) return obsolete
     const content =
       found === undefined
@@ -170,9 +176,13 @@ export class MailChannel {
           )
     if (content === undefined) return obsolete
     const mail = {
-      ...content,
       to: reader.email,
       toName: reader.name,
+      ...content,
+      ...(isPractice(notice.about ?? '') && {
+        subject: `${practiceWords[content.language]} ${content.subject}`,
+      }),
+      replyTo: organisation.contactEmail,
       fromName: organisation.organisationName,
       id: createHash('sha256').update(`${id} ${notice.atMs}`).digest('hex').slice(0, 32),
     }
@@ -191,14 +201,16 @@ export class MailChannel {
     notice: MailNotice,
     { language = 'en', name }: Reader,
     { organisationName: organisation }: Organisation,
-  ): Promise<(MailContent & Pick<Mail, 'attachments'>) | undefined> {
+  ): Promise<(MailContent & Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>>) | undefined> {
     const { clock, config, logger } = this.#parts
     const letter = await source.writeBillingMail(notice, { language, fonts: config.pdfFonts, clock, logger })
     if (letter === undefined) return undefined
-    const unsubscribeUrl = isAlwaysSent(notice.kind) ? undefined : notice.unsubscribeUrl
+    const unsubscribeUrl =
+      isAlwaysSent(notice.kind) || letter.to !== undefined ? undefined : notice.unsubscribeUrl
     return {
-      ...layOutMail({ ...letter, language, organisation, name, unsubscribeUrl }),
+      ...layOutMail({ name, ...letter, language, organisation, baseUrl: notice.baseUrl, unsubscribeUrl }),
       attachments: letter.attachments,
+      ...(letter.to !== undefined && { to: letter.to, toName: letter.toName }),
     }
   }
 

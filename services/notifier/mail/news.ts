@@ -2,7 +2,9 @@
  * Decides what a queued notice has to say now. A notice only prompts a look at the current state, so one that is no longer
  * true is dropped, and one message covers all of a person's outbid or closing lots.
  */
+import { billOf } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { closingNoticeMs, lotsRememberedByMail, type MailNotice } from '../../../protocol/mail.ts'
 import type { Lot, MailHistory, MailSource, OwnBid, Sale } from './source.ts'
 
@@ -14,7 +16,12 @@ export type News =
   | { readonly kind: 'INVITATION'; readonly sale: Sale | undefined }
   | { readonly kind: 'PADDLE_APPROVED'; readonly sale: Sale; readonly paddle: number }
   | { readonly kind: 'OUTBID' | 'CLOSING_SOON'; readonly lots: readonly Lot[] }
-  | { readonly kind: 'WON_AUCTION' | 'WIN_REPRICED'; readonly lot: Lot; readonly price: number }
+  | {
+      readonly kind: 'WON_AUCTION' | 'WIN_REPRICED'
+      readonly lot: Lot
+      readonly price: number
+      readonly hasCharges: boolean
+    }
   | { readonly kind: 'WIN_UNDONE' | 'BIDS_REMOVED'; readonly lot: Lot; readonly takesBids: boolean }
   | { readonly kind: 'LOT_CORRECTED'; readonly own: OwnBid }
   | { readonly kind: 'CONDITIONS_CORRECTED'; readonly sale: Sale }
@@ -46,7 +53,9 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
     // A reopened lot may have been won again at another price. With many units, the notice has this winner's total.
     const { auction: lot } = own
     const price = (lot.allocations === undefined ? lot.price : undefined) ?? notice.price ?? 0
-    return { news: { kind, lot, price } }
+    // One message covers all of a section's lots, when the last of them has ended.
+    if (kind === 'WON_AUCTION' && lot.section !== undefined) return undefined
+    return { news: { kind, lot, price, hasCharges: await addsCharges(source, lot, price, notice) } }
   }
   if (kind === 'LOT_CORRECTED') {
     const own = await source.readOwnBid(about as AuctionId, recipient)
@@ -59,6 +68,17 @@ export async function findNews(source: MailSource, notice: MailNotice, nowMs: nu
   if (kind === 'CONDITIONS_CORRECTED') return sale && { news: { kind, sale } }
   if (kind !== 'PADDLE_APPROVED' || sale?.paddle === undefined) return undefined
   return { news: { kind, sale, paddle: sale.paddle } }
+}
+
+async function addsCharges(
+  source: MailSource,
+  lot: Lot,
+  price: number,
+  { recipient }: MailNotice,
+): Promise<boolean> {
+  const saleId = lotOfId(lot.id)?.saleId
+  const charges = saleId && (await source.readSale(saleId, recipient))?.charges
+  return Boolean(lot.lotFee) || (charges !== undefined && billOf(charges, price)?.total !== price)
 }
 
 const takesBids = (lot: Lot): boolean =>

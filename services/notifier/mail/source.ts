@@ -1,8 +1,10 @@
 /** The replicated state, as the mail channel reads it at delivery. Every method rejects if the state cannot be reached. */
+
 import type { MailDraft, MailLanguage, MailLook } from '../../../lib/mail/layout.ts'
 import type { Mail } from '../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { Logger } from '../../../lib/runtime/logger.ts'
+import type { Charges } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { MailNotice } from '../../../protocol/mail.ts'
 import type { SaleMode } from '../../../protocol/sale-modes.ts'
@@ -19,6 +21,7 @@ export interface Reader {
 
 export interface Organisation {
   readonly organisationName?: string
+  readonly contactEmail?: string
   readonly timeZone?: string
 }
 
@@ -33,6 +36,8 @@ export interface Lot {
   readonly revealing?: true
   /** The auctioneer closes the lot, so `closesAt` means nothing. */
   readonly live?: true
+  readonly section?: string
+  readonly lotFee?: number
   readonly allocations?: readonly unknown[]
   readonly corrections?: readonly { readonly atMs: number; readonly reason?: string }[]
 }
@@ -51,6 +56,7 @@ export interface Sale {
   readonly id: SaleId
   readonly title: string
   readonly place?: string
+  readonly charges?: Charges
   readonly mode?: SaleMode
   readonly timeZone?: string
   readonly opensAtMs?: number
@@ -77,7 +83,8 @@ interface LetterParts {
   readonly logger: Logger
 }
 
-type Letter = Pick<MailDraft, 'subject' | 'blocks'> & Pick<Mail, 'attachments'>
+type Letter = Pick<MailDraft, 'subject' | 'blocks' | 'name'> &
+  Partial<Pick<Mail, 'attachments' | 'to' | 'toName'>>
 
 export interface MailSource {
   /** Makes later reads show everything that is committed now, in every group. */

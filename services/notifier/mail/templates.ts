@@ -35,7 +35,7 @@ const english = {
   won: (lot: string) => `You won ${lot}`,
   congratulations: 'Congratulations, your bid won.',
   winningBid: (amount: string) => `Winning bid: ${amount}`,
-  charges: "This amount does not include any buyer's premium, fees or tax.",
+  charges: "The sale's charges and any tax are added to this amount.",
   undone: (lot: string) => `Correction: you are not the buyer of ${lot}`,
   readUndone:
     'The result of this lot has changed. Please disregard any earlier message that said you had won it.',
@@ -82,7 +82,7 @@ const spanish: typeof english = {
   won: (lot) => `Has ganado ${lot}`,
   congratulations: 'Enhorabuena, tu puja ha ganado.',
   winningBid: (amount) => `Puja ganadora: ${amount}`,
-  charges: 'Este importe no incluye la comisión del comprador, los gastos ni los impuestos, si los hay.',
+  charges: 'A este importe se añaden los cargos de la venta y los impuestos, si los hay.',
   undone: (lot) => `Corrección: no se te ha adjudicado ${lot}`,
   readUndone:
     'El resultado de este lote ha cambiado. Ignora cualquier mensaje anterior que dijera que lo habías ganado.',
@@ -122,7 +122,7 @@ export function writeMail(
   const { language = 'en', name } = reader
   const words = language === 'es' ? spanish : english
   const finish = (subject: string, ...blocks: MailBlock[]): MailContent =>
-    layOutMail({ language, organisation, name, subject, blocks, unsubscribeUrl })
+    layOutMail({ language, organisation, name, subject, blocks, baseUrl, unsubscribeUrl })
   const listLot = (lot: Lot, details: string[]) => {
     const number = lotOfId(lot.id)?.number
     const title = number === undefined ? isolate(lot.title) : words.lot(number, isolate(lot.title))
@@ -178,7 +178,13 @@ export function writeMail(
     const { lot, price } = news
     const entry = listLot(lot, [words.winningBid(formatMoney(price, lot.currency, language))])
     const button = { button: words.openLot, url: entry.url }
-    return finish(subject(isolate(lot.title)), lead, entry, words.charges, button)
+    return finish(
+      subject(isolate(lot.title)),
+      lead,
+      entry,
+      ...(news.hasCharges ? [words.charges] : []),
+      button,
+    )
   }
   const { lots } = news
   const findTimeZone = ({ id }: Lot): string => timeZonesBySale.get(lotOfId(id)?.saleId) ?? timeZone

@@ -1,0 +1,65 @@
+/** Operations for reminders and thank-you letters. See docs/guides/letters.md. */
+import { letterKinds } from '../billing/letter-terms.ts'
+import { letterBody, letterPreview, lettersQueued } from '../billing/letters.ts'
+import { decided, type Operation } from './operation.ts'
+
+const onLetter = {
+  path: '/sales/:id/letters/:kind',
+  parts: { kind: letterKinds },
+  allow: ['seller', 'operator'],
+  resource: 'sale-book',
+  permission: 'invoices.issue',
+  status: 200,
+} as const
+const read = {
+  ...onLetter,
+  method: 'GET',
+  query: 'letter',
+  audit: 'none',
+  refusals: ['sale_not_found', 'not_the_seller', 'terms_invalid'],
+} as const
+const change = {
+  ...onLetter,
+  audit: 'dispatcher',
+  refusals: [...decided, 'sale_not_found', 'not_the_seller'],
+} as const
+
+export const letterOperations = {
+  showLetter: {
+    ...read,
+    summary: "Shows a letter's words and recipients. Letters to donors also need `results.export`",
+    answer: letterBody,
+  },
+  setLetter: {
+    ...change,
+    method: 'PUT',
+    summary: "Saves the organiser's own words for a letter",
+    body: 'setLetter',
+    status: 204,
+  },
+  resetLetter: { ...change, method: 'DELETE', summary: "Restores a letter's standard words", status: 204 },
+  previewLetter: {
+    ...read,
+    path: '/sales/:id/letters/:kind/preview',
+    summary: 'Shows a letter as one recipient would read it',
+    answer: letterPreview,
+  },
+  printLetters: {
+    ...read,
+    path: '/sales/:id/letters/:kind/pdf',
+    summary: 'Letters for the post, as PDF',
+    audit: 'dispatcher',
+    mediaTypes: ['application/pdf'],
+    headers: ['Content-Disposition', 'Missing-Glyphs'],
+    refusals: [...read.refusals, 'limit_exceeded'],
+  },
+  sendLetters: {
+    ...change,
+    method: 'POST',
+    path: '/sales/:id/letters/:kind/send',
+    summary:
+      'Queues a letter for everyone who has not had it, which is final. A reminder first issues missing invoices',
+    body: 'sendLetters',
+    answer: lettersQueued,
+  },
+} as const satisfies Record<string, Operation>

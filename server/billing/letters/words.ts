@@ -1,0 +1,70 @@
+/** The standard words of receipts, winners' messages, reminders and thanks, in English and Spanish. */
+
+const english = {
+  standard: {
+    reminder: {
+      subject: 'A reminder about your bill for {sale}',
+      text: 'Thank you for taking part in {sale}. Our records show that {amount} is still to be paid.\n\nIf you have just paid, please ignore this reminder.',
+    },
+    buyers: {
+      subject: 'Thank you for being part of {sale}',
+      text: 'Thank you for your support at {sale}. We are glad that you took part, and we hope to see you next time.',
+    },
+    donors: {
+      subject: 'Thank you for your gift to {sale}',
+      text: 'Thank you for your generous gift to {sale}. The event would not have been possible without donors like you.',
+    },
+  },
+  names: { reminder: 'Reminder', buyers: 'Thank you', donors: 'Thank you' },
+  greeting: (name: string) => `Dear ${name},`,
+  sampleName: 'Alex Example',
+  nextInvoice: 'Not invoiced yet',
+  raised: (title: string, amount: string) => `${title} (raised ${amount})`,
+  receipt: (sale: string) => `Your receipt for ${sale}`,
+  updatedReceipt: (sale: string) => `Your updated receipt for ${sale}`,
+  received: (amount: string) =>
+    `Thank you. We have received your payment of ${amount}. Your receipt is attached.`,
+  updated:
+    'A refund has changed your receipt. The attached one replaces any earlier receipt for this invoice.',
+  wonOne: (lot: string) => `You won ${lot}`,
+  wonMany: (count: number, section: string) => `You won ${count} lots in ${section}`,
+  congratulations: (section: string) => `Congratulations! Bidding in ${section} has ended, and you won:`,
+  charges: 'Charges and tax',
+  openBids: 'See your bill',
+  openSale: 'Open the sale',
+}
+
+const spanish: typeof english = {
+  standard: {
+    reminder: {
+      subject: 'Recordatorio de tu cuenta de {sale}',
+      text: 'Gracias por participar en {sale}. Según nuestros datos, quedan {amount} por pagar.\n\nSi acabas de pagar, ignora este recordatorio.',
+    },
+    buyers: {
+      subject: 'Gracias por formar parte de {sale}',
+      text: 'Gracias por tu apoyo en {sale}. Nos alegra que hayas participado y esperamos verte la próxima vez.',
+    },
+    donors: {
+      subject: 'Gracias por tu donación a {sale}',
+      text: 'Gracias por tu generosa donación a {sale}. El evento no habría sido posible sin donantes como tú.',
+    },
+  },
+  names: { reminder: 'Recordatorio', buyers: 'Gracias', donors: 'Gracias' },
+  greeting: (name) => `Hola, ${name}:`,
+  sampleName: 'Álex Ejemplo',
+  nextInvoice: 'Aún sin facturar',
+  raised: (title, amount) => `${title} (recaudó ${amount})`,
+  receipt: (sale) => `Tu recibo de ${sale}`,
+  updatedReceipt: (sale) => `Tu recibo actualizado de ${sale}`,
+  received: (amount) => `Gracias. Hemos recibido tu pago de ${amount}. Adjuntamos tu recibo.`,
+  updated:
+    'Un reembolso ha cambiado tu recibo. El adjunto sustituye a cualquier recibo anterior de esta factura.',
+  wonOne: (lot) => `Has ganado ${lot}`,
+  wonMany: (count, section) => `Has ganado ${count} lotes en ${section}`,
+  congratulations: (section) => `¡Enhorabuena! Las pujas de ${section} han terminado y has ganado:`,
+  charges: 'Cargos e impuestos',
+  openBids: 'Ver tu cuenta',
+  openSale: 'Abrir la venta',
+}
+
+export const letterWords = { en: english, es: spanish }
