@@ -20,6 +20,7 @@ import { cardCommands } from './testing/cards.ts'
 import { consignorCommands } from './testing/consignors.ts'
 import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { givingCommands } from './testing/giving.ts'
+import { guestCommands } from './testing/guests.ts'
 import { invoiceCommands } from './testing/invoices.ts'
 import { letterCommands } from './testing/letters.ts'
 import { recordLiveSale } from './testing/live-stream.ts'
@@ -73,6 +74,7 @@ function entries(count = 1_500, seed = 1) {
       ...wholeSaleCommands(),
       ...cardCommands(),
       ...givingCommands(),
+      ...guestCommands,
       ...letterCommands,
       ...recordResale()
         .flatMap((entry) => decodeEntry(entry).commands)

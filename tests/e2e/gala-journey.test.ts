@@ -373,7 +373,7 @@ describe.runIf(canRun).each([
       'rgb(18, 102, 79)',
     )
     paddle = await readPaddle(phone)
-    expect(paddle).toBe(String(guests.length + 1))
+    expect(paddle).toBe('1000')
     await journey.screenshot(phone, 'first-bid')
     if (mail === undefined) return
     await findButton(phone, 'Enter code').click()

@@ -392,7 +392,7 @@ describe.runIf(hasChromium())('saleroom', () => {
     await waitForText(bidder, 'The video is unavailable')
     expect((await button.boundingBox())?.y, 'the button stays under the thumb').toBeCloseTo(place?.y ?? 0, 0)
     await button.click()
-    await waitForText(clerk, `Sell to Paddle 1 (${online.name}) for £220`)
+    await waitForText(clerk, `Sell to Paddle 1000 (${online.name}) for £220`)
     await waitForText(findPanel(clerk, 'Bidding'), /^Online$/)
     await journey.screenshot(bidder, 'live-without-video')
     await journey.screenshot(clerk, 'desk')

@@ -7,7 +7,6 @@
  * Source: docs/internals/design.md "Domains"; CONTRIBUTING.md.
  */
 
-import { copies } from './copies/index.ts'
 import type { Domain } from '../domain.ts'
 import { access } from './access/index.ts'
 import { commitments } from './auctions/commitments/index.ts'
@@ -23,12 +22,14 @@ import { wholeSales } from './auctions/sales/whole-sale/index.ts'
 import { cards } from './billing/cards/index.ts'
 import { consignors } from './billing/consignors/index.ts'
 import { giving } from './billing/giving/index.ts'
+import { guests } from './billing/guests/index.ts'
 import { billing } from './billing/index.ts'
 import { invoices } from './billing/invoices/index.ts'
 import { letters } from './billing/letters/index.ts'
 import { resale } from './billing/resale/index.ts'
 import { tax } from './billing/tax/index.ts'
 import { buyers } from './buyers/index.ts'
+import { copies } from './copies/index.ts'
 import { exchange } from './exchange/index.ts'
 import { house } from './house/index.ts'
 import { identity } from './identity/index.ts'
@@ -66,6 +67,7 @@ export const domains: readonly Domain[] = [
   wholeSales,
   links,
   identity,
+  guests,
   letters,
   copies,
   intents,

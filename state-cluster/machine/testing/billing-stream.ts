@@ -261,6 +261,16 @@ export class BillingStream {
         ...this.some(0.3, { id: appealId }),
       },
       { type: 'set_sale_item', ...item, ...this.some(0.3, { id: itemId, stock: 4, value: this.amount() }) },
+      { ...donation, subject: this.person(), amount: 2_000_000 },
+      { type: random.pick(['approve_pledge', 'cancel_pledge']), id: this.recall(book, 'pledge_held') },
+      { type: 'cover_card_fee', subject: this.person(), amount: this.amount() },
+      {
+        type: 'check_in',
+        guestId: this.person(),
+        hasArrived: random.chance(0.8),
+        approves: true,
+        again: giver.again,
+      },
       { type: 'remove_offering', id: random.pick([appealId, itemId]) },
       { type: 'cancel_pledge', id: this.recall(book, 'invoice_line_added') },
     ])

@@ -1,0 +1,183 @@
+/** An evening on phones: the door, a prankster, a flat battery, and a guest who pays from the taxi. */
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { donate } from '../../clients/core/billing/giving.ts'
+import { issueInvoices } from '../../clients/core/billing/invoices.ts'
+import type { SaleId } from '../../protocol/ids.ts'
+import { lotIdOf } from '../../protocol/lots.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { type Browser, hasChromium, openChromium, type Page } from '../support/browser.ts'
+import { enterCard, findButton, toStripeSettings, waitForText } from '../support/journey.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { testCards } from '../support/stripe/account.ts'
+import { FakeStripe } from '../support/stripe/fake-stripe.ts'
+import { findingsOn, screens, tokenFor } from './views.ts'
+
+describe.runIf(hasChromium())('the door and self-checkout', () => {
+  const dataDir = temporaryFolder()
+  let stripe: FakeStripe
+  let house: House
+  let browser: Browser
+  let saleId: SaleId
+  let http: ReturnType<typeof houseHttp>
+  let office: Page
+
+  beforeAll(async () => {
+    stripe = await FakeStripe.start({ livemode: true })
+    house = await startHouse({ dataDir, env: toStripeSettings(stripe) })
+    browser = await openChromium()
+    http = houseHttp(house.url, house.operatorToken())
+    saleId = (await http.createSale({ title: 'Spring Gala', mode: 'silent' })).id
+    for (const lot of ['1', '2', '3'])
+      await http.createLot(saleId, {
+        lot,
+        title: 'A weekend by the lake',
+        openingBid: 15_000,
+        durationMs: 3_600_000,
+      })
+    const seat = { table: '7', party: 'Acme', email: 'hill@example.org' }
+    const people = ['Zoë Hill', ...Array(8).fill('Guest of Hill')].map((name, at) => ({
+      name,
+      paddle: at + 1,
+      ...seat,
+    }))
+    await http.send('POST', '/people/import', { saleId, people })
+    await http.send('PUT', `/sales/${saleId}/staff/dora`, { jobs: ['door'] })
+    office = await open(`${house.url}/#/sign-in/${house.operatorToken()}`, `manage/${saleId}/door`)
+  })
+  afterAll(async () => {
+    await browser?.close()
+    await house?.stop()
+    stripe?.close()
+    removeFolder(dataDir)
+  })
+
+  const go = (page: Page, address: string) => page.goto(`${house.url}/#/${address}`)
+  const press = (page: Page, name: string | RegExp) => findButton(page, name).last().click()
+
+  async function open(signInUrl: string, address: string): Promise<Page> {
+    const page = await browser.newPage({ viewport: screens.phone, reducedMotion: 'reduce', locale: 'en-US' })
+    page.setDefaultTimeout(Number(process.env['TEST_JOURNEY_TIMEOUT_MS'] ?? 60_000))
+    await page.goto(signInUrl)
+    await page.locator('.account-link').filter({ hasNotText: 'Sign in' }).waitFor({ state: 'attached' })
+    await go(page, address)
+    return page
+  }
+
+  async function join(name: string) {
+    const { id } = await http.send<{ id: string }>('POST', '/buyers', { name })
+    const token = await tokenFor(house, id, 'bidder')
+    const own = houseHttp(house.url, token)
+    const bid = (lot: string) => own.placeBid({ auctionId: lotIdOf(saleId, lot), amount: 15_000 })
+    return { ...(await own.enterSale(saleId)), own, bid, url: `${house.url}/#/sign-in/${token}` }
+  }
+
+  async function look(page: Page, name: string): Promise<void> {
+    await page.screenshot({ path: `.shots/door/${name}.png` })
+    expect(await findingsOn(page)).toEqual([])
+  }
+
+  test('a volunteer needs one search and two taps, and names a placeholder on the spot', async () => {
+    const page = await open(
+      `${house.url}/#/sign-in/${await tokenFor(house, 'dora', 'seller')}`,
+      `manage/${saleId}/door`,
+    )
+    await page.getByLabel('Find a guest').fill('hill')
+    await press(page, /Zoë Hill/)
+    await press(page, 'Check in')
+    await page.getByRole('img', { name: 'Sign-in code for Zoë Hill' }).waitFor()
+    await look(page, 'code')
+    await press(page, 'Next guest')
+    await page.getByLabel('Hide arrivals').check()
+    await press(page, /Guest of Hill/)
+    await page.getByLabel('Name').fill('<b>Ivo</b> Marsh')
+    await look(page, 'details')
+    await press(page, 'Check in')
+    await waitForText(office, '2 of 9 guests have arrived')
+    const { people } = await http.people({ saleId, q: 'ivo' })
+    expect(people.map(({ email, table }) => [email, table])).toEqual([[undefined, '7']])
+    await press(page, 'Undo check-in')
+    await waitForText(page, '1 of 9 guests have arrived')
+    await look(page, 'list')
+    await page.close()
+  })
+
+  test('a returning customer keeps the number that was typed', async () => {
+    await http.send('POST', '/people', { name: 'Rita Regular' })
+    await press(office, 'Add a person')
+    await office.getByLabel('Name').fill('Rita Regular')
+    await office.getByLabel('Paddle number').fill('214')
+    for (const name of ['Add', /Use this person/, 'Check in', 'Next guest']) await press(office, name)
+    expect((await http.people({ saleId, q: 'rita' })).people).toMatchObject([{ paddle: 214 }])
+  })
+
+  test('a large gift is approved, and two taps undo a prankster', async () => {
+    await office.getByText('Numbers and limits for guests').click()
+    await office.getByLabel('First number').fill('500')
+    await office.getByLabel('Pledges wait for staff above').fill('1000')
+    await press(office, 'Save')
+    await waitForText(office, 'Saved.')
+    const [pat, dee] = [await join('Pat Prank'), await join('Dee Donor')]
+    expect(pat.paddle).toBe(500)
+    for (const lot of ['1', '2', '3']) await pat.bid(lot)
+    await donate(pat.own, saleId, { amount: 90_000 })
+    await donate(dee.own, saleId, { amount: 200_000 })
+    const phone = await open(pat.url, `sale/${saleId}`)
+    await press(phone, 'Another amount')
+    await phone.getByLabel('Amount').fill('9000000')
+    await press(phone, /^Donate/)
+    await waitForText(phone, 'Donation (Waiting for staff)')
+    await phone.close()
+    await go(office, `manage/${saleId}/giving`)
+    await findButton(office, /^Block Pat/).scrollIntoViewIfNeeded()
+    await look(office, 'waiting')
+    for (const name of [/^Approve Dee/, 'Approve', /^Block Pat/, 'Block']) await press(office, name)
+    await office.getByRole('region', { name: 'Waiting for staff' }).waitFor({ state: 'detached' })
+    await expect
+      .poll(() => http.get(`/sales/${saleId}/progress`), { timeout: 30_000 })
+      .toMatchObject({ raised: 200_000, withoutBids: 3 })
+  })
+
+  test('a guest with a flat battery bids through staff, and then on a borrowed phone', async () => {
+    await go(office, `manage/${saleId}/door`)
+    await press(office, /Rita Regular/)
+    const link = await office.getByLabel('Link', { exact: true }).inputValue()
+    await press(office, 'Bid for this guest')
+    await office.getByLabel('Lot number').fill('3')
+    for (const name of ['Place bid', 'Bid $150.00']) await press(office, name)
+    await waitForText(office, 'Paddle 214 has bid $150.00.')
+    const phone = await open(link, 'bids')
+    await waitForText(phone, 'Your bid: $150.00')
+    await phone.close()
+  })
+
+  test('a guest leaves early and pays one total, and the desk follows a return', async () => {
+    await go(office, `manage/${saleId}/checkout`)
+    await office.getByText('Guests who pay on their phones').click()
+    await office.getByLabel('Where to collect').fill('The school office, Monday from 9.')
+    await press(office, 'Save')
+    await waitForText(office, 'Saved.')
+    const tia = await join('Tia Taxi')
+    for (const lot of ['1', '2']) await tia.bid(lot)
+    await http.manage(lotIdOf(saleId, '1'), 'close')
+    const [invoice] = (await issueInvoices(http, saleId, { bidderId: tia.bidderId })).invoices
+    const phone = await open(tia.url, 'bids')
+    await findButton(phone, 'Pay $150.00').waitFor()
+    await donate(tia.own, saleId, { amount: 5_000 })
+    await phone.getByLabel('Donate $6.28 to cover the card fee').check()
+    await waitForText(phone, 'Your bids on open lots still stand.')
+    await look(phone, 'bill')
+    await press(phone, 'Pay $206.28')
+    await enterCard(phone, testCards.works)
+    await waitForText(phone, 'Your card payment has been recorded.')
+    await waitForText(phone, 'The school office')
+    await look(phone, 'paid')
+
+    await office.getByLabel('Paddle number or name').fill('Tia')
+    await press(office, 'Find')
+    const balance = office.locator('.invoice-balance')
+    await waitForText(balance, '$0.00')
+    await http.send('POST', `/purchases/${invoice?.lines[0]?.id}/void`, { reason: 'Returned' })
+    await waitForText(balance, '$150.00')
+    expect(await balance.textContent()).toBe('Refund due $150.00')
+  })
+})
