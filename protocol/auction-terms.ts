@@ -6,6 +6,7 @@
 import { z } from 'zod'
 import {
   amount,
+  className,
   currency,
   durationMs,
   formatTerms,
@@ -69,6 +70,9 @@ export const lotTerms = {
   item: itemOfLot.exactOptional(),
   section: sectionId.exactOptional().describe('The section that gives the lot its mode and times'),
   lotFee: amount.exactOptional().describe("Fee that the lot's buyer pays instead of the sale's fee per lot"),
+  chargeClass: className
+    .exactOptional()
+    .describe("One of the sale's charge classes, which replaces the sale's tax"),
   related: z
     .array(subjectId, { error: 'must be an array of subjects' })
     .max(limits.relatedMax, { error: `must have at most ${limits.relatedMax} subjects` })

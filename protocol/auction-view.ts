@@ -128,6 +128,10 @@ export const auctionView = z.strictObject({
     ),
   onPaper: z.literal(true).exactOptional().describe('Staff entered the result from paper'),
   section: z.string().exactOptional().describe("The id of the lot's section in its sale"),
+  chargeClass: z
+    .string()
+    .exactOptional()
+    .describe("The name of the lot's class among the sale's `charges.classes`"),
   lotFee: amount
     .exactOptional()
     .describe("The lot's own fee, which its buyer pays instead of the sale's fee per lot"),

@@ -37,6 +37,7 @@ export const staffTermsBody = z.strictObject({
   formatTerms: formatTerms.exactOptional(),
   item: z.json().exactOptional(),
   section: z.string().exactOptional(),
+  chargeClass: z.string().exactOptional(),
   lotFee: amount.exactOptional(),
   related: z.array(subjectId).exactOptional(),
   private: z.record(z.string(), z.string()).exactOptional(),

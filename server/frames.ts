@@ -343,6 +343,7 @@ export function wireView(view: AuctionView, you?: Standing, ranking?: Ranking): 
     closesAt: rest.closesAt,
     ...(rest.revealing === undefined ? {} : { revealing: rest.revealing }),
     extensions: rest.extensions,
+    ...(rest.chargeClass === undefined ? {} : { chargeClass: rest.chargeClass }),
     ...(rest.lotFee === undefined ? {} : { lotFee: rest.lotFee }),
     ...(rest.section !== undefined && { section: rest.section }),
     ...(rest.live && { live: true }),

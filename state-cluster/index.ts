@@ -12,14 +12,17 @@ export { connectCluster, type RemoteCluster, type RemoteClusterOptions } from '.
 export type { CountLink } from './link/client/retry-queue.ts'
 export type * from './machine/index.ts'
 export {
+  addShares,
   archiveAfterMsDefault,
   bookIdOfAuction,
   bookIdOfRecord,
   bySchedule,
   compact,
+  countShownTax,
   type EditCheck,
   featureNameOf,
   featureNumberOf,
+  findTaxBase,
   formatNumber,
   isApplicable,
   isBillingEvent,
@@ -48,12 +51,16 @@ export {
   reasonLengthMax,
   reopenedReason,
   replayAuction,
+  type Share,
   saleFault,
   settingsFault,
   settingsVersion,
   streamKindOf,
+  sumNet,
+  sumShares,
   termsFault,
   termsOfSection,
+  toShare,
   unknownSectionFault,
 } from './machine/index.ts'
 export { checkBackup, type Restored, type RestoreOptions, restoreBackup } from './node/backup.ts'

@@ -4,6 +4,7 @@
  */
 import { z } from 'zod'
 import { amount, count, currency, saleId } from '../fields.ts'
+import { taxQueries } from './tax-report.ts'
 
 export const accountsFormats = ['csv', 'journal', 'xlsx'] as const
 export type AccountsFormat = (typeof accountsFormats)[number]
@@ -22,8 +23,14 @@ const format = z
   .default('csv')
 const monthError = 'must be a month, such as 2026-12'
 
+const accountNames = z
+  .enum(['ids', 'readable'], { error: 'must be ids or readable' })
+  .default('ids')
+  .describe("`readable` puts people's names into the names of their accounts")
+
 export const accountsQueries = {
-  saleAccounts: z.object({ format }),
+  ...taxQueries,
+  saleAccounts: z.object({ format, accountNames }),
   monthAccounts: z.object({
     month: z
       .string({ error: monthError })
@@ -31,6 +38,7 @@ export const accountsQueries = {
       .exactOptional()
       .describe("In the organisation's time zone. Default: last month"),
     format,
+    accountNames,
   }),
 } as const
 
@@ -59,6 +67,9 @@ export const saleTotalsBody = z.strictObject({
   hammer: amount,
   premium: amount,
   fee: amount,
+  levies: amount
+    .exactOptional()
+    .describe('The part of `fee` that is collected for others. Absent if there is none'),
   tax: amount.describe('On purchases and on extra lines'),
   shipping: signed,
   donations: signed,

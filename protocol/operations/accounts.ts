@@ -1,5 +1,6 @@
 /** Operations of the accounts export and a sale's totals. None changes anything. Source: docs/reference/billing.md, "Accounts". */
 import { accountsMediaTypes, saleTotalsBody } from '../billing/accounts.ts'
+import { taxReportBody } from '../billing/tax-report.ts'
 import type { Operation } from './operation.ts'
 
 const read = { method: 'GET', status: 200 } as const
@@ -9,6 +10,14 @@ const ofSale = {
   refusals: ['sale_not_found', 'limit_exceeded'],
 } as const
 const file = { mediaTypes: Object.values(accountsMediaTypes), isBinary: true } as const
+
+const ofTax = {
+  ...read,
+  allow: ['operator', 'auditor'],
+  resource: 'none',
+  permission: 'accounts.read',
+  refusals: ['not_found', 'limit_exceeded'],
+} as const
 
 export const accountsOperations = {
   exportSaleAccounts: {
@@ -32,6 +41,23 @@ export const accountsOperations = {
     audit: 'dispatcher',
     query: 'monthAccounts',
     refusals: ['not_found', 'limit_exceeded'],
+  },
+  showTaxReport: {
+    ...ofTax,
+    path: '/tax-report',
+    summary: 'The tax and the taxable amounts of all sales in a period, by rate',
+    audit: 'none',
+    query: 'taxReport',
+    answer: taxReportBody,
+  },
+  exportTaxReport: {
+    ...ofTax,
+    path: '/tax-report/file',
+    summary: 'The tax report as CSV, or as a workbook that also lists each day of each sale',
+    audit: 'dispatcher',
+    query: 'taxReportFile',
+    mediaTypes: [accountsMediaTypes.csv, accountsMediaTypes.xlsx],
+    isBinary: true,
   },
   showSaleTotals: {
     ...ofSale,

@@ -184,7 +184,9 @@ async function addLine(
         not_admitted: 'this person has no paddle and no purchase in this sale: add them first',
         terms_invalid: lotId
           ? notALot
-          : 'the sale is a draft, its tax rate is unknown, or the amount with tax exceeds the largest amount',
+          : reply.field === 'chargeClass'
+            ? 'these lots have different rates of tax: choose the lot that gets the discount'
+            : 'the sale is a draft, its tax rate is unknown, or the amount with tax exceeds the largest amount',
         limit_exceeded: `${waitingLinesMax} lines are waiting for this buyer: issue the invoice first`,
         over_balance:
           reply.field === 'tax'

@@ -70,6 +70,8 @@ export const editSaleCauses = {
     const { field } = reply
     if (field === 'currency')
       return 'currency cannot be changed after a bid, a deposit or a donation, or once a lot has ended'
+    if (field === 'classes')
+      return 'a charge class cannot be removed or renamed while a lot has it: give those lots another class first'
     if (field === 'mode') return 'mode cannot be changed once a lot is published'
     if (field === 'deposit')
       return 'deposit cannot be changed after a bid, or removed once a deposit is recorded'

@@ -21,7 +21,7 @@ import { actorOf, propose } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { groupOf, lotsPerPage } from './routes.ts'
-import { buildSalePatch, findTaxRateFault, findTimeZoneFault, saleBody } from './sale-bodies.ts'
+import { buildSalePatch, findTaxRateFault, findTimeZoneFault, keepTaxRules, saleBody } from './sale-bodies.ts'
 import { finishTask, wholeSaleHandlers } from './whole-sale-routes.ts'
 
 export function draftHandlers({ config }: { readonly config: Pick<ServerConfig, 'serverId'> }) {
@@ -51,11 +51,12 @@ async function editSale(
 ): Promise<HttpAnswer> {
   const detail = findTimeZoneFault(changes) ?? (await findTaxRateFault(call.cluster, changes))
   if (detail !== undefined) return problemAnswer('terms_invalid', { detail })
+  const charges = changes.charges && keepTaxRules(changes.charges, await findSale(call, saleId))
   const problem = await run(call, {
     type: 'edit_sale',
     ...actorOf(call),
     saleId,
-    patch: buildSalePatch(changes),
+    patch: { ...buildSalePatch(changes), ...(charges && { charges }) },
     ...(version !== undefined && { version }),
     ...(reason !== undefined && { reason }),
   })

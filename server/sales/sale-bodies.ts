@@ -1,6 +1,6 @@
 /** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (people/contacts.ts). */
 
-import { hasFineTaxRate, noCharges } from '../../protocol/charges.ts'
+import { type Charges, hasFineTaxRate, noCharges } from '../../protocol/charges.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { isTimeZone } from '../../protocol/local-time.ts'
@@ -94,7 +94,7 @@ export function buildSalePatch({
     ...(sections !== undefined && { sections: sections?.length ? sections.map(buildSection) : null }),
     ...(consignorsMayBid !== undefined && { consignorsMayBid: consignorsMayBid || null }),
     ...(requiresCard !== undefined && { requiresCard: requiresCard || null }),
-    ...(charges !== undefined && { charges: charges ?? noCharges }),
+    ...(charges !== undefined && { charges: keepTaxRules(charges ?? noCharges, undefined) }),
     ...(opensAt !== undefined && { opensAtMs: opensAt }),
     ...(closesAt !== undefined && { closesAtMs: closesAt }),
     ...(softClose !== undefined && { softClose: softClose && buildSoftClose(softClose) }),
@@ -121,6 +121,16 @@ const buildSection = ({ closesAt, extendsTogether, opensAt, roomOnly, ...same }:
 export function inferMode({ closesAt, sections }: SaleChanges): Pick<SaleChanges, 'mode'> {
   if (!sections?.length) return {}
   return { mode: closesAt === undefined && sections.every(({ mode }) => mode === 'live') ? 'live' : 'silent' }
+}
+
+/** A client that knows nothing of classes must not remove them. An empty list and a rate of 0 do. */
+export function keepTaxRules(given: Charges, sale: SaleView | undefined): Charges {
+  const { classes, commissionTaxBasisPoints, ...rest } = { ...sale?.terms.charges, ...given }
+  return {
+    ...rest,
+    ...(commissionTaxBasisPoints ? { commissionTaxBasisPoints } : {}),
+    ...(classes?.length ? { classes } : {}),
+  }
 }
 
 /** The state machine cannot check a zone, because the known zones depend on the version of Node. */

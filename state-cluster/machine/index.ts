@@ -100,8 +100,17 @@ export type { GivingView, LotWithoutBids, PledgeView } from './domains/billing/g
 export { bookIdOfAuction, bookIdOfRecord } from './domains/billing/ids.ts'
 export { payersPerIssue } from './domains/billing/invoices/commands.ts'
 export { formatNumber } from './domains/billing/invoices/series.ts'
+export {
+  addShares,
+  findTaxBase,
+  type Share,
+  sumNet,
+  sumShares,
+  toShare,
+} from './domains/billing/invoices/shares.ts'
 export type { InvoiceView, PayerAccountView, PayerView, TakingView } from './domains/billing/invoices/view.ts'
 export type { OfferView } from './domains/billing/resale/reads.ts'
+export { countShownTax } from './domains/billing/tax/codecs.ts'
 export type { BillingBookView, PurchaseView } from './domains/billing/view.ts'
 export type { PersonView } from './domains/buyers/people.ts'
 export { type BuyerView, buyerView, buyerViewCodec, interestedBuyers } from './domains/buyers/view.ts'

@@ -1,10 +1,13 @@
 /** Compares the lots of a file with those of a sale, without asking the server. */
+
+import { type Charges } from '../../../protocol/charges.ts'
 import type { HttpRequestOf } from '../../../protocol/http-bodies.ts'
 import * as limits from '../../../protocol/limits.ts'
 import { placeOfLot } from '../../../protocol/lots.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { quote } from '../tables/table.ts'
 import { AmountReader } from './cell-values.ts'
+import { matchClasses } from './charge-classes.ts'
 import { type FileLot, type LotTerms, readItem, type SaleLot } from './lots.ts'
 import { missingColumn } from './mapping-checks.ts'
 import { type Difference, listDifferences, mergeLot } from './merge.ts'
@@ -66,14 +69,17 @@ export interface Comparison<File extends Photo = Photo> {
 interface CompareOptions<File extends Photo> {
   readonly currency: string
   readonly existing: readonly SaleLot[]
+  /** Without them, the names of charge classes are not checked. */
+  readonly charges?: Charges
   readonly photos?: readonly File[] | undefined
 }
 
 export async function compareLots<File extends Photo>(
   fileLots: readonly FileLot[],
-  { currency, existing, photos = [] }: CompareOptions<File>,
+  { charges, currency, existing, photos = [] }: CompareOptions<File>,
 ): Promise<Comparison<File>> {
-  const identified = identifyLots(fileLots, existing)
+  const classed = matchClasses(fileLots, charges)
+  const identified = identifyLots(classed.lots, existing)
   const numbered = identified.lots.filter(({ isWithdrawn }) => !isWithdrawn)
   const storedLots = new Map(existing.map((lot) => [lot.lot, lot]))
   const files = new Map(photos.map((photo) => [photo.name, photo]))
@@ -90,7 +96,7 @@ export async function compareLots<File extends Photo>(
   const findSource = (name: string): string | undefined =>
     sourcesByName.get(files.has(name) ? name : (findName(name) ?? ''))
   const amounts = new AmountReader(currency)
-  const errors = [...identified.questions]
+  const errors = [...identified.questions, ...classed.errors]
   const { notices, withdrawals } = planWithdrawals(identified.lots, storedLots)
 
   function apply(lot: FileLot, stored: SaleLot | undefined): { terms: LotTerms; missing: string[] } {

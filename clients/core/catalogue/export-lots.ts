@@ -114,6 +114,7 @@ export function layOutLots(views: readonly AuctionView[], { terms, winners }: St
     factNames.get(fact) ?? (factNames.set(fact, nameFact(fact, currency)).get(fact) as string)
   const items = alignCells(views.map((view) => listItemCells(view, name)))
   const secrets = alignCells(lots.map((lot) => listStaffCells(terms?.get(lot.lot) ?? lot, currency)))
+  const hasClasses = lots.some(({ chargeClass }) => chargeClass !== undefined)
   const hasFees = lots.some(({ lotFee }) => lotFee !== undefined)
   const rows = lots.map((lot, at): OutputCell[] => {
     const buyer = winners?.get(lot.lot)
@@ -123,6 +124,7 @@ export function layOutLots(views: readonly AuctionView[], { terms, winners }: St
       lot.title,
       formatCell(lot.openingBid, currency),
       formatCell(lot.buyNow, currency),
+      ...(hasClasses ? [lot.chargeClass] : []),
       ...(hasFees ? [formatCell(lot.lotFee, currency)] : []),
       lot.tags?.join(';'),
       ...(items.rows[at] ?? []),
@@ -134,7 +136,15 @@ export function layOutLots(views: readonly AuctionView[], { terms, winners }: St
       buyer?.name,
     ]
   })
-  const first = ['lot', 'title', 'opening', 'buynow', ...(hasFees ? ['fee'] : []), 'tags']
+  const first = [
+    'lot',
+    'title',
+    'opening',
+    'buynow',
+    ...(hasClasses ? ['charge class'] : []),
+    ...(hasFees ? ['fee'] : []),
+    'tags',
+  ]
   return {
     name: 'Catalogue',
     headings: [

@@ -39,6 +39,10 @@ const headings = {
   ],
   status: ['status', '(lot|item|donation)status|estado(del?(lote|articulo))?|estatus'],
   fee: ['fee', 'lotfee|(tarifa|cargo)(del|por)lote'],
+  chargeclass: [
+    'charges?class',
+    '(tax|vat)(class|scheme)|clase(de)?(cargos?|impuestos?|iva|fiscal)|regimen(de)?iva',
+  ],
   low: [
     'low',
     '(low|lo|lower|min|minimum)est(imate)?|est(imate)?(low|lo|min|from)|(estimacion|estimado|valorestimado)(baj[ao]|minim[ao]|min|inferior|desde)',

@@ -113,7 +113,12 @@ export async function planImport<File extends Photo>(
   { defaults, existing, isQuick, onProgress, photos, reason }: PlanOptions<File> = {},
 ): Promise<ImportPlan<File>> {
   const stored = existing ?? (await readSaleLots(http, sale.id))
-  const comparison = await compareLots(fileLots, { currency: sale.currency, existing: stored, photos })
+  const comparison = await compareLots(fileLots, {
+    charges: sale.charges,
+    currency: sale.currency,
+    existing: stored,
+    photos,
+  })
   const request = { ...(defaults !== undefined && { defaults }), ...(reason && { reason }) }
   const added = comparison.lots.filter(({ outcome }) => outcome === 'added')
   const plan = {

@@ -29,6 +29,8 @@ export interface FileLot {
   /** One step for all prices. */
   readonly increment?: Amount | null
   readonly lotFee?: Amount | null
+  /** As the file spells it. */
+  readonly chargeClass?: string
   readonly estimate?: string | { readonly low: Amount; readonly high: Amount } | null
   readonly tags?: readonly string[]
   readonly related?: readonly string[]
@@ -55,6 +57,7 @@ export interface LotTerms {
   readonly reserve?: Amount
   readonly buyNow?: Amount
   readonly increments?: IncrementTable
+  readonly chargeClass?: string
   readonly lotFee?: Amount
   readonly related?: readonly string[]
   readonly opensAt?: number

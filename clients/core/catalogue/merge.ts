@@ -157,6 +157,7 @@ export function mergeLot(
     ...(lot.increment === null && findFlatStep(old.increments) !== undefined && { increments: null }),
     // A lot opens a moment after its duration was worked out.
     ...(Math.abs((lot.closesAt ?? 0) - (findOwnClose(old) ?? 0)) >= 30_000 && { closesAt: lot.closesAt }),
+    ...(lot.chargeClass !== undefined && { chargeClass: lot.chargeClass || null }),
     ...(lot.lotFee !== undefined && { lotFee: lot.lotFee }),
     ...(lot.tags &&
       !isSame([...new Set(splitTags(old.tags?.join(';') ?? ''))], lot.tags) && { tags: lot.tags }),

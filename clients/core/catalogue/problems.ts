@@ -33,6 +33,8 @@ type ErrorCode =
   // One lot. For `lot_rejected`, `detail` is the reason that the server or its schema gives.
   | 'lot_too_large'
   | 'lot_rejected'
+  // `detail` lists the sale's charge classes.
+  | 'class_unknown'
   // Questions, which the user settles with one of the problem's `answers`.
   | 'lot_ambiguous'
   | 'lot_other_item'

@@ -271,6 +271,9 @@ class RowReader {
         draft[column.target === 'buynow' ? 'buyNow' : 'increment'] = amount || null
         return
       }
+      case 'chargeclass':
+        draft.chargeClass = text
+        return
       case 'fee':
         draft.lotFee = this.#readAmount(column) ?? null
         return

@@ -33,6 +33,7 @@ export const readLotViews = (http: HouseHttp, saleId: SaleId): Promise<AuctionVi
 export const toSaleLot = ({
   bidCount,
   buyNow,
+  chargeClass,
   id,
   item,
   lotFee,
@@ -46,6 +47,7 @@ export const toSaleLot = ({
   tags,
   openingBid,
   ...(typeof buyNow === 'number' && { buyNow }),
+  ...(chargeClass !== undefined && { chargeClass }),
   ...(lotFee !== undefined && { lotFee }),
   ...(item !== null && { item }),
   status,

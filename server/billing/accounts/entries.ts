@@ -9,7 +9,8 @@
 import type { TableRecord } from '../../../protocol/export-tables.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
-import { type BookEvent, formatNumber, reopenedReason } from '../../../state-cluster/index.ts'
+import { type BookEvent, countShownTax, formatNumber, reopenedReason } from '../../../state-cluster/index.ts'
+import { type Taxed, TaxKeeper } from './tax-keeper.ts'
 
 /** The chart of accounts. A person's id, or a method of payment, is appended where the comment says so. */
 export const accounts = {
@@ -33,6 +34,13 @@ export const accounts = {
   uninvoicedSupplies: 'liabilities:uninvoiced',
   suppliers: 'liabilities:suppliers',
   tax: 'liabilities:tax',
+  /** On commission and expenses. */
+  consignorTax: 'liabilities:tax:consignors',
+  marginTax: 'liabilities:tax:margin-scheme',
+  /** The tax that the premium and commission of margin-scheme lots include. */
+  taxInMargins: 'income:tax-in-margins',
+  /** One sub-account for each name of a levy. */
+  levies: 'liabilities:levies',
   /** The hammer prices of lots without a consignor. */
   sales: 'income:sales',
   commission: 'income:commission',
@@ -53,6 +61,7 @@ interface Posting {
   /** One of `accounts`. */
   readonly kind: string
   readonly account: string
+  readonly owner?: string | undefined
   /** Minor units. A debit is positive. */
   readonly amount: number
 }
@@ -85,26 +94,37 @@ interface KeptInvoice {
 /** A colon in an id would start a sub-account. */
 const post = (kind: string, amount: number, owner?: string): Posting => ({
   kind,
+  owner,
   account: owner === undefined ? kind : `${kind}:${owner.replaceAll(':', '/')}`,
   amount,
 })
 
+/** Two spaces would end an account's name in a journal, and other punctuation has a meaning there. */
+export const toAccountName = (text: string): string => text.replace(/[^\p{L}\p{M}\p{N}'’.&-]+/gu, ' ').trim()
+
 const reverse = (postings: readonly Posting[]): Posting[] =>
   postings.map((one) => ({ ...one, amount: -one.amount }))
 
-function postProceeds({ commission, consignorId, price }: KeptPurchase): Posting[] {
+function postProceeds({ commission, commissionTax, consignorId, price }: KeptPurchase): Posting[] {
   if (consignorId === undefined) return [post(accounts.sales, -price)]
-  return [post(accounts.consignors, commission - price, consignorId), post(accounts.commission, -commission)]
+  const tax = countShownTax(commissionTax)
+  return [
+    post(accounts.consignors, commission + tax - price, consignorId),
+    post(accounts.consignorTax, -tax),
+    post(accounts.commission, -commission),
+  ]
 }
 
 function postPurchase(purchase: KeptPurchase): Posting[] {
   const { bidderId, fee, payeeId, payerId, premium, tax, total } = purchase
   if (payerId !== bidderId)
     return [post(accounts.supplies, total), post(accounts.uninvoicedSupplies, -total, payeeId)]
+  const { amount: levy = 0, name = '' } = purchase.chargeClass?.levy ?? {}
   return [
     post(accounts.uninvoiced, total, payerId),
     ...postProceeds(purchase),
-    ...[post(accounts.premium, -premium), post(accounts.fees, -fee), post(accounts.tax, -tax)],
+    ...[post(accounts.premium, -premium), post(accounts.fees, levy - fee), post(accounts.tax, -tax)],
+    post(accounts.levies, -levy, toAccountName(name) || undefined),
   ]
 }
 
@@ -154,10 +174,15 @@ function draftStatementEntry(event: BookEvent): Draft | undefined {
     case 'expense_added':
     case 'expense_removed': {
       const amount = event.type === 'expense_added' ? event.amount : -event.amount
+      const tax = Math.sign(amount) * countShownTax(event.tax)
       return {
         description: event.type === 'expense_added' ? `Expense: ${event.description}` : 'Expense removed',
         personId: event.consignorId,
-        postings: [post(accounts.consignors, amount, event.consignorId), post(accounts.recharged, -amount)],
+        postings: [
+          post(accounts.consignors, amount + tax, event.consignorId),
+          post(accounts.recharged, -amount),
+          post(accounts.consignorTax, -tax),
+        ],
       }
     }
     case 'payout_undone':
@@ -179,6 +204,12 @@ function draftStatementEntry(event: BookEvent): Draft | undefined {
   }
 }
 
+/** Receives what one event changes in the taxable amounts. */
+export type TaxListener = (
+  taxed: readonly Taxed[],
+  about: Pick<Entry, 'atMs' | 'bookId' | 'currency'>,
+) => void
+
 export class Bookkeeper {
   /** The purchases that are not void, by id, with their present commission. */
   readonly live = new Map<string, KeptPurchase>()
@@ -197,10 +228,13 @@ export class Bookkeeper {
   /** The amounts that credits and discounts have taken off each pledge. */
   readonly #reduced = new Map<string, Pick<Line, 'price' | 'tax'>>()
   readonly #bookId: string
+  readonly #taxes = new TaxKeeper()
+  readonly #onTaxed: TaxListener | undefined
   #currency = ''
   #events = 0
 
-  constructor(bookId: string) {
+  constructor(bookId: string, onTaxed?: TaxListener) {
+    this.#onTaxed = onTaxed
     this.#bookId = bookId
   }
 
@@ -213,7 +247,18 @@ export class Bookkeeper {
     // A provider may report a payment in another currency than the book's.
     if ('currency' in event && !('provider' in event)) this.#currency = event.currency
     const draft = isReported ? this.#draftReported(event) : this.#draft(event)
-    const postings = draft?.postings.filter(({ amount }) => amount !== 0) ?? []
+    const taxed = this.#taxes.enter(event)
+    this.#onTaxed?.(taxed, {
+      atMs: draft?.atMs ?? event.atMs,
+      bookId: this.#bookId,
+      currency: this.#currency,
+    })
+    const inMargins = taxed.reduce((sum, { kind, tax }) => (kind === 'margin' ? sum + tax : sum), 0)
+    const postings = [
+      ...(draft?.postings ?? []),
+      post(accounts.taxInMargins, inMargins),
+      post(accounts.marginTax, -inMargins),
+    ].filter(({ amount }) => amount !== 0)
     if (draft === undefined || postings.length === 0) return undefined
     const bookId = this.#bookId
     return {
@@ -255,6 +300,7 @@ export class Bookkeeper {
         const after = {
           ...before,
           commission: event.commission,
+          commissionTax: event.commissionTax,
           consignorId: event.consignorId,
         } as KeptPurchase
         this.live.set(after.id, after)
@@ -327,6 +373,8 @@ export class Bookkeeper {
 
   /** Credits and discounts are entered as discounts. The part that falls on a pledge lowers the money raised instead. */
   #draftReduction({ lineId, price, tax }: EventOf<'line_reduced'>): Draft | undefined {
+    const purchase = this.live.get(lineId)
+    if (purchase !== undefined) return { ...this.#describe(purchase, 'Margin changed'), postings: [] }
     const line = this.lines.get(lineId)
     if (line?.kind !== 'donation' && line?.kind !== 'item') return undefined
     const before = this.#reduced.get(lineId) ?? { price: 0, tax: 0 }

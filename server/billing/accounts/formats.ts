@@ -11,7 +11,7 @@ import type { AccountsFormat } from '../../../protocol/billing/accounts.ts'
 import { formatLocalDate } from '../../../protocol/calendar.ts'
 import type { SubjectId } from '../../../protocol/ids.ts'
 import { digitsOf } from '../../../protocol/money.ts'
-import type { Entry } from './entries.ts'
+import { accounts as chart, type Entry, toAccountName } from './entries.ts'
 
 interface Accounts {
   readonly title: string
@@ -20,6 +20,20 @@ interface Accounts {
   readonly entries: readonly Entry[]
   /** The names that the reader may see. */
   readonly names: ReadonlyMap<SubjectId, string>
+  readonly accountNames?: 'ids' | 'readable'
+}
+
+type Posting = Entry['postings'][number]
+
+/** The person whose account a posting is in. */
+export const findHolder = ({ kind, owner }: Posting): SubjectId | undefined =>
+  kind === chart.money || kind === chart.levies ? undefined : (owner as SubjectId | undefined)
+
+/** The end of the id keeps namesakes apart, and is the same in every export. */
+function nameAccount({ accountNames, names }: Accounts, posting: Posting): string {
+  const id = accountNames === 'readable' ? findHolder(posting) : undefined
+  const name = id && toAccountName(names.get(id) ?? '')
+  return name ? `${posting.kind}:${name} (${toAccountName(id.slice(-6))})` : posting.account
 }
 
 export type Pieces = Iterable<string | Uint8Array>
@@ -39,12 +53,13 @@ const toJournalText = (text: string): string =>
     .replaceAll('|', '/')
     .trim()
 
-function* writeJournal({ entries, names, timeZone, title }: Accounts): Pieces {
+function* writeJournal(all: Accounts): Pieces {
+  const { entries, names, timeZone, title } = all
   const accounts = new Set<string>()
   const currencies = new Set<string>()
   for (const { currency, postings } of entries) {
     currencies.add(currency)
-    for (const { account } of postings) accounts.add(account)
+    for (const posting of postings) accounts.add(nameAccount(all, posting))
     yield ''
   }
   yield `; ${toJournalText(title)}\n; Dates are in the time zone ${timeZone}.\n\ndecimal-mark .\n\n`
@@ -55,8 +70,8 @@ function* writeJournal({ entries, names, timeZone, title }: Accounts): Pieces {
   for (const { atMs, bookId, currency, description, id, personId, postings, reference } of entries) {
     const text = [description, names.get(personId), reference].filter(Boolean).join(', ')
     const lines = postings.map(
-      ({ account, amount }) =>
-        `    ${account.padEnd(52)}  ${formatDecimal(amount, currency).padStart(12)} ${currency}\n`,
+      (posting) =>
+        `    ${nameAccount(all, posting).padEnd(52)}  ${formatDecimal(posting.amount, currency).padStart(12)} ${currency}\n`,
     )
     yield `\n${formatLocalDate(atMs, timeZone)} (${id}) ${toJournalText(text)}  ; sale:${bookId}\n${lines.join('')}`
   }
@@ -75,10 +90,12 @@ const headings = [
   'sale',
 ]
 
-function* listRows({ entries, names, timeZone }: Accounts): Iterable<readonly OutputCell[]> {
+function* listRows(all: Accounts): Iterable<readonly OutputCell[]> {
+  const { entries, names, timeZone } = all
   for (const { atMs, bookId, currency, description, id, personId, postings, reference } of entries) {
     const date = formatLocalDate(atMs, timeZone)
-    for (const { account, amount } of postings) {
+    for (const posting of postings) {
+      const [account, { amount }] = [nameAccount(all, posting), posting]
       const cell = toDecimalCell(Math.abs(amount), currency)
       const sides = amount < 0 ? [undefined, cell] : [cell, undefined]
       yield [date, id, account, ...sides, currency, description, names.get(personId), reference, bookId]

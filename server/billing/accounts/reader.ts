@@ -22,7 +22,7 @@ import {
 import { firstGroup } from '../../access/revoked.ts'
 import type { ExportPace } from '../../limits/export-pace.ts'
 import { linkConsignors } from '../statements.ts'
-import { Bookkeeper, type Entry, enterDeposit } from './entries.ts'
+import { Bookkeeper, type Entry, enterDeposit, type TaxListener } from './entries.ts'
 import type { Pieces } from './formats.ts'
 
 /** The accounts do not fit in one response. The message says why. */
@@ -48,8 +48,9 @@ export class AccountsReader {
   async readBook(
     bookId: string,
     keep: (entry: Entry) => boolean = () => true,
+    onTaxed?: TaxListener,
   ): Promise<{ keeper: Bookkeeper; entries: Entry[] }> {
-    const keeper = new Bookkeeper(bookId)
+    const keeper = new Bookkeeper(bookId, onTaxed)
     const entries: Entry[] = []
     let after = 0
     for (let hasMore = true; hasMore; )
@@ -98,6 +99,29 @@ export class AccountsReader {
       }
     }
     return sortByTime(found.flat())
+  }
+
+  /** Passes the taxable amounts of all books in a period to `onTaxed`. */
+  async readTaxes(
+    { fromMs, toMs }: Pick<CalendarPeriod, 'fromMs' | 'toMs'>,
+    onTaxed: TaxListener,
+  ): Promise<void> {
+    const isInPeriod = (atMs: number): boolean => atMs >= fromMs && atMs < toMs
+    const isWanted = (event: BookEvent): boolean =>
+      isInPeriod(event.type === 'purchase_recorded' ? event.soldAtMs : event.atMs)
+    for (const groupId of this.#cluster.groups) {
+      await this.#cluster.readBarrier?.(groupId)
+      for (const bookId of await this.#findBooks(groupId, fromMs, isWanted)) {
+        await this.step(() => linkConsignors(this.#cluster, bookId))
+        await this.readBook(
+          bookId,
+          () => false,
+          (taxed, about) => {
+            if (taxed.length > 0 && isInPeriod(about.atMs)) onTaxed(taxed, about)
+          },
+        )
+      }
+    }
   }
 
   /** Empty for a removed sale. */

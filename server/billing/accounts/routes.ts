@@ -4,14 +4,14 @@ import { chunk } from 'es-toolkit'
 import { packWorkbookInSteps } from '../../../clients/core/tables/write-workbook.ts'
 import { type AccountsFormat, accountsMediaTypes } from '../../../protocol/billing/accounts.ts'
 import { type CalendarPeriod, formatLocalDate, parseCalendarPeriod } from '../../../protocol/calendar.ts'
-import type { SaleId, SubjectId } from '../../../protocol/ids.ts'
+import { type HttpQueryOf } from '../../../protocol/http-queries.ts'
+import { isId, type SaleId, type SubjectId } from '../../../protocol/ids.ts'
 import type { accountsOperations } from '../../../protocol/operations/accounts.ts'
 import { type BillingBookView, reads } from '../../../state-cluster/index.ts'
 import { isFeatureOn } from '../../access/features.ts'
 import { may, seesAllPayers } from '../../access/policy.ts'
-import { firstGroup } from '../../access/revoked.ts'
 import { jsonAnswer, problemAnswer } from '../../http/answers.ts'
-import { identityOf } from '../../http/call-parts.ts'
+import { identityOf, invalid } from '../../http/call-parts.ts'
 import type { Call, Handlers } from '../../http/route.ts'
 import { readPaddleHolders, readPeople } from '../../people/contacts.ts'
 import type { DebtSources } from '../../people/debts.ts'
@@ -19,10 +19,12 @@ import type { ReportContext } from '../../reports/routes.ts'
 import type { HttpAnswer } from '../../transport/socket.ts'
 import { toFileName } from '../file-name.ts'
 import { invoicesOffAnswer } from '../find-book.ts'
+import { readIssuer } from '../invoice-reader.ts'
 import { linkConsignors } from '../statements.ts'
 import type { Bookkeeper, Entry } from './entries.ts'
-import { accountsWriters } from './formats.ts'
+import { accountsWriters, findHolder } from './formats.ts'
 import { AccountsReader, TooLargeError } from './reader.ts'
+import { findQuarterStart, readTaxReport, writeTaxReport } from './tax-report.ts'
 import { computeTotals, layOutWorkbook, type Person, type SaleRecords } from './totals.ts'
 
 /** Accounts exports and totals that one server works on at a time (`overloaded`). Each holds its entries in memory. */
@@ -67,13 +69,10 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
       return use(reader)
     })
 
-  const readTimeZone = async (): Promise<string> =>
-    (await cluster.read(reads.house, { groupId: firstGroup(cluster) })).settings.timeZone ?? 'UTC'
-
   return {
     exportSaleAccounts: (call, _, book) =>
       withAccounts(book, async (reader) => {
-        const { format } = call.query
+        const { accountNames, format } = call.query
         const sale = await cluster.read(reads.sale, { saleId: book.id as SaleId })
         const { entries, keeper } = await reader.readAccounts(
           book.id,
@@ -81,28 +80,28 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
         )
         const people = await readSalePeople(context, call, reader, book, keeper)
         const names = new Map([...people].flatMap(([id, { name }]) => (name ? [[id, name] as const] : [])))
-        const pieces = accountsWriters[format]({
-          title: book.title,
-          timeZone: await readTimeZone(),
-          entries,
-          names,
-        })
+        const { timeZone } = await readIssuer(cluster)
+        const pieces = accountsWriters[format]({ title: book.title, timeZone, entries, names, accountNames })
         return fileAnswer(`accounts-${nameBook(book)}`, format, await reader.collect(pieces))
       }),
 
-    async exportMonthAccounts({ identity, query: { format, month: given } }) {
+    async exportMonthAccounts({ identity, query: { accountNames, format, month: given } }) {
       if (!(await isFeatureOn(cluster, 'invoices'))) return invoicesOffAnswer()
       return await withReader(async (reader) => {
-        const timeZone = await readTimeZone()
+        const { timeZone } = await readIssuer(cluster)
         const findMonth = (label: string) => parseCalendarPeriod('month', label, timeZone) as CalendarPeriod
         const nameMonth = (atMs: number): string => formatLocalDate(atMs, timeZone).slice(0, 7)
         const month = given ?? nameMonth(findMonth(nameMonth(clock.nowMs())).fromMs - 1)
         const entries = await reader.readPeriod(findMonth(month))
         const names = await readNames(context, reader, seesAllPayers(identity) ? listPeople(entries) : [])
-        const pieces = accountsWriters[format]({ title: `Accounts for ${month}`, timeZone, entries, names })
+        const title = `Accounts for ${month}`
+        const pieces = accountsWriters[format]({ title, timeZone, entries, names, accountNames })
         return fileAnswer(`accounts-${month}`, format, await reader.collect(pieces))
       })
     },
+
+    showTaxReport: ({ query }) => withReader((reader) => answerTaxReport(context, reader, query)),
+    exportTaxReport: ({ query }) => withReader((reader) => answerTaxReport(context, reader, query)),
 
     showSaleTotals: (_call, _body, book) =>
       withAccounts(book, async (reader) => jsonAnswer(200, computeTotals(await readRecords(reader, book)))),
@@ -118,8 +117,39 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
   }
 }
 
+/** Responds with JSON unless the query has a `format`. */
+async function answerTaxReport(
+  { clock, cluster }: Context,
+  reader: AccountsReader,
+  query: Partial<HttpQueryOf<'taxReportFile'>>,
+): Promise<HttpAnswer> {
+  if (!(await isFeatureOn(cluster, 'invoices'))) return invoicesOffAnswer()
+  const { timeZone } = await readIssuer(cluster)
+  const { format, to = formatLocalDate(clock.nowMs(), timeZone), from = findQuarterStart(to) } = query
+  const report = await readTaxReport(reader, { from, to, timeZone })
+  if (report === undefined)
+    return invalid('from must not be after to, and both must be in the years 1970 to 2999')
+  if (format === undefined) return jsonAnswer(200, report.body)
+  const titles = new Map<string, string>()
+  for (const bookId of new Set(format === 'xlsx' ? report.details.map((row) => row.bookId) : []))
+    titles.set(
+      bookId,
+      (await reader.step(() => cluster.read(reads.billingBook, { bookId }))).book?.title ?? '',
+    )
+  return fileAnswer(
+    `tax-${from}-to-${to}`,
+    format,
+    await reader.collect(writeTaxReport(report, format, titles)),
+  )
+}
+
 const listPeople = (entries: readonly Entry[]): SubjectId[] => [
-  ...new Set(entries.map(({ personId }) => personId)),
+  ...new Set(
+    entries.flatMap(({ personId, postings }) => [
+      personId,
+      ...postings.flatMap((one) => findHolder(one) ?? []).filter(isId),
+    ]),
+  ),
 ]
 
 async function readRecords(reader: AccountsReader, book: BillingBookView): Promise<SaleRecords> {

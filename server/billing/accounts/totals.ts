@@ -59,7 +59,7 @@ export function computeTotals({ book, entries, keeper, lots }: SaleRecords): Sal
   const parts = {
     hammer: addUp(purchases.map(({ price }) => price)),
     premium: credit(accounts.premium),
-    fee: credit(accounts.fees),
+    fee: addUp([credit(accounts.fees), credit(accounts.levies)]),
     tax: credit(accounts.tax),
     shipping: credit(accounts.shipping),
     donations: credit(accounts.donation),
@@ -78,6 +78,7 @@ export function computeTotals({ book, entries, keeper, lots }: SaleRecords): Sal
     ...(debit(accounts.simulated) !== 0 && { simulated: debit(accounts.simulated) }),
     ...(testPayments !== 0 && { testPayments }),
     ...markCapped({ ...parts, discounts, total, uninvoiced, outstanding }),
+    ...(credit(accounts.levies) !== 0 && { levies: credit(accounts.levies) }),
     commission: credit(accounts.commission),
     incomplete: purchases.filter(({ hasUnknownCharges }) => hasUnknownCharges).length,
   }
@@ -215,6 +216,7 @@ function listTotals(totals: SaleTotalsBody): Rows {
     ['Hammer prices', money(totals.hammer)],
     ["Buyer's premium", money(totals.premium)],
     ['Fees', money(totals.fee)],
+    ...(totals.levies ? [['Of which levies', money(totals.levies)]] : []),
     ['Tax', money(totals.tax)],
     ['Shipping', money(totals.shipping)],
     ['Donations', money(totals.donations)],

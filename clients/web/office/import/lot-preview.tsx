@@ -59,6 +59,7 @@ export function LotPreview({ lots, currency }: LotPreviewProps): JSX.Element | n
               [t`Buy now`, amount(lot.buyNow)],
               [t`Bid increment`, amount(findFlatStep(lot.increments))],
               [t`Fee`, amount(lot.lotFee)],
+              [t`Charge class`, lot.chargeClass],
               [t`Tags`, lot.tags?.join(', ')],
             ]}
           />

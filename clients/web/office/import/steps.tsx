@@ -230,6 +230,7 @@ function Lots(props: LotsProps): JSX.Element {
   const { currency } = sale
   const compared = useLoad(async () => {
     const comparison = await compareLots(read.lots, {
+      charges: sale.charges,
       currency,
       existing,
       photos: photos.map(withoutContent),

@@ -22,6 +22,7 @@ export const fieldNames: Readonly<Record<Field, string>> = {
   status: t`Status`,
   contact: t`Donor contact`,
   fee: t`Fee`,
+  chargeclass: t`Charge class`,
   low: t`Low estimate`,
   high: t`High estimate`,
   estimate: t`Estimate`,
@@ -89,6 +90,10 @@ const summaries: Readonly<Record<Code, string | ((detail: string, field: string)
   picture_missing: t`This file is not among the chosen photos.`,
   lot_too_large: (limit) => t`The lot’s texts are longer than ${limit} characters in all.`,
   lot_rejected: (detail) => t`The request failed: ${detail}.`,
+  class_unknown: (names) =>
+    names === ''
+      ? t`The sale has no charge classes. Add them to the sale first, or leave this column out.`
+      : t`The charge class must be one of these: ${names}.`,
   row_skipped: t`This row is not a lot and is skipped.`,
   lots_numbered: t`There is no column of lot numbers, so new lots are numbered in the order of the file.`,
   opening_from_estimate: (rows) =>
@@ -133,6 +138,7 @@ const amountTerms: Readonly<Record<string, Field>> = {
   buyNow: 'buynow',
   increments: 'increment',
   lotFee: 'fee',
+  chargeClass: 'chargeclass',
 }
 
 function formatValue(field: string, value: unknown, currency: string): string {

@@ -104,6 +104,8 @@ export const addedTerms = {
   isLive: added(mark),
   /** The id of a section of the lot's sale. */
   section: added(text()),
+  /** The name of one of the sale's charge classes. */
+  chargeClass: added(text()),
 }
 
 /** The seller's terms of an auction; amounts in minor units of `currency`. */

@@ -89,13 +89,15 @@ const create: CommandDefinition<commands.CreateAuction> = {
   run: createAuction,
   request: createAuctionRequest,
   feature: (command) =>
-    command.terms.section !== undefined
-      ? 'whole_gala'
-      : hasLotPrefix(lotOfId(command.auctionId)?.number)
-        ? 'working_lists'
-        : command.terms.isLive || (command.private ?? command.closesAtMs ?? command.staffRole) === undefined
-          ? commands.featureOfTerms(command.terms)
-          : 'catalogue',
+    command.terms.chargeClass !== undefined
+      ? 'customer_accounts'
+      : command.terms.section !== undefined
+        ? 'whole_gala'
+        : hasLotPrefix(lotOfId(command.auctionId)?.number)
+          ? 'working_lists'
+          : command.terms.isLive || (command.private ?? command.closesAtMs ?? command.staffRole) === undefined
+            ? commands.featureOfTerms(command.terms)
+            : 'catalogue',
   // An unknown format may come from a newer release.
   isComputable: ({ terms }) => formatOf(terms.format) !== undefined,
 }

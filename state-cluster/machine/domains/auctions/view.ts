@@ -78,6 +78,7 @@ export const viewShape = {
   live: added(mark),
   onPaper: added(mark),
   section: added(text()),
+  chargeClass: added(text()),
 }
 export const auctionViewCodec = message('auction', viewShape)
 export type AuctionView = ValueOf<typeof auctionViewCodec>

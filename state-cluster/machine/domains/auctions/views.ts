@@ -64,6 +64,7 @@ function viewOfBidding(state: DomainState, auction: Auction): AuctionView {
     ...(auction.isRevealing && !auction.hasEnded ? { revealing: true as const } : {}),
     ...(terms.section !== undefined && { section: terms.section }),
     ...(terms.isLive && { live: true }),
+    ...(terms.chargeClass !== undefined && { chargeClass: terms.chargeClass }),
     ...(auction.lot?.named?.onPaper && { onPaper: true }),
     ...(revision && { version: revision.version, corrections: revision.corrections }),
     ...(revision?.relistedSeq !== undefined && { relistedSeq: revision.relistedSeq }),

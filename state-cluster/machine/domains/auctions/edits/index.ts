@@ -23,13 +23,15 @@ const edit: CommandDefinition<commands.EditAuction> = {
   run: editAuction,
   request: editAuctionRequest,
   feature: ({ lot, patch }) =>
-    patch.section !== undefined
-      ? 'whole_gala'
-      : hasLotPrefix(lot)
-        ? 'working_lists'
-        : patch.isLive === undefined
-          ? 'catalogue'
-          : 'sale_day',
+    patch.chargeClass !== undefined
+      ? 'customer_accounts'
+      : patch.section !== undefined
+        ? 'whole_gala'
+        : hasLotPrefix(lot)
+          ? 'working_lists'
+          : patch.isLive === undefined
+            ? 'catalogue'
+            : 'sale_day',
   // An unknown format may come from a newer release.
   isComputable: ({ patch: { format } }) => format === undefined || formatOf(format) !== undefined,
 }

@@ -53,7 +53,7 @@ export interface EditPlan {
 }
 
 /** The fields that may be corrected after a bid, beside the reserve. */
-const descriptive: readonly string[] = ['title', 'item', 'tags']
+const descriptive: readonly string[] = ['title', 'item', 'tags', 'chargeClass']
 
 const refuseField = (code: RejectionCode, field: string): Rejected => ({ ok: false, code, field })
 
@@ -119,6 +119,8 @@ export function planEdit(
   if (fault !== undefined) return refuseField('terms_invalid', /^\w+/.exec(fault)?.[0] ?? '')
   if (auction.lot === undefined && patched.lotTerms !== undefined)
     return refuseField('terms_invalid', patched.lotTerms.fee === undefined ? 'related' : 'lotFee')
+  if (sale === undefined && typeof patch.chargeClass === 'string')
+    return refuseField('terms_invalid', 'chargeClass')
   const terms = { ...patched, opensAtMs }
   const fields = changedFields(before, terms)
   if (closesAtMs !== undefined && closesAtMs < auction.closesAtMs) fields.push('durationMs')

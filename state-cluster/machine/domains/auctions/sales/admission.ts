@@ -66,7 +66,10 @@ export function refuseBeyondLimit(
   const sale = sales.ofLot(auction)
   const paddle = sale?.paddleOf(subject)?.main
   if (sale === undefined || paddle === undefined) return undefined
-  if (billOf(chargesOn(sale.charges, auction.terms.lotTerms?.fee), maxBid) === undefined)
+  if (
+    billOf(chargesOn(sale.charges, auction.terms.lotTerms?.fee, auction.terms.chargeClass), maxBid) ===
+    undefined
+  )
     return { ok: false, code: 'amount_invalid' }
   const isBeyond = isFloorBid
     ? exceedsLimitInPublic(paddle, auction, maxBid, maxBid)

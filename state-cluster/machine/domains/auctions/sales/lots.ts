@@ -6,6 +6,7 @@
  * Source: docs/reference/spec.md SALE2, SALE3.
  */
 
+import { findClass } from '../../../../../protocol/charges.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { DomainState, Rejected } from '../../../domain.ts'
 import type { Limits } from '../../../limits.ts'
@@ -18,10 +19,17 @@ import type { SaleTerms } from './commands.ts'
 
 /** Returns a validation error (the field and what it must be) if the sale cannot take such a lot. */
 export function lotFault(
-  { currency, format, formatTerms }: Pick<AuctionTerms, 'currency' | 'format' | 'formatTerms'>,
-  sale: Pick<SaleTerms, 'currency'>,
+  {
+    chargeClass,
+    currency,
+    format,
+    formatTerms,
+  }: Pick<AuctionTerms, 'chargeClass' | 'currency' | 'format' | 'formatTerms'>,
+  sale: Pick<SaleTerms, 'currency'> & Partial<Pick<SaleTerms, 'charges'>>,
 ): string | undefined {
   if (currency !== sale.currency) return `currency must be ${sale.currency}, that of the sale`
+  if (chargeClass !== undefined && sale.charges && !findClass(sale.charges, chargeClass))
+    return `chargeClass must be one of the sale's charge classes (${sale.charges.classes?.map(({ name }) => name).join(', ') || 'it has none'})`
   if (formatTerms?.['revealForMs'] !== undefined)
     return 'formatTerms.revealForMs must be left out in a sale, which compares amounts with limits'
   const found = formatOf(format)
@@ -44,7 +52,8 @@ export function refuseLot(
   isRelisted = false,
 ): Rejected | undefined {
   const lot = lotOfId(auctionId)
-  if (lot === undefined) return terms.lotTerms === undefined ? undefined : refuse('terms_invalid')
+  if (lot === undefined)
+    return (terms.lotTerms ?? terms.chargeClass) === undefined ? undefined : refuse('terms_invalid')
   const sale = sales.get(lot.saleId)
   // Until the feature `sales` is on, an ordinary auction may have an id that looks like a lot id.
   if (sale === undefined) return group.has('sales') ? refuse('sale_not_found') : undefined
