@@ -9,6 +9,7 @@ import { Books, booksKind } from './books.ts'
 import { watchPayers } from './cards/problems.ts'
 import { deriveSome } from './derive.ts'
 import * as events from './events.ts'
+import { announceSectionWins } from './letters/section-wins.ts'
 import { mailReceipts } from './letters/send.ts'
 import { resendCorrected } from './sent-documents.ts'
 
@@ -45,6 +46,7 @@ export const billing: Domain = {
   // Nothing may be written to a book after this, so sub-domains must not write in their own `endEntry`.
   endEntry(context) {
     const { state } = context
+    announceSectionWins(context)
     if (state.books.written.length > 0) {
       watchPayers(state, state.books.written)
       resendCorrected(context)
