@@ -56,3 +56,10 @@ export const letterPreview = z.strictObject({ subject: z.string(), text: z.strin
 export type LetterPreview = z.infer<typeof letterPreview>
 
 export const lettersQueued = z.strictObject({ queued: z.int().describe('Letters that this request queued') })
+
+export const lotDonor = z.strictObject({
+  name: z
+    .string()
+    .exactOptional()
+    .describe('Absent unless the sale has `showsDonors`, and the donor may be named'),
+})

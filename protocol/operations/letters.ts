@@ -1,6 +1,6 @@
 /** Operations for reminders and thank-you letters. See docs/guides/letters.md. */
 import { letterKinds } from '../billing/letter-terms.ts'
-import { letterBody, letterPreview, lettersQueued } from '../billing/letters.ts'
+import { letterBody, letterPreview, lettersQueued, lotDonor } from '../billing/letters.ts'
 import { decided, type Operation } from './operation.ts'
 
 const onLetter = {
@@ -61,5 +61,16 @@ export const letterOperations = {
       'Queues a letter for everyone who has not had it, which is final. A reminder first issues missing invoices',
     body: 'sendLetters',
     answer: lettersQueued,
+  },
+  showLotDonor: {
+    method: 'GET',
+    path: '/auctions/:id/donor',
+    summary: 'Shows who donated a lot',
+    resource: 'auction',
+    permission: 'public',
+    audit: 'none',
+    status: 200,
+    answer: lotDonor,
+    refusals: ['auction_not_found'],
   },
 } as const satisfies Record<string, Operation>

@@ -286,7 +286,7 @@ describe.runIf(hasChromium())('checkout and invoices', () => {
       expect(await page.getByText('You won').count()).toBe(0)
     }
     const page = await open(right.token, `auction/${lotIdOf(id, '1')}`, 'phone')
-    await waitForText(page, 'The hammer price was $12.00.')
+    await waitForText(page, 'The winning bid was $12.00.')
     await inspect(page, 'corrected-lot')
   })
 

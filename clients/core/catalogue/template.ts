@@ -22,12 +22,18 @@ interface TemplateOptions {
   readonly currency?: string
   /** A BCP 47 tag. Headings are Spanish or English. */
   readonly language?: string
+  /** Default: true. */
+  readonly hasDonors?: boolean
 }
 
-export function layOutTemplate({ currency = 'USD', language = 'en' }: TemplateOptions): OutputSheet {
+export function layOutTemplate({
+  currency = 'USD',
+  hasDonors = true,
+  language = 'en',
+}: TemplateOptions): OutputSheet {
   const { example, headings, name } = texts[/^es\b/i.test(language) ? 'es' : 'en']
   const opening = { decimal: amountText(100 * 10 ** digitsOf(currency), currency) }
-  const names = headings.split('|')
+  const names = headings.split('|').filter((heading) => hasDonors || !/^Don(or|ante)$/.test(heading))
   const row = ['1', ...example, opening]
   return { name, headings: names, rows: [names.map((_name, at) => row[at])] }
 }

@@ -169,7 +169,7 @@ function Costs({ won }: { readonly won: readonly AuctionId[] }): JSX.Element {
           ))
         }
       </Loaded>
-      <p class="hint">{t`Includes premium, tax and fees, but not donations or fixed-price items. Payments are not deducted.`}</p>
+      <p class="hint">{t`Includes any charges and tax, but not donations or fixed-price items. Payments are not deducted.`}</p>
     </section>
   )
 }

@@ -72,6 +72,6 @@ export const spanish: Readonly<Record<string, string>> = {
   'Your name, contact details and watch list are erased, and you get no more messages. You cannot undo this or sign in again.':
     'Se borran tu nombre, tus datos de contacto y los lotes que sigues, y no recibirás más mensajes. No podrás deshacerlo ni volver a entrar.',
   '{0} is not confirmed yet, so it gets no alerts.': '{0} aún no está confirmado, así que no recibe avisos.',
-  'Includes premium, tax and fees, but not donations or fixed-price items. Payments are not deducted.':
-    'Incluye comisión, impuestos y gastos, pero no donaciones ni artículos a precio fijo. No se descuentan los pagos.',
+  'Includes any charges and tax, but not donations or fixed-price items. Payments are not deducted.':
+    'Incluye los cargos e impuestos que haya, pero no donaciones ni artículos a precio fijo. No se descuentan los pagos.',
 }

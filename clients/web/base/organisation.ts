@@ -9,6 +9,9 @@ export type Organisation = SignInMethodsBody['organisation']
 /** `undefined` until it is known. */
 export const organisation = signal<Organisation | undefined>(undefined)
 
+/** An auction house has consignors, and no donors. */
+export const isSaleroom = (): boolean => organisation.value?.kind === 'saleroom'
+
 /** The address that guests use, if one is configured. The organiser's own browser may be on `localhost`. */
 export const publicUrl = signal<string | undefined>(undefined)
 

@@ -47,6 +47,7 @@ const officeSections = [
 const manageSections = [
   'checkout',
   'invoices',
+  'letters',
   'settlement',
   'invoice',
   'giving',

@@ -113,7 +113,7 @@ export function Offerings({ saleId, giving, reload }: OfferingsProps): JSX.Eleme
         <Table
           rows={items}
           keyOf={({ id }) => id}
-          empty={t`Guests buy these without bidding: raffle tickets, seats at a dinner, T-shirts.`}
+          empty={t`Guests buy these without bidding: seats at a dinner, T-shirts.`}
           columns={[
             [t`Title`, showTitle],
             [t`Price`, ({ price }) => money(price, currency), 'end'],

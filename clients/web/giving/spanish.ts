@@ -42,8 +42,8 @@ export const spanish: Readonly<Record<string, string>> = {
   Giving: 'Aportaciones',
   Goal: 'Meta',
   'Goal reached!': '¡Meta alcanzada!',
-  'Guests buy these without bidding: raffle tickets, seats at a dinner, T-shirts.':
-    'Los invitados los compran sin pujar: boletos de rifa, plazas en una cena, camisetas.',
+  'Guests buy these without bidding: seats at a dinner, T-shirts.':
+    'Los invitados los compran sin pujar: plazas en una cena, camisetas.',
   'In case the network fails': 'Por si falla la red',
   Invoiced: 'Facturado',
   'It goes on your invoice, with no fees or tax.': 'Se añade a tu factura, sin comisiones ni impuestos.',

@@ -83,7 +83,7 @@ export function OfferPanel({ offer, onAnswered }: OfferProps): JSX.Element {
       heading={kind === 'second_chance' ? t`Second-chance offer` : t`Offer after the sale`}
       offer={offer}
       quantity={quantity}
-      note={total !== price && t`The price is ${money(price, currency)} before premium, tax and fees.`}
+      note={total !== price && t`The price is ${money(price, currency)} before charges and tax.`}
       confirmation={t`Purchase confirmed. Your invoice will appear on your account page.`}
       send={async (accept) => (await answerOffer(http, id, accept).finally(onAnswered)).status}
     />

@@ -94,6 +94,6 @@ export function describePurchase(
   return {
     tone: 'good',
     title: t`You bought this lot`,
-    text: t`The hammer price was ${money(price, currency)}.`,
+    text: t`The winning bid was ${money(price, currency)}.`,
   }
 }

@@ -89,7 +89,7 @@ function Consent({ sale: { id, title }, paddle, payee }: ConsentProps): JSX.Elem
   }
   const form = (
     <Form submit={t`Continue to Stripe`} onSubmit={openStripe}>
-      <p>{t`Nothing is charged now. If you buy in “${title}”, ${payee} may charge your invoices for this sale to this card without asking you again. They include any premium, fees, tax, shipping and donations.`}</p>
+      <p>{t`Nothing is charged now. If you buy in “${title}”, ${payee} may charge your invoices for this sale to this card without asking you again. They include any charges, tax, shipping and donations.`}</p>
       <p class="hint">{t`You enter the card on Stripe’s page. This site keeps only its brand and last four digits.`}</p>
       <Checkbox
         label={t`I agree that my invoices for this sale may be charged to this card`}

@@ -32,8 +32,8 @@ export const spanish: Readonly<Record<string, string>> = {
     'Ahora no se pueden guardar tarjetas. Pide a la organización que apruebe tu paleta.',
   'Tick the box to agree first.': 'Marca primero la casilla para aceptar.',
   'Continue to Stripe': 'Continuar en Stripe',
-  'Nothing is charged now. If you buy in “{0}”, {1} may charge your invoices for this sale to this card without asking you again. They include any premium, fees, tax, shipping and donations.':
-    'Ahora no se cobra nada. Si compras en «{0}», {1} podrá cobrar tus facturas de este remate a esta tarjeta sin volver a preguntarte. Incluyen la comisión, los cargos, los impuestos, el envío y las donaciones, si los hay.',
+  'Nothing is charged now. If you buy in “{0}”, {1} may charge your invoices for this sale to this card without asking you again. They include any charges, tax, shipping and donations.':
+    'Ahora no se cobra nada. Si compras en «{0}», {1} podrá cobrar tus facturas de este remate a esta tarjeta sin volver a preguntarte. Incluyen los cargos, los impuestos, el envío y las donaciones, si los hay.',
   'You enter the card on Stripe’s page. This site keeps only its brand and last four digits.':
     'La tarjeta se introduce en la página de Stripe. Este sitio solo guarda su marca y sus cuatro últimos dígitos.',
   'I agree that my invoices for this sale may be charged to this card':

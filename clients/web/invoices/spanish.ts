@@ -6,7 +6,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Offer after the sale': 'Oferta posterior al remate',
   'Purchase confirmed. Your invoice will appear on your account page.':
     'Compra confirmada. Tu factura aparecerá en la página de tu cuenta.',
-  'The price is {0} before premium, tax and fees.': 'El precio es de {0} sin comisión, impuestos ni cargos.',
+  'The price is {0} before charges and tax.': 'El precio es de {0} sin cargos ni impuestos.',
   'Sign in to see your invoice.': 'Inicia sesión para ver tu factura.',
   'This invoice does not exist, or belongs to another account.':
     'Esta factura no existe o es de otra cuenta.',

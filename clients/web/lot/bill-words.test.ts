@@ -17,7 +17,7 @@ describe('SALE8, CHARGE2 what a lot costs, before the bid', () => {
   it('names the total and its parts', () => {
     expect(billWords({ ...charges, feePerLot: 0 }, 100_000, 'USD', false)).toEqual({
       total: 'You would pay $1,300.00',
-      parts: '$1,000.00 hammer price + $250.00 premium + $50.00 tax',
+      parts: '$1,000.00 winning bid + $250.00 premium + $50.00 tax',
     })
     expect(billWords(charges, 100_000, 'USD', true)?.total).toBe('You would pay at most $1,302.00')
   })
@@ -25,7 +25,7 @@ describe('SALE8, CHARGE2 what a lot costs, before the bid', () => {
   it('says where nothing is added, and where nobody can pay it', () => {
     expect(billWords(noCharges, 500, 'JPY', false)).toEqual({
       total: 'You would pay ¥500',
-      parts: 'Nothing is added to the hammer price.',
+      parts: 'Nothing is added to the winning bid.',
     })
     expect(billWords(charges, amountMax, 'USD', false)).toBeUndefined()
   })
@@ -35,10 +35,10 @@ it('CHARGE1 charges are said as they are, by bands', () => {
   expect(chargesInWords(charges, 'USD')).toBe(
     'Buyer’s premium 25%, 20.5% on the amount above $5,000.00; 20% tax on the premium; $2.00 per lot',
   )
-  expect(chargesInWords(noCharges, 'USD')).toBe('Nothing is added to the hammer price')
+  expect(chargesInWords(noCharges, 'USD')).toBe('Nothing is added to the winning bid')
   // A tax on the premium adds nothing if there is no premium.
   expect(chargesInWords({ ...noCharges, taxBasisPoints: 500, taxOn: 'premium' }, 'USD')).toBe(
-    'Nothing is added to the hammer price',
+    'Nothing is added to the winning bid',
   )
-  expect(chargesInWords({ ...noCharges, taxBasisPoints: 500 }, 'USD')).toBe('5% tax on the hammer price')
+  expect(chargesInWords({ ...noCharges, taxBasisPoints: 500 }, 'USD')).toBe('5% tax on the winning bid')
 })

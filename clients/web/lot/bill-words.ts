@@ -1,5 +1,5 @@
 /**
- * Describes the charges that are added to a lot's hammer price.
+ * Describes the charges that are added to a lot's winning bid.
  *
  * The amounts come from `protocol/charges.ts`, which the server also uses.
  * Source: spec CHARGE1 to CHARGE3.
@@ -12,7 +12,7 @@ import { t } from '../base/text.ts'
 export interface BillWords {
   /** As `You would pay at most €1,300.00`. */
   readonly total: string
-  /** As `€1,000.00 hammer price + €250.00 premium + €50.00 tax`. */
+  /** As `€1,000.00 winning bid + €250.00 premium + €50.00 tax`. */
   readonly parts: string
 }
 
@@ -41,9 +41,9 @@ export function billWords(
       : t`You would pay ${money(bill.total, currency)}`,
     parts:
       added.length === 0
-        ? t`Nothing is added to the hammer price.`
+        ? t`Nothing is added to the winning bid.`
         : [
-            t`${money(hammer, currency)} hammer price`,
+            t`${money(hammer, currency)} winning bid`,
             ...added.map(([amount, name]) => `${money(amount, currency)} ${name}`),
           ].join(' + '),
   }
@@ -51,7 +51,7 @@ export function billWords(
 
 const percent = (basisPoints: number): string => `${formatPercent(basisPoints)}%`
 
-const taxedWords = { hammer: t`the hammer price`, premium: t`the premium`, both: t`both` } as const
+const taxedWords = { hammer: t`the winning bid`, premium: t`the premium`, both: t`both` } as const
 
 /** The charges of a sale, as `Buyer’s premium 25%; 20% tax on the premium; €2.00 for each lot`. */
 export function chargesInWords(
@@ -72,5 +72,5 @@ export function chargesInWords(
       t`${percent(taxBasisPoints)} tax on ${taxed}`,
     feePerLot > 0 && t`${money(feePerLot, currency)} per lot`,
   ].filter((part) => part !== false)
-  return parts.length === 0 ? t`Nothing is added to the hammer price` : parts.join('; ')
+  return parts.length === 0 ? t`Nothing is added to the winning bid` : parts.join('; ')
 }

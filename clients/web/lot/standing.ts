@@ -29,7 +29,7 @@ export function standingOf(state: LotState): StandingLine | undefined {
         return {
           tone: 'good',
           title: t`You won this lot`,
-          text: t`The hammer price was ${amount(auction.hammerPrice ?? 0)}.`,
+          text: t`The winning bid was ${amount(auction.hammerPrice ?? 0)}.`,
         }
       return {
         tone: you.status === 'lost' ? 'bad' : 'plain',

@@ -25,6 +25,7 @@ import { IncidentsNotice } from './incidents-notice.tsx'
 import { HistoryPage } from './jobs/history-page.tsx'
 import { JobsPage } from './jobs/jobs-page.tsx'
 import { SaleAccess } from './jobs/sale-access.tsx'
+import { LettersPage } from './letters/letters-page.tsx'
 import { LimitsNotice } from './limits-notice.tsx'
 import { OrganisationPage } from './organisation-page.tsx'
 import { Link, OfficeTabs, PageHead, useIsOperator } from './parts.tsx'
@@ -51,6 +52,7 @@ const titles: Readonly<Record<string, string>> = {
   history: t`History`,
   checkout: t`Checkout`,
   invoices: t`Invoices`,
+  letters: t`Letters`,
   invoice: t`Invoice`,
   settlement: t`Settlement`,
   payments: t`Payment problems`,
@@ -64,6 +66,7 @@ const featureOfPage: Readonly<Record<string, string>> = {
   print: 'invoices',
   checkout: 'invoices',
   invoices: 'invoices',
+  letters: 'invoices',
   invoice: 'invoices',
   settlement: 'invoices',
 }
@@ -165,6 +168,8 @@ function ManagePage({
       return <CheckoutPage saleId={id} />
     case 'invoices':
       return <InvoicesPage saleId={id} />
+    case 'letters':
+      return <LettersPage saleId={id} />
     case 'settlement':
       return <SettlementPage id={id as SaleId} />
     case 'invoice':

@@ -39,6 +39,7 @@ function SettingsForm({
   const taxId = useSignal(settings.taxId ?? '')
   const contactEmail = useSignal(settings.contactEmail ?? '')
   const paymentInstructions = useSignal(settings.paymentInstructions ?? '')
+  const receiptWording = useSignal(settings.receiptWording ?? '')
   const isRequired = (field: ContactField): boolean => settings.requiredContact?.includes(field) === true
   const required = [
     ['email', t`E-mail`, useSignal(isRequired('email'))],
@@ -51,6 +52,7 @@ function SettingsForm({
       taxId: taxId.value.trim(),
       contactEmail: contactEmail.value,
       paymentInstructions: paymentInstructions.value,
+      receiptWording: receiptWording.value,
       requiredContact: required.filter(([, , checked]) => checked.value).map(([field]) => field),
     })
     await onSaved()
@@ -80,6 +82,13 @@ function SettingsForm({
           hint={t`An e-mail address. It is printed on invoices.`}
         />
       </div>
+      <TextField
+        label={t`Tax wording on receipts`}
+        name="receiptWording"
+        value={receiptWording}
+        rows={3}
+        hint={t`For example, your tax-exempt status. Check what your country requires.`}
+      />
       <fieldset class="office-choices">
         <legend class="field-label">{t`To register, bidders must give their name and:`}</legend>
         {required.map(([field, label, checked]) => (

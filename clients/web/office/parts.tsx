@@ -82,6 +82,7 @@ export function SaleTabs({ id, current }: { readonly id: string; readonly curren
     ['giving', { page: 'manage', id, section: 'giving' }, t`Giving`],
     ['checkout', { page: 'manage', id, section: 'checkout' }, t`Checkout`],
     ['invoices', { page: 'manage', id, section: 'invoices' }, t`Invoices`],
+    ['letters', { page: 'manage', id, section: 'letters' }, t`Letters`],
     ['settlement', { page: 'manage', id, section: 'settlement' }, t`Settlement`],
     ['jobs', { page: 'manage', id, section: 'jobs' }, t`Jobs`],
     ['history', { page: 'manage', id, section: 'history' }, t`History`],

@@ -115,7 +115,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Settled the sale': 'Liquidó el remate',
   'Sent a statement': 'Envió una liquidación',
   'Downloaded the accounts': 'Descargó la contabilidad',
-  'Downloaded winners and donors': 'Descargó ganadores y donantes',
+  'Downloaded the results workbook': 'Descargó el libro de resultados',
   'Downloaded a document to print': 'Descargó un documento para imprimir',
   'Changed amounts': 'Cambió importes',
   Balance: 'Saldo',

@@ -188,7 +188,7 @@ export function orderTerms(order: SaleOrderBody): readonly TermRow[] {
   ] as const
   return [
     ...(quantity > 1 ? [[t`Units`, String(quantity)] as const] : []),
-    [t`Hammer price`, money(hammerPrice, currency)],
+    [t`Price`, money(hammerPrice, currency)],
     ...parts.flatMap(([name, amount]) => (amount > 0 ? [[name, money(amount, currency)] as const] : [])),
     [t`Total`, money(total, currency)],
     [t`Amount due`, money(state === 'created' ? total : 0, currency)],

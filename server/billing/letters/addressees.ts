@@ -1,4 +1,5 @@
 /** Finds the people to whom a letter is addressed, with what it has to tell each of them. */
+
 import { deburr, groupBy } from 'es-toolkit'
 import type { InvoiceBody, RecipientBody } from '../../../protocol/billing/invoices.ts'
 import type { LetterKind } from '../../../protocol/billing/letter-terms.ts'
@@ -10,6 +11,7 @@ import { findDonorContact } from '../accounts/donor-contact.ts'
 import type { Language } from '../documents/words.ts'
 import { readPurchases } from '../find-book.ts'
 import { disclose, type Reader, readInvoices } from '../invoice-reader.ts'
+import { cutContactDetails } from './donor-credit.ts'
 
 export interface Addressee extends RecipientBody {
   readonly id: SubjectId
@@ -99,10 +101,11 @@ async function readDonatedLots(cluster: Cluster, saleId: SaleId) {
   do {
     const page = await cluster.read(reads.catalogue, { saleId, limit: 100, ...(after && { after }) })
     for (const { id, private: fields, status, terms } of page?.lots ?? []) {
-      const name = fields.find(([heading]) => heading === 'donor')?.[1].trim()
+      const cell = new Map(fields).get('donor') ?? ''
+      const name = cutContactDetails(cell) || cell.trim()
       if (!name || status === 'cancelled') continue
-      const { email, postalAddress } = findDonorContact(fields)
-      const first = email?.toLowerCase().match(/[^\s,;:<>()@]{1,64}@[^\s,;<>()@]+\.\p{L}+/u)?.[0]
+      const { email = cell, postalAddress } = findDonorContact(fields)
+      const first = email.toLowerCase().match(/[^\s,;:<>()@]{1,64}@[^\s,;<>()@]+\.\p{L}+/u)?.[0]
       lots.push({ id: id as string as SubjectId, title: terms.title, name, email: first, postalAddress })
     }
     after = page?.next

@@ -1,4 +1,5 @@
 /** Handlers that show, save, preview and send a sale's reminders and thank-you letters. Source: docs/guides/letters.md. */
+
 import { chunk } from 'es-toolkit'
 import { layOutMail } from '../../../lib/mail/layout.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
@@ -6,7 +7,8 @@ import { isLetterDue, type LetterKind, recipientsPerMailing } from '../../../pro
 import type { LetterBody } from '../../../protocol/billing/letters.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
-import type { RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
 import { isPractice } from '../../../protocol/practice.ts'
 import { sha256 } from '../../../protocol/sha256.ts'
 import { type BillingBookView, payersPerIssue, reads } from '../../../state-cluster/index.ts'
@@ -26,6 +28,7 @@ import { issueInvoices } from '../issue-invoices.ts'
 import { noteSent } from '../note-sent.ts'
 import { readAddressees } from './addressees.ts'
 import { composeLetter, composePrintedLetter, type Mailing } from './compose.ts'
+import { readDonorCredit } from './donor-credit.ts'
 import { letterWords } from './words.ts'
 
 interface Context {
@@ -61,6 +64,12 @@ export function letterHandlers(context: Context) {
     previewLetter: async (call, _, book) => (await findRefusal(call, book)) ?? preview(context, call, book),
     sendLetters: async (call, body, book) =>
       (await findRefusal(call, book)) ?? send(context, call, book, body),
+    async showLotDonor({ cluster, params }) {
+      const id = params['id'] as AuctionId
+      const saleId = lotOfId(id)?.saleId
+      const sale = saleId && (await cluster.read(reads.sale, { saleId }))
+      return jsonAnswer(200, { name: await readDonorCredit(cluster, sale, id) })
+    },
   } satisfies Partial<Handlers>
 }
 

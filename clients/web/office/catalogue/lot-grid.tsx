@@ -1,8 +1,10 @@
 /** Edits many lots in a table. Changes are kept across pages and searches until they are saved or discarded. */
+
 import { useSignal } from '@preact/signals'
 import { Fragment, type JSX } from 'preact'
 import type { CatalogueEntry } from '../../../../protocol/catalogue-answers.ts'
 import { InputError } from '../../base/errors.ts'
+import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, type Bound, Checkbox, Form } from '../../base/ui/form.tsx'
@@ -35,7 +37,7 @@ export function LotGrid({ catalogue, found, page, reload, onDone }: LotGridProps
   const reason = useSignal('')
   useLeaveWarning(edited.value.size > 0)
   const columns = ['title' as const, ...amountColumns, ...privateColumns].filter(
-    (name) => showsReserves || name !== 'reserve',
+    (name) => (showsReserves || name !== 'reserve') && !(name === 'donor' && isSaleroom()),
   )
   const shown = onlyChanged.value
     ? [...edited.value.values()].map(({ seen }) => seen)

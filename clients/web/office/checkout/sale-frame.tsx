@@ -9,6 +9,7 @@ import { PageHead, SaleTabs } from '../parts.tsx'
 const titles = {
   checkout: t`Checkout`,
   invoices: t`Invoices`,
+  letters: t`Letters`,
   giving: t`Giving`,
   print: t`Print`,
   jobs: t`Jobs`,

@@ -1,10 +1,12 @@
 /** The catalogue import, for the sale's page. The readers and the later steps are loaded once a file is chosen. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import type { App } from '../../base/app.ts'
 import { InputError } from '../../base/errors.ts'
+import { isSaleroom } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
@@ -119,7 +121,7 @@ export function CatalogueImport({ sale, onImported }: CatalogueImportProps): JSX
 function Templates({ currency }: { readonly currency: string }): JSX.Element {
   async function saveTemplate(format: 'xlsx' | 'csv'): Promise<void> {
     const { makeTemplate } = await import('../../../core/catalogue/template.ts').catch(failToLoad)
-    const content = await makeTemplate(format, { currency, language })
+    const content = await makeTemplate(format, { currency, language, hasDonors: !isSaleroom() })
     download(`${t`Catalogue`.toLowerCase()}.${format}`, [new Blob([content])])
   }
   return (

@@ -32,6 +32,7 @@ const sectionPermissions: Readonly<Record<string, Permission>> = {
   checkout: 'payments.record',
   invoices: 'money.read',
   invoice: 'money.read',
+  letters: 'invoices.issue',
   settlement: 'statements.read',
   jobs: 'sale.staff',
   history: 'audit.read',

@@ -1,8 +1,10 @@
 /** Downloads the accounts of a sale or of a month, and a sale's workbook. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AccountsFormat } from '../../../../protocol/billing/accounts.ts'
 import { formatLocalTime } from '../../../../protocol/local-time.ts'
+import { isSaleroom } from '../../base/organisation.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
@@ -31,7 +33,10 @@ export function SaleAccounts({ saleId }: { readonly saleId: string }): JSX.Eleme
   return (
     <Panel title={t`Export this sale`}>
       <div class="actions">
-        <DownloadButton label={t`Winners, donors and totals`} path={`${path}/workbook`} />
+        <DownloadButton
+          label={isSaleroom() ? t`Winners and totals` : t`Winners, donors and totals`}
+          path={`${path}/workbook`}
+        />
         <span class="hint">{t`An Excel workbook with contact details.`}</span>
       </div>
       <FormatButtons path={`${path}/accounts`} />

@@ -24,6 +24,8 @@ interface Site {
   readonly logo: Signal<string>
   readonly colour: Signal<string>
   readonly currency: Signal<string>
+  readonly kind: Signal<NonNullable<HouseSettings['organisationKind']> | ''>
+  readonly paperSize: Signal<NonNullable<HouseSettings['paperSize']>>
   /** The latest upload of a logo. Saving waits for it. */
   readonly upload: Signal<Promise<void> | undefined>
   readonly isZoneSet: boolean
@@ -40,6 +42,8 @@ export function useSite(settings: HouseSettings): Site {
     logo: useSignal(settings.logo ?? ''),
     colour: useSignal(settings.colour ?? defaultColour),
     currency: useSignal(settings.currency ?? organisation.value?.currency ?? 'USD'),
+    kind: useSignal(settings.organisationKind ?? ''),
+    paperSize: useSignal(settings.paperSize ?? 'a4'),
     upload: useSignal(undefined),
     isZoneSet: settings.timeZone !== undefined,
     async save(others = {}) {
@@ -49,6 +53,8 @@ export function useSite(settings: HouseSettings): Site {
         organisationName: site.name.value.trim(),
         timeZone: site.zone.value,
         ...(hasLook && { logo: site.logo.value, colour, currency: site.currency.value }),
+        organisationKind: site.kind.value,
+        paperSize: site.paperSize.value === 'a4' ? '' : site.paperSize.value,
         ...others,
       })
       await loadOrganisation(http)
@@ -118,7 +124,34 @@ export function SiteFields({ site }: { readonly site: Site }): JSX.Element {
           }
         />
       </div>
+      {hasLook && <StationeryFields site={site} />}
     </>
+  )
+}
+
+function StationeryFields({ site }: { readonly site: Site }): JSX.Element {
+  return (
+    <div class="field-pair">
+      <SelectField
+        label={t`We are`}
+        name="organisationKind"
+        value={site.kind}
+        options={[
+          ['charity', t`A charity`],
+          ['saleroom', t`An auction house`],
+          ['', t`Something else, or both`],
+        ]}
+      />
+      <SelectField
+        label={t`Paper size`}
+        name="paperSize"
+        value={site.paperSize}
+        options={[
+          ['a4', 'A4'],
+          ['letter', t`US Letter`],
+        ]}
+      />
+    </div>
   )
 }
 

@@ -112,6 +112,8 @@ export const saleTermsShape = {
   ...guestTermsShape,
   /** Read a lot's mode and times through `termsOfSection`. */
   sections: added(list(section)),
+  /** Makes the donors' names public. No rule depends on it. */
+  showsDonors: added(flag),
 }
 export const saleTerms = record('terms of a sale', saleTermsShape)
 export type SaleTerms = ValueOf<typeof saleTerms>

@@ -15,10 +15,11 @@ export const guestTermsShape = {
 }
 
 export function findGuestFeature(
-  terms: Partial<Record<keyof typeof guestTermsShape, unknown>>,
+  terms: Partial<Record<keyof typeof guestTermsShape | 'showsDonors', unknown>>,
 ): FeatureName | undefined {
   const { cardFee, collection, plausibleAmount, refusesImplausibleBids, selfPaddlesFrom } = terms
-  if (cardFee !== undefined || collection !== undefined) return 'whole_gala'
+  if (cardFee !== undefined || collection !== undefined || terms.showsDonors !== undefined)
+    return 'whole_gala'
   const isNamed = [plausibleAmount, refusesImplausibleBids, selfPaddlesFrom].some((one) => one !== undefined)
   return isNamed ? 'one_account' : undefined
 }

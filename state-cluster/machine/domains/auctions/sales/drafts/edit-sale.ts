@@ -41,6 +41,7 @@ const harmless: readonly string[] = [
   'auctioneers',
   'coverPicture',
   'videoUrl',
+  'showsDonors',
   ...Object.keys(guestTermsShape),
 ]
 

@@ -1,0 +1,207 @@
+/** The day after: reminds those who have not paid, and thanks buyers and donors, in the organiser's own words. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { LetterKind } from '../../../../protocol/billing/letter-terms.ts'
+import type { LetterBody } from '../../../../protocol/billing/letters.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
+import { money } from '../../base/money-text.ts'
+import { isSaleroom } from '../../base/organisation.ts'
+import { language, t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { momentInWords } from '../../base/words.ts'
+import { DownloadButton } from '../../documents/download-button.tsx'
+import { SaleFrame } from '../checkout/sale-frame.tsx'
+import { useMay } from '../jobs/permissions.tsx'
+import { QuotaWarning } from '../mail-sending.tsx'
+import { Name, Panel } from '../parts.tsx'
+import { Table } from '../table.tsx'
+import { LetterPreview, WordingDialog } from './wording.tsx'
+import './letters.css'
+
+type Recipient = LetterBody['recipients'][number]
+
+const wordsByKind = {
+  reminder: {
+    title: t`Unpaid bills`,
+    send: t`Remind all unpaid`,
+    nobody: t`Nobody has anything left to pay.`,
+  },
+  buyers: {
+    title: t`Thanks to buyers`,
+    send: t`Thank all buyers`,
+    nobody: t`Nobody has bought anything yet.`,
+  },
+  donors: {
+    title: t`Thanks to the donors of lots`,
+    send: t`Thank all donors`,
+    nobody: t`No lot names a donor. Give lots the staff-only fields “Donor” and “Donor e-mail”.`,
+  },
+}
+
+const statusWords = {
+  due: t`Not sent yet`,
+  no_address: t`Has no e-mail address`,
+  unverified: t`Has not confirmed their address`,
+  unsubscribed: t`Has unsubscribed`,
+  practice: t`Gets no practice e-mail`,
+}
+
+export function LettersPage({ saleId }: { readonly saleId: string }): JSX.Element {
+  const { http } = useApp()
+  const methods = useLoad(() => http.signInMethods())
+  const hasDonors = useMay()('results.export') && !isSaleroom()
+  const kinds: readonly LetterKind[] = hasDonors ? ['reminder', 'buyers', 'donors'] : ['reminder', 'buyers']
+  return (
+    <SaleFrame saleId={saleId} current="letters">
+      <Loaded from={methods}>
+        {({ email }) => (
+          <>
+            <p class="hint">
+              {email
+                ? t`A receipt is e-mailed automatically after each payment.`
+                : t`E-mail is not set up, but you can print these letters.`}{' '}
+              {isPractice(saleId) && t`In a practice sale, only staff get e-mail.`}
+            </p>
+            {kinds.map((kind) => (
+              <LetterPanel
+                key={kind}
+                kind={kind}
+                path={`/sales/${encodeURIComponent(saleId)}/letters/${kind}`}
+                hasMail={email}
+              />
+            ))}
+          </>
+        )}
+      </Loaded>
+    </SaleFrame>
+  )
+}
+
+interface PanelProps {
+  readonly kind: LetterKind
+  readonly path: string
+  readonly hasMail: boolean
+}
+
+function LetterPanel(props: PanelProps): JSX.Element {
+  const { http } = useApp()
+  const letter = useLoad(() => http.get<LetterBody>(props.path, { language }), [props.path])
+  return (
+    <Panel title={wordsByKind[props.kind].title}>
+      <Loaded from={letter}>{(data) => <Mailing {...props} letter={data} reload={letter.reload} />}</Loaded>
+    </Panel>
+  )
+}
+
+interface MailingProps extends PanelProps {
+  readonly letter: LetterBody
+  readonly reload: () => Promise<void>
+}
+
+function Mailing({ hasMail, kind, letter, path, reload }: MailingProps): JSX.Element {
+  const app = useApp()
+  const isEditing = useSignal(false)
+  const { recipients } = letter
+  const words = wordsByKind[kind]
+  const count = (wanted: Recipient['status']): number =>
+    recipients.filter(({ status }) => status === wanted).length
+  const [due, queued] = [count('due'), count('queued')]
+  const unreached = recipients.length - due - queued
+  async function send(only?: Recipient): Promise<void> {
+    const question = t`Letters to send: ${only ? 1 : due}. E-mail cannot be taken back.`
+    const invoicing = kind === 'reminder' ? t`Anything that is on no invoice yet is invoiced first.` : ''
+    if (!(await app.ask(`${question} ${invoicing}`, t`Send`))) return
+    const body = only ? { recipientId: only.id, again: only.status === 'queued' } : {}
+    const result = await app.http.send<{ queued: number }>('POST', `${path}/send`, body).finally(reload)
+    app.say(
+      result.queued === 0
+        ? t`This letter has just gone out, so it was not sent again.`
+        : t`Letters queued for sending: ${result.queued}.`,
+      'good',
+    )
+  }
+  const setEditing = (value: boolean) => () => {
+    isEditing.value = value
+  }
+  return (
+    <div class="stack">
+      <p>
+        {recipients.length === 0
+          ? words.nobody
+          : t`To send: ${due}. Already queued: ${queued}. Out of reach of e-mail: ${unreached}.`}
+      </p>
+      {kind === 'reminder' && queued > 0 && (
+        <p class="hint">{t`You can remind the same people again tomorrow.`}</p>
+      )}
+      <LetterPreview path={path} letter={letter} />
+      {hasMail && due > 0 && (
+        <QuotaWarning of={kind === 'reminder' ? 'billingLeft' : 'noticesLeft'} count={() => due} />
+      )}
+      <div class="actions">
+        {hasMail && due > 0 && (
+          <ActionButton class="button button-primary" label={words.send} onPress={() => send()} />
+        )}
+        <button type="button" class="button" onClick={setEditing(true)}>{t`Change the words`}</button>
+        {recipients.length > 0 && <DownloadButton label={t`Print all letters`} path={`${path}/pdf`} />}
+        {hasMail && unreached > count('practice') && (
+          <DownloadButton
+            label={t`Print for those without e-mail`}
+            path={`${path}/pdf`}
+            query={{ only: 'without-email' }}
+          />
+        )}
+      </div>
+      {recipients.length > 0 && <Recipients letter={letter} send={hasMail ? send : undefined} />}
+      {isEditing.value && (
+        <WordingDialog
+          title={words.title}
+          path={path}
+          letter={letter}
+          reload={reload}
+          onClose={setEditing(false)}
+        />
+      )}
+    </div>
+  )
+}
+
+interface RecipientsProps {
+  readonly letter: LetterBody
+  readonly send: ((only: Recipient) => Promise<void>) | undefined
+}
+
+function Recipients({ letter: { currency, recipients }, send }: RecipientsProps): JSX.Element {
+  const describe = ({ queuedAt = 0, status }: Recipient): string =>
+    status === 'queued' || (status === 'due' && queuedAt > 0)
+      ? t`Queued ${momentInWords(queuedAt)}`
+      : statusWords[status]
+  const offer = (one: Recipient) =>
+    send &&
+    (one.status === 'due' || one.status === 'queued') && (
+      <ActionButton
+        class="button button-small"
+        label={one.status === 'due' ? t`Send` : t`Send another copy`}
+        about={one.name ?? one.id}
+        onPress={() => send(one)}
+      />
+    )
+  return (
+    <details>
+      <summary>{t`Recipients: ${recipients.length}`}</summary>
+      <Table
+        rows={recipients}
+        keyOf={({ id }) => id}
+        empty=""
+        columns={[
+          [t`Name`, ({ id, name }) => <Name name={name ?? id} />],
+          [t`E-mail`, ({ email }) => email],
+          [t`Amount`, ({ amount }) => money(amount, currency), 'end'],
+          [t`Status`, describe],
+          [t`Actions`, offer, 'end'],
+        ]}
+      />
+    </details>
+  )
+}

@@ -1,0 +1,82 @@
+/** The preview of a letter, and the dialog that changes its words. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { letterSubjectLengthMax, letterTextLengthMax } from '../../../../protocol/billing/letter-terms.ts'
+import type { LetterBody, LetterPreview as Preview } from '../../../../protocol/billing/letters.ts'
+import { language, t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+
+interface LetterProps {
+  readonly path: string
+  readonly letter: LetterBody
+}
+
+export function LetterPreview({ letter, path }: LetterProps): JSX.Element {
+  const { http } = useApp()
+  const recipientId = (letter.recipients.find(({ status }) => status === 'due') ?? letter.recipients[0])?.id
+  const preview = useLoad(() => http.get<Preview>(`${path}/preview`, { language, recipientId }), [letter])
+  return (
+    <Loaded from={preview}>
+      {({ subject, text }) => (
+        <figure class="letter-preview">
+          <figcaption class="hint">{t`Preview of one letter`}</figcaption>
+          <strong dir="auto">{subject}</strong>
+          <p dir="auto">{text.trim()}</p>
+        </figure>
+      )}
+    </Loaded>
+  )
+}
+
+interface WordingProps extends LetterProps {
+  readonly title: string
+  readonly reload: () => Promise<void>
+  readonly onClose: () => void
+}
+
+export function WordingDialog({ letter, onClose, path, reload, title }: WordingProps): JSX.Element {
+  const app = useApp()
+  const [subject, text] = [useSignal(letter.subject), useSignal(letter.text)]
+  const isChanged = (): boolean => subject.value !== letter.subject || text.value !== letter.text
+  const mayDiscard = (): Promise<boolean> => app.ask(t`Discard the words that you wrote?`, t`Discard them`)
+  async function save(): Promise<void> {
+    if (isChanged()) await app.http.send('PUT', path, { subject: subject.value.trim(), text: text.value })
+    await reload()
+    onClose()
+  }
+  async function reset(): Promise<void> {
+    if (!(await mayDiscard())) return
+    await app.http.send('DELETE', path)
+    await reload()
+    onClose()
+  }
+  return (
+    <Dialog title={title} onClose={onClose} mayClose={async () => !isChanged() || mayDiscard()}>
+      <Form
+        submit={t`Save and preview`}
+        onSubmit={save}
+        buttons={!letter.standard && <ActionButton label={t`Use the standard words`} onPress={reset} />}
+      >
+        <TextField
+          label={t`Subject line`}
+          name="subject"
+          value={subject}
+          maxLength={letterSubjectLengthMax}
+          required
+        />
+        <TextField
+          label={t`Your words`}
+          name="text"
+          value={text}
+          rows={9}
+          maxLength={letterTextLengthMax}
+          hint={t`Plain text. {name}, {sale} and {amount} are filled in for each reader. Their lots or invoices are listed below your words.`}
+          required
+        />
+      </Form>
+    </Dialog>
+  )
+}
