@@ -103,6 +103,14 @@ export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   // A blocked or suspended bidder wastes many later steps.
   blockBidder: set('body', ({ random }) => ({ blocked: random.chance(0.2) })),
   configureAccount: set('body', ({ random }) => ({ suspended: random.chance(0.1) })),
+  approvePledge: set('params', (values) => {
+    const pledgeId = String(values.recall('waitingPledge') ?? values.recall('donation'))
+    return { id: pledgeId.split(':')[0], pledgeId }
+  }),
+  undoCheckIn: set('params', (values) => ({ subject: values.recall('buyer') })),
+  listBills({ caller, params }) {
+    params['id'] = caller?.subject
+  },
   revealBid: set('body', () => sealedBid),
   mergePaddles: set('body', ({ random }) => ({ from: 1 + random.below(4) })),
   addConsignor(draft, values) {

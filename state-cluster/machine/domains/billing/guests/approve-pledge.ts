@@ -28,7 +28,7 @@ export function runApprovePledge(context: ApplyContext, command: ApprovePledge):
       return refuseState('removed')
     if (item?.stock !== undefined && quantity > item.stock - giving.tallyOf(offeringId).count)
       return refuseState('stock')
-    const giver = book.paddleOf(payerId)
+    const giver = book.paddleOf(payerId)?.main
     if (giver?.status !== 'approved') return refuse('not_admitted')
     const taxed = chargeTax(giver, item?.taxable === true, price)
     if (taxed === undefined) return refuse('amount_invalid')

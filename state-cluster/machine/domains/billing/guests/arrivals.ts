@@ -51,19 +51,25 @@ const part: BookPart<Map<SubjectId, number>> = {
   },
 }
 
-/** When each guest arrived (epoch ms). */
-export const arrivalsOf = (book: Book): ReadonlyMap<SubjectId, number> => book.part(part)
+/** A merged record's arrival counts for the person who remains. */
+export const listArrivals = (book: Book): { guestId: SubjectId; atMs: number }[] =>
+  [...book.part(part)].map(([id, atMs]) => ({ guestId: book.paddleOf(id)?.person.bidderId ?? id, atMs }))
 
 export function runCheckIn(context: ApplyContext, command: CheckIn): Reply {
   const { again, guestId, hasArrived, subject: by } = command
   return withStaffBook(context, command, (book) => {
     const paddle = book.paddleOf(guestId)
     if (paddle === undefined) return refuse('not_admitted')
-    const wasThere = arrivalsOf(book).has(guestId)
+    const marked = paddle.party.filter(
+      (one) => one.person === paddle.person && book.part(part).has(one.bidderId),
+    )
+    const wasThere = marked.length > 0
     if (hasArrived && wasThere && !again) return refuseState('arrived')
-    const handed = hasArrived ? handOver(context, paddle, command) : undefined
+    const handed = hasArrived ? handOver(context, paddle.main, command) : undefined
     if (handed?.ok === false) return handed
-    if (hasArrived !== wasThere) book.append(context, arrivalRecorded, { guestId, hasArrived, by })
+    if (hasArrived !== wasThere)
+      for (const { bidderId } of wasThere ? marked : [paddle])
+        book.append(context, arrivalRecorded, { guestId: bidderId, hasArrived, by })
     return { ok: true, type: 'done' }
   })
 }

@@ -45,7 +45,7 @@ export function findUnpaidCover(book: Book, payerId: SubjectId): InvoiceLineAdde
 export function runCoverCardFee(context: ApplyContext, command: CoverCardFee): Reply {
   const { amount, subject: by } = command
   return withBook(context, command, (book) => {
-    const paddle = book.paddleOf(by)
+    const paddle = book.paddleOf(by)?.main
     if (paddle === undefined) return refuse('not_admitted')
     const { bidderId } = paddle
     const earlier = findUnpaidCover(book, bidderId)

@@ -75,12 +75,12 @@ export const heldPledgesOf = (book: Book): HeldPledges => book.part(part)
 /** Whether a guest's own pledges would add up to too much. Pledges that staff entered or approved do not count. */
 export function isImplausible(
   book: Book,
-  { bidderId, limit = 0, sale }: Paddle,
+  { bidderId, limit = 0, party, sale }: Paddle,
   { offeringId = '', price }: NewLine,
 ): boolean {
   const { appeals, byPayer, items } = givingOf(book)
   const sum = (byPayer.get(bidderId) ?? [])
-    .filter(({ line, status }) => status === 'live' && line.by === bidderId)
+    .filter(({ line, status }) => status === 'live' && party.some((one) => one.bidderId === line.by))
     .reduce((all, { line }) => all + line.price, price)
   const offered = appeals.get(offeringId)?.levels[0]?.amount ?? items.get(offeringId)?.price ?? 0
   return sum > Math.max(findPlausibleAmount(sale.terms), limit, offered)
@@ -108,7 +108,7 @@ export function holdPledge(
     kind: line.kind === 'item' ? 'item' : 'donation',
     id,
     payerId,
-    by: payerId,
+    by: line.by ?? payerId,
   })
   return { ok: true, type: 'giving_record', id, isRepeat: false }
 }

@@ -1,14 +1,16 @@
 /** The reads of arrivals, of what waits for staff, and of a guest's own bill. */
+
 import { count, flag, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { readOfGroup } from '../../../read.ts'
+import { listSharers } from '../../links/shared-bills.ts'
 import { sumOpenInvoices } from '../cards/charge.ts'
 import { givingOf } from '../giving/giving.ts'
 import { pledgeView, viewHeldPledge } from '../giving/reads.ts'
 import { bookId, ofBook } from '../ids.ts'
 import { accountView } from '../invoices/view.ts'
 import { viewAccount } from '../invoices/views.ts'
-import { arrivalsOf } from './arrivals.ts'
+import { listArrivals } from './arrivals.ts'
 import { findUnpaidCover } from './card-fee.ts'
 import { heldPledgesOf } from './held-pledges.ts'
 
@@ -22,7 +24,7 @@ const arrivals = readOfGroup({
   scope: ofBook,
   run({ state }, { bookId }) {
     const book = state.books.get(bookId)
-    return book === undefined ? [] : [...arrivalsOf(book)].map(([guestId, atMs]) => ({ guestId, atMs }))
+    return book === undefined ? [] : listArrivals(book)
   },
 })
 
@@ -36,7 +38,10 @@ const waitingPledges = readOfGroup({
     const book = state.books.get(bookId)
     if (book === undefined) return []
     const { byPayer, waiting } = heldPledgesOf(book)
-    const held = payerId === undefined ? [...waiting.values()] : (byPayer.get(payerId) ?? [])
+    const held =
+      payerId === undefined
+        ? [...waiting.values()]
+        : listSharers(book, payerId).flatMap((one) => byPayer.get(one) ?? [])
     return held
       .filter(({ id }) => waiting.has(id))
       .slice(0, waitingShown)
@@ -54,12 +59,17 @@ const ownBill = readOfGroup({
   scope: ofBook,
   run({ state }, { bookId, guestId }) {
     const book = state.books.get(bookId)
-    const paddle = book?.paddleOf(guestId)
+    const paddle = book?.paddleOf(guestId)?.main
     const account = book && viewAccount(state, book, paddle?.bidderId ?? guestId)
     if (book === undefined || account === undefined) return undefined
     const { appeals, donations = appeals.size > 0 || book.sale?.terms.mode === 'silent' } = givingOf(book)
     const unpaidCover = (paddle && findUnpaidCover(book, paddle.bidderId)?.total) ?? 0
-    return { account, unpaidCover, mayWinMore: (paddle?.claimed ?? 0) > 0, asksForGifts: donations }
+    return {
+      account,
+      unpaidCover,
+      mayWinMore: paddle?.party.some(({ claimed }) => claimed > 0) === true,
+      asksForGifts: donations,
+    }
   },
 })
 
