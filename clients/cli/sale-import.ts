@@ -164,7 +164,12 @@ export async function importCatalogue(
   const catalogue = await openFile(file, currency, options)
   const photos = options.pictures === undefined ? [] : listPhotos(options.pictures)
   const { existing, staff } = await readExisting(target, sale, isDryRun)
-  const proposed = proposeMapping(catalogue, { currency, unknown: 'public', existing })
+  const proposed = proposeMapping(catalogue, {
+    currency,
+    unknown: 'public',
+    existing,
+    sections: sale.sections,
+  })
   const mapping = { ...applyChoices(proposed, options), ...readAmountOptions(options), sale }
   if (mapping.columns.length > 0) note(io, formatColumns(mapping))
 

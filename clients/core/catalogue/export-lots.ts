@@ -115,6 +115,7 @@ export function layOutLots(views: readonly AuctionView[], { terms, winners }: St
   const items = alignCells(views.map((view) => listItemCells(view, name)))
   const secrets = alignCells(lots.map((lot) => listStaffCells(terms?.get(lot.lot) ?? lot, currency)))
   const hasClasses = lots.some(({ chargeClass }) => chargeClass !== undefined)
+  const hasSections = lots.some(({ section }) => section !== undefined)
   const hasFees = lots.some(({ lotFee }) => lotFee !== undefined)
   const rows = lots.map((lot, at): OutputCell[] => {
     const buyer = winners?.get(lot.lot)
@@ -127,6 +128,7 @@ export function layOutLots(views: readonly AuctionView[], { terms, winners }: St
       ...(hasClasses ? [lot.chargeClass] : []),
       ...(hasFees ? [formatCell(lot.lotFee, currency)] : []),
       lot.tags?.join(';'),
+      ...(hasSections ? [lot.section] : []),
       ...(items.rows[at] ?? []),
       status,
       formatCell(hammerPrice, currency),
@@ -149,6 +151,7 @@ export function layOutLots(views: readonly AuctionView[], { terms, winners }: St
     name: 'Catalogue',
     headings: [
       ...first,
+      ...(hasSections ? ['section'] : []),
       ...items.headings,
       ...resultColumns.slice(0, 3),
       ...secrets.headings,

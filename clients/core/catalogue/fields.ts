@@ -38,6 +38,11 @@ const headings = {
     '(lot|bidding|auction)?(closes|close|closing|ends?)(at|time|date(and)?(time)?)?|((hora|fecha)de)?cierre',
   ],
   status: ['status', '(lot|item|donation)status|estado(del?(lote|articulo))?|estatus'],
+  section: [
+    'section',
+    '(auction|sale|lot|item)section|section(name|title|id)|closing(group|section)|seccion(del?(lote|(la)?subasta))?',
+    '(sale|auction)?(session|day)|sesion|table|mesa|(auction)?type|silent(or)?live|live(or)?silent',
+  ],
   fee: ['fee', 'lotfee|(tarifa|cargo)(del|por)lote'],
   chargeclass: [
     'charges?class',

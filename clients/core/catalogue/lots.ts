@@ -29,6 +29,7 @@ export interface FileLot {
   /** One step for all prices. */
   readonly increment?: Amount | null
   readonly lotFee?: Amount | null
+  readonly section?: string | null
   /** As the file spells it. */
   readonly chargeClass?: string
   readonly estimate?: string | { readonly low: Amount; readonly high: Amount } | null
@@ -59,6 +60,7 @@ export interface LotTerms {
   readonly increments?: IncrementTable
   readonly chargeClass?: string
   readonly lotFee?: Amount
+  readonly section?: string
   readonly related?: readonly string[]
   readonly opensAt?: number
   readonly durationMs?: number

@@ -21,6 +21,7 @@ import {
 } from './fields.ts'
 import { detailNames, readItem, type SaleLot, toText } from './lots.ts'
 import { isPrivateHeading, mentionsReserve, type PrivateValue, privateValueFinder } from './private-data.ts'
+import { matchSection } from './sections.ts'
 
 /**
  * A field of the lot, or: `public`, a fact on the lot's page; `private`, a text that only staff see; `skip`, not imported;
@@ -62,7 +63,7 @@ export interface Mapping {
   /** The opening bid of a lot that has only a value, as a percentage of it. Default: such a lot is an error. */
   readonly valuePercent?: number
   /** Gives the day and the time zone of closing times, and the increments to which opening bids are rounded. */
-  readonly sale?: Pick<SaleBody, 'closesAt' | 'increments' | 'mode' | 'timeZone'>
+  readonly sale?: Pick<SaleBody, 'closesAt' | 'increments' | 'mode' | 'sections' | 'timeZone'>
   /** Allows a file without titles or opening bids, which can only update lots. */
   readonly isUpdate?: boolean
 }
@@ -73,6 +74,8 @@ interface MappingOptions {
   readonly unknown: 'private' | 'public'
   /** The lots that the sale has, from `readSaleLots`. A column keeps the visibility that it has in them. */
   readonly existing?: readonly SaleLot[]
+  /** The sale's sections. Without any, a column called "Section" is an unknown column. */
+  readonly sections?: SaleBody['sections']
 }
 
 type Proposal = Pick<MappedColumn, 'target' | 'language' | 'reason'>
@@ -183,13 +186,14 @@ function isAmountHeading(heading: string, currency: string): boolean {
 /** Gives each field to the column whose heading fits it best. */
 function proposeFields(
   columns: readonly Scanned[],
-  { currency, existing = [] }: MappingOptions,
+  { currency, existing = [], sections }: MappingOptions,
   stored: StoredNames,
   proposals: Map<Scanned, Proposal>,
 ): void {
   const matches = columns.flatMap((column) => {
     const match = proposals.has(column) ? undefined : matchHeading(column.heading, currency)
     if (match === undefined) return []
+    if (match.field === 'section' && !namesSections(column, match.rank, sections)) return []
     const isNumbers = /^(item|articulo|tag)$/.test(column.key) && isMostly(column, readLotNumber)
     if (isNumbers) return [{ column, ...match, field: 'lot' as const, rank: vagueRank - 1 }]
     return fitsValues(column, match.field, match.rank, currency) ? [{ column, ...match }] : []
@@ -216,6 +220,11 @@ function proposeFields(
   const texts = new Set(description.values)
   if (existing.length === 0 || existing.some(({ title }) => texts.has(title)))
     proposals.set(description, { target: 'title' })
+}
+
+/** Headings such as "Table" and "Day" often mean something else, so their values must name sections. */
+function namesSections(column: Scanned, rank: number, sections: SaleBody['sections']): boolean {
+  return sections !== undefined && (rank < 2 || isMostly(column, (text) => matchSection(text, sections)))
 }
 
 function isMostly({ values }: Scanned, test: (text: string) => unknown): boolean {

@@ -158,6 +158,7 @@ export function mergeLot(
     // A lot opens a moment after its duration was worked out.
     ...(Math.abs((lot.closesAt ?? 0) - (findOwnClose(old) ?? 0)) >= 30_000 && { closesAt: lot.closesAt }),
     ...(lot.chargeClass !== undefined && { chargeClass: lot.chargeClass || null }),
+    section: lot.section,
     ...(lot.lotFee !== undefined && { lotFee: lot.lotFee }),
     ...(lot.tags &&
       !isSame([...new Set(splitTags(old.tags?.join(';') ?? ''))], lot.tags) && { tags: lot.tags }),

@@ -24,6 +24,7 @@ type ErrorCode =
   | 'amount_too_low'
   | 'cells_conflict'
   | 'time_invalid'
+  | 'section_unknown'
   | 'text_too_long'
   | 'text_hidden'
   | 'too_many'

@@ -27,6 +27,7 @@ import { type MappedColumn, type Mapping, withoutPrefix } from './mapping.ts'
 import { checkMapping } from './mapping-checks.ts'
 import { isOtherRow } from './other-rows.ts'
 import { cellProblem, groupNotices, type Problem } from './problems.ts'
+import { matchSection } from './sections.ts'
 
 export interface FileLots {
   /** The rows without errors, in the order of the file. */
@@ -288,6 +289,9 @@ class RowReader {
       case 'closes':
         if (text !== '' && !meansNone(text)) this.#readClose(column, draft)
         return
+      case 'section':
+        this.#readSection(column, draft, text)
+        return
       case 'contact':
         // The list of donors finds contact details by these words.
         draft.private[/donor|donante|^contact/i.test(name) ? name : `Donor contact: ${name}`] = text
@@ -317,6 +321,19 @@ class RowReader {
       default:
         if (privateFields.includes(target as Field)) draft.private[target] = text
     }
+  }
+
+  #readSection(column: MappedColumn, draft: Draft, text: string): void {
+    const { sections = [] } = this.#mapping.sale ?? {}
+    draft.section = matchSection(text, sections)?.id ?? null
+    if (draft.section !== null || text === '' || meansNone(text)) return
+    const titles = sections.map(({ title }) => title).join(', ') || '–'
+    this.#fail(
+      'section_unknown',
+      column,
+      `is not one of the sale's sections (${titles}): add it to the sale first`,
+      titles,
+    )
   }
 
   #readClose(column: MappedColumn, draft: Draft): void {

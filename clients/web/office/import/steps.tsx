@@ -155,6 +155,7 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
     const proposal = proposeMapping(applyFixes(table, fixes.value), {
       currency: sale.currency,
       unknown: 'private',
+      sections: sale.sections,
       existing,
     })
     const columns = proposal.columns.map((column) => applyChoice(column, choices.find(column)))
@@ -167,7 +168,7 @@ function Mapped(props: WithLots & { readonly table: CatalogueFile }): JSX.Elemen
     const fixed = applyFixes({ ...table, columns: mapping.columns }, fixes.value)
     const read = readLots(fixed, mapping)
     return { columns, fixed, mapping, read: { ...read, lots: withAnswers(read.lots, answers.value) } }
-  }, [table, existing, choices.version, amounts.value, fixes.value, answers.value])
+  }, [table, existing, sale.version, choices.version, amounts.value, fixes.value, answers.value])
   function addLetters(): void {
     fixes.value = addFixes(fixes.value, letterRepeats(fixed, read.errors))
   }
