@@ -1,7 +1,16 @@
 /** The responses with which a page shows part of a large catalogue. Source: docs/reference/protocol.md, "Browsing a catalogue". */
 import { z } from 'zod'
 import { auctionView } from './auction-view.ts'
-import { amount, count } from './fields.ts'
+import { amount, count, instantMs } from './fields.ts'
+
+const sectionSummary = z.strictObject({
+  id: z.string().describe('`~` stands for the lots without a section'),
+  count: count.describe('Withdrawn lots do not count'),
+  scheduled: count,
+  over: count,
+  closesAt: instantMs.exactOptional().describe('When its next timed lot closes'),
+})
+export type SectionSummary = z.infer<typeof sectionSummary>
 
 const summary = z.strictObject({
   version: z.string().describe('Changes when a lot is added, or when its text changes'),
@@ -15,7 +24,10 @@ const summary = z.strictObject({
   front: z
     .string()
     .exactOptional()
-    .describe('The next lot to close, or else to open. Absent in a silent auction'),
+    .describe(
+      'The next lot to close, or else to open. In a silent auction, only a live lot that is being called',
+    ),
+  sections: z.array(sectionSummary).exactOptional().describe('The sections that have lots'),
 })
 export type CatalogueSummary = z.infer<typeof summary>
 

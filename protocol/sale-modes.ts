@@ -9,6 +9,8 @@ import { digitsOf, type IncrementTable } from './money.ts'
 export const saleModes = ['silent', 'live'] as const
 export type SaleMode = (typeof saleModes)[number]
 
+/** Chooses the lots that have no section. No section can have this id. */
+export const otherLots = '~'
 export const sectionsMax = 30
 export const sectionIdPattern = /^[\w-]{1,40}$/
 

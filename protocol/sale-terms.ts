@@ -5,6 +5,7 @@
  */
 
 import { z } from 'zod'
+import { eveningBodies } from './evening.ts'
 import {
   amount,
   charges,
@@ -23,7 +24,7 @@ import { lotBatch } from './lot-batch.ts'
 import { imageFault } from './lot-details.ts'
 import { timeZoneError } from './organisation.ts'
 import { saleModes } from './sale-modes.ts'
-import { sectionId, sections } from './sections.ts'
+import { chosenSection as section, sections } from './sections.ts'
 import { visibleTextFault } from './visible-text.ts'
 
 /** Text that may span several lines. Line breaks come out as `\n`. */
@@ -177,12 +178,9 @@ const version = integer(1, Number.MAX_SAFE_INTEGER, '')
   .exactOptional()
   .describe("The request is refused with `state_changed` unless this is the sale's current version")
 const reason = line(limits.reasonLengthMax).exactOptional()
-const section = sectionId
-  .nullable()
-  .exactOptional()
-  .describe('Changes only the lots of this section. `null` chooses the lots without a section')
 
 export const saleBodies = {
+  ...eveningBodies,
   /** POST /sales */
   createSale: z.object({
     title,

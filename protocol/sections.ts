@@ -2,10 +2,15 @@
 import { z } from 'zod'
 import { line, timestampMs } from './fields.ts'
 import { titleLengthMax } from './limits.ts'
-import { saleModes, sectionIdPattern, sectionsMax } from './sale-modes.ts'
+import { otherLots, saleModes, sectionIdPattern, sectionsMax } from './sale-modes.ts'
 
 const idError = 'must be the id of a section: 1 to 40 letters, digits, hyphens or underscores'
 export const sectionId = z.string({ error: idError }).regex(sectionIdPattern, { error: idError })
+
+export const chosenSection = z
+  .union([sectionId, z.literal(otherLots)], { error: idError })
+  .exactOptional()
+  .describe('Only the lots of this section. `~` chooses the lots without a section')
 
 const option = z.boolean({ error: 'must be true or false' }).exactOptional()
 

@@ -255,7 +255,7 @@ const saleEvents = {
       type: z.literal('announced'),
       saleId,
       serverTime: instantMs,
-      lot: z.string(),
+      lot: z.string().describe('Empty if the announcement concerns the whole sale'),
       kind: z.enum(['fair_warning', 'note']),
       text: z.string(),
     })

@@ -2,6 +2,7 @@
 import type { GivingBody, ProgressBody } from './billing/giving.ts'
 import type { InvoiceBody } from './billing/invoices.ts'
 import type { CatalogueSummary } from './browsing.ts'
+import type { EveningBody } from './evening.ts'
 import type { IncidentsBody } from './incidents.ts'
 import type { WatchersBody } from './page-answers.ts'
 import type { ReachedLimitsBody } from './reached-limits.ts'
@@ -10,6 +11,7 @@ import type { PaddleBody } from './sale-answers.ts'
 /** A topic is named `KIND/ID`. A number or a text only says that something has changed. */
 export interface TopicValues {
   readonly catalogue: CatalogueSummary
+  readonly evening: EveningBody
   readonly giving: GivingBody
   readonly progress: ProgressBody
   readonly raised: Pick<ProgressBody, 'raised'>

@@ -155,7 +155,7 @@ class Printer {
         return `${at}  lot ${plain(event.lot)}: edited to version ${event.version}`
       case 'announced': {
         const what = event.kind === 'fair_warning' ? 'fair warning: ' : ''
-        return `${at}  lot ${plain(event.lot)}: ${what}${plain(event.text)}`
+        return `${at}  ${event.lot === '' ? 'everyone' : `lot ${plain(event.lot)}`}: ${what}${plain(event.text)}`
       }
       case 'outbid':
       case 'won':

@@ -1,5 +1,6 @@
 /** Operations on all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5. */
 import { saleChangeBody } from '../sale-answers.ts'
+import { eveningOperations } from './evening.ts'
 import { decided, type Operation } from './operation.ts'
 
 const onSale = {
@@ -15,6 +16,7 @@ const onSale = {
 } as const
 
 export const wholeSaleOperations = {
+  ...eveningOperations,
   extendSale: {
     ...onSale,
     path: '/sales/:id/extend',

@@ -3,7 +3,7 @@
 import type { AuctionView } from '../../protocol/auction-view.ts'
 import type { AuctionId, SaleId } from '../../protocol/ids.ts'
 import { lotOfId } from '../../protocol/lots.ts'
-import { type Cluster, reads, type SaleView } from '../../state-cluster/index.ts'
+import { type Cluster, reads, type SaleView, termsOfSection } from '../../state-cluster/index.ts'
 import { hasRole, type Identity } from '../auth/auth.ts'
 import { wireView } from '../frames.ts'
 import { isStaff, may } from './policy.ts'
@@ -15,10 +15,14 @@ interface Caller {
 
 /**
  * Whether a member of the sale's staff sees reserves at the desk and in the auctioneer's book. Auctioneers do
- * only in a live sale, which they cannot call without them.
+ * only in a live sale or section, which they cannot call without them.
  */
-export function maySeeDeskReserves(identity: Identity, sale: SaleView): boolean {
-  return may(identity, sale.terms.mode === 'live' ? 'desk.read' : 'reserves.read', sale)
+export function maySeeDeskReserves(identity: Identity, sale: SaleView, section: string | undefined): boolean {
+  return may(
+    identity,
+    termsOfSection(sale.terms, section).mode === 'live' ? 'desk.read' : 'reserves.read',
+    sale,
+  )
 }
 
 export const maySeeSale = (identity: Identity | undefined, sale: SaleView): boolean =>

@@ -16,6 +16,7 @@ import { matchWords, type SearchText, searchTextOf } from '../../protocol/search
 import { type Cluster, reads, type SaleView } from '../../state-cluster/index.ts'
 import { wireView } from '../frames.ts'
 import { SharedRead } from '../ws/shared-read.ts'
+import { findSectionId, summariseSections } from './section-summaries.ts'
 
 const lotsPerRead = 100
 
@@ -65,7 +66,7 @@ function buildEntry(view: AuctionView, known: Entry | undefined): Entry {
     text: { id: view.id, title, tags, item: JSON.parse(brief) },
     words: searchTextOf(view),
     lowEstimate: typeof estimate === 'object' ? estimate.low : view.openingBid,
-    hash: hashText(JSON.stringify([view.id, title, tags, item])),
+    hash: hashText(JSON.stringify([view.id, title, tags, item, view.section])),
     prices,
   }
 }
@@ -116,8 +117,8 @@ export class SaleIndex {
   }
 
   /** Returns the matching lots as ranges. */
-  search({ max, q, show, sort, tag }: HttpQueryOf<'lotIndex'>): string {
-    if ((max ?? q ?? show ?? sort ?? tag) === undefined) return this.#describeTexts().ranges
+  search({ max, q, section, show, sort, tag }: HttpQueryOf<'lotIndex'>): string {
+    if ((max ?? q ?? section ?? show ?? sort ?? tag) === undefined) return this.#describeTexts().ranges
     const hasWords = matchWords(q ?? '')
     const found = [...this.#entries.values()]
       .filter(
@@ -125,6 +126,7 @@ export class SaleIndex {
           (show === undefined || parts[show](one.prices)) && (max === undefined || one.lowEstimate <= max),
       )
       .filter(({ text }) => tag === undefined || text.tags.some((one) => one.toLowerCase().startsWith(tag)))
+      .filter(({ prices }) => section === undefined || findSectionId(this.#sale, prices) === section)
       .filter(({ words }) => hasWords(words))
     if (sort !== undefined) found.sort(orders[sort])
     return writeLotRanges(found.map(({ number }) => number))
@@ -154,8 +156,19 @@ export class SaleIndex {
     }
     const { cancelled, open, passed, scheduled, sold } = counts
     const [first] = this.#entries.values()
-    const front = this.#sale.terms.mode !== 'silent' && (closing ?? opening)
+    const { mode, sections } = this.#sale.terms
+    const entries = sections && [...this.#entries.values()]
+    const called = entries?.find(
+      ({ prices }) => prices.live && prices.status !== 'scheduled' && !isEnded(prices),
+    )
+    const front = called ?? (mode !== 'silent' && (closing ?? opening))
     return {
+      ...(entries && {
+        sections: summariseSections(
+          this.#sale,
+          entries.map(({ prices }) => prices),
+        ),
+      }),
       ...{ version: this.version, count: this.#entries.size, scheduled, open, sold, hammer },
       over: sold + passed + cancelled,
       ...(first && { first: first.number }),

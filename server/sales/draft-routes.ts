@@ -20,11 +20,12 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { actorOf, propose } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import { eveningHandlers } from './evening-routes.ts'
 import { groupOf, lotsPerPage } from './routes.ts'
 import { buildSalePatch, findTaxRateFault, findTimeZoneFault, keepTaxRules, saleBody } from './sale-bodies.ts'
 import { finishTask, wholeSaleHandlers } from './whole-sale-routes.ts'
 
-export function draftHandlers({ config }: { readonly config: Pick<ServerConfig, 'serverId'> }) {
+export function draftHandlers({ config }: { readonly config: Pick<ServerConfig, 'serverId' | 'smtpUrl'> }) {
   return {
     editSale: (call, body, { id }) => editSale(call, id, body),
     publishSale: (call, body, { id }) => publishSale(call, id, body, config.serverId as ServerId),
@@ -32,6 +33,7 @@ export function draftHandlers({ config }: { readonly config: Pick<ServerConfig, 
     listCatalogue: (call, _, sale) => listCatalogue(call, sale),
     showTerms,
     ...wholeSaleHandlers,
+    ...eveningHandlers(config),
   } satisfies Partial<Handlers>
 }
 

@@ -101,7 +101,8 @@ async function showDesk(context: Context, call: Call, sale: SaleView): Promise<H
   const describe = await readHolders(context, call, sale, [...writtenBids, current ?? {}])
   return jsonAnswer(200, {
     auction: wireView(desk.auction),
-    ...(maySeeDeskReserves(identityOf(call), sale) && reserve !== undefined && { reserve }),
+    ...(maySeeDeskReserves(identityOf(call), sale, desk.auction.section) &&
+      reserve !== undefined && { reserve }),
     ...(current && {
       current: {
         amount: current.amount,

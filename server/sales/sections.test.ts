@@ -33,7 +33,12 @@ async function openGala(terms: object = {}, ofWine: object = {}) {
   const token = await house.tokenFor('ann', 'bidder')
   await house.ask(`${path}/paddle`, { token, body: {} })
   const bid = async (number: number) =>
-    (await house.ask(`${lot(number)}/bids`, { token, body: { amount: 2_000, kind: 'max' } })).body
+    (
+      await house.ask('/bids', {
+        token,
+        body: { auctionId: `${body['id']}:${number}`, amount: 2_000, kind: 'max' },
+      })
+    ).body
   async function readCloses(): Promise<(number | string)[]> {
     const views = (await house.ask(`${path}/lots`, { token: seller })).body['lots'] as AuctionView[]
     return views.map(({ closesAt, live, status }) =>
@@ -102,14 +107,14 @@ test('SECTION4: a moved lot takes the mode and times of its section, and keeps i
 test('SECTION5: a section is extended, closed and reopened alone', async () => {
   const { at, path, readCloses } = await openGala()
   await post(`${path}/extend`, { section: 'wine', byMs: 10 * minuteMs })
-  await post(`${path}/extend`, { section: null, byMs: 5 * minuteMs })
+  await post(`${path}/extend`, { section: '~', byMs: 5 * minuteMs })
   expect(await readCloses()).toEqual([70, 125, 71, 126, 'live'])
   expect((await post(`${path}/close`, { section: 'beer' })).body['detail']).toContain('no such section')
   await post(`${path}/close`, { section: 'wine' })
   const { body } = await post(`${path}/extend`, { byMs: 5 * minuteMs })
   expect(body['sale']).toMatchObject({ closesAt: at(130), sections: [{ closesAt: at(70) }, {}] })
   expect(await readCloses()).toEqual(['passed', 130, 'passed', 131, 'live'])
-  await post(`${path}/close`, { section: null })
+  await post(`${path}/close`, { section: '~' })
   await post(`${path}/reopen`, { section: 'wine', forMs: minuteMs, reason: 'Too early' })
   expect(await readCloses()).toEqual([70, 'passed', 71, 'passed', 'live'])
 })
@@ -133,4 +138,22 @@ test.each([
   const { bid, readCloses } = await openGala({ softClose }, ofWine)
   await bid(number)
   expect(await readCloses()).toEqual(closes)
+})
+
+test('SECTION8: the index summarises and filters by section, and features a live lot once it is called', async () => {
+  const { at, lot, path } = await openGala()
+  await post(`${lot(1)}/close`)
+  const { body } = await house.ask(`${path}/index?section=wine`)
+  const sections = [
+    { id: 'wine', count: 2, over: 1, closesAt: at(61) },
+    { id: 'stage', count: 1, scheduled: 1 },
+    { id: '~', count: 2, over: 0, closesAt: at(120) },
+  ]
+  expect(body).toMatchObject({ lots: '1,3', summary: { sections } })
+  expect(body['summary']).not.toHaveProperty('front')
+  await post(`${lot(5)}/open`)
+  expect((await house.ask(`${path}/index?section=~`)).body).toMatchObject({
+    lots: '2,4',
+    summary: { front: '5' },
+  })
 })

@@ -1,6 +1,7 @@
 /** The handlers that change all lots of a sale. Source: docs/reference/spec.md WHOLE1 to WHOLE5. */
 import type { SaleId } from '../../protocol/ids.ts'
 import type { SaleChangeBody } from '../../protocol/sale-answers.ts'
+import { otherLots } from '../../protocol/sale-modes.ts'
 import { type Command, noSection } from '../../state-cluster/index.ts'
 import { findSale } from '../access/sale-access.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
@@ -12,8 +13,8 @@ import { saleBody } from './sale-bodies.ts'
 
 type Control = Pick<
   Extract<Command, { type: 'control_sale' }>,
-  'action' | 'endedWithinMs' | 'reason' | 'spanMs' | 'version'
-> & { readonly section?: string | null }
+  'action' | 'endedWithinMs' | 'reason' | 'section' | 'spanMs' | 'version'
+>
 
 export const wholeSaleHandlers = {
   extendSale: (call, { byMs, ...body }, { id }) =>
@@ -39,7 +40,10 @@ export async function finishTask(
 }
 
 async function control(call: Call, saleId: SaleId, { section, ...rest }: Control): Promise<HttpAnswer> {
-  const fields = { ...rest, ...(section !== undefined && { section: section ?? noSection }) }
+  const fields = {
+    ...rest,
+    ...(section !== undefined && { section: section === otherLots ? noSection : section }),
+  }
   const reply = await finishTask(call, saleId, { type: 'control_sale', ...actorOf(call), saleId, ...fields })
   if (!reply.ok) return rejectionAnswer(reply)
   const sale = await findSale(call, saleId)

@@ -80,6 +80,7 @@ export const sources: { readonly [Kind in TopicKind]: Source<TopicValues[Kind]> 
     everyMs: 500,
     read: async (reading) => (await run<CatalogueIndex>('searchLots', reading))?.summary ?? null,
   },
+  evening: { everyMs: 500, read: (reading) => run('showEvening', reading) },
   giving: { everyMs: 1_000, read: (reading) => run('showGiving', reading) },
   progress: { everyMs: 1_000, read: (reading) => run('showProgress', reading) },
   raised: {

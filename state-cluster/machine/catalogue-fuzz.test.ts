@@ -4,6 +4,7 @@ import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
 import { decodeEntry, type EntryTuple } from './commands.ts'
 import type { Command, StreamEvent } from './domain.ts'
 import { followsSchedule } from './domains/auctions/sales/schedule.ts'
+import { termsOfSection } from './domains/auctions/sales/sections/terms.ts'
 import { termsFault } from './domains/auctions/terms.ts'
 import { replayAuction } from './domains/ledger/replay.ts'
 import { limits } from './limits.ts'
@@ -32,14 +33,17 @@ const low = {
 /** The lots that would close before an earlier lot of their schedule, or too soon after it. */
 function findMisplaced({ atMs, state }: Sale) {
   return state.sales.after(undefined, state.sales.size).flatMap((sale) => {
-    const { closesEveryMs } = sale.terms
-    if (closesEveryMs === undefined || sale.isBusy || sale.arrangement?.work !== undefined) return []
+    if (sale.isBusy || sale.arrangement?.work !== undefined) return []
     const lots = sale
       .lotsAfter(undefined, sale.lots.size)
       .flatMap((id) => state.auctions.inMemory(id) ?? [])
       .filter((lot) => followsSchedule(lot) && !lot.hasEnded && lot.closesAtMs > atMs)
     return lots
-      .filter((lot, at) => lot.closesAtMs < (lots[at - 1]?.closesAtMs ?? 0) + closesEveryMs)
+      .filter(({ closesAtMs, terms: { section } }, at) => {
+        const { closesEveryMs = -Infinity } = termsOfSection(sale.terms, section)
+        const previous = lots.slice(0, at).findLast((lot) => lot.terms.section === section)
+        return closesAtMs < (previous?.closesAtMs ?? 0) + closesEveryMs
+      })
       .map(({ id }) => id)
   })
 }
@@ -82,6 +86,7 @@ function play(seed: number, seen: Set<string>) {
     auctionId,
   })
   const stream = new CatalogueStream(seed, scene)
+  stream.hasSections = seed % 3 === 0
   const events: StreamEvent[] = []
   for (let at = 0; at < 400; at++) {
     const applied = stream.step()

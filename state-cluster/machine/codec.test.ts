@@ -29,7 +29,7 @@ import { recordResale } from './testing/resale.ts'
 import { restored } from './testing/restored.ts'
 import { Sale, startMs } from './testing/sale.ts'
 import { Stream } from './testing/streams.ts'
-import { wholeSaleCommands } from './testing/whole-sale.ts'
+import { eveningCommands, wholeSaleCommands } from './testing/whole-sale.ts'
 
 const packr = new Packr({ useRecords: false })
 const unpackr = new Unpackr({ useRecords: false })
@@ -72,6 +72,7 @@ function entries(count = 1_500, seed = 1) {
       ...accessCommands,
       ...invoiceCommands(),
       ...wholeSaleCommands(),
+      ...eveningCommands(),
       ...cardCommands(),
       ...givingCommands(),
       ...guestCommands,
@@ -401,6 +402,9 @@ describe('entries', () => {
       use_sign_in_link: 211,
       set_sale_staff: 212,
       revoke_links: 213,
+      announce_sale: 608,
+      end_announcement: 609,
+      switch_projector: 610,
       control_sale: 432,
       continue_sale_task: 433,
       set_aside: 352,

@@ -12,7 +12,7 @@
  *   #/office/people[/SALE], #/office/staff, #/office/organisation, #/office/consignors, #/office/setup, #/office/ready
  *   #/manage/SALE/checkout, #/manage/SALE/invoices, #/manage/SALE/settlement
  *   #/manage/SALE/giving, #/manage/SALE/print    #/projector/SALE   the total raised, for the room
- *   #/manage/SALE/jobs, #/manage/SALE/history, #/manage/SALE/door
+ *   #/manage/SALE/jobs, #/manage/SALE/history, #/manage/SALE/evening, #/manage/SALE/door
  *   #/invoice/ID                a buyer's invoice  #/manage/ID/invoice   the same invoice for staff
  *   #/card/SALE                 saves a card       #/office/payments     the payment problems
  *   #/office/welcome, new-sale, lots/SALE, guests/SALE, publish/SALE     the guided first run
@@ -50,6 +50,7 @@ const manageSections = [
   'letters',
   'settlement',
   'invoice',
+  'evening',
   'giving',
   'door',
   'print',

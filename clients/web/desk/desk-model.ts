@@ -35,13 +35,17 @@ export const isRunning = ({ status }: AuctionView): boolean => status === 'open'
 export function lotAtRostrum(lots: SaleLots, current: AuctionId | undefined): AuctionView | undefined {
   const now = current && lots.get(current)
   const next = lots.front(current)
-  if (now !== undefined) return next !== undefined && isRunning(next) ? next : now
+  if (now !== undefined && lots.staged.includes(now))
+    return next !== undefined && isRunning(next) ? next : now
   // A finished sale shows its last lot, which is known only once the whole catalogue has loaded.
-  return next ?? (lots.isComplete ? lots.all.at(-1) : undefined)
+  return next ?? (lots.isComplete ? lots.staged.at(-1) : undefined)
 }
 
 /** The lot that is opened next: the one at the rostrum, or the first after it in the catalogue that has not opened. */
-export function lotToOpen({ all }: SaleLots, current: AuctionView | undefined): AuctionView | undefined {
+export function lotToOpen(
+  { staged: all }: SaleLots,
+  current: AuctionView | undefined,
+): AuctionView | undefined {
   if (current === undefined) return all.find(({ status }) => status === 'scheduled')
   if (current.status === 'scheduled') return current
   if (!isEnded(current)) return undefined

@@ -17,6 +17,7 @@ import { useLoad } from '../base/ui/load.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { sentenceOf } from '../base/words.ts'
 import { sumLots } from '../sale/sale-lots.ts'
+import { hasLiveLots } from '../sale/sale-words.ts'
 import { Clerk } from './clerk.ts'
 import { Console } from './console.tsx'
 import { PaperResults } from './paper-results.tsx'
@@ -54,7 +55,7 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
   const clerk = useMemo(() => new Clerk(http, rostrum), [rostrum])
   const tabs = [
     ['console', t`Rostrum`],
-    ...(sale.mode === 'live' ? [['written', t`Written bids`] as const] : []),
+    ...(hasLiveLots(sale) ? [['written', t`Written bids`] as const] : []),
     ['paper', t`Paper results`],
   ] as const
   const tab = useSignal<(typeof tabs)[number][0]>('console')
@@ -67,7 +68,7 @@ function Desk({ sale, rostrum }: DeskProps): JSX.Element {
           <Progress sale={sale} rostrum={rostrum} results={results} />
         </div>
         <nav class="desk-tabs" aria-label={t`Desk`}>
-          {sale.mode !== undefined &&
+          {(sale.mode ?? sale.sections) !== undefined &&
             tabs.map(([name, label]) => (
               <button
                 key={name}

@@ -18,6 +18,8 @@ import { QrCode } from '../base/ui/qr-code.tsx'
 import { usePushed, useReloaded } from '../base/ui/use-pushed.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { momentInWords } from '../base/words.ts'
+import { RoomPage } from '../desk/room-page.tsx'
+import { NextCloses } from '../evening/section-list.tsx'
 import { GoalBar } from './goal-bar.tsx'
 import './projector.css'
 
@@ -25,7 +27,13 @@ const lotsPerTurn = 6
 const appealsShown = 2
 const turnMs = 8_000
 
+/** Staff choose the screen under "Run the sale". */
 export function ProjectorPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+  const Screen = usePushed('evening', saleId)?.projector === 'lot' ? RoomPage : TotalsScreen
+  return <Screen saleId={saleId} />
+}
+
+function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const { http, session, identity } = useApp()
   const isStale = useSignal(false)
   useEffect(
@@ -65,7 +73,8 @@ export function ProjectorPage({ saleId }: { readonly saleId: SaleId }): JSX.Elem
           <div class="projector-code">
             <QrCode text={url} label={t`Scan to bid or give`} />
             <strong>{t`Scan to bid or give`}</strong>
-            {sale?.closesAt !== undefined && (
+            {sale?.sections && <NextCloses sale={sale} />}
+            {sale?.closesAt !== undefined && !sale.sections && (
               <p>
                 {sale.pausedAt ? t`Paused` : t`Bidding closes ${momentInWords(sale.closesAt, sale.timeZone)}`}
               </p>

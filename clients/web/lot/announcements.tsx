@@ -4,8 +4,10 @@
  * A warning applies to one asking price, so a new bid, a retracted bid or the end of the lot clears it.
  * Source: spec SALE5, CLERK1.
  */
+
+import { signal } from '@preact/signals'
 import type { JSX } from 'preact'
-import { useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { StreamEventBody } from '../../../protocol/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
@@ -14,6 +16,9 @@ import { Icon } from '../base/ui/icon.tsx'
 import { timeInWords } from '../base/words.ts'
 
 const notesShown = 3
+
+/** The time of the latest note that was shown beside its lot. The sale's announcement bar does not repeat it. */
+export const lastNoteShown = signal(0)
 
 export type Announced = Extract<StreamEventBody, { readonly type: 'announced' }>
 
@@ -26,6 +31,10 @@ interface AnnouncementsProps {
 export function Announcements({ said, auction }: AnnouncementsProps): JSX.Element {
   const warning = said.findLast(({ kind }) => kind === 'fair_warning')
   const notes = said.filter(({ kind }) => kind !== 'fair_warning').slice(-notesShown)
+  const latestAt = notes.at(-1)?.serverTime
+  useLayoutEffect(() => {
+    if (latestAt !== undefined) lastNoteShown.value = latestAt
+  }, [latestAt])
   const seen = useRef({ bidCount: auction.bidCount, cleared: undefined as Announced | undefined }).current
   if (auction.bidCount !== seen.bidCount || isEnded(auction)) seen.cleared = warning
   seen.bidCount = auction.bidCount

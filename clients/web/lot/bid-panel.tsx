@@ -9,6 +9,7 @@ import { t } from '../base/text.ts'
 import { Money } from '../base/ui/money.tsx'
 import { headline } from '../browse/auction-card.ts'
 import type { SaleVisit } from '../sale/sale-visit.ts'
+import { findSection } from '../sale/sale-words.ts'
 import { type Announced, Announcements } from './announcements.tsx'
 import { Banner } from './banner.tsx'
 import { BidForm } from './bid-form.tsx'
@@ -48,6 +49,7 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
   const isBidder = identity?.roles.includes('bidder') === true && identity.id !== auction.sellerId
   const isLoading = visit !== undefined && (visit.sale === undefined || (isBidder && !isKnown(visit)))
   const hasForm = onJoin !== undefined || (isBidder && (isLoading || visit?.isAdmitted !== false))
+  const isRoomOnly = auction.live && findSection(visit?.sale, auction.section)?.roomOnly
   const { askingBid, openingBid, schedule } = auction
   return (
     <section class="lot-panel" aria-label={t`Bidding`} data-stale={stale || undefined}>
@@ -65,7 +67,8 @@ export function BidPanel(props: BidPanelProps): JSX.Element | null {
       )}
       <Announcements said={said} auction={auction} />
       <Banner line={props.standing ?? standingOf(state)} />
-      {hasForm && takesBids(auction) && (
+      {isRoomOnly && takesBids(auction) && <p>{t`Raise your paddle in the room to bid on this lot.`}</p>}
+      {hasForm && !isRoomOnly && takesBids(auction) && (
         <BidForm
           feed={feed}
           context={contextOf(auction, state.you)}

@@ -20,7 +20,7 @@ export async function loadPreview({ http }: App, id: AuctionId): Promise<JSX.Ele
     const side = (
       <div class="lot-panel">
         <Price auction={auction} isStale={false} alias={undefined} />
-        {sale.mode !== 'live' && (
+        {!auction.live && (
           <Terms rows={[[t`Bidding closes`, momentInWords(auction.closesAt, sale.timeZone)]]} />
         )}
         <p class="standing" role="status">

@@ -1,6 +1,7 @@
 /** The back office's pages. They hide what a role cannot use; the server decides what is allowed. */
 
 import type { JSX } from 'preact'
+import { EveningPage } from './evening/evening-page.tsx'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { usesOffice } from '../base/identity.ts'
 import { firstRunSteps, type Route } from '../base/route.ts'
@@ -45,6 +46,7 @@ const titles: Readonly<Record<string, string>> = {
   ready: t`Ready for guests?`,
   organisation: t`Organisation`,
   consignors: t`Consignors`,
+  evening: t`Run the sale`,
   giving: t`Giving`,
   door: t`Check-in`,
   print: t`Print`,
@@ -61,6 +63,7 @@ const featureOfPage: Readonly<Record<string, string>> = {
   people: 'people',
   staff: 'people',
   consignors: 'invoices',
+  evening: 'whole_gala',
   giving: 'sale_day',
   door: 'one_account',
   print: 'invoices',
@@ -160,6 +163,8 @@ function ManagePage({
       return <HistoryPage saleId={id} />
     case 'door':
       return <DoorPage saleId={id as SaleId} />
+    case 'evening':
+      return <EveningPage saleId={id as SaleId} />
     case 'giving':
       return <GivingPage saleId={id} />
     case 'print':

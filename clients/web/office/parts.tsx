@@ -77,6 +77,7 @@ export function OfficeTabs({ current }: { readonly current: string }): JSX.Eleme
 export function SaleTabs({ id, current }: { readonly id: string; readonly current: string }): JSX.Element {
   const tabs: readonly Tab[] = [
     ['manage', { page: 'manage', id }, t`Catalogue`],
+    ['evening', { page: 'manage', id, section: 'evening' }, t`Run the sale`],
     ['print', { page: 'manage', id, section: 'print' }, t`Print`],
     ['door', { page: 'manage', id, section: 'door' }, t`Check-in`],
     ['giving', { page: 'manage', id, section: 'giving' }, t`Giving`],

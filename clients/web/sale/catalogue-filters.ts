@@ -2,7 +2,7 @@
 import { searchLengthMax, tagLengthMax } from '../../../protocol/limits.ts'
 import { typedAmount } from '../base/money-text.ts'
 
-const names = ['show', 'q', 'tag', 'max', 'sort'] as const
+const names = ['show', 'q', 'tag', 'max', 'sort', 'section'] as const
 
 /** An empty text is no choice. */
 export type Choices = Readonly<Record<(typeof names)[number], string>>
@@ -19,7 +19,10 @@ export function writeChoices(hash: string, choices: Choices): string {
 }
 
 /** The query for the server's search, or `undefined` if all lots are wanted in catalogue order. */
-export function buildQuery({ max, q, show, sort, tag }: Choices, currency: string): object | undefined {
+export function buildQuery(
+  { max, q, section, show, sort, tag }: Choices,
+  currency: string,
+): object | undefined {
   const most = max.trim() === '' ? undefined : typedAmount(max, currency)
   // Cutting a text may split an emoji, which no address can hold.
   const cut = (text: string, length: number): string | undefined =>
@@ -28,6 +31,7 @@ export function buildQuery({ max, q, show, sort, tag }: Choices, currency: strin
       .slice(0, length)
       .replace(/\p{Cs}/gu, '') || undefined
   const query = {
+    section: /^(~|[\w-]{1,40})$/.exec(section)?.[0],
     q: cut(q, searchLengthMax),
     tag: cut(tag, tagLengthMax),
     max: most?.ok ? most.amount : undefined,

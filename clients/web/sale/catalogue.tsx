@@ -11,6 +11,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Field, TextField } from '../base/ui/form.tsx'
 import { Icon } from '../base/ui/icon.tsx'
+import { useLoad } from '../base/ui/load.tsx'
 import { VirtualList, type VirtualListHandle } from '../base/ui/virtual-list.tsx'
 import { WatchedCard } from '../browse/lot-card.tsx'
 import { markOn, type OwnMarks } from '../browse/own-mark.ts'
@@ -127,7 +128,11 @@ function useSearch(
   }
   const searching = useMemo(() => new Rereading(search), [lots])
   useLayoutEffect(() => searching.stop, [searching])
-  useLayoutEffect(searching.request, [query, lots.summary])
+  // Bids and closes do not change which lots a section has.
+  const followsBids = Object.entries(query ?? {}).some(
+    ([name, value]) => name !== 'section' && value !== undefined,
+  )
+  useLayoutEffect(searching.request, [query, followsBids ? lots.summary : lots.summary?.version])
   return query
     ? { ids: found.value.ids, isBusy: found.value.query !== query }
     : { ids: lots.ids, isBusy: false }
@@ -156,6 +161,11 @@ export function Catalogue(props: CatalogueProps): JSX.Element {
   const visited = useRef((history.state as { readonly lot?: string } | null)?.lot)
   const query = useMemo(() => buildQuery(choices, sale.currency), [choices])
   const { ids, isBusy } = useSearch(lots, query)
+  const summaries = lots.summary?.sections
+  const code = useLoad(
+    async () => summaries && import('../evening/section-list.tsx').catch(() => undefined),
+    [!summaries],
+  ).data
   function isOwn(id: AuctionId): boolean {
     const lot = lots.get(id)
     return lot === undefined ? marks.has(id) : markOn(lot, marks.get(id)).status !== 'none'
@@ -188,6 +198,14 @@ export function Catalogue(props: CatalogueProps): JSX.Element {
       onClickCapture={rememberLot}
     >
       <h2 id="catalogue-title" class="visually-hidden">{t`Catalogue`}</h2>
+      {code && summaries && (
+        <code.SectionFilter
+          sale={sale}
+          summaries={summaries}
+          chosen={choices.section}
+          choose={(section) => choose({ section })}
+        />
+      )}
       <Tools sale={sale} choices={choices} choose={choose} />
       <div class="lot-grid-frame">
         <VirtualList class="lot-cards" label={t`Lots`} items={shown} keyOf={String} handle={grid}>

@@ -78,7 +78,7 @@ export function SaleCover({ sale, lots, isBrief, children }: SaleCoverProps): JS
     plural(count, { one: t`1 lot`, other: t`${count} lots` }),
     stage === 'over' && t`Sale ended`,
   ]
-  const schedule = stage === 'over' ? undefined : describeSchedule(sale, all[0], nowMs)
+  const schedule = stage === 'over' || sale.sections ? undefined : describeSchedule(sale, all[0], nowMs)
   const isCounting =
     stage === 'open' &&
     !draft &&

@@ -60,6 +60,13 @@ export class SaleLots {
     return this.#ids.map((id) => this.#lots.get(id) as AuctionView)
   }
 
+  /** The lots for the auctioneer. In a sale with live sections, the silent lots are left to their clocks. */
+  get staged(): readonly AuctionView[] {
+    const { all } = this
+    const live = all.filter((lot) => lot.live)
+    return live.length > 0 && all.some((lot) => lot.section) ? live : all
+  }
+
   get(id: AuctionId): AuctionView | undefined {
     return this.#lots.get(id)
   }
@@ -101,19 +108,20 @@ export class SaleLots {
    * enough.
    */
   front(current?: AuctionId): AuctionView | undefined {
+    const { staged } = this
     for (const id of [this.#led, current]) {
       const lot = id && this.#lots.get(id)
-      if (lot !== undefined && isRunning(lot)) return lot
+      if (lot !== undefined && isRunning(lot) && staged.includes(lot)) return lot
     }
     const first = (lots: readonly AuctionView[], timeOf: (lot: AuctionView) => number) =>
       lots.reduce<AuctionView | undefined>(
         (best, lot) => (best === undefined || timeOf(lot) < timeOf(best) ? lot : best),
         undefined,
       )
-    const running = first(this.all.filter(isRunning), ({ closesAt }) => closesAt)
+    const running = first(staged.filter(isRunning), ({ closesAt }) => closesAt)
     if (running !== undefined || !this.isComplete) return running
     return first(
-      this.all.filter(({ status }) => status === 'scheduled'),
+      staged.filter(({ status }) => status === 'scheduled'),
       ({ opensAt }) => opensAt,
     )
   }

@@ -27,7 +27,7 @@ import { FrontLot, useFrontLot } from './front-lot.tsx'
 import { JoinSale, useJoinDialog } from './join-sale.tsx'
 import { SaleAbout, SaleCover, stageOf } from './sale-cover.tsx'
 import type { SaleEvent, SaleVisit } from './sale-visit.ts'
-import { isSilent } from './sale-words.ts'
+import { hasLiveLots, isSilent } from './sale-words.ts'
 import { type ShownLots, shareLots } from './shown-lots.ts'
 import { useSaleVisit } from './use-sale-visit.ts'
 import './sale.css'
@@ -41,7 +41,8 @@ export function SalePage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
   const { sale } = visit
   const phase = sale === null ? 'missing' : sale?.draft || sale?.unpublishedLots ? 'draft' : 'public'
   // Only a silent auction has no featured lot, which would be out of date when the guest comes back.
-  const isKept = (): boolean => phase === 'public' && visit.sale?.draft === false && isSilent(visit.sale)
+  const isKept = (): boolean =>
+    phase === 'public' && visit.sale?.draft === false && isSilent(visit.sale) && !hasLiveLots(visit.sale)
   const lots = useShared(() => shareLots(app, saleId, phase, isKept), [phase])
   const revision = lots.revision.value
   useTitle(sale?.title ?? t`Sale`)
@@ -93,7 +94,7 @@ function Sale({ sale, visit, lots, revision, said }: SaleProps): JSX.Element {
     [own, paddle],
   )
   const featured = useFrontLot(lots)
-  const front = isSilent(sale) || sale.draft ? undefined : featured
+  const front = (isSilent(sale) && !featured?.live) || sale.draft ? undefined : featured
   const giving = useRef<HTMLDivElement>(null)
 
   function noteFront({ auction }: LotState): void {

@@ -1,6 +1,7 @@
 /** The words that describe a sale as a whole: its kind, its schedule and its terms. Pure. */
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import type { SectionBody } from '../../../protocol/sections.ts'
 import { t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
 
@@ -8,8 +9,18 @@ import { momentInWords } from '../base/words.ts'
 export const isSilent = ({ closesAt, mode }: SaleBody): boolean =>
   mode === 'silent' || (mode === undefined && closesAt !== undefined)
 
-export const describeKind = ({ mode }: SaleBody): string | undefined =>
-  mode && { silent: t`Silent auction`, live: t`Live sale` }[mode]
+export const findSection = (
+  sale: SaleBody | null | undefined,
+  id: string | undefined,
+): SectionBody | undefined => sale?.sections?.find((section) => section.id === id)
+
+export const hasLiveLots = ({ mode, sections = [] }: SaleBody): boolean =>
+  mode === 'live' || sections.some((section) => section.mode === 'live')
+
+export const describeKind = ({ mode, sections }: SaleBody): string | undefined =>
+  mode && sections?.some((section) => section.mode !== mode)
+    ? t`Silent and live auction`
+    : mode && { silent: t`Silent auction`, live: t`Live sale` }[mode]
 
 /** The one date that a guest needs, in the sale's time zone. `first` is the first lot, if it is known. */
 export function describeSchedule(

@@ -45,6 +45,9 @@ export function showPage(app: App, route: Route): void {
             <Guarded>{page}</Guarded>
           </AppContext.Provider>,
         )
+      // Bidding works without this part, and the next page tries to load it again.
+      const bar = await import('../evening/announcement-bar.tsx').catch(() => undefined)
+      if (turn === visit) bar?.showAnnouncements(app, route)
     },
     (error: unknown) => {
       if (turn === visit) fill('main', <NotLoaded />)

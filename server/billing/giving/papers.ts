@@ -77,7 +77,7 @@ export async function composePaper(
     const holders = await readHolders(context, call, sale.id)
     return (paper) => on(paper).composePaddleList(holders)
   }
-  const all = await readLots(call, sale.id, maySeeDeskReserves(identityOf(call), sale))
+  const all = await readLots(call, sale.id, (section) => maySeeDeskReserves(identityOf(call), sale, section))
   if (all.length > paperLotsMax)
     return problemAnswer('limit_exceeded', {
       detail: `one file has at most ${paperLotsMax} lots: choose some with from and to`,
@@ -102,7 +102,7 @@ export async function composePaper(
 async function readLots(
   { cluster, query }: PaperCall,
   saleId: SaleId,
-  showsReserves: boolean,
+  showsReserves: (section: string | undefined) => boolean,
 ): Promise<PaperLot[]> {
   const numberOf = (id: AuctionId): string => lotOfId(id)?.number ?? ''
   const [first, last] = [query.from, query.to].map((number) => number && placeOfLot(number))
@@ -113,9 +113,11 @@ async function readLots(
     const wanted = { saleId, limit: 100, ...(after !== undefined && { after }) }
     const [views, terms] = await Promise.all([
       cluster.read(reads.previews, wanted),
-      showsReserves ? cluster.read(reads.catalogue, wanted) : undefined,
+      cluster.read(reads.catalogue, wanted),
     ])
-    const reserves = new Map(terms?.lots.map(({ id, terms }) => [id, terms.reserve]))
+    const reserves = new Map(
+      terms?.lots.map(({ id, terms }) => [id, showsReserves(terms.section) ? terms.reserve : undefined]),
+    )
     for (const view of views?.lots ?? []) {
       const number = numberOf(view.id)
       if (isWanted(placeOfLot(number))) lots.push({ number, view, reserve: reserves.get(view.id) })

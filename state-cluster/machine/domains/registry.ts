@@ -16,6 +16,7 @@ import { auctions } from './auctions/index.ts'
 import { ranks } from './auctions/ranks/index.ts'
 import { retention } from './auctions/retention/index.ts'
 import { drafts } from './auctions/sales/drafts/index.ts'
+import { evenings } from './auctions/sales/evening/index.ts'
 import { sales } from './auctions/sales/index.ts'
 import { liveSales } from './auctions/sales/live/index.ts'
 import { wholeSales } from './auctions/sales/whole-sale/index.ts'
@@ -68,6 +69,7 @@ export const domains: readonly Domain[] = [
   links,
   identity,
   guests,
+  evenings,
   letters,
   copies,
   intents,

@@ -24,6 +24,8 @@ const extremes = [...oddAmounts, 1, limits.opensAtMsMax, limits.durationMsMax, l
 type Fields = Readonly<Record<string, unknown>>
 
 export class CatalogueStream {
+  /** Set it before the first step. */
+  hasSections = false
   private readonly random: Random
   private readonly scene: Scene
   private readonly begunMs = new Map<SaleId, number>()
@@ -94,9 +96,28 @@ export class CatalogueStream {
     // The first public bid locks most terms, so each sale starts with few bids.
     const isEarly = scene.atMs - (this.begunMs.get(saleId) ?? 0) < 12_000
     const roll = random.below(isEarly ? 55 : 100)
+    if (this.hasSections && roll % 20 === 0)
+      return random.pick([
+        {
+          type: 'announce_sale',
+          saleId,
+          text: 'Hurry',
+          forMs: random.below(9_000),
+          byMail: random.chance(0.5),
+        },
+        { type: 'end_announcement', saleId },
+        { type: 'switch_projector', saleId, screen: random.pick(['totals', 'lot']) },
+      ])
     if (roll >= 96) {
       const action = random.pick(['extend', 'pause', 'resume', 'resume', 'close', 'reopen'])
-      return { type: 'control_sale', saleId, action, spanMs: random.below(9_000), endedWithinMs: 20_000 }
+      return {
+        type: 'control_sale',
+        saleId,
+        action,
+        spanMs: random.below(9_000),
+        endedWithinMs: 20_000,
+        ...this.drawSection(''),
+      }
     }
     if (roll < 14) return { type: 'create_auction', ...of, ...this.drawLot() }
     if (roll < 28) return { type: 'edit_auction', ...of, patch: this.drawLotPatch(), ...this.drawReason() }
@@ -117,6 +138,7 @@ export class CatalogueStream {
       ...(random.chance(0.5) && { opensAtMs: this.soon(9_000) }),
       ...(random.chance(0.5) && { softClose: this.drawSoftClose() }),
       ...(random.chance(0.3) && { limit: 5_000 }),
+      ...this.drawSections(),
     }
     for (const bidderId of bidders.slice(1))
       this.queued.push({ type: 'admit_bidder', saleId, bidderId, status: 'approved' })
@@ -136,6 +158,24 @@ export class CatalogueStream {
     this.begunMs.delete(saleId)
     if (random.chance(0.8)) this.round++
     return { type: 'publish_lots', saleId }
+  }
+
+  private drawSections(): Fields {
+    if (!this.hasSections) return {}
+    const { random } = this
+    const wine = {
+      ...{ id: 'wine', title: 'Wine', mode: 'silent' },
+      ...(random.chance(0.8) && { closesAtMs: this.soon(30_000) + 10_000 }),
+      ...(random.chance(0.3) && { opensAtMs: this.soon(9_000) }),
+      ...(random.chance(0.4) && { extendsTogether: true }),
+    }
+    const stage = { id: 'stage', title: 'Stage', mode: 'live', ...(random.chance(0.3) && { roomOnly: true }) }
+    return { sections: [wine, stage].filter(() => random.chance(0.9)) }
+  }
+
+  private drawSection(none: string | null): Fields {
+    const isNamed = this.hasSections && this.random.chance(0.6)
+    return isNamed ? { section: this.random.pick(['wine', 'stage', none]) } : {}
   }
 
   private soon(withinMs: number): number {
@@ -167,6 +207,7 @@ export class CatalogueStream {
       ...terms,
       durationMs: hasOwnTimes ? 500 + random.below(30_000) : bySchedule,
       ...this.drawFormat(),
+      ...this.drawSection('wine'),
       ...(random.chance(0.3) && { opensAtMs: this.soon(15_000) }),
       ...(random.chance(0.4) && { reserve: 100 + random.below(3_000) }),
       ...(random.chance(0.1) && { buyNow: 4_000 }),
@@ -185,6 +226,7 @@ export class CatalogueStream {
 
   private drawLotPatch(): Fields {
     const { random } = this
+    if (this.hasSections && random.chance(0.5)) return this.drawSection(null)
     const drawOne = (): Fields => {
       const amount = 1 + random.below(3_000)
       return random.pick([
@@ -207,6 +249,7 @@ export class CatalogueStream {
 
   private drawSalePatch(): Fields {
     const { random } = this
+    if (this.hasSections && random.chance(0.5)) return this.drawSections()
     const drawOne = (): Fields =>
       random.pick([
         { conditions: `Conditions ${this.serial}` },

@@ -66,3 +66,12 @@ export const wholeSaleCommands = (): Command[] =>
   playWholeSale()
     .flatMap((entry) => decodeEntry(entry).commands)
     .filter(({ type }) => type === 'control_sale' || type === 'continue_sale_task')
+
+export function eveningCommands(): Command[] {
+  const sender = { ...new WholeSaleRoom().by('sam'), operator: false, saleId }
+  return [
+    { type: 'announce_sale', ...sender, text: 'Ten minutes left', forMs: 60_000, byMail: true },
+    { type: 'end_announcement', ...sender },
+    { type: 'switch_projector', ...sender, screen: 'lot' },
+  ]
+}

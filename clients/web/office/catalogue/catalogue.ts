@@ -3,9 +3,11 @@ import type { AuctionView } from '../../../../protocol/auction-view.ts'
 import type { CatalogueBody, CatalogueEntry } from '../../../../protocol/catalogue-answers.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { LotsBody, SaleBody } from '../../../../protocol/sale-answers.ts'
+import { otherLots } from '../../../../protocol/sale-modes.ts'
 import { allPages } from '../../base/all-pages.ts'
 import type { App } from '../../base/app.ts'
 import { numberOf } from '../../sale/sale-lots.ts'
+import { findSection } from '../../sale/sale-words.ts'
 
 export interface Lot {
   readonly terms: CatalogueEntry
@@ -36,6 +38,16 @@ export async function loadCatalogue(app: App, id: SaleId): Promise<Catalogue> {
       return view === undefined ? [] : [{ terms, view }]
     })
   return { sale, lots, showsReserves: termPages[0]?.showsReserves === true }
+}
+
+/** Keeps only the lots of one section, if one is given. */
+export function narrowCatalogue(catalogue: Catalogue, section: string | undefined): Catalogue {
+  if (section === undefined) return catalogue
+  const { lots, sale } = catalogue
+  return {
+    ...catalogue,
+    lots: lots.filter(({ view }) => (findSection(sale, view.section)?.id ?? otherLots) === section),
+  }
 }
 
 /** Clerks see no reserves, and cannot choose other clerks. */

@@ -6,14 +6,16 @@ import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
+import { nameSection } from '../../evening/section-list.tsx'
 import { useIsFeatureOn } from '../upgrade-notice.tsx'
-import { loadCatalogue } from './catalogue.ts'
+import { loadCatalogue, narrowCatalogue } from './catalogue.ts'
 import { hasEnded } from './lot-fields.tsx'
 import { changeSale, listSkipped } from './whole-sale.ts'
 
 interface CloseLotsProps {
   readonly saleId: SaleId
   readonly label?: string | undefined
+  readonly section?: string | undefined
   onChanged(): Promise<void>
 }
 
@@ -22,13 +24,14 @@ const isUncalled = ({ live, status }: AuctionView): boolean => live === true && 
 export function CloseLotsButton({
   saleId,
   label = t`Close the remaining lots`,
+  section,
   onChanged,
 }: CloseLotsProps): JSX.Element {
   const app = useApp()
   const isOn = useIsFeatureOn('corrections')
   async function closeAll(): Promise<void> {
     if (!isOn) throw new InputError(t`Switch the new features on first, under “Finish the upgrade”.`)
-    const { lots: all, sale } = await loadCatalogue(app, saleId)
+    const { lots: all, sale } = narrowCatalogue(await loadCatalogue(app, saleId), section)
     const lots = all.filter(({ terms }) => !hasEnded(terms))
     if (lots.length === 0) return
     if (all.every(({ view }) => isUncalled(view) || view.status === 'cancelled'))
@@ -38,12 +41,13 @@ export function CloseLotsButton({
     const warning = t`Lots not yet called: ${uncalled}. Their absentee bids count, so enter any paper results first.`
     const isFinal = lots.some(({ view }) => view.format !== 'english')
     const sentences = [
+      section && `${nameSection(sale, section)}:`,
       question,
       uncalled > 0 && warning,
       isFinal && t`Sealed and Dutch lots cannot be reopened.`,
     ]
     if (!(await app.ask(sentences.filter(Boolean).join(' '), t`Close the lots`))) return
-    const result = await changeSale(app, sale, 'close')
+    const result = await changeSale(app, sale, 'close', section ? { section } : {})
     if (result.skippedCount === 0) return app.say(t`Bidding has ended.`, 'good')
     const advice =
       result.skipped[0]?.code === 'paddle_needed'

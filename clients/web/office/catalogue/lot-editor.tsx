@@ -20,7 +20,7 @@ import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { isSellerOrOperator, needsLotTimes } from './catalogue.ts'
 import { isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
-import { hasEnded, PrivateFields, PublicFields } from './lot-fields.tsx'
+import { hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
 import {
   formatLot,
   listChangedFields,
@@ -176,6 +176,7 @@ function EditForm({
           uploads={uploads}
         />
       )}
+      {!isOver && <SectionField saleId={lotOfId(view.id)?.saleId} terms={terms} edits={edits} />}
       {!isOver && !view.draft && !view.live && terms.durationMs !== undefined && (
         <ClosingField
           value={edits.bind('closesAt')}
@@ -226,9 +227,10 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
     const nowMs = app.session.serverNowMs()
     const body = {
       ...Object.fromEntries(fields),
-      ...(needsLotTimes(sale) && {
-        durationMs: readDuration(values.closesAt, zone, Math.max(nowMs, sale.opensAt ?? 0), nowMs),
-      }),
+      ...(needsLotTimes(sale) &&
+        !values.section && {
+          durationMs: readDuration(values.closesAt, zone, Math.max(nowMs, sale.opensAt ?? 0), nowMs),
+        }),
     } as HttpRequestOf<'createLot'>
     await createOnce(body, (key) => app.http.createLot(sale.id, body, key))
     app.say(t`Lot ${lot} was added.`, 'good')
@@ -248,7 +250,10 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
         showsReserve={isSellerOrOperator(app, sale.sellerId)}
         uploads={uploads}
       />
-      {needsLotTimes(sale) && <ClosingField value={edits.bind('closesAt')} zone={zone} />}
+      <SectionField saleId={sale.id} terms={blank} edits={edits} />
+      {needsLotTimes(sale) && !edits.values.section && (
+        <ClosingField value={edits.bind('closesAt')} zone={zone} />
+      )}
       {hasCatalogue && <PrivateFields edits={edits} />}
     </Form>
   )

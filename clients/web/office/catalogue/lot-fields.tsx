@@ -1,9 +1,13 @@
 /** The fields of the lot form. */
 import type { JSX } from 'preact'
 import type { StaffTermsBody } from '../../../../protocol/catalogue-answers.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
 import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
+import { SelectField } from '../../base/ui/select-field.tsx'
 import { languageName } from '../../lot/lot-description.ts'
 import type { Edits } from './edits.ts'
 import { Section } from './form-parts.tsx'
@@ -105,6 +109,28 @@ export function PublicFields({
         />
       </Section>
     </>
+  )
+}
+
+/** Shows nothing unless the lot's sale has sections. */
+export function SectionField({
+  saleId,
+  edits,
+  terms,
+}: Pick<LotFieldsProps, 'edits' | 'terms'> & { readonly saleId: SaleId | undefined }): JSX.Element | null {
+  const { http } = useApp()
+  const sections = useLoad(async () => saleId && http.sale(saleId)).data?.sections
+  if (sections === undefined) return null
+  return (
+    <SelectField
+      label={lotLabels.section}
+      name="section"
+      value={edits.bind('section')}
+      options={[['', t`Other lots`], ...sections.map(({ id, title }) => [id, title] as const)]}
+      {...(terms.hasBids && {
+        hint: t`After a bid, a lot can move only to a section of the same kind that closes no earlier.`,
+      })}
+    />
   )
 }
 

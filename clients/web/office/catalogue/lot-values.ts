@@ -19,6 +19,7 @@ export type LotText =
   | 'lot'
   | 'title'
   | 'tags'
+  | 'section'
   | 'openingBid'
   | 'reserve'
   | 'buyNow'
@@ -42,6 +43,7 @@ export const lotLabels: Readonly<Record<keyof LotValues, string>> = {
   descriptions: t`Description`,
   images: t`Pictures`,
   tags: t`Tags`,
+  section: t`Section`,
   openingBid: t`Opening bid`,
   reserve: t`Reserve`,
   buyNow: t`Buy now`,
@@ -82,6 +84,7 @@ export function formatLot(terms: StaffTermsBody): LotValues {
     title: terms.title,
     descriptions: typeof description === 'string' ? [['', description]] : Object.entries(description),
     images,
+    section: terms.section ?? '',
     tags: terms.tags.join(', '),
     openingBid: amount(terms.openingBid),
     reserve: amount(terms.reserve),
@@ -132,6 +135,7 @@ export function readLotChanges(terms: StaffTermsBody, changes: Partial<LotValues
   if (has('lot')) patch['lot'] = readLotNumber(values.lot)
   if (values.title.trim() === '') throw new FieldError('title', t`Enter a title.`)
   if (has('title')) patch['title'] = values.title.trim()
+  if (has('section')) patch['section'] = values.section || null
   if (has('tags')) patch['tags'] = readTags(values.tags)
   if (has('openingBid', 'reserve', 'buyNow')) {
     const amounts = readAmounts(terms, values, changes)

@@ -13,6 +13,7 @@ import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton, TextField } from '../../base/ui/form.tsx'
 import { headline, statusInWords } from '../../browse/auction-card.ts'
+import { findSection } from '../../sale/sale-words.ts'
 import { Panel } from '../parts.tsx'
 import { Table } from '../table.tsx'
 import type { Catalogue, Lot } from './catalogue.ts'
@@ -130,6 +131,7 @@ function LotList({
       columns={[
         [t`Lot`, ({ terms }) => terms.lot],
         [t`Title`, (lot) => <LotTitle {...lot} />],
+        sale.sections !== undefined && [t`Section`, ({ view }) => findSection(sale, view.section)?.title],
         !sale.draft && [
           t`Status`,
           ({ view: { status } }) => (

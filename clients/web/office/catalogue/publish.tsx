@@ -22,7 +22,8 @@ interface ScheduleProps {
 }
 
 export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JSX.Element {
-  const closes = lots.filter(({ view }) => view.status !== 'cancelled').map(({ view }) => view.closesAt)
+  const listed = lots.filter(({ view }) => view.status !== 'cancelled')
+  const closes = listed.flatMap(({ view }) => (view.live ? [] : [view.closesAt]))
   const format = (atMs: number | undefined): string | undefined =>
     atMs === undefined ? undefined : formatMoment(atMs, zone)
   const times =
@@ -35,7 +36,7 @@ export function Schedule({ catalogue: { sale, lots }, zone }: ScheduleProps): JS
         ]
   const facts = [
     [t`Kind of sale`, kindNames[sale.mode ?? 'timed']],
-    [t`Lots`, String(closes.length)],
+    [t`Lots`, String(listed.length)],
     ...times,
     [t`Time zone`, formatZone(zone)],
     [t`Premium, fee and tax`, chargesInWords(sale.charges, sale.currency)],

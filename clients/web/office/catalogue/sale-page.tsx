@@ -22,6 +22,7 @@ import { LotsPanel } from './lots-panel.tsx'
 import { PublishDialog, Schedule } from './publish.tsx'
 import { EditSaleForm } from './sale-form.tsx'
 import { loadDefaultZone, SaleBadge } from './sales-page.tsx'
+import { SectionsPanel } from './sections-panel.tsx'
 import { TimeControls } from './time-controls.tsx'
 import { useSaleChanges } from './use-sale-changes.ts'
 
@@ -132,6 +133,7 @@ function Sale({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
         <Schedule catalogue={catalogue} zone={zone} />
         {!sale.draft && <TimeControls catalogue={catalogue} zone={zone} reload={reload} />}
       </div>
+      <SectionsPanel catalogue={catalogue} zone={zone} reload={reload} />
       <LotsPanel catalogue={catalogue} zone={zone} reload={reload} onAdd={open('add')} onEdit={edit} />
       <CatalogueImport app={app} sale={sale} onImported={reload} />
       {!onlyLots && (

@@ -1,14 +1,16 @@
-/** The buttons that extend, pause, close and reopen a whole sale. */
+/** The buttons that extend, pause, close and reopen a whole sale, or one of its sections. */
 import { useSignal } from '@preact/signals'
-import type { JSX } from 'preact'
+import type { ComponentChildren, JSX } from 'preact'
 import { isEnded } from '../../../core/index.ts'
 import { InputError } from '../../base/errors.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { nameSection } from '../../evening/section-list.tsx'
+import { findSection } from '../../sale/sale-words.ts'
 import { useIsFeatureOn } from '../upgrade-notice.tsx'
-import type { Catalogue } from './catalogue.ts'
+import { type Catalogue, narrowCatalogue } from './catalogue.ts'
 import { CloseLotsButton } from './close-lots.tsx'
 import { ReasonField, readReason } from './form-parts.tsx'
 import { formatMoment } from './typed-values.ts'
@@ -17,6 +19,9 @@ import { changeSale, listSkipped } from './whole-sale.ts'
 interface TimeProps {
   readonly catalogue: Catalogue
   readonly zone: string
+  readonly section?: string
+  /** More buttons. */
+  readonly children?: ComponentChildren
   reload(): Promise<void>
 }
 
@@ -24,12 +29,15 @@ type DialogProps = TimeProps & { readonly onClose: () => void }
 
 export function TimeControls(props: TimeProps): JSX.Element {
   const app = useApp()
-  const { catalogue, reload } = props
+  const { reload, section } = props
+  const catalogue = narrowCatalogue(props.catalogue, section)
   const { lots, sale } = catalogue
   const isOn = useIsFeatureOn('corrections')
   const opened = useSignal<'extend' | 'reopen' | undefined>(undefined)
   const timed = isOn ? lots.map(({ view }) => view).filter(({ live }) => !live) : []
   const isPaused = sale.pausedAt !== undefined
+  const isLive = (findSection(sale, section) ?? sale).mode === 'live'
+  const closeLabel = sale.sections && !section ? t`Close everything` : isLive ? undefined : t`Close now`
   const open = (name: typeof opened.value) => async (): Promise<void> => {
     await reload()
     opened.value = name
@@ -41,34 +49,31 @@ export function TimeControls(props: TimeProps): JSX.Element {
   const send = (action: 'pause' | 'resume') => () => changeSale(app, sale, action).finally(reload)
   return (
     <>
-      {isPaused && (
+      {isPaused && !section && (
         <p
           class="office-warning"
           role="status"
         >{t`Bidding is paused. Each lot keeps the time that it had left.`}</p>
       )}
       <div class="actions">
+        {props.children}
         {timed.some((view) => !isEnded(view)) && (
-          <ActionButton label={t`Extend everything`} onPress={open('extend')} />
+          <ActionButton label={section ? t`Extend` : t`Extend everything`} onPress={open('extend')} />
         )}
-        {isPaused && (
+        {isPaused && !section && (
           <ActionButton class="button button-primary" label={t`Resume`} onPress={send('resume')} />
         )}
-        {!isPaused && timed.some(({ status }) => status === 'open') && (
+        {!isPaused && timed.some(({ status }) => status === 'open') && !section && (
           <ActionButton label={t`Pause`} onPress={send('pause')} />
         )}
         {lots.some(({ view }) => !isEnded(view)) && (
-          <CloseLotsButton
-            saleId={sale.id}
-            label={sale.mode === 'live' ? undefined : t`Close now`}
-            onChanged={reload}
-          />
+          <CloseLotsButton saleId={sale.id} section={section} label={closeLabel} onChanged={reload} />
         )}
         {!isPaused && timed.some(({ status }) => status === 'sold' || status === 'passed') && (
           <ActionButton label={t`Undo the close`} onPress={open('reopen')} />
         )}
       </div>
-      {opened.value === 'extend' && <ExtendDialog {...props} onClose={close} />}
+      {opened.value === 'extend' && <ExtendDialog {...props} catalogue={catalogue} onClose={close} />}
       {opened.value === 'reopen' && <ReopenDialog {...props} onClose={close} />}
     </>
   )
@@ -82,19 +87,27 @@ function readMinutes(name: string, text: string): number {
   return parseMinutes(text)
 }
 
-function ExtendDialog({ catalogue: { lots, sale }, zone, reload, onClose }: DialogProps): JSX.Element {
+function ExtendDialog({
+  catalogue: { lots, sale },
+  section,
+  zone,
+  reload,
+  onClose,
+}: DialogProps): JSX.Element {
   const app = useApp()
   const minutes = useSignal('10')
   const closes = lots.flatMap(({ view }) => (view.live || isEnded(view) ? [] : [view.closesAt]))
   async function extend(): Promise<void> {
     const byMs = readMinutes('minutes', minutes.value)
-    const { changed } = await changeSale(app, sale, 'extend', { byMs }).finally(reload)
+    const { changed } = await changeSale(app, sale, 'extend', { byMs, ...(section && { section }) }).finally(
+      reload,
+    )
     if (changed === 0) throw new InputError(t`The lots have just closed. Use “Undo the close”.`)
     app.say(t`Lots extended: ${changed}.`, 'good')
     onClose()
   }
   return (
-    <Dialog title={t`Extend everything`} onClose={onClose}>
+    <Dialog title={section ? nameSection(sale, section) : t`Extend everything`} onClose={onClose}>
       <Form submit={t`Extend the lots`} onSubmit={extend}>
         <TextField label={t`Minutes to add`} name="minutes" value={minutes} inputMode="numeric" />
         {closes.length > 0 && (
@@ -106,7 +119,7 @@ function ExtendDialog({ catalogue: { lots, sale }, zone, reload, onClose }: Dial
   )
 }
 
-function ReopenDialog({ catalogue: { sale }, reload, onClose }: DialogProps): JSX.Element {
+function ReopenDialog({ catalogue: { sale }, section, reload, onClose }: DialogProps): JSX.Element {
   const app = useApp()
   const minutes = useSignal('10')
   const within = useSignal('30')
@@ -114,6 +127,7 @@ function ReopenDialog({ catalogue: { sale }, reload, onClose }: DialogProps): JS
   const outcome = useSignal('')
   async function reopen(): Promise<void> {
     const result = await changeSale(app, sale, 'reopen', {
+      ...(section && { section }),
       endedWithinMs: readMinutes('within', within.value),
       forMs: readMinutes('minutes', minutes.value),
       ...readReason(reason.value, true),

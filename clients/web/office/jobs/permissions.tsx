@@ -28,6 +28,7 @@ export function Permitted({
 const sectionPermissions: Readonly<Record<string, Permission>> = {
   print: 'papers.print',
   door: 'paddles.admit',
+  evening: 'lots.call',
   giving: 'pledges.enter',
   checkout: 'payments.record',
   invoices: 'money.read',

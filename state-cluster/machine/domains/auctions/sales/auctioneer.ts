@@ -173,6 +173,7 @@ export function announce(context: ApplyContext, command: Announce): Reply {
     if (text.length === 0 || text.length > context.state.limits.announcementLengthMax)
       return refuse('terms_invalid')
     const lot = lotOfId(id)
+    if (kind === 'note' && lot !== undefined) showNote(context, auction, lot.number, text)
     if (lot !== undefined)
       context.publish({
         type: 'announced',
@@ -184,6 +185,16 @@ export function announce(context: ApplyContext, command: Announce): Reply {
       })
     return undefined
   })
+}
+
+/** A note is about the lot of the moment, so the sale's other pages show it only briefly. */
+const noteMs = 120_000
+
+function showNote({ atMs, state }: ApplyContext, auction: Auction, lot: string, text: string): void {
+  const sale = state.sales.ofLot(auction)
+  if (sale === undefined || !state.group.has('whole_gala')) return
+  sale.evening = { ...sale.evening, announcement: { text, atMs, untilMs: atMs + noteMs, lot } }
+  state.changes.touch(sale)
 }
 
 /** The rows cannot prove that an old retry was never applied, so such a retry is not run again. */

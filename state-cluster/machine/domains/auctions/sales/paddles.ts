@@ -136,7 +136,8 @@ export function paddleFor(
   if (sale.sellerId === bidderId) return refuse('own_auction')
   const known = sale.paddleOf(bidderId)
   if (known !== undefined) return known
-  if (isUnnamedId(bidderId) && sale.terms.mode !== undefined) return refuse('not_admitted')
+  if (isUnnamedId(bidderId) && (sale.terms.mode ?? sale.terms.sections) !== undefined)
+    return refuse('not_admitted')
   if (sale.paddles.length >= limits.paddlesPerSaleMax || sales.rowCount >= limits.saleRowsMax)
     return refuse('limit_exceeded')
   if (chosen !== undefined) startCounting(state, sale)

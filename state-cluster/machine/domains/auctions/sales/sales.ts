@@ -39,6 +39,7 @@ import {
   type SaleTerms,
   saleTerms,
 } from './commands.ts'
+import { type Evening, evening } from './evening/commands.ts'
 import { type Draft, LotRow } from './lot-row.ts'
 import { type SaleTask, saleTask } from './whole-sale/task.ts'
 
@@ -75,6 +76,7 @@ export const saleRow = record('sale', {
   task: added(saleTask),
   lastSelfNumber: added(count),
   isHidden: added(mark),
+  evening: added(evening),
 })
 
 export const acceptance = record('accepted conditions', { conditionsVersion: count, atMs: count })
@@ -167,6 +169,7 @@ export class Sale extends Stored {
   pausedAtMs: number | undefined
   /** Change it only with `Sales.setTask`. */
   task: SaleTask | undefined
+  evening: Evening | undefined
   /** How many lots have opened; absent: none. */
   opened: number | undefined
   /** The number of the lot that ended last. Cleared when another lot opens. */
@@ -204,6 +207,7 @@ export class Sale extends Stored {
     this.arrangement = row.arrangement
     this.pausedAtMs = row.pausedAtMs
     this.task = row.task
+    this.evening = row.evening
     this.isHidden = row.isHidden
     this.opened = opened
     this.lastOver = lastOver
@@ -340,6 +344,7 @@ export class Sale extends Stored {
       ...(this.arrangement !== undefined && { arrangement: this.arrangement }),
       ...(this.pausedAtMs !== undefined && { pausedAtMs: this.pausedAtMs }),
       ...(this.task !== undefined && { task: this.task }),
+      ...(this.evening && { evening: this.evening }),
       ...(this.isHidden && { isHidden: true }),
     })
   }

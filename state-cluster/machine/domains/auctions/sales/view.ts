@@ -25,6 +25,7 @@ import { auctionViewCodec } from '../view.ts'
 import { isKnownToBid } from '../visibility.ts'
 import { exposureOf, limitOf, publicExposureOf } from './admission.ts'
 import { depositKind, paddleStatus, saleTerms } from './commands.ts'
+import { evening } from './evening/commands.ts'
 import { type Disclosure, disclosureOf } from './joining.ts'
 import { acceptance, type Paddle, type Sale, type Sales, saleStage } from './sales.ts'
 
@@ -43,6 +44,7 @@ export const saleViewCodec = message('sale', {
   unpublishedLots: added(count),
   pausedAtMs: added(count),
   isHidden: added(mark),
+  evening: added(evening),
 })
 export type SaleView = ValueOf<typeof saleViewCodec>
 
@@ -53,6 +55,7 @@ export function saleView(sale: Sale): SaleView {
     ...(stage !== undefined && { stage }),
     ...(sale.isHidden && { isHidden: true }),
     ...(sale.pausedAtMs !== undefined && { pausedAtMs: sale.pausedAtMs }),
+    ...(sale.evening && { evening: sale.evening }),
     ...(stage === 'publishing' && { unpublishedLots: sale.drafts.size }),
   }
 }

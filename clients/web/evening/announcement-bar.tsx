@@ -1,0 +1,72 @@
+/** Shows a sale's announcement above every page. Pages that belong to no sale, such as My bids, follow the last one visited. */
+import { useSignal } from '@preact/signals'
+import { type JSX, render } from 'preact'
+import type { EveningBody } from '../../../protocol/evening.ts'
+import { lotOfId } from '../../../protocol/lots.ts'
+import type { App } from '../base/app.ts'
+import type { Route } from '../base/route.ts'
+import { t } from '../base/text.ts'
+import { AppContext } from '../base/ui/app-context.ts'
+import { useTick } from '../base/ui/countdown.tsx'
+import { usePushed } from '../base/ui/use-pushed.ts'
+import { lastNoteShown } from '../lot/announcements.tsx'
+import { formatClock } from './section-list.tsx'
+import './evening.css'
+
+const storageKey = 'martillo.lastSale'
+let lastSaleId: string | undefined
+let lastSession: App['session'] | undefined
+
+function chooseSale(route: Route): string | undefined {
+  if (route.page === 'auction') lastSaleId = lotOfId(route.id)?.saleId ?? lastSaleId
+  else if ('id' in route && ['sale', 'desk', 'room', 'projector', 'card'].includes(route.page))
+    lastSaleId = route.id
+  try {
+    lastSaleId ??= localStorage.getItem(storageKey) ?? undefined
+    if (lastSaleId !== undefined) localStorage.setItem(storageKey, lastSaleId)
+  } catch {
+    // Without storage, the sale is remembered until the page is reloaded.
+  }
+  return ['office', 'manage', 'house'].includes(route.page) ? undefined : lastSaleId
+}
+
+/** Call after each navigation. The subscription lasts while the sale and the session stay the same. */
+export function showAnnouncements(app: App, route: Route): void {
+  const home = document.getElementById('announcement') as HTMLElement
+  const saleId = chooseSale(route)
+  if (lastSession !== app.session) render(null, home)
+  lastSession = app.session
+  render(
+    <AppContext.Provider value={app}>{saleId && <Bar key={saleId} saleId={saleId} />}</AppContext.Provider>,
+    home,
+  )
+}
+
+/** The announcement, until its time is up. */
+export function useAnnouncement(evening: EveningBody | undefined): EveningBody['announcement'] {
+  const { until = 0 } = evening?.announcement ?? {}
+  const { isOver } = useTick(
+    (nowMs) => ({ isOver: nowMs >= until, nextChangeMs: nowMs < until ? until - nowMs : Infinity }),
+    (reading) => reading.isOver,
+    [until],
+  )
+  return isOver ? undefined : evening?.announcement
+}
+
+function Bar({ saleId }: { readonly saleId: string }): JSX.Element | null {
+  const announcement = useAnnouncement(usePushed('evening', saleId))
+  const hiddenAt = useSignal(0)
+  if (announcement === undefined || [hiddenAt.value, lastNoteShown.value].includes(announcement.at))
+    return null
+  const { at, lot, text } = announcement
+  return (
+    <div class="announcement" role="alert" key={at} data-long={text.length > 80}>
+      <p>
+        {lot !== undefined && `${t`Lot ${lot}`}: `}
+        <strong dir="auto">{text}</strong>{' '}
+        <time dateTime={new Date(at).toISOString()}>{formatClock(at, at)}</time>
+      </p>
+      <button type="button" class="button" onClick={() => (hiddenAt.value = at)}>{t`Got it`}</button>
+    </div>
+  )
+}

@@ -1,0 +1,95 @@
+/** A sale's sections with their times: as a filter for guests, and as a timetable for the projector. */
+import type { JSX } from 'preact'
+import type { SectionSummary } from '../../../protocol/browsing.ts'
+import type { SaleBody } from '../../../protocol/sale-answers.ts'
+import { locale, t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { Countdown } from '../base/ui/countdown.tsx'
+import { usePushed } from '../base/ui/use-pushed.ts'
+import { findSection } from '../sale/sale-words.ts'
+import './evening.css'
+
+const soonMs = 12 * 3_600_000
+
+/** Leaves out the date of a time that is near, and the zone if the reader's clock agrees with it. */
+export function formatClock(atMs: number, nowMs: number, timeZone?: string): string {
+  const format = (more: Intl.DateTimeFormatOptions): string =>
+    new Date(atMs).toLocaleString(locale, {
+      ...(Math.abs(atMs - nowMs) > soonMs && { month: 'short', day: 'numeric' }),
+      hour: 'numeric',
+      minute: '2-digit',
+      ...more,
+    })
+  return format(format({ timeZone }) === format({}) ? {} : { timeZone, timeZoneName: 'short' })
+}
+
+export const nameSection = (sale: SaleBody, id: string | undefined): string =>
+  findSection(sale, id)?.title ?? t`Other lots`
+
+export function SectionTime({
+  sale,
+  summary,
+}: {
+  readonly sale: SaleBody
+  readonly summary: SectionSummary
+}): JSX.Element {
+  const nowMs = useApp().session.serverNowMs()
+  const { closesAt, count, id, over, scheduled } = summary
+  const at = (atMs: number): string => formatClock(atMs, nowMs, sale.timeZone)
+  const inherited = closesAt !== undefined || sale.mode === 'live' ? sale.opensAt : undefined
+  const { opensAt = inherited } = findSection(sale, id) ?? {}
+  const start = scheduled === count && opensAt !== undefined && opensAt > nowMs && at(opensAt)
+  if (over === count) return <span>{t`Bidding is over`}</span>
+  if (closesAt === undefined) return <span>{[t`Live auction`, start].filter(Boolean).join(' · ')}</span>
+  if (sale.pausedAt !== undefined) return <span>{t`Paused`}</span>
+  if (start) return <span>{`${t`Opens`}: ${start}`}</span>
+  return (
+    <span>
+      {`${t`Closes`}: ${at(closesAt)}`}{' '}
+      {closesAt - nowMs < soonMs && <Countdown to={closesAt} words={(left) => t`${left} left`} />}
+    </span>
+  )
+}
+
+interface SectionFilterProps {
+  readonly sale: SaleBody
+  readonly summaries: readonly SectionSummary[]
+  readonly chosen: string
+  readonly choose: (section: string) => void
+}
+
+/** Pressing the chosen section again shows all lots. */
+export function SectionFilter({ sale, summaries, chosen, choose }: SectionFilterProps): JSX.Element {
+  return (
+    <fieldset class="section-filter" aria-label={t`Sections`}>
+      {summaries.map((summary) => (
+        <button
+          key={summary.id}
+          type="button"
+          aria-pressed={summary.id === chosen}
+          onClick={() => choose(summary.id === chosen ? '' : summary.id)}
+        >
+          <strong dir="auto">{nameSection(sale, summary.id)}</strong>{' '}
+          <SectionTime sale={sale} summary={summary} />
+        </button>
+      ))}
+      {chosen !== '' && <button type="button" onClick={() => choose('')}>{t`Show all sections`}</button>}
+    </fieldset>
+  )
+}
+
+/** The two sections that close next. */
+export function NextCloses({ sale }: { readonly sale: SaleBody }): JSX.Element {
+  const next = (usePushed('catalogue', sale.id)?.sections ?? [])
+    .filter(({ closesAt }) => closesAt !== undefined)
+    .sort((one, other) => (one.closesAt ?? 0) - (other.closesAt ?? 0))
+  return (
+    <>
+      {next.slice(0, 2).map((summary) => (
+        <p key={summary.id} class="section-next">
+          <bdi>{nameSection(sale, summary.id)}</bdi> <SectionTime sale={sale} summary={summary} />
+        </p>
+      ))}
+    </>
+  )
+}

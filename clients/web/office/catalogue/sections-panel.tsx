@@ -1,0 +1,230 @@
+/** Lists, adds, edits and removes the sections of a sale, and moves lots into them. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { titleLengthMax } from '../../../../protocol/limits.ts'
+import { lotsPerBatchMax } from '../../../../protocol/lots.ts'
+import type { SectionBody } from '../../../../protocol/sections.ts'
+import { splitBatches } from '../../../core/batches.ts'
+import type { App } from '../../base/app.ts'
+import { InputError } from '../../base/errors.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { ActionButton, type Bound, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { findSection } from '../../sale/sale-words.ts'
+import { Name, Panel, SelectField } from '../parts.tsx'
+import { Table } from '../table.tsx'
+import { useIsFeatureOn } from '../upgrade-notice.tsx'
+import { type Catalogue, narrowCatalogue } from './catalogue.ts'
+import { type Edits, isConflict, useEdits } from './edits.ts'
+import { describeConflict, EditDialog, ReasonField, readReason } from './form-parts.tsx'
+import { hasEnded } from './lot-fields.tsx'
+import { formatSection, pickLots, readSection, type SectionValues } from './section-values.ts'
+import { formatMoment } from './typed-values.ts'
+
+interface SectionsProps {
+  readonly catalogue: Catalogue
+  readonly zone: string
+  reload(): Promise<void>
+}
+
+const hasBids = ({ lots }: Catalogue): boolean => lots.some(({ terms }) => terms.hasBids)
+
+export function SectionsPanel(props: SectionsProps): JSX.Element | null {
+  const app = useApp()
+  const { catalogue, zone, reload } = props
+  const { sale } = catalogue
+  const { sections = [] } = sale
+  /** A section's id, or an empty text for a new section. */
+  const edited = useSignal<string | undefined>(undefined)
+  if (!useIsFeatureOn('whole_gala')) return null
+  const edit = (id: string | undefined) => async (): Promise<void> => {
+    await reload()
+    edited.value = id
+  }
+  async function remove({ id, title }: SectionBody): Promise<void> {
+    if (!sale.draft && narrowCatalogue(catalogue, id).lots.some(({ terms }) => !hasEnded(terms)))
+      throw new InputError(t`This section still has lots on sale. Move them or close it first.`)
+    if (!(await app.ask(t`Remove the section “${title}”? Its lots stay in the sale.`, t`Remove`))) return
+    const others = sections.filter((one) => one.id !== id)
+    await app.http
+      .editSale(sale.id, { sections: others, version: sale.version, reason: t`A section was removed.` })
+      .finally(reload)
+  }
+  const actions = (section: SectionBody): JSX.Element => (
+    <div class="actions">
+      <ActionButton
+        class="button button-small"
+        label={t`Edit`}
+        about={section.title}
+        onPress={edit(section.id)}
+      />
+      <ActionButton
+        class="button button-small"
+        label={t`Remove`}
+        about={section.title}
+        onPress={() => remove(section)}
+      />
+    </div>
+  )
+  const describeClose = ({ closesAt = sale.closesAt, mode }: SectionBody): string =>
+    mode === 'live' ? t`Live auction` : closesAt === undefined ? '–' : formatMoment(closesAt, zone)
+  return (
+    <Panel title={t`Sections`}>
+      {sections.length === 0 ? (
+        <p class="hint">{t`Use sections for tables that close in turn, lots sold from the stage, or the days of a sale.`}</p>
+      ) : (
+        <Table
+          rows={sections}
+          keyOf={({ id }) => id}
+          empty=""
+          columns={[
+            [t`Section`, ({ title }) => <Name name={title} />],
+            [t`Closes`, describeClose],
+            [t`Lots`, ({ id }) => narrowCatalogue(catalogue, id).lots.length, 'end'],
+            [t`Actions`, actions, 'end'],
+          ]}
+        />
+      )}
+      <div class="actions">
+        <ActionButton label={t`Add a section`} onPress={edit('')} />
+      </div>
+      {edited.value !== undefined && (
+        <EditDialog title={t`Section`} onClose={() => (edited.value = undefined)}>
+          {(unsaved) => <SectionForm {...props} edited={edited} unsaved={unsaved} />}
+        </EditDialog>
+      )}
+    </Panel>
+  )
+}
+
+type FormProps = SectionsProps & {
+  readonly edited: Bound<string | undefined>
+  readonly unsaved: Bound<boolean>
+}
+
+function SectionForm({ catalogue, zone, reload, edited, unsaved }: FormProps): JSX.Element {
+  const app = useApp()
+  const { lots, sale } = catalogue
+  const old = findSection(sale, edited.value)
+  const own = old && narrowCatalogue(catalogue, old.id)
+  const isBidOn = own !== undefined && old?.mode === 'silent' && hasBids(own)
+  const edits = useEdits(formatSection(sale, old, zone), unsaved)
+  const reason = useSignal('')
+  async function save(): Promise<void> {
+    const section = readSection(edits.values, sale, old, zone, app.session.serverNowMs())
+    if (isBidOn && (section.closesAt ?? sale.closesAt ?? 0) < (old.closesAt ?? sale.closesAt ?? 0))
+      throw new FieldError(
+        'closesAt',
+        t`After a bid, the close can only be postponed. To end early, use “Close now”.`,
+      )
+    const picked = pickLots(
+      edits.values.lots,
+      lots.map(({ terms }) => terms.lot),
+    )
+    const why = readReason(reason.value, hasBids(catalogue))
+    const { sections: all = [], version } = sale
+    const sections = old ? all.map((one) => (one === old ? section : one)) : [...all, section]
+    try {
+      await app.http.editSale(sale.id, { sections, version, ...why })
+      // If a lot cannot move, the next attempt edits this section instead of adding it again.
+      edited.value = section.id
+      await moveLots(
+        app,
+        catalogue,
+        [...picked].map((lot) => ({ lot, section: section.id })),
+        why,
+      )
+    } catch (error) {
+      throw isConflict(error) ? new InputError(describeConflict('')) : error
+    } finally {
+      await reload()
+    }
+    edits.clear()
+    edited.value = undefined
+  }
+  return (
+    <Form submit={t`Save`} onSubmit={save}>
+      <SectionFields
+        edits={edits}
+        isBidOn={isBidOn}
+        isOnSale={!sale.draft && Boolean(own?.lots.length)}
+        hasSoftClose={sale.softClose !== undefined}
+      />
+      {lots.length > 0 && (
+        <TextField
+          label={t`Lots to move here`}
+          name="lots"
+          value={edits.bind('lots')}
+          optional
+          hint={t`For example: 1-20, 25`}
+        />
+      )}
+      <p class="hint">{t`A spreadsheet can name each lot’s section in a column called “Section”.`}</p>
+      {hasBids(catalogue) && <ReasonField reason={reason} isRequired />}
+    </Form>
+  )
+}
+
+async function moveLots(
+  { http }: App,
+  { sale }: Catalogue,
+  moves: readonly { readonly lot: string; readonly section: string }[],
+  why: { readonly reason?: string },
+): Promise<void> {
+  const refused: string[] = []
+  for (const lots of splitBatches(moves, lotsPerBatchMax)) {
+    const result = await http.batchLots(sale.id, { lots, skipRefused: true, ...why })
+    refused.push(...result.lots.filter(({ outcome }) => outcome === 'refused').map(({ lot }) => lot))
+  }
+  if (refused.length > 0)
+    throw new FieldError(
+      'lots',
+      `${t`The section is saved, but these lots did not move: ${refused.join(', ')}.`} ${t`After a bid, a lot can move only to a section of the same kind that closes no earlier.`}`,
+    )
+}
+
+interface SectionFieldsProps {
+  readonly edits: Edits<SectionValues>
+  readonly isBidOn: boolean
+  readonly isOnSale: boolean
+  readonly hasSoftClose: boolean
+}
+
+function SectionFields({ edits, isBidOn, isOnSale, hasSoftClose }: SectionFieldsProps): JSX.Element {
+  const field = (name: 'title' | 'mode' | 'opensAt' | 'closesAt') => ({ name, value: edits.bind(name) })
+  const isLive = edits.values.mode === 'live'
+  return (
+    <>
+      <div class="field-pair">
+        <TextField label={t`Title`} {...field('title')} maxLength={titleLengthMax} />
+        <SelectField
+          label={t`Kind of section`}
+          {...field('mode')}
+          disabled={isOnSale}
+          options={[
+            ['silent', t`Silent auction`],
+            ['live', t`Live auction`],
+          ]}
+        />
+      </div>
+      <div class="field-pair">
+        <TextField
+          label={isLive ? t`Sale starts` : t`Bidding opens`}
+          {...field('opensAt')}
+          type="datetime-local"
+          readOnly={isBidOn}
+          optional
+        />
+        {!isLive && <TextField label={t`Bidding closes`} {...field('closesAt')} type="datetime-local" />}
+      </div>
+      {isLive && <Checkbox label={t`Take bids from phones too`} checked={edits.bind('takesOnlineBids')} />}
+      {!isLive && hasSoftClose && (
+        <Checkbox
+          label={t`A late bid extends all lots of this section`}
+          checked={edits.bind('extendsTogether')}
+          disabled={isBidOn}
+        />
+      )}
+    </>
+  )
+}

@@ -1,0 +1,152 @@
+/** One page to run a sale from a phone: its closing times, announcements, the projector, arrivals and lots without bids. */
+import type { JSX } from 'preact'
+import { useRef } from 'preact/hooks'
+import type { AuctionView } from '../../../../protocol/auction-view.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { shortMoney } from '../../base/money-text.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Countdown } from '../../base/ui/countdown.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { usePushed } from '../../base/ui/use-pushed.ts'
+import { useWatchedLot } from '../../base/ui/use-watched-lot.ts'
+import { nameSection, SectionTime } from '../../evening/section-list.tsx'
+import { numberOf } from '../../sale/sale-lots.ts'
+import { findSection } from '../../sale/sale-words.ts'
+import { type Catalogue, loadCatalogue } from '../catalogue/catalogue.ts'
+import { loadDefaultZone } from '../catalogue/sales-page.tsx'
+import { TimeControls } from '../catalogue/time-controls.tsx'
+import { useSaleChanges } from '../catalogue/use-sale-changes.ts'
+import { DoorSummary } from '../door/summary.tsx'
+import { Link, PageHead, Panel, SaleTabs } from '../parts.tsx'
+import { RoomControls } from './room-controls.tsx'
+import './evening-page.css'
+
+const lotsShown = 5
+
+export function EveningPage({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+  const app = useApp()
+  const load = useLoad(() => Promise.all([loadCatalogue(app, saleId), loadDefaultZone(app)]))
+  // A failed reload must not remove an announcement that is being typed.
+  const last = useRef(load.data)
+  last.current = load.data ?? last.current
+  const [catalogue, zone = 'UTC'] = last.current ?? []
+  return (
+    <>
+      <Loaded from={load}>{() => null}</Loaded>
+      {catalogue && (
+        <Evening catalogue={catalogue} zone={catalogue.sale.timeZone ?? zone} reload={load.reload} />
+      )}
+    </>
+  )
+}
+
+interface EveningProps {
+  readonly catalogue: Catalogue
+  readonly zone: string
+  reload(): Promise<void>
+}
+
+function Evening(props: EveningProps): JSX.Element {
+  const { lots, sale } = props.catalogue
+  const { id } = sale
+  useSaleChanges(sale, props.reload)
+  const next = lots
+    .map(({ view }) => view)
+    .filter(({ live, status }) => !live && status === 'open')
+    .sort((one, other) => one.closesAt - other.closesAt)
+  return (
+    <>
+      <PageHead title={sale.title} />
+      <SaleTabs id={id} current="evening" />
+      {sale.draft ? (
+        <p class="empty">{t`Publish the sale to run it from this page.`}</p>
+      ) : (
+        <div class="evening">
+          <div class="stack">
+            <Panel title={t`Bidding`}>
+              {sale.sections && <Sections {...props} />}
+              <TimeControls {...props} />
+              {!sale.sections && sale.mode === 'live' && <Link to={{ page: 'desk', id }} label={t`Desk`} />}
+            </Panel>
+            <RoomControls saleId={id} />
+          </div>
+          <div class="stack">
+            <DoorSummary saleId={id} />
+            {next.length > 0 && (
+              <Panel title={t`Closing next`}>
+                <ul class="evening-lots">
+                  {next.slice(0, lotsShown).map((lot) => (
+                    <ClosingLot key={lot.id} lot={lot} />
+                  ))}
+                </ul>
+              </Panel>
+            )}
+            <LotsWithoutBids id={id} />
+          </div>
+        </div>
+      )}
+    </>
+  )
+}
+
+function Sections(props: EveningProps): JSX.Element {
+  const { sale } = props.catalogue
+  return (
+    <>
+      {usePushed('catalogue', sale.id)?.sections?.map((summary) => (
+        <section key={summary.id} class="evening-section" aria-label={nameSection(sale, summary.id)}>
+          <h3 dir="auto">{nameSection(sale, summary.id)}</h3>
+          <p>
+            <SectionTime sale={sale} summary={summary} /> ·{' '}
+            {t`${summary.over} of ${summary.count} lots closed`}
+          </p>
+          <TimeControls {...props} section={summary.id}>
+            {(findSection(sale, summary.id) ?? sale).mode === 'live' && (
+              <Link to={{ page: 'desk', id: sale.id }} label={t`Desk`} />
+            )}
+          </TimeControls>
+        </section>
+      ))}
+    </>
+  )
+}
+
+function ClosingLot({ lot }: { readonly lot: AuctionView }): JSX.Element {
+  const { closesAt, currency, id, price, title } = useWatchedLot(lot.id).auction ?? lot
+  return (
+    <li>
+      <a href={hashOf({ page: 'auction', id })}>{`${numberOf(lot)}. ${title}`}</a>
+      <span>
+        {price !== null && `${shortMoney(price, currency)} · `}
+        <Countdown to={closesAt} />
+      </span>
+    </li>
+  )
+}
+
+function LotsWithoutBids({ id: saleId }: { readonly id: SaleId }): JSX.Element | null {
+  const progress = usePushed('progress', saleId)
+  if (progress === undefined) return null
+  const { currency, lotsWithoutBids, withoutBids } = progress
+  return (
+    <Panel title={t`Lots without a bid`}>
+      {withoutBids === 0 && <p>{t`No open lot is waiting for a bid.`}</p>}
+      <ul class="evening-lots">
+        {lotsWithoutBids.slice(0, lotsShown).map(({ id, lot, openingBid, title }) => (
+          <li key={id}>
+            <a href={hashOf({ page: 'auction', id })}>{`${lot}. ${title}`}</a>
+            <span>{shortMoney(openingBid, currency)}</span>
+          </li>
+        ))}
+      </ul>
+      {withoutBids > lotsShown && (
+        <a
+          class="button"
+          href={`${hashOf({ page: 'sale', id: saleId })}?show=unbid`}
+        >{t`See all ${withoutBids} lots`}</a>
+      )}
+    </Panel>
+  )
+}

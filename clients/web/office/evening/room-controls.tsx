@@ -1,0 +1,100 @@
+/** The panels that make an announcement and switch the projector. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { EveningBody } from '../../../../protocol/evening.ts'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { announcementLengthMax } from '../../../../protocol/limits.ts'
+import { messageOf } from '../../base/errors.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
+import { usePushed } from '../../base/ui/use-pushed.ts'
+import { useAnnouncement } from '../../evening/announcement-bar.tsx'
+import { Panel } from '../parts.tsx'
+
+const screens = [
+  ['totals', t`Total raised`],
+  ['lot', t`Current lot`],
+] as const
+
+export function RoomControls({ saleId }: { readonly saleId: SaleId }): JSX.Element {
+  const { http, say } = useApp()
+  const evening = usePushed('evening', saleId)
+  const path = `/sales/${encodeURIComponent(saleId)}`
+  const switchTo = (screen: string) => (): void =>
+    void http
+      .send('POST', `${path}/projector`, { screen })
+      .catch((error: unknown) => say(messageOf(error), 'bad'))
+  return (
+    <>
+      <Announce path={`${path}/announce`} evening={evening} />
+      <Panel title={t`Projector`}>
+        <div class="actions">
+          <fieldset class="segments" aria-label={t`The projector shows`}>
+            {screens.map(([screen, label]) => (
+              <button
+                key={screen}
+                type="button"
+                class="segment"
+                aria-pressed={evening?.projector === screen}
+                onClick={switchTo(screen)}
+              >
+                {label}
+              </button>
+            ))}
+          </fieldset>
+          <a
+            class="button"
+            href={hashOf({ page: 'projector', id: saleId })}
+            target="_blank"
+            rel="noopener"
+          >{t`Open the projector`}</a>
+        </div>
+      </Panel>
+    </>
+  )
+}
+
+function Announce({
+  path,
+  evening,
+}: {
+  readonly path: string
+  readonly evening: EveningBody | undefined
+}): JSX.Element {
+  const app = useApp()
+  const text = useSignal('')
+  const byMail = useSignal(false)
+  const shown = useAnnouncement(evening)
+  const hasMail = useLoad(() => app.http.signInMethods()).data?.email === true
+  async function announce(): Promise<void> {
+    if (text.value.trim() === '') throw new FieldError('announcement', t`Write the announcement first.`)
+    const question = t`E-mail “${text.value}” to every guest? An e-mail cannot be taken back.`
+    if (byMail.value && !(await app.ask(question, t`Announce`))) return
+    await app.http.send('POST', path, { text: text.value, email: byMail.value })
+    text.value = ''
+    byMail.value = false
+  }
+  return (
+    <Panel title={t`Tell everyone`}>
+      {shown && (
+        <div class="actions" role="status">
+          <p class="office-name">{t`On screen now: ${shown.text}`}</p>
+          <ActionButton label={t`Take it down`} onPress={() => app.http.send('DELETE', path, {})} />
+        </div>
+      )}
+      <Form submit={t`Announce`} onSubmit={announce}>
+        <TextField
+          label={t`Announcement`}
+          name="announcement"
+          value={text}
+          maxLength={announcementLengthMax}
+          hint={t`Phones and the projector show it for ten minutes.`}
+        />
+        {hasMail && <Checkbox label={t`Also send it by e-mail`} checked={byMail} />}
+      </Form>
+    </Panel>
+  )
+}
