@@ -3,6 +3,7 @@
  *
  * The form never waits for the server. Each entry gets a line that shows its result, and keeps its key for a retry.
  */
+import { findPlausibleAmount } from '../../../protocol/guest-terms.ts'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
@@ -50,6 +51,7 @@ export function PledgeEntry({ saleId, giving, reload }: PledgeEntryProps): JSX.E
   const target = useSignal(appeals.findLast(({ open }) => open)?.id ?? '')
   const amount = useSignal('')
   const quantity = useSignal('1')
+  const confirm = useAmountCheck(giving)
   const paddleInput = useRef<HTMLInputElement>(null)
   const refocus = (): void => paddleInput.current?.focus()
   const { add, log } = useEntries(saleId, reload, refocus)
@@ -70,7 +72,10 @@ export function PledgeEntry({ saleId, giving, reload }: PledgeEntryProps): JSX.E
         }
     const summary =
       'itemId' in wanted ? `${wanted.quantity} × ${item?.title}` : money(wanted.amount, currency)
-    for (const paddle of readPaddleNumbers('paddle', input.value)) add({ paddle, wanted, summary })
+    const paddles = readPaddleNumbers('paddle', input.value)
+    const question = confirm(wanted)
+    if (question && !(await question)) return
+    for (const paddle of paddles) add({ paddle, wanted, summary })
     input.value = ''
     input.focus()
   }
@@ -125,6 +130,26 @@ export function PledgeEntry({ saleId, giving, reload }: PledgeEntryProps): JSX.E
       {log}
     </Panel>
   )
+}
+
+/** Asks once about a typed amount that may have too many zeros. Other entries get `undefined`, and do not wait. */
+function useAmountCheck({ appeals, currency }: GivingBody): (wanted: Wanted) => Promise<boolean> | undefined {
+  const app = useApp()
+  const confirmed = useRef(0)
+  const levels = appeals.flatMap((appeal) => appeal.levels.map(({ amount }) => amount))
+  async function ask(amount: number): Promise<boolean> {
+    const isRight = await app.ask(
+      t`Is ${money(amount, currency)} right? It goes straight to the projector.`,
+      t`Add pledge`,
+    )
+    if (isRight) confirmed.current = amount
+    return isRight
+  }
+  return (wanted) =>
+    'amount' in wanted &&
+    wanted.amount > Math.max(findPlausibleAmount({ currency }), confirmed.current, ...levels)
+      ? ask(wanted.amount)
+      : undefined
 }
 
 interface LevelButtonsProps {

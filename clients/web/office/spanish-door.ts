@@ -1,5 +1,7 @@
 /** Spanish for check-in and the limits on guests. */
 export const spanish: Readonly<Record<string, string>> = {
+  'Is {0} right? It goes straight to the projector.':
+    '¿Es correcto el importe de {0}? Irá directo al proyector.',
   'Check-in': 'Recepción',
   'Find a guest': 'Buscar a un invitado',
   'A few letters of a name or party, or a paddle or table number.':

@@ -3,7 +3,7 @@
 import { count, flag, id, list, message, optional, record } from '../../../../../lib/wire/codec.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { readOfGroup } from '../../../read.ts'
-import { listSharers } from '../../links/shared-bills.ts'
+import { findPayerId, listSharers } from '../../links/shared-bills.ts'
 import { sumOpenInvoices } from '../cards/charge.ts'
 import { givingOf } from '../giving/giving.ts'
 import { pledgeView, viewHeldPledge } from '../giving/reads.ts'
@@ -60,7 +60,7 @@ const ownBill = readOfGroup({
   run({ state }, { bookId, guestId }) {
     const book = state.books.get(bookId)
     const paddle = book?.paddleOf(guestId)?.main
-    const account = book && viewAccount(state, book, paddle?.bidderId ?? guestId)
+    const account = book && viewAccount(state, book, findPayerId(book, guestId))
     if (book === undefined || account === undefined) return undefined
     const { appeals, donations = appeals.size > 0 || book.sale?.terms.mode === 'silent' } = givingOf(book)
     const unpaidCover = (paddle && findUnpaidCover(book, paddle.bidderId)?.total) ?? 0
