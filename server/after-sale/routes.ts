@@ -22,6 +22,7 @@ import { may } from '../access/policy.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Handlers } from '../http/route.ts'
+import { readFamily } from '../people/aliases.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { nameBuyers } from './order-names.ts'
 
@@ -75,14 +76,19 @@ export function afterSaleHandlers(
       okOr(missing, id !== undefined && orderIdShape.test(id) ? await ask(found, id) : undefined),
     )
   return {
-    listSaleOrders: (call) => {
+    listSaleOrders: async (call) => {
       const reader = identityOf(call)
       // Unless the reader is an operator or the seller in question, it sees only its own purchases.
       const isAllowed = may(reader, 'orders.manage') || call.query.seller === reader.subject
-      const wanted = isAllowed ? call.query : { ...call.query, buyer: reader.subject }
+      const wanted = isAllowed
+        ? [call.query]
+        : (await readFamily(call.cluster, reader.subject)).map((buyer) => ({ ...call.query, buyer }))
       return asked(async (found) =>
         jsonAnswer(200, {
-          orders: await nameBuyers(call, await found.orders(wanted)),
+          orders: await nameBuyers(
+            call,
+            (await Promise.all(wanted.map((one) => found.orders(one)))).flat().slice(0, call.query.limit),
+          ),
         } satisfies SaleOrdersBody),
       )
     },
@@ -90,7 +96,8 @@ export function afterSaleHandlers(
       byId(call.params['id'], 'there is no such order', async (found, id) => {
         const order = await found.order(id)
         const reader = identityOf(call)
-        const isParty = order?.buyerId === reader.subject || order?.sellerId === reader.subject
+        const ownIds = await readFamily(call.cluster, reader.subject)
+        const isParty = ownIds.some((one) => one === order?.buyerId) || order?.sellerId === reader.subject
         if (order === undefined || !(isParty || may(reader, 'orders.manage'))) return undefined
         return (await nameBuyers(call, [order]))[0]
       }),

@@ -10,6 +10,7 @@ import { type Cluster, type Consignor, type Reply, reads } from '../../state-clu
 import { isFeatureOn } from '../access/features.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { propose } from '../http/call-parts.ts'
+import { readFamily } from '../people/aliases.ts'
 
 const consignorsPerRead = 500
 
@@ -68,6 +69,10 @@ export async function saveConsignor(cluster: Cluster, consignor: Consignor): Pro
 /** Removes the names and the code of a person who is being erased. Their statements keep their amounts. */
 export async function forgetConsignor(cluster: Cluster, personId: SubjectId): Promise<void> {
   if (!(await isFeatureOn(cluster, 'invoices'))) return
+  for (const id of await readFamily(cluster, personId)) await forgetEntry(cluster, id)
+}
+
+async function forgetEntry(cluster: Cluster, personId: SubjectId): Promise<void> {
   for (;;) {
     const [known] = await readConsignors(cluster, [personId])
     if (known === undefined) return

@@ -27,6 +27,7 @@ import {
 } from '../../state-cluster/index.ts'
 import { theServer } from '../access/policy.ts'
 import type { Identity } from '../auth/auth.ts'
+import { readFamily } from '../people/aliases.ts'
 import { pickDetails, readPeople } from '../people/contacts.ts'
 import { compareNames, copyRegister, readConsignors } from './consignor-register.ts'
 import { findScope } from './consignor-scope.ts'
@@ -273,11 +274,12 @@ export async function exportConsignor(
   const [consignor] = await readConsignors(cluster, [personId])
   if (consignor === undefined) return undefined
   const statements: StatementBody[] = []
-  for (const bookId of await readBookIdsOf(cluster, personId)) {
-    const { book } = await cluster.read(reads.billingBook, { bookId })
-    const statement = book && !book.isDraft && (await readStatement(cluster, book, personId, theServer))
-    if (statement && !isEmpty(statement)) statements.push(statement)
-  }
+  for (const id of await readFamily(cluster, personId))
+    for (const bookId of await readBookIdsOf(cluster, id)) {
+      const { book } = await cluster.read(reads.billingBook, { bookId })
+      const statement = book && !book.isDraft && (await readStatement(cluster, book, id, theServer))
+      if (statement && !isEmpty(statement)) statements.push(statement)
+    }
   const {
     code,
     names: [name = ''],

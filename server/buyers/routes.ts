@@ -17,16 +17,17 @@ import { hasRole, type Identity, isEndedSession, type Tokens } from '../auth/aut
 import { isOutside } from '../auth/outside.ts'
 import type { ServerConfig } from '../config.ts'
 import { buyerIdOf, strangerOf } from '../derived-ids.ts'
-import { jsonAnswer, problemAnswer, rateAnswer, rejectionAnswer, withIgnoredFields } from '../http/answers.ts'
+import { jsonAnswer, problemAnswer, rejectionAnswer, withIgnoredFields } from '../http/answers.ts'
 import { propose, requestOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import { type Notifications, refuseUnlistedPush } from '../mail/notification-routes.ts'
 import type { ServerMetrics } from '../metrics.ts'
 import type { DebtSources } from '../people/debts.ts'
+import { limitRegistration } from '../people/routes.ts'
 import type { EmailSignIn } from '../sign-in/email-sign-in.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { describeContact, guardByToken, readPerson, refuseMissingContact } from './buyer-contact.ts'
-import { erasePerson } from './erasure.ts'
+import { erasePerson, noteErased } from './erasure.ts'
 
 interface BuyerContext extends DebtSources {
   readonly admission: Admission
@@ -61,15 +62,12 @@ async function registerBuyer(
   call: Call,
   body: HttpBodyOf<'registerBuyer'>,
 ): Promise<HttpAnswer> {
-  const { config, cluster, clock, tokens, admission, metrics, webhookSecretOf } = context
-  const { identity, requestId, address } = call
+  const { config, cluster, clock, tokens, admission, webhookSecretOf } = context
+  const { identity, requestId } = call
   const isOperator = may(identity, 'people.manage')
   if (!config.registrationOpen && !isOperator) return problemAnswer('registration_closed')
-  const waitMs = admission.registration(identity, address, clock.monotonicMs())
-  if (waitMs > 0) {
-    metrics.rateLimited.add(1, { what: 'registration' })
-    return rateAnswer(waitMs)
-  }
+  const limited = limitRegistration(context, call)
+  if (limited !== undefined) return limited
   const unlisted = refuseUnlistedPush(context.notifications, body.endpoint)
   if (unlisted !== undefined) return unlisted
   const subject = identity?.subject ?? strangerOf(requestId, admission.originOf(call.request))
@@ -123,8 +121,9 @@ async function registerBuyer(
   if (refusal !== undefined) return refusal
   // Verifying the address invalidates the idempotency key and all earlier tokens.
   const endedMs = person?.tokensValidAfterMs ?? 0
-  if (endedMs > 0 && !isOwn) return keyRefused(keyUsed)
+  if ((endedMs > 0 && !isOwn) || buyer?.id !== buyerId) return keyRefused(keyUsed)
   if (identity !== undefined && isEndedSession(identity, endedMs)) return revokedAnswer()
+  if (isOwn) await noteErased(cluster, buyerId, false)
   // Two milliseconds, because a token's time may be read back one lower.
   const issuedAtMs = Math.max(startedMs, endedMs + 2)
   const ttlSeconds = ttlOf(context, identity)
@@ -141,7 +140,7 @@ async function registerBuyer(
   return ignored.length === 0 ? jsonAnswer(201, answer) : withIgnoredFields(jsonAnswer(201, answer), ignored)
 }
 
-/** Erases a buyer's personal data. Bids and tokens stay. The response is the same if there is no such buyer. */
+/** Erases a buyer's personal data. Bids and tokens stay, but new bids are refused. The response is the same if there is no such buyer. */
 async function removeBuyer(context: BuyerContext, call: Call): Promise<HttpAnswer> {
   const { notifications, orderDesk } = context
   const id = call.params['id'] as SubjectId

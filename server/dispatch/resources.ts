@@ -16,6 +16,7 @@ import { findInvoice } from '../billing/invoice-reader.ts'
 import { noStatement } from '../billing/statement-routes.ts'
 import { problemAnswer } from '../http/answers.ts'
 import type { Call, Resources } from '../http/route.ts'
+import { readFamily } from '../people/aliases.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 
 export interface Admitted<Resource = unknown> {
@@ -162,12 +163,16 @@ export const guards: { readonly [Kind in ResourceKind]: Guard<Resources[Kind]> }
       : noSale(),
   ),
 
-  statement: guardBook((call, operation, book) =>
-    decide(call, operation, book, book, {
+  async statement(call, operation) {
+    const { cluster, identity, params } = call
+    const book = await findBook(call)
+    if ('headers' in book) return book
+    const ids = identity === undefined ? [] : await readFamily(cluster, identity.subject)
+    return decide(call, operation, book, book, {
       hidden: noStatement(),
-      isOwner: call.identity?.subject === call.params['consignorId'],
-    }),
-  ),
+      isOwner: ids.some((id) => id === params['consignorId']),
+    })
+  },
 
   async invoice(call, operation) {
     const found = await findInvoice(call, idOf(call))

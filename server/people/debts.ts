@@ -4,12 +4,14 @@
  * The books decide: a purchase is owed until its invoice is settled, or its after-sale order is paid or cancelled. Until the books
  * are ready, a lot of a sale counts unless such an order settles it, and an auction outside a sale counts only through its order.
  */
+
 import type { SaleOrderBody } from '../../protocol/after-sale.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../protocol/ids.ts'
 import { pageLimitMax } from '../../protocol/limits.ts'
 import { lotOfId } from '../../protocol/lots.ts'
 import { type Cluster, type Debt, type PaddleView, reads, type SaleView } from '../../state-cluster/index.ts'
 import { readReadiness } from '../billing-readiness.ts'
+import { readFamily } from './aliases.ts'
 
 interface OrderSource {
   orders(wanted: { readonly buyer: string; readonly limit: number }): Promise<readonly SaleOrderBody[]>
@@ -38,8 +40,27 @@ export const hasUnpaid = ({ unpaid: { auctions = [], orders, sales } }: Pick<Deb
 export const owesIn = ({ unpaid: { auctions = [], sales } }: Debts, bookId: string): boolean =>
   [...sales, ...auctions].some((id) => id === bookId)
 
-/** Rejects with `ClusterError`. */
-export async function findDebts(sources: DebtSources, buyerId: SubjectId): Promise<Debts> {
+/** Covers the records that were merged with this one. Rejects with `ClusterError`. */
+export async function findDebts(sources: DebtSources, personId: SubjectId): Promise<Debts> {
+  const all: Debts[] = []
+  // Aliases come first, so that a debt which a merge is moving is seen at least once.
+  for (const id of (await readFamily(sources.cluster, personId)).toReversed())
+    all.push(await findDebtsOfRecord(sources, id))
+  const gather = <Id>(pick: (unpaid: Debts['unpaid']) => readonly Id[]): Id[] => [
+    ...new Set(all.flatMap(({ unpaid }) => pick(unpaid))),
+  ]
+  const auctions = gather((one) => one.auctions ?? [])
+  return {
+    unpaid: {
+      sales: gather((one) => one.sales),
+      ...(auctions.length > 0 && { auctions }),
+      orders: gather((one) => one.orders),
+    },
+    mayOwe: all.some(({ mayOwe }) => mayOwe),
+  }
+}
+
+async function findDebtsOfRecord(sources: DebtSources, buyerId: SubjectId): Promise<Debts> {
   const { cluster } = sources
   // Paddles come first, so that a lot that closes meanwhile is seen as a bid, as a purchase, or as both.
   const [paddles, read, { isReady }] = await Promise.all([

@@ -51,12 +51,19 @@ const historyTooLong = "the auction's history is too long to work out again"
 const leaderOverLimit = 'the bidder who would lead again would exceed their limit: raise it first'
 const tagsFull = `${limits.distinctTagsMax} different tags are in use`
 
+async function whyErased({ subject: buyerId }: Pick<CommandOf<'place_bid'>, 'subject'>, cluster: Reader): Promise<string | undefined> {
+  // State nodes of an earlier release do not have this read.
+  const isErased = await cluster.read(reads.isErased, { groupId: 0 as GroupId, buyerId }).catch(() => false)
+  return isErased ? 'you have erased your details: register again before you bid' : undefined
+}
+
 async function whyNotAdmitted(
   { auctionId, subject }: Pick<CommandOf<'place_bid'>, 'auctionId' | 'subject'>,
   cluster: Reader,
 ): Promise<string | undefined> {
   const saleId = lotOfId(auctionId)?.saleId
-  if (saleId === undefined) return undefined
+  const erased = await whyErased({ subject }, cluster)
+  if (saleId === undefined || erased !== undefined) return erased
   const paddle = await cluster.read(reads.paddle, { saleId, bidderId: subject })
   if (paddle === undefined)
     return `you have no paddle in this sale: request one with POST /sales/${saleId}/paddle`
@@ -206,6 +213,7 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
   delete_lot: deleteLotCauses,
   remove_sale: { not_the_seller: 'only the seller of the sale and operators may remove it' },
   enter_sale: {
+    not_admitted: whyErased,
     state_changed:
       'the conditions of sale have changed: read the sale again and accept its conditionsVersion',
     own_auction: 'the seller of a sale cannot have a paddle in it',

@@ -350,7 +350,7 @@ describe('watch lists, kept buyers and erasure', () => {
 
   it('BUYER14: the owner of an address also erases it from unused duplicates, and nobody else does', () => {
     const one = new People()
-    for (const id of ['ann', 'again', 'eve']) one.register(id)
+    for (const id of ['ann', 'again', 'eve']) one.register(id, { email, name: 'Ann' })
     one.send('remove_buyer', { buyerId: 'eve' })
     expect(one.read('peopleByEmail', { email })).toHaveLength(2)
     one.signIn()
@@ -369,13 +369,13 @@ it('HASH1: random commands about people keep the invariants, and checkpoints res
     codeAddressesMax: 2,
   }
   let signIns = 0
-  for (let seed = 1; seed <= 40; seed++) {
+  for (let seed = 1; seed <= 80; seed++) {
     const [stream, random] = [new PeopleStream(seed), new Random(seed + 1_000)]
     const [one, restarted] = [new People(bounds), new People(bounds)]
     const saved = new Map<string, Row>()
     for (let step = 1; step <= 150; step++) {
       restarted.atMs = one.pass(random.below(120_000)).atMs
-      const command = stream.next(one.atMs)
+      const command = seed > 40 ? stream.nextWithMerges(one.atMs) : stream.next(one.atMs)
       const reply = one.ask(command)
       expect(restarted.ask(command), `seed ${seed}`).toEqual(reply)
       if (reply.ok && reply.type === 'code_tried' && reply.buyerId !== undefined) signIns++

@@ -6,14 +6,16 @@
  * Invariant: bids stay as they are; the id of a buyer that has bid or is kept is never given to another.
  * Source: docs/reference/spec.md BUYER7, BUYER14.
  */
+
 import type { ApplyContext, Reply } from '../../domain.ts'
+import { nameKey } from '../billing/consignors/register.ts'
 import type { FinishErasure, RemoveBuyer } from './commands.ts'
 import { dropEmpty, type RetainedDetails } from './contact.ts'
 
 /** Limits the work of one command. */
 const duplicatesPerRemoval = 100
 
-export function removeBuyer({ state: { buyers } }: ApplyContext, command: RemoveBuyer): Reply {
+export function removeBuyer({ state: { buyers, group } }: ApplyContext, command: RemoveBuyer): Reply {
   const buyer = buyers.get(buyers.resolve(command.buyerId))
   if (buyer === undefined) return { ok: true, type: 'done' }
   if (command.retainsDetails === undefined) buyers.retain(buyer, undefined)
@@ -25,7 +27,11 @@ export function removeBuyer({ state: { buyers } }: ApplyContext, command: Remove
   if (buyer.contact?.emailStatus === 'verified') {
     // The proven owner of the address is leaving, so it also goes from registrations that were never used.
     const claimants = buyers.addresses.claimants(buyer.contact.email ?? '').slice(0, duplicatesPerRemoval)
-    for (const other of claimants) if (other.isIdle) buyers.changeContact(other, { email: '' })
+    // A record under another name is somebody else who shares the address.
+    const isOwn = (name: string): boolean =>
+      !group.has('one_account') || nameKey(name) === nameKey(buyer.name)
+    for (const other of claimants)
+      if (other.isIdle && isOwn(other.name)) buyers.changeContact(other, { email: '' })
   }
   if (!buyer.isRemoved) buyers.remove(buyer)
   return { ok: true, type: 'done' }

@@ -32,12 +32,13 @@ export function refuseBlocked({ sales }: DomainState, subject: SubjectId): Rejec
   return sales.blockOf(subject) === undefined ? undefined : blocked
 }
 
-/** Rejects a subject that may not bid on this lot. Outside a sale, only the consignor is rejected. */
+/** Rejects a subject that may not bid on this lot. Outside a sale, only the consignor and erased people are rejected. */
 export function refuseStranger(
   state: DomainState,
   auction: Auction,
   subject: SubjectId,
 ): Rejected | undefined {
+  if (state.erased.has(subject)) return notAdmitted
   if (isBarredConsignor(state, auction, subject)) return related
   if (auction.lot === undefined) return undefined
   const sale = state.sales.ofLot(auction)

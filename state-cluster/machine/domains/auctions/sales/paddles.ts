@@ -29,6 +29,7 @@ export function enterSale(
 ): Reply {
   const sale = state.sales.get(saleId)
   if (sale === undefined || sale.stage === 'draft') return refuse('sale_not_found')
+  if (state.erased.has(subject)) return refuse('not_admitted')
   const refusal = refuseBlocked(state, subject)
   if (refusal !== undefined) return refusal
   if ((conditionsVersion ?? sale.conditionsVersion) !== sale.conditionsVersion) return refuse('state_changed')

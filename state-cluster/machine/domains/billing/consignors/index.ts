@@ -31,7 +31,12 @@ export const consignors: Domain = {
   name: 'consignors',
   firstCode: 288,
   commands: [
-    { ...commands.setConsignor, run: setConsignor, ...repeatable },
+    {
+      ...commands.setConsignor,
+      run: setConsignor,
+      ...repeatable,
+      feature: ({ consignor }: commands.SetConsignor) => (consignor.mergedInto ? 'one_account' : 'invoices'),
+    },
     { ...commands.linkConsignors, run: linkConsignors, ...repeatable },
     {
       ...defineBookCommand(commands.addExpense, addExpense),

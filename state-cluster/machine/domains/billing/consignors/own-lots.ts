@@ -33,5 +33,5 @@ export function isBarredConsignor(state: DomainState, auction: Auction, bidderId
   const terms = state.sales.ofLot(auction)?.terms
   if (terms?.consignorsMayBid === true) return false
   const named = matchConsignors(state, auction.id, auction.terms.sellerId, terms ?? { auctioneers: [] })
-  return named.some(({ id }) => id === bidderId)
+  return named.some(({ id, mergedInto }) => id === bidderId || mergedInto === bidderId)
 }

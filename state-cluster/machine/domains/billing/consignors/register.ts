@@ -7,6 +7,7 @@
  * Source: docs/reference/spec.md CONSIGN1, CONSIGN2.
  */
 import {
+  added,
   count,
   id,
   integer,
@@ -45,6 +46,8 @@ export const consignorRecord = record('consignor', {
   names: list(text(512), namesKept),
   code: optional(text(64)),
   terms: commissionTerms,
+  /** The consignor who is the same person, after their records were merged. */
+  mergedInto: added(id<SubjectId>()),
 })
 export type Consignor = ValueOf<typeof consignorRecord>
 
@@ -61,7 +64,7 @@ function foldWords(given: string): string[] {
 }
 
 /** Equal for `José García` and `GARCIA, Jose`. */
-const nameKey = (name: string): string => foldWords(name).sort().join(' ')
+export const nameKey = (name: string): string => foldWords(name).sort().join(' ')
 const codeKey = (code: string): string => foldWords(code).join(' ')
 
 const listKeys = ({ code, names }: Consignor): string[] => [

@@ -40,6 +40,7 @@ function findGiver({ state }: ApplyContext, book: Book, command: Donate | OrderI
   const giverId = findBuyer(book, command) ?? subject
   if (typeof giverId !== 'string') return giverId
   const paddle = book.paddleOf(giverId)?.main
+  if (state.erased.has(giverId)) return refuse('not_admitted')
   return refuseBlocked(state, giverId) ?? (paddle?.status === 'approved' ? paddle : refuse('not_admitted'))
 }
 
