@@ -24,6 +24,12 @@ const personBody = z.strictObject({
   paddle: count.exactOptional().describe('The paddle number in the requested sale'),
   ...seatShape,
   paddleStatus: z.enum(['waiting', 'approved', 'refused', 'blocked']).exactOptional(),
+  invitedAt: count
+    .exactOptional()
+    .describe('When the latest invitation was queued: to the requested sale, or for an operator to any'),
+  bouncedAt: count
+    .exactOptional()
+    .describe('When the mail server refused a message to this address, if none has arrived since'),
   blocked: z.boolean().describe('Blocked from all sales, or from the requested sale'),
 })
 export type PersonBody = z.infer<typeof personBody>

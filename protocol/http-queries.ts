@@ -200,6 +200,12 @@ export const httpQueries = {
       .exactOptional()
       .describe("A day in the organisation's time zone. Default: today"),
   }),
+  /** GET /people/duplicates */
+  duplicates: z.object({
+    saleId: word(idShape, 'must be the id of a sale')
+      .exactOptional()
+      .describe('Only people with a paddle in this sale'),
+  }),
   people: z.object({
     q: z
       .string()

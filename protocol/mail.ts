@@ -156,6 +156,8 @@ export interface MailNotice {
   readonly unsubscribeUrl: string
   /** For INVOICE, while card payments are on: the page that pays it. */
   readonly payUrl?: string
+  /** For INVITATION: the part of its link that signs the recipient in, once. */
+  readonly invitationKey?: string
   /** For REMINDER: the same, by invoice id. */
   readonly payUrls?: Readonly<Record<string, string | undefined>>
   /** For a letter: the place of its cause in the book that `about` names. */

@@ -1,13 +1,13 @@
 /** Request and response bodies for e-mail sign-in, sign-in links and staff. */
 import { z } from 'zod'
 import { email } from './contact-fields.ts'
-import { instantMs, line, list, saleId, subjectId } from './fields.ts'
+import { count, instantMs, line, list, saleId, subjectId } from './fields.ts'
 import { nameLengthMax } from './limits.ts'
 import { jobs } from './sale-staff.ts'
 
 const codeError = 'must be the digits from the e-mail'
 /** People paste codes with spaces and hyphens, and some keyboards type full-width digits. */
-const typedCode = z
+export const typedCode = z
   .string({ error: codeError })
   .max(64, { error: codeError })
   .transform((text) => text.normalize('NFKC').replace(/[\s\p{Pd}\p{Cf}]/gu, ''))
@@ -46,8 +46,31 @@ export const emailSignInStarted = z.strictObject({
 })
 export type EmailSignInStartedBody = z.infer<typeof emailSignInStarted>
 
-const signedInAccount = z.strictObject({ token: z.string(), id: subjectId, name: z.string() })
+export const signedInAccount = z.strictObject({ token: z.string(), id: subjectId, name: z.string() })
+export type SignedInAccount = z.infer<typeof signedInAccount>
+
+const accountChoice = z.strictObject({
+  id: subjectId,
+  name: z.string(),
+  isListed: z.boolean().describe('Staff entered this record'),
+  hasActivity: z.boolean().describe('The record has bids, purchases, pledges or a saved card'),
+  paddle: count.exactOptional().describe('In the newest sale'),
+  saleTitle: z.string().exactOptional(),
+})
+export type AccountChoice = z.infer<typeof accountChoice>
+
+export const accountChoices = {
+  choices: list(accountChoice)
+    .exactOptional()
+    .describe('Everybody who has the address, if there is a choice'),
+  proof: z
+    .string()
+    .exactOptional()
+    .describe('Comes with `choices`, for POST /sign-in/email/choose. Keep it as secret as a token'),
+}
+
 export const emailSignedIn = signedInAccount.extend({
+  ...accountChoices,
   staff: signedInAccount
     .exactOptional()
     .describe('The staff account, if the address belongs to both a buyer and a member of staff'),

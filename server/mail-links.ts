@@ -1,22 +1,27 @@
 /** The links that e-mail notices and invoices contain. They never come from a request's Host header, which a client could forge. */
+
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { listLanAddresses } from '../lib/runtime/lan-addresses.ts'
 import type { SubjectId } from '../protocol/ids.ts'
 import type { MailNotice } from '../protocol/mail.ts'
+import { type Invitation, writeInvitationKey } from './auth/invitation-key.ts'
 import type { ServerConfig } from './config.ts'
 
 export class MailLinks {
   readonly #config: Pick<ServerConfig, 'publicUrl' | 'host' | 'stripeKey'>
   readonly #listeningUrl: () => string
   readonly #sign: (text: string) => string
+  readonly #hashWithKey: (text: string) => string
   #baseUrl: string | undefined
 
-  /** `sign` is a keyed hash that all servers compute alike. */
+  /** `sign` is a keyed hash that all servers compute alike. `hashWithKey` is that of the tokens, for links that sign in. */
   constructor(
     config: Pick<ServerConfig, 'publicUrl' | 'host' | 'stripeKey'>,
     listeningUrl: () => string,
     sign: (text: string) => string,
+    hashWithKey = sign,
   ) {
+    this.#hashWithKey = hashWithKey
     this.#config = config
     this.#listeningUrl = listeningUrl
     this.#sign = sign
@@ -32,6 +37,10 @@ export class MailLinks {
     const { baseUrl } = this
     const path = `/mail/unsubscribe/${encodeURIComponent(buyerId)}/${this.computeKey(`/unsubscribe/${buyerId}`)}`
     return { baseUrl, unsubscribeUrl: baseUrl + path }
+  }
+
+  signInvitation(invitation: Invitation): string {
+    return writeInvitationKey({ hashWithKey: this.#hashWithKey }, invitation)
   }
 
   isUnsubscribeKey(buyerId: SubjectId, key: string): boolean {

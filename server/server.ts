@@ -162,7 +162,12 @@ class Server {
       })
     // The webhook key comes first, because it stays the same when the token key is rotated.
     const sign = options.webhookSecretOf ?? ((text: string) => this.#tokens.hashWithKey(text))
-    this.#mailLinks = new MailLinks(config, () => this.url, sign)
+    this.#mailLinks = new MailLinks(
+      config,
+      () => this.url,
+      sign,
+      (text) => this.#tokens.hashWithKey(text),
+    )
     this.#bids = new Tally(clock)
     this.#backlog = new Backlog(clock)
     this.#following = new Following(options.traces ?? passingTraces, clock, config.logRequests)

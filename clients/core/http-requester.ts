@@ -56,6 +56,8 @@ interface Content {
   readonly key?: RequestId | undefined
   /** A 429 is reported instead of retried. */
   readonly reportsLimit?: true
+  /** Sends no token. */
+  readonly isAnonymous?: true
 }
 
 interface Received {
@@ -119,7 +121,7 @@ export class HttpRequester {
     accept = 'application/json',
   ): Promise<Received> {
     const { repeatsMax = repeatsMaxDefault } = this.#options
-    const token = this.#options.token?.()
+    const token = content?.isAnonymous ? undefined : this.#options.token?.()
     const headers: Record<string, string> = { accept, ...content?.headers }
     if (token !== undefined) headers['authorization'] = `Bearer ${token}`
     if (content !== undefined) {

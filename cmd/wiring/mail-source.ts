@@ -2,7 +2,7 @@
 import type { GroupId } from '../../protocol/ids.ts'
 import type { PicturePlaces } from '../../server/index.ts'
 import type { MailSource } from '../../services/notifier/index.ts'
-import { type Cluster, reads } from '../../state-cluster/index.ts'
+import { type Cluster, featureNameOf, reads } from '../../state-cluster/index.ts'
 
 export function createMailSource(cluster: Cluster, places: PicturePlaces): MailSource {
   const first = (): GroupId => cluster.groups[0] as GroupId
@@ -45,6 +45,11 @@ export function createMailSource(cluster: Cluster, places: PicturePlaces): MailS
       (await import('../../server/index.ts')).writeBillingMail({ ...parts, cluster, places }, notice),
     readLook: async () => (await import('../../server/index.ts')).readLook(cluster, places),
     readHistory: (buyerId) => cluster.read(reads.mailHistory, { buyerId }),
+    async noteBounce(buyerId, hasBounced) {
+      const { features } = await cluster.read(reads.house, { groupId: first() })
+      if (features.map(featureNameOf).includes('one_account'))
+        await cluster.propose(first(), { type: 'note_bounce', buyerId, hasBounced })
+    },
     async noteHistory(buyerId, history) {
       await cluster.propose(first(), { type: 'note_mail', buyerId, ...history })
     },

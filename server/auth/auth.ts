@@ -10,6 +10,7 @@
  * LRU cache, and their expiry is checked on every use.
  * Source: RFC 7519; RFC 8725 §3.1; docs/reference/protocol.md, "HTTP" and "WebSocket".
  */
+
 import { createHmac, timingSafeEqual, webcrypto } from 'node:crypto'
 import {
   createLocalJWKSet,
@@ -31,6 +32,7 @@ import { isId, type SubjectId } from '../../protocol/ids.ts'
 import { tokenLengthMax } from '../../protocol/limits.ts'
 import { type Role, roles } from '../../protocol/server-frames.ts'
 import { limits } from '../../state-cluster/index.ts'
+import { Aliases } from './aliases.ts'
 import { KeySource, type LoadKeys, type Published } from './key-source.ts'
 import type { LinkScope } from './link-scope.ts'
 import { isOutside, outsideRoles, outsideSubject, type RoleMapping } from './outside.ts'
@@ -142,6 +144,9 @@ interface HouseKey {
 }
 
 export class Tokens {
+  readonly aliases = new Aliases()
+  /** For the identity of a merged person, the identity that its token states. */
+  readonly #stated = new WeakMap<Identity, Identity>()
   readonly #options: TokenOptions
   /** The accepted keys. The first one signs new tokens. */
   #keys: readonly HouseKey[] = []
@@ -188,7 +193,7 @@ export class Tokens {
     }
     this.#verified.delete(token)
     this.#verified.set(token, known)
-    return { ok: true, identity: known }
+    return { ok: true, identity: this.#resolve(known) }
   }
 
   /** Whether `verify` answers from its cache. */
@@ -221,8 +226,26 @@ export class Tokens {
 
   /** Repeats an earlier successful check, for a request that has waited since. */
   recheck(check: TokenCheck): TokenCheck {
-    const end = check.ok ? this.#endOf(check.identity) : undefined
-    return end === undefined ? check : refused(end)
+    if (!check.ok) return check
+    const end = this.#endOf(check.identity)
+    return end === undefined ? { ok: true, identity: this.#resolve(check.identity) } : refused(end)
+  }
+
+  /** Whether the subject has become an alias since its token was verified. */
+  isMerged(identity: Identity): boolean {
+    return this.#follow(identity) !== undefined
+  }
+
+  #follow(identity: Identity): Identity | undefined {
+    const next = this.aliases.follow(identity)
+    return next && isBuyerSession(identity) ? next : undefined
+  }
+
+  #resolve(identity: Identity): Identity {
+    const next = this.#follow(identity)
+    if (next === undefined) return identity
+    this.#stated.set(next, this.#stated.get(identity) ?? identity)
+    return this.#resolve(next)
   }
 
   /** Whether a verified identity's token has since expired or been revoked. */
@@ -266,6 +289,12 @@ export class Tokens {
 
   /** Returns the reason why an identity is no longer valid, or undefined if it still is. */
   #endOf(identity: Identity): string | undefined {
+    const stated = this.#stated.get(identity) ?? identity
+    const next = this.#follow(stated)
+    return this.#endOfSubject(stated) ?? (next && this.#endOf(next))
+  }
+
+  #endOfSubject(identity: Identity): string | undefined {
     const { clock, toleranceSeconds } = this.#options
     const { subject, issuedAtMs, expiresAtMs } = identity
     const untilMs = Math.min(expiresAtMs, this.#keyOf.get(identity)?.untilMs ?? expiresAtMs)
@@ -320,7 +349,7 @@ export class Tokens {
     const end = this.#endOf(identity)
     if (end !== undefined) return refused(end)
     this.#remember(token, identity)
-    return { ok: true, identity }
+    return { ok: true, identity: this.#resolve(identity) }
   }
 
   #refusal(error: unknown): TokenCheck {

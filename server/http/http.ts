@@ -7,6 +7,7 @@
  */
 
 import type { Clock } from '../../lib/runtime/clock.ts'
+import type { SubjectId } from '../../protocol/ids.ts'
 import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../protocol/limits.ts'
 import { listRoles } from '../../protocol/operations/operation.ts'
 import type { ProblemCode } from '../../protocol/problems.ts'
@@ -241,8 +242,17 @@ export class Http {
     return problemAnswer('unavailable', facts, { 'Retry-After': String(seconds) })
   }
 
+  /** The id of a merged record leads to its person. */
+  #resolveAlias({ params, route }: Match): Match['params'] {
+    const { aliases } = this.#context.tokens
+    const name =
+      aliases.size === 0 ? undefined : /^\/(?:buyers|customers)\/:(\w+)/.exec(route.operation.path)?.[1]
+    return name === undefined ? params : { ...params, [name]: aliases.resolve(params[name] as SubjectId) }
+  }
+
   #admit(request: HttpRequest, match: Match, body: Content, identity: Identity | undefined): Outcome {
-    const { route, params } = match
+    const { route } = match
+    const params = this.#resolveAlias(match)
     const { allow, isProbe } = route.operation
     const { clock, admission, metrics } = this.#context
     const address = admission.addressOf(request)

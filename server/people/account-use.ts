@@ -1,6 +1,12 @@
 /** Decides whether a person has made an account their own, after which only an operator can hand it to anybody. */
-import type { SubjectId } from '../../protocol/ids.ts'
-import { type Cluster, type PersonView, reads, type SaleView } from '../../state-cluster/index.ts'
+import type { AuctionId, SubjectId } from '../../protocol/ids.ts'
+import {
+  type Cluster,
+  type PersonView,
+  type PlacedEvent,
+  reads,
+  type SaleView,
+} from '../../state-cluster/index.ts'
 import { isFeatureOn } from '../access/features.ts'
 
 const paddlesPerRead = 100
@@ -36,4 +42,35 @@ export async function isAccountInUse(
   for (const sale of await readJoinedSales(cluster, id))
     if ((await cluster.read(reads.savedCards, { bookId: sale.id, payerIds: [id] })).length > 0) return true
   return false
+}
+
+/** Registration derives ids of this form. An operator or an identity provider chose any other id, which may have other roles. */
+export const isRegisteredId = (id: SubjectId): boolean => /^[a-z2-7]{20}$/.test(id)
+
+/** The auctions that are not over and on which the person has bid. */
+export async function* readRunningBids(cluster: Cluster, bidderId: SubjectId): AsyncGenerator<AuctionId> {
+  let after: string | undefined
+  do {
+    const page = await cluster.read(reads.ownBids, {
+      bidderId,
+      limit: 100,
+      ...(after !== undefined && { after }),
+    })
+    for (const { auction } of page.auctions) yield auction.id
+    after = page.next
+  } while (after !== undefined)
+}
+
+export async function* readAccountEvents(
+  cluster: Cluster,
+  key: SubjectId,
+): AsyncGenerator<PlacedEvent['event']> {
+  const limit = 500
+  for (const groupId of cluster.groups)
+    for (let after: number | undefined = 0; after !== undefined; ) {
+      const page = await cluster.read(reads.stream, { groupId, kind: 'account', key, after, limit })
+      const events: readonly PlacedEvent[] = page?.events ?? []
+      for (const { event } of events) yield event
+      after = events[limit - 1]?.position
+    }
 }

@@ -18,7 +18,15 @@ export const entriesPerRead = 1_000
 
 export type Person = Pick<
   PersonView,
-  'id' | 'name' | 'email' | 'emailStatus' | 'phone' | 'postalAddress' | 'seats'
+  | 'id'
+  | 'name'
+  | 'email'
+  | 'emailStatus'
+  | 'phone'
+  | 'postalAddress'
+  | 'seats'
+  | 'invitations'
+  | 'bouncedAtMs'
 >
 
 export interface Entry {
@@ -63,7 +71,7 @@ export class Directory {
     const byId = new Map(people.map((person) => [person.id, person]))
     return shown.flatMap((paddle) => {
       const person = byId.get(paddle.bidderId)
-      if (person === undefined) return []
+      if (person === undefined || person.mergedInto !== undefined) return []
       const isWhole = this.isOperator || paddle.disclosure === 'contact'
       return { person: isWhole ? person : { id: person.id, name: person.name }, paddle }
     })
@@ -117,10 +125,20 @@ export class Directory {
     return seat
   }
 
+  #describeMail({ bouncedAtMs, invitations }: Partial<Person>): Pick<PersonBody, 'invitedAt' | 'bouncedAt'> {
+    const invitation = invitations?.findLast(({ saleId }) =>
+      this.sale ? saleId === this.sale.id : this.isOperator,
+    )
+    return {
+      ...(invitation && { invitedAt: invitation.atMs }),
+      ...(bouncedAtMs && { bouncedAt: bouncedAtMs }),
+    }
+  }
+
   async describe(entries: readonly Entry[]): Promise<PersonBody[]> {
     const blocked = await this.findBlocked(entries.map(({ person }) => person.id))
     return entries.map(
-      ({ paddle, person: { email, emailStatus, id, name, phone, postalAddress, seats } }) => ({
+      ({ paddle, person: { email, emailStatus, id, name, phone, postalAddress, seats, ...mail } }) => ({
         id,
         name,
         ...(email !== undefined && { email }),
@@ -129,6 +147,7 @@ export class Directory {
         ...(postalAddress !== undefined && { postalAddress }),
         ...(paddle !== undefined && { paddle: paddle.paddle, paddleStatus: paddle.status }),
         ...this.findSeat(seats),
+        ...this.#describeMail(mail),
         blocked: blocked.has(id) || paddle?.status === 'blocked',
       }),
     )

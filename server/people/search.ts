@@ -136,7 +136,7 @@ async function readJoined(
   )
   const ids = [...new Set(pages.flatMap((page) => page.ids))].sort().slice(0, entriesPerRead)
   return {
-    people: await cluster.read(reads.people, { ids }),
+    people: (await cluster.read(reads.people, { ids })).filter(({ mergedInto }) => mergedInto === undefined),
     next: ids.length === entriesPerRead ? ids.at(-1) : undefined,
   }
 }

@@ -10,7 +10,7 @@ import { lotOfId } from '../../protocol/lots.ts'
 import type { SignedInBody } from '../../protocol/page-answers.ts'
 import type { Role } from '../../protocol/server-frames.ts'
 import type { SignInLinkBody } from '../../protocol/sign-in.ts'
-import { type Cluster, type PlacedEvent, reads } from '../../state-cluster/index.ts'
+import { type Cluster, reads } from '../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../access/features.ts'
 import { may } from '../access/policy.ts'
 import { firstGroup, isRevoked, readRevoked, readTokensValidAfter, revokedAnswer } from '../access/revoked.ts'
@@ -20,7 +20,13 @@ import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
-import { isAccountInUse, readJoinedSales } from '../people/account-use.ts'
+import {
+  isAccountInUse,
+  isRegisteredId,
+  readAccountEvents,
+  readJoinedSales,
+  readRunningBids,
+} from '../people/account-use.ts'
 import { maySeePerson } from '../people/person-access.ts'
 import type { HttpAnswer, HttpRequest } from '../transport/socket.ts'
 
@@ -111,8 +117,7 @@ export async function isUsedElsewhere(
   sellerId: SubjectId,
   personId: SubjectId,
 ): Promise<boolean> {
-  // Registration derives ids of this form. An operator chose any other id, which may have other roles.
-  if (!/^[a-z2-7]{20}$/.test(personId)) return true
+  if (!isRegisteredId(personId)) return true
   if (await cluster.read(reads.isInOtherSales, { personId, sellerId })) return true
   const auctionIds = new Set<AuctionId>()
   // The account's own events also name auctions that are over, which the list of its bids leaves out.
@@ -120,33 +125,13 @@ export async function isUsedElsewhere(
     if ('auctionId' in event) auctionIds.add(event.auctionId)
     else if (!('saleId' in event)) return true
   }
-  let after: string | undefined
-  do {
-    const page = await cluster.read(reads.ownBids, {
-      bidderId: personId,
-      limit: 100,
-      ...(after !== undefined && { after }),
-    })
-    for (const { auction } of page.auctions) auctionIds.add(auction.id)
-    after = page.next
-  } while (after !== undefined)
+  for await (const auctionId of readRunningBids(cluster, personId)) auctionIds.add(auctionId)
   for (const auctionId of auctionIds) {
     // Bidding on a lot needs a paddle, so lots were covered above.
     if (lotOfId(auctionId) !== undefined) continue
     if ((await cluster.read(reads.auction, { auctionId }))?.sellerId !== sellerId) return true
   }
   return false
-}
-
-async function* readAccountEvents(cluster: Cluster, key: SubjectId): AsyncGenerator<PlacedEvent['event']> {
-  const limit = 500
-  for (const groupId of cluster.groups)
-    for (let after: number | undefined = 0; after !== undefined; ) {
-      const page = await cluster.read(reads.stream, { groupId, kind: 'account', key, after, limit })
-      const events: readonly PlacedEvent[] = page?.events ?? []
-      for (const { event } of events) yield event
-      after = events[limit - 1]?.position
-    }
 }
 
 export async function respondWithLink(context: LinkContext, call: Call, grant: Grant): Promise<HttpAnswer> {

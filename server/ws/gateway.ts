@@ -325,6 +325,8 @@ export class Gateway {
       }
       const silentMs = nowMs - session.heardMs
       if (session.identity !== undefined && tokens.isOver(session.identity)) session.close(4401)
+      // The client reconnects with the same token, and then listens as the merged person.
+      else if (session.identity !== undefined && tokens.isMerged(session.identity)) session.close(1012)
       else if (unreadMs > config.unreadMsMax) session.close(4413)
       else if (silentMs > 2 * config.heartbeatMs) session.close(4408)
       else if (silentMs >= config.heartbeatMs && !session.isPinged) session.ping()

@@ -43,7 +43,7 @@ export interface App {
    * That session's end is not reported to the reader.
    */
   signInWith(
-    request: Promise<{ readonly token: string; readonly name?: string }>,
+    request: Promise<{ readonly token: string; readonly name?: string } | undefined>,
     next?: string,
   ): Promise<void>
   signOut(): void

@@ -58,6 +58,8 @@ const practiceWords = { en: '[PRACTICE]', es: '[ENSAYO]' }
 
 interface Written {
   readonly mail: Mail
+  /** The previous message to this reader was refused. */
+  readonly hasBounced: boolean
   /** The history to record after sending. */
   readonly remember: ((sentAtMs: number) => MailHistory) | undefined
 }
@@ -141,10 +143,12 @@ export class MailChannel {
       if (stop.aborted || mailer.queue.isStopped) return fail('stopped', 'the notifier is stopping')
       const { message: detail, problem, retryable, status } = error
       if (problem !== undefined) return timed(fail('held', detail))
+      if (!retryable) await source.noteBounce?.(notice.recipient, true).catch(() => undefined)
       if (status === undefined) return timed(fail(retryable ? 'network' : 'gone', detail))
       return timed({ ok: false, failure: retryable ? 'status' : 'gone', detail, status })
     }
     if (!('mail' in written)) return timed(written)
+    if (written.hasBounced) await source.noteBounce?.(notice.recipient, false).catch(() => undefined)
     // If this fails, the reader may be told again. Retrying the message would make that certain.
     if (written.remember !== undefined)
       await source.noteHistory(notice.recipient, written.remember(clock.nowMs())).catch(() => undefined)
@@ -186,7 +190,7 @@ export class MailChannel {
       fromName: organisation.organisationName,
       id: createHash('sha256').update(`${id} ${notice.atMs}`).digest('hex').slice(0, 32),
     }
-    return { mail, remember: found?.remember }
+    return { mail, hasBounced: reader.bouncedAtMs !== undefined, remember: found?.remember }
   }
 
   /** A notice may list lots of several sales. */

@@ -14,6 +14,7 @@ export interface Reader {
   readonly email?: string
   readonly emailStatus?: string
   readonly mailOptOut: boolean
+  readonly bouncedAtMs?: number
   /** The person was removed, and only the details on their invoices are kept. */
   readonly isRetained?: boolean
   readonly language?: MailLanguage
@@ -100,6 +101,8 @@ export interface MailSource {
   /** Writes the message for one of `billingMailKinds`. `undefined`: there is nothing to send any more. */
   writeBillingMail(notice: MailNotice, parts: LetterParts): Promise<Letter | undefined>
   readHistory(buyerId: SubjectId): Promise<{ readonly history: MailHistory; readonly groupTimeMs: number }>
+  /** Records whether the mail server refused the latest message to this person for good. */
+  noteBounce?(buyerId: SubjectId, hasBounced: boolean): Promise<void>
   /** Replaces the parts of the history that are present. */
   noteHistory(buyerId: SubjectId, history: MailHistory): Promise<void>
 }

@@ -20,6 +20,8 @@ const english = {
   invited: (sale: string | undefined) => (sale ? `You are invited to ${sale}` : 'You are invited to bid'),
   howToSignIn:
     'You already have an account. Sign in with this e-mail address, and we will send you a code to type. There is no password.',
+  linkSignsIn:
+    'Your account is ready, and the button below signs you in. It is for you alone, so please do not forward this message.',
   openSale: 'Open the sale',
   openSite: 'See the auctions',
   approved: (sale: string) => `Your paddle for ${sale} is approved`,
@@ -67,6 +69,8 @@ const spanish: typeof english = {
   invited: (sale) => (sale ? `Te invitamos a ${sale}` : 'Te invitamos a pujar'),
   howToSignIn:
     'Ya tienes una cuenta. Inicia sesión con esta dirección de correo y te enviaremos un código. No necesitas contraseña.',
+  linkSignsIn:
+    'Tu cuenta está lista, y con el botón de abajo iniciarás sesión. Es solo para ti, así que no reenvíes este mensaje.',
   openSale: 'Abrir la venta',
   openSite: 'Ver las subastas',
   approved: (sale) => `Tu paleta para ${sale} está aprobada`,
@@ -116,7 +120,11 @@ export function writeMail(
   news: News,
   reader: Reader,
   { organisationName: organisation, timeZone = 'UTC' }: Organisation,
-  { baseUrl, unsubscribeUrl }: Pick<MailNotice, 'baseUrl' | 'unsubscribeUrl'>,
+  {
+    baseUrl,
+    invitationKey,
+    unsubscribeUrl,
+  }: Pick<MailNotice, 'baseUrl' | 'invitationKey' | 'unsubscribeUrl'>,
   timeZonesBySale: ReadonlyMap<string | undefined, string>,
 ): MailContent {
   const { language = 'en', name } = reader
@@ -131,11 +139,10 @@ export function writeMail(
 
   if (news.kind === 'INVITATION' || news.kind === 'PADDLE_APPROVED') {
     const { sale } = news
-    if (sale === undefined)
-      return finish(words.invited(undefined), words.howToSignIn, {
-        button: words.openSite,
-        url: `${baseUrl}/`,
-      })
+    const query = invitationKey === undefined ? '' : `?invitation=${invitationKey}`
+    const howToSignIn = query === '' ? words.howToSignIn : words.linkSignsIn
+    const site = { button: words.openSite, url: `${baseUrl}/${query && `#/${query}`}` }
+    if (sale === undefined) return finish(words.invited(undefined), howToSignIn, site)
     const isInvitation = news.kind === 'INVITATION'
     const [atMs, sayTime] =
       sale.mode === 'live' ? [sale.opensAtMs, words.starts] : [sale.closesAtMs, words.biddingCloses]
@@ -144,8 +151,8 @@ export function writeMail(
       ...(sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]),
       ...(atMs === undefined ? [] : [sayTime(formatTime(atMs, sale.timeZone ?? timeZone, language))]),
       ...(sale.place === undefined ? [] : [words.place(isolate(sale.place))]),
-      isInvitation ? words.howToSignIn : words.mayBid,
-      { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}` },
+      isInvitation ? howToSignIn : words.mayBid,
+      { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}${query}` },
     )
   }
   if (news.kind === 'CONDITIONS_CORRECTED')
