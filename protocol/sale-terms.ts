@@ -117,6 +117,9 @@ export const guestTerms = {
 /** The terms that a sale can do without. In an edit, `null` removes them. */
 const optionalTerms = {
   ...guestTerms,
+  showsDonors: yesOrNo.describe(
+    'Shows the name in the private field `donor` on the pages and table cards of lots',
+  ),
   place: line(limits.titleLengthMax),
   description: paragraphs(1, limits.saleDescriptionLengthMax).describe('Introduces the sale to bidders'),
   conditions: paragraphs(1, limits.conditionsLengthMax).describe('The conditions of sale'),

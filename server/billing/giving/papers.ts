@@ -28,6 +28,7 @@ import { findSiteUrl } from '../../sign-in/sign-in-links.ts'
 import type { HttpAnswer } from '../../transport/socket.ts'
 import type { Printable } from '../documents/print.ts'
 import type { Stationery } from '../documents/stationery.ts'
+import { readDonorCredit } from '../letters/donor-credit.ts'
 import { type PaddleHolder, type PaperLot, readDetails, SalePapers } from './paper-sheets.ts'
 
 interface Context extends Pick<DebtSources, 'orderDesk'> {
@@ -93,6 +94,7 @@ export async function composePaper(
   for (const lot of lots)
     cards.push({
       ...lot,
+      donatedBy: await readDonorCredit(cluster, sale, lot.view.id),
       photo: await readPrintCopy(context, readDetails(lot.view).images?.[0]?.url, 'photo'),
     })
   return (paper) => on(paper).composeCards(cards)

@@ -1,8 +1,10 @@
 /** The fields of the lot form. */
+
 import type { JSX } from 'preact'
 import type { StaffTermsBody } from '../../../../protocol/catalogue-answers.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import { titleLengthMax } from '../../../../protocol/limits.ts'
+import { isSaleroom } from '../../base/organisation.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Bound, TextField } from '../../base/ui/form.tsx'
@@ -84,10 +86,11 @@ export function PublicFields({
           {text('low', amount)}
           {text('high', amount)}
           {formatLot(terms).estimateWords !== '' && text('estimateWords', { optional: true })}
-          {text('value', {
-            optional: true,
-            hint: t`For a charity sale. The receipt shows any price above it as a gift.`,
-          })}
+          {!isSaleroom() &&
+            text('value', {
+              optional: true,
+              hint: t`For a charity sale. The receipt shows any price above it as a gift.`,
+            })}
         </div>
       </Section>
       <Section title={t`Pictures`}>
@@ -140,7 +143,7 @@ export function PrivateFields({ edits }: Pick<LotFieldsProps, 'edits'>): JSX.Ele
     <Section title={t`Staff only`} hint={t`Bidders never see these fields.`} isPrivate>
       <div class="field-pair">
         {text('consignor')}
-        {text('donor')}
+        {!isSaleroom() && text('donor', { hint: t`The name is public if the sale shows “Donated by”.` })}
       </div>
       <div class="field-pair">
         {text('cost')}
