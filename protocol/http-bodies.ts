@@ -6,6 +6,7 @@
  * Source: docs/reference/protocol.md, "HTTP", spec WIRE20+.
  */
 
+import { copyBodies } from './copies.ts'
 import { z } from 'zod'
 import { orderMarkRequest } from './after-sale.ts'
 import { auctionTerms, lotTerms, termsChanges, version } from './auction-terms.ts'
@@ -133,6 +134,7 @@ export const httpBodies = {
     .describe('Omitted fields are unchanged, null removes an optional field, and `item` is replaced whole'),
   ...saleBodies,
   ...resaleBodies,
+  ...copyBodies,
   ...givingBodies,
   ...letterBodies,
   ...doorBodies,

@@ -1,5 +1,6 @@
 /** Assembles the handlers of all HTTP operations, which live in the folders of their features. */
 
+import { copyHandlers } from './sales/copies/routes.ts'
 import type { Mailer } from '../lib/mail/mailer.ts'
 import type { Clock } from '../lib/runtime/clock.ts'
 import type { Logger } from '../lib/runtime/logger.ts'
@@ -111,6 +112,10 @@ export interface RouteContext
 export function routes(context: RouteContext): readonly Route[] {
   const prover = new Prover(context.cluster, context.clock)
   const retryAllMail = new RetryAllMail(context)
+  const sales = {
+    ...saleHandlers(context, (call, body, lotId, sale) => createAuction(context, call, body, lotId, sale)),
+    ...draftHandlers(context),
+  }
   return buildRoutes({
     ...processHandlers(context),
     ...buyerHandlers(context),
@@ -121,8 +126,8 @@ export function routes(context: RouteContext): readonly Route[] {
     ...auctionHandlers(context),
     ...editHandlers(context),
     ...bidHandlers(context),
-    ...saleHandlers(context, (call, body, lotId, sale) => createAuction(context, call, body, lotId, sale)),
-    ...draftHandlers(context),
+    ...sales,
+    ...copyHandlers(context, sales),
     ...batchHandlers(context),
     ...givingHandlers(context),
     ...doorHandlers(context),

@@ -3,6 +3,7 @@
  *
  * Source: docs/reference/billing.md; docs/reference/spec.md HTTP30.
  */
+import { underbidsBody } from '../copies.ts'
 import {
   purchaseChangeBody,
   purchaseOfferBody,
@@ -74,6 +75,31 @@ export const resaleOperations = {
     status: 201,
     answer: purchaseOfferBody,
     refusals: [...changes, 'auction_not_found', ...admission, 'quantity_invalid'],
+  },
+  sellSecond: {
+    method: 'POST',
+    path: '/auctions/:id/second',
+    summary: 'Offers or sells a second one of a sold lot, by default to the underbidder',
+    allow: staff,
+    resource: 'book',
+    permission: 'lots.call',
+    audit: 'command',
+    body: 'sellSecond',
+    status: 201,
+    answer: purchaseOfferBody,
+    refusals: [...changes, 'auction_not_found', 'not_a_lot', ...admission],
+  },
+  listUnderbids: {
+    method: 'GET',
+    path: '/sales/:id/underbids',
+    summary: 'Ranks the sold lots by what a second one would raise',
+    allow: staff,
+    resource: 'sale-book',
+    permission: 'desk.read',
+    audit: 'none',
+    status: 200,
+    answer: underbidsBody,
+    refusals: ['sale_not_found'],
   },
   listSaleOffers: {
     ...offers,

@@ -5,6 +5,7 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
  */
 
+import { copyOperations } from './copies.ts'
 import { auctionView } from '../auction-view.ts'
 import { purchaseRecordsBody } from '../billing/purchases.ts'
 import { catalogueBody, staffTermsBody } from '../catalogue-answers.ts'
@@ -91,6 +92,7 @@ export const saleOperations = {
     refusals: [...decided, ...held, 'state_changed'],
   },
   ...wholeSaleOperations,
+  ...copyOperations,
   deleteLot: {
     method: 'DELETE',
     path: '/sales/:id/lots/:lot',

@@ -6,6 +6,9 @@
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
 
+import { isFeatureOn } from '../access/features.ts'
+import { isPractice } from '../../protocol/practice.ts'
+import { lotOfId } from '../../protocol/lots.ts'
 import type { AuctionsBody } from '../../protocol/http-answers.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { pageBytesMax } from '../../protocol/limits.ts'
@@ -53,6 +56,18 @@ function pictured(view: AuctionView): AuctionView {
   return { ...brief(view), ...(image && { item: JSON.stringify({ images: [{ url: thumbnailOf(image) }] }) }) }
 }
 
+/** Leaves out the lots of practice sales, and the ended lots of hidden ones. */
+async function keepListed(cluster: Call['cluster'], views: readonly AuctionView[]): Promise<AuctionView[]> {
+  const saleIfEnded = ({ id, status }: AuctionView) =>
+    ['sold', 'passed', 'cancelled'].includes(status) ? lotOfId(id)?.saleId : undefined
+  const saleIds = [...new Set(views.flatMap((view) => saleIfEnded(view) ?? []))]
+  const mayBeHidden = saleIds.length > 0 && (await isFeatureOn(cluster, 'whole_gala'))
+  const hidden = new Set<string | undefined>(
+    mayBeHidden ? await cluster.read(reads.hiddenSales, { saleIds }) : [],
+  )
+  return views.filter((view) => !isPractice(view.id) && !hidden.has(saleIfEnded(view)))
+}
+
 export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auctions'>>): Promise<HttpAnswer> {
   const { currency, item, order, q, status, tag, ...part } = query
   if (order !== undefined && (status ?? 'open') !== 'open')
@@ -69,7 +84,7 @@ export async function listAuctions({ cluster, query }: Call<HttpQueryOf<'auction
     const parsed = (q ?? item) === undefined ? [] : auctions
     return {
       ...rest,
-      auctions: auctions
+      auctions: (await keepListed(cluster, auctions))
         .filter(fits)
         .map((view) => [item === undefined ? withoutAllocations(view) : pictured(view)]),
       scanned: auctions.length,

@@ -5,6 +5,7 @@
  * Source: docs/reference/billing.md; docs/reference/spec.md RESALE1 to RESALE9.
  */
 
+import { readPages } from './read-pages.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type {
   PurchaseChangeBody,
@@ -23,7 +24,7 @@ import {
   type Reply,
   reads,
 } from '../../state-cluster/index.ts'
-import { isFeatureOn } from '../access/features.ts'
+import { featureOffAnswer, isFeatureOn } from '../access/features.ts'
 import { may } from '../access/policy.ts'
 import type { ServerConfig } from '../config.ts'
 import { jsonAnswer, problemAnswer } from '../http/answers.ts'
@@ -111,6 +112,8 @@ export function resaleHandlers(context: ResaleContext) {
       })
       return reply.ok ? offerAnswer(context, call, reply, 'staff') : resaleRefusal(reply, true)
     },
+    sellSecond: (call, body, book) => sellSecond(context, call, book, body),
+    listUnderbids: (call, _, book) => listUnderbids(context, call, book),
     listSaleOffers: listOfBook,
     listAuctionOffers: listOfBook,
     listBuyerOffers: (call) => listBuyerOffers(context, call),
@@ -257,6 +260,44 @@ async function showSecondChance(
   return jsonAnswer(200, { ...winner, ...nameOf(winner.bidderId) } satisfies SecondChanceBody)
 }
 
+async function sellSecond(
+  context: ResaleContext,
+  call: Call,
+  book: BillingBookView,
+  { accepted, expiresInMs = offerDurationMsDefault, ...body }: HttpBodyOf<'sellSecond'>,
+): Promise<HttpAnswer> {
+  if (!isId(idOf(call))) return problemAnswer('auction_not_found')
+  if (!(await isFeatureOn(call.cluster, 'whole_gala'))) return featureOffAnswer('whole_gala')
+  const reply = await proposeToBook(call, {
+    ...{
+      type: 'offer_second',
+      ...onBook(call, book),
+      auctionId: idOf(call) as AuctionId,
+      expiresInMs,
+      ...body,
+    },
+    ...(accepted === true && { isAccepted: true }),
+  })
+  return reply.ok ? offerAnswer(context, call, reply, 'staff', 201) : resaleRefusal(reply)
+}
+
+async function listUnderbids(
+  context: ResaleContext,
+  call: Call,
+  { currency, id }: BillingBookView,
+): Promise<HttpAnswer> {
+  const pages = await readPages(async (after?: string) => {
+    const page = await call.cluster.read(reads.underbids, { saleId: id as SaleId, ...(after && { after }) })
+    const nameOf = await readNames(context, call, id, page.lots)
+    return {
+      ...page,
+      lots: page.lots.map(({ disclosure: _, ...lot }) => ({ ...lot, ...nameOf(lot.bidderId) })),
+    }
+  })
+  const lots = pages.flatMap((page) => page.lots).sort((one, other) => other.price - one.price)
+  return jsonAnswer(200, { currency, lots })
+}
+
 /** An offer as the person who received it sees it. */
 function offerBody(offer: OfferView): PurchaseOffer {
   const {
@@ -275,7 +316,7 @@ function offerBody(offer: OfferView): PurchaseOffer {
   } = offer
   return {
     id: offer.offerId,
-    kind: offer.replaces === undefined ? 'after_sale' : 'second_chance',
+    kind: offer.isSecond ? 'second_one' : offer.replaces === undefined ? 'after_sale' : 'second_chance',
     ...(lot !== undefined && { saleId: bookId as SaleId, lot }),
     ...{ auctionId, title: offer.title, bidderId, quantity: offer.quantity },
     ...(paddle !== undefined && { paddle }),

@@ -1,4 +1,6 @@
 /** Turns an outbox entry into e-mail notices for the queue. A notice has no address: the notifier looks that up at delivery. */
+import { isPractice } from '../../protocol/practice.ts'
+import { isRehearsingStaff } from './practice-mail.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import {
   buildMailMessage,
@@ -43,9 +45,15 @@ export async function* prepareMail(
   const mailLinks = context.findMailLinks?.()
   const { kind, auctionId: about, atMs, position, price } = entry
   if (mailLinks === undefined || !isMailKind(kind)) return
-  const payUrl = kind === 'INVOICE' && about !== undefined ? mailLinks.buildPayUrl(about) : undefined
+  const payUrl =
+    kind === 'INVOICE' && about !== undefined && !isPractice(about) ? mailLinks.buildPayUrl(about) : undefined
   for await (const recipient of listRecipients(context, entry)) {
     if (kind !== 'DONOR_THANKS' && !mayReceiveMail(await facts.person(recipient), kind)) continue
+    if (
+      isPractice(about) &&
+      !(await isRehearsingStaff(context.cluster, about, await facts.person(recipient)))
+    )
+      continue
     yield buildMailMessage(
       { timeline, groupId, position },
       {

@@ -8,6 +8,7 @@
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
  */
 
+import { isPractice } from '../../protocol/practice.ts'
 import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import type { AuctionView as WireView } from '../../protocol/auction-view.ts'
@@ -361,6 +362,7 @@ export class Publisher {
   }
 
   async #hand(published: Published<NotificationKind>, recipient: Recipient, facts: Facts): Promise<void> {
+    if (isPractice(published.entry.auctionId)) return
     for (const target of targetsOf(recipient, published.entry.kind, this.#context.clock.nowMs()))
       await this.#handTo(target, recipient.id, published, facts)
   }
@@ -526,7 +528,7 @@ export class Publisher {
         limit: matchingAuctionsMax,
       })
       // An auction in its reveal phase accepts no more bids.
-      const biddable = page.auctions.filter(({ revealing }) => revealing !== true)
+      const biddable = page.auctions.filter(({ id, revealing }) => revealing !== true && !isPractice(id))
       for (const view of biddable.slice(0, limit)) found.set(view.id, wireView(view))
     }
     return [...found.values()]

@@ -6,6 +6,7 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
 
+import { isPractice } from '../../protocol/practice.ts'
 import { noCharges } from '../../protocol/charges.ts'
 import { type HttpBodyOf, paddleStatuses } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
@@ -129,7 +130,10 @@ async function createSale(
 async function listSales(cluster: Cluster, call: Call<HttpQueryOf<'sales'>>): Promise<HttpAnswer> {
   const { after: cursor = '0.', limit, staffed } = call.query
   const { identity } = call
-  const isWanted = (sale: SaleView): boolean => (staffed === undefined ? maySeeSale : isStaff)(identity, sale)
+  const isWanted = (sale: SaleView): boolean =>
+    staffed === undefined
+      ? maySeeSale(identity, sale) && !sale.isHidden && !isPractice(sale.id)
+      : isStaff(identity, sale)
   const dot = cursor.indexOf('.')
   const group = cursor.slice(0, dot)
   const sales: SaleBody[] = []
@@ -145,7 +149,7 @@ async function listSales(cluster: Cluster, call: Call<HttpQueryOf<'sales'>>): Pr
         ...from,
       })
       for (const sale of page.sales.filter(isWanted)) {
-        sales.push(saleBody(sale, identity))
+        sales.push({ ...saleBody(sale, identity), ...(staffed !== undefined && { createdAt: sale.madeMs }) })
         if (sales.length === limit)
           return jsonAnswer(200, { sales, next: `${groupId}.${placeOfSale(sale)}` } satisfies SalesBody)
       }

@@ -1,5 +1,6 @@
 /** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (people/contacts.ts). */
 
+import { isPractice } from '../../protocol/practice.ts'
 import { type Charges, hasFineTaxRate, noCharges } from '../../protocol/charges.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { SaleId } from '../../protocol/ids.ts'
@@ -71,6 +72,8 @@ export function saleBody(sale: SaleView, reader?: Principal): SaleBody {
     ...(opensAtMs !== undefined && { opensAt: opensAtMs }),
     ...(closesAtMs !== undefined && { closesAt: closesAtMs }),
     ...(sale.pausedAtMs !== undefined && { pausedAt: sale.pausedAtMs }),
+    ...(isPractice(id) && { practice: true }),
+    ...(sale.isHidden && { hidden: true }),
     ...(unpublishedLots !== undefined && { unpublishedLots }),
     ...(isStaff(reader, sale) && { auctioneers, permissions: listPermissions(reader, sale) }),
     ...{ draft: stage === 'draft', version, conditionsVersion, lots, paddles },

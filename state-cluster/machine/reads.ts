@@ -6,6 +6,7 @@
  * Source: docs/reference/spec.md LINK1; CONTRIBUTING.md.
  */
 
+import { copyReads } from './domains/copies/reads.ts'
 import {
   added,
   type Codec,
@@ -131,6 +132,7 @@ export const reads = {
   ...invoiceReads,
   ...cardReads,
   ...givingReads,
+  ...copyReads,
   ...letterReads,
   ...guestReads,
   ...incidentReads,

@@ -4,6 +4,7 @@
  * Most are steps of an intent, which the server authorised when it recorded the intent. They can all be repeated.
  * Source: docs/reference/spec/copies.md.
  */
+import { letterKind, wording } from '../billing/letters/records.ts'
 import {
   count,
   flag,
@@ -36,6 +37,7 @@ export const beginCopy = variant('begin_copy', 672, {
   from: saleId,
   sellerId: id<SubjectId>(),
   terms: saleTerms,
+  letters: list(record('letter', { kind: letterKind, wording })),
   giving: record('giving', {
     ...settingsShape,
     appeals: list(record('appeal', appealShape)),

@@ -4,6 +4,7 @@
  * Replies: done · terms_invalid · sale_exists · sale_not_found · limit_exceeded. Events: sale_copied, those of giving, and an
  * audit event. Source: docs/reference/spec.md COPY1, COPY2.
  */
+import { letterSet } from '../billing/letters/records.ts'
 import { paddleNumberMax } from '../../../../protocol/limits.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
@@ -33,6 +34,7 @@ export function beginCopy(context: ApplyContext, command: BeginCopy): Reply {
     publishSaleAct(context, 'copy_sale', { ...sender, saleId })
     const by = sender.subject
     book.append(context, saleCopied, { from })
+    for (const letter of command.letters) book.append(context, letterSet, { ...letter, by })
     book.append(context, givingSet, { ...giving, by })
     for (const appeal of giving.appeals)
       book.append(context, appealSet, { ...appeal, id: books.newId(book, 'a'), by })

@@ -1,0 +1,63 @@
+/** Operations that copy and hide a sale, and dispose of its unsold lots. Source: docs/reference/spec/copies.md. */
+import { lotsChangedBody, unsoldLotsBody } from '../copies.ts'
+import { saleBody } from '../sale-answers.ts'
+import { decided, type Operation } from './operation.ts'
+
+const onSale = {
+  method: 'POST',
+  allow: ['seller', 'operator'],
+  resource: 'sale',
+  audit: 'command',
+  status: 200,
+  refusals: [...decided, 'sale_not_found', 'not_the_seller'],
+} as const
+const onLots = { ...onSale, permission: 'lots.edit', body: 'chooseLots', answer: lotsChangedBody } as const
+
+export const copyOperations = {
+  copySale: {
+    ...onSale,
+    path: '/sales/:id/copy',
+    summary: 'Creates a draft with the settings of a sale, and optionally its lots and guests',
+    permission: 'sale.edit',
+    body: 'copySale',
+    status: 201,
+    answer: saleBody.extend(lotsChangedBody.omit({ changed: true }).shape),
+    headers: ['Location'],
+  },
+  hideSale: {
+    ...onSale,
+    method: 'PUT',
+    path: '/sales/:id/hidden',
+    summary: 'Takes an ended sale and its lots out of the public lists, or puts them back',
+    permission: 'sale.edit',
+    body: 'hideSale',
+    answer: saleBody,
+    refusals: [...onSale.refusals, 'sale_not_over'],
+  },
+  listUnsoldLots: {
+    ...onSale,
+    method: 'GET',
+    path: '/sales/:id/unsold',
+    summary: 'Lists the lots that ended without a buyer, and where they went',
+    permission: 'catalogue.read',
+    audit: 'none',
+    answer: unsoldLotsBody,
+    refusals: ['sale_not_found', 'not_the_seller'],
+  },
+  moveLots: {
+    ...onLots,
+    path: '/sales/:id/unsold/move',
+    summary: 'Moves unsold lots to another sale, so that this one can no longer sell them',
+    body: 'moveLots',
+  },
+  returnLots: {
+    ...onLots,
+    path: '/sales/:id/unsold/return',
+    summary: 'Marks unsold lots as returned to their owners',
+  },
+  restoreLots: {
+    ...onLots,
+    path: '/sales/:id/unsold/restore',
+    summary: 'Brings moved or returned lots back into this sale',
+  },
+} as const satisfies Readonly<Record<string, Operation>>
