@@ -19,7 +19,7 @@ import type { ReportContext } from '../../reports/routes.ts'
 import type { HttpAnswer } from '../../transport/socket.ts'
 import { toFileName } from '../file-name.ts'
 import { invoicesOffAnswer } from '../find-book.ts'
-import { readIssuer, readIssuer } from '../invoice-reader.ts'
+import { readIssuer } from '../invoice-reader.ts'
 import { linkConsignors } from '../statements.ts'
 import type { Bookkeeper, Entry } from './entries.ts'
 import { accountsWriters, findHolder } from './formats.ts'
@@ -112,7 +112,7 @@ export function accountsHandlers(context: Context): Pick<Handlers, keyof typeof 
         const people = await readSalePeople(context, call, reader, book, records.keeper)
         const sheets = layOutWorkbook(records, people, await reader.readInvoiceIds(book.id))
         const isSaleroom = (await readIssuer(cluster)).kind === 'saleroom'
- const shown = sheets.filter(({ name }) => !(isSaleroom && name === 'Donors'))
+        const shown = sheets.filter(({ name }) => !(isSaleroom && name === 'Donors'))
         const workbook = await reader.collect(packWorkbookInSteps(shown))
         return fileAnswer(`results-${nameBook(book)}`, 'xlsx', workbook)
       }),
