@@ -6,6 +6,7 @@
  * Source: docs/reference/protocol.md, "HTTP", spec WIRE20+.
  */
 
+import { identityBodies } from './identity.ts'
 import { copyBodies } from './copies.ts'
 import { z } from 'zod'
 import { orderMarkRequest } from './after-sale.ts'
@@ -281,6 +282,7 @@ export const httpBodies = {
   ...invoiceBodies,
   ...paymentProblemBodies,
   ...guestBodies,
+  ...identityBodies,
   ...mailBodies,
   ...setupBodies,
   ...marketBodies,

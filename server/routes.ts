@@ -1,5 +1,6 @@
 /** Assembles the handlers of all HTTP operations, which live in the folders of their features. */
 
+import { identityHandlers } from './identity/routes.ts'
 import { copyHandlers } from './sales/copies/routes.ts'
 import type { Mailer } from '../lib/mail/mailer.ts'
 import type { Clock } from '../lib/runtime/clock.ts'
@@ -147,6 +148,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...peopleHandlers(context, refuseEditBySeller),
     ...pictureHandlers(context),
     ...signInHandlers(context),
+    ...identityHandlers(context),
     ...staffHandlers(context),
     ...endpointHandlers(context),
     ...profileHandlers(context),

@@ -1,5 +1,6 @@
 /** Operations for e-mail sign-in, sign-in links and staff. */
 
+import { identityOperations } from './identity.ts'
 import { saleHistoryBody, saleStaffBody } from '../sale-staff.ts'
 import { emailSignedIn, emailSignInStarted, signInLink, staffInvited, staffList } from '../sign-in.ts'
 import { decided, type Operation } from './operation.ts'
@@ -29,6 +30,7 @@ export const signInOperations = {
     answer: emailSignedIn,
     refusals: ['not_found'],
   },
+  ...identityOperations,
   createBuyerSignInLink: {
     method: 'POST',
     path: '/buyers/:id/sign-in-link',

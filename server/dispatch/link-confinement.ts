@@ -22,6 +22,7 @@ const ofAccount: ReadonlySet<OperationId> = new Set([
   'registerBuyer',
   'renewToken',
   'finishEmailSignIn',
+  'checkEmailCode',
   'listEndpoints',
   'setEndpoint',
   'removeEndpoint',
@@ -57,8 +58,10 @@ export async function confineToSale(
   if (lists.has(id)) return dropOtherSales(call, await dispatch(call, body))
   if (ofAccount.has(id))
     return (
-      (await refuseLastingAccess(call, id === 'finishEmailSignIn' ? {} : Object(body))) ??
-      dispatch(call, body)
+      (await refuseLastingAccess(
+        call,
+        id === 'finishEmailSignIn' || id === 'checkEmailCode' ? {} : Object(body),
+      )) ?? dispatch(call, body)
     )
   if (reaches(identity, params['auctionId'] ?? params['id'] ?? Object(body).auctionId ?? ''))
     return dispatch(call, body)

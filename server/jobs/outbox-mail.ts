@@ -18,7 +18,7 @@ import type { OutboxContext } from './published-entries.ts'
 
 export interface MailContext extends OutboxContext {
   /** Returns nothing while no mail server is configured. No e-mail is published then. */
-  readonly findMailLinks?: () => Pick<MailLinks, 'buildFor' | 'buildPayUrl'> | undefined
+  readonly findMailLinks?: () => Pick<MailLinks, 'buildFor' | 'buildPayUrl' | 'signInvitation'> | undefined
 }
 
 export const isMailKind = (kind: string): kind is MailKind => (mailKinds as readonly string[]).includes(kind)
@@ -60,6 +60,7 @@ export async function* prepareMail(
         ...{ kind, recipient, atMs, ...mailLinks.buildFor(recipient) },
         ...(about !== undefined && { about }),
         ...(payUrl !== undefined && { payUrl }),
+        ...(email && { invitationKey: mailLinks.signInvitation({ buyerId: recipient, email, atMs }) }),
         ...(isLetterMail(kind) && { seq: entry.seq ?? 0 }),
         ...(kind === 'REMINDER' && { payUrls: await buildPayUrls(context, about ?? '', recipient) }),
         ...((kind === 'WON_AUCTION' || kind === 'WIN_REPRICED') && price !== undefined && { price }),

@@ -1,17 +1,19 @@
 /**
  * Sign-in with a code sent by e-mail.
  *
- * The state machine limits each address, counts attempts and chooses the account. This file limits each client, and
+ * The state machine limits each address and counts attempts, and ../identity/ chooses the account. This file limits each client, and
  * creates and mails the codes. Known and unknown addresses take the same path until the response has been sent.
  */
+
 import { randomInt } from 'node:crypto'
 import type { Mailer } from '../../lib/mail/mailer.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { Logger } from '../../lib/runtime/logger.ts'
 import { KeyedBuckets } from '../../lib/runtime/token-bucket.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
+import type { EmailCodeCheckedBody } from '../../protocol/identity.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
-import type { EmailSignedInBody, EmailSignInStartedBody } from '../../protocol/sign-in.ts'
+import type { EmailSignInStartedBody, SignedInAccount } from '../../protocol/sign-in.ts'
 import { type Cluster, limits, type PersonView, type Reply, reads } from '../../state-cluster/index.ts'
 import { isFeatureOn, isPeopleOn, peopleOffAnswer } from '../access/features.ts'
 import { firstGroup } from '../access/revoked.ts'
@@ -50,6 +52,11 @@ interface EmailSignInContext {
   readonly tokens: Tokens
   /** Applies the latest revocations to this server. */
   readonly revoked: () => Promise<void>
+}
+
+interface ProvenAddress {
+  readonly buyerIds: readonly SubjectId[]
+  readonly staff?: SignedInAccount
 }
 
 export class EmailSignIn {
@@ -124,7 +131,37 @@ export class EmailSignIn {
       .catch((error: Error) => logger.warn('address_notice_not_sent', { reason: error.message }))
   }
 
-  async finish(call: Call, { email, code }: HttpBodyOf<'finishEmailSignIn'>): Promise<HttpAnswer> {
+  /** Signs in to the account that the state machine chooses, as it does until the feature `one_account` is on. */
+  async finish(
+    call: Call,
+    body: HttpBodyOf<'finishEmailSignIn'>,
+  ): Promise<EmailCodeCheckedBody | HttpAnswer> {
+    const { clock, cluster } = this.#context
+    const nowMs = clock.nowMs()
+    const proved = await this.proveAddress(call, body, { type: 'try_sign_in_code', nowMs })
+    if ('status' in proved) return proved
+    const {
+      buyerIds: [buyerId],
+      ...staff
+    } = proved
+    if (buyerId === undefined || buyerId === proved.staff?.id) return staff
+    const account = await this.issueSession(
+      call,
+      buyerId,
+      nowMs,
+      await cluster.read(reads.tokensValidAfter, { buyerId }),
+    )
+    return 'status' in account ? account : { ...staff, account }
+  }
+
+  /** Uses a code up, and returns everybody who has the address. */
+  async proveAddress(
+    call: Call,
+    { email, code }: HttpBodyOf<'finishEmailSignIn'>,
+    command: { type: 'prove_address' } | { type: 'try_sign_in_code'; nowMs: number } = {
+      type: 'prove_address',
+    },
+  ): Promise<ProvenAddress | HttpAnswer> {
     if (this.#mail === undefined) return noMailAnswer()
     const { clock, cluster } = this.#context
     const client = this.#identifyClient(call)
@@ -133,22 +170,21 @@ export class EmailSignIn {
     if (!(await isPeopleOn(call.cluster))) return peopleOffAnswer()
     const startedMs = clock.nowMs()
     const reply = await cluster.propose(firstGroup(cluster), {
-      type: 'try_sign_in_code',
+      ...command,
       email,
       codeHash: this.#hashCode(email, code),
       attemptId: newRequestId(),
-      nowMs: startedMs,
       ...(call.identity !== undefined && { callerId: call.identity.subject }),
     })
-    if (!reply.ok || reply.type !== 'code_tried') return wrongCodeAnswer()
+    if (!reply.ok || (reply.type !== 'code_tried' && reply.type !== 'address_proved'))
+      return wrongCodeAnswer()
+    const buyerIds = reply.type === 'address_proved' ? reply.buyerIds : reply.buyerId ? [reply.buyerId] : []
     const staff = await this.#signInStaff(call, reply.staffId, startedMs)
-    if (reply.buyerId === undefined && staff === undefined) return wrongCodeAnswer()
+    if (buyerIds.length === 0 && staff === undefined) return wrongCodeAnswer()
     for (const buckets of [this.#attempts, this.#starts, this.#confirmations])
       buckets.charge(client, clock.monotonicMs(), -1)
     this.#repeats.charge(`${client} ${email}`, clock.monotonicMs(), -1)
-    if (reply.buyerId === undefined || reply.buyerId === staff?.id) return jsonAnswer(200, staff)
-    // Two milliseconds, because a token's time is stored as fractional seconds and may be read back one lower.
-    return this.#signIn(call, reply.buyerId, Math.max(startedMs, (reply.tokensValidAfterMs ?? 0) + 2), staff)
+    return { buyerIds, ...(staff && { staff }) }
   }
 
   listFailures(): readonly CodeFailure[] {
@@ -163,7 +199,7 @@ export class EmailSignIn {
     { cluster }: Call,
     id: SubjectId | undefined,
     issuedAtMs: number,
-  ): Promise<EmailSignedInBody | undefined> {
+  ): Promise<SignedInAccount | undefined> {
     const member = id && (await cluster.read(reads.invitedStaff, {})).find((one) => one.id === id)
     if (!member) return undefined
     const { roles } = grantFor(member.id, member.role)
@@ -171,17 +207,19 @@ export class EmailSignIn {
     return { token, id: member.id, name: member.name }
   }
 
-  async #signIn(
+  /** For the proven owner of a record. `startedMs` is a time before the command that proved it (revoked.ts). */
+  async issueSession(
     { cluster, identity, request }: Call,
     id: SubjectId,
-    issuedAtMs: number,
-    staff: EmailSignedInBody | undefined,
-  ): Promise<HttpAnswer> {
+    startedMs: number,
+    validAfterMs: number,
+  ): Promise<SignedInAccount | HttpAnswer> {
+    // Two milliseconds, because a token's time is stored as fractional seconds and may be read back one lower.
+    const issuedAtMs = Math.max(startedMs, validAfterMs + 2)
     const { config, revoked, tokens } = this.#context
     const [buyer] = await Promise.all([cluster.read(reads.buyer, { buyerId: id }), revoked()])
     if (buyer === undefined) return wrongCodeAnswer()
-    const respond = (token: string): HttpAnswer =>
-      jsonAnswer(200, { token, id, name: buyer.name, ...(staff && { staff }) } satisfies EmailSignedInBody)
+    const respond = (token: string): SignedInAccount => ({ token, id, name: buyer.name })
     // Staff and users of an identity provider only confirm their address, and keep the token that they have.
     if (identity?.subject === id && !isBuyerSession(identity))
       return respond(bearerToken(request.header('authorization')) ?? '')

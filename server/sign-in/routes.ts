@@ -69,7 +69,6 @@ export function signInHandlers(context: SignInContext) {
       } satisfies SignInMethodsBody)
     },
     startEmailSignIn: (call, body) => context.emailSignIn.start(call, body),
-    finishEmailSignIn: (call, body) => context.emailSignIn.finish(call, body),
     ...linkHandlers(context),
     ...codeHandlers(context),
     ...oidcHandlers(context),
