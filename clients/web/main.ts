@@ -32,9 +32,14 @@ const identities = identityStore(localStore, Date.now, houseUrl, () => {
   hasSessionEnded = true
 })
 /**
- * Uses the token in a sign-in link (`martillo token` prints one), and removes it from the browser's history.
+ * Uses the token in a sign-in link (`martillo token` prints one) or an invitation, and removes it from the browser's history.
  */
 function takeLink(): boolean {
+  const [page, invitation] = location.hash.split('?invitation=')
+  if (invitation !== undefined) {
+    history.replaceState(null, '', page)
+    void import('./account/invitation.tsx').then(({ openInvitation }) => openInvitation(app(), invitation))
+  }
   const [, token, confirm] = /^#\/sign-in\/([\w.-]+)(\/confirm)?$/.exec(location.hash) ?? []
   if (token === undefined) return false
   history.replaceState(null, '', '#/')
@@ -83,7 +88,9 @@ function app(): App {
       return true
     },
     signInWith(request, next) {
-      const done = request.then(({ name, token }) => void app().signIn(token, name, next))
+      const done = request.then(
+        (account) => void (account && app().signIn(account.token, account.name, next)),
+      )
       signingIn = done.catch(() => undefined)
       return done
     },

@@ -1,14 +1,18 @@
-/** Takes the mailed code and continues with the account that it signs in to, which may be an older one. */
+/** Takes the mailed code and continues with the account that it signs in to, or asks whose account is meant. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useLayoutEffect, useRef } from 'preact/hooks'
+import type { EmailCodeCheckedBody } from '../../../protocol/identity.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
 import { InputError, messageOf } from '../base/errors.ts'
 import { identityOf, usesOffice } from '../base/identity.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { ActionButton, FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { ActionButton, Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
+import { useLoad } from '../base/ui/load.tsx'
+import { askWhoYouAre } from './who-are-you.tsx'
 
 const isLimited = (error: unknown): boolean => error instanceof ProblemError && error.problem.status === 429
 
@@ -23,6 +27,33 @@ export async function requestCode({ http }: App, email: string): Promise<void> {
   }
 }
 
+async function signInWithCode(
+  app: App,
+  body: object,
+  next: string | undefined,
+  onConfirmed?: () => void,
+): Promise<void> {
+  const isNew = app.identity === undefined
+  const check = app.http.call<EmailCodeCheckedBody>('POST', '/sign-in/email/check', {
+    body: JSON.stringify(body),
+    reportsLimit: true,
+  })
+  const request = check.then(async ({ account, choices, staff }) => {
+    const question = t`This address also belongs to a member of staff. Sign in as staff instead of as a bidder?`
+    const isStaff =
+      staff !== undefined &&
+      ((account ?? choices) === undefined || (isNew && (await app.ask(question, t`Sign in as staff`))))
+    onConfirmed?.()
+    return isStaff ? staff : account
+  })
+  await app.signInWith(request, next)
+  const [{ account, choices, proof }, chosen] = await Promise.all([check, request])
+  if (choices && proof && chosen === account) askWhoYouAre(app, { choices, proof, next, ownId: account?.id })
+  if (chosen === undefined) return
+  if (isNew && usesOffice(identityOf(chosen.token))) app.go('#/office')
+  app.say(isNew ? t`You are signed in.` : t`Your e-mail address is confirmed.`, 'good')
+}
+
 interface CodeFormProps {
   readonly email: string
   /** Where to go afterwards. Default: where the reader was before the account page. */
@@ -33,7 +64,10 @@ interface CodeFormProps {
 export function CodeForm({ email, next, onConfirmed }: CodeFormProps): JSX.Element {
   const app = useApp()
   const code = useSignal('')
+  const signOutOthers = useSignal(false)
   const note = useSignal('')
+  const methods = useLoad(() => app.http.signInMethods()).data
+  const canSignOut = methods !== undefined && methods.upgradeWaits !== true
   const box = useRef<HTMLDivElement>(null)
   useLayoutEffect(() => box.current?.querySelector('input')?.focus(), [])
 
@@ -42,17 +76,13 @@ export function CodeForm({ email, next, onConfirmed }: CodeFormProps): JSX.Eleme
     const digits = code.value.normalize('NFKC').replace(/\D/g, '')
     if (!/^\d{6,8}$/.test(digits))
       throw new FieldError('code', t`Enter all the digits of the code in the e-mail.`)
-    const request = app.http.finishEmailSignIn(email, digits).then(async (account) => {
-      const { staff } = account
-      const question = t`This address also belongs to a member of staff. Sign in as staff instead of as a bidder?`
-      const isStaff =
-        staff !== undefined && app.identity === undefined && (await app.ask(question, t`Sign in as staff`))
-      onConfirmed?.()
-      return isStaff ? staff : account
-    })
     try {
-      await app.signInWith(request, next)
-      if (app.identity === undefined && usesOffice(identityOf((await request).token))) app.go('#/office')
+      await signInWithCode(
+        app,
+        { email, code: digits, signOutOthers: signOutOthers.value },
+        next,
+        onConfirmed,
+      )
     } catch (error) {
       if (!(error instanceof ProblemError) || error.problem.code !== 'token_invalid') throw error
       throw new FieldError(
@@ -60,7 +90,6 @@ export function CodeForm({ email, next, onConfirmed }: CodeFormProps): JSX.Eleme
         t`This code is wrong or has expired. Check the newest e-mail, or ask for a new code.`,
       )
     }
-    app.say(app.identity === undefined ? t`You are signed in.` : t`Your e-mail address is confirmed.`, 'good')
   }
 
   async function resend(): Promise<void> {
@@ -84,6 +113,7 @@ export function CodeForm({ email, next, onConfirmed }: CodeFormProps): JSX.Eleme
           autocomplete="one-time-code"
           hint={t`Look in the inbox of ${email}, and in its spam folder.`}
         />
+        {canSignOut && <Checkbox label={t`End my sessions on all other devices`} checked={signOutOthers} />}
       </Form>
       <p class="message" role="status">
         {note.value}

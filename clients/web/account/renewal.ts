@@ -1,4 +1,4 @@
-/** Renews the session's token once half of its life has passed, so that nobody is signed out in the middle of a sale. */
+/** Renews the session's token once half of its life has passed, so that nobody is signed out in the middle of a sale, and after a merge. */
 import { ProblemError } from '../../core/index.ts'
 import { type App, sentenceFor } from '../base/app.ts'
 import type { IdentityStore } from '../base/identity.ts'
@@ -7,7 +7,8 @@ import type { IdentityStore } from '../base/identity.ts'
 const checkMs = 5_000
 
 /** Returns a function that stops renewing. */
-export function keepSignedIn({ http, identity, session }: App, identities: IdentityStore): () => void {
+export function keepSignedIn(app: App, identities: IdentityStore): () => void {
+  const { http, identity, session } = app
   let isRenewing = false
   const stop = (): void => window.clearInterval(timer)
 
@@ -15,13 +16,17 @@ export function keepSignedIn({ http, identity, session }: App, identities: Ident
     const stored = identities.read()
     if (stored?.issuedAtMs === undefined || stored.expiresAtMs === undefined || stored.id !== identity?.id)
       return
-    if (isRenewing || !session.isLive || session.serverNowMs() < (stored.issuedAtMs + stored.expiresAtMs) / 2)
-      return
+    const isMerged = session.subject !== undefined && session.subject !== stored.id
+    const isDue = isMerged || session.serverNowMs() >= (stored.issuedAtMs + stored.expiresAtMs) / 2
+    if (isRenewing || !session.isLive || !isDue) return
     isRenewing = true
     try {
-      const { token } = await http.renewToken()
+      const { subject, token } = await http.renewToken()
+      const merged = subject === stored.id ? undefined : await http.buyer(subject)
       // The reader may have signed out meanwhile.
-      if (identities.read()?.token === stored.token) identities.write(token, stored.name)
+      if (identities.read()?.token !== stored.token) return
+      if (merged === undefined) identities.write(token, stored.name)
+      else app.signIn(token, merged.name, location.hash || '#/')
     } catch (error) {
       // Only an identity provider can renew its own sessions. Other failures are retried at the next check.
       if (error instanceof ProblemError && error.problem.status === 403) stop()

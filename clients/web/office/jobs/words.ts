@@ -63,6 +63,7 @@ const actWords: Readonly<Record<string, string>> = {
   check_in: t`Checked a guest in`,
   undo_check_in: t`Undid a check-in`,
   approve_pledge: t`Approved a pledge`,
+  merge_people: t`Merged two records of one person`,
   import_people: t`Imported guests`,
   invite_buyer: t`Sent an invitation`,
   add_sign_in_link: t`Created a sign-in link`,

@@ -57,10 +57,19 @@ export function usePeople(search: string, sale: SaleBody | undefined): People {
   }
 }
 
-function describeStatus({ blocked, paddleStatus, emailStatus }: PersonBody): JSX.Element | false {
+function describeStatus({
+  bouncedAt,
+  invitedAt,
+  blocked,
+  paddleStatus,
+  emailStatus,
+}: PersonBody): JSX.Element | false {
   const notes = [
     blocked ? t`Blocked` : paddleStatus !== undefined && paddleStatusWords[paddleStatus],
     emailStatus === 'unverified' && t`E-mail not confirmed`,
+    bouncedAt === undefined
+      ? invitedAt !== undefined && t`Invited by e-mail`
+      : t`E-mail bounced: check the address`,
   ].filter(Boolean)
   return notes.length > 0 && <span class="office-lines">{notes.join('\n')}</span>
 }

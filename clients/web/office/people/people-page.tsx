@@ -18,6 +18,7 @@ import { AddPersonDialog } from './add-person.tsx'
 import { type SaleChoice, saleOptions } from './fields.tsx'
 import { GuestImportDialog } from './guest-import.tsx'
 import { canInvite, InviteAllDialog } from './invite-all.tsx'
+import { MergeDialog } from './merge-dialog.tsx'
 import { PeopleList, usePeople } from './people-list.tsx'
 import { BlockDialog, DetailsDialog, PaddleDialog, unblock } from './person-dialog.tsx'
 
@@ -112,6 +113,7 @@ interface ActionsProps {
 }
 
 function PageActions({ dialogs, hasMail }: ActionsProps): JSX.Element {
+  const isOperator = useIsOperator()
   const addPerson = (
     <AddPersonDialog
       {...dialogs}
@@ -146,6 +148,13 @@ function PageActions({ dialogs, hasMail }: ActionsProps): JSX.Element {
         class="button"
         onClick={() => dialogs.open(<GuestImportDialog {...dialogs} />)}
       >{t`Import a guest list`}</button>
+      {isOperator && (
+        <button
+          type="button"
+          class="button"
+          onClick={() => dialogs.open(<MergeDialog {...dialogs} />)}
+        >{t`Find duplicates`}</button>
+      )}
       {hasMail && (
         <button
           type="button"
@@ -202,6 +211,7 @@ function PersonActions({
         button(t`Paddle`, () => dialogs.open(<PaddleDialog {...dialogs} person={person} />))}
       {button(t`QR code`, showCode)}
       {hasMail && canInvite(person) && button(t`Invite`, invite)}
+      {isOperator && button(t`Merge`, () => dialogs.open(<MergeDialog {...dialogs} person={person} />))}
       {button(blocked ? t`Unblock` : t`Block`, toggleBlock)}
     </div>
   )

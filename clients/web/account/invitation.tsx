@@ -1,0 +1,80 @@
+/** Greets the reader of an invitation. Only a tap uses it, because mail scanners open links and people forward them. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { InvitationBody } from '../../../protocol/identity.ts'
+import type { SignedInAccount } from '../../../protocol/sign-in.ts'
+import { ProblemError } from '../../core/index.ts'
+import { type App, sentenceFor } from '../base/app.ts'
+import { t } from '../base/text.ts'
+import { useApp } from '../base/ui/app-context.ts'
+import { Form } from '../base/ui/form.tsx'
+import { CodeForm, requestCode } from './code-form.tsx'
+import { awaitCode } from './code-prompt.tsx'
+import { openDialog } from './open-dialog.tsx'
+
+const isRefused = (error: unknown): boolean => error instanceof ProblemError && error.problem.status === 401
+
+export async function openInvitation(app: App, invitation: string): Promise<void> {
+  try {
+    const found = await app.http.send<InvitationBody>('POST', '/sign-in/invitation/preview', { invitation })
+    if (found.id === app.identity?.id) return
+    openDialog(app, t`Invitation for ${found.name}`, (close) => (
+      <Invitation {...found} invitation={invitation} close={close} />
+    ))
+  } catch (error) {
+    app.say(
+      isRefused(error)
+        ? t`This invitation no longer works. Sign in with your e-mail address.`
+        : sentenceFor(error),
+      'bad',
+    )
+  }
+}
+
+interface InvitationProps extends InvitationBody {
+  readonly invitation: string
+  readonly close: () => void
+}
+
+function Invitation({ close, email, invitation, name, status }: InvitationProps): JSX.Element {
+  const app = useApp()
+  const step = useSignal<InvitationBody['status'] | 'code'>(status)
+  const next = location.hash || '#/'
+  function finish(): void {
+    awaitCode()
+    close()
+  }
+  async function accept(): Promise<void> {
+    try {
+      await app.signInWith(
+        app.http.send<SignedInAccount>('POST', '/sign-in/invitation', { invitation }),
+        next,
+      )
+      finish()
+      app.say(t`Welcome, ${name}.`, 'good')
+    } catch (error) {
+      if (!isRefused(error)) throw error
+      step.value = 'used'
+    }
+  }
+  async function sendCode(): Promise<void> {
+    await requestCode(app, email)
+    step.value = 'code'
+  }
+  if (step.value === 'code') return <CodeForm email={email} next={next} onConfirmed={finish} />
+  const isOpen = step.value === 'open'
+  return (
+    <Form submit={isOpen ? t`Continue as ${name}` : t`Send me a code`} onSubmit={isOpen ? accept : sendCode}>
+      {step.value === 'used' && (
+        <p>{t`This invitation has been used on another device. If that was not you, sign the other devices out in the next step.`}</p>
+      )}
+      <p>
+        {isOpen
+          ? t`Your account is ready. You do not need to register.`
+          : t`To sign in here, we will send a code to ${email}.`}
+      </p>
+      {app.identity !== undefined && <p>{t`This replaces the account that is signed in on this device.`}</p>}
+      <p class="hint">{t`Not ${name}? Close this and register under your own name.`}</p>
+    </Form>
+  )
+}

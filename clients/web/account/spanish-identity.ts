@@ -1,0 +1,31 @@
+/** The Spanish texts of invitations, and of the choice between people who share an address. */
+export const spanish: Readonly<Record<string, string>> = {
+  'Who are you?': '¿Quién eres?',
+  'On this device': 'En este dispositivo',
+  'On the guest list': 'En la lista de invitados',
+  'Paddle {0} in {1}': 'Paleta {0} en {1}',
+  'Has bids, purchases or a saved card': 'Tiene pujas, compras o una tarjeta guardada',
+  'Tick your name.': 'Marca tu nombre.',
+  'Are these all you: {0}? They become one account with one bill. This cannot be undone.':
+    '¿Eres todas estas personas: {0}? Pasarán a ser una cuenta con una sola factura. No se puede deshacer.',
+  'Yes, they are all me': 'Sí, todas soy yo',
+  'This has expired. Close it, and ask for a new code.': 'Esto ha caducado. Ciérralo y pide un código nuevo.',
+  'That is me': 'Soy yo',
+  'Tick only your own name. If you are listed more than once, tick each.':
+    'Marca solo tu nombre. Si apareces más de una vez, márcalas todas.',
+  'Not listed? Close this and create an account. Several people can share an address.':
+    '¿No apareces? Cierra esto y crea una cuenta. Varias personas pueden compartir una dirección.',
+  'Invitation for {0}': 'Invitación para {0}',
+  'This invitation no longer works. Sign in with your e-mail address.':
+    'Esta invitación ya no funciona. Inicia sesión con tu dirección de correo.',
+  'Continue as {0}': 'Continuar como {0}',
+  'This invitation has been used on another device. If that was not you, sign the other devices out in the next step.':
+    'Esta invitación se ha usado en otro dispositivo. Si no has sido tú, cierra las demás sesiones en el siguiente paso.',
+  'Your account is ready. You do not need to register.': 'Tu cuenta está lista. No necesitas registrarte.',
+  'To sign in here, we will send a code to {0}.': 'Para entrar aquí, te enviaremos un código a {0}.',
+  'This replaces the account that is signed in on this device.':
+    'Esto sustituye a la cuenta que está abierta en este dispositivo.',
+  'Not {0}? Close this and register under your own name.':
+    '¿No eres {0}? Cierra esto y regístrate con tu nombre.',
+  'End my sessions on all other devices': 'Cerrar mis sesiones en los demás dispositivos',
+}
