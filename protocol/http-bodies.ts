@@ -56,6 +56,7 @@ import { depositKinds, roles } from './server-frames.ts'
 import { setupBodies } from './setup.ts'
 import { signInBodies } from './sign-in.ts'
 import { isVisibleText, withoutLayout } from './visible-text.ts'
+import { linkBodies } from './billing/links.ts'
 
 const endpointError = `must be an http or https address of up to ${limits.endpointLengthMax} characters`
 const endpoint = z
@@ -135,6 +136,7 @@ export const httpBodies = {
     .describe('Omitted fields are unchanged, null removes an optional field, and `item` is replaced whole'),
   ...saleBodies,
   ...resaleBodies,
+  ...linkBodies,
   ...copyBodies,
   ...givingBodies,
   ...letterBodies,

@@ -69,6 +69,7 @@ import { signInHandlers } from './sign-in/routes.ts'
 import { staffHandlers } from './sign-in/staff-routes.ts'
 import { tokenHandlers } from './sign-in/token-routes.ts'
 import { streamHandlers } from './streams/routes.ts'
+import { linkHandlers } from './billing/paddle-links.ts'
 
 export interface RouteContext
   extends ReportContext,
@@ -134,6 +135,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...doorHandlers(context),
     ...selfCheckoutHandlers(context),
     ...resaleHandlers(context),
+    ...linkHandlers(context),
     ...lotHandlers(context),
     ...liveHandlers(context),
     ...notificationHandlers(retryAllMail.guarded),

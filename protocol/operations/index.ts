@@ -23,6 +23,7 @@ import { houseOperations } from './house.ts'
 import { incidentOperations } from './incidents.ts'
 import { invoiceOperations } from './invoices.ts'
 import { ledgerOperations } from './ledger.ts'
+import { linkOperations } from './links.ts'
 import { mailOperations } from './mail.ts'
 import { pageOperations } from './pages.ts'
 import { paymentProblemOperations } from './payment-problems.ts'
@@ -40,6 +41,7 @@ export const operationGroups = {
   'bid-corrections': bidCorrectionOperations,
   giving: givingOperations,
   resale: resaleOperations,
+  links: linkOperations,
   consignors: consignorOperations,
   invoices: invoiceOperations,
   cards: cardOperations,
@@ -68,6 +70,7 @@ export const operations = {
   ...bidCorrectionOperations,
   ...givingOperations,
   ...resaleOperations,
+  ...linkOperations,
   ...consignorOperations,
   ...invoiceOperations,
   ...cardOperations,

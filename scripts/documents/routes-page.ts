@@ -12,6 +12,7 @@ const headings: Readonly<Record<keyof typeof operationGroups, string>> = {
   invoices: 'Invoices, payments and checkout',
   cards: 'Card payments',
   'bid-corrections': 'Corrections of bids',
+  links: 'Linked people',
   'payment-problems': 'Payment problems',
   door: 'Check-in and self-checkout',
   giving: 'Donations, fixed-price items and printed papers',

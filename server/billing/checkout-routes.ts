@@ -36,6 +36,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { capSum, markCapped } from './capped-sums.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
+import { isFeatureOn } from '../access/features.ts'
 
 /** Buyers in the result of one search. */
 const buyersShown = 20
@@ -61,7 +62,11 @@ async function searchCheckout(
   const { cluster, query } = call
   const found =
     query.bidderId === undefined ? await findPayers(call, book, query.q ?? '') : [query.bidderId as SubjectId]
-  const payerIds = found.slice(0, buyersShown)
+  const personIds = found.slice(0, buyersShown)
+  // A partner's name leads to the shared bill.
+  const payerIds = query.bidderId === undefined && (await isFeatureOn(cluster, 'one_account'))
+    ? (await cluster.read(reads.billedPayers, { bookId: book.id, personIds })).slice(0, 5 * buyersShown)
+    : personIds
   const [accounts, people] = await Promise.all([
     cluster.read(reads.payerAccounts, { bookId: book.id, payerIds }),
     readRecipients(cluster, payerIds, true),

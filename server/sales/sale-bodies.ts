@@ -36,6 +36,8 @@ export function ownPaddleBody(saleId: SaleId, paddle: PaddleView): PaddleBody {
     ...(paddle.accepted && {
       accepted: { conditionsVersion: paddle.accepted.conditionsVersion, at: paddle.accepted.atMs },
     }),
+    ...(paddle.linkedTo && { linkedTo: paddle.linkedTo }),
+    ...(paddle.linkedWith && { linkedWith: paddle.linkedWith }),
     ...(paddle.isTaxExempt && { taxExempt: true }),
     ...(deposit !== undefined && { deposit }),
     openLots,

@@ -14,6 +14,7 @@ import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { RemovalForm } from '../desk/remove-bids.tsx'
 import { describeSavedCard } from '../invoices/words.ts'
 import { useAreCardsOn } from './cards/state.ts'
+import { LinkDialog, UnlinkDialog } from './links/link-dialog.tsx'
 import { changePaddle, type PaddleStatus, paddleStatusWords } from './paddle-changes.ts'
 import { Contact, Name, Panel } from './parts.tsx'
 import { Table } from './table.tsx'
@@ -27,6 +28,8 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
   const hasCards = useAreCardsOn()
   const limited = useSignal<PaddleBody | undefined>(undefined)
   const removed = useSignal<PaddleBody | undefined>(undefined)
+  const unlinked = useSignal<PaddleBody | undefined>(undefined)
+  const isLinking = useSignal(false)
   const list = useLoad(async () => {
     const pages = await allPages<number, PaddlesBody>((query) => http.paddles(id, query))
     return pages
@@ -48,6 +51,10 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
           button(t`Remove bids…`, async () => {
             removed.value = paddle
           })}
+        {paddle.linkedTo &&
+          button(t`Unlink…`, async () => {
+            unlinked.value = paddle
+          })}
         {paddle.status !== 'blocked' &&
           button(t`Set limit`, async () => {
             limited.value = paddle
@@ -57,6 +64,8 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
   }
   function closeDialog(): void {
     removed.value = undefined
+    unlinked.value = undefined
+    isLinking.value = false
     limited.value = undefined
     void list.reload()
   }
@@ -76,7 +85,11 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
               [t`Status`, ({ status }) => paddleStatusWords[status]],
               hasCards && [t`Saved card`, ({ card }) => (card ? describeSavedCard(card) : t`No card`)],
               [t`Bidding limit`, ({ limit }) => limit !== undefined && money(limit, currency), 'end'],
-              [t`Committed at current prices`, ({ exposure }) => money(exposure, currency), 'end'],
+              [
+                t`Committed at current prices`,
+                ({ exposure, linkedTo }) => !linkedTo && money(exposure, currency),
+                'end',
+              ],
               [t`Actions`, decisions, 'end'],
             ]}
           />
@@ -87,8 +100,16 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
           class="button"
           href={hashOf({ page: 'office', section: 'people', saleId: id })}
         >{t`Add or invite people`}</a>
+        <ActionButton
+          label={t`Link two people`}
+          onPress={async () => {
+            isLinking.value = true
+          }}
+        />
         <ActionButton label={t`Refresh`} onPress={list.reload} />
       </div>
+      {isLinking.value && <LinkDialog saleId={id} onClose={closeDialog} />}
+      {unlinked.value && <UnlinkDialog saleId={id} person={unlinked.value} onClose={closeDialog} />}
       {limited.value !== undefined && (
         <LimitDialog sale={sale} paddle={limited.value} onClose={closeDialog} />
       )}

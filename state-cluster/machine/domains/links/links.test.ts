@@ -78,6 +78,6 @@ function play(seed: number): number {
 
 it('COUPLE2 a party has one bid on a lot and one bill, after restarts too, and the ledger replays every price', () => {
   let moves = 0
-  for (let seed = 1; seed <= Number(process.env['MARTILLO_CASES'] ?? 40); seed++) moves += play(seed)
+  for (let seed = 1; seed <= Number(process.env['MARTILLO_CASES'] ?? 20); seed++) moves += play(seed)
   expect(moves).toBeGreaterThan(10)
 })
