@@ -127,6 +127,13 @@ export const hasTaxRules = (charges: Charges | null | undefined): boolean =>
 export const findClass = (charges: Charges | undefined, name: string | undefined): ChargeClass | undefined =>
   charges?.classes?.find((one) => one.name === name)
 
+/** The rate by which tax raises a lot's commission. */
+export function findCommissionTax(charges: Charges | undefined, className: string | undefined): number {
+  const lotClass = findClass(charges, className)
+  if (lotClass?.marginScheme?.addsTax) return lotClass.marginScheme.taxBasisPoints
+  return (lotClass ?? charges)?.commissionTaxBasisPoints ?? 0
+}
+
 /** Returns the charges for one lot, whose own fee and class replace the sale's fee and tax. */
 export function chargesOn(charges: Charges, lotFee: Amount | undefined, className?: string): LotCharges {
   const lotClass = findClass(charges, className)

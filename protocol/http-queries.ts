@@ -102,6 +102,9 @@ export const httpQueries = {
     language: language.describe('Default: English'),
     from: after(lotNumberShape, 'must be the number of a lot').describe('The first lot to print'),
     to: after(lotNumberShape, 'must be the number of a lot').describe('The last lot to print'),
+    consignorId: word(idShape, 'must be an id')
+      .exactOptional()
+      .describe('For consignment receipts: only that of this consignor'),
   }),
   pledges: z.object({
     bidderId: word(idShape, 'must be an id')

@@ -159,7 +159,7 @@ export async function importCatalogue(
   const target = new Target(options, io)
   const isDryRun = options.dryRun === true
   const { sale } = await readSale(target, readSaleId(id))
-  const { currency } = sale
+  const { charges, currency } = sale
   const defaults = readDefaults(sale, options, io)
   const catalogue = await openFile(file, currency, options)
   const photos = options.pictures === undefined ? [] : listPhotos(options.pictures)
@@ -187,7 +187,7 @@ export async function importCatalogue(
         `${count} ${count === 1 ? 'error' : 'errors'} in ${file}; no lot was added or changed`,
       )
   }
-  const read = await readRows(catalogue, mapping, { currency, existing, photos }, options, io)
+  const read = await readRows(catalogue, mapping, { charges, currency, existing, photos }, options, io)
   if (read.errors.length > 0 && mapping.valuePercent === undefined && canStartFromValue(catalogue, mapping))
     note(io, 'To start lots without an opening bid at 40% of their value, add --value-percent 40.')
   report(read)
@@ -207,7 +207,7 @@ export async function importCatalogue(
       io,
       "without a token of the sale's staff, the file is compared only with the public terms of the lots",
     )
-    const comparison = await compareLots(read.lots, { currency, existing, photos })
+    const comparison = await compareLots(read.lots, { charges, currency, existing, photos })
     report(comparison)
     lots = comparison.lots
   } else {

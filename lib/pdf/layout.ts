@@ -29,6 +29,7 @@ const styles = {
   letter: { size: 11, face: 'regular', colour: ink },
   quiet: { size: 8.5, face: 'regular', colour: grey },
   strong: { size: 10, face: 'bold', colour: ink },
+  callout: { size: 13, face: 'bold', colour: ink },
   caption: { size: 7.5, face: 'bold', colour: accent },
   heading: { size: 7, face: 'bold', colour: grey },
   cell: { size: 8.5, face: 'regular', colour: ink },
@@ -246,7 +247,7 @@ export class Layout {
   /** The marks are placed as if the row began at the top edge of the page. */
   #setRow(
     { columns, scale }: Grid,
-    { cells, detail = '' }: Row,
+    { callout = '', cells, detail = '' }: Row,
     style: Style,
     leastHeight = 0,
   ): { height: number; marks: Mark[] } {
@@ -256,7 +257,11 @@ export class Layout {
       const size = kind === 'text' ? style.size : style.size * scale
       const lines =
         kind === 'text'
-          ? [...this.#type.wrap(text, style, width), ...this.#type.wrap(detail, styles.small, width)]
+          ? [
+              ...this.#type.wrap(text, style, width),
+              ...this.#type.wrap(detail, styles.small, width),
+              ...this.#type.wrap(callout, styles.callout, width),
+            ]
           : this.#type.wrap(text, { ...style, size })
       height = Math.max(height, heightOf(lines))
       return stack(lines, kind === 'amount' ? x + width : x, padding + style.size - size, kind === 'amount')

@@ -1,4 +1,4 @@
-/** Lays out posters and table cards on A4 pages. Lengths are in points. Everything also fits on US Letter. */
+/** Lays out posters, table cards and labels on A4 pages. Lengths are in points. Everything also fits on US Letter. */
 import { colours, fitPicture, heightOf, type Mark, stack } from './layout.ts'
 import type { Look, Placard, Placards } from './sheet.ts'
 import type { Line, Style, Typesetter } from './typesetter.ts'
@@ -11,6 +11,8 @@ const halfPage = 421
 /** The width of a card's right column, which holds the photo and the code. */
 const aside = 150
 const textWidth = width - aside - 20
+/** The common A4 sheet of 14 adhesive labels, each 99.1 by 38.1 mm. */
+const labels = { perPage: 14, left: 13, top: 43, pitch: 288, height: 108 }
 const textSizes = [11, 10, 9, 8.5]
 
 export class PlacardLayout {
@@ -26,6 +28,7 @@ export class PlacardLayout {
 
   *paginate(): Generator<void, readonly (readonly Mark[])[]> {
     const { placards, size } = this.#placards
+    if (size === 'label') return yield* this.#paginateLabels()
     const pages: Mark[][] = []
     let halfEmpty: Mark[] | undefined
     for (const placard of placards) {
@@ -39,6 +42,25 @@ export class PlacardLayout {
         halfEmpty.push(...card.marks.map((mark) => ({ ...mark, y: mark.y + halfPage })))
         halfEmpty = undefined
       }
+      yield
+    }
+    return pages
+  }
+
+  *#paginateLabels(): Generator<void, Mark[][]> {
+    const pages: Mark[][] = []
+    for (const [at, { caption, issuer, text, title, url }] of this.#placards.placards.entries()) {
+      const place = at % labels.perPage
+      if (place === 0) pages.push([])
+      const x = labels.left + (place % 2) * labels.pitch + 14
+      const y = labels.top + Math.floor(place / 2) * labels.height + 6
+      const lines = [
+        ...this.#fit(caption, { size: 24, face: 'bold', colour: ink }, 175, 34),
+        ...this.#fit(title, { size: 10, face: 'regular', colour: ink }, 175, 36),
+        ...this.#fit(text, { size: 8, face: 'regular', colour: ink }, 175, 12),
+        ...this.#fit(issuer, { size: 7, face: 'regular', colour: grey }, 175, 11),
+      ]
+      pages.at(-1)?.push(...stack(lines, x, y), { x: x + 185, y: y + 12, url, side: 70 })
       yield
     }
     return pages

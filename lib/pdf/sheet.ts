@@ -28,6 +28,8 @@ export interface Row {
   readonly cells: readonly string[]
   /** Small print below the `text` cell. */
   readonly detail?: string
+  /** Large print below that, to be read at arm's length. */
+  readonly callout?: string
   /** A `group` row heads the rows after it, and is repeated if they continue on the next page. */
   readonly kind?: 'group' | 'sum'
 }
@@ -91,8 +93,8 @@ export interface Placard {
 }
 
 export interface Placards {
-  /** A poster takes a page, and a card half a page unless its text needs more. */
-  readonly size: 'poster' | 'card'
+  /** A poster takes a page, and a card half a page unless its text needs more. A page holds 14 labels. */
+  readonly size: 'poster' | 'card' | 'label'
   readonly placards: readonly Placard[]
 }
 

@@ -22,5 +22,13 @@ export const pledgesPerPersonMax = 200
 /** An identical donation or order within this time is a double tap, and counts once. */
 export const doubleTapMs = 3000
 
-export const paperKinds = ['poster', 'table-cards', 'bid-sheets', 'auctioneers-book', 'paddle-list'] as const
+export const paperKinds = [
+  'poster',
+  'table-cards',
+  'bid-sheets',
+  'auctioneers-book',
+  'paddle-list',
+  'lot-labels',
+  'consignment-receipts',
+] as const
 export type PaperKind = (typeof paperKinds)[number]

@@ -1,5 +1,6 @@
 /** Calls for the accounts export, a sale's totals and its workbook. Source: docs/reference/billing.md, "Accounts". */
 import type { AccountsFormat, SaleTotalsBody } from '../../../protocol/billing/accounts.ts'
+import { type TaxReportBody } from '../../../protocol/billing/tax-report.ts'
 import type { HouseHttp } from '../http.ts'
 
 type FileBytes = Promise<Uint8Array<ArrayBuffer>>
@@ -20,3 +21,9 @@ export const fetchMonthAccounts = (http: HouseHttp, month: string, format: Accou
 /** An .xlsx workbook with the sheets Winners, Donors and Totals. */
 export const fetchSaleWorkbook = (http: HouseHttp, saleId: string): FileBytes =>
   http.bytes(salePath(saleId, 'workbook'))
+
+/** The tax of all sales between two days such as `2026-12-31`, inclusive. For operators, bookkeepers and auditors. */
+export const fetchTaxReport = (
+  http: HouseHttp,
+  period: { readonly from?: string; readonly to?: string },
+): Promise<TaxReportBody> => http.get('/tax-report', period)

@@ -39,6 +39,16 @@ export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element 
           <p class="hint papers-address">{t`The codes lead to ${new URL(url).origin}. Scan one with a phone before you print them all.`}</p>
         )}
       </Panel>
+      <Panel title={t`For the storeroom`}>
+        <ul class="papers">
+          {offer('lot-labels', t`Lot labels`, t`Each lot’s number, title and QR code, 14 to a page.`)}
+          {offer(
+            'consignment-receipts',
+            t`Consignment receipts`,
+            t`For each consignor to sign: their lots, reserves and commission.`,
+          )}
+        </ul>
+      </Panel>
       <Panel title={t`In case the network fails`}>
         <ul class="papers">
           {offer('bid-sheets', t`Bid sheets`, t`A page for each lot, on which guests write their bids.`)}

@@ -60,22 +60,33 @@ export function describeLine({ description, kind, lot, quantity = 1 }: InvoiceLi
   return lot === undefined ? title : `${t`Lot ${lot}`} · ${title}`
 }
 
+export const marginWords = {
+  second_hand: t`Margin scheme: second-hand goods`,
+  art: t`Margin scheme: works of art`,
+  antiques: t`Margin scheme: collectors’ items and antiques`,
+} as const
+
 /** Lists the parts of a line's total. Returns an empty text if nothing is added to the price. */
 export function describeCharges(line: InvoiceLineBody, currency: string): string {
-  if (line.total === line.price) return ''
+  const { hammerTaxBasisPoints, levy, marginScheme, premiumTaxBasisPoints } = line.chargeClass ?? {}
+  const scheme = marginScheme ? marginWords[marginScheme.goods] : ''
+  const hasOneRate = line.taxBasisPoints > 0 && hammerTaxBasisPoints === premiumTaxBasisPoints
+  if (line.total === line.price) return scheme
   const rate = (line.taxBasisPoints / 10_000).toLocaleString(locale, {
     style: 'percent',
     maximumFractionDigits: 4,
   })
   const charges = [
     [line.premium, t`premium`],
-    [line.fee, t`fee`],
-    [line.tax, line.taxBasisPoints > 0 ? `${t`tax`} (${rate})` : t`tax`],
+    [line.fee - (levy?.amount ?? 0), t`fee`],
+    [levy?.amount ?? 0, levy?.name],
+    [line.tax, hasOneRate ? `${t`tax`} (${rate})` : t`tax`],
   ] as const
-  return [
+  const sum = [
     formatSigned(line.price, currency),
     ...charges.flatMap(([amount, name]) => (amount === 0 ? [] : `${formatSigned(amount, currency)} ${name}`)),
   ].join(' + ')
+  return scheme ? `${sum} · ${scheme}` : sum
 }
 
 export const describeSavedCard = ({ brand, last4, test }: NonNullable<PaddleBody['card']>): string => {

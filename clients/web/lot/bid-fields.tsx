@@ -124,7 +124,12 @@ export function Bill({ context: { auction, you }, amount, kind, sale, paddle }: 
   const room = paddle == null ? undefined : roomFor(paddle, auction, you)
   // A first-price sealed bid pays its full amount. Any other maximum may win for less.
   const isLimit = kind === 'max' && auction.format !== 'sealed'
-  const words = billWords(chargesOn(sale.charges, auction.lotFee), amount, currency, isLimit)
+  const words = billWords(
+    chargesOn(sale.charges, auction.lotFee, auction.chargeClass),
+    amount,
+    currency,
+    isLimit,
+  )
   const isBeyond = words === undefined || (room !== undefined && amount > room)
   return (
     <p class="bill" id="bid-bill" data-tone={isBeyond ? 'bad' : undefined}>

@@ -4,7 +4,13 @@
  * The amounts come from `protocol/charges.ts`, which the server also uses.
  * Source: spec CHARGE1 to CHARGE3.
  */
-import { billOf, type Charges, formatPercent } from '../../../protocol/charges.ts'
+import {
+  billOf,
+  type ChargeClass,
+  formatPercent,
+  type LotCharges,
+  type PremiumBand,
+} from '../../../protocol/charges.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import { money } from '../base/money-text.ts'
 import { t } from '../base/text.ts'
@@ -21,7 +27,7 @@ export interface BillWords {
  * amount.
  */
 export function billWords(
-  charges: Charges,
+  charges: LotCharges,
   hammer: Amount,
   currency: string,
   isLimit: boolean,
@@ -32,7 +38,8 @@ export function billWords(
     [
       [bill.premium, t`premium`],
       [bill.tax, t`tax`],
-      [bill.fee, t`fee`],
+      [charges.feePerLot, t`fee`],
+      [bill.levy ?? 0, charges.lotClass?.levy?.name],
     ] as const
   ).filter(([amount]) => amount > 0)
   return {
@@ -53,24 +60,49 @@ const percent = (basisPoints: number): string => `${formatPercent(basisPoints)}%
 
 const taxedWords = { hammer: t`the winning bid`, premium: t`the premium`, both: t`both` } as const
 
+const listBands = (bands: readonly PremiumBand[], currency: string): string =>
+  bands
+    .map(({ basisPoints, from }) =>
+      from === 0
+        ? percent(basisPoints)
+        : t`${percent(basisPoints)} on the amount above ${money(from, currency)}`,
+    )
+    .join(', ')
+
+function listClassCharges(lotClass: ChargeClass, currency: string): (string | false)[] {
+  const { hammerTaxBasisPoints: onHammer, levy, marginScheme, premiumTaxBasisPoints } = lotClass
+  const onPremium = marginScheme?.addsTax ? marginScheme.taxBasisPoints : premiumTaxBasisPoints
+  return [
+    onHammer > 0 && t`${percent(onHammer)} tax on ${taxedWords.hammer}`,
+    onPremium > 0 && t`${percent(onPremium)} tax on ${taxedWords.premium}`,
+    marginScheme !== undefined && t`margin scheme: the invoice shows no tax`,
+    levy !== undefined &&
+      [
+        `${levy.name} ${listBands(levy.bands, currency)}`,
+        levy.threshold && t`if the price reaches ${money(levy.threshold, currency)}`,
+        levy.cap !== undefined && t`capped at ${money(levy.cap, currency)}`,
+      ]
+        .filter(Boolean)
+        .join(', '),
+  ]
+}
+
 /** The charges of a sale, as `Buyer’s premium 25%; 20% tax on the premium; €2.00 for each lot`. */
 export function chargesInWords(
-  { feePerLot, premium, taxBasisPoints, taxOn }: Charges,
+  { classes = [], feePerLot, lotClass, premium, taxBasisPoints, taxOn }: LotCharges,
   currency: string,
 ): string {
-  const bands = premium.map(({ basisPoints, from }) =>
-    from === 0
-      ? percent(basisPoints)
-      : t`${percent(basisPoints)} on the amount above ${money(from, currency)}`,
-  )
   const hasPremium = premium.some(({ basisPoints }) => basisPoints > 0)
   const taxed = hasPremium ? taxedWords[taxOn] : taxedWords.hammer
   const parts = [
-    hasPremium && t`Buyer’s premium ${bands.join(', ')}`,
-    taxBasisPoints > 0 &&
+    hasPremium && t`Buyer’s premium ${listBands(premium, currency)}`,
+    ...(lotClass ? listClassCharges(lotClass, currency) : []),
+    !lotClass &&
+      taxBasisPoints > 0 &&
       (hasPremium || taxOn !== 'premium') &&
       t`${percent(taxBasisPoints)} tax on ${taxed}`,
     feePerLot > 0 && t`${money(feePerLot, currency)} per lot`,
+    classes.length > 0 && t`some lots have another tax or a levy, which their pages show`,
   ].filter((part) => part !== false)
   return parts.length === 0 ? t`Nothing is added to the winning bid` : parts.join('; ')
 }

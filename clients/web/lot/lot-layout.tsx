@@ -2,6 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
+import { chargesOn } from '../../../protocol/charges.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
 import { hashOf } from '../base/route.ts'
@@ -78,7 +79,9 @@ export function LotLayout({ auction, sale, side, notes, children }: LotLayoutPro
 
 function LotTerms({ auction, sale }: Pick<LotLayoutProps, 'auction' | 'sale'>): JSX.Element {
   const rows = rowsOf(auction, sale?.timeZone)
-  if (sale !== undefined) rows.push([t`Additional charges`, chargesInWords(sale.charges, sale.currency)])
+  const charges = sale && chargesOn(sale.charges, auction.lotFee, auction.chargeClass)
+  if (charges)
+    rows.push([t`Additional charges`, chargesInWords({ ...charges, classes: [] }, auction.currency)])
   return (
     <div>
       {sale?.consignorsMayBid && <p>{t`Consignors may bid on their own lots`}</p>}

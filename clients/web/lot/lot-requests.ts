@@ -150,7 +150,13 @@ export class LotRequests {
     if (auction === undefined || auction.buyNow === null) return
     const price = money(auction.buyNow, auction.currency)
     const bill =
-      charges && billWords(chargesOn(charges, auction.lotFee), auction.buyNow, auction.currency, false)
+      charges &&
+      billWords(
+        chargesOn(charges, auction.lotFee, auction.chargeClass),
+        auction.buyNow,
+        auction.currency,
+        false,
+      )
     const cost = bill === undefined ? '' : ` ${bill.total}.`
     const question = t`Buy “${auction.title}” for ${price}?${cost} This ends the auction.`
     if (!(await this.#app.ask(question, t`Buy for ${price}`))) return

@@ -23,8 +23,11 @@ export const lacksAcceptance = ({ conditions, mode }: SaleBody, { accepted, stat
   conditions !== undefined && mode !== undefined && status === 'approved' && accepted === undefined
 
 /** Whether buyers pay anything in addition to the hammer price. */
-export const hasCharges = ({ charges: { feePerLot, premium, taxBasisPoints } }: SaleBody): boolean =>
-  feePerLot > 0 || taxBasisPoints > 0 || premium.some(({ basisPoints }) => basisPoints > 0)
+export const hasCharges = ({ charges: { classes, feePerLot, premium, taxBasisPoints } }: SaleBody): boolean =>
+  classes !== undefined ||
+  feePerLot > 0 ||
+  taxBasisPoints > 0 ||
+  premium.some(({ basisPoints }) => basisPoints > 0)
 
 const cardWords = t`This sale requires a saved card.`
 

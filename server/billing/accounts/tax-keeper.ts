@@ -54,7 +54,9 @@ export function splitTax(
 }
 
 /** `undefined` for a purchase from an earlier release whose rate is unknown. */
-function findRates(purchase: Purchase): Rates | undefined {
+export function findRates(
+  purchase: Pick<Purchase, keyof Share | 'chargeClass' | 'taxBasisPoints'>,
+): Rates | undefined {
   const { chargeClass, taxBasisPoints: rate } = purchase
   const base = findTaxBase(purchase)
   if (chargeClass !== undefined || rate === undefined || base === undefined) return chargeClass

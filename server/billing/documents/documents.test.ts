@@ -147,7 +147,7 @@ test('other bidders and sellers get no document, and sending needs a mail server
 
 test('dates are local, and amounts are exact in every currency', () => {
   const paper = (currency: string) => new Stationery({ timeZone: 'Pacific/Auckland' }, currency, 'en', 0)
-  expect(paper('USD').formatDate(Date.parse('2026-12-26T11:59:00Z'))).toBe('Dec 27, 2026')
+  expect(paper('USD').formatDate(Date.parse('2026-12-26T11:59:00Z'))).toBe('27 Dec 2026')
   expect(['JPY', 'USD', 'KWD'].map((code) => paper(code).formatAmount(Number.MAX_SAFE_INTEGER))).toEqual([
     '9,007,199,254,740,991',
     '90,071,992,547,409.91',

@@ -7,18 +7,30 @@ import type {
   InvoiceLineBody,
   PaymentBody,
 } from '../../../protocol/billing/invoices.ts'
-import { computeTax } from '../../../protocol/charges.ts'
+import { computeTax, type PremiumBand } from '../../../protocol/charges.ts'
 import { parseLocalTime } from '../../../protocol/local-time.ts'
+import { placeOfLot } from '../../../protocol/lots.ts'
+import { describeClass, describePremium, listClassTaxes } from './rate-words.ts'
 import { type Stationery, sum } from './stationery.ts'
 import type { Words } from './words.ts'
 
-export function composeInvoice(paper: Stationery, invoice: InvoiceBody): Sheet {
+/** `premium` has the sale's present rates. */
+export function composeInvoice(
+  paper: Stationery,
+  invoice: InvoiceBody,
+  premium: readonly PremiumBand[] = [],
+): Sheet {
   const { words } = paper
   const { balance, creditNotes, lines, number, paid, payments, payUrl, total } = invoice
+  const rates = new Set(
+    lines.filter(({ kind }) => kind === 'lot').map((line) => describePremium(paper, line, premium)),
+  )
+  const [commonRate] = rates.size === 1 ? rates : []
   const hasHistory = payments.length + creditNotes.length > 0
   const totals = [...listTaxes(paper, lines), paper.total(words.total, total)]
   const state = paid > 0 && invoice.status === 'paid' ? words.paidInFull : words.nothingDue
   const notes = [
+    lines.some(({ chargeClass }) => chargeClass?.marginScheme) && words.marginNote,
     isSimulated(invoice) ? words.noMoneyMoved : balance === 0 && state,
     ...describeUndone(words, invoice, paper.formatAmount),
     hasHistory && words.asOf(paper.formatDate(paper.nowMs)),
@@ -30,9 +42,10 @@ export function composeInvoice(paper: Stationery, invoice: InvoiceBody): Sheet {
       ...(['replaces', 'replacedBy'] as const).flatMap((name) =>
         invoice[name] ? [[words[name], invoice[name].number] as const] : [],
       ),
+      ...(commonRate ? [[words.premiumRate, commonRate] as const] : []),
     ]),
     blocks: [
-      tabulateLines(paper, lines, creditNotes),
+      tabulateLines(paper, lines, creditNotes, commonRate ? undefined : premium),
       { totals: hasHistory ? [...totals, ...listBalance(paper, invoice)] : totals },
       ...(balance > 0 ? [explainPayment(paper, invoice)] : []),
       ...(payUrl === undefined ? [] : [{ heading: words.payByCard, text: words.scanToPay, url: payUrl }]),
@@ -96,7 +109,12 @@ export function composeCreditNote(paper: Stationery, invoice: InvoiceBody, note:
     ]),
     blocks: [
       tabulateLines(paper, note.lines),
-      { totals: [...listTaxes(paper, note.lines), paper.total(words.totalCredited, note.total)] },
+      {
+        totals: [
+          ...listTaxes(paper, note.lines, invoice.lines),
+          paper.total(words.totalCredited, note.total),
+        ],
+      },
       { heading: words.reason, text: note.reason },
     ],
   }
@@ -185,36 +203,60 @@ function composeHead(
   }
 }
 
+/** Lots in catalogue order, and then the other lines as they were added. */
+export function sortLines(lines: readonly InvoiceLineBody[]): InvoiceLineBody[] {
+  const place = ({ lot }: InvoiceLineBody): string => (lot === undefined ? '1' : `0${placeOfLot(lot)}`)
+  return lines.toSorted((one, other) => (place(one) < place(other) ? -1 : Number(place(one) > place(other))))
+}
+
 /** Columns that would be empty or zero on every line are left out. */
 function tabulateLines(
   paper: Stationery,
   lines: readonly InvoiceLineBody[],
   creditNotes: readonly CreditNoteBody[] = [],
+  premium?: readonly PremiumBand[],
 ): Block {
   const cancelledBy = new Map(creditNotes.flatMap((note) => note.lines.map(({ id }) => [id, note.number])))
   const { words } = paper
-  const charge = (field: 'premium' | 'fee' | 'tax') => ({
-    heading: words[field],
-    kind: 'amount' as const,
-    write: (line: InvoiceLineBody) => (line[field] === 0 ? '' : paper.formatAmount(line[field])),
-  })
-  const all: readonly (Column & { write(line: InvoiceLineBody): string })[] = [
+  const charge = (name: 'price' | 'premium' | 'fee' | 'levy' | 'tax' | 'total') => {
+    const read = ({ chargeClass, ...line }: InvoiceLineBody): number => {
+      const levy = chargeClass?.levy?.amount ?? 0
+      return { ...line, levy, fee: line.fee - levy }[name]
+    }
+    const showsZero = name === 'price' || name === 'total'
+    return {
+      heading: words[name],
+      kind: 'amount' as const,
+      subtotal: paper.formatAmount(sum(lines.map(read))),
+      write: (line: InvoiceLineBody) =>
+        read(line) === 0 && !showsZero ? '' : paper.formatAmount(read(line)),
+    }
+  }
+  const all: readonly (Column & { readonly subtotal?: string; write(line: InvoiceLineBody): string })[] = [
     { heading: words.lot, kind: 'label', write: ({ lot = '' }) => lot },
-    { heading: words.description, kind: 'text', write: (line) => describeLine(words, line) },
-    { heading: words.price, kind: 'amount', write: ({ price }) => paper.formatAmount(price) },
+    {
+      heading: words.description,
+      subtotal: words.subtotal,
+      kind: 'text',
+      write: (line) => describeLine(words, line),
+    },
+    charge('price'),
     charge('premium'),
     charge('fee'),
+    charge('levy'),
     {
       heading: words.rate,
       kind: 'amount',
-      write: ({ taxBasisPoints: rate }) => (rate === 0 ? '' : paper.formatRate(rate)),
+      write: ({ chargeClass, taxBasisPoints: rate }) =>
+        rate === 0 || chargeClass ? '' : paper.formatRate(rate),
     },
     charge('tax'),
-    { heading: words.total, kind: 'amount', write: ({ total }) => paper.formatAmount(total) },
+    charge('total'),
   ]
   const columns = all.filter(({ kind, write }) => kind === 'text' || lines.some((line) => write(line) !== ''))
-  const rows = lines.map((line): Row => {
+  const rows = sortLines(lines).map((line): Row => {
     const { kind, quantity = 1 } = line
+    const rate = premium && describePremium(paper, line, premium)
     const note = cancelledBy.get(line.id)
     const reduced = kind === 'discount' ? lines.find(({ id }) => id === line.appliesTo) : undefined
     const isNamed = ['lot', 'item', 'other'].includes(kind) || describeLine(words, line) === words.kinds[kind]
@@ -222,10 +264,14 @@ function tabulateLines(
       !isNamed && words.kinds[kind],
       reduced && describeLine(words, reduced),
       quantity > 1 && words.units(quantity),
+      rate && `${words.premiumRate} ${rate}`,
+      ...describeClass(paper, line),
       note && words.cancelledBy(note),
     ]
     return { cells: columns.map(({ write }) => write(line)), detail: details.filter(Boolean).join(' · ') }
   })
+  if (lines.length > 1 && lines.some(({ price, total }) => price !== total))
+    rows.push({ kind: 'sum', cells: columns.map(({ subtotal = '' }) => subtotal) })
   return { columns: columns.map(({ heading, kind }) => ({ heading, kind })), rows }
 }
 
@@ -241,7 +287,12 @@ function nameTaxBase({ taxOn }: Words, lines: readonly InvoiceLineBody[]): strin
 }
 
 /** The total before tax, and the tax at each rate. */
-function listTaxes(paper: Stationery, lines: readonly InvoiceLineBody[]): Total[] {
+function listTaxes(
+  paper: Stationery,
+  lines: readonly InvoiceLineBody[],
+  invoiced: readonly InvoiceLineBody[] = lines,
+): Total[] {
+  if (invoiced.some(({ chargeClass }) => chargeClass)) return listClassTaxes(paper, lines, invoiced)
   const { words } = paper
   const taxed = lines.filter(({ tax, taxBasisPoints }) => tax !== 0 || taxBasisPoints !== 0)
   const rates = [...new Set(taxed.map(({ taxBasisPoints }) => taxBasisPoints))].sort((a, b) => a - b)

@@ -13,7 +13,7 @@ import { findInvoice, readIssuer } from '../invoice-reader.ts'
 import { writeLetter } from '../letters/mail.ts'
 import { buildStatementProof } from '../statement-proof.ts'
 import { readStatement } from '../statements.ts'
-import { describeLine, describeUndone, isSimulated, listMoney } from './invoice-sheets.ts'
+import { describeLine, describeUndone, isSimulated, listMoney, sortLines } from './invoice-sheets.ts'
 import { type Printer, printSheet } from './print.ts'
 import { composeStatement } from './statement-sheet.ts'
 import { Stationery } from './stationery.ts'
@@ -54,11 +54,13 @@ async function writeInvoice(
   const money = createAmountFormat(invoice.currency, language, 'currency')
   const row = (label: string, amount: number) => ({ label, amount: money(amount) })
   const rowIf = (label: string, amount: number) => (amount === 0 ? [] : [row(label, amount)])
-  const listed = lines.slice(0, linesListed).map((line) => {
-    const title = isolate(describeLine(words, line))
-    return row(line.lot === undefined ? title : `${words.lot} ${line.lot}: ${title}`, line.total)
-  })
-  const rest = lines.slice(linesListed)
+  const listed = sortLines(lines)
+    .slice(0, linesListed)
+    .map((line) => {
+      const title = isolate(describeLine(words, line))
+      return row(line.lot === undefined ? title : `${words.lot} ${line.lot}: ${title}`, line.total)
+    })
+  const rest = sortLines(lines).slice(linesListed)
   const instructions = [...(issuer?.paymentInstructions?.split('\n') ?? []), words.quote(number)]
   const card = balance > 0 ? invoice.card : undefined
   const isWaiting = card?.status === 'pending'
@@ -165,9 +167,18 @@ async function writeStatement(
     attachments.push({ filename: proofName, contentType: 'application/json', content: proof.text })
   const { words } = paper
   const money = createAmountFormat(book.currency, language, 'currency')
-  const { balance } = statement
+  const { balance, revision } = statement
+  const changes = revision?.changes
+    .slice(0, linesListed)
+    .map(
+      ({ after, before, description, lot }) =>
+        `${lot === undefined ? '' : `${words.lot} ${lot}, `}${isolate(description)}: ${money(before)} → ${money(after)}`,
+    )
   const blocks: MailBlock[] = [
     words.mail.statementLead,
+    ...(revision && changes
+      ? [{ heading: words.changesSince(paper.formatDate(revision.previousAt)), lines: changes }]
+      : []),
     {
       amounts: [
         { label: words.netProceeds, amount: money(statement.due) },

@@ -76,8 +76,8 @@ export function documentHandlers(context: DocumentContext) {
     limited((call: PrintCall, { invoice }: Resources['invoice']) => use(call, invoice))
 
   return {
-    getInvoicePdf: ofInvoice((call, invoice) =>
-      respond(context, call, invoice, (paper) => composeInvoice(paper, invoice)),
+    getInvoicePdf: limited((call: PrintCall, { book, invoice }: Resources['invoice']) =>
+      respond(context, call, invoice, (paper) => composeInvoice(paper, invoice, book.charges?.premium)),
     ),
     getReceiptPdf: ofInvoice((call, invoice) =>
       invoice.payments.length === 0

@@ -1,7 +1,7 @@
 /** The parts that all documents share: the organisation, the language, and the formats of amounts and dates. */
 import type { Sheet, Total } from '../../../lib/pdf/index.ts'
 import type { IssuerBody, RecipientBody } from '../../../protocol/billing/invoices.ts'
-import { formatPercent } from '../../../protocol/charges.ts'
+import { formatPercent, type PremiumBand } from '../../../protocol/charges.ts'
 import { createAmountFormat, createDateFormat } from '../../../protocol/local-formats.ts'
 import { type Language, type Words, wordsByLanguage } from './words.ts'
 
@@ -31,8 +31,11 @@ export class Stationery {
     this.currency = currency
     this.nowMs = nowMs
     this.formatAmount = createAmountFormat(currency, language, 'decimal')
-    this.formatDate = createDateFormat(timeZone, language, { dateStyle: 'medium' })
-    this.formatMoment = createDateFormat(timeZone, language, { dateStyle: 'medium', timeStyle: 'short' })
+    // English puts the month first only in the Americas. UTC says nothing about the place.
+    const locale =
+      language === 'en' && !/^(America|US|Canada)\/|Honolulu|UTC/.test(timeZone) ? 'en-GB' : language
+    this.formatDate = createDateFormat(timeZone, locale, { dateStyle: 'medium' })
+    this.formatMoment = createDateFormat(timeZone, locale, { dateStyle: 'medium', timeStyle: 'short' })
   }
 
   get letterhead(): Sheet['issuer'] {
@@ -50,6 +53,16 @@ export class Stationery {
   formatRate(basisPoints: number): string {
     const percent = formatPercent(basisPoints)
     return this.language === 'es' ? `${percent.replace('.', ',')}\u00a0%` : `${percent}%`
+  }
+
+  /** As `25%, 20% above 1,000.00`. */
+  formatBands(bands: readonly PremiumBand[]): string {
+    const texts = bands.map(({ basisPoints, from }) =>
+      from === 0
+        ? this.formatRate(basisPoints)
+        : this.words.above(this.formatRate(basisPoints), this.formatAmount(from)),
+    )
+    return texts.join(', ') || this.formatRate(0)
   }
 
   subtotal(label: string, amount: Amount): Total {

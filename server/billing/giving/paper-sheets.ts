@@ -1,10 +1,12 @@
 /**
  * The content of the papers that are printed before a sale: those that lead guests to it, and those that keep it going
- * when the network fails. Only the auctioneer's book shows reserves and written bids. No paper shows a bid left online.
+ * when the network fails. Only the auctioneer's book and consignment receipts show reserves. No paper shows a bid left online.
  */
 import { upperFirst } from 'es-toolkit'
 import type { Column, Picture, Placard, Row, Sheet } from '../../../lib/pdf/index.ts'
+import { type StatementBody } from '../../../protocol/billing/consignors.ts'
 import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
+import { findCommissionTax } from '../../../protocol/charges.ts'
 import { createAmountFormat, formatTime } from '../../../protocol/local-formats.ts'
 import { detailsOf } from '../../../protocol/lot-details.ts'
 import { readFairValue } from '../../../protocol/lot-value.ts'
@@ -26,6 +28,11 @@ export interface PaperLot {
 
 export interface PaddleHolder extends Contact, Pick<PaddleView, 'paddle' | 'status'> {
   readonly limit: Amount | undefined
+}
+
+interface Consignment {
+  readonly consignor: StatementBody
+  readonly lots: readonly PaperLot[]
 }
 
 interface Site {
@@ -125,6 +132,76 @@ export class SalePapers {
     }
   }
 
+  composeLabels(lots: readonly PaperLot[]): Printable {
+    const placards = lots.map(
+      ({ number, view }): Placard => ({
+        issuer: this.#sale.terms.title,
+        caption: `${this.#paper.words.lot} ${number}`,
+        title: summarise(view.title, 100),
+        text: this.#listEstimate(view).flat().join(' '),
+        facts: [],
+        url: this.#link('auction', view.id),
+        prompt: '',
+      }),
+    )
+    return { reference: this.#name('lot-labels'), parts: [{ size: 'label', placards }] }
+  }
+
+  composeReceipts(consignments: readonly Consignment[]): Printable {
+    return {
+      reference: this.#name('consignment-receipts'),
+      parts: consignments.map((one) => this.#composeReceipt(one)),
+    }
+  }
+
+  #composeReceipt({ consignor, lots }: Consignment): Sheet {
+    const [paper, words, common] = [this.#paper, this.#words, this.#paper.words]
+    const { bands = [], minimum } = consignor.terms ?? {}
+    const rows = lots.map(({ number, reserve, view }): Row => {
+      const rate = findCommissionTax(this.#sale.terms.charges, view.chargeClass)
+      return {
+        cells: [number, view.title, this.#listEstimate(view)[0]?.[1] ?? '', this.#money(reserve)],
+        detail: rate === 0 ? '' : words.plusTax(paper.formatRate(rate)),
+      }
+    })
+    const columns: Column[] = [
+      { heading: common.lot, kind: 'label' },
+      { heading: common.description, kind: 'text' },
+      { heading: words.estimate, kind: 'amount' },
+      ...(lots.some(({ reserve }) => reserve !== undefined)
+        ? [{ heading: words.reserve, kind: 'amount' } as const]
+        : []),
+    ]
+    return {
+      title: words.names['consignment-receipts'],
+      reference: this.#name('consignment-receipts'),
+      issuer: paper.letterhead,
+      recipient: paper.address(common.consignor, consignor.consignorId, consignor),
+      facts: [
+        [common.sale, this.#sale.terms.title],
+        [common.date, paper.formatDate(paper.nowMs)],
+        [common.lots, String(lots.length)],
+      ],
+      blocks: [
+        { text: words.received },
+        { columns, rows },
+        {
+          heading: common.commission,
+          text: `${paper.formatBands(bands)}. ${minimum ? words.leastCommission(this.#money(minimum)) : ''}`,
+        },
+        {
+          columns: [
+            { heading: '', kind: 'text' },
+            { heading: common.date, kind: 'label', box: 80 },
+            { heading: words.signature, kind: 'label', box: 200 },
+          ],
+          rows: [{ cells: [common.consignor] }, { cells: [words.forHouse] }],
+          rowHeight: 40,
+        },
+      ],
+    }
+  }
+
   composeBidSheets(lots: readonly PaperLot[]): Printable {
     return { reference: this.#name('bid-sheets'), parts: lots.map((lot) => this.#composeBidSheet(lot)) }
   }
@@ -181,7 +258,8 @@ export class SalePapers {
       )
       return {
         cells: [number, title, ...[openingBid, reserve, hammerPrice].map((amount) => this.#money(amount))],
-        detail: [state.join(' · '), ...bids].join('\n'),
+        detail: state.join(' · '),
+        callout: bids.join('\n'),
       }
     })
     const columns: Column[] = [

@@ -29,6 +29,7 @@ import type { HttpAnswer } from '../../transport/socket.ts'
 import type { Printable } from '../documents/print.ts'
 import type { Stationery } from '../documents/stationery.ts'
 import { readDonorCredit } from '../letters/donor-credit.ts'
+import { readStatements } from '../statements.ts'
 import { type PaddleHolder, type PaperLot, readDetails, SalePapers } from './paper-sheets.ts'
 
 interface Context extends Pick<DebtSources, 'orderDesk'> {
@@ -43,7 +44,13 @@ type PaperCall = Call<HttpQueryOf<'paper'>>
 const alsoNeeded: Partial<Record<PaperKind, SalePermission>> = {
   'paddle-list': 'paddles.read',
   'auctioneers-book': 'desk.read',
+  'consignment-receipts': 'statements.read',
 }
+
+const tooManyLots = (): HttpAnswer =>
+  problemAnswer('limit_exceeded', {
+    detail: `one file has at most ${paperLotsMax} lots: choose some with from and to`,
+  })
 
 const isLocalUrl = (url: string): boolean => !URL.canParse(url) || isLoopback(new URL(url).hostname)
 
@@ -78,17 +85,16 @@ export async function composePaper(
     const holders = await readHolders(context, call, sale.id)
     return (paper) => on(paper).composePaddleList(holders)
   }
+  if (kind === 'consignment-receipts') return composeReceipts(call, book, on)
   const all = await readLots(call, sale.id, (section) => maySeeDeskReserves(identityOf(call), sale, section))
-  if (all.length > paperLotsMax)
-    return problemAnswer('limit_exceeded', {
-      detail: `one file has at most ${paperLotsMax} lots: choose some with from and to`,
-    })
+  if (all.length > paperLotsMax) return tooManyLots()
   if (kind === 'auctioneers-book') {
     const written = await readWrittenBids(call, sale.id)
     return (paper) => on(paper).composeBook(all, written)
   }
   const lots = all.filter(({ view }) => view.status !== 'cancelled')
   if (lots.length === 0) return invalid('there are no lots to print: add some, or change from and to')
+  if (kind === 'lot-labels') return (paper) => on(paper).composeLabels(lots)
   if (kind === 'bid-sheets') return (paper) => on(paper).composeBidSheets(lots)
   const cards: PaperLot[] = []
   for (const lot of lots)
@@ -100,11 +106,32 @@ export async function composePaper(
   return (paper) => on(paper).composeCards(cards)
 }
 
+async function composeReceipts(
+  call: PaperCall,
+  book: BillingBookView,
+  on: (paper: Stationery) => SalePapers,
+): Promise<((paper: Stationery) => Printable) | HttpAnswer> {
+  const { statements } = await readStatements(call.cluster, book, identityOf(call))
+  const chosen = statements.filter(
+    ({ consignorId }) => (call.query.consignorId ?? consignorId) === consignorId,
+  )
+  const owners = new Map(chosen.flatMap((one) => one.lots.map(({ auctionId }) => [auctionId, one] as const)))
+  const all = await readLots(call, book.id as SaleId, () => may(call.identity, 'reserves.read', book), owners)
+  if (all.length > paperLotsMax) return tooManyLots()
+  if (all.length === 0)
+    return invalid('no lot names a consignor who is in the register: add the consignor first')
+  const consignments = chosen
+    .map((consignor) => ({ consignor, lots: all.filter(({ view }) => owners.get(view.id) === consignor) }))
+    .filter(({ lots }) => lots.length > 0)
+  return (paper) => on(paper).composeReceipts(consignments)
+}
+
 /** The lots in the query's range, including drafts. Stops once there are too many. */
 async function readLots(
   { cluster, query }: PaperCall,
   saleId: SaleId,
   showsReserves: (section: string | undefined) => boolean,
+  only?: ReadonlyMap<AuctionId, unknown>,
 ): Promise<PaperLot[]> {
   const numberOf = (id: AuctionId): string => lotOfId(id)?.number ?? ''
   const [first, last] = [query.from, query.to].map((number) => number && placeOfLot(number))
@@ -121,6 +148,7 @@ async function readLots(
       terms?.lots.map(({ id, terms }) => [id, showsReserves(terms.section) ? terms.reserve : undefined]),
     )
     for (const view of views?.lots ?? []) {
+      if (only?.has(view.id) === false) continue
       const number = numberOf(view.id)
       if (isWanted(placeOfLot(number))) lots.push({ number, view, reserve: reserves.get(view.id) })
     }

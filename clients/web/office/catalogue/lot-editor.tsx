@@ -18,6 +18,7 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { Link, PageHead } from '../parts.tsx'
 import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { isSellerOrOperator, needsLotTimes } from './catalogue.ts'
+import { ClassChoice, LoadedClassChoice } from './class-fields.tsx'
 import { isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason } from './form-parts.tsx'
 import { hasEnded, PrivateFields, PublicFields, SectionField } from './lot-fields.tsx'
@@ -177,6 +178,7 @@ function EditForm({
         />
       )}
       {!isOver && <SectionField saleId={lotOfId(view.id)?.saleId} terms={terms} edits={edits} />}
+      {!isOver && <LoadedClassChoice saleId={lotOfId(id)?.saleId} value={edits.bind('chargeClass')} />}
       {!isOver && !view.draft && !view.live && terms.durationMs !== undefined && (
         <ClosingField
           value={edits.bind('closesAt')}
@@ -251,6 +253,7 @@ export function NewLotForm({ sale, lots, zone, unsaved, onSaved }: NewLotProps):
         uploads={uploads}
       />
       <SectionField saleId={sale.id} terms={blank} edits={edits} />
+      <ClassChoice charges={sale.charges} value={edits.bind('chargeClass')} />
       {needsLotTimes(sale) && !edits.values.section && (
         <ClosingField value={edits.bind('closesAt')} zone={zone} />
       )}

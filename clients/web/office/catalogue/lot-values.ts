@@ -28,6 +28,7 @@ export type LotText =
   | 'estimateWords'
   | 'value'
   | 'provenance'
+  | 'chargeClass'
 
 export interface LotValues extends Readonly<Record<LotText, string>> {
   /** By language. A description without a language has the name `''`. */
@@ -53,6 +54,7 @@ export const lotLabels: Readonly<Record<keyof LotValues, string>> = {
   value: t`Fair market value`,
   provenance: t`Provenance`,
   facts: t`Public facts`,
+  chargeClass: t`Charge class`,
   consignor: t`Consignor`,
   donor: t`Donor`,
   cost: t`Cost`,
@@ -82,6 +84,7 @@ export function formatLot(terms: StaffTermsBody): LotValues {
   return {
     lot: terms.lot ?? '',
     title: terms.title,
+    chargeClass: terms.chargeClass ?? '',
     descriptions: typeof description === 'string' ? [['', description]] : Object.entries(description),
     images,
     section: terms.section ?? '',
@@ -136,6 +139,7 @@ export function readLotChanges(terms: StaffTermsBody, changes: Partial<LotValues
   if (values.title.trim() === '') throw new FieldError('title', t`Enter a title.`)
   if (has('title')) patch['title'] = values.title.trim()
   if (has('section')) patch['section'] = values.section || null
+  if (has('chargeClass')) patch['chargeClass'] = values.chargeClass || null
   if (has('tags')) patch['tags'] = readTags(values.tags)
   if (has('openingBid', 'reserve', 'buyNow')) {
     const amounts = readAmounts(terms, values, changes)

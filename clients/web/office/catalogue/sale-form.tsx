@@ -25,6 +25,7 @@ import { listCurrencies, listTimeZones, SelectField, useIsOperator } from '../pa
 import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { TierList } from './bands.tsx'
 import { isSellerOrOperator } from './catalogue.ts'
+import { TaxFields } from './class-fields.tsx'
 import { type Edits, findChanges, isConflict, isEmpty, useCreateOnce, useEdits } from './edits.ts'
 import { describeConflict, ReasonField, readReason, Section } from './form-parts.tsx'
 import { CoverField, IncrementsEditor, KindChoice } from './sale-fields.tsx'
@@ -63,7 +64,7 @@ const catalogueFields = ['kind', 'description', 'conditions', 'opensAt', 'closes
 /** Bidders are told why a sale changed, unless only these fields did. */
 const fieldsWithoutReason = ['clerks', 'coverPicture', 'videoUrl']
 
-const rateFields = ['premium', 'tiers', 'fee', 'tax', 'taxOn']
+const rateFields = ['premium', 'tiers', 'fee', 'tax', 'taxOn', 'classes', 'commissionTax']
 
 type Upload = Bound<Promise<void> | undefined>
 
@@ -270,6 +271,7 @@ function SaleFields({ sale, edits, upload, hasBids, canChooseClerks }: SaleField
           />
         </div>
       </Section>
+      <TaxFields edits={edits} />
       {hasKinds && (
         <IncrementsEditor rows={edits.bind('increments')} kind={kind} currency={currency} hasBids={hasBids} />
       )}

@@ -7,6 +7,7 @@ import type { SaleMode } from '../../../../protocol/sale-modes.ts'
 import { t } from '../../base/text.ts'
 import { FieldError } from '../../base/ui/form.tsx'
 import { formatBands, readBands } from './bands.tsx'
+import { type ClassValues, formatClass, readClasses } from './class-values.ts'
 import { formatIncrements, readIncrements } from './increments.ts'
 import type { Pair } from './lot-values.ts'
 import {
@@ -46,6 +47,8 @@ export const saleLabels = {
   tax: t`Tax (%)`,
   taxOn: t`Tax applies to`,
   fee: t`Fee per lot`,
+  commissionTax: t`Tax charged to consignors (%)`,
+  classes: t`Charge classes`,
   limit: t`Limit per bidder`,
   clerks: t`Clerks`,
   needsApproval: t`Approve each bidder`,
@@ -54,6 +57,7 @@ export const saleLabels = {
 } as const
 
 interface OtherValues {
+  readonly classes: readonly ClassValues[]
   readonly kind: SaleKind
   readonly coverPicture: NonNullable<SaleBody['coverPicture']> | null
   readonly increments: readonly Pair[]
@@ -96,6 +100,8 @@ export function formatSale(sale: SaleTerms, defaultZone: string): SaleValues {
     tiers,
     tax: formatPercent(charges.taxBasisPoints),
     taxOn: charges.taxOn,
+    commissionTax: formatPercent(charges.commissionTaxBasisPoints ?? 0),
+    classes: (charges.classes ?? []).map((one) => formatClass(one, currency)),
     fee: formatAmountField(charges.feePerLot || undefined, currency),
     limit: formatAmountField(sale.limit, currency),
     clerks: (sale.auctioneers ?? []).join(', '),
@@ -126,14 +132,16 @@ export function readSaleChanges(
   Object.assign(patch, values.kind === 'live' ? readStart(values, has) : readSchedule(values, has, nowMs))
   if (has('currency')) patch.currency = values.currency
   if (
-    has('premium', 'tiers', 'tax', 'taxOn', 'fee') ||
-    (has('currency') && (values.tiers.length > 0 || values.fee !== ''))
+    has('premium', 'tiers', 'tax', 'taxOn', 'fee', 'classes', 'commissionTax') ||
+    (has('currency') && (values.tiers.length + values.classes.length > 0 || values.fee !== ''))
   ) {
     patch.charges = {
       feePerLot: readAmountField('fee', values.fee, values.currency) ?? 0,
       premium: readBands('premium', values.premium, values.tiers, values.currency),
       taxBasisPoints: readPercent('tax', values.tax, 4),
       taxOn: values.taxOn as SaleBody['charges']['taxOn'],
+      commissionTaxBasisPoints: readPercent('commissionTax', values.commissionTax, 4),
+      classes: readClasses(values.classes, values.currency),
     }
   }
   if (has('limit', 'currency')) patch.limit = readAmountField('limit', values.limit, values.currency)

@@ -11,6 +11,7 @@ import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatZone } from '../catalogue/typed-values.ts'
 import { Panel, SelectField } from '../parts.tsx'
+import { TaxReportPanel } from './tax-report.tsx'
 
 const formatWords: Readonly<Record<AccountsFormat, string>> = {
   xlsx: t`Accounts as Excel`,
@@ -22,7 +23,12 @@ function FormatButtons({ path, query }: { readonly path: string; readonly query?
   return (
     <div class="actions">
       {Object.entries(formatWords).map(([format, label]) => (
-        <DownloadButton key={format} label={label} path={path} query={{ ...query, format }} />
+        <DownloadButton
+          key={format}
+          label={label}
+          path={path}
+          query={{ ...query, format, accountNames: 'readable' }}
+        />
       ))}
     </div>
   )
@@ -50,9 +56,12 @@ export function MonthAccounts(): JSX.Element {
   const { http } = useApp()
   const zone = useLoad(async () => (await http.signInMethods()).organisation.timeZone)
   return (
-    <Panel title={t`Export a month`}>
-      <Loaded from={zone}>{(name) => <MonthFields zone={name} />}</Loaded>
-    </Panel>
+    <>
+      <Panel title={t`Export a month`}>
+        <Loaded from={zone}>{(name) => <MonthFields zone={name} />}</Loaded>
+      </Panel>
+      {zone.data !== undefined && <TaxReportPanel zone={zone.data} />}
+    </>
   )
 }
 

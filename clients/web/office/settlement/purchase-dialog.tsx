@@ -10,6 +10,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { FieldError, Form } from '../../base/ui/form.tsx'
 import type { Catalogue } from '../catalogue/catalogue.ts'
+import { ClassChoice } from '../catalogue/class-fields.tsx'
 import { isEmpty, useCreateOnce } from '../catalogue/edits.ts'
 import { formatAmountField } from '../catalogue/typed-values.ts'
 import { Name, SelectField } from '../parts.tsx'
@@ -79,6 +80,8 @@ function CorrectionForm({ catalogue: { sale }, purchase, onClose }: PurchaseProp
   const app = useApp()
   const sendOnce = useCreateOnce()
   const paddle = useSignal(String(purchase.paddle))
+  const oldClass = purchase.chargeClass?.name ?? ''
+  const chargeClass = useSignal(oldClass)
   const price = useSignal(formatAmountField(purchase.hammerPrice, sale.currency))
   const [premium, tax, fee, reason] = [useSignal(''), useSignal(''), useSignal(''), useSignal('')]
   async function correct(): Promise<void> {
@@ -87,6 +90,7 @@ function CorrectionForm({ catalogue: { sale }, purchase, onClose }: PurchaseProp
     const changes = {
       ...(number !== purchase.paddle && { paddle: number }),
       ...(amount !== purchase.hammerPrice && { price: amount }),
+      ...(chargeClass.value !== oldClass && { chargeClass: chargeClass.value || null }),
       ...(purchase.hasUnknownCharges && {
         charges: {
           premium: requireAmount('premium', premium, sale.currency, 0),
@@ -108,6 +112,7 @@ function CorrectionForm({ catalogue: { sale }, purchase, onClose }: PurchaseProp
       )}
       <HolderField saleId={sale.id} label={t`Paddle number`} name="paddle" value={paddle} />
       <AmountField label={t`Hammer price`} name="price" value={price} />
+      <ClassChoice charges={sale.charges} value={chargeClass} />
       {purchase.hasUnknownCharges && (
         <>
           <p class="hint">{t`An earlier release did not record this purchase’s charges. Enter them, so that it can be invoiced.`}</p>

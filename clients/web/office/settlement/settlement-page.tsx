@@ -69,6 +69,9 @@ export function SettlementPage({ id }: { readonly id: SaleId }): JSX.Element {
                   onChanged={reload}
                 />
               )}
+              {data.withoutConsignor && (
+                <p class="office-warning">{t`Sold lots without a consignor: ${data.withoutConsignor.join(', ')}. Their whole price counts as your income. If they are not your own, enter their consignors in the catalogue.`}</p>
+              )}
               {data.statements.length > 0 && (
                 <Statements saleId={id} body={data} canMail={canMail} onChanged={reload} />
               )}
@@ -106,6 +109,7 @@ function Totals({ totals }: { readonly totals: SaleTotalsBody }): JSX.Element {
           always(t`Hammer total`, totals.hammer),
           ifAny(t`Buyer’s premium`, totals.premium),
           ifAny(t`Fees`, totals.fee),
+          ifAny(t`Levies in the fees`, totals.levies ?? 0),
           ifAny(t`Tax`, totals.tax),
           ifAny(t`Shipping`, totals.shipping),
           ifAny(t`Donations`, totals.donations),
@@ -133,6 +137,8 @@ function Totals({ totals }: { readonly totals: SaleTotalsBody }): JSX.Element {
     </>
   )
 }
+
+type AmountName = 'sold' | 'commission' | 'expenseTotal' | 'tax' | 'paidOut' | 'balance'
 
 interface StatementsProps {
   readonly saleId: SaleId
@@ -171,8 +177,8 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
     }
     mailReport.value = [t`Statements queued for e-mail: ${statements.length - failures.length}.`, ...failures]
   }
-  const amount = (title: string, name: 'sold' | 'commission' | 'expenseTotal' | 'paidOut' | 'balance') =>
-    [title, (one: StatementBody) => formatSigned(one[name], one.currency), 'end'] as const
+  const amount = (title: string, name: AmountName) =>
+    [title, (one: StatementBody) => formatSigned(one[name] ?? 0, one.currency), 'end'] as const
 
   return (
     <>
@@ -202,6 +208,7 @@ function Statements({ saleId, body, canMail, onChanged }: StatementsProps): JSX.
           amount(t`Hammer total`, 'sold'),
           amount(t`Commission`, 'commission'),
           amount(t`Expenses`, 'expenseTotal'),
+          ...(statements.some(({ tax }) => tax) ? [amount(t`Tax`, 'tax')] : []),
           amount(t`Paid out`, 'paidOut'),
           amount(t`Left to pay`, 'balance'),
           [t`Status`, (statement) => <SettledBadge statement={statement} />],

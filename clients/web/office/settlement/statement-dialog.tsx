@@ -11,6 +11,7 @@ import {
   undoPayout,
 } from '../../../core/billing/consignors.ts'
 import { documentPaths, sendStatement } from '../../../core/billing/documents.ts'
+import { paperPath } from '../../../core/billing/giving.ts'
 import { language, t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
@@ -19,7 +20,7 @@ import { momentInWords } from '../../base/words.ts'
 import { DownloadButton } from '../../documents/download-button.tsx'
 import { formatSigned, methodWords } from '../../invoices/words.ts'
 import { Section } from '../catalogue/form-parts.tsx'
-import { formatAmountField } from '../catalogue/typed-values.ts'
+import { formatAmountField, readPercent } from '../catalogue/typed-values.ts'
 import { useSendOnce } from '../checkout/use-send-once.ts'
 import { Permitted } from '../jobs/permissions.tsx'
 import { Name, SelectField } from '../parts.tsx'
@@ -75,13 +76,20 @@ export function StatementDialog(
               <ActionButton label={t`Send by e-mail`} onPress={send} />
             </Permitted>
           )}
+          <DownloadButton
+            label={t`Consignment receipt`}
+            path={paperPath(saleId, 'consignment-receipts')}
+            query={{ consignorId, language }}
+          />
           <SettledBadge statement={statement} />
+          {statement.number && <span>{statement.number}</span>}
         </div>
         <Figures
           figures={[
             [t`Hammer total`, formatSigned(statement.sold, currency)],
             [t`Commission`, formatSigned(statement.commission, currency)],
             [t`Expenses`, formatSigned(statement.expenseTotal, currency)],
+            statement.tax !== undefined && [t`Tax`, formatSigned(statement.tax, currency)],
             [t`Paid out`, formatSigned(statement.paidOut, currency)],
             [t`Left to pay`, formatSigned(statement.balance, currency)],
           ]}
@@ -122,16 +130,18 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
   const { http } = useApp()
   const sendOnce = useSendOnce()
   const { saleId, consignorId, currency, expenses } = statement
-  const [description, amount] = [useSignal(''), useSignal('')]
+  const [description, amount, rate] = [useSignal(''), useSignal(''), useSignal('')]
   async function add(): Promise<void> {
     if (description.value.trim() === '') throw new FieldError('expense', t`Enter what the expense is for.`)
     const expense = {
       description: description.value.trim(),
       amount: requireAmount('expense-amount', amount, currency),
+      ...(rate.value.trim() !== '' && { taxBasisPoints: readPercent('expense-tax', rate.value, 4) }),
     }
     await sendOnce(expense, (key) => addExpense(http, saleId, consignorId, expense, key))
     description.value = ''
     amount.value = ''
+    rate.value = ''
     await onChanged()
   }
   return (
@@ -144,6 +154,7 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
           columns={[
             [t`Description`, (expense) => <Name name={expense.description} />],
             [t`Amount`, (expense) => formatSigned(expense.amount, currency), 'end'],
+            [t`Tax`, ({ tax }) => formatSigned(tax?.amount ?? 0, currency), 'end'],
             [
               t`Actions`,
               (expense) => (
@@ -166,6 +177,14 @@ function Expenses({ statement, onChanged }: StatementProps): JSX.Element {
           <div class="field-pair">
             <TextField label={t`Expense for`} name="expense" value={description} />
             <AmountField label={t`Expense amount`} name="expense-amount" value={amount} />
+            <TextField
+              label={t`Tax to add (%)`}
+              name="expense-tax"
+              value={rate}
+              inputMode="decimal"
+              optional
+              hint={t`Leave it empty for the sale’s rate.`}
+            />
           </div>
         </Form>
       </Permitted>

@@ -3,7 +3,7 @@
  *
  * Source: docs/reference/spec.md TAX5.
  */
-import { computeIncludedTax, computeTax, findClass } from '../../../../../protocol/charges.ts'
+import { computeIncludedTax, computeTax, findCommissionTax } from '../../../../../protocol/charges.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { Book } from '../book.ts'
 import type { AppliedClass, ChargedTax } from './codecs.ts'
@@ -24,15 +24,11 @@ export function taxCommission(
   wanted: Amount,
 ): TaxedCommission {
   if (wanted === 0) return { commission: 0 }
-  const { charges } = book.header
-  const scheme = chargeClass?.marginScheme
-  const basisPoints = scheme
-    ? scheme.addsTax && scheme.taxBasisPoints
-    : (findClass(charges, chargeClass?.name) ?? charges)?.commissionTaxBasisPoints
+  const basisPoints = findCommissionTax(book.header.charges, chargeClass?.name)
   if (!basisPoints) return { commission: wanted }
   const net = Math.min(wanted, price - Number(computeIncludedTax(BigInt(price), basisPoints)))
   const amount = Math.min(price - net, Number(computeTax(BigInt(net), basisPoints)))
-  return scheme
+  return chargeClass?.marginScheme
     ? { commission: net + amount, commissionTax: { basisPoints, amount, isIncluded: true } }
     : { commission: net, commissionTax: { basisPoints, amount } }
 }
