@@ -23,6 +23,7 @@ import {
 import { cardsMax, readLotRanges } from './lot-ranges.ts'
 import { lotNumberShape } from './lots.ts'
 import { pictureWidths } from './picture-widths.ts'
+import { chosenSection } from './sections.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
 
 /**
@@ -271,6 +272,7 @@ export const httpQueries = {
       .describe('Returns a WebP copy of at most this many pixels across. Default: the original'),
   }),
   lotIndex: z.object({
+    section: chosenSection,
     q: z
       .string()
       .max(searchLengthMax, { error: `has at most ${searchLengthMax} characters` })

@@ -36,6 +36,11 @@ export const fieldHints: Readonly<Record<string, (values: Values) => Json>> = {
   asset: oneOf('A', 'B'),
   coverPicture: (values) =>
     values.recall('upload') && { url: `/pictures/uploads/${values.recall('upload')}` },
+  sections: oneOf(undefined, [
+    { id: 'wine', title: 'Wine', mode: 'silent' },
+    { id: 'stage', title: 'Stage', mode: 'live' },
+  ]),
+  section: oneOf(undefined, undefined, undefined, 'wine', 'stage'),
   format: leaveOut,
   formatTerms: leaveOut,
   // These would refuse most later registrations, or extend lots at a restart.
@@ -83,6 +88,7 @@ const newOrder = set('body', ({ random }) => ({ number: 1 + random.below(10 ** 6
 /** By operation. A hint changes the request that was drawn from the schema. */
 export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   createSale: asOwner,
+  announceSale: set('body', ({ random }) => ({ email: random.chance(0.2) })),
   createAuction(draft, values) {
     asOwner(draft, values)
     if (values.random.chance(0.8)) chooseFormat(draft, values)

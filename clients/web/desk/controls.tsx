@@ -11,6 +11,7 @@ import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { useLoad } from '../base/ui/load.tsx'
 import { numberOf } from '../sale/sale-lots.ts'
+import { findSection } from '../sale/sale-words.ts'
 import type { Clerk, Prompt } from './clerk.ts'
 import { type DeskAct, findLowerAsk, keyOfAct, listActs, lotToOpen } from './desk-model.ts'
 import { describeHammer, explainRefusal, warnIfFinal } from './desk-words.ts'
@@ -37,15 +38,20 @@ function KeyButton(props: {
   readonly label: string
   readonly class?: string
   readonly isOff?: boolean
+  /** Asked before the key is pressed. */
+  readonly confirm?: (() => Promise<boolean>) | undefined
 }): JSX.Element {
   const { clerk, keyName, label, isOff = false } = props
+  async function press(): Promise<void> {
+    if (props.confirm === undefined || (await props.confirm())) clerk.press(keyName)
+  }
   return (
     <button
       type="button"
       class={`button ${props.class ?? ''}`}
       aria-disabled={isOff}
       aria-keyshortcuts={keyName}
-      onClick={() => isOff || clerk.press(keyName)}
+      onClick={() => isOff || void press()}
     >
       <span>{label}</span>
       <span class="desk-key" aria-hidden="true">
@@ -77,6 +83,12 @@ export function Controls(props: ControlsProps): JSX.Element {
   const acts = (lot.live ? liveActs : timedActs).map((act) =>
     keyOfAct[act] === keyOfAct.resume && available.includes('resume') ? 'resume' : act,
   )
+  const app = useApp()
+  const isSilent = (findSection(rostrum.sale, lot.section) ?? rostrum.sale)?.mode === 'silent'
+  // The clock may bring the next lot to the desk while the question is open.
+  const confirmClose = async (): Promise<boolean> =>
+    (await app.ask(t`End the bidding on lot ${numberOf(lot)} before its time?`, t`Close now`)) &&
+    rostrum.lot.peek()?.id === lot.id
   const primary = available.includes('hammer') ? 'hammer' : available.includes('open') ? 'open' : undefined
   return (
     <>
@@ -90,6 +102,7 @@ export function Controls(props: ControlsProps): JSX.Element {
             label={labels[act]}
             class={`desk-${act} ${act === primary ? 'button-primary' : ''}`}
             isOff={!available.includes(act)}
+            confirm={act === 'hammer' && isSilent ? confirmClose : undefined}
           />
         ))}
       </fieldset>

@@ -16,6 +16,7 @@ export const spanish: Readonly<Record<string, string>> = {
   'Current lot': 'Lote actual',
   'E-mail “{0}” to every guest? An e-mail cannot be taken back.':
     '¿Enviar «{0}» por correo a todos los invitados? Un correo no se puede retirar.',
+  'End the bidding on lot {0} before its time?': '¿Cerrar las pujas del lote {0} antes de su hora?',
   Extend: 'Prolongar',
   'For example: 1-20, 25': 'Por ejemplo: 1-20, 25',
   'Got it': 'Entendido',

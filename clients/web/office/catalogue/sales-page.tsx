@@ -62,11 +62,17 @@ export function SalesPage(): JSX.Element {
                 [t`Paddles`, ({ paddles }) => paddles, 'end'],
                 [
                   t`Actions`,
-                  ({ id, draft, permissions }) =>
+                  ({ id, draft, mode, permissions }) =>
                     !draft &&
-                    permissions?.includes('lots.call') && (
+                    permissions?.includes('lots.call') &&
+                    (mode === 'silent' ? (
+                      <a
+                        class="button button-small"
+                        href={hashOf({ page: 'manage', id, section: 'evening' })}
+                      >{t`Run the sale`}</a>
+                    ) : (
                       <a class="button button-small" href={hashOf({ page: 'desk', id })}>{t`Desk`}</a>
-                    ),
+                    )),
                   'end',
                 ],
               ]}

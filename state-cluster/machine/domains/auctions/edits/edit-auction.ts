@@ -103,14 +103,13 @@ export function applyEdit(
   }
   keepFirstVersion(context, auction)
   if (plan.voidsBids || plan.fields.includes('format')) voidBids(context, auction)
-  const { durationMs: oldDurationMs, ordinal, sellerId } = old
+  const { durationMs: oldDurationMs, ordinal, section: oldSection, sellerId } = old
   state.auctions.replaceTerms(
     auction,
     Terms.of(state.interned, auction.id, plan.terms, { ordinal, sellerId, revision }),
   )
   retime(context, auction, plan)
-  if (plan.terms.durationMs !== oldDurationMs || plan.terms.section !== old.section)
-    makeRoom(context, auction)
+  if (plan.terms.durationMs !== oldDurationMs || plan.terms.section !== oldSection) makeRoom(context, auction)
   reprice(auction, plan)
   publishEdit(context, auction, fields, correction)
   const sale = state.sales.ofLot(auction)

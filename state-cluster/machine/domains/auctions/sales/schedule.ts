@@ -17,7 +17,13 @@ import type { Work } from './arrangement.ts'
 import type { SaleTerms } from './commands.ts'
 import { isCalled, withMode } from './live/terms.ts'
 import type { Sale } from './sales.ts'
-import { noSection, termsOfLot, termsOfSection, unknownSectionFault } from './sections/terms.ts'
+import {
+  listUnfinishedLots,
+  noSection,
+  termsOfLot,
+  termsOfSection,
+  unknownSectionFault,
+} from './sections/terms.ts'
 
 /** The least time for bids on a lot whose place in the schedule has passed. */
 const graceMs = 60_000
@@ -141,7 +147,9 @@ export function findClose(
   const lastLot =
     last === undefined ? undefined : state.auctions.inMemory(lotIdOf(sale.id, numberAtPlace(last)))
   const isOver =
-    sale.terms.sections === undefined ? lastLot === undefined || lastLot.hasEnded : previousMs <= atMs
+    sale.terms.sections === undefined
+      ? lastLot === undefined || lastLot.hasEnded
+      : !listUnfinishedLots(state, sale).some((lot) => lot.id !== id && lot.terms.section === section)
   return atMs + Math.max(graceOf(sale), isOver ? afterSaleMs : 0)
 }
 
