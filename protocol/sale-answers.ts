@@ -59,6 +59,7 @@ export const saleBody = z.strictObject({
   refusesImplausibleBids: guestTerms.refusesImplausibleBids.exactOptional(),
   collection: guestTerms.collection.exactOptional(),
   cardFee: guestTerms.cardFee.exactOptional(),
+  showsDonors: z.boolean().exactOptional().describe('GET /auctions/ID/donor names the donors of lots'),
   consignorsMayBid: z.boolean().exactOptional().describe('Consignors may bid on their own lots'),
   timeZone: z.string().exactOptional(),
   opensAt: instantMs.exactOptional(),

@@ -43,6 +43,7 @@ export const fieldHints: Readonly<Record<string, (values: Values) => Json>> = {
   section: oneOf(undefined, undefined, undefined, 'wine', 'stage'),
   format: leaveOut,
   formatTerms: leaveOut,
+  recipientId: (values) => (values.random.chance(0.2) ? values.recall('buyer') : undefined),
   // These would refuse most later registrations, or extend lots at a restart.
   requiredContact: oneOf([]),
   outageExtensionMinMs: leaveOut,
@@ -88,6 +89,7 @@ const newOrder = set('body', ({ random }) => ({ number: 1 + random.below(10 ** 6
 /** By operation. A hint changes the request that was drawn from the schema. */
 export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   createSale: asOwner,
+  setLetter: set('body', () => ({ subject: '<b>{sale}</b>', text: 'Dear {name},\n\n{amount}' })),
   announceSale: set('body', ({ random }) => ({ email: random.chance(0.2) })),
   createAuction(draft, values) {
     asOwner(draft, values)

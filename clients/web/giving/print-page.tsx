@@ -1,4 +1,5 @@
 /** The papers to print before a sale: those that lead guests to it, and those that keep it going without a network. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
@@ -9,6 +10,7 @@ import { TextField } from '../base/ui/form.tsx'
 import { useLoad } from '../base/ui/load.tsx'
 import { DownloadButton } from '../documents/download-button.tsx'
 import { SaleFrame } from '../office/checkout/sale-frame.tsx'
+import { DonorCredit } from '../office/letters/donor-credit.tsx'
 import { LocalLinkWarning, Panel } from '../office/parts.tsx'
 import './office.css'
 
@@ -49,6 +51,7 @@ export function PrintPage({ saleId }: { readonly saleId: string }): JSX.Element 
           )}
         </ul>
       </Panel>
+      <DonorCredit saleId={saleId} />
       <Panel title={t`In case the network fails`}>
         <ul class="papers">
           {offer('bid-sheets', t`Bid sheets`, t`A page for each lot, on which guests write their bids.`)}

@@ -1,4 +1,5 @@
 /** The arrangement of a lot's page: pictures, heading and bidding first, then the description and the folded terms. */
+
 import type { ComponentChildren, JSX } from 'preact'
 import { useMemo } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
@@ -12,6 +13,7 @@ import { Terms } from '../base/ui/terms.tsx'
 import { useTitle } from '../base/ui/use-title.ts'
 import { chargesInWords } from './bill-words.ts'
 import { Description } from './description.tsx'
+import { DonatedBy } from './donated-by.tsx'
 import { estimateOf } from './lot-description.ts'
 import { LotLinks } from './lot-links.tsx'
 import { rowsOf } from './lot-terms.ts'
@@ -57,6 +59,7 @@ export function LotLayout({ auction, sale, side, notes, children }: LotLayoutPro
       <div class="lot-details">
         <Later>
           {notes}
+          {sale?.showsDonors && <DonatedBy id={auction.id} />}
           {description}
           {tags.length > 0 && (
             <p class="lot-tags">

@@ -180,7 +180,7 @@ test("only the auctioneer's book shows a reserve, and no paper shows a maximum",
   ])
   expect([cards.pages, sheets.pages]).toEqual([2, 3])
   expect(cards.text).toMatch(
-    /Lot 1 A weekend by the lake Two nights for four in a cottage by .*… .*OPENING BID \$200 VALUE \$600/,
+    /Lot 1 A weekend by the lake Two nights for four in a cottage by [^…]*OPENING BID \$200 VALUE \$600/,
   )
   expect(sheets.text).toMatch(/Lot 2 .*Opening bid \$40.50/)
   expect(book.text).toMatch(/Signed jersey Estimate \$800 – \$1,200 \$40.50 \$777/)
@@ -211,9 +211,11 @@ test.skipIf(!hasTool('pdftoppm', 'pdftoppm', ['-v']))(
         await readQrCodes(execFileSync('pdftoppm', ['-r', '90', '-png', '-singlefile'], { input }))
       ).sort()
     }
-    const lots = ['1', '2'].map((lot) => `https://gala.example/bid/#/auction/${saleId}%3A${lot}`)
+    const lots = ['1', '2', '3'].map((lot) => `https://gala.example/bid/#/auction/${saleId}%3A${lot}`)
     expect(await read('poster')).toEqual([(await must(`${sale}/papers`)).url])
-    expect(await read('table-cards')).toEqual(lots)
+    // The first lot's long text needs a whole page.
+    expect(await read('table-cards')).toEqual(lots.slice(0, 1))
+    expect(await read('table-cards?from=2')).toEqual(lots.slice(1))
     expect(await read('bid-sheets')).toEqual(lots.slice(0, 1))
   },
 )

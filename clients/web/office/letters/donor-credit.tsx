@@ -1,0 +1,33 @@
+/** The switch that shows "Donated by" on the pages and table cards of a sale's lots. */
+import type { JSX } from 'preact'
+import type { SaleId } from '../../../../protocol/ids.ts'
+import { isSaleroom } from '../../base/organisation.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { useLoad } from '../../base/ui/load.tsx'
+import { useMay } from '../jobs/permissions.tsx'
+import { Panel } from '../parts.tsx'
+
+export function DonorCredit({ saleId }: { readonly saleId: string }): JSX.Element | null {
+  const { http } = useApp()
+  const may = useMay()
+  const sale = useLoad(() => http.sale(saleId as SaleId))
+  const isOn = sale.data?.showsDonors === true
+  if (sale.data === undefined || !may('sale.edit') || (isSaleroom() && !isOn)) return null
+  const toggle = () =>
+    http.send('PATCH', `/sales/${encodeURIComponent(saleId)}`, { showsDonors: !isOn }).then(sale.reload)
+  return (
+    <Panel title={t`Credit the donors`}>
+      <p>
+        {isOn
+          ? t`Each lot’s page and table card say who donated it.`
+          : t`Only staff see who donated each lot.`}
+      </p>
+      <p class="hint">{t`Contact details are never shown. To keep one name private, give the lot a staff-only field “Anonymous” with the value “yes”.`}</p>
+      <div class="actions">
+        <ActionButton label={isOn ? t`Hide “Donated by”` : t`Show “Donated by”`} onPress={toggle} />
+      </div>
+    </Panel>
+  )
+}
