@@ -114,6 +114,8 @@ const special: Readonly<Record<string, Describe>> = {
   returnLots: withBody({ lots: ['1'] }),
   restoreLots: withBody({ lots: ['1'] }),
   sellSecond: on((scene) => scene.soldLot(), { paddle: 2 }),
+  setPlatformFee: withBody({ fee: null }),
+  listSellerStatements: () => ({ params: { subject: 'seller' } }),
   mergePaddles: withBody({ from: 1, into: 2 }),
   addConsignor: () => ({ body: { code: crypto.randomUUID().slice(0, 8), commission: { bands: [] } } }),
   'changeConsignor reprice': async (scene) => ({ body: { repriceSaleId: await scene.sale() } }),
