@@ -21,6 +21,7 @@ import {
 } from '../fields.ts'
 import { nameLengthMax } from '../limits.ts'
 import { amountMax } from '../money.ts'
+import { otherDebts } from './other-debts.ts'
 
 /** Characters in a consignor's code. */
 export const consignorCodeLengthMax = 32
@@ -120,7 +121,7 @@ const payoutBody = z.strictObject({
   ...recorded,
   kind: z.enum(['payout', 'repayment']).describe('A repayment is money that the consignor paid back'),
   amount,
-  method: z.enum(payoutMethods),
+  method: z.enum([...payoutMethods, 'set_off']),
   reference: z.string(),
 })
 export type PayoutBody = z.infer<typeof payoutBody>
@@ -150,6 +151,7 @@ export const statementBody = z.strictObject({
   due: signedAmount.describe('sold − commission − expenseTotal − tax'),
   paidOut: signedAmount.describe('Payouts less repayments'),
   balance: signedAmount.describe('due − paidOut. Negative if the consignor owes money, as after a return'),
+  otherDebts,
   settledAt: instantMs.exactOptional().describe('When the latest commitment was written to the ledger'),
   isChanged: z
     .boolean()

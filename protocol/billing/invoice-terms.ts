@@ -4,8 +4,8 @@
 export const paymentMethods = ['cash', 'cheque', 'transfer', 'card'] as const
 export type PaymentMethod = (typeof paymentMethods)[number]
 
-/** `deposit` applies the buyer's deposit. `credit` moves money between two of the buyer's invoices. */
-export const settlementMethods = [...paymentMethods, 'deposit', 'credit'] as const
+/** `deposit` applies the buyer's deposit. `credit` moves money between two of the buyer's invoices, and `set_off` between sales or from proceeds. */
+export const settlementMethods = [...paymentMethods, 'deposit', 'credit', 'set_off'] as const
 export type SettlementMethod = (typeof settlementMethods)[number]
 
 export const extraLineKinds = ['shipping', 'donation', 'discount', 'other'] as const

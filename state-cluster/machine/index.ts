@@ -94,6 +94,8 @@ export type {
 export { compact } from './domains/billing/cards/views.ts'
 export type { ConsignorAccountView, NamingLot } from './domains/billing/consignors/reads.ts'
 export { type Consignor, namesKept } from './domains/billing/consignors/register.ts'
+export type { AccountEntryView } from './domains/billing/customers/history.ts'
+export type { PositionView } from './domains/billing/customers/position.ts'
 export type { Debt } from './domains/billing/debts.ts'
 export { reopenedReason } from './domains/billing/follow-auctions.ts'
 export type { GivingView, LotWithoutBids, PledgeView } from './domains/billing/giving/reads.ts'

@@ -6,6 +6,7 @@
  * Source: docs/reference/spec.md LINK1; CONTRIBUTING.md.
  */
 
+import { customerReads } from './domains/billing/customers/reads.ts'
 import { copyReads } from './domains/copies/reads.ts'
 import {
   added,
@@ -137,6 +138,7 @@ export const reads = {
   ...guestReads,
   ...incidentReads,
   ...intentReads,
+  ...customerReads,
 }
 
 const byCode = new Map<number, Read<unknown, unknown>>(

@@ -22,6 +22,7 @@ import { liveSales } from './auctions/sales/live/index.ts'
 import { wholeSales } from './auctions/sales/whole-sale/index.ts'
 import { cards } from './billing/cards/index.ts'
 import { consignors } from './billing/consignors/index.ts'
+import { customers } from './billing/customers/index.ts'
 import { giving } from './billing/giving/index.ts'
 import { guests } from './billing/guests/index.ts'
 import { billing } from './billing/index.ts'
@@ -73,5 +74,6 @@ export const domains: readonly Domain[] = [
   letters,
   copies,
   intents,
+  customers,
   tax,
 ]

@@ -7,6 +7,7 @@
 import type { Domain } from '../../domain.ts'
 import { Books, booksKind } from './books.ts'
 import { watchPayers } from './cards/problems.ts'
+import { indexOpenAccounts } from './customers/follow.ts'
 import { deriveSome } from './derive.ts'
 import * as events from './events.ts'
 import { announceSectionWins } from './letters/section-wins.ts'
@@ -52,6 +53,7 @@ export const billing: Domain = {
       resendCorrected(context)
       if (state.group.has('whole_gala')) mailReceipts(context)
     }
+    indexOpenAccounts(state)
     state.books.endEntry(context)
   },
 }

@@ -24,7 +24,7 @@ import { Batch, extendForOutage, measureOutage, setPulseTimeout } from './outage
 import type { Server } from './servers.ts'
 
 export function conduct(context: ApplyContext, command: Conduct): Reply {
-  const { books, changes, group, servers } = context.state
+  const { books, changes, group, openAccounts, servers } = context.state
   const server = servers.get(command.serverId)
   if (server === undefined || server.epoch !== command.epoch) return refuse('stale_epoch')
   const gapMs = context.atMs - server.lastConductedMs
@@ -43,7 +43,9 @@ export function conduct(context: ApplyContext, command: Conduct): Reply {
   }
   const hasPublished = continuePublishing(context, server.id)
   const nextDueMs = server.nextDueMs()
-  const isDeriving = !books.isReady && group.has('invoices')
+  const isDeriving = books.isReady
+    ? !openAccounts.progress.isComplete && group.has('customer_accounts')
+    : group.has('invoices')
   const more =
     hasPublished || tasks.length > 0 || isDeriving || server.outageGapMs > 0 || nextDueMs <= context.atMs
   setPulseTimeout(context, server, gapMs)

@@ -20,6 +20,7 @@ import type { BookEvent } from '../../../domain.ts'
 import type { Book, BookPart, Purchase } from '../book.ts'
 import { bookEvent } from '../events.ts'
 import { recordId } from '../ids.ts'
+import { received } from '../invoices/events.ts'
 import { type ChargedTax, chargedTax, countShownTax } from '../tax/codecs.ts'
 import { type CommissionTerms, commissionTerms } from './register.ts'
 import { keepSnapshot, type Snapshot } from './revisions.ts'
@@ -28,16 +29,17 @@ export const consignorId = id<SubjectId>()
 const recorded = { id: recordId, consignorId, by: id<SubjectId>() }
 
 export const expenseFields = { description: text(512), amount: count }
+const methodCodes = { transfer: 1, cheque: 2, cash: 3, card: 4 }
 export const payoutFields = {
   /** A repayment goes from the consignor to the auction house. */
   kind: word({ payout: 1, repayment: 2 }),
   amount: count,
-  method: word({ transfer: 1, cheque: 2, cash: 3, card: 4 }),
+  method: word(methodCodes),
   /** Empty if there is none. */
   reference: text(512),
 }
 export const expenseShape = { ...recorded, ...expenseFields }
-export const payoutShape = { ...recorded, ...payoutFields }
+export const payoutShape = { ...recorded, ...payoutFields, method: word({ ...methodCodes, set_off: 5 }) }
 export const settlementShape = { consignorId, salt: text(64), commitment: text(64), by: id<SubjectId>() }
 
 /** Precedes the first commission that is computed with these terms, so that corrections can use them too. */
@@ -57,7 +59,7 @@ export const expenseRemoved = bookEvent('expense_removed', 290, {
   amount: count,
   tax: added(chargedTax),
 })
-export const payoutRecorded = bookEvent('payout_recorded', 291, payoutShape)
+export const payoutRecorded = bookEvent('payout_recorded', 291, { ...payoutShape, received: added(received) })
 /** A payout that was keyed wrongly no longer counts. `id` and the amounts are those of the payout. */
 export const payoutUndone = bookEvent('payout_undone', 293, { ...payoutShape, reason: text(512) })
 export const statementSettled = bookEvent('statement_settled', 292, settlementShape)
@@ -87,7 +89,7 @@ export class ConsignorAccount {
   /** The ids of the live purchases. */
   readonly purchaseIds = new Set<string>()
   readonly expenses = new Map<string, VariantOf<typeof expenseAdded>>()
-  payouts: Timed<RecordOf<typeof payoutShape>>[] = []
+  payouts: VariantOf<typeof payoutRecorded>[] = []
   settlement: Timed<RecordOf<typeof settlementShape>> | undefined = undefined
   sold = 0
   commission = 0

@@ -6,7 +6,7 @@
  * | add_expense | done · terms_invalid · limit_exceeded | expense_added |
  * | remove_expense | done | expense_removed, unless it is gone |
  * | record_payout | payout · terms_invalid · reference_used · over_balance · limit_exceeded | payout_recorded, unless it is a repeat |
- * | undo_payout | done · state_changed (it is gone) · limit_exceeded | payout_undone |
+ * | undo_payout | done · state_changed (it is gone) · terms_invalid (it is part of a transfer) · limit_exceeded | payout_undone |
  * | settle_statement | done · terms_invalid | statement_numbered, once; statement_settled, unless the statement is the recorded one |
  *
  * Source: docs/reference/spec.md CONSIGN4 to CONSIGN6.
@@ -22,6 +22,7 @@ import type { ApplyContext, Reply } from '../../../domain.ts'
 import { refuse } from '../../../refuse.ts'
 import type { Book } from '../book.ts'
 import { withBook, withStaffBook } from '../book-commands.ts'
+import { findLegOfRecord } from '../customers/legs.ts'
 import { takeNumber } from '../invoices/series.ts'
 import { countShownTax } from '../tax/codecs.ts'
 import { measureExpenseCapacity, taxExpense } from '../tax/expense-tax.ts'
@@ -113,17 +114,24 @@ export function recordPayout(context: ApplyContext, command: RecordPayout): Repl
   )
 }
 
+/** The balance must stay an exact number even if every lot is returned. */
+export function canUndoPayout(
+  { expenseTotal, paidOut, sold, tax }: ConsignorAccount,
+  { amount, kind }: ConsignorAccount['payouts'][number],
+): boolean {
+  return amount <= amountMax - (kind === 'payout' ? sold - paidOut : expenseTotal + tax + paidOut)
+}
+
 export function undoPayout(context: ApplyContext, command: UndoPayout): Reply {
   const { payoutId, reason, subject: by } = command
   return withStaffBook(
     context,
     command,
-    inAccount(context, command, (book, { expenseTotal, paidOut, payouts, sold, tax }) => {
-      const payout = payouts.find(({ id }) => id === payoutId)
+    inAccount(context, command, (book, account) => {
+      const payout = account.payouts.find(({ id }) => id === payoutId)
       if (payout === undefined) return refuse('state_changed')
-      // The balance must stay an exact number even if every lot is returned.
-      const raised = payout.kind === 'payout' ? sold - paidOut : expenseTotal + tax + paidOut
-      if (payout.amount > amountMax - raised) return refuse('limit_exceeded')
+      if (findLegOfRecord(book, payoutId) !== undefined) return refuse('terms_invalid')
+      if (!canUndoPayout(account, payout)) return refuse('limit_exceeded')
       book.write(context, payoutUndone, { ...payout, by, reason })
       return done
     }),

@@ -31,7 +31,7 @@ export const lineCodes = { ...extraLineCodes, item: 5 }
 export const paymentKind = word({ payment: 1, refund: 2 })
 const methodCodes = { cash: 1, cheque: 2, transfer: 3, card: 4 }
 export const paymentMethod = word(methodCodes)
-export const settlementMethod = word({ ...methodCodes, deposit: 5, credit: 6 })
+export const settlementMethod = word({ ...methodCodes, deposit: 5, credit: 6, set_off: 7 })
 export const provider = word({ stripe: 1, http: 2, simulated: 3, staff: 4 })
 export const undoCause = word({ mistake: 1, bounced: 2, moved: 3 })
 /** When money arrived. `day` is the date that staff gave, as YYYY-MM-DD. */
@@ -71,6 +71,8 @@ export const invoiceIssued = bookEvent('invoice_issued', 256, {
   supplier: added(count),
   /** The invoice that is reissued. The purchases are then those that its last credit note took off it. */
   replaces: added(recordId),
+  /** Absent: it is due when it is issued. */
+  dueAtMs: added(count),
 })
 
 export const invoiceLineAdded = bookEvent('invoice_line_added', 257, {

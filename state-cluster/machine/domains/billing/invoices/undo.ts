@@ -1,7 +1,7 @@
 /**
  * undo_payment: takes back a tender that was keyed wrongly or has bounced, or moves it to another buyer or invoice.
  *
- * Replies: done · sale_not_found · invoice_not_found · terms_invalid (`paymentId`, `provider`, `kind`, `to`) · state_changed
+ * Replies: done · sale_not_found · invoice_not_found · terms_invalid (`paymentId`, `provider`, `transfer`, `kind`, `to`) · state_changed
  * (it is undone already) · over_balance · limit_exceeded. Events: payment_undone, collection_recorded, payment_recorded.
  * Source: docs/reference/spec.md INVOICE12, INVOICE13.
  */
@@ -11,6 +11,7 @@ import { refuse } from '../../../refuse.ts'
 import type { Book } from '../book.ts'
 import { cardsOf } from '../cards/records.ts'
 import { compact } from '../cards/views.ts'
+import { findLegOfRecord } from '../customers/legs.ts'
 import { refuseField } from '../resale/admission.ts'
 import { writeCollection } from './collect.ts'
 import type { UndoPayment } from './commands.ts'
@@ -29,12 +30,11 @@ export function undoPayment(context: ApplyContext, command: UndoPayment): Reply 
     if ('ok' in parts) return parts
     const [first] = parts as [PaymentRecorded]
     const pooled = listPooledInvoices(book, first.payerId)
-    if (pooled.some(({ refunded, total }) => refunded > amountMax - total)) return refuse('limit_exceeded')
+    if (!canUndoPayments(book, first.payerId)) return refuse('limit_exceeded')
     const split = cause === 'moved' ? planMove(book, invoice, parts, command) : undefined
     if (split !== undefined && 'ok' in split) return split
 
-    const why = { cause, reason, by }
-    recallGivenCredit(context, book, writeUndone(context, book, parts, why), why)
+    takeBackPayments(context, book, parts, { cause, reason, by })
     if (split !== undefined) {
       // The money stays in the till of the cashier who took it, on the day that it was taken.
       const { atMs, kind, method, received = { atMs }, reference } = first
@@ -51,6 +51,19 @@ export function undoPayment(context: ApplyContext, command: UndoPayment): Reply 
   })
 }
 
+/** False if a balance could then pass the largest amount. */
+export const canUndoPayments = (book: Book, payerId: PaymentRecorded['payerId']): boolean =>
+  listPooledInvoices(book, payerId).every(({ refunded, total }) => refunded <= amountMax - total)
+
+export function takeBackPayments(
+  context: ApplyContext,
+  book: Book,
+  payments: readonly PaymentRecorded[],
+  why: Why,
+): void {
+  recallGivenCredit(context, book, writeUndone(context, book, payments, why), why)
+}
+
 function findTender(
   book: Book,
   invoice: Invoice,
@@ -61,6 +74,7 @@ function findTender(
     .find(({ id }) => id === paymentId)
   if (payment === undefined || payment.method === 'credit' || payment.method === 'deposit')
     return refuseField('paymentId')
+  if (findLegOfRecord(book, paymentId) !== undefined) return refuseField('transfer')
   const parts = invoicesOf(book).tenders.get(payment.partOf ?? paymentId)
   if (parts === undefined || parts.some(({ id }) => cardsOf(book).payments.has(id)))
     return refuseField('provider')

@@ -1,0 +1,45 @@
+import { expect, test } from 'vitest'
+import type { GroupId } from '../../../../../protocol/ids.ts'
+import { featureNumberOf, knownFeatures, reads } from '../../../index.ts'
+import { CustomerRoom } from '../../../testing/customers.ts'
+
+function listOpen(room: CustomerRoom): string[] | undefined {
+  const { books, isReady } = reads.openPositions.run([room.group.source], {
+    groupId: 0 as GroupId,
+    after: '',
+  })
+  return isReady ? books.flatMap(({ positions }) => positions.map(({ personId }) => personId)) : undefined
+}
+
+test('CUSTOMER2: the index is filled from earlier sales in steps, and then follows the books', () => {
+  const room = new CustomerRoom()
+  const { group, openAccounts } = room.group.source.state
+  group.features = knownFeatures.filter((one) => one !== featureNumberOf('customer_accounts'))
+  openAccounts.progress.isComplete = false
+  room.sell('1', 'ann', 600)
+  const paid = room.invoice('ann')
+  for (let part = 0; part < 600; part++) room.pay(paid, 1)
+  room.sell('2', 'bob', 600)
+  group.features = knownFeatures
+  room.issue([])
+  expect(listOpen(room)).toBeUndefined()
+  room.issue([])
+  expect(listOpen(room)).toEqual(['bob'])
+  room.pay(room.invoice('bob'), 600)
+  room.credit(paid, { amount: 5 })
+  expect(listOpen(room)).toEqual(['ann'])
+})
+
+test('CUSTOMER5: a leg is decided once, whatever happens before a copy of it arrives', () => {
+  const room = new CustomerRoom()
+  room.sell('1', 'ann', 600)
+  room.invoice('ann')
+  const draw = () => room.postLeg(0, 100, { direction: 'draw' }).ok
+  const pay = () => room.postLeg(1, 700).ok
+  expect([draw(), pay(), pay(), draw()]).toEqual([false, true, true, false])
+  expect(room.invoices()[0]?.balance).toBe(-100)
+  room.undoLeg(1)
+  room.undoLeg(1)
+  pay()
+  expect(room.invoices()[0]?.balance).toBe(600)
+})

@@ -1,0 +1,96 @@
+/**
+ * A customer's position in one book: what they owe as a buyer, and what they are owed as a consignor.
+ *
+ * Source: docs/reference/spec.md CUSTOMER1.
+ */
+import { count, id, list, message, number, text, type ValueOf } from '../../../../../lib/wire/codec.ts'
+import type { SubjectId } from '../../../../../protocol/ids.ts'
+import { isPractice } from '../../../../../protocol/practice.ts'
+import type { Book, BookPart } from '../book.ts'
+import { prepaidBy } from '../cards/cover.ts'
+import { findAccount } from '../consignors/accounts.ts'
+import { disclosure } from '../events.ts'
+import { recordId } from '../ids.ts'
+import type { InvoiceIssued } from '../invoices/events.ts'
+import { freeDepositOf, invoicesOf, type Line } from '../invoices/invoice.ts'
+import { formatNumber } from '../invoices/series.ts'
+import { sumOf } from '../invoices/settle.ts'
+import { listPayable } from '../invoices/tenders.ts'
+import { holderIn } from '../view.ts'
+
+/** Amounts are positive if the customer owes them. A sum can pass the largest amount, so they are plain numbers. */
+export const positionView = message('position', {
+  personId: id<SubjectId>(),
+  disclosure,
+  /** Those with a balance, oldest first. */
+  invoices: list(message('open invoice', { id: recordId, number: text(), balance: number, dueAtMs: count })),
+  uninvoiced: number,
+  uninvoicedAtMs: count,
+  statement: number,
+  statementAtMs: count,
+})
+export type PositionView = ValueOf<typeof positionView>
+
+/** A standalone auction counts from its first invoice, because many are paid for outside Martillo. */
+export function isInAccounts(book: Book): boolean {
+  if (!book.hasHeader || isPractice(book.id)) return false
+  return book.described?.kind === 'sale' || book.events.some(({ type }) => type === 'invoice_issued')
+}
+
+/** Releases before the books recorded no payments, so their purchases are debts only once somebody invoices them. */
+function* listWaiting(book: Book, personId: SubjectId): Generator<Line> {
+  const account = invoicesOf(book).byPayer.get(personId)
+  for (const purchase of account?.purchases.get(undefined)?.values() ?? [])
+    if (purchase.via !== 'derived') yield purchase
+  yield* account?.lines.values() ?? []
+}
+
+export function isOpen(book: Book, personId: SubjectId): boolean {
+  return (
+    !listWaiting(book, personId).next().done ||
+    findAccount(book, personId).balance !== 0 ||
+    listPayable(book, personId).some(({ balance }) => balance !== 0)
+  )
+}
+
+/** An invoice without a due date was due when it was issued. Reissuing it does not make the debt younger. */
+function findDueDate(book: Book, issued: InvoiceIssued): number {
+  let first = issued
+  while (first.replaces !== undefined)
+    first = invoicesOf(book).byId.get(first.replaces)?.issued as InvoiceIssued
+  return first.dueAtMs ?? first.atMs
+}
+
+/** When each consignor's proceeds last changed. `owners` has the consignor of each purchase. */
+const proceedsChanges: BookPart<{ times: Map<unknown, number>; owners: Map<string, unknown> }> = {
+  create: () => ({ times: new Map(), owners: new Map() }),
+  fold({ owners, times }, event) {
+    const { atMs, type } = event
+    if (type === 'purchase_voided' || type === 'commission_set') times.set(owners.get(event.purchaseId), atMs)
+    if (type === 'purchase_recorded') owners.set(event.id, event.consignorId)
+    else if (type === 'commission_set') owners.set(event.purchaseId, event.consignorId)
+    else if (type !== 'expense_added') return
+    times.set(event.consignorId, atMs)
+  },
+}
+
+export function viewPosition(book: Book, personId: SubjectId): PositionView {
+  const waiting = [...listWaiting(book, personId)]
+  const covered = prepaidBy(book, personId) + freeDepositOf(book, personId)
+  return {
+    personId,
+    disclosure: holderIn(book, personId).disclosure,
+    invoices: listPayable(book, personId)
+      .filter(({ balance }) => balance !== 0)
+      .map(({ balance, id, issued }) => ({
+        id,
+        number: formatNumber(issued),
+        balance,
+        dueAtMs: findDueDate(book, issued),
+      })),
+    uninvoiced: Math.max(0, sumOf(waiting, 'total') - covered),
+    uninvoicedAtMs: waiting[0]?.atMs ?? 0,
+    statement: 0 - findAccount(book, personId).balance,
+    statementAtMs: book.part(proceedsChanges).times.get(personId) ?? 0,
+  }
+}
