@@ -32,6 +32,7 @@ export const methodWords: Readonly<Record<SettlementMethod, string>> = {
   card: t`Card`,
   deposit: t`Deposit`,
   credit: t`Moved between invoices`,
+  set_off: t`Set-off`,
 }
 
 export const undoWords = {
@@ -103,7 +104,7 @@ export function describePayment({
   simulated,
   status,
 }: PaymentBody): string {
-  if (method === 'credit') return methodWords.credit
+  if (method === 'credit' || method === 'set_off') return methodWords[method]
   const refund =
     status === 'failed' ? t`Refund failed` : status === 'pending' ? t`Refund in progress` : t`Refund`
   const label = `${kind === 'payment' ? t`Payment` : chargeback ? t`Dispute lost` : refund} · ${methodWords[method]}`
