@@ -18,6 +18,8 @@ export const accounts = {
   money: 'assets:money',
   /** Credit on its way from one invoice to another. Its balance is always zero. */
   transit: 'assets:transit',
+  /** Set-offs on their way from one sale to another. Over all sales, its balance returns to zero. */
+  clearing: 'assets:clearing',
   /** Payments that a simulated provider reported. No real money moved. */
   simulated: 'assets:simulated',
   /** Payments in Stripe's test mode. No real money moved. */
@@ -101,6 +103,9 @@ const post = (kind: string, amount: number, owner?: string): Posting => ({
 
 /** Two spaces would end an account's name in a journal, and other punctuation has a meaning there. */
 export const toAccountName = (text: string): string => text.replace(/[^\p{L}\p{M}\p{N}'’.&-]+/gu, ' ').trim()
+
+const postMoney = (amount: number, method: string): Posting =>
+  method === 'set_off' ? post(accounts.clearing, amount) : post(accounts.money, amount, method)
 
 const reverse = (postings: readonly Posting[]): Posting[] =>
   postings.map((one) => ({ ...one, amount: -one.amount }))
@@ -189,9 +194,16 @@ function draftStatementEntry(event: BookEvent): Draft | undefined {
     case 'payout_recorded': {
       const { consignorId: personId, kind, method, reference } = event
       const amount = kind === 'payout' ? event.amount : -event.amount
-      const postings = [post(accounts.consignors, amount, personId), post(accounts.money, -amount, method)]
-      const description = kind === 'payout' ? 'Payout' : 'Repayment'
-      if (event.type === 'payout_recorded') return { description, personId, reference, postings }
+      const postings = [post(accounts.consignors, amount, personId), postMoney(-amount, method)]
+      const description = method === 'set_off' ? 'Set-off' : kind === 'payout' ? 'Payout' : 'Repayment'
+      if (event.type === 'payout_recorded')
+        return {
+          description,
+          personId,
+          reference,
+          postings,
+          atMs: Math.min(event.atMs, (event.received ?? event).atMs),
+        }
       return {
         description: `Undone: ${description}`,
         personId,
@@ -411,11 +423,12 @@ export class Bookkeeper {
       credit: post(accounts.transit, sign * paid),
     }
     const source =
-      method === 'deposit' || method === 'credit'
-        ? sources[method]
-        : post(accounts.money, sign * paid, method)
+      method === 'deposit' || method === 'credit' ? sources[method] : postMoney(sign * paid, method)
     return {
-      description: `${kind === 'payment' ? 'Payment' : 'Refund'} (${method}) on ${invoice.number}`,
+      description:
+        method === 'set_off'
+          ? `Set-off on ${invoice.number}`
+          : `${kind === 'payment' ? 'Payment' : 'Refund'} (${method}) on ${invoice.number}`,
       personId,
       reference,
       postings: [source, postOwed(-paid)],

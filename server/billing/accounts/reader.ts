@@ -91,7 +91,7 @@ export class AccountsReader {
       // A derived purchase, or a payment with a date of receipt, is dated before its event, so the feed is read to its end.
       const isWanted = (event: BookEvent): boolean =>
         isInPeriod(event) ||
-        (event.type === 'payment_recorded' && isInPeriod(event.received ?? event)) ||
+        ('received' in event && isInPeriod(event.received ?? event)) ||
         (event.type === 'purchase_recorded' && isInPeriod({ atMs: event.soldAtMs }))
       for (const bookId of await this.#findBooks(groupId, fromMs, isWanted)) {
         if (hasConsignors) await this.step(() => linkConsignors(this.#cluster, bookId))
