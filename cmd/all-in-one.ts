@@ -24,6 +24,7 @@ import {
   startServer,
 } from '../server/index.ts'
 import {
+  createSitePoster,
   isUnlistedPush,
   type NotifierParts,
   notifierConfig,
@@ -155,6 +156,7 @@ async function startHouse(
         metrics,
         sink: notifier.sink,
         mailer: notifier.mailer,
+        sitePoster: createSitePoster(config.notifier, clock, notifier.webhookSecretOf),
         webhookSecretOf: (buyerId) => notifier.webhookSecretOf(buyerId),
         notifications: { ...connectNotifications(notifier, options), drill },
         webDir,

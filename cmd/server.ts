@@ -23,6 +23,7 @@ import { startHeartbeats } from '../monitor/index.ts'
 import type { ServerId } from '../protocol/ids.ts'
 import { type RunningServer, type ServerOptions, serverSection, startServer } from '../server/index.ts'
 import {
+  createSitePoster,
   Erasure,
   eraseLetters,
   isUnlistedPush,
@@ -248,6 +249,7 @@ function serverOptions(
     webDir,
     drill,
     traces: loggedTraces(traces, logger, clock),
+    sitePoster: key && createSitePoster(config.notifier, clock, (signer) => webhookSecretOf(key, signer)),
     ...(sink !== undefined && {
       sink,
       notifications: {

@@ -6,8 +6,6 @@
  * Source: docs/reference/protocol.md, "HTTP", spec WIRE20+.
  */
 
-import { identityBodies } from './identity.ts'
-import { copyBodies } from './copies.ts'
 import { z } from 'zod'
 import { orderMarkRequest } from './after-sale.ts'
 import { auctionTerms, lotTerms, termsChanges, version } from './auction-terms.ts'
@@ -15,10 +13,13 @@ import { consignorBodies } from './billing/consignors.ts'
 import { givingBodies } from './billing/giving.ts'
 import { invoiceBodies } from './billing/invoices.ts'
 import { letterBodies } from './billing/letters.ts'
+import { linkBodies } from './billing/links.ts'
+import { platformFeeBody } from './billing/marketplace.ts'
 import { paymentProblemBodies } from './billing/payment-problems.ts'
 import { resaleBodies } from './billing/resale.ts'
 import { buyerChanges } from './buyers.ts'
 import { contactFields } from './contact-fields.ts'
+import { copyBodies } from './copies.ts'
 import { doorBodies } from './door.ts'
 import { marketBodies, orderRequests } from './exchange.ts'
 import {
@@ -42,6 +43,7 @@ import {
   tags,
 } from './fields.ts'
 import { guestBodies } from './guests.ts'
+import { identityBodies } from './identity.ts'
 import { findIgnoredFields } from './ignored-fields.ts'
 import { readJson } from './json.ts'
 import * as limits from './limits.ts'
@@ -56,7 +58,6 @@ import { depositKinds, roles } from './server-frames.ts'
 import { setupBodies } from './setup.ts'
 import { signInBodies } from './sign-in.ts'
 import { isVisibleText, withoutLayout } from './visible-text.ts'
-import { linkBodies } from './billing/links.ts'
 
 const endpointError = `must be an http or https address of up to ${limits.endpointLengthMax} characters`
 const endpoint = z
@@ -95,6 +96,15 @@ export const httpBodies = {
   }),
   /** PATCH /buyers/ID */
   changeBuyer: buyerChanges,
+  /** POST /marketplace/fee */
+  setPlatformFee: z.object({ fee: platformFeeBody.shape.fee.default(null) }),
+  /** POST /marketplace/sellers */
+  saveSeller: z.object({
+    subject: subjectId.describe("The subject of the seller's tokens"),
+    name: line(limits.nameLengthMax),
+  }),
+  /** POST /marketplace/webhooks */
+  addSiteWebhook: z.object({ url: endpoint }),
   /** POST /buyers/ID/endpoints/ID */
   setEndpoint: z.object({
     url: endpoint,

@@ -25,6 +25,7 @@ import { lotNumberShape } from './lots.ts'
 import { pictureWidths } from './picture-widths.ts'
 import { chosenSection } from './sections.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
+import { cursor, firstCursor } from './streams.ts'
 
 /**
  * Converts a string of digits to a number. Anything else stays a string, which the integer schema refuses.
@@ -221,6 +222,11 @@ export const httpQueries = {
       .describe('Only people with a paddle in this sale, in paddle order'),
     after: after(cursor),
     limit,
+  }),
+  sellerStatements: z.object({ after: numeral(0, Number.MAX_SAFE_INTEGER).default(0).describe('The `next` of a page') }),
+  moneyEvents: z.object({
+    after: cursor.default(firstCursor).describe('The `next` of a page. Default: the beginning'),
+    waitMs: numeral(0, 5_000).default(0).describe('How long to hold the request while there is no event'),
   }),
   stream: z.object({
     type: z

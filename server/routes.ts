@@ -1,7 +1,5 @@
 /** Assembles the handlers of all HTTP operations, which live in the folders of their features. */
 
-import { identityHandlers } from './identity/routes.ts'
-import { copyHandlers } from './sales/copies/routes.ts'
 import type { Mailer } from '../lib/mail/mailer.ts'
 import type { Clock } from '../lib/runtime/clock.ts'
 import type { Logger } from '../lib/runtime/logger.ts'
@@ -24,6 +22,7 @@ import { documentHandlers } from './billing/documents/routes.ts'
 import { givingHandlers } from './billing/giving/routes.ts'
 import { invoiceHandlers } from './billing/invoice-routes.ts'
 import { letterHandlers } from './billing/letters/routes.ts'
+import { linkHandlers } from './billing/paddle-links.ts'
 import { paymentProblemHandlers } from './billing/payment-problem-routes.ts'
 import { purchaseHandlers } from './billing/purchase-routes.ts'
 import { resaleHandlers } from './billing/resale-routes.ts'
@@ -46,6 +45,7 @@ import { buildRoutes } from './dispatch/dispatcher.ts'
 import { doorHandlers } from './door/routes.ts'
 import { exchangeHandlers } from './exchange/routes.ts'
 import type { Route } from './http/route.ts'
+import { identityHandlers } from './identity/routes.ts'
 import type { Intents } from './intents.ts'
 import { Prover } from './ledger/prover.ts'
 import { ledgerHandlers } from './ledger/routes.ts'
@@ -54,10 +54,13 @@ import { type Notifications, notificationHandlers } from './mail/notification-ro
 import { RetryAllMail } from './mail/retry-all.ts'
 import { mailHandlers } from './mail/routes.ts'
 import type { MailLinks } from './mail-links.ts'
+import { marketplaceHandlers } from './marketplace/routes.ts'
+import { type SitePoster } from './marketplace/site-webhooks.ts'
 import type { ServerMetrics } from './metrics.ts'
 import { peopleHandlers } from './people/routes.ts'
 import { pictureHandlers } from './pictures/routes.ts'
 import { type ReportContext, reportHandlers } from './reports/routes.ts'
+import { copyHandlers } from './sales/copies/routes.ts'
 import { draftHandlers } from './sales/draft-routes.ts'
 import { historyHandlers } from './sales/history-routes.ts'
 import { liveHandlers } from './sales/live-routes.ts'
@@ -69,7 +72,6 @@ import { signInHandlers } from './sign-in/routes.ts'
 import { staffHandlers } from './sign-in/staff-routes.ts'
 import { tokenHandlers } from './sign-in/token-routes.ts'
 import { streamHandlers } from './streams/routes.ts'
-import { linkHandlers } from './billing/paddle-links.ts'
 
 export interface RouteContext
   extends ReportContext,
@@ -103,6 +105,7 @@ export interface RouteContext
   readonly revoked: () => Promise<void>
   /** The secret that signs the notifications of a buyer. */
   readonly webhookSecretOf?: (signer: string) => string
+  readonly sitePoster?: SitePoster | undefined
   /** The client for after-sale queries. Absent if after-sale is off. */
   readonly orderDesk?: () => OrderDesk | undefined
   /** Counts the sockets that watch an auction, on all servers. */
@@ -136,6 +139,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...selfCheckoutHandlers(context),
     ...resaleHandlers(context),
     ...linkHandlers(context),
+    ...marketplaceHandlers(context),
     ...lotHandlers(context),
     ...liveHandlers(context),
     ...notificationHandlers(retryAllMail.guarded),

@@ -16,6 +16,7 @@ import type { OpenBackup } from './deployment/backup-routes.ts'
 import type { OfficeSetup } from './deployment/setup-routes.ts'
 import type { NotificationSink } from './jobs/publisher.ts'
 import type { Notifications } from './mail/notification-routes.ts'
+import { type SitePoster } from './marketplace/site-webhooks.ts'
 import type { SearchLogs } from './reports/routes.ts'
 
 export interface ServerOptions {
@@ -30,6 +31,8 @@ export interface ServerOptions {
   readonly sink?: NotificationSink
   /** The mailer of a notifier in the same process, which closes it. Default: the server creates its own. */
   readonly mailer?: Mailer | undefined
+  /** If absent, the site's webhooks are unavailable. The server closes it. */
+  readonly sitePoster?: SitePoster | undefined
   /** If absent, web push and dead letters are unavailable. */
   readonly notifications?: Notifications
   /** Returns the secret that signs a buyer's notifications. If absent, registration returns no secret. */

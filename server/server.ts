@@ -45,6 +45,7 @@ import { ReadQueue } from './limits/read-queue.ts'
 import { Tally } from './limits/tally.ts'
 import { type Listener, listen } from './listener.ts'
 import { MailLinks } from './mail-links.ts'
+import { SiteWebhookJob } from './marketplace/site-webhooks.ts'
 import { type ServerMetrics, serverMetrics } from './metrics.ts'
 import { loadPages, type Pages } from './pages/pages.ts'
 import { routes } from './routes.ts'
@@ -129,6 +130,7 @@ class Server {
   readonly #exportPace: ExportPace
   readonly #erasures: ErasureSweeper
   readonly #intents: Intents
+  readonly #siteWebhooks: SiteWebhookJob
   #cards: Cards | undefined
   #endFeeds: readonly (() => void)[] = []
   #listener: Listener | undefined
@@ -222,6 +224,7 @@ class Server {
       revoked: () => this.#revocations.look(),
     })
     this.#erasures = new ErasureSweeper({ ...options, fault: this.#faults.report })
+    this.#siteWebhooks = new SiteWebhookJob({ ...options, fault: this.#faults.report })
     this.#intents = new Intents({ ...options, fault: this.#faults.report })
     this.#cards = this.#newCards()
     this.#http = this.#newHttp(page)
@@ -260,6 +263,7 @@ class Server {
     if (this.#mailer !== undefined) this.#remindWatchers()
     this.#erasures.start()
     this.#intents.start()
+    this.#siteWebhooks.start()
     drill.whenOff(() => void this.#cards?.reconciliation.run())
     this.#endTokenKeys = this.#followTokenKeys()
     logger.info('server_listening', {
@@ -480,6 +484,7 @@ class Server {
         cluster: this.#clusterOfClients,
         registry,
         intents: this.#intents,
+        sitePoster: this.#options.sitePoster,
         webDir: this.#options.webDir,
         catalogues: this.#catalogues,
         notifications: this.#options.notifications,
@@ -602,6 +607,7 @@ class Server {
     this.#watchers.stop()
     this.#erasures.stop()
     this.#intents.stop()
+    this.#siteWebhooks.stop()
     this.#cards?.link.close()
     this.#endTokenKeys()
     this.#revocations.close()

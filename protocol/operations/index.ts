@@ -25,6 +25,7 @@ import { invoiceOperations } from './invoices.ts'
 import { ledgerOperations } from './ledger.ts'
 import { linkOperations } from './links.ts'
 import { mailOperations } from './mail.ts'
+import { marketplaceOperations } from './marketplace.ts'
 import { pageOperations } from './pages.ts'
 import { paymentProblemOperations } from './payment-problems.ts'
 import { personalDataOperations } from './personal-data.ts'
@@ -42,6 +43,7 @@ export const operationGroups = {
   giving: givingOperations,
   resale: resaleOperations,
   links: linkOperations,
+  marketplace: marketplaceOperations,
   consignors: consignorOperations,
   invoices: invoiceOperations,
   cards: cardOperations,
@@ -71,6 +73,7 @@ export const operations = {
   ...givingOperations,
   ...resaleOperations,
   ...linkOperations,
+  ...marketplaceOperations,
   ...consignorOperations,
   ...invoiceOperations,
   ...cardOperations,

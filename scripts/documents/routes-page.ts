@@ -13,6 +13,7 @@ const headings: Readonly<Record<keyof typeof operationGroups, string>> = {
   cards: 'Card payments',
   'bid-corrections': 'Corrections of bids',
   links: 'Linked people',
+  marketplace: 'Marketplace',
   'payment-problems': 'Payment problems',
   door: 'Check-in and self-checkout',
   giving: 'Donations, fixed-price items and printed papers',

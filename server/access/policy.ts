@@ -79,12 +79,22 @@ function listPositions(subject: SubjectId, within: Staffed): readonly (keyof typ
   return terms.auctioneers.includes(subject) ? ['auctioneer', ...jobs] : jobs
 }
 
+/** Where the platform holds a seller's money, only its operators say that money has moved, or give any of it away. */
+const keptByPlatform: readonly Permission[] = [
+  'payments.record',
+  'refunds.record',
+  'invoices.adjust',
+  'statements.edit',
+  'payouts.record',
+]
+
 /** Whether `who` holds the permission: by a role, or as staff of `within`. */
 export function may(who: Principal, permission: Permission, within?: Staffed): boolean {
   if (permission === 'public' || who === theServer) return true
   if (who === undefined) return false
   if (permission === 'token' || holders[permission]?.some((role) => hasRole(who, role))) return true
   if (hasRole(who, 'bookkeeper') && bookkeeperPermissions.includes(permission)) return true
+  if (within !== undefined && 'isMarketplace' in within && keptByPlatform.includes(permission)) return false
   return within !== undefined && listPositions(who.subject, within).some((one) => grants[one].has(permission))
 }
 

@@ -8,6 +8,7 @@
  */
 
 import type { ConsignorBody, ConsignorsBody } from '../../protocol/billing/consignors.ts'
+import { platformId } from '../../protocol/billing/marketplace-terms.ts'
 import type { Guest } from '../../protocol/guests.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import { isId, type SubjectId } from '../../protocol/ids.ts'
@@ -76,7 +77,9 @@ async function respondWith(cluster: Cluster, status: 200 | 201, consignor: Consi
 }
 
 async function listConsignors(cluster: Cluster, scope: RegisterScope): Promise<HttpAnswer> {
-  const shown = (await readRegister(cluster)).filter((one) => one.names.length > 0 && scope.includes(one))
+  const shown = (await readRegister(cluster)).filter(
+    (one) => one.names.length > 0 && one.ownerId !== platformId && scope.includes(one),
+  )
   const people = new Map(
     (
       await readPeople(

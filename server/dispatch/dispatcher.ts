@@ -12,6 +12,7 @@ import type { Operation } from '../../protocol/operations/operation.ts'
 import { findReserveEditFault, PriceTrials } from '../access/hidden-reserve.ts'
 import { problemAnswer } from '../http/answers.ts'
 import { type Call, type Handlers, type Outcome, type Route, routeOf } from '../http/route.ts'
+import { enrolSeller } from '../marketplace/sellers.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { AuditLog } from './audit.ts'
 import { confineToSale } from './link-confinement.ts'
@@ -19,11 +20,17 @@ import { type Admitted, guards } from './resources.ts'
 
 type Handler = (call: Call, body: unknown, resource: unknown) => Outcome
 
+/** The operations that give a seller a new book. */
+const listings: readonly string[] = ['createAuction', 'createSale', 'copySale', 'relistAuction']
+
 export function buildRoutes(handlers: Handlers): readonly Route[] {
   const trials = new PriceTrials()
   const auditLog = new AuditLog()
   return (Object.entries(operations) as [OperationId, Operation][]).map(([id, operation]) => {
-    const handle = handlers[id] as Handler
+    const own = handlers[id] as Handler
+    const handle: Handler = listings.includes(id)
+      ? async (call, ...rest) => (await enrolSeller(call)) ?? own(call, ...rest)
+      : own
     const run = (call: Call, body: unknown, admitted: Admitted | HttpAnswer): Outcome => {
       if ('status' in admitted) return admitted
       const { resource } = admitted

@@ -46,6 +46,7 @@ export type { MailSource } from './mail/source.ts'
 export { isUnlistedPush, pushKeyOf } from './push.ts'
 export type { BuyerSource } from './recipients.ts'
 export { webhookKeyFromTokens, webhookSecretOf } from './secret.ts'
+export { createSitePoster } from './site-poster.ts'
 
 /** Sockets open to webhooks. Further posts wait. */
 const webhookSocketsMax = 2_048

@@ -359,6 +359,7 @@ describe('the link on the wire', () => {
       payerAccounts: { bookId: 'spring', payerIds: ['bob' as SubjectId] },
       waitingSuppliers: { bookId: 'spring' },
       linkPreview: { bookId: 'spring', bidderId: 'ann' as SubjectId, intoId: 'bob' as SubjectId },
+      siteWebhooks: {},
       paddleHolder: { bookId: 'spring', number: 1 },
       billedPayers: { bookId: 'spring', personIds: [] },
       bookPayers: { bookId: 'spring', after: 7 },

@@ -35,6 +35,7 @@ export interface ListFilter {
 
 export const firstRunSteps = ['welcome', 'new-sale', 'lots', 'guests', 'publish'] as const
 const officeSections = [
+  'marketplace',
   'people',
   'staff',
   'organisation',

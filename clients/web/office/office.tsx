@@ -1,7 +1,6 @@
 /** The back office's pages. They hide what a role cannot use; the server decides what is allowed. */
 
 import type { JSX } from 'preact'
-import { EveningPage } from './evening/evening-page.tsx'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { usesOffice } from '../base/identity.ts'
 import { firstRunSteps, type Route } from '../base/route.ts'
@@ -21,6 +20,7 @@ import { InvoicesPage } from './checkout/invoices-page.tsx'
 import { StaffInvoicePage } from './checkout/staff-invoice.tsx'
 import { DoorPage } from './door/door-page.tsx'
 import { DrillNotice } from './drill-notice.tsx'
+import { EveningPage } from './evening/evening-page.tsx'
 import { AdministrationPage } from './house/administration-page.tsx'
 import { IncidentsNotice } from './incidents-notice.tsx'
 import { HistoryPage } from './jobs/history-page.tsx'
@@ -28,6 +28,7 @@ import { JobsPage } from './jobs/jobs-page.tsx'
 import { SaleAccess } from './jobs/sale-access.tsx'
 import { LettersPage } from './letters/letters-page.tsx'
 import { LimitsNotice } from './limits-notice.tsx'
+import { MarketplacePage } from './marketplace/marketplace-page.tsx'
 import { OrganisationPage } from './organisation-page.tsx'
 import { Link, OfficeTabs, PageHead, useIsOperator } from './parts.tsx'
 import { PeoplePage } from './people/people-page.tsx'
@@ -46,6 +47,7 @@ const titles: Readonly<Record<string, string>> = {
   ready: t`Ready for guests?`,
   organisation: t`Organisation`,
   consignors: t`Consignors`,
+  marketplace: t`Marketplace`,
   evening: t`Run the sale`,
   giving: t`Giving`,
   door: t`Check-in`,
@@ -63,6 +65,7 @@ const featureOfPage: Readonly<Record<string, string>> = {
   people: 'people',
   staff: 'people',
   consignors: 'invoices',
+  marketplace: 'customer_accounts',
   evening: 'whole_gala',
   giving: 'sale_day',
   door: 'one_account',
@@ -132,6 +135,8 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
       return <PeoplePage saleId={(route.page === 'office' && route.saleId) || ''} />
     case 'consignors':
       return <ConsignorsPage />
+    case 'marketplace':
+      return <MarketplacePage />
     case 'payments':
       return <ProblemsPage />
     case 'setup':

@@ -41,6 +41,7 @@ import { ledger } from './ledger/index.ts'
 import { links } from './links/index.ts'
 import { owners } from './owners/index.ts'
 import { traces } from './traces/index.ts'
+import { marketplace } from './marketplace/index.ts'
 
 export const domains: readonly Domain[] = [
   house,
@@ -67,8 +68,9 @@ export const domains: readonly Domain[] = [
   incidents,
   bidCorrections,
   wholeSales,
-  links,
   identity,
+  links,
+  marketplace,
   guests,
   evenings,
   letters,

@@ -22,6 +22,8 @@ import { placedEvent } from '../../events.ts'
 import { readOfGroup } from '../../read.ts'
 import { billedPayers, linkPreview, paddleHolder } from '../links/reads.ts'
 import { listAffectedSharers, listSharedPurchases } from '../links/shared-bills.ts'
+import { isMarketplaceBook } from '../marketplace/platform-fee.ts'
+import { siteWebhooks } from '../marketplace/reads.ts'
 import { debtCodec, findDebt } from './debts.ts'
 import { type FeedPage, findFeedStart, readBooksOf, readFeed } from './feed.ts'
 import { bookId, bookIdOfRecord, ofBook, recordId } from './ids.ts'
@@ -37,9 +39,14 @@ const billingBook = readOfGroup({
   args: record('billing book', { bookId }),
   answer: message('billing book', { isOn: flag, isReady: flag, book: optional(bookViewCodec) }),
   scope: ofBook,
-  run({ state: { books, group } }, { bookId }) {
+  run({ state }, { bookId }) {
+    const { books, group } = state
     const book = books.get(bookId)
-    return { isOn: group.has('invoices'), isReady: books.isReady, ...(book && { book: bookView(book) }) }
+    const view = book && {
+      ...bookView(book),
+      ...(isMarketplaceBook(state, book) && { isMarketplace: true as const }),
+    }
+    return { isOn: group.has('invoices'), isReady: books.isReady, ...(view && { book: view }) }
   },
 })
 
@@ -211,4 +218,5 @@ export const billingReads = {
   linkPreview,
   purchase,
   salePurchases,
+  siteWebhooks,
 }

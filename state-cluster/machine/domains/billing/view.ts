@@ -29,6 +29,8 @@ export const bookViewCodec = message('book', {
   /** The book belongs to a sale that was removed. */
   isRemoved: flag,
   staff: saleStaff,
+  /** The platform collects the money, and owes it to the seller. */
+  isMarketplace: added(mark),
 })
 export type BillingBookView = ValueOf<typeof bookViewCodec>
 

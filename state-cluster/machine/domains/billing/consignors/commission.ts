@@ -6,6 +6,7 @@
 import type { AuctionId, SubjectId } from '../../../../../protocol/ids.ts'
 import { amountMax } from '../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState } from '../../../domain.ts'
+import { findMarketplaceSeller } from '../../marketplace/platform-fee.ts'
 import type { Book } from '../book.ts'
 import { findNetCommission } from '../tax/commission-tax.ts'
 import { findAccount, termsApplied } from './accounts.ts'
@@ -21,6 +22,9 @@ export const matchLot = (state: DomainState, { header }: Book, auctionId: Auctio
   matchConsignors(state, auctionId, header.sellerId, header)
 
 export function findConsignor(state: DomainState, book: Book, auctionId: AuctionId): Consignor | undefined {
+  // A seller must not escape the fee by naming a consignor.
+  const seller = findMarketplaceSeller(state, book, auctionId)
+  if (seller !== undefined) return seller
   const [consignor, ...others] = matchLot(state, book, auctionId)
   return others.length === 0 ? consignor : undefined
 }

@@ -10,6 +10,7 @@
 import type { AuctionId } from '../../../../../protocol/ids.ts'
 import type { ApplyContext, DomainState, Reply } from '../../../domain.ts'
 import type { PrivateFields } from '../../auctions/commands.ts'
+import { isMarketplaceBook } from '../../marketplace/platform-fee.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { withBook } from '../book-commands.ts'
 import { bookIdOfAuction } from '../ids.ts'
@@ -42,6 +43,7 @@ export function linkConsignors(context: ApplyContext, command: LinkConsignors): 
     for (const purchase of book.purchases) {
       const isStale =
         repriced !== undefined &&
+        !isMarketplaceBook(state, book) &&
         purchase.consignorId === repriced.id &&
         isLive(purchase) &&
         purchase.commission !==

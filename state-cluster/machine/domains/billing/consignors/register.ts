@@ -12,6 +12,7 @@ import {
   id,
   integer,
   list,
+  mark,
   optional,
   type Plain,
   record,
@@ -48,6 +49,8 @@ export const consignorRecord = record('consignor', {
   terms: commissionTerms,
   /** The consignor who is the same person, after their records were merged. */
   mergedInto: added(id<SubjectId>()),
+  /** The platform fee applies to this seller. In the entry `platformId`: there is a fee. */
+  inMarketplace: added(mark),
 })
 export type Consignor = ValueOf<typeof consignorRecord>
 

@@ -16,7 +16,7 @@ const spell = (consignor: Consignor): string => JSON.stringify(consignorRecord.e
 
 export function setConsignor({ state }: ApplyContext, { consignor, isCopy }: SetConsignor): Reply {
   const { consignors, limits } = state
-  const { id, ownerId, terms, version } = consignor
+  const { id, inMarketplace, ownerId, terms, version } = consignor
   if (version > 2 ** 32 || chargesFault({ ...noCharges, premium: terms.bands }) !== undefined)
     return refuse('terms_invalid')
   const known = consignors.get(id)
@@ -29,9 +29,10 @@ export function setConsignor({ state }: ApplyContext, { consignor, isCopy }: Set
   if (version !== knownVersion + 1) return refuse('state_changed')
   const isFull =
     consignors.size >= limits.consignorsMax ||
-    (ownerId !== undefined && consignors.countOf(ownerId) >= limits.consignorsPerSellerMax)
+    (!inMarketplace && ownerId !== undefined && consignors.countOf(ownerId) >= limits.consignorsPerSellerMax)
   if (known === undefined && isFull) return refuse('limit_exceeded')
-  const field = consignors.findClash(consignor)
+  // No lot names a marketplace's seller, so two of them may have one name.
+  const field = inMarketplace ? undefined : consignors.findClash(consignor)
   if (field !== undefined) return { ok: false, code: 'consignor_exists', field }
   consignors.set(consignor)
   return done

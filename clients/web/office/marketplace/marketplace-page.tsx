@@ -1,0 +1,199 @@
+/** The platform fee, what each independent seller is owed, and the site's webhooks. A seller sees their own statements. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type {
+  PlatformFeeBody,
+  SellerStatementsBody,
+  SellersBody,
+  SiteWebhookBody,
+} from '../../../../protocol/billing/marketplace.ts'
+import { allPages } from '../../base/all-pages.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { CopyField } from '../../base/ui/copy-field.tsx'
+import { ActionButton, Form, TextField } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { formatSigned } from '../../invoices/words.ts'
+import { readPercent } from '../catalogue/typed-values.ts'
+import { SalePermissions } from '../jobs/permissions.tsx'
+import { Name, PageHead, Panel, SelectField, useIsOperator } from '../parts.tsx'
+import { StatementDialog } from '../settlement/statement-dialog.tsx'
+import { Table } from '../table.tsx'
+
+export function MarketplacePage(): JSX.Element {
+  const { http, identity } = useApp()
+  const isOperator = useIsOperator()
+  const fee = useLoad<PlatformFeeBody>(() => http.get('/marketplace/fee'))
+  return (
+    <>
+      <PageHead title={t`Marketplace`} />
+      {isOperator && (
+        <Panel title={t`Platform fee`}>
+          <Loaded from={fee}>{(saved) => <FeeForm {...saved} />}</Loaded>
+        </Panel>
+      )}
+      <Panel title={t`Owed to sellers`}>
+        {isOperator ? <Sellers /> : <Statements sellerId={identity?.id ?? ''} />}
+      </Panel>
+      {isOperator && <SiteWebhooks />}
+    </>
+  )
+}
+
+/** Edits the first rate, and keeps any further bands and the minimum, which the API sets. */
+function FeeForm({ fee }: PlatformFeeBody): JSX.Element {
+  const { http } = useApp()
+  const percent = useSignal(fee === null ? '' : String((fee.bands[0]?.basisPoints ?? 0) / 100))
+  async function save(): Promise<string> {
+    const first =
+      percent.value.trim() === '' ? null : { from: 0, basisPoints: readPercent('fee', percent.value) }
+    await http.send('POST', '/marketplace/fee', {
+      fee: first && { ...fee, bands: [first, ...(fee?.bands.slice(1) ?? [])] },
+    })
+    return t`Saved.`
+  }
+  return (
+    <Form submit={t`Save`} onSubmit={save}>
+      <TextField
+        label={t`Percent of the hammer price`}
+        name="fee"
+        value={percent}
+        inputMode="decimal"
+        hint={t`The rest is owed to the independent seller. Leave it empty if you do not collect money for sellers.`}
+      />
+    </Form>
+  )
+}
+
+function Sellers(): JSX.Element {
+  const { http } = useApp()
+  const list = useLoad<SellersBody>(() => http.get('/marketplace/sellers'))
+  const chosen = useSignal('')
+  return (
+    <Loaded from={list}>
+      {({ sellers }) =>
+        sellers.length === 0 ? (
+          <p class="hint">{t`Once there is a fee, sellers appear here with their next listing.`}</p>
+        ) : (
+          <>
+            <SelectField
+              label={t`Seller`}
+              name="seller"
+              value={chosen}
+              options={[['', ''], ...sellers.map(({ id, name }) => [id, name] as const)]}
+            />
+            {chosen.value && <Statements key={chosen.value} sellerId={chosen.value} />}
+          </>
+        )
+      }
+    </Loaded>
+  )
+}
+
+function Statements({ sellerId }: { readonly sellerId: string }): JSX.Element {
+  const { http } = useApp()
+  const isOperator = useIsOperator()
+  const openId = useSignal('')
+  const list = useLoad(async () => {
+    const path = `/marketplace/sellers/${encodeURIComponent(sellerId)}/statements`
+    const pages = await allPages<number, SellerStatementsBody>(({ after = 0 }) => http.get(path, { after }))
+    return pages
+      .flatMap(({ statements }) => statements)
+      .sort((x, y) => Number(x.balance === 0) - Number(y.balance === 0))
+  })
+  const open = list.data?.find(({ saleId }) => saleId === openId.value)
+  const show = (id: string) => async (): Promise<void> => {
+    openId.value = id
+  }
+  return (
+    <SalePermissions.Provider value={isOperator ? undefined : []}>
+      <Loaded from={list}>
+        {(statements) => (
+          <Table
+            rows={statements}
+            keyOf={({ saleId }) => saleId}
+            empty={t`This seller has sold nothing yet.`}
+            columns={[
+              [t`Title`, ({ saleTitle }) => <Name name={saleTitle} />],
+              [
+                t`Status`,
+                ({ lots }) =>
+                  lots.length > 0 &&
+                  (lots.every(({ isPaid }) => isPaid) ? t`Buyer has paid` : t`Buyer has not paid`),
+              ],
+              [t`Hammer total`, ({ currency, sold }) => formatSigned(sold, currency), 'end'],
+              [t`Platform fee`, ({ commission, currency }) => formatSigned(commission, currency), 'end'],
+              [t`Left to pay`, ({ balance, currency }) => formatSigned(balance, currency), 'end'],
+              [
+                t`Actions`,
+                ({ saleId, saleTitle }) => (
+                  <ActionButton
+                    class="button button-small"
+                    label={t`Statement`}
+                    about={saleTitle}
+                    onPress={show(saleId)}
+                  />
+                ),
+                'end',
+              ],
+            ]}
+          />
+        )}
+      </Loaded>
+      {open && (
+        <StatementDialog statement={open} canMail={false} onChanged={list.reload} onClose={show('')} />
+      )}
+    </SalePermissions.Provider>
+  )
+}
+
+function SiteWebhooks(): JSX.Element {
+  const { http } = useApp()
+  const path = '/marketplace/webhooks'
+  const list = useLoad<{ webhooks: SiteWebhookBody[] }>(() => http.get(path))
+  const [address, secret] = [useSignal(''), useSignal('')]
+  async function add(): Promise<void> {
+    const added: SiteWebhookBody = await http.send('POST', path, { url: address.value.trim() })
+    address.value = ''
+    secret.value = added.secret ?? ''
+    await list.reload()
+  }
+  const remove = (id: string) => () => http.call('DELETE', `${path}/${id}`).then(list.reload)
+  return (
+    <Panel title={t`Webhooks of your site`}>
+      <Loaded from={list}>
+        {({ webhooks }) => (
+          <Table
+            rows={webhooks}
+            keyOf={({ id }) => id}
+            empty={t`Purchases, invoices, payments, refunds and payouts are posted to the addresses you add here.`}
+            columns={[
+              [t`Address`, ({ url }) => <span class="office-contact">{url}</span>],
+              [
+                t`Status`,
+                ({ lastError }) =>
+                  lastError ? t`Failing, and will be retried: ${lastError}` : t`No failures`,
+              ],
+              [
+                t`Actions`,
+                ({ id, url }) => (
+                  <ActionButton
+                    class="button button-small"
+                    label={t`Remove`}
+                    about={url}
+                    onPress={remove(id)}
+                  />
+                ),
+                'end',
+              ],
+            ]}
+          />
+        )}
+      </Loaded>
+      {secret.value && <CopyField label={t`Signing secret`} name="secret" text={secret.value} />}
+      <Form submit={t`Add webhook`} onSubmit={add}>
+        <TextField label={t`Address`} name="url" value={address} required />
+      </Form>
+    </Panel>
+  )
+}

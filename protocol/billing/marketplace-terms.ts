@@ -1,0 +1,7 @@
+/** The constants of a marketplace that the state machine shares with servers. */
+import type { SubjectId } from '../ids.ts'
+
+/** In the register of consignors: the entry that holds the platform fee, and the owner of the sellers' entries. */
+export const platformId = '@platform' as SubjectId
+
+export const siteWebhooksMax = 8

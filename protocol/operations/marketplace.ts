@@ -1,0 +1,97 @@
+/** Operations of a marketplace. Source: docs/guides/marketplace.md; docs/reference/spec.md SELLER1 to SELLER4. */
+import {
+  moneyEventsBody,
+  platformFeeBody,
+  sellerBody,
+  sellerStatementsBody,
+  sellersBody,
+  siteWebhookBody,
+  siteWebhooksBody,
+} from '../billing/marketplace.ts'
+import { decided, type Operation } from './operation.ts'
+
+const forOperators = { allow: ['operator'], resource: 'none', status: 200 } as const
+const reading = {
+  ...forOperators,
+  method: 'GET',
+  permission: 'deployment.read',
+  audit: 'none',
+  refusals: [],
+} as const
+const readingOwn = { ...reading, allow: ['seller', 'operator'], permission: 'sales.create' } as const
+const changing = {
+  ...forOperators,
+  method: 'POST',
+  permission: 'deployment.manage',
+  audit: 'dispatcher',
+  refusals: [...decided, 'not_found', 'state_changed'],
+} as const
+
+export const marketplaceOperations = {
+  showPlatformFee: {
+    ...readingOwn,
+    path: '/marketplace/fee',
+    summary: 'The platform fee',
+    answer: platformFeeBody,
+  },
+  setPlatformFee: {
+    ...changing,
+    path: '/marketplace/fee',
+    summary: 'Sets or removes the platform fee, for auctions and sales that have sold nothing yet',
+    body: 'setPlatformFee',
+    answer: platformFeeBody,
+  },
+  listSellers: {
+    ...readingOwn,
+    path: '/marketplace/sellers',
+    summary: 'Lists the independent sellers; a seller sees only their own entry',
+    answer: sellersBody,
+  },
+  saveSeller: {
+    ...changing,
+    path: '/marketplace/sellers',
+    summary: 'Enters an independent seller, which is final, or changes the name on their statements',
+    body: 'saveSeller',
+    answer: sellerBody,
+  },
+  listSellerStatements: {
+    ...readingOwn,
+    path: '/marketplace/sellers/:subject/statements',
+    summary: "A seller's statements in all their auctions and sales, for operators and that seller",
+    resource: 'person-billing',
+    permission: 'statements.read',
+    allowsOwn: true,
+    query: 'sellerStatements',
+    answer: sellerStatementsBody,
+    refusals: ['not_found'],
+  },
+  readMoneyEvents: {
+    ...readingOwn,
+    path: '/marketplace/events',
+    summary: 'The stream of purchases, invoices, payments, refunds and payouts; a seller gets only their own',
+    query: 'moneyEvents',
+    answer: moneyEventsBody,
+    refusals: ['cursor_unknown'],
+  },
+  listSiteWebhooks: {
+    ...reading,
+    path: '/marketplace/webhooks',
+    summary: "Lists the site's webhooks and their failures",
+    answer: siteWebhooksBody,
+  },
+  addSiteWebhook: {
+    ...changing,
+    path: '/marketplace/webhooks',
+    summary: 'Adds a webhook that receives every later event of money, signed and in order',
+    body: 'addSiteWebhook',
+    status: 201,
+    answer: siteWebhookBody,
+  },
+  removeSiteWebhook: {
+    ...changing,
+    method: 'DELETE',
+    path: '/marketplace/webhooks/:webhookId',
+    summary: 'Removes a webhook. The events that it has not received stay in the stream',
+    answer: siteWebhooksBody,
+  },
+} as const satisfies Record<string, Operation>

@@ -1,0 +1,151 @@
+import { expect, test } from 'vitest'
+import { systemClock } from '../../lib/runtime/clock.ts'
+import type { InvoiceBody } from '../../protocol/billing/invoices.ts'
+import type { MoneyEvent } from '../../protocol/billing/marketplace.ts'
+import { firstGroup } from '../access/revoked.ts'
+import { ann, bob, house, openOneHouse } from '../testing/one-house.ts'
+import { readSiteWebhooks, SiteWebhookJob } from './site-webhooks.ts'
+
+openOneHouse()
+
+const post = (path: string, body: object = {}, token = house.operatorToken) =>
+  house.ask(path, { token, body })
+const get = async (path: string, token = house.operatorToken) => (await house.ask(path, { token })).body
+const setFee = (basisPoints: number, token?: string) =>
+  post('/marketplace/fee', { fee: { bands: [{ from: 0, basisPoints }] } }, token)
+const listStatements = async (id: string, token?: string) =>
+  (await get(`/marketplace/sellers/${id}/statements`, token))['statements']
+const findInvoice = async (id: string) =>
+  ((await get(`/auctions/${id}/invoices`))['invoices'] as InvoiceBody[])[0] as InvoiceBody
+
+async function sell(seller: string, buyer: string, more: object = {}): Promise<string> {
+  const made = await post(
+    '/auctions',
+    { title: 'A lamp', openingBid: 10_000, durationMs: 3_600_000, ...more },
+    seller,
+  )
+  const auctionId = String(made.body['id'])
+  await post('/bids', { auctionId, amount: 10_000 }, buyer)
+  expect((await post(`/auctions/${auctionId}/close`, {}, seller)).status).toBe(200)
+  return auctionId
+}
+
+async function readEvents(token?: string): Promise<MoneyEvent[]> {
+  const events: MoneyEvent[] = []
+  for (let page: Record<string, unknown> = { next: '0' }; !page['isEnd']; ) {
+    page = await get(`/marketplace/events?after=${page['next']}`, token)
+    events.push(...(page['events'] as MoneyEvent[]))
+  }
+  return events
+}
+
+test('SELLER1 a seller is owed the price less the fee of the time, whatever consignor they name', async () => {
+  const sue = await house.tokenFor('sue', 'seller')
+  await sell(sue, ann)
+  await setFee(1_000)
+  await post('/consignors', { name: 'A friend', commission: { bands: [{ from: 0, basisPoints: 0 }] } }, sue)
+  const id = await sell(sue, ann, { private: { consignor: 'A friend' } })
+  await sell(sue, ann, { format: 'reverse' })
+  await sell(house.operatorToken, ann)
+  await setFee(2_000)
+  await post(
+    `/purchases/${(await findInvoice(id)).lines[0]?.id}/correction`,
+    { price: 8_000, reason: 'Chipped' },
+    sue,
+  )
+  await sell(sue, ann)
+  await post('/marketplace/fee', { fee: null })
+  await sell(sue, ann)
+  await post('/marketplace/sellers', { subject: 'sue', name: 'Sue’s Lamps' })
+  expect(await get('/marketplace/sellers')).toEqual({ sellers: [{ id: 'sue', name: 'Sue’s Lamps' }] })
+  expect(await listStatements('sue', sue)).toMatchObject([
+    { commission: 800, balance: 7_200 },
+    { commission: 2_000, balance: 8_000 },
+  ])
+})
+
+test('SELLER2 a seller can neither change the fee nor move the money, nor read another statement', async () => {
+  const [tom, una] = [await house.tokenFor('tom', 'seller'), await house.tokenFor('una', 'seller')]
+  await setFee(1_000)
+  const id = await sell(tom, ann)
+  const money = { amount: 9_000, method: 'transfer' }
+  const refused = [
+    await setFee(0, tom),
+    await post(`/sales/${id}/statements/tom/payouts`, money, tom),
+    await post(`/invoices/${(await findInvoice(id)).id}/payments`, money, tom),
+    await house.ask('/consignors/tom', { method: 'PATCH', token: tom, body: { repriceSaleId: id } }),
+    await house.ask('/marketplace/sellers/tom/statements', { token: una }),
+    await house.ask(`/sales/${id}/statements/tom`, { token: una }),
+  ]
+  expect(refused.map(({ status }) => status)).toEqual([403, 403, 403, 404, 404, 404])
+  expect(await get('/marketplace/sellers', una)).toEqual({ sellers: [] })
+  expect((await post(`/sales/${id}/statements/tom/payouts`, money)).body).toMatchObject({ balance: 0 })
+})
+
+test('SELLER3 the stream follows the money, and shows a seller only their own customers', async () => {
+  const [val, wes] = [await house.tokenFor('val', 'seller'), await house.tokenFor('wes', 'seller')]
+  await setFee(1_000)
+  const id = await sell(val, ann)
+  await sell(wes, bob)
+  const [purchase, invoice] = await readEvents(val)
+  await post(`/invoices/${invoice?.invoiceId}/payments`, { amount: 10_000, method: 'transfer' })
+  await post(`/sales/${id}/statements/val/payouts`, { amount: 9_000, method: 'transfer' })
+  await post(`/purchases/${purchase?.purchaseId}/void`, { reason: 'Returned' })
+  await post(`/invoices/${invoice?.invoiceId}/refunds`, {
+    amount: 10_000,
+    method: 'transfer',
+    reason: 'Returned',
+  })
+  expect((await readEvents(val)).map(({ amount, kind }) => `${kind} ${amount}`)).toEqual([
+    'purchase_recorded 10000',
+    'invoice_issued 10000',
+    'payment_recorded 10000',
+    'payout_recorded 9000',
+    'purchase_voided 10000',
+    'invoice_credited 10000',
+    'refund_recorded 10000',
+  ])
+  expect((await readEvents(wes)).map(({ payerId }) => payerId)).toEqual(['bob', 'bob'])
+  expect(await listStatements('val')).toMatchObject([{ balance: -9_000 }])
+  expect(await get('/marketplace/events?after=1-1.1-1')).toMatchObject({ code: 'cursor_unknown' })
+})
+
+test('SELLER4 two servers deliver each event once and in order, although the receiver fails', async () => {
+  const { cluster } = house
+  await sell(house.operatorToken, ann)
+  const wanted = (await readEvents()).map(({ id }) => id)
+  const webhook = {
+    id: 'site',
+    url: 'https://site.invalid/',
+    version: 1,
+    positions: [],
+    notBeforeMs: 0,
+    failures: 0,
+  }
+  await cluster.propose(firstGroup(cluster), { type: 'save_site_webhook', webhook })
+  const [received, faults]: [string[], unknown[]] = [[], []]
+  let attempts = 0
+  const sitePoster = {
+    ...{ timeoutMs: 60_000, findFault: () => undefined, deriveSecret: () => '', close: () => undefined },
+    post: async (_: unknown, id: string) => (++attempts === 2 ? 'status 500' : void received.push(id)),
+  }
+  const context = {
+    cluster,
+    sitePoster,
+    clock: systemClock,
+    config: { invoiceRecipientDays: 1 },
+    fault: (error: unknown) => void faults.push(error),
+  }
+  const jobs = [new SiteWebhookJob(context), new SiteWebhookJob(context)]
+  try {
+    for (const job of jobs) job.start()
+    await expect.poll(() => received, { timeout: 30_000 }).toEqual(wanted)
+    await expect.poll(() => readSiteWebhooks(cluster), { timeout: 30_000 }).toMatchObject([{ failures: 0 }])
+  } finally {
+    for (const job of jobs) job.stop()
+  }
+  expect(faults).toEqual([])
+  expect(
+    (await house.ask('/marketplace/webhooks/site', { method: 'DELETE', token: house.operatorToken })).body,
+  ).toEqual({ webhooks: [] })
+})
