@@ -120,6 +120,9 @@ export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
     params['id'] = caller?.subject
   },
   revealBid: set('body', () => sealedBid),
+  linkPeople: set('body', (values) => ({ bidderId: values.recall('buyer'), withId: values.recall('buyer') })),
+  unlinkPerson: set('params', (values) => ({ subject: values.recall('buyer') })),
+  listSellerStatements: set('params', (values) => ({ subject: values.recall('buyer') })),
   mergePaddles: set('body', ({ random }) => ({ from: 1 + random.below(4) })),
   addConsignor(draft, values) {
     asOwner(draft, values)
