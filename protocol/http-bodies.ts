@@ -10,6 +10,7 @@ import { z } from 'zod'
 import { orderMarkRequest } from './after-sale.ts'
 import { auctionTerms, lotTerms, termsChanges, version } from './auction-terms.ts'
 import { consignorBodies } from './billing/consignors.ts'
+import { customerBodies } from './billing/customers.ts'
 import { givingBodies } from './billing/giving.ts'
 import { invoiceBodies } from './billing/invoices.ts'
 import { letterBodies } from './billing/letters.ts'
@@ -292,6 +293,7 @@ export const httpBodies = {
   }),
   ...consignorBodies,
   ...invoiceBodies,
+  ...customerBodies,
   ...paymentProblemBodies,
   ...guestBodies,
   ...identityBodies,

@@ -18,6 +18,7 @@ import type { Cards } from './billing/cards/cards.ts'
 import { cardHandlers } from './billing/cards/routes.ts'
 import { checkoutHandlers } from './billing/checkout-routes.ts'
 import { consignorHandlers } from './billing/consignor-routes.ts'
+import { customerHandlers } from './billing/customers/routes.ts'
 import { documentHandlers } from './billing/documents/routes.ts'
 import { givingHandlers } from './billing/giving/routes.ts'
 import { invoiceHandlers } from './billing/invoice-routes.ts'
@@ -150,6 +151,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...invoiceHandlers(context),
     ...paymentProblemHandlers,
     ...checkoutHandlers(context),
+    ...customerHandlers(context),
     ...cardHandlers(context),
     ...peopleHandlers(context, refuseEditBySeller),
     ...pictureHandlers(context),

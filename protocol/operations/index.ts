@@ -14,6 +14,7 @@ import { bidCorrectionOperations } from './bid-corrections.ts'
 import { buyerOperations } from './buyers.ts'
 import { cardOperations } from './cards.ts'
 import { consignorOperations } from './consignors.ts'
+import { customerOperations } from './customers.ts'
 import { documentOperations } from './documents.ts'
 import { doorOperations } from './door.ts'
 import { exchangeOperations } from './exchange.ts'
@@ -46,6 +47,7 @@ export const operationGroups = {
   marketplace: marketplaceOperations,
   consignors: consignorOperations,
   invoices: invoiceOperations,
+  customers: customerOperations,
   cards: cardOperations,
   'payment-problems': paymentProblemOperations,
   guests: guestOperations,
@@ -76,6 +78,7 @@ export const operations = {
   ...marketplaceOperations,
   ...consignorOperations,
   ...invoiceOperations,
+  ...customerOperations,
   ...cardOperations,
   ...paymentProblemOperations,
   ...guestOperations,

@@ -14,6 +14,7 @@ const headings: Readonly<Record<keyof typeof operationGroups, string>> = {
   'bid-corrections': 'Corrections of bids',
   links: 'Linked people',
   marketplace: 'Marketplace',
+  customers: 'Customer accounts',
   'payment-problems': 'Payment problems',
   door: 'Check-in and self-checkout',
   giving: 'Donations, fixed-price items and printed papers',

@@ -75,11 +75,15 @@ const sumBalances = (invoices: readonly InvoiceBody[]): number =>
 const isRepeat = (reply: Reply, before: readonly InvoiceBody[]): boolean =>
   'isRepeat' in reply || before.flatMap(listAll).some(({ id }) => id === readRecordId(reply))
 
-const badDay = (): HttpAnswer =>
+export const badDay = (): HttpAnswer =>
   invalid('receivedOn must be a date such as 2027-03-06, and not in the future')
 
 /** Converts a request to the fields of a command. `undefined` if its date is impossible. */
-async function readTender({ clock }: PaymentContext, { cluster }: Call, body: HttpBodyOf<'recordPayment'>) {
+export async function readTender(
+  { clock }: PaymentContext,
+  { cluster }: Call,
+  body: HttpBodyOf<'recordPayment'>,
+) {
   const { again, keepCredit, receivedOn: day, ...money } = body
   const tender = { ...money, ...(again && { again }), ...(keepCredit && { keepsCredit: keepCredit }) }
   if (day === undefined) return tender
@@ -206,6 +210,7 @@ const undoFaults = {
   paymentId:
     'this is a deposit or credit from another invoice: undo the payment that it came from, or record a refund',
   provider: 'a payment provider moved this money, so it can only be refunded',
+  transfer: "this was entered on the customer's account, and may cover other sales: undo it there",
   kind: 'cash cannot bounce, and a refund can only be undone as a mistake',
   to: 'choose another buyer or invoice of this sale: for another sale, undo the payment and record it there',
 }

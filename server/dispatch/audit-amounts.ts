@@ -81,6 +81,8 @@ export function chooseMeasure(
     Object.fromEntries(await cluster.read(reads.bookFigures, { bookId, ...(recordId && { id: recordId }) }))
   if (method === 'GET') return undefined
   if (permission === 'consignors.edit') return (createdId) => measureConsignor(call, createdId ?? id, body)
+  // The response to a transfer between sales has its amount (`measurePayment`).
+  if (path.startsWith('/people/:id/account/')) return async () => ({})
   if (resource === 'statement') return () => measureStatement(call, bookId, params['consignorId'])
   if (resource === 'invoice')
     return async () => {
@@ -109,6 +111,7 @@ export function measurePayment(
   response: Fields,
 ): readonly [before: Figures, after: Figures] | undefined {
   if (response['repeated'] === true) return undefined
+  if ('transferId' in response) return [{}, { amount: Number(response['amount']) }]
   const [paid, balance] = [body['amount'], response['balance']]
   // One payment for all of a buyer's invoices.
   if ('paymentId' in response && typeof paid === 'number' && typeof balance === 'number')

@@ -17,6 +17,7 @@ import { mailNotSetUp } from '../../mail/routes.ts'
 import type { MailLinks } from '../../mail-links.ts'
 import type { DebtSources } from '../../people/debts.ts'
 import type { HttpAnswer } from '../../transport/socket.ts'
+import { readHistory, withCustomer } from '../customers/account.ts'
 import { readPurchases } from '../find-book.ts'
 import { composePaper, locateSale } from '../giving/papers.ts'
 import { describePledges, readPledges } from '../giving/pledges.ts'
@@ -25,6 +26,7 @@ import { composeLetters } from '../letters/routes.ts'
 import { noteSent } from '../note-sent.ts'
 import { describeAll } from '../purchase-routes.ts'
 import { withStatement } from '../statement-routes.ts'
+import { composeAccount } from './account-sheet.ts'
 import { composeCreditNote, composeInvoice, composeReceipt } from './invoice-sheets.ts'
 import { composePickUpList } from './pick-up-sheet.ts'
 import { type Printable, printSheet } from './print.ts'
@@ -106,6 +108,13 @@ export function documentHandlers(context: DocumentContext) {
           composeStatement(paper, statement),
         ),
       ),
+    ),
+    getCustomerStatement: limited((call: PrintCall) =>
+      withCustomer(call, async (customer) => {
+        const entries = await readHistory(call.cluster, customer)
+        const about = { currency: context.config.defaultCurrency, bidderId: customer.personId }
+        return respond(context, call, about, (paper) => composeAccount(paper, customer, entries))
+      }),
     ),
     sendInvoice: (call, _, { invoice }) => queueMail(context, call, 'INVOICE', invoice.bidderId, invoice.id),
     sendStatement: (call, _, book) =>
