@@ -8,6 +8,7 @@
 import { z } from 'zod'
 import { auctionView } from './auction-view.ts'
 import { savedCardBody } from './billing/cards.ts'
+import { otherDebts } from './billing/other-debts.ts'
 import { purchaseRecord } from './billing/purchases.ts'
 import { taxBases } from './charges.ts'
 import {
@@ -148,6 +149,7 @@ export const paddleBody = z.strictObject({
     .strictObject({ conditionsVersion: count, at: instantMs })
     .exactOptional()
     .describe('The latest conditions of sale that the bidder has accepted'),
+  otherDebts,
   card: savedCardBody.exactOptional().describe('The card that the bidder has saved for this sale'),
   linkedTo: subjectId.exactOptional().describe('The person whose paddle and bill this bidder shares'),
   linkedWith: z

@@ -30,6 +30,7 @@ import { isFeatureOn, isPeopleOn } from '../access/features.ts'
 import { isStaff } from '../access/policy.ts'
 import { firstGroup } from '../access/revoked.ts'
 import { maySeeSale } from '../access/sale-access.ts'
+import { addOtherDebts } from '../billing/customers/debtors.ts'
 import { withTaxExemption } from '../billing/resale-routes.ts'
 import type { ServerConfig } from '../config.ts'
 import { saleIdOf } from '../derived-ids.ts'
@@ -321,7 +322,7 @@ async function listPaddles(
   }))
   const last = paddles.at(-1)
   const answer: PaddlesBody = {
-    paddles: await addCards(cluster, paddles),
+    paddles: await addCards(cluster, lot === undefined ? await addOtherDebts(call, sale, paddles) : paddles),
     ...(paddles.length >= limit && last !== undefined && { next: last.paddle }),
   }
   return jsonAnswer(200, answer)
