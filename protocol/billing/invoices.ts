@@ -33,6 +33,7 @@ import {
   paymentReferenceLengthMax,
   settlementMethods,
 } from './invoice-terms.ts'
+import { otherDebts } from './other-debts.ts'
 
 const signed = integer(-amountMax, amountMax, 'minor units')
 const text = z.string()
@@ -182,6 +183,9 @@ export const invoiceBody = z.strictObject({
   issuer: issuerBody.exactOptional().describe('The organisation at the time of issue, and how to pay it now'),
   currency,
   issuedAt: instantMs,
+  dueAt: instantMs
+    .exactOptional()
+    .describe('Payment is due by the end of this day. Absent: on the day of issue'),
   issuedBy: subjectId.exactOptional(),
   lines: list(invoiceLineBody),
   total: amount,
@@ -270,6 +274,7 @@ const checkoutBuyerBody = z.strictObject({
     .literal(true)
     .exactOptional()
     .describe('A sum has reached the largest amount, so these figures are not exact'),
+  otherDebts,
   stillBidding: z.boolean().describe('The buyer has bids on lots that have not closed'),
 })
 export type CheckoutBuyerBody = z.infer<typeof checkoutBuyerBody>
@@ -282,7 +287,15 @@ export const checkoutBody = z.strictObject({
 })
 export type CheckoutBody = z.infer<typeof checkoutBody>
 
-const takings = { received: amount, refunded: amount, net: signed, count }
+const takings = {
+  received: amount,
+  refunded: amount,
+  paidOut: signed
+    .exactOptional()
+    .describe('Cash paid to consignors, less what they repaid. `net` deducts it'),
+  net: signed,
+  count,
+}
 const methodTotalBody = z.strictObject({ method: z.enum(paymentMethods), ...takings })
 export type MethodTotalBody = z.infer<typeof methodTotalBody>
 

@@ -30,10 +30,12 @@ import { readStaffNames } from '../access/staff-names.ts'
 import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { invalid } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
+import { readUnlessUnsupported } from '../people/contacts.ts'
 import { entriesPerRead } from '../people/directory.ts'
 import { parseQuery } from '../people/search.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
 import { capSum, markCapped } from './capped-sums.ts'
+import { addOtherDebts } from './customers/debtors.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { describeInvoices, disclose, readIssuer, readRecipients } from './invoice-reader.ts'
 import { isFeatureOn } from '../access/features.ts'
@@ -64,9 +66,10 @@ async function searchCheckout(
     query.bidderId === undefined ? await findPayers(call, book, query.q ?? '') : [query.bidderId as SubjectId]
   const personIds = found.slice(0, buyersShown)
   // A partner's name leads to the shared bill.
-  const payerIds = query.bidderId === undefined && (await isFeatureOn(cluster, 'one_account'))
-    ? (await cluster.read(reads.billedPayers, { bookId: book.id, personIds })).slice(0, 5 * buyersShown)
-    : personIds
+  const payerIds =
+    query.bidderId === undefined && (await isFeatureOn(cluster, 'one_account'))
+      ? (await cluster.read(reads.billedPayers, { bookId: book.id, personIds })).slice(0, 5 * buyersShown)
+      : personIds
   const [accounts, people] = await Promise.all([
     cluster.read(reads.payerAccounts, { bookId: book.id, payerIds }),
     readRecipients(cluster, payerIds, true),
@@ -93,7 +96,7 @@ async function searchCheckout(
   })
   return jsonAnswer(200, {
     currency: book.currency,
-    buyers,
+    buyers: await addOtherDebts(call, book, buyers),
     hasMore: found.length > buyersShown,
   } satisfies CheckoutBody)
 }
@@ -221,6 +224,8 @@ async function removeLine(call: Call, book: BillingBookView): Promise<HttpAnswer
   })
 }
 
+type Taking = Omit<TakingView, 'kind'> & { readonly kind: TakingView['kind'] | 'payout' }
+
 async function getTill(
   call: Call<HttpQueryOf<'till'>>,
   book: BillingBookView,
@@ -233,10 +238,13 @@ async function getTill(
   if (fromMs === undefined || fromMs < 0) return invalid('day must be a date such as 2027-03-06')
   const nextDay = new Date(Date.parse(day) + 86_400_000).toISOString().slice(0, 10)
   const toMs = parseLocalTime(`${nextDay} 00:00`, timeZone)?.atMs ?? fromMs
-  const all: TakingView[] = []
+  const payouts = await readUnlessUnsupported(
+    cluster.read(reads.cashPayouts, { bookId: book.id, fromMs, toMs }),
+  )
+  const all = payouts.map((payout): Taking => ({ ...payout, kind: 'payout', method: 'cash' }))
   for (let after = 0; ; ) {
     const page = await cluster.read(reads.takings, { bookId: book.id, fromMs, toMs, after })
-    all.push(...page.takings.filter(({ method }) => method !== 'deposit' && method !== 'credit'))
+    all.push(...page.takings.filter(({ method }) => paymentMethods.some((one) => one === method)))
     if (page.next === undefined) break
     after = page.next
   }
@@ -259,14 +267,20 @@ async function getTill(
   } satisfies TillBody)
 }
 
-function sumTakings(takings: readonly TakingView[]): Omit<MethodTotalBody, 'method'> {
-  const sumOf = (kind: TakingView['kind']): number =>
+function sumTakings(takings: readonly Taking[]): Omit<MethodTotalBody, 'method'> {
+  const sumOf = (kind: Taking['kind']): number =>
     sum(takings.map((one) => (one.kind === kind ? one.amount : 0)))
-  const [received, refunded] = [sumOf('payment'), sumOf('refund')]
-  return { received, refunded, net: received - refunded, count: takings.length }
+  const [received, refunded, paidOut] = [sumOf('payment'), sumOf('refund'), sumOf('payout')]
+  return {
+    received,
+    refunded,
+    ...(paidOut !== 0 && { paidOut }),
+    net: sum([received, -refunded, -paidOut]),
+    count: takings.length,
+  }
 }
 
-function sumByMethod(takings: readonly TakingView[]): Omit<TillBody['cashiers'][number], 'by' | 'byName'> {
+function sumByMethod(takings: readonly Taking[]): Omit<TillBody['cashiers'][number], 'by' | 'byName'> {
   const methods = paymentMethods
     .map((method) => ({ method, ...sumTakings(takings.filter((one) => one.method === method)) }))
     .filter(({ count }) => count > 0)

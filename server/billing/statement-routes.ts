@@ -17,6 +17,7 @@ import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { Prover } from '../ledger/prover.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import { addOtherDebts } from './customers/debtors.ts'
 import { onBook, proposeToBook } from './find-book.ts'
 import { buildStatementProof } from './statement-proof.ts'
 import { readStatement, readStatements } from './statements.ts'
@@ -28,9 +29,14 @@ type UseStatement = (statement: StatementBody) => HttpAnswer | Promise<HttpAnswe
 
 export function statementHandlers(prover: Prover) {
   return {
-    listStatements: async (call, _, book) =>
-      jsonAnswer(200, await readStatements(call.cluster, book, identityOf(call))),
-    showStatement: (call, _, book) => withStatement(call, book, (statement) => jsonAnswer(200, statement)),
+    listStatements: async (call, _, book) => {
+      const found = await readStatements(call.cluster, book, identityOf(call))
+      return jsonAnswer(200, { ...found, statements: await addOtherDebts(call, book, found.statements) })
+    },
+    showStatement: (call, _, book) =>
+      withStatement(call, book, async (statement) =>
+        jsonAnswer(200, (await addOtherDebts(call, book, [statement]))[0] as StatementBody),
+      ),
     addExpense: (call, expense, book) =>
       withStatement(call, book, async ({ consignorId }) => {
         const reply = await proposeToBook(call, {
@@ -146,7 +152,12 @@ async function undoPayout(
     reason,
   })
   if (reply.ok) return respondWithChanged(call, book, reply, 200)
-  return rejectionAnswer(reply, { details: { state_changed: 'this payout is no longer on the statement' } })
+  return rejectionAnswer(reply, {
+    details: {
+      state_changed: 'this payout is no longer on the statement',
+      terms_invalid: "this was entered on the customer's account, and may cover other sales: undo it there",
+    },
+  })
 }
 
 async function settle(call: Call, book: BillingBookView): Promise<HttpAnswer> {
