@@ -19,6 +19,7 @@ export const siteFields = ['logo', 'colour', 'currency'] as const
 /** The settings for the paper and the wording of documents. They need the feature `whole_gala`. */
 export const stationeryFields = ['organisationKind', 'paperSize', 'receiptWording'] as const
 
+const daysError = 'must be a whole number of days from 0 to 365'
 const logoError = 'must be the address of an uploaded picture (/pictures/…), or an https address'
 const colourError = 'must be a colour such as #1a5fb4'
 const logoPattern =
@@ -61,6 +62,12 @@ export const organisationChanges = {
   receiptWording: linesOrNone(1_000)
     .exactOptional()
     .describe('Tax wording on receipts and on letters to donors. An empty string removes it'),
+  paymentDays: z
+    .int({ error: daysError })
+    .min(0, { error: daysError })
+    .max(365, { error: daysError })
+    .exactOptional()
+    .describe('The days that buyers have to pay a new invoice. Default: 0'),
   logo: z
     .string({ error: logoError })
     .max(endpointLengthMax, { error: logoError })
@@ -97,6 +104,7 @@ export const organisationSettings = {
   organisationKind: z.enum(['charity', 'saleroom']).exactOptional(),
   paperSize: z.enum(['a4', 'letter']).exactOptional().describe('Paper size of PDFs. Absent: A4'),
   receiptWording: z.string().exactOptional().describe('Tax wording on receipts'),
+  paymentDays: z.int().exactOptional().describe('The days that buyers have to pay a new invoice'),
   logo: z.string().exactOptional().describe('Address of the logo'),
   colour: z.string().exactOptional().describe('Colour of the buttons and links, as `#rrggbb`'),
   currency: z.string().exactOptional().describe('Default currency of new sales'),

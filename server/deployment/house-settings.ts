@@ -186,6 +186,7 @@ function changed(
     ...asked,
   }
   for (const field of textFields) if (!others[field]) delete others[field]
+  if (others.paymentDays === 0) delete others.paymentDays
   const required = contactFields.filter((field) => requiredContact?.includes(field))
   const wantedMs = historyForMs ?? keptMs ?? forEver
   const tables = Object.entries({ ...before, ...increments })

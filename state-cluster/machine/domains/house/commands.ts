@@ -81,6 +81,8 @@ export const houseSettings = record('settings', {
   organisationKind: added(word({ charity: 1, saleroom: 2 })),
   paperSize: added(word({ a4: 1, letter: 2 })),
   receiptWording: added(text(1_000)),
+  /** The days from an invoice's issue to its due date. */
+  paymentDays: added(count),
 })
 export type HouseSettings = ValueOf<typeof houseSettings>
 

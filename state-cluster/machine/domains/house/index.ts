@@ -30,6 +30,7 @@ const configure: CommandDefinition<commands.ConfigureHouse> = {
   ...commands.configureHouse,
   run: configureHouse,
   feature: ({ settings }) => {
+    if (settings.paymentDays !== undefined) return 'customer_accounts'
     if ((settings.organisationKind ?? settings.paperSize ?? settings.receiptWording) !== undefined)
       return 'whole_gala'
     if ((settings.logo ?? settings.colour ?? settings.currency) !== undefined) return 'sale_day'

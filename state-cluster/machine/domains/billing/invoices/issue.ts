@@ -104,6 +104,10 @@ export function writeInvoice(
   const number = takeNumber(state, 'invoices', groupId, book)
   const nextVersion = (): number => ++state.invoiceSeries.recipients
   const supplier = suppliers?.find((one) => one.payeeId === payeeId)
+  const { paymentDays } = state.house.settings
+  const dueAtMs = replaces
+    ? replaces.issued.dueAtMs
+    : paymentDays && atMs + Math.min(paymentDays, 365) * 86_400_000
   const { invoiceId } = book.write(context, invoiceIssued, {
     ...{ ...number, groupId, payerId, currency: book.header.currency },
     invoiceId: state.books.newId(book, 'i'),
@@ -116,6 +120,7 @@ export function writeInvoice(
     ...(payeeId === undefined && paddle !== undefined && { paddle }),
     ...(details && { recipient: state.recipients.keep(payerId, details, atMs + keepMs, nextVersion) }),
     ...(issuer && { issuer }),
+    ...(dueAtMs ? { dueAtMs } : {}),
     ...(replaces && { replaces: replaces.id }),
     ...(supplier && {
       supplier: state.recipients.keep(supplier.payeeId, supplier.recipient, atMs + keepMs, nextVersion),

@@ -127,6 +127,7 @@ export const invoiceView = message('invoice', {
   undonePayments: added(list(paymentView)),
   replaces: added(otherInvoice),
   replacedBy: added(otherInvoice),
+  dueAt: added(count),
   sharedWith: added(list(person)),
 })
 export type InvoiceView = ValueOf<typeof invoiceView>

@@ -178,6 +178,7 @@ export function viewInvoice(state: DomainState, book: Book, invoice: Invoice, up
     ...viewPayments(book, standing),
     ...compact({
       replaces: nameInvoice(invoicesOf(book).byId.get(issued.replaces ?? '')),
+      dueAt: issued.dueAtMs,
       replacedBy: nameInvoice(invoice.replacedBy),
     }),
     ...viewCardsOn(book, invoice),
