@@ -1,4 +1,5 @@
 /** The values that a server pushes to the sockets that listen to them. Source: docs/reference/protocol.md, "Topics". */
+import type { CustomerAccountBody } from './billing/customers.ts'
 import type { GivingBody, ProgressBody } from './billing/giving.ts'
 import type { InvoiceBody } from './billing/invoices.ts'
 import type { CatalogueSummary } from './browsing.ts'
@@ -22,6 +23,7 @@ export interface TopicValues {
   readonly account: number
   /** Counts the public bids of the listener since it began to listen on this socket. */
   readonly bids: number
+  readonly customer: CustomerAccountBody
   readonly office: number
   readonly purchases: number
   readonly listings: number

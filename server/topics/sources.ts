@@ -104,6 +104,7 @@ export const sources: { readonly [Kind in TopicKind]: Source<TopicValues[Kind]> 
     keys: (id, subject) => [id, subject],
     read: (reading) => run('getInvoice', reading),
   },
+  customer: { everyMs: 10_000, keys: (id) => [id], read: (reading) => run('showCustomerAccount', reading) },
   account: { keys: (_, subject) => [subject, anyAccount], read: countOwnChanges },
   bids: { keys: (_, subject) => [bidsKey(subject)], read: countOwnChanges },
   listings: { sharedKeys: [anyListing], gapMs: 15_000, read: async ({ changes }) => changes },

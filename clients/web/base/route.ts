@@ -10,6 +10,7 @@
  *   #/desk/ID                   leads a sale       #/room/ID      its screen for the room
  *   #/office, #/house           back office        #/manage/ID    one sale in it
  *   #/office/people[/SALE], #/office/staff, #/office/organisation, #/office/consignors, #/office/setup, #/office/ready
+ *   #/office/balances[/PERSON]  debtors, or one customer's account
  *   #/manage/SALE/checkout, #/manage/SALE/invoices, #/manage/SALE/settlement
  *   #/manage/SALE/giving, #/manage/SALE/print    #/projector/SALE   the total raised, for the room
  *   #/manage/SALE/jobs, #/manage/SALE/history, #/manage/SALE/evening, #/manage/SALE/door
@@ -42,6 +43,7 @@ const officeSections = [
   'setup',
   'ready',
   'consignors',
+  'balances',
   'payments',
   ...firstRunSteps,
 ] as const
@@ -67,7 +69,12 @@ export type Route =
   | { readonly page: 'desk'; readonly id: string }
   | { readonly page: 'room' | 'projector'; readonly id: string }
   | { readonly page: 'sell' | 'watching' | 'house' | 'bids' }
-  | { readonly page: 'office'; readonly section?: (typeof officeSections)[number]; readonly saleId?: string }
+  | {
+      readonly page: 'office'
+      readonly section?: (typeof officeSections)[number]
+      readonly saleId?: string
+      readonly personId?: string
+    }
   | { readonly page: 'manage'; readonly id: string; readonly section?: (typeof manageSections)[number] }
   | { readonly page: 'edit' | 'invoice' | 'card'; readonly id: string }
   | { readonly page: 'logs' | 'reports' }
@@ -124,8 +131,8 @@ export function routeOf(hash: string): Route {
   if (page === 'logs' || page === 'reports') return { page }
   const section = officeSections.find((one) => one === parts[1])
   if (page === 'office' && section !== undefined) {
-    const saleId = decoded(parts[2] ?? '')
-    return { page, section, ...(isId(saleId) && { saleId }) }
+    const id = decoded(parts[2] ?? '')
+    return { page, section, ...(isId(id) && { [section === 'balances' ? 'personId' : 'saleId']: id }) }
   }
   const named = withId.find((one) => one === page)
   if (named !== undefined) {
@@ -142,8 +149,10 @@ export function routeOf(hash: string): Route {
 export function hashOf(route: Route): string {
   if ('id' in route)
     return `#/${route.page}/${encodeURIComponent(route.id)}${'section' in route ? `/${route.section}` : ''}`
-  if (route.page === 'office' && route.section !== undefined)
-    return `#/office/${route.section}${route.saleId === undefined ? '' : `/${encodeURIComponent(route.saleId)}`}`
+  if (route.page === 'office' && route.section !== undefined) {
+    const id = route.saleId ?? route.personId
+    return `#/office/${route.section}${id === undefined ? '' : `/${encodeURIComponent(id)}`}`
+  }
   if (route.page !== 'list') return `#/${route.page}`
   const query = new URLSearchParams()
   if (route.filter.status !== 'open') query.set('status', route.filter.status ?? 'all')

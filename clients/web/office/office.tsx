@@ -18,6 +18,8 @@ import { SalesPage } from './catalogue/sales-page.tsx'
 import { CheckoutPage } from './checkout/checkout-page.tsx'
 import { InvoicesPage } from './checkout/invoices-page.tsx'
 import { StaffInvoicePage } from './checkout/staff-invoice.tsx'
+import { BalancesPage } from './customers/balances-page.tsx'
+import { CustomerPage } from './customers/customer-page.tsx'
 import { DoorPage } from './door/door-page.tsx'
 import { DrillNotice } from './drill-notice.tsx'
 import { EveningPage } from './evening/evening-page.tsx'
@@ -49,6 +51,7 @@ const titles: Readonly<Record<string, string>> = {
   consignors: t`Consignors`,
   marketplace: t`Marketplace`,
   evening: t`Run the sale`,
+  balances: t`Balances`,
   giving: t`Giving`,
   door: t`Check-in`,
   print: t`Print`,
@@ -127,6 +130,8 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
       </SaleAccess>
     )
   if (route.page === 'edit') return <EditPage id={route.id as AuctionId} />
+  if (route.page === 'office' && route.personId)
+    return <CustomerPage key={route.personId} personId={route.personId} />
   const step = stepOf(route)
   if (step && route.page === 'office')
     return <FirstRun step={step} saleId={route.saleId as SaleId | undefined} />
@@ -137,6 +142,8 @@ function Page({ route }: { readonly route: Route }): JSX.Element {
       return <ConsignorsPage />
     case 'marketplace':
       return <MarketplacePage />
+    case 'balances':
+      return <BalancesPage />
     case 'payments':
       return <ProblemsPage />
     case 'setup':

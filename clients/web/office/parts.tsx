@@ -45,6 +45,7 @@ export function OfficeTabs({ current }: { readonly current: string }): JSX.Eleme
     ['office', { page: 'office' }, t`Sales`],
     ['people', { page: 'office', section: 'people' }, t`People`],
     ['consignors', { page: 'office', section: 'consignors' }, t`Consignors`],
+    ['balances', { page: 'office', section: 'balances' }, t`Balances`],
     ['staff', { page: 'office', section: 'staff' }, t`Staff`],
     ['organisation', { page: 'office', section: 'organisation' }, t`Organisation`],
     ['setup', { page: 'office', section: 'setup' }, t`Setup`],
@@ -62,6 +63,7 @@ export function OfficeTabs({ current }: { readonly current: string }): JSX.Eleme
   const shown: Readonly<Record<string, boolean>> = {
     office: true,
     people: holds('paddles.admit'),
+    balances: holds('money.read'),
     consignors: holds('statements.read'),
   }
   return (

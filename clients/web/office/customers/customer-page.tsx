@@ -1,0 +1,183 @@
+/** One customer's account across sales: what is open in each currency, payments, set-offs and history. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type {
+  CustomerAccountBody,
+  CustomerBalance,
+  CustomerEntry,
+  OpenItem,
+} from '../../../../protocol/billing/customers.ts'
+import {
+  accountPath,
+  payCustomerAccount,
+  setOff,
+  showAccount,
+  showHistory,
+} from '../../../core/billing/customers.ts'
+import { maySell } from '../../base/identity.ts'
+import { money } from '../../base/money-text.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useReloaded } from '../../base/ui/use-pushed.ts'
+import { DownloadButton } from '../../documents/download-button.tsx'
+import { formatSigned } from '../../invoices/words.ts'
+import { MoneyForm } from '../checkout/money-form.tsx'
+import type { Tender } from '../checkout/take-payment.ts'
+import { useSendOnce } from '../checkout/use-send-once.ts'
+import { Contact, Name, PageHead, Panel, useIsOperator } from '../parts.tsx'
+import { Figures } from '../settlement/parts.tsx'
+import { Table } from '../table.tsx'
+import { formatDay, History, listPayments, RecordLink } from './history.tsx'
+
+export function CustomerPage({ personId }: { readonly personId: string }): JSX.Element {
+  const { http, identity } = useApp()
+  const isOperator = useIsOperator()
+  const load = useReloaded('customer', personId, () => showAccount(http, personId))
+  const history = useLoad(async () => load.data && showHistory(http, personId), [load.data])
+  const paying = useSignal<CustomerBalance | undefined>(undefined)
+  function closePayment(): void {
+    paying.value = undefined
+    void load.reload()
+  }
+  return (
+    <Loaded from={load}>
+      {(account) => (
+        <>
+          <PageHead title={account.name ?? personId}>
+            <DownloadButton label={t`Statement of account`} path={`${accountPath(personId)}/pdf`} />
+          </PageHead>
+          <Contact {...account} />
+          {!isOperator && maySell(identity) && (
+            <p class="hint">{t`This shows only the sales in which you handle money.`}</p>
+          )}
+          {account.pending && (
+            <p class="office-warning">{t`A payment or set-off is still being entered, so these figures will change.`}</p>
+          )}
+          {account.balances.length === 0 && <p>{t`Nothing is owed either way.`}</p>}
+          {account.balances.map((balance) => (
+            <BalancePanel
+              key={balance.currency}
+              account={account}
+              balance={balance}
+              onChanged={load.reload}
+              onPay={async () => {
+                paying.value = balance
+              }}
+            />
+          ))}
+          <Panel title={t`History`}>
+            <Loaded from={history}>
+              {(found) => (
+                <History account={account} entries={found?.entries ?? []} onChanged={load.reload} />
+              )}
+            </Loaded>
+          </Panel>
+          {paying.value && (
+            <PaymentDialog
+              personId={personId}
+              balance={paying.value}
+              entries={history.data?.entries ?? []}
+              onClose={closePayment}
+            />
+          )}
+        </>
+      )}
+    </Loaded>
+  )
+}
+
+interface BalanceProps {
+  readonly account: CustomerAccountBody
+  readonly balance: CustomerBalance
+  readonly onChanged: () => Promise<void>
+  readonly onPay: () => Promise<void>
+}
+
+function BalancePanel({
+  account,
+  balance: { balance, credit, currency, owed },
+  onChanged,
+  onPay,
+}: BalanceProps): JSX.Element {
+  const app = useApp()
+  const sendOnce = useSendOnce()
+  const amount = Math.min(owed, credit)
+  const label = t`Set off ${money(amount, currency)}`
+  async function confirmSetOff(): Promise<void> {
+    const question = t`This uses what you owe the customer to pay their oldest debts. They will then owe ${money(owed - amount, currency)}, and you will owe ${money(credit - amount, currency)}.`
+    const request = { currency, owed }
+    if (await app.ask(question, label))
+      await sendOnce(request, (key) => setOff(app.http, account.personId, request, key)).finally(onChanged)
+  }
+  return (
+    <Panel title={t`Balance in ${currency}`}>
+      <Figures
+        figures={[
+          [t`Owes you`, money(owed, currency)],
+          [t`You owe`, money(credit, currency)],
+          [t`Balance`, formatSigned(balance, currency)],
+        ]}
+      />
+      <Table<OpenItem>
+        rows={account.items.filter((item) => item.currency === currency)}
+        keyOf={(item) => account.items.indexOf(item)}
+        empty=""
+        columns={[
+          [t`Sale`, ({ title }) => <Name name={title} />],
+          [t`Description`, (item) => <RecordLink {...item} />],
+          [t`Due date`, ({ dueAt }) => dueAt !== undefined && formatDay(dueAt, account.timeZone)],
+          [t`Days overdue`, ({ daysOverdue }) => daysOverdue || '', 'end'],
+          [t`Amount`, (item) => formatSigned(item.amount, currency), 'end'],
+        ]}
+      />
+      {maySell(app.identity) && owed > 0 && (
+        <div class="actions">
+          {amount > 0 && <ActionButton label={label} onPress={confirmSetOff} />}
+          <ActionButton label={t`Enter a payment`} onPress={onPay} />
+        </div>
+      )}
+    </Panel>
+  )
+}
+
+interface PaymentProps {
+  readonly personId: string
+  /** As it was when the dialog opened, so that a payment at another desk is noticed. */
+  readonly balance: CustomerBalance
+  readonly entries: readonly CustomerEntry[]
+  readonly onClose: () => void
+}
+
+function PaymentDialog({
+  personId,
+  balance: { currency, owed },
+  entries,
+  onClose,
+}: PaymentProps): JSX.Element {
+  const app = useApp()
+  const sendOnce = useSendOnce()
+  async function pay(tender: Tender, change: number): Promise<void> {
+    const request = { ...tender, currency, owed }
+    await sendOnce(request, (key) => payCustomerAccount(app.http, personId, request, key))
+    const recorded = t`Recorded ${money(tender.amount, currency)}.`
+    app.say(change > 0 ? `${recorded} ${t`Change: ${money(change, currency)}`}` : recorded, 'good')
+    onClose()
+  }
+  return (
+    <Dialog title={t`Enter a payment`} onClose={onClose}>
+      <MoneyForm
+        kind="payment"
+        currency={currency}
+        suggested={owed}
+        limit={owed}
+        earlier={listPayments(entries, currency)}
+        onSubmit={pay}
+      >
+        <p class="hint">{t`The oldest debts are paid first.`}</p>
+      </MoneyForm>
+    </Dialog>
+  )
+}

@@ -1,0 +1,159 @@
+/** The entries of a customer's account, newest first, with the way back from a payment or a set-off. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { CustomerAccountBody, CustomerEntry, OpenItem } from '../../../../protocol/billing/customers.ts'
+import { invoiceTextLengthMax } from '../../../../protocol/billing/invoice-terms.ts'
+import type { PaymentBody } from '../../../../protocol/billing/invoices.ts'
+import { createDateFormat } from '../../../../protocol/local-formats.ts'
+import { undoTransfer } from '../../../core/billing/customers.ts'
+import { maySell } from '../../base/identity.ts'
+import { money } from '../../base/money-text.ts'
+import { hashOf } from '../../base/route.ts'
+import { language, t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { ActionButton, Checkbox, Form, TextField } from '../../base/ui/form.tsx'
+import { formatSigned, methodWords } from '../../invoices/words.ts'
+import { useSendOnce } from '../checkout/use-send-once.ts'
+import { Name } from '../parts.tsx'
+import { Table } from '../table.tsx'
+
+type Listed = Pick<CustomerEntry, 'bookId' | 'invoiceId' | 'method' | 'number'> &
+  Pick<CustomerEntry | OpenItem, 'kind'>
+
+const kindWords: Readonly<Record<Listed['kind'], string>> = {
+  invoice: t`Invoice`,
+  credit_note: t`Credit note`,
+  payment: t`Payment`,
+  refund: t`Refund`,
+  undone: t`Undone`,
+  bounced: t`Bounced`,
+  uninvoiced: t`Not invoiced yet`,
+  statement: t`Consignor’s statement`,
+  proceeds: t`Net proceeds`,
+  payout: t`Payout`,
+  repayment: t`Repayment`,
+}
+
+export const formatDay = (atMs: number, timeZone: string): string =>
+  createDateFormat(timeZone, language, { dateStyle: 'medium' })(atMs)
+
+const describe = ({ kind, method, number }: Listed): string =>
+  [(method !== 'set_off' || kind === 'undone') && kindWords[kind], method && methodWords[method], number]
+    .filter(Boolean)
+    .join(' · ')
+
+export function RecordLink(record: Listed): JSX.Element {
+  const { bookId, invoiceId, kind } = record
+  const section = invoiceId ? 'invoice' : kind === 'uninvoiced' ? 'checkout' : 'settlement'
+  return <a href={hashOf({ page: 'manage', id: invoiceId ?? bookId, section })}>{describe(record)}</a>
+}
+
+/** The whole payment or set-off of which an entry is a part. */
+const sumTransfer = (entries: readonly CustomerEntry[], entry: CustomerEntry): number =>
+  (entry.transferId ? entries.filter(({ transferId }) => transferId === entry.transferId) : [entry]).reduce(
+    (sum, { amount }) => sum + Math.max(0, -amount),
+    0,
+  )
+
+/** The payments that have a reference, for the warning before one is recorded twice. */
+export const listPayments = (entries: readonly CustomerEntry[], currency: string): PaymentBody[] =>
+  entries.flatMap((entry) => {
+    const { at, isUndone, kind, method, reference, transferId: id = '' } = entry
+    const isPayment = (kind === 'payment' || kind === 'repayment') && !isUndone && entry.currency === currency
+    return isPayment && method && reference
+      ? { id, kind: 'payment', amount: sumTransfer(entries, entry), method, reference, at }
+      : []
+  })
+
+interface HistoryProps {
+  readonly account: CustomerAccountBody
+  readonly entries: readonly CustomerEntry[]
+  readonly onChanged: () => Promise<void>
+}
+
+export function History({ account, entries, onChanged }: HistoryProps): JSX.Element {
+  const { identity } = useApp()
+  const undoing = useSignal<CustomerEntry | undefined>(undefined)
+  const lastParts = new Map(entries.map((entry) => [entry.transferId, entry]))
+  const offerUndo = (entry: CustomerEntry) =>
+    entry.transferId !== undefined &&
+    !entry.isUndone &&
+    lastParts.get(entry.transferId) === entry && (
+      <ActionButton
+        class="button button-small"
+        label={t`Undo`}
+        about={describe(entry)}
+        onPress={async () => {
+          undoing.value = entry
+        }}
+      />
+    )
+  function close(): void {
+    undoing.value = undefined
+    void onChanged()
+  }
+  return (
+    <>
+      <Table<CustomerEntry>
+        rows={[...entries].reverse()}
+        keyOf={(entry) => entries.indexOf(entry)}
+        empty={t`This account has no entries.`}
+        columns={[
+          [t`Date`, ({ at }) => formatDay(at, account.timeZone)],
+          [t`Sale`, ({ title }) => <Name name={title} />],
+          [t`Description`, (entry) => <RecordLink {...entry} />],
+          [t`Reference`, ({ reference }) => reference && <Name name={reference} />],
+          [t`Amount`, ({ amount, currency }) => formatSigned(amount, currency), 'end'],
+          [t`Balance`, ({ balance, currency }) => formatSigned(balance, currency), 'end'],
+          maySell(identity) && [t`Actions`, offerUndo, 'end'],
+        ]}
+      />
+      {undoing.value && (
+        <UndoDialog
+          personId={account.personId}
+          entry={undoing.value}
+          amount={sumTransfer(entries, undoing.value)}
+          onClose={close}
+        />
+      )}
+    </>
+  )
+}
+
+interface UndoProps {
+  readonly personId: string
+  readonly entry: CustomerEntry
+  readonly amount: number
+  readonly onClose: () => void
+}
+
+function UndoDialog({
+  personId,
+  entry: { currency, method, transferId = '' },
+  amount,
+  onClose,
+}: UndoProps): JSX.Element {
+  const { http } = useApp()
+  const sendOnce = useSendOnce()
+  const [reason, bounced] = [useSignal(''), useSignal(false)]
+  async function undo(): Promise<void> {
+    const why = {
+      reason: reason.value.trim() || (bounced.value ? t`Bounced` : t`Keyed by mistake`),
+      bounced: bounced.value,
+    }
+    await sendOnce(why, (key) => undoTransfer(http, personId, transferId, why, key))
+    onClose()
+  }
+  return (
+    <Dialog title={method === 'set_off' ? t`Set-off` : t`Payment`} onClose={onClose}>
+      <Form submit={t`Undo`} onSubmit={undo}>
+        <p>{t`This takes back all ${money(amount, currency)}, in every sale that it reached.`}</p>
+        {method !== 'cash' && method !== 'set_off' && (
+          <Checkbox label={t`The bank returned it`} checked={bounced} />
+        )}
+        <TextField label={t`Reason`} name="reason" value={reason} maxLength={invoiceTextLengthMax} optional />
+      </Form>
+    </Dialog>
+  )
+}
