@@ -14,6 +14,7 @@ import { Rereading } from '../base/rereading.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { ActionButton } from '../base/ui/form.tsx'
+import { DebtWarning } from '../office/customers/debt-warning.tsx'
 
 /** More are shown once some of these are decided. */
 const shownCount = 20
@@ -47,10 +48,11 @@ export function WaitingPaddles({ saleId }: { readonly saleId: SaleId }): JSX.Ele
     <section class="panel" aria-label={t`Paddle requests`}>
       <h2>{t`Paddle requests`}</h2>
       <ul class="desk-waiting">
-        {waiting.value.slice(0, shownCount).map(({ bidderId, name = bidderId, paddle }) => (
+        {waiting.value.slice(0, shownCount).map(({ bidderId, name = bidderId, otherDebts, paddle }) => (
           <li key={paddle}>
             <span>
               <strong>{paddle}</strong> <bdi>{name}</bdi>
+              <DebtWarning personId={bidderId} debts={otherDebts} />
             </span>
             <ActionButton
               label={t`Approve`}

@@ -14,6 +14,7 @@ import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { RemovalForm } from '../desk/remove-bids.tsx'
 import { describeSavedCard } from '../invoices/words.ts'
 import { useAreCardsOn } from './cards/state.ts'
+import { confirmDespiteDebts, DebtWarning } from './customers/debt-warning.tsx'
 import { LinkDialog, UnlinkDialog } from './links/link-dialog.tsx'
 import { changePaddle, type PaddleStatus, paddleStatusWords } from './paddle-changes.ts'
 import { Contact, Name, Panel } from './parts.tsx'
@@ -23,7 +24,8 @@ import { Table } from './table.tsx'
 const holderOf = ({ name, bidderId }: PaddleBody): string => name ?? bidderId
 
 export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element {
-  const { http } = useApp()
+  const app = useApp()
+  const { http } = app
   const { currency, id } = sale
   const hasCards = useAreCardsOn()
   const limited = useSignal<PaddleBody | undefined>(undefined)
@@ -42,7 +44,10 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
       <ActionButton class="button button-small" label={label} about={holderOf(paddle)} onPress={onPress} />
     )
     const decision = (label: string, status: PaddleStatus): JSX.Element =>
-      button(label, () => changePaddle(http, sale, paddle, { status }).then(list.reload))
+      button(label, async () => {
+        if (status !== 'approved' || (await confirmDespiteDebts(app, paddle.otherDebts, t`Approve anyway`)))
+          await changePaddle(http, sale, paddle, { status }).then(list.reload)
+      })
     return (
       <div class="actions">
         {paddle.status === 'approved' ? decision(t`Block`, 'blocked') : decision(t`Approve`, 'approved')}
@@ -83,6 +88,10 @@ export function PaddlesPanel({ sale }: { readonly sale: SaleBody }): JSX.Element
               [t`Name`, (paddle) => <Name name={holderOf(paddle)} />],
               [t`Contact`, ({ email, phone }) => <Contact email={email} phone={phone} />],
               [t`Status`, ({ status }) => paddleStatusWords[status]],
+              paddles.some(({ otherDebts }) => otherDebts) && [
+                t`Debts`,
+                ({ bidderId, otherDebts }) => <DebtWarning personId={bidderId} debts={otherDebts} />,
+              ],
               hasCards && [t`Saved card`, ({ card }) => (card ? describeSavedCard(card) : t`No card`)],
               [t`Bidding limit`, ({ limit }) => limit !== undefined && money(limit, currency), 'end'],
               [

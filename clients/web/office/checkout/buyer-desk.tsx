@@ -26,6 +26,7 @@ import { describeLine, formatSigned } from '../../invoices/words.ts'
 import { CardWarnings } from '../cards/charges.tsx'
 import { PayCodeDialog } from '../cards/pay-code.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
+import { confirmDespiteDebts, DebtWarning } from '../customers/debt-warning.tsx'
 import { CappedWarning } from '../parts.tsx'
 import { CorrectPaymentButton } from './correct-payment.tsx'
 import { ExtraLineDialog } from './extra-line.tsx'
@@ -63,6 +64,7 @@ export function BuyerDesk(props: BuyerDeskProps): JSX.Element {
           <p class="office-warning">{t`This buyer has bids on lots that are still open. Later wins go on a further invoice.`}</p>
         )}
         <CappedWarning {...buyer} />
+        <DebtWarning personId={buyer.bidderId} debts={buyer.otherDebts} />
         <Balance balance={buyer.balance} currency={currency} />
         {buyer.invoices.map((invoice) => (
           <CardWarnings key={invoice.id} invoice={invoice} />
@@ -90,7 +92,7 @@ interface Unconfirmed {
 function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): JSX.Element {
   const app = useApp()
   const { http } = app
-  const collects = useSignal(true)
+  const collects = useSignal(buyer.otherDebts === undefined)
   const refusal = useSignal('')
   const hasCards = useAreCardsOn()
   const toScan = useSignal<readonly InvoiceBody[]>([])
@@ -143,6 +145,7 @@ function Payment({ saleId, currency, buyer, reload, onPaid }: BuyerDeskProps): J
   async function handOver(): Promise<void> {
     const question = t`This buyer still owes ${money(Math.max(0, buyer.balance), currency)}. Hand over the lots anyway?`
     if (buyer.balance > 0 && !(await app.ask(question, t`Mark collected`))) return
+    if (!(await confirmDespiteDebts(app, buyer.otherDebts, t`Hand over anyway`))) return
     await collectAll(http, await issue())
     await reload()
   }

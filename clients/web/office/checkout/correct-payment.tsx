@@ -10,6 +10,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { ActionButton, Checkbox, FieldError, Form, TextField } from '../../base/ui/form.tsx'
 import { describePayment, undoWords } from '../../invoices/words.ts'
+import { AccountLink } from '../customers/debt-warning.tsx'
 import { SelectField } from '../parts.tsx'
 import { nameBuyer } from './take-payment.ts'
 import { useSendOnce } from './use-send-once.ts'
@@ -27,6 +28,8 @@ export function CorrectPaymentButton(props: CorrectionProps): JSX.Element | null
   const isOpen = useSignal(false)
   if (payment.undone || payment.provider || payment.method === 'credit' || payment.method === 'deposit')
     return null
+  if (payment.method === 'set_off')
+    return <AccountLink personId={invoice.bidderId}>{t`Open account`}</AccountLink>
   function close(): void {
     isOpen.value = false
     onDone()

@@ -49,7 +49,7 @@ export function TillPanel({ saleId }: { readonly saleId: string }): JSX.Element 
 type Row = TillBody['cashiers'][number]
 
 function Takings({ till }: { readonly till: TillBody }): JSX.Element {
-  const { cashiers, currency, refunded } = till
+  const { cashiers, currency, paidOut, refunded } = till
   const all: readonly Row[] = cashiers.length > 1 ? [{ ...till, byName: t`All cashiers` }] : []
   return (
     <>
@@ -72,6 +72,9 @@ function Takings({ till }: { readonly till: TillBody }): JSX.Element {
           [t`Total`, ({ net }) => <strong>{formatSigned(net, currency)}</strong>, 'end'],
         ]}
       />
+      {paidOut !== undefined && (
+        <p class="hint">{t`Cash payouts to consignors of ${formatSigned(paidOut, currency)} have been deducted.`}</p>
+      )}
       {refunded > 0 && (
         <p class="hint">{t`Refunds of ${formatSigned(refunded, currency)} have been deducted.`}</p>
       )}

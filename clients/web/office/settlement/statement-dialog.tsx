@@ -22,6 +22,7 @@ import { formatSigned, methodWords } from '../../invoices/words.ts'
 import { Section } from '../catalogue/form-parts.tsx'
 import { formatAmountField, readPercent } from '../catalogue/typed-values.ts'
 import { useSendOnce } from '../checkout/use-send-once.ts'
+import { AccountLink, confirmDespiteDebts, DebtWarning } from '../customers/debt-warning.tsx'
 import { Permitted } from '../jobs/permissions.tsx'
 import { Name, SelectField } from '../parts.tsx'
 import { Table } from '../table.tsx'
@@ -226,16 +227,19 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
             ],
             [
               t`Actions`,
-              (payout) => (
-                <Permitted to="payouts.record">
-                  <ActionButton
-                    class="button button-small"
-                    label={t`Undo`}
-                    about={formatSigned(payout.amount, currency)}
-                    onPress={() => undo(payout)}
-                  />
-                </Permitted>
-              ),
+              (payout) =>
+                payout.method === 'set_off' ? (
+                  <AccountLink personId={consignorId}>{t`Open account`}</AccountLink>
+                ) : (
+                  <Permitted to="payouts.record">
+                    <ActionButton
+                      class="button button-small"
+                      label={t`Undo`}
+                      about={formatSigned(payout.amount, currency)}
+                      onPress={() => undo(payout)}
+                    />
+                  </Permitted>
+                ),
               'end',
             ],
           ]}
@@ -247,6 +251,7 @@ function Payouts({ statement, onChanged }: StatementProps): JSX.Element {
       {balance < 0 && (
         <p class="office-warning">{t`This consignor owes you ${formatSigned(-balance, currency)}.`}</p>
       )}
+      <DebtWarning personId={consignorId} debts={statement.otherDebts} />
       {balance !== 0 && (
         <Permitted to="payouts.record">
           <PayoutForm key={balance} statement={statement} onChanged={onChanged} />
@@ -272,6 +277,7 @@ function PayoutForm({ statement, onChanged }: StatementProps): JSX.Element {
     }
     if (payout.amount > Math.abs(balance))
       throw new FieldError('payout', t`Enter at most ${formatSigned(Math.abs(balance), currency)}.`)
+    if (balance > 0 && !(await confirmDespiteDebts(app, statement.otherDebts, t`Record it anyway`))) return
     const again = statement.payouts.some((one) => one.reference === payout.reference)
     if (
       again &&
