@@ -2,6 +2,7 @@
  * The running auctions in which the reader has bid, with their standing. They are read once per socket, and then follow
  * the session's frames. Anything unusual, such as a correction, has them read again.
  */
+import { isShownHere } from '../base/rehearsal.ts'
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionsBody } from '../../../protocol/http-answers.ts'
@@ -110,7 +111,7 @@ export class RunningBids {
     const changes = this.#changes
     const pages = await allPages<string, AuctionsBody>((query) => this.#app.http.ownBids(query))
     const before = this.auctions.peek()
-    const read = pages.flatMap(({ auctions }) => auctions)
+    const read = pages.flatMap(({ auctions }) => auctions.filter(({ id }) => isShownHere(id)))
     if (changes !== this.#changes || read.some(({ id, seq }) => seq < (before.get(id)?.seq ?? 0)))
       this.#reading.request()
     this.auctions.value = new Map(

@@ -1,4 +1,5 @@
 /** Gives a component the reader's bids: the running auctions with the reader's standing, and the results of the others. */
+import { isShownHere } from '../base/rehearsal.ts'
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
@@ -44,7 +45,8 @@ export function useOwnBids(): OwnBidsLoad {
       try {
         while (isDue && !hasLeft) {
           isDue = false
-          const { auctions } = await app.http.ownBids({ limit: runningMax })
+          const page = await app.http.ownBids({ limit: runningMax })
+          const auctions = page.auctions.filter(({ id }) => isShownHere(id))
           const ids = new Set(auctions.map(({ id }) => id))
           const results = [...own.results.values()].filter(({ auctionId }) => !ids.has(auctionId)).reverse()
           state.value = { data: { running: auctions.toSorted(byRelevance), results } }

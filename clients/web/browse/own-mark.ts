@@ -1,4 +1,5 @@
 /** Pure functions that give the reader's standing in each auction of a list. */
+import { isShownHere } from '../base/rehearsal.ts'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
@@ -53,6 +54,7 @@ export function noteResult(results: Map<AuctionId, OwnResult>, event: StreamEven
   if (event.type === 'leading') results.delete(event.auctionId)
   if (event.type !== 'outbid' && event.type !== 'won' && event.type !== 'lost') return
   const { auctionId, price, serverTime: atMs, type: status } = event
+  if (!isShownHere(auctionId)) return
   // Deleting first moves the entry to the end, which keeps the map in order of the latest event.
   results.delete(auctionId)
   results.set(auctionId, { auctionId, status, price, atMs })

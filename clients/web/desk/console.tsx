@@ -4,6 +4,7 @@
  *     picture, estimate, reserve   │   current bid, entry, keys   │   paddle requests, next lots
  */
 
+import { SecondOneButton } from '../office/copies/second-one.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
@@ -130,6 +131,15 @@ function CurrentLot({
         </div>
         <div class="desk-more">
           <RemoveBidsButton key={lot.id} class="button button-small" saleId={sale.id} lot={lot} />
+          {shown.status === 'sold' && (
+            <SecondOneButton
+              key={`second ${lot.id}`}
+              sale={sale}
+              lot={numberOf(lot)}
+              isOnStage
+              onDone={results.reload}
+            />
+          )}
           {isRunning(lot) && lot.price !== null && (
             <ActionButton class="button button-small" label={t`Start the lot again`} onPress={restart} />
           )}

@@ -39,7 +39,7 @@ export function useResults(sale: SaleBody, rostrum: Rostrum, tab: string): Resul
       (lot) => isEnded(lot) && lot.status !== 'cancelled' && lot.format === 'english',
     )
     if (sale.mode === undefined || ended.length === 0) return new Map()
-    const purchases = await listPurchases(app, sale.id, true)
+    const purchases = (await listPurchases(app, sale.id, true)).filter(({ via }) => via !== 'second_one')
     // A live purchase takes the place of the cancelled ones.
     const byLot = new Map([...purchases, ...purchases.filter(isLive)].map((one) => [one.lot, one]))
     return new Map(

@@ -1,4 +1,5 @@
 /** The invoices and the open offers on a buyer's account page. Each panel is hidden while it is empty. */
+import { isShownHere } from '../base/rehearsal.ts'
 import type { JSX } from 'preact'
 import type { InvoiceBody, InvoicesBody } from '../../../protocol/billing/invoices.ts'
 import type { PurchaseOffer } from '../../../protocol/billing/resale.ts'
@@ -24,9 +25,9 @@ export function InvoicesAndOffers({ buyerId }: { readonly buyerId: string }): JS
       allPages<string, InvoicesBody>(({ after }) => listBuyerInvoices(http, buyerId, after ? { after } : {})),
     ])
     const invoices = pages
-      .flatMap((page) => page.invoices)
+      .flatMap((page) => page.invoices.filter(({ id }) => isShownHere(id)))
       .sort((a, b) => Number(b.balance !== 0) - Number(a.balance !== 0) || b.issuedAt - a.issuedAt)
-    return { offers: offers.filter(({ status }) => status === 'open'), invoices }
+    return { offers: offers.filter(({ id, status }) => status === 'open' && isShownHere(id)), invoices }
   })
   return (
     <Loaded from={load}>
@@ -80,7 +81,13 @@ export function OfferPanel({ offer, onAnswered }: OfferProps): JSX.Element {
   const { currency, id, kind, price, quantity, total } = offer
   return (
     <OfferView
-      heading={kind === 'second_chance' ? t`Second-chance offer` : t`Offer after the sale`}
+      heading={
+        {
+          second_chance: t`Second-chance offer`,
+          after_sale: t`Offer after the sale`,
+          second_one: t`A second one is available`,
+        }[kind]
+      }
       offer={offer}
       quantity={quantity}
       note={total !== price && t`The price is ${money(price, currency)} before charges and tax.`}

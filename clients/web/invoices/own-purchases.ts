@@ -1,5 +1,6 @@
 /** Reads the signed-in buyer's purchases, and tells them apart from the results of auctions, which corrections leave alone. */
 
+import { isShownHere } from '../base/rehearsal.ts'
 import { groupBy } from 'es-toolkit'
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
@@ -33,7 +34,7 @@ export async function readOwnPurchases(app: App, auctionId?: string): Promise<re
       app.http.get(`${path}/purchases`, { ...page, include: 'void' }),
     )
     return pages
-      .flatMap(({ purchases }) => purchases)
+      .flatMap(({ purchases }) => purchases.filter(({ id }) => isShownHere(id)))
       .filter(({ bidderId, sharedWith = [] }) => [bidderId, ...sharedWith].some((id) => id === buyerId))
   } catch (error) {
     // 404: the reader bought nothing there. 503: an upgraded server is still deriving earlier purchases.

@@ -3,8 +3,11 @@ import type { SaleBody, SalesBody } from '../../../protocol/sale-answers.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 
-/** Returns the sales in the reverse of the server's order, so that new ones tend to come first. */
+/** Returns the sales newest first. */
 export async function loadHeldSales({ http }: App): Promise<readonly SaleBody[]> {
   const pages = await allPages<string, SalesBody>((query) => http.get('/sales', { ...query, staffed: true }))
-  return pages.flatMap(({ sales }) => sales).reverse()
+  return pages
+    .flatMap(({ sales }) => sales)
+    .reverse()
+    .sort((one, other) => (other.createdAt ?? 0) - (one.createdAt ?? 0))
 }

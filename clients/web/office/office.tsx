@@ -1,5 +1,6 @@
 /** The back office's pages. They hide what a role cannot use; the server decides what is allowed. */
 
+import { isPractice } from '../../../protocol/practice.ts'
 import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { usesOffice } from '../base/identity.ts'
@@ -114,7 +115,7 @@ export function Office({ route }: { readonly route: Route }): JSX.Element {
         {methods.data && !featuresOff.includes('invoices') && pageName(route) !== 'payments' && (
           <ProblemsNotice />
         )}
-        <CardsOn.Provider value={methods.data?.cards === true}>
+        <CardsOn.Provider value={methods.data?.cards === true && !('id' in route && isPractice(route.id))}>
           {isPageOff ? <PageHead title={titles[pageName(route)] ?? ''} /> : <Page route={route} />}
         </CardsOn.Provider>
       </FeaturesOff.Provider>

@@ -1,4 +1,5 @@
 /** Fills the regions of index.html: the masthead, the page, the toasts and the footer. */
+import { followRehearsal } from '../base/rehearsal.ts'
 import { type ComponentChildren, type JSX, render } from 'preact'
 import { useErrorBoundary } from 'preact/hooks'
 import type { App } from '../base/app.ts'
@@ -33,6 +34,7 @@ export function showPage(app: App, route: Route): void {
   leavePage()
   const turn = visit
   pageTitle.value = ''
+  const isPractice = followRehearsal(route)
   fill('masthead', <Masthead app={app} route={route} />)
   fill('main', <Waiting />)
   loadPage(app, route).then(
@@ -42,6 +44,7 @@ export function showPage(app: App, route: Route): void {
         fill(
           'main',
           <AppContext.Provider value={app}>
+            {isPractice && <p class="practice-mark">{t`Practice sale: nothing is really sold.`}</p>}
             <Guarded>{page}</Guarded>
           </AppContext.Provider>,
         )

@@ -91,7 +91,9 @@ test('COPY1: a copy has every setting and appeal, its times move together, and a
   expect((await must(`/sales/${next}/giving`)).appeals).toMatchObject([{ title: 'A roof' }])
   await must(`/sales/${next}/publish`, {})
   expect(await must(`/auctions/${next}:4`)).toMatchObject({ section: 'wine', closesAt: later })
-  expect((await ask(`/sales/${id}/copy`, { title: 'Next', closesAt: 1 })).body['detail']).toContain('future')
+  expect(
+    (await ask(`/sales/${id}/copy`, { title: 'Next', closesAt: Date.now() - 1 })).body['detail'],
+  ).toContain('future')
 })
 
 test('COPY2: approved bidders keep their numbers and limits, and erased or refused ones are left out', async () => {
@@ -119,7 +121,7 @@ test('COPY3: a rehearsal is unlisted, counts nowhere, and can be deleted while i
   expect(await isListed(id)).toEqual([false, false])
   expect(await readStatuses(real)).toEqual(['unsold', 'unsold'])
   for (const path of ['/streams/sales?after=0', '/exports/bids', '/exports/sales']) {
-    const text = JSON.stringify(await must(path, undefined, house.operatorToken))
+    const text = JSON.stringify(await must(path, undefined, await house.tokenFor('aud', 'auditor')))
     expect([text.includes(real), text.includes(id)], path).toEqual([true, false])
   }
   expect((await ask(`/sales/${real}/unsold/move`, { to: id })).body['detail']).toContain('practice')

@@ -1,5 +1,6 @@
 /** The forms that create and edit a sale. */
 
+import { useUsualRates } from '../copies/usual-rates.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { noCharges } from '../../../../protocol/charges.ts'
@@ -85,6 +86,7 @@ export function NewSaleForm({ zone, title = '', onCreated }: NewSaleProps): JSX.
   const chosenKind = useSignal<SaleKind>('silent')
   const kind = hasKinds ? chosenKind.value : 'timed'
   const upload: Upload = useSignal(undefined)
+  const usual = useUsualRates(zone)
   const edits = useEdits<SaleValues>({
     ...formatSale(newSale, zone),
     ...kindDefaults[kind],
@@ -92,6 +94,7 @@ export function NewSaleForm({ zone, title = '', onCreated }: NewSaleProps): JSX.
     title,
     currency: organisation.value?.currency ?? newSale.currency,
     closesAt: suggestClosing(app.session.serverNowMs(), zone),
+    ...usual.values,
   })
   async function create(): Promise<void> {
     await upload.value
@@ -118,6 +121,7 @@ export function NewSaleForm({ zone, title = '', onCreated }: NewSaleProps): JSX.
           : t`Until the upgrade is finished, a new sale is public immediately and cannot be edited. You choose the times when you add its lots.`}
       </p>
       {hasKinds && <KindChoice kind={chosenKind} isLocked={false} />}
+      {usual.field}
       <SaleFields sale={newSale} edits={edits} upload={upload} hasBids={false} canChooseClerks />
     </Form>
   )

@@ -1,5 +1,6 @@
 /** A sale's page in the office: its details, lots, import, paddles and results. */
 
+import { SaleCopyActions } from '../copies/sale-actions.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
@@ -132,6 +133,7 @@ function Sale({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
         </p>
         <Schedule catalogue={catalogue} zone={zone} />
         {!sale.draft && <TimeControls catalogue={catalogue} zone={zone} reload={reload} />}
+        {!onlyLots && <SaleCopyActions catalogue={catalogue} zone={zone} reload={reload} />}
       </div>
       <SectionsPanel catalogue={catalogue} zone={zone} reload={reload} />
       <LotsPanel catalogue={catalogue} zone={zone} reload={reload} onAdd={open('add')} onEdit={edit} />

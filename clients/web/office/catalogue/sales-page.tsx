@@ -25,6 +25,9 @@ export async function loadDefaultZone({ http, identity }: App): Promise<string> 
 }
 
 export function SaleBadge({ sale }: { readonly sale: SaleBody }): JSX.Element {
+  if (sale.practice)
+    return <span class="pill pill-draft">{sale.draft ? t`Practice draft` : t`Practice`}</span>
+  if (sale.hidden) return <span class="pill pill-quiet">{t`Hidden from lists`}</span>
   return <span class={sale.draft ? 'pill pill-draft' : 'pill'}>{sale.draft ? t`Draft` : t`Published`}</span>
 }
 

@@ -1,4 +1,5 @@
 /** The dialogs that change purchases: a correction, a cancellation, a winner who does not pay, and joining two paddles. */
+import { SecondOne } from '../copies/second-one.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
@@ -55,10 +56,11 @@ export function PurchaseDialog(props: PurchaseProps): JSX.Element {
           ['value', t`Correct the fair market value`],
           ['underbidder', t`Offer it to the underbidder`],
           ...(lot ? [['relist', t`Relist the lot`] as const] : []),
+          ['second', t`Sell a second one`],
           ['cancel', t`Cancel the purchase`],
         ]}
       />
-      {invoice && action.value !== 'value' && (
+      {invoice && action.value !== 'value' && action.value !== 'second' && (
         <p class="office-warning">
           {invoice.paid > invoice.refunded
             ? t`The buyer has paid ${money(invoice.paid - invoice.refunded, currency)} on invoice ${invoice.number}. This lot gets a credit note, and a refund may then be due.`
@@ -71,6 +73,7 @@ export function PurchaseDialog(props: PurchaseProps): JSX.Element {
       {action.value === 'relist' && lot && (
         <RelistForm catalogue={catalogue} lot={lot} replaces={purchase.id} onDone={onClose} />
       )}
+      {action.value === 'second' && <SecondOne sale={catalogue.sale} lot={purchase.lot} onDone={onClose} />}
       {action.value === 'cancel' && <CancelForm {...props} />}
     </Dialog>
   )

@@ -1,4 +1,5 @@
 /** The results of a sale: who bought each lot and whether they have paid, the unsold lots, and the offers. */
+import { SecondOneButton } from '../copies/second-one.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PurchaseOffersBody } from '../../../../protocol/billing/resale.ts'
@@ -82,17 +83,13 @@ export function SaleResults({ catalogue, zone, reload }: ResultsProps): JSX.Elem
         </Kept>
         <div class="actions">
           <ActionButton label={t`Refresh`} about={t`Results`} onPress={refresh} />
+          {results.data?.some(isLive) && <SecondOneButton sale={sale} onDone={close} />}
           {hasInvoices && <ActionButton label={t`Join two paddles`} onPress={openJoin} />}
         </div>
       </Panel>
       {hasInvoices && results.data && (
         <>
-          <UnsoldPanel
-            catalogue={catalogue}
-            purchases={results.data}
-            relisted={offers.data?.relisted}
-            onChanged={refresh}
-          />
+          <UnsoldPanel catalogue={catalogue} purchases={results.data} zone={zone} onChanged={refresh} />
           <Kept from={offers}>
             {(body) => <OffersPanel offers={body.offers} zone={zone} onChanged={refresh} />}
           </Kept>

@@ -21,6 +21,7 @@ export const viaWords: Readonly<Record<string, string>> = {
   correction: t`Corrected`,
   second_chance: t`Second chance`,
   after_sale: t`Sold after the sale`,
+  second_one: t`Second one`,
   paper: t`From paper`,
 }
 

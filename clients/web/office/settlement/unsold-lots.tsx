@@ -1,4 +1,7 @@
 /** The lots of a sale that ended without a buyer, and the offers that staff have made. */
+import { useLoad } from '../../base/ui/load.tsx'
+import { listUnsoldLots } from '../../../core/copies.ts'
+import { DisposeButtons, GoneLotsPanel } from '../copies/unsold-actions.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PurchaseOffer } from '../../../../protocol/billing/resale.ts'
@@ -13,8 +16,8 @@ import { formatMoment } from '../catalogue/typed-values.ts'
 import { Name, Panel } from '../parts.tsx'
 import { Table } from '../table.tsx'
 import { AfterSaleForm, RelistForm, SecondChanceForm } from './offer-forms.tsx'
-import { LotName, RowButton } from './parts.tsx'
-import { isLive, isRecorded, type Purchase } from './results.ts'
+import { Kept, LotName, RowButton } from './parts.tsx'
+import { isRecorded, type Purchase } from './results.ts'
 
 /** A shorter list needs no search field. */
 const searchFrom = 10
@@ -22,23 +25,44 @@ const searchFrom = 10
 interface UnsoldProps {
   readonly catalogue: Catalogue
   readonly purchases: readonly Purchase[]
-  /** The ids of lots that are on sale again under another number. */
-  readonly relisted: readonly string[] | undefined
+  readonly zone: string
   onChanged(): Promise<void>
 }
 
 type Action = 'offer' | 'underbidder' | 'relist'
 
-export function UnsoldPanel({ catalogue, purchases, relisted, onChanged }: UnsoldProps): JSX.Element | null {
+export function UnsoldPanel(props: UnsoldProps): JSX.Element {
+  const { http } = useApp()
+  const { catalogue, purchases, zone, onChanged } = props
+  const left = useLoad(() => listUnsoldLots(http, catalogue.sale.id), [purchases])
+  return (
+    <Kept from={left}>
+      {({ lots }) => {
+        const gone = lots.filter(({ at }) => at !== undefined)
+        const numbers = new Set(lots.flatMap(({ lot, status }) => (status === 'unsold' ? [lot] : [])))
+        return (
+          <>
+            <UnsoldLots {...props} unsold={catalogue.lots.filter(({ terms }) => numbers.has(terms.lot))} />
+            {gone.length > 0 && (
+              <GoneLotsPanel sale={catalogue.sale} gone={gone} zone={zone} onChanged={onChanged} />
+            )}
+          </>
+        )
+      }}
+    </Kept>
+  )
+}
+
+function UnsoldLots({
+  catalogue,
+  purchases,
+  unsold,
+  onChanged,
+}: UnsoldProps & { readonly unsold: readonly Lot[] }): JSX.Element | null {
   const { currency } = catalogue.sale
   const search = useSignal('')
   const chosen = useSignal<{ readonly lot: Lot; readonly action: Action } | undefined>(undefined)
-  const sold = new Set(purchases.filter(isLive).map(({ lot }) => lot))
   const cancelled = new Map(purchases.filter(isRecorded).map((one) => [one.lot, one]))
-  const unsold = catalogue.lots.filter(
-    ({ terms: { lot, status }, view }) =>
-      (status === 'passed' || status === 'sold') && !sold.has(lot) && !relisted?.includes(view.id),
-  )
   if (unsold.length === 0 && chosen.value === undefined) return null
   const text = unsold.length < searchFrom ? '' : search.value.trim().toUpperCase()
   const found = unsold.filter(({ terms }) => terms.lot === text || terms.title.toUpperCase().includes(text))
@@ -62,6 +86,16 @@ export function UnsoldPanel({ catalogue, purchases, relisted, onChanged }: Unsol
       {unsold.length >= searchFrom && (
         <TextField label={t`Search unsold lots`} name="unsold-search" type="search" value={search} />
       )}
+      {found.length > 1 && (
+        <div class="actions">
+          <DisposeButtons
+            sale={catalogue.sale}
+            lots={found.map(({ terms }) => terms.lot)}
+            isAll
+            onChanged={onChanged}
+          />
+        </div>
+      )}
       <Table
         rows={found}
         keyOf={({ terms }) => terms.lot}
@@ -81,6 +115,7 @@ export function UnsoldPanel({ catalogue, purchases, relisted, onChanged }: Unsol
                 {cancelled.has(one.terms.lot) && button(t`Underbidder`, one, 'underbidder')}
                 {button(t`Sell or offer`, one, 'offer')}
                 {button(t`Relist`, one, 'relist')}
+                <DisposeButtons sale={catalogue.sale} lots={[one.terms.lot]} onChanged={onChanged} />
               </div>
             ),
             'end',

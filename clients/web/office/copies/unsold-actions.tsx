@@ -1,0 +1,175 @@
+/** The controls that move unsold lots to another sale or return them to their owners, and the list of lots that have left. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { UnsoldLotsBody } from '../../../../protocol/copies.ts'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { markLots, moveLots } from '../../../core/copies.ts'
+import { hashOf } from '../../base/route.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Dialog } from '../../base/ui/dialog.tsx'
+import { ActionButton, FieldError, Form } from '../../base/ui/form.tsx'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { useCreateOnce } from '../catalogue/edits.ts'
+import { formatMoment } from '../catalogue/typed-values.ts'
+import { loadHeldSales } from '../held-sales.ts'
+import { Panel, SelectField } from '../parts.tsx'
+import { LotName, RowButton } from '../settlement/parts.tsx'
+import { Table } from '../table.tsx'
+import { useIsFeatureOn } from '../upgrade-notice.tsx'
+import { reportSkipped, useLotChanges } from './lot-changes.tsx'
+
+interface LotsProps {
+  readonly sale: SaleBody
+  readonly lots: readonly string[]
+  /** The buttons are for the whole list, not for one of its rows. */
+  readonly isAll?: boolean
+  onChanged(): Promise<void>
+}
+
+const nameRow = ({ isAll, lots: [lot = ''] }: LotsProps) => (isAll ? {} : { about: t`lot ${lot}` })
+
+function MarkButton(
+  props: LotsProps & {
+    readonly action: 'return' | 'restore'
+    readonly label: string
+    readonly question?: string
+  },
+): JSX.Element {
+  const app = useApp()
+  const { action, label, lots, onChanged, question, sale } = props
+  async function mark(): Promise<void> {
+    if (question !== undefined && !(await app.ask(question, t`Bring back`))) return
+    reportSkipped(app, await markLots(app.http, sale.id, action, lots).finally(onChanged))
+  }
+  return <ActionButton class="button button-small" label={label} {...nameRow(props)} onPress={mark} />
+}
+
+export function DisposeButtons(props: LotsProps): JSX.Element | null {
+  const { isAll, lots, onChanged, sale } = props
+  const isOpen = useSignal(false)
+  if (!useIsFeatureOn('customer_accounts')) return null
+  function close(): Promise<void> {
+    isOpen.value = false
+    return onChanged()
+  }
+  return (
+    <>
+      {!sale.practice && (
+        <RowButton
+          label={isAll ? t`Move all ${lots.length} to another sale` : t`Move`}
+          {...nameRow(props)}
+          onPress={() => {
+            isOpen.value = true
+          }}
+        />
+      )}
+      <MarkButton
+        {...props}
+        action="return"
+        label={isAll ? t`Return all ${lots.length} to their owners` : t`Return to owner`}
+      />
+      {isOpen.value && (
+        <Dialog title={t`Move to another sale`} onClose={close}>
+          <MoveForm {...props} onChanged={close} />
+        </Dialog>
+      )}
+    </>
+  )
+}
+
+function MoveForm({ sale, lots, onChanged }: LotsProps): JSX.Element {
+  const app = useApp()
+  const sendOnce = useCreateOnce()
+  const to = useSignal('')
+  const changes = useLotChanges()
+  const targets = useLoad(async () =>
+    (await loadHeldSales(app)).filter(
+      (one) =>
+        one.id !== sale.id &&
+        one.currency === sale.currency &&
+        !one.practice &&
+        !one.hidden &&
+        one.permissions?.includes('lots.edit'),
+    ),
+  )
+  async function move(): Promise<void> {
+    const target = targets.data?.find(({ id }) => id === to.value)
+    if (target === undefined) throw new FieldError('to', t`Choose the sale that gets the lots.`)
+    const request = { to: target.id, lots: [...lots], ...changes.read() }
+    const result = await sendOnce(request, (key) => moveLots(app.http, sale.id, request, key))
+    if (result.changed > 0) app.say(t`Lots moved: ${result.changed}.`, 'good')
+    reportSkipped(app, result)
+    await onChanged()
+  }
+  return (
+    <Loaded from={targets}>
+      {(sales) =>
+        sales.length === 0 ? (
+          <p>{t`There is no other sale in this currency. Use “Copy this sale” to start one with the unsold lots.`}</p>
+        ) : (
+          <Form submit={t`Move the lots`} onSubmit={move}>
+            <p>{t`The lots keep their photos and private fields, and this sale can no longer sell them. A published sale shows them immediately.`}</p>
+            <SelectField
+              label={t`Move to`}
+              name="to"
+              value={to}
+              options={[['', ''], ...sales.map(({ id, title }) => [id, title] as const)]}
+            />
+            {changes.fields}
+          </Form>
+        )
+      }
+    </Loaded>
+  )
+}
+
+export function GoneLotsPanel({
+  gone,
+  zone,
+  ...props
+}: Pick<LotsProps, 'sale' | 'onChanged'> & {
+  readonly gone: UnsoldLotsBody['lots']
+  readonly zone: string
+}): JSX.Element {
+  const app = useApp()
+  const sales = useLoad(() => loadHeldSales(app), [gone.length]).data
+  const button = (lots: typeof gone, isAll: boolean): JSX.Element => (
+    <MarkButton
+      {...props}
+      {...(lots.some(({ movedTo }) => movedTo) && {
+        question: t`A moved lot is taken out of the other sale, and changes made to it there are lost.`,
+      })}
+      lots={lots.map(({ lot }) => lot)}
+      isAll={isAll}
+      action="restore"
+      label={isAll ? t`Bring all back` : t`Bring back`}
+    />
+  )
+  return (
+    <Panel title={t`Moved and returned lots`}>
+      <Table
+        rows={gone}
+        keyOf={({ lot }) => lot}
+        empty=""
+        columns={[
+          [t`Lot`, (one) => <LotName {...one} />],
+          [
+            t`Went to`,
+            ({ movedTo: id }) =>
+              id === undefined ? (
+                t`Its owner`
+              ) : (
+                <a href={hashOf({ page: 'manage', id })}>
+                  {sales?.find((one) => one.id === id)?.title ?? t`Another sale`}
+                </a>
+              ),
+          ],
+          [t`Date`, ({ at = 0 }) => formatMoment(at, zone)],
+          [t`Actions`, (one) => button([one], false), 'end'],
+        ]}
+      />
+      {gone.length > 1 && <div class="actions">{button(gone, true)}</div>}
+    </Panel>
+  )
+}

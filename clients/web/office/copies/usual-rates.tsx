@@ -1,0 +1,65 @@
+/** Gives the form for a new sale the rates and conditions of an earlier one. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { Loaded, useLoad } from '../../base/ui/load.tsx'
+import { formatSale, type SaleValues } from '../catalogue/sale-values.ts'
+import { loadHeldSales } from '../held-sales.ts'
+import { SelectField } from '../parts.tsx'
+
+const taken: readonly (keyof SaleValues)[] = [
+  'currency',
+  'premium',
+  'tiers',
+  'fee',
+  'tax',
+  'taxOn',
+  'classes',
+  'commissionTax',
+  'increments',
+  'conditions',
+]
+
+/** The default is the user's own latest published sale, or else the latest on which they work. */
+export function useUsualRates(zone: string): {
+  readonly values: Partial<SaleValues>
+  readonly field: JSX.Element
+} {
+  const app = useApp()
+  const sales =
+    useLoad(() => loadHeldSales(app)).data?.filter(({ draft, practice }) => !draft && !practice) ?? []
+  const chosenId = useSignal<string | undefined>(undefined)
+  const source =
+    chosenId.value === undefined
+      ? (sales.find(({ sellerId }) => sellerId === app.identity?.id) ?? sales[0])
+      : sales.find(({ id }) => id === chosenId.value)
+  // The list leaves out the conditions.
+  const full = useLoad(async () => (source ? await app.http.sale(source.id) : null), [source?.id])
+  const all = source && formatSale(full.data?.id === source.id ? full.data : source, zone)
+  const choice = {
+    get value(): string {
+      return source?.id ?? ''
+    },
+    set value(id: string) {
+      chosenId.value = id
+    },
+  }
+  return {
+    values: all ? Object.fromEntries(taken.map((name) => [name, all[name]])) : {},
+    field: (
+      <>
+        {sales.length > 0 && (
+          <SelectField
+            label={t`Take the rates from`}
+            name="rates-from"
+            value={choice}
+            hint={t`Its amounts, increments and conditions are filled in below.`}
+            options={[['', t`None`], ...sales.map(({ id, title }) => [id, title] as const)]}
+          />
+        )}
+        {full.error !== undefined && <Loaded from={full}>{() => null}</Loaded>}
+      </>
+    ),
+  }
+}
