@@ -75,6 +75,8 @@ const special: Readonly<Record<string, Describe>> = {
   createAuction: withBody(lotTerms),
   createLot: withBody(lotTerms),
   editAuction: withBody({ title: 'A watch' }),
+  announceSale: withBody({ text: 'Ten minutes left' }),
+  switchProjector: withBody({ screen: 'lot' }),
   extendSale: withBody({ byMs: 60_000 }),
   reopenSale: withBody({ forMs: 60_000, reason: 'Closed too early' }),
   async resumeSale(scene) {
