@@ -8,12 +8,14 @@
  *
  * Source: docs/reference/spec.md CARD1 to CARD3, CARD8.
  */
-import { isPractice } from '../../../../../protocol/practice.ts'
+
 import { payWithinMs } from '../../../../../protocol/billing/card-terms.ts'
 import { type SubjectId, timelineOf } from '../../../../../protocol/ids.ts'
 import { type Amount, addCapped } from '../../../../../protocol/money.ts'
+import { isPractice } from '../../../../../protocol/practice.ts'
 import type { ApplyContext, Reply } from '../../../domain.ts'
 import { queueMailEntry } from '../../buyers/mail.ts'
+import { listSharers } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { withAnyBook } from '../book-commands.ts'
 import { type Invoice, listPooledInvoices } from '../invoices/invoice.ts'
@@ -46,8 +48,14 @@ export function beginCharge(context: ApplyContext, command: BeginCharge): Reply 
   })
 }
 
+/** The invoices on one bill: those of the payer's party, as far as credit moves between them. */
+export const listBilledInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
+  listPooledInvoices(book, payerId).filter(({ issued }) =>
+    listSharers(book, payerId).includes(issued.payerId),
+  )
+
 const listOpenInvoices = (book: Book, payerId: SubjectId): Invoice[] =>
-  listPooledInvoices(book, payerId).filter(
+  listBilledInvoices(book, payerId).filter(
     ({ balance, issued }) => balance > 0 && issued.payeeId === undefined,
   )
 

@@ -165,7 +165,7 @@ export function cancelPledge(context: ApplyContext, book: Book, command: CancelP
   const pledge = givingOf(book).byId.get(id)
   const { byId, waiting } = heldPledgesOf(book)
   const held = pledge === undefined ? byId.get(id) : undefined
-  if (held !== undefined && (isStaff || held.payerId === by)) {
+  if (held !== undefined && (isStaff || listSharers(book, by).includes(held.payerId))) {
     if (waiting.has(id)) book.write(context, pledgeDeclined, { id, payerId: held.payerId, by })
     return { ok: true, type: 'done' }
   }

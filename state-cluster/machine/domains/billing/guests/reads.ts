@@ -4,12 +4,12 @@ import { count, flag, id, list, message, optional, record } from '../../../../..
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { readOfGroup } from '../../../read.ts'
 import { findPayerId, listSharers } from '../../links/shared-bills.ts'
-import { sumOpenInvoices } from '../cards/charge.ts'
+import { listBilledInvoices, sumOpenInvoices } from '../cards/charge.ts'
 import { givingOf } from '../giving/giving.ts'
 import { pledgeView, viewHeldPledge } from '../giving/reads.ts'
 import { bookId, ofBook } from '../ids.ts'
 import { accountView } from '../invoices/view.ts'
-import { viewAccount } from '../invoices/views.ts'
+import { viewAccount, viewInvoice } from '../invoices/views.ts'
 import { listArrivals } from './arrivals.ts'
 import { findUnpaidCover } from './card-fee.ts'
 import { heldPledgesOf } from './held-pledges.ts'
@@ -64,8 +64,9 @@ const ownBill = readOfGroup({
     if (book === undefined || account === undefined) return undefined
     const { appeals, donations = appeals.size > 0 || book.sale?.terms.mode === 'silent' } = givingOf(book)
     const unpaidCover = (paddle && findUnpaidCover(book, paddle.bidderId)?.total) ?? 0
+    const invoices = listBilledInvoices(book, account.bidderId).map((one) => viewInvoice(state, book, one))
     return {
-      account,
+      account: { ...account, invoices },
       unpaidCover,
       mayWinMore: paddle?.party.some(({ claimed }) => claimed > 0) === true,
       asksForGifts: donations,
