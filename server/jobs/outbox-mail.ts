@@ -54,6 +54,9 @@ export async function* prepareMail(
       !(await isRehearsingStaff(context.cluster, about, await facts.person(recipient)))
     )
       continue
+    // The list of invitations exists only with the feature `one_account`, and ends when the address changes.
+    const invited = kind === 'INVITATION' ? await facts.person(recipient) : undefined
+    const email = invited?.invitations && invited.email
     yield buildMailMessage(
       { timeline, groupId, position },
       {
