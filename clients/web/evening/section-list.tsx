@@ -1,4 +1,4 @@
-/** A sale's sections with their times: as a filter for guests, and as a timetable for the projector. */
+/** A sale's sections with their times: as a filter for guests, and as the next close on the projector. */
 import type { JSX } from 'preact'
 import type { SectionSummary } from '../../../protocol/browsing.ts'
 import type { SaleBody } from '../../../protocol/sale-answers.ts'
@@ -78,18 +78,15 @@ export function SectionFilter({ sale, summaries, chosen, choose }: SectionFilter
   )
 }
 
-/** The two sections that close next. */
-export function NextCloses({ sale }: { readonly sale: SaleBody }): JSX.Element {
-  const next = (usePushed('catalogue', sale.id)?.sections ?? [])
+/** The section that closes next. */
+export function NextClose({ sale }: { readonly sale: SaleBody }): JSX.Element | null {
+  const [summary] = (usePushed('catalogue', sale.id)?.sections ?? [])
     .filter(({ closesAt }) => closesAt !== undefined)
     .sort((one, other) => (one.closesAt ?? 0) - (other.closesAt ?? 0))
+  if (summary === undefined) return null
   return (
-    <>
-      {next.slice(0, 2).map((summary) => (
-        <p key={summary.id} class="section-next">
-          <bdi>{nameSection(sale, summary.id)}</bdi> <SectionTime sale={sale} summary={summary} />
-        </p>
-      ))}
-    </>
+    <p class="section-next">
+      <bdi>{nameSection(sale, summary.id)}</bdi> <SectionTime sale={sale} summary={summary} />
+    </p>
   )
 }

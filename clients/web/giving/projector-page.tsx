@@ -19,7 +19,7 @@ import { usePushed, useReloaded } from '../base/ui/use-pushed.ts'
 import { useTitle } from '../base/ui/use-title.ts'
 import { momentInWords } from '../base/words.ts'
 import { RoomPage } from '../desk/room-page.tsx'
-import { NextCloses } from '../evening/section-list.tsx'
+import { NextClose } from '../evening/section-list.tsx'
 import { GoalBar } from './goal-bar.tsx'
 import './projector.css'
 
@@ -73,7 +73,7 @@ function TotalsScreen({ saleId }: { readonly saleId: SaleId }): JSX.Element {
           <div class="projector-code">
             <QrCode text={url} label={t`Scan to bid or give`} />
             <strong>{t`Scan to bid or give`}</strong>
-            {sale?.sections && <NextCloses sale={sale} />}
+            {sale?.sections && <NextClose sale={sale} />}
             {sale?.closesAt !== undefined && !sale.sections && (
               <p>
                 {sale.pausedAt ? t`Paused` : t`Bidding closes ${momentInWords(sale.closesAt, sale.timeZone)}`}

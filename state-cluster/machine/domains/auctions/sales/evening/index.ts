@@ -61,7 +61,9 @@ function announce(
   const wasMailed = last?.isMailed === true && last.text === text && atMs < last.untilMs
   context.publish({ type: 'announced', saleId, atMs, number: '', kind: 'note', text })
   if (byMail && !wasMailed) {
-    const guests = sale.paddles.filter(({ status }) => status === 'approved').map(({ bidderId }) => bidderId)
+    const guests = sale.paddles
+      .filter(({ bidderId, main }) => main.status === 'approved' && !state.sales.blockOf(bidderId))
+      .map(({ bidderId }) => bidderId)
     const book = state.books.open(saleId, () => headerOfSale(sale))
     mailAnnouncement(context, book, { subject: shorten(text), text, by }, guests)
   }
