@@ -74,6 +74,8 @@ const guest = { name: 'Nat', allowDuplicate: true }
 const special: Readonly<Record<string, Describe>> = {
   createAuction: withBody(lotTerms),
   createLot: withBody(lotTerms),
+  setLetter: withBody({ subject: 'Thank you', text: 'Thank you.' }),
+  'showLetter to donors': () => ({ params: { kind: 'donors' } }),
   editAuction: withBody({ title: 'A watch' }),
   announceSale: withBody({ text: 'Ten minutes left' }),
   switchProjector: withBody({ screen: 'lot' }),
