@@ -24,6 +24,7 @@ export const pageFeatures = [
   'corrections',
   'one_account',
   'whole_gala',
+  'customer_accounts',
 ] as const
 
 export const signInMethods = z.strictObject({

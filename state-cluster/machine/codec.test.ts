@@ -1,4 +1,5 @@
 import fc from 'fast-check'
+import { copyCommands } from './testing/copies.ts'
 import { Packr, Unpackr } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
 import { CodecError } from '../../lib/wire/codec.ts'
@@ -72,6 +73,7 @@ function entries(count = 1_500, seed = 1) {
       ...accessCommands,
       ...invoiceCommands(),
       ...wholeSaleCommands(),
+      ...copyCommands(),
       ...eveningCommands(),
       ...cardCommands(),
       ...givingCommands(),
@@ -410,6 +412,15 @@ describe('entries', () => {
       switch_projector: 610,
       control_sale: 432,
       continue_sale_task: 433,
+      begin_copy: 672,
+      copy_paddles: 673,
+      release_lot: 674,
+      receive_lot: 675,
+      recall_lot: 676,
+      restore_lot: 677,
+      end_practice: 678,
+      hide_sale: 679,
+      offer_second: 680,
       set_aside: 352,
       resolve_incident: 353,
     })

@@ -123,6 +123,15 @@ export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   linkPeople: set('body', (values) => ({ bidderId: values.recall('buyer'), withId: values.recall('buyer') })),
   unlinkPerson: set('params', (values) => ({ subject: values.recall('buyer') })),
   listSellerStatements: set('params', (values) => ({ subject: values.recall('buyer') })),
+  copySale({ body }, { random }) {
+    for (const name of ['opensAt', 'closesAt']) if (random.chance(0.8)) delete body[name]
+  },
+  moveLots(draft, values) {
+    asOwner(draft, values)
+    draft.body.to = values.recall('sale')
+    if (values.random.chance(0.7)) delete draft.body.lots
+  },
+  sellSecond: set('body', ({ random }) => ({ paddle: 1 + random.below(4) })),
   mergePaddles: set('body', ({ random }) => ({ from: 1 + random.below(4) })),
   addConsignor(draft, values) {
     asOwner(draft, values)

@@ -124,7 +124,11 @@ async function writeOffer(
     offer.lot === undefined ? isolate(offer.title) : `${words.lot} ${offer.lot}: ${isolate(offer.title)}`
   const charges = (['price', 'premium', 'fee', 'tax'] as const).filter((name) => offer[name] > 0)
   const blocks: MailBlock[] = [
-    offer.replaces === undefined ? words.mail.afterSale : words.mail.secondChance,
+    offer.isSecond
+      ? words.mail.secondOne
+      : offer.replaces === undefined
+        ? words.mail.afterSale
+        : words.mail.secondChance,
     {
       title,
       url: `${baseUrl}/#/auction/${encodeURIComponent(offer.auctionId)}`,

@@ -130,6 +130,15 @@ test('COPY3: a rehearsal is unlisted, counts nowhere, and can be deleted while i
   expect(JSON.stringify(await must('/buyers/ann/purchases', undefined, ann))).not.toContain(id)
 })
 
+test('COPY2: a bidder with an overdue invoice keeps the number, but waits for approval', async () => {
+  const id = await sellFirstLot(await openSale({ needsApproval: true }))
+  await must(`/sales/${id}/invoices`, {})
+  expect((await must(`/sales/${await copy(id, { guests: true })}/paddles`)).paddles).toMatchObject([
+    { paddle: 40, status: 'waiting' },
+    { paddle: 41, status: 'approved' },
+  ])
+})
+
 test('COPY4: only an ended sale can be hidden, and it can be listed again', async () => {
   const id = await openSale()
   const hide = (hidden: boolean) =>

@@ -1,4 +1,7 @@
 /** The steps of the intent that copies a sale: its settings, then its guests, then its lots. Source: docs/reference/spec.md COPY1, COPY2. */
+import { isFeatureOn } from '../../access/features.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
+import { isDebt, readItems } from '../../billing/customers/positions.ts'
 import { letterKinds } from '../../../protocol/billing/letter-terms.ts'
 import { type Cluster, type Rejected, reads } from '../../../state-cluster/index.ts'
 import { type CopyWishes, copySaleTerms } from './copied-terms.ts'
@@ -50,6 +53,25 @@ async function copySettings(cluster: Cluster, work: Copying) {
   return reply.ok ? finishPart(work) : giveUp(work, reply)
 }
 
+/** In a sale that approves its bidders, those with an overdue invoice from the same seller must be approved again. */
+async function findDebtors(
+  cluster: Cluster,
+  { askedAtMs, to, wishes }: Copying,
+  personIds: readonly SubjectId[],
+): Promise<Set<SubjectId>> {
+  const sale = await cluster.read(reads.sale, { saleId: to })
+  if (!sale?.terms.needsApproval || wishes.practice || !(await isFeatureOn(cluster, 'customer_accounts')))
+    return new Set()
+  const overdue = (await readItems(cluster, { personIds })).filter(
+    (item) =>
+      item.kind === 'invoice' &&
+      isDebt(item) &&
+      item.atMs <= askedAtMs &&
+      item.book.sellerId === sale.sellerId,
+  )
+  return new Set(overdue.map(({ personId }) => personId))
+}
+
 /** Blocked paddles are copied too, so that their holders cannot simply join again. */
 async function copySomeGuests(cluster: Cluster, work: Copying) {
   const { afterPaddle: after = 0, from, to } = work
@@ -57,11 +79,17 @@ async function copySomeGuests(cluster: Cluster, work: Copying) {
   const last = page.at(-1)
   if (last === undefined) return finishPart(work)
   const people = await cluster.read(reads.presentIds, { ids: page.map(({ bidderId }) => bidderId) })
+  const debtors = await findDebtors(
+    cluster,
+    work,
+    page.map(({ bidderId }) => bidderId),
+  )
   const paddles = page.flatMap((paddle, at) => {
     const bidderId = people[at]?.id
     const isKept =
       paddle.status === 'approved' || (paddle.status === 'blocked' && bidderId === paddle.bidderId)
-    return bidderId !== undefined && isKept ? [{ ...paddle, bidderId }] : []
+    const status = paddle.status === 'approved' && debtors.has(paddle.bidderId) ? 'waiting' : paddle.status
+    return bidderId !== undefined && isKept ? [{ ...paddle, bidderId, status }] : []
   })
   const reply = await proposeStep(cluster, to, { type: 'copy_paddles', saleId: to, paddles })
   return reply.ok ? { state: { ...work, afterPaddle: last.number }, isDone: false } : giveUp(work, reply)
