@@ -100,6 +100,9 @@ const guest = z.object(
 
 const listedGuest = guest.extend({
   ...seatShape,
+  sharesAddress: flag
+    .exactOptional()
+    .describe('The guest keeps `email` although somebody with another name has it too'),
   sharesPaddle: z
     .boolean()
     .exactOptional()

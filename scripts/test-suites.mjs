@@ -48,6 +48,7 @@ const slowUnit = [
   'scripts/monitoring.test.ts',
   'scripts/raft.test.ts',
   'server/sign-in/email-sign-in.test.ts',
+  'server/identity/devices.test.ts',
   'cmd/wiring/order-books.test.ts',
   'server/dispatch/access-table.test.ts',
   'server/limits/abuse.test.ts',

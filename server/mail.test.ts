@@ -459,3 +459,18 @@ it('says why mail is paused, and sends everything once a test message is accepte
   for (const guest of guests) await guest.next(/invited/)
   expect(await operate('/mail')).not.toHaveProperty('paused')
 })
+
+it('PERSON7 the list of people shows an invitation, and a bounce until a message arrives', async () => {
+  const { id } = await operate('/people', { name: 'Bounced Bea', email: 'bea@example.org' })
+  const read = async () => ((await operate('/people?q=bea@example.org'))['people'] as object[])[0]
+  expect(await read()).not.toHaveProperty('invitedAt')
+  smtp.reply = () => 550
+  await operate(`/buyers/${id}/invitation`, {})
+  await expect
+    .poll(read, { timeout: 60_000 })
+    .toMatchObject({ invitedAt: expect.any(Number), bouncedAt: expect.any(Number) })
+  smtp.reply = () => 250
+  await operate(`/buyers/${id}/invitation`, {})
+  expect((await smtp.next('bea@example.org')).text).toContain('/#/?invitation=')
+  await expect.poll(read, { timeout: 60_000 }).not.toHaveProperty('bouncedAt')
+})

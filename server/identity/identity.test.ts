@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import type { PeopleImportedBody } from '../../protocol/guests.ts'
 import type { PeopleMergedBody } from '../../protocol/identity.ts'
 import type { EmailSignedInBody, SignedInAccount } from '../../protocol/sign-in.ts'
 import { ClusterError, reads } from '../../state-cluster/index.ts'
@@ -217,4 +218,15 @@ test('PERSON6 an erased person can neither bid nor join until they register agai
     expect(body).toMatchObject({ code: 'not_admitted', detail: expect.stringContaining('erased') })
   await venue.must(token, '/buyers', ann)
   expect((await venue.bid(token, sale.lots[0], 3_000)).status).toBe(201)
+})
+
+test('a guest list gives a couple one address, and importing it again after a merge adds nobody', async () => {
+  const people = [ann, { name: 'Bob Example', email }].map((guest) => ({ ...guest, sharesAddress: true }))
+  const send = async () =>
+    (await venue.operate<PeopleImportedBody>('/people/import', { people, saleId: sale.id })).results
+  const [listed] = await send()
+  expect((await venue.enterCode(email)).choices).toHaveLength(2)
+  const { id } = await venue.register({ name: 'Annie' }, sale)
+  await merge(id, listed?.id ?? '')
+  expect(await send()).toMatchObject([{ id, outcome: 'unchanged' }, { outcome: 'unchanged' }])
 })

@@ -63,7 +63,7 @@ export class Enrolment {
       requestId: newRequestId(),
       serverId: config.serverId as ServerId,
       buyerId,
-      ...omit(guest, ['paddle', 'namesake', 'sharesPaddle', ...seatFields]),
+      ...omit(guest, ['paddle', 'namesake', 'sharesAddress', 'sharesPaddle', ...seatFields]),
       interests: [],
       byStaff: true,
       ...(isOperator && { mayUseReserve: true as const }),

@@ -62,7 +62,7 @@ export async function planImport(
   idsOf: IdsOf,
   mayRename: boolean,
 ): Promise<readonly Step[]> {
-  const steps = checkBatch(guests)
+  const steps = checkBatch(guests, await isFeatureOn(directory.cluster, 'one_account'))
   const open = steps.filter(isOpen)
   const limit = pLimit(importConcurrency)
   const { cluster } = directory
@@ -79,7 +79,7 @@ export async function planImport(
   ])
   const claimants = await directory.keepVisible(byEmail.flat())
   const matcher = new Matcher(roster, claimants)
-  const importedById = new Map(imported.map((person) => [person.id, person]))
+  const importedById = new Map(imported.map((one) => [one.id, { ...one, id: one.mergedInto ?? one.id }]))
   // The surest matches go first, so that a weaker one cannot take their person.
   for (const step of open) matcher.matchByNameAndAddress(step)
   const earlier = earlierIds.map((ids) => ids.flatMap((id) => importedById.get(id) ?? []))
@@ -94,7 +94,7 @@ export async function planImport(
 }
 
 /** Refuses invalid guests, and finds the ones that repeat an earlier guest or share an address with one. */
-function checkBatch(guests: readonly Guest[]): readonly Step[] {
+function checkBatch(guests: readonly Guest[], canShareAddresses: boolean): readonly Step[] {
   const steps: Step[] = []
   const earlier: { step: Step; key: string; guest: Guest }[] = []
   for (const given of guests) {
@@ -105,6 +105,7 @@ function checkBatch(guests: readonly Guest[]): readonly Step[] {
     }
     const { guest } = checked
     if (given.sharesPaddle !== undefined) guest.sharesPaddle = given.sharesPaddle
+    if (given.sharesAddress && canShareAddresses) guest.sharesAddress = true
     const key = orderedNameKey(guest.name)
     const namesakes = earlier.filter((one) => one.key === key)
     const repeats = given.namesake
@@ -117,7 +118,7 @@ function checkBatch(guests: readonly Guest[]): readonly Step[] {
     }
     const step: Step = { guest, outcome: 'added', details: [] }
     const owner = earlier.find((one) => guest.email !== undefined && one.guest.email === guest.email)
-    if (owner !== undefined) dropSharedAddress(step, owner.guest.name)
+    if (owner !== undefined && !guest.sharesAddress) dropSharedAddress(step, owner.guest.name)
     steps.push(step)
     earlier.push({ step, key, guest })
   }
@@ -126,7 +127,7 @@ function checkBatch(guests: readonly Guest[]): readonly Step[] {
 
 function dropSharedAddress(step: Step, owner: string): void {
   step.guest = withoutEmail(step.guest)
-  step.details.push(`the e-mail address stays with ${owner}, because an address signs in to one account`)
+  step.details.push(`the e-mail address stays with ${owner}, who had it first`)
 }
 
 /** Gives each known person to at most one guest of a batch. */
@@ -251,6 +252,7 @@ class Matcher {
 
   /** Anyone can register with an address, so under another name it counts only if it is confirmed or already in the sale. */
   matchByAddress(step: Step): void {
+    if (step.guest.sharesAddress) return
     if (step.person !== undefined && step.person.email === step.guest.email) return
     const owners = this.#withAddress(step.guest).filter(
       ({ emailStatus, id }) => emailStatus !== 'unverified' || this.#roster.paddles.has(id),

@@ -204,6 +204,10 @@ export class Walk {
       }
     }
     if (path.includes('sign-in') && body.code) this.#all.add('signIn', body.code)
+    if (body.proof && body.choices) {
+      const [id, ...others] = body.choices.map((choice: Json) => choice.id)
+      this.#all.add('accountChoice', { proof: body.proof, id, alsoMine: others.slice(0, 1) })
+    }
     this.#learnLinks(`${body.url} ${body.payUrl}`)
   }
 
@@ -218,6 +222,7 @@ export class Walk {
   #learnLinks(text: string): void {
     for (const [, name = '', value = ''] of text.matchAll(/\/(pay|upload)s?\/([\w.~%-]+)/g))
       this.#all.add(name, decodeURIComponent(value))
+    for (const [, key] of text.matchAll(/\?invitation=([\w.-]+)/g)) this.#all.add('invitationKey', key)
     const [, id, key] = /\/unsubscribe\/(\w+)\/(\w+)/.exec(text) ?? []
     if (id !== undefined) this.#all.add('unsubscribeLink', { id, key })
   }

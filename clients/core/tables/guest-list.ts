@@ -48,6 +48,7 @@ type GuestNotice = Notice<
   | 'value_unused'
   | 'duplicate'
   | 'address_shared'
+  | 'address_kept'
   | 'row_skipped'
   | 'name_repeated'
   | 'buyer_absent'
@@ -72,6 +73,7 @@ export const readGuestTable = (bytes: Uint8Array, options: FileOptions = {}): Pr
 export function readGuests(
   table: Table,
   columns: readonly GuestColumn[] = mapGuestColumns(table),
+  { sharesAddresses = false }: { readonly sharesAddresses?: boolean } = {},
 ): GuestList {
   const byField = new Map<GuestField, Column[]>()
   for (const column of columns.toSorted((a, b) => a.rank - b.rank))
@@ -90,7 +92,7 @@ export function readGuests(
     const message = `column ${letter}${value === '' ? '' : ` (${value})`} is not imported`
     notices.push({ code: 'column_unused', message, column: letter, value })
   }
-  const list = new Guests(notices)
+  const list = new Guests(notices, sharesAddresses)
   const spareIndexes = columns.flatMap(({ field, index }) =>
     field === 'paddle' || field === 'table' ? index : [],
   )
@@ -214,6 +216,7 @@ const sourcesOf: Readonly<Record<keyof Guest, readonly GuestField[]>> = {
   party: ['party'],
   notes: ['notes'],
   namesake: [],
+  sharesAddress: [],
   postalAddress: ['street', 'street2', 'city', 'region', 'postcode', 'country'],
   paddle: ['paddle'],
 }
@@ -340,9 +343,11 @@ class Guests {
   readonly #byName = new Map<string, GuestRow[]>()
   readonly #byEmail = new Map<string | undefined, GuestRow>()
   readonly #byPaddle = new Map<number | undefined, GuestRow>()
+  readonly #sharesAddresses: boolean
 
-  constructor(notices: GuestNotice[]) {
+  constructor(notices: GuestNotice[], sharesAddresses: boolean) {
     this.#notices = notices
+    this.#sharesAddresses = sharesAddresses
   }
 
   add(row: number, given: Guest): void {
@@ -356,8 +361,13 @@ class Guests {
       guest.sharesPaddle = true
     }
     const owner = this.#byEmail.get(guest.email)
-    if (owner !== undefined && owner !== same) {
-      const message = `row ${row}: ${quote(guest.name)} shares ${guest.email} with row ${owner.row}, and is imported without it, because an address signs in to one account`
+    if (owner !== undefined && same === undefined && this.#sharesAddresses && !isStandIn(guest.name)) {
+      const message = `row ${row}: ${quote(guest.name)} shares ${guest.email} with row ${owner.row}: whoever reads it can sign in as either`
+      this.#notices.push({ code: 'address_kept', message, row, value: guest.email ?? '' })
+      guest.sharesAddress = true
+      owner.guest.sharesAddress = true
+    } else if (owner !== undefined && owner !== same && !same?.guest.sharesAddress) {
+      const message = `row ${row}: ${quote(guest.name)} shares ${guest.email} with row ${owner.row}, and is imported without it`
       this.#notices.push({ code: 'address_shared', message, row, value: guest.email ?? '' })
       delete guest.email
     }

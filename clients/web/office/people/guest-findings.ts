@@ -9,6 +9,7 @@ type Finding = GuestList['faults'][number] | GuestList['notices'][number] | Tabl
 
 const summaries: Readonly<Record<Finding['code'], string>> = {
   ...tableSummaries,
+  address_kept: t`Two guests share this e-mail address. Whoever reads it can sign in as either.`,
   address_shared: t`An earlier guest has this e-mail address, so this one is imported without it.`,
   buyer_absent: t`This person bought tickets for others, and is not imported.`,
   name_repeated: t`An earlier row has this name. Both are imported, so skip one if they are the same person.`,

@@ -128,7 +128,9 @@ function Rows({ table, saleId }: { readonly table: FileTable; readonly saleId: s
   )
   const plan = useLoad(async (): Promise<Plan> => {
     const list = await loadReader()
-      .then(({ readGuests }) => readGuests(applyFixes(table, fixes.value), columns))
+      .then(({ readGuests }) =>
+        readGuests(applyFixes(table, fixes.value), columns, { sharesAddresses: true }),
+      )
       .catch(explain)
     return { list, options, rows: await importGuests(http, list.guests, { ...options, dryRun: true }) }
   }, [options])
