@@ -1,9 +1,10 @@
 /** The parts of an invoice that buyers and staff both see. */
 import type { ComponentChildren, JSX } from 'preact'
 import type { InvoiceBody, InvoiceLineBody, PaymentBody } from '../../../protocol/billing/invoices.ts'
+import { createDateFormat } from '../../../protocol/local-formats.ts'
 import { documentPaths } from '../../core/billing/documents.ts'
 import { money } from '../base/money-text.ts'
-import { locale, t } from '../base/text.ts'
+import { language, locale, t } from '../base/text.ts'
 import { momentInWords } from '../base/words.ts'
 import { DownloadButton } from '../documents/download-button.tsx'
 import {
@@ -211,6 +212,13 @@ export function InvoiceParties({ invoice }: InvoiceProps): JSX.Element {
   const to = [recipient.name ?? invoice.bidderId, postalAddress, taxId, recipient.email, phone]
   const rows = [
     [t`Issued`, [momentInWords(issuedAt, issuer?.timeZone)]],
+    [
+      t`Due date`,
+      [
+        invoice.dueAt &&
+          createDateFormat(issuer?.timeZone ?? 'UTC', language, { dateStyle: 'medium' })(invoice.dueAt),
+      ],
+    ],
     [t`Issued by`, from],
     [t`Issued to`, to],
     [t`Supplier`, [invoice.payee?.name ?? invoice.payeeId]],

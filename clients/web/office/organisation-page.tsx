@@ -5,7 +5,7 @@ import type { HouseSettings } from '../../../protocol/http-answers.ts'
 import type { ContactField } from '../../../protocol/organisation.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
-import { Checkbox, Form, TextField } from '../base/ui/form.tsx'
+import { Checkbox, FieldError, Form, TextField } from '../base/ui/form.tsx'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
 import { MailPanel } from './mail-panel.tsx'
 import { PageHead, Panel } from './parts.tsx'
@@ -40,6 +40,7 @@ function SettingsForm({
   const contactEmail = useSignal(settings.contactEmail ?? '')
   const paymentInstructions = useSignal(settings.paymentInstructions ?? '')
   const receiptWording = useSignal(settings.receiptWording ?? '')
+  const paymentDays = useSignal(String(settings.paymentDays ?? ''))
   const isRequired = (field: ContactField): boolean => settings.requiredContact?.includes(field) === true
   const required = [
     ['email', t`E-mail`, useSignal(isRequired('email'))],
@@ -47,7 +48,11 @@ function SettingsForm({
     ['postalAddress', t`Postal address`, useSignal(isRequired('postalAddress'))],
   ] as const
   async function save(): Promise<string> {
+    const days = Number(paymentDays.value)
+    if (!Number.isInteger(days) || days < 0 || days > 365)
+      throw new FieldError('paymentDays', t`Enter a number of days from 0 to 365.`)
     await site.save({
+      paymentDays: days,
       address: address.value,
       taxId: taxId.value.trim(),
       contactEmail: contactEmail.value,
@@ -70,6 +75,13 @@ function SettingsForm({
           rows={4}
           maxLength={1000}
           hint={t`Bank details, or where and when to pay. Buyers see this with an unpaid invoice.`}
+        />
+        <TextField
+          label={t`Days until an invoice is due`}
+          name="paymentDays"
+          value={paymentDays}
+          inputMode="numeric"
+          optional
         />
       </div>
       <div class="field-pair">

@@ -39,6 +39,7 @@ export function composeInvoice(
     ...composeHead(paper, invoice, words.invoice, words.billTo, [
       [words.number, number],
       [words.date, paper.formatDate(invoice.issuedAt)],
+      ...(invoice.dueAt ? [[words.dueDate, paper.formatDate(invoice.dueAt)] as const] : []),
       ...(['replaces', 'replacedBy'] as const).flatMap((name) =>
         invoice[name] ? [[words[name], invoice[name].number] as const] : [],
       ),
@@ -158,20 +159,21 @@ export function listMoney(
   words: Words,
   { paid, payments, refunded }: InvoiceBody,
 ): (readonly [label: string, amount: number])[] {
-  const moved = Number(
-    sum(payments.map(({ amount, kind, method }) => (kind === 'refund' && method === 'credit' ? amount : 0))),
-  )
+  const sumGiven = (by: PaymentBody['method']): number =>
+    Number(sum(payments.map(({ amount, kind, method }) => (kind === 'refund' && method === by ? amount : 0))))
+  const [moved, setOff] = [sumGiven('credit'), sumGiven('set_off')]
   const rows = [
     [words.paid, -paid],
     [words.methods.credit, moved],
-    [words.refunded, refunded - moved],
+    [words.methods.set_off, setOff],
+    [words.refunded, refunded - moved - setOff],
   ] as const
   return rows.filter(([, amount]) => amount !== 0)
 }
 
 function describePayment(words: Words, { chargeback, kind, method, status }: PaymentBody): string {
   const refund = chargeback ? words.chargeback : status === 'pending' ? words.refundPending : words.refund
-  return kind === 'refund' && method !== 'credit'
+  return kind === 'refund' && method !== 'credit' && method !== 'set_off'
     ? `${refund}: ${words.methods[method]}`
     : words.methods[method]
 }
