@@ -98,7 +98,7 @@ export const httpBodies = {
   /** PATCH /buyers/ID */
   changeBuyer: buyerChanges,
   /** POST /marketplace/fee */
-  setPlatformFee: z.object({ fee: platformFeeBody.shape.fee.default(null) }),
+  setPlatformFee: z.object(platformFeeBody.shape),
   /** POST /marketplace/sellers */
   saveSeller: z.object({
     subject: subjectId.describe("The subject of the seller's tokens"),
@@ -353,6 +353,7 @@ const aliasesOf: {
 const nullable: readonly string[] = ['item']
 /** In a PATCH, as in a JSON merge patch, null clears these. */
 const keptNulls: { readonly [Name in HttpBodyName]?: readonly string[] } = {
+  setPlatformFee: ['fee'],
   changeBuyer: ['email', 'phone', 'postalAddress'],
   editAuction: Object.keys(termsChanges),
   editSale: removableSaleTerms,

@@ -25,7 +25,7 @@ import { lotNumberShape } from './lots.ts'
 import { pictureWidths } from './picture-widths.ts'
 import { chosenSection } from './sections.ts'
 import { type StreamEventBody, streamEventTypes } from './server-frames.ts'
-import { cursor, firstCursor } from './streams.ts'
+import { firstCursor, cursor as streamCursor } from './streams.ts'
 
 /**
  * Converts a string of digits to a number. Anything else stays a string, which the integer schema refuses.
@@ -225,7 +225,7 @@ export const httpQueries = {
   }),
   sellerStatements: z.object({ after: numeral(0, Number.MAX_SAFE_INTEGER).default(0).describe('The `next` of a page') }),
   moneyEvents: z.object({
-    after: cursor.default(firstCursor).describe('The `next` of a page. Default: the beginning'),
+    after: streamCursor.default(firstCursor).describe('The `next` of a page. Default: the beginning'),
     waitMs: numeral(0, 5_000).default(0).describe('How long to hold the request while there is no event'),
   }),
   stream: z.object({

@@ -150,6 +150,7 @@ const unsimulated = [
   'hammer_lot',
   'pass_lot',
   'remove_sale_bids',
+  'save_site_webhook',
   'restart_lot',
   'execute_written_bid',
   'enter_written_bid',

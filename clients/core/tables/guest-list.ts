@@ -216,6 +216,7 @@ const sourcesOf: Readonly<Record<keyof Guest, readonly GuestField[]>> = {
   party: ['party'],
   notes: ['notes'],
   namesake: [],
+  sharesPaddle: [],
   sharesAddress: [],
   postalAddress: ['street', 'street2', 'city', 'region', 'postcode', 'country'],
   paddle: ['paddle'],

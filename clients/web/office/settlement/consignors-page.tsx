@@ -16,10 +16,11 @@ import { Section } from '../catalogue/form-parts.tsx'
 import { formatAmountField, readAmountField } from '../catalogue/typed-values.ts'
 import { loadHeldSales } from '../held-sales.ts'
 import { Permitted } from '../jobs/permissions.tsx'
-import { Contact, listCurrencies, Name, PageHead, Panel, SelectField } from '../parts.tsx'
+import {Link,  Contact, listCurrencies, Name, PageHead, Panel, SelectField } from '../parts.tsx'
 import { blameField, DetailFields, readDetails, useDetails } from '../people/fields.tsx'
 import { Table } from '../table.tsx'
 import { AmountField, Kept, RowButton } from './parts.tsx'
+import { maySell } from '../../base/identity.ts'
 
 export const formatPercent = (basisPoints: number): string =>
   (basisPoints / 10_000).toLocaleString(locale, { style: 'percent', maximumFractionDigits: 2 })
@@ -53,6 +54,7 @@ export function ConsignorsPage(): JSX.Element {
   return (
     <>
       <PageHead title={t`Consignors`}>
+        {maySell(app.identity) && <Link to={{ page: 'office', section: 'marketplace' }} label={t`Marketplace`} />}
         <Permitted to="consignors.edit">
           <button
             type="button"
