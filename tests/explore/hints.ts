@@ -128,7 +128,7 @@ export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   },
   moveLots(draft, values) {
     asOwner(draft, values)
-    draft.body.to = values.recall('sale')
+    draft.body.to = values.recallAnywhere('sale')
     if (values.random.chance(0.7)) delete draft.body.lots
   },
   sellSecond: set('body', ({ random }) => ({ paddle: 1 + random.below(4) })),

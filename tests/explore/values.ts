@@ -67,6 +67,11 @@ export class Values {
     return undefined
   }
 
+  /** Like `recall`, without preferring the current lot or sale. */
+  recallAnywhere(name: string): Json {
+    return this.#pools.at(-1)?.pick(toKind(name), this.random)
+  }
+
   drawFrom(schema: z.ZodType, name = ''): Json {
     return this.draw(toJsonSchema(schema), name)
   }

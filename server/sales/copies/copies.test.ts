@@ -69,6 +69,8 @@ test('COPY1: a copy has every setting and appeal, its times move together, and a
   })
   await must(`/sales/${id}/lots`, { lot: '4', title: 'Rioja', openingBid: 100, section: 'wine' })
   await must(`/sales/${id}/appeals`, { title: 'A roof' })
+  const letter = { subject: 'Thank you', text: 'You made our evening.' }
+  await house.ask(`/sales/${id}/letters/donors`, { token: seller, method: 'PUT', body: letter })
   const later = closesAt + 1_000 * hourMs
   const send = () =>
     house.ask(`/sales/${id}/copy`, {
@@ -89,6 +91,7 @@ test('COPY1: a copy has every setting and appeal, its times move together, and a
   })
   expect((await send()).body).toMatchObject({ id: next, lots: 4 })
   expect((await must(`/sales/${next}/giving`)).appeals).toMatchObject([{ title: 'A roof' }])
+  expect(JSON.stringify(await must(`/sales/${next}/letters/donors`))).toContain(letter.text)
   await must(`/sales/${next}/publish`, {})
   expect(await must(`/auctions/${next}:4`)).toMatchObject({ section: 'wine', closesAt: later })
   expect(
