@@ -223,7 +223,9 @@ export const httpQueries = {
     after: after(cursor),
     limit,
   }),
-  sellerStatements: z.object({ after: numeral(0, Number.MAX_SAFE_INTEGER).default(0).describe('The `next` of a page') }),
+  sellerStatements: z.object({
+    after: numeral(0, Number.MAX_SAFE_INTEGER).default(0).describe('The `next` of a page'),
+  }),
   moneyEvents: z.object({
     after: streamCursor.default(firstCursor).describe('The `next` of a page. Default: the beginning'),
     waitMs: numeral(0, 5_000).default(0).describe('How long to hold the request while there is no event'),

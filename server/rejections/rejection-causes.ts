@@ -51,7 +51,10 @@ const historyTooLong = "the auction's history is too long to work out again"
 const leaderOverLimit = 'the bidder who would lead again would exceed their limit: raise it first'
 const tagsFull = `${limits.distinctTagsMax} different tags are in use`
 
-async function whyErased({ subject: buyerId }: Pick<CommandOf<'place_bid'>, 'subject'>, cluster: Reader): Promise<string | undefined> {
+async function whyErased(
+  { subject: buyerId }: Pick<CommandOf<'place_bid'>, 'subject'>,
+  cluster: Reader,
+): Promise<string | undefined> {
   // State nodes of an earlier release do not have this read.
   const isErased = await cluster.read(reads.isErased, { groupId: 0 as GroupId, buyerId }).catch(() => false)
   return isErased ? 'you have erased your details: register again before you bid' : undefined
@@ -259,7 +262,8 @@ const causes: { readonly [Type in Command['type']]?: Causes<CommandOf<Type>> } =
     state_changed: ({ expected }, _cluster, { field }) => {
       if (field === 'paid')
         return 'the buyer has paid for the lot: undo the payment or cancel the purchase first'
-      if (field === 'released') return 'the lot has moved to another sale or gone back to its owner: restore it first'
+      if (field === 'released')
+        return 'the lot has moved to another sale or gone back to its owner: restore it first'
       if (field === 'relisted') return 'the lot was listed again as another auction'
       return expected === undefined ? 'only a lot that has ended can be reopened' : undefined
     },

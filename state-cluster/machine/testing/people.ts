@@ -72,7 +72,16 @@ export class PeopleStream {
     return random.pick<Command>([
       { type: 'prove_address', email, codeHash: 'hash-0', attemptId, callerId: buyerId },
       { type: 'claim_record', buyerId, email, nowMs, attemptId, hasToken: flag },
-      { type: 'claim_record', buyerId, email, nowMs, attemptId, hasToken: flag, endsTokens: true, invitedAtMs: nowMs },
+      {
+        type: 'claim_record',
+        buyerId,
+        email,
+        nowMs,
+        attemptId,
+        hasToken: flag,
+        endsTokens: true,
+        invitedAtMs: nowMs,
+      },
       { type: 'merge_records', fromId: buyerId, intoId: random.pick(ids), prefersFrom: flag },
       { type: 'note_erased', buyerId, isErased: flag },
       { type: 'note_bounce', buyerId, hasBounced: flag },

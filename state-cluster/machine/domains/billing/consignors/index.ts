@@ -35,7 +35,8 @@ export const consignors: Domain = {
       ...commands.setConsignor,
       run: setConsignor,
       ...repeatable,
-      feature: ({ consignor }: commands.SetConsignor) => (consignor.inMarketplace ? 'customer_accounts' : consignor.mergedInto ? 'one_account' : 'invoices'),
+      feature: ({ consignor }: commands.SetConsignor) =>
+        consignor.inMarketplace ? 'customer_accounts' : consignor.mergedInto ? 'one_account' : 'invoices',
     },
     { ...commands.linkConsignors, run: linkConsignors, ...repeatable },
     {

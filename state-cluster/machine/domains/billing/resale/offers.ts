@@ -45,7 +45,11 @@ export const offerShape = {
 /** The offer is for a second one of a sold lot. */
 export const isSecond = added(mark)
 
-export const offerSent = bookEvent('offer_sent', 272, { ...offerShape, chargeClass: added(appliedClass), isSecond })
+export const offerSent = bookEvent('offer_sent', 272, {
+  ...offerShape,
+  chargeClass: added(appliedClass),
+  isSecond,
+})
 
 export const offerEnded = bookEvent('offer_ended', 273, {
   offerId: recordId,
