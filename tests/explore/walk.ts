@@ -67,6 +67,7 @@ export class Walk {
     for (const [at, how] of shuffle(random, interruptions).entries()) {
       const end = (steps * (at + 1)) / interruptions.length
       while (this.#runner.steps.length < end && !isTimeUp()) await this.#runEpisode(focus)
+      await this.#carryCredit()
       if (at === 1) await this.#sendEach(everything.filter((id) => !this.tally.wasSent(id)))
       if (at === 2) {
         // Mail arrives at its own pace, so reading it earlier would make the rest of the walk depend on timing.
@@ -147,6 +148,26 @@ export class Walk {
       await this.#send(this.#random.pick(['orderItem', 'donate', 'addInvoiceLine'] as const), 0.5, buyer)
       if ((await this.#send('issueInvoices', 0, buyer))?.issued > 0) await this.#send('recordPayment', 0)
     }
+  }
+
+  /** A set-off needs credit in one sale and a debt in another, which chance rarely brings together. */
+  async #carryCredit(): Promise<void> {
+    this.#pools = [this.#all]
+    const bidderId = (await this.#send('registerBuyer', 0.8))?.id
+    if (bidderId === undefined) return
+    for (const [id, body] of [
+      ['payCustomerAccount', { amount: 900, keepCredit: true }],
+      ['setOff', {}],
+    ] as const) {
+      const pool = new Pool()
+      pool.add('buyer', bidderId)
+      this.#pools = [pool, this.#all]
+      await this.#send('createSale', 0)
+      await this.#send('admitBidder', 0, { bidderId, status: 'approved' })
+      await this.#send('addInvoiceLine', 0, { bidderId, kind: 'shipping', amount: 500 })
+      await this.#send(id, 0, body)
+    }
+    await this.#send('undoCustomerTransfer', 0)
   }
 
   async #runLot(): Promise<void> {

@@ -26,6 +26,7 @@ const ids: Readonly<Record<string, Find>> = {
   auction: (scene) => scene.lot(),
   share: (scene) => scene.lot(),
   buyers: (scene) => scene.buyer(),
+  people: (scene) => scene.invoice().then(scene.buyer),
   invoices: (scene) => scene.invoice(),
   purchases: (scene) => scene.purchase(),
   offers: (scene) => scene.offer(),
@@ -133,6 +134,23 @@ const special: Readonly<Record<string, Describe>> = {
   listAuctionInvoices: on((scene) => scene.invoice().then(scene.soldLot)),
   listBuyerInvoices: on((scene) => scene.invoice().then(scene.buyer)),
   payAccount: on((scene) => scene.invoice().then(scene.sale)),
+  // The buyer has debts from the scenes of other rows too.
+  payCustomerAccount: async (scene) => ({ body: { saleIds: [await scene.sale()] } }),
+  async setOff(scene) {
+    const [id, saleId] = [scene.server.consignorId, await scene.saleWithPurchase()]
+    await scene.server.arrange('seller', `/sales/${saleId}/paddles`, { bidderId: id, status: 'approved' })
+    await scene.server.arrange('seller', `/sales/${saleId}/invoice-lines`, {
+      bidderId: id,
+      kind: 'shipping',
+      amount: 10,
+    })
+    return { params: { id }, body: { saleIds: [saleId] } }
+  },
+  async undoCustomerTransfer(scene) {
+    const payment = { amount: 1, method: 'cash', saleIds: [await scene.invoice().then(scene.sale)] }
+    const { transferId } = await scene.server.arrange('seller', '/people/buyer/account/payments', payment)
+    return { params: { transferId: String(transferId) } }
+  },
   movePayment: withBody({ bidderId: 'nobody' }),
   issueCreditNote: withBody({ amount: 1 }),
   addInvoiceLine: withBody({ kind: 'shipping' }),
