@@ -110,6 +110,14 @@ const special: Readonly<Record<string, Describe>> = {
   listItemOrders: on((scene) => scene.itemOrder().then(scene.sale)),
   cancelDonation: async (scene) => ({ params: { pledgeId: await scene.donation() } }),
   cancelItemOrder: async (scene) => ({ params: { pledgeId: await scene.itemOrder() } }),
+  checkIn: async (scene) => ({ body: { bidderId: await scene.guest(), again: true } }),
+  undoCheckIn: async (scene) => ({ params: { subject: await scene.guest() } }),
+  async approvePledge(scene) {
+    const held = await scene.server.arrange('buyer', `/sales/${await scene.sale()}/donations`, {
+      amount: 9_000_000,
+    })
+    return { params: { pledgeId: String(held['id']) } }
+  },
   correctPurchase: withBody({ price: 900 }),
   makeOffer: on((scene) => scene.unsoldLot(), { bidderId: 'buyer' }),
   relistAuction: on((scene) => scene.unsoldLot(), { durationMs: 60_000 }),
