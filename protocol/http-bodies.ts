@@ -44,6 +44,7 @@ import {
   tags,
 } from './fields.ts'
 import { guestBodies } from './guests.ts'
+import { platformBodies } from './platform-results.ts'
 import { identityBodies } from './identity.ts'
 import { findIgnoredFields } from './ignored-fields.ts'
 import { readJson } from './json.ts'
@@ -296,6 +297,7 @@ export const httpBodies = {
   ...customerBodies,
   ...paymentProblemBodies,
   ...guestBodies,
+  ...platformBodies,
   ...identityBodies,
   ...mailBodies,
   ...setupBodies,

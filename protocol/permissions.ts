@@ -35,6 +35,7 @@ export const salePermissions = {
   'accounts.read': 'Export accounts and totals',
   'audit.read': "Read the sale's history of staff actions",
   'results.export': 'Export the workbook of winners and donors',
+  'results.import': "Import an outside platform's results and buyers",
 } as const
 
 /** The jobs that a member of staff can have in a sale. */

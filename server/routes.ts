@@ -59,6 +59,7 @@ import { marketplaceHandlers } from './marketplace/routes.ts'
 import { type SitePoster } from './marketplace/site-webhooks.ts'
 import type { ServerMetrics } from './metrics.ts'
 import { peopleHandlers } from './people/routes.ts'
+import { platformHandlers } from './platforms/routes.ts'
 import { pictureHandlers } from './pictures/routes.ts'
 import { type ReportContext, reportHandlers } from './reports/routes.ts'
 import { copyHandlers } from './sales/copies/routes.ts'
@@ -153,6 +154,7 @@ export function routes(context: RouteContext): readonly Route[] {
     ...checkoutHandlers(context),
     ...customerHandlers(context),
     ...cardHandlers(context),
+    ...platformHandlers(context, refuseEditBySeller),
     ...peopleHandlers(context, refuseEditBySeller),
     ...pictureHandlers(context),
     ...signInHandlers(context),

@@ -4,6 +4,7 @@
  * Source: docs/reference/protocol.md, "People".
  */
 import { peopleBody, peopleImportedBody, personAddedBody } from '../guests.ts'
+import { resultsImportedBody } from '../platform-results.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const
@@ -48,6 +49,19 @@ export const guestOperations = {
     body: 'importPeople',
     status: 200,
     answer: peopleImportedBody,
+    refusals: [...decided, ...held],
+  },
+  importResults: {
+    method: 'POST',
+    path: '/sales/:id/results/import',
+    summary: "Imports a batch of an outside platform's results and buyers; repeating it sells nothing twice",
+    allow: staff,
+    resource: 'sale',
+    permission: 'results.import',
+    audit: 'dispatcher',
+    body: 'importResults',
+    status: 200,
+    answer: resultsImportedBody,
     refusals: [...decided, ...held],
   },
 } as const satisfies Readonly<Record<string, Operation>>

@@ -40,7 +40,7 @@ const everyJob = ['sale.read', 'paddles.read'] as const
 const grants: Readonly<Record<'seller' | 'auctioneer' | SaleJob, ReadonlySet<Permission>>> = {
   seller: allBut(),
   manager: allBut('sale.remove'),
-  auctioneer: allBut('sale.remove', 'sale.staff', 'reserves.read'),
+  auctioneer: allBut('sale.remove', 'sale.staff', 'reserves.read', 'results.import'),
   clerk: new Set([
     ...everyJob,
     'catalogue.read',

@@ -171,6 +171,10 @@ const special: Readonly<Record<string, Describe>> = {
   mergePeople: async (scene) => ({ body: { duplicateId: await scene.guest(), dryRun: true } }),
   addPerson: withBody(guest),
   'addPerson to a sale': async (scene) => ({ body: { ...guest, saleId: await scene.sale() } }),
+  importResults: withBody({
+    results: [{ lot: '1', hammerPrice: 900, buyer: { name: 'Ida' } }],
+    dryRun: true,
+  }),
   importPeople: async (scene) => ({ body: { people: [{ name: 'Ida' }], saleId: await scene.sale() } }),
   'showBuyer guest': onGuest,
   changeBuyer: () => ({ body: { name: crypto.randomUUID() } }),

@@ -15,6 +15,7 @@ import { CatalogueImport } from '../import/index.tsx'
 import { Permitted } from '../jobs/permissions.tsx'
 import { PaddlesPanel } from '../paddles.tsx'
 import { Link, PageHead, SaleTabs } from '../parts.tsx'
+import { PlatformsPanel } from '../platforms/platforms-panel.tsx'
 import { SaleResults } from '../settlement/results-panel.tsx'
 import { type Catalogue, type Lot, loadCatalogue } from './catalogue.ts'
 import { EditDialog } from './form-parts.tsx'
@@ -71,6 +72,7 @@ function Sale({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
   const { id } = sale
   const opened = useSignal<Opened | undefined>(undefined)
   const edited = useSignal<Lot | undefined>(undefined)
+  const imports = useSignal(0)
   const paddles = useRef<HTMLDivElement>(null)
   const results = useRef<HTMLDivElement>(null)
   const isPublishing = sale.unpublishedLots !== undefined
@@ -149,8 +151,13 @@ function Sale({ catalogue, zone, onlyLots, reload }: SaleProps): JSX.Element {
         </Permitted>
       ) : (
         <div class="stack sale-results" ref={results}>
-          <SaleResults catalogue={catalogue} zone={zone} reload={reload} />
+          <SaleResults key={imports.value} catalogue={catalogue} zone={zone} reload={reload} />
         </div>
+      )}
+      {!onlyLots && sale.mode !== 'silent' && (
+        <Permitted to="results.import">
+          <PlatformsPanel sale={sale} onImported={() => reload().then(() => imports.value++)} />
+        </Permitted>
       )}
       {opened.value === 'details' && (
         <EditDialog title={t`Edit details`} onClose={close}>

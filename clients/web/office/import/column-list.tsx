@@ -26,7 +26,7 @@ interface Choices<Choice> {
 
 /** The user's choices by heading. They also apply to the next file, wherever it has the column. */
 export function useColumnChoices<Choice>(
-  kind: 'lots' | 'guests',
+  kind: 'lots' | 'guests' | 'results',
   columns: readonly Column[],
 ): Choices<Choice> {
   const storeKey = `martillo.columns.${kind}`

@@ -1,0 +1,58 @@
+/** The way to and from outside bidding platforms: a catalogue to upload there, and the import of their results. */
+import { useSignal } from '@preact/signals'
+import type { JSX } from 'preact'
+import type { SaleBody } from '../../../../protocol/sale-answers.ts'
+import { readSaleLots } from '../../../core/catalogue/sale-lots.ts'
+import type { PlatformCatalogue } from '../../../core/platforms/live-auctioneers.ts'
+import { t } from '../../base/text.ts'
+import { useApp } from '../../base/ui/app-context.ts'
+import { ActionButton } from '../../base/ui/form.tsx'
+import { download } from '../../proofs/parts.ts'
+import { Findings } from '../findings.tsx'
+import { Panel } from '../parts.tsx'
+
+function describeWarnings({ estimate, images, number, title }: PlatformCatalogue['warnings']): string[] {
+  const causes = [
+    [t`The platform needs a low and a high estimate for these lots`, estimate],
+    [t`These lot numbers are too long for the platform`, number],
+    [t`The titles of these lots were shortened, and stand whole in the description`, title],
+    [t`Only the first 20 photos of these lots are listed`, images],
+  ] as const
+  return causes.flatMap(([cause, lots]) => (lots.length === 0 ? [] : `${cause}: ${lots.join(', ')}`))
+}
+
+export function PlatformsPanel({
+  sale,
+  onImported,
+}: {
+  readonly sale: SaleBody
+  readonly onImported: () => void
+}): JSX.Element {
+  const { http } = useApp()
+  const warnings = useSignal<readonly string[]>([])
+  const dialog = useSignal<JSX.Element | undefined>(undefined)
+  async function save(): Promise<void> {
+    const { writeLiveAuctioneers } = await import('../../../core/platforms/live-auctioneers.ts')
+    const file = writeLiveAuctioneers(await readSaleLots(http, sale.id), sale.currency, location.origin)
+    warnings.value = describeWarnings(file.warnings)
+    download(`${sale.title} LiveAuctioneers.csv`, [new Blob([file.csv])])
+  }
+  function close(): void {
+    dialog.value = undefined
+    onImported()
+  }
+  async function open(): Promise<void> {
+    const { ResultsImportDialog } = await import('./results-import.tsx')
+    dialog.value = <ResultsImportDialog sale={sale} onClose={close} />
+  }
+  return (
+    <Panel title={t`Outside platforms`}>
+      <div class="actions">
+        <ActionButton label={t`Export for LiveAuctioneers`} onPress={save} />
+        {!sale.draft && <ActionButton label={t`Import a platform’s results`} onPress={open} />}
+      </div>
+      <Findings title={t`Please check`} lines={warnings.value} />
+      {dialog.value}
+    </Panel>
+  )
+}

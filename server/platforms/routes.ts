@@ -1,0 +1,100 @@
+/**
+ * Imports a platform's results: each row adds its buyer as a guest list would, and sells the lot as a paper result would.
+ *
+ * Every step can be repeated without effect, so sending the file again finishes an interrupted import.
+ */
+import { isEqual, uniqWith } from 'es-toolkit'
+import pLimit from 'p-limit'
+import type { GuestResult } from '../../protocol/guests.ts'
+import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
+import type { SaleId } from '../../protocol/ids.ts'
+import { lotIdOf } from '../../protocol/lots.ts'
+import type { PlatformResult, ResultOutcome, ResultsImportedBody } from '../../protocol/platform-results.ts'
+import { problems } from '../../protocol/problems.ts'
+import type { Command } from '../../state-cluster/index.ts'
+import { isFeatureOn } from '../access/features.ts'
+import { newRequestId } from '../derived-ids.ts'
+import { type Explained, jsonAnswer, problemAnswer } from '../http/answers.ts'
+import { actorOf, identityOf, propose } from '../http/call-parts.ts'
+import type { Call, Handlers } from '../http/route.ts'
+import { Directory } from '../people/directory.ts'
+import { Enrolment } from '../people/enrolment.ts'
+import type { RefuseEdit } from '../people/guest-updates.ts'
+import { importConcurrency } from '../people/import-plan.ts'
+import { limitRegistration, type PeopleContext } from '../people/routes.ts'
+import { planResult, refuseRow } from './plan-result.ts'
+
+const reason = 'Won on an outside platform'
+
+export function platformHandlers(context: PeopleContext, refuseEdit: RefuseEdit) {
+  return {
+    async importResults(call, body, sale) {
+      const { cluster } = call
+      const { dryRun = false, results: rows } = body
+      if (!(await isFeatureOn(cluster, 'customer_accounts')))
+        return problemAnswer('not_found', {
+          detail: 'the feature customer_accounts is off: finish the upgrade',
+        })
+      const limited = dryRun ? undefined : limitRegistration(context, call)
+      if (limited !== undefined) return limited
+
+      const enrolment = new Enrolment(context, new Directory(cluster, identityOf(call), sale))
+      async function enrol(chosen: readonly PlatformResult[], isPreview: boolean) {
+        const guests = uniqWith(
+          chosen.map(({ buyer }) => buyer),
+          isEqual,
+        )
+        const found = await enrolment.importGuests(guests, { dryRun: isPreview, update: false, refuseEdit })
+        return ({ buyer }: PlatformResult) =>
+          found[guests.findIndex((one) => isEqual(one, buyer))] as GuestResult
+      }
+      const findKnown = await enrol(rows, true)
+      const results = await pLimit(importConcurrency).map(rows, (row) =>
+        planResult(cluster, sale.id, body, row, findKnown(row)),
+      )
+      if (!dryRun) {
+        const due = rows.filter((_, at) => ['sold', 'repriced'].includes(results[at]?.outcome ?? ''))
+        const findBuyer = await enrol(due, false)
+        for (const row of due)
+          results[rows.indexOf(row)] = await recordResult(call, sale.id, body, row, findBuyer(row))
+      }
+      return jsonAnswer(200, { dryRun, results } satisfies ResultsImportedBody)
+    },
+  } satisfies Partial<Handlers>
+}
+
+async function recordResult(
+  call: Call,
+  saleId: SaleId,
+  body: HttpBodyOf<'importResults'>,
+  row: PlatformResult,
+  buyer: GuestResult,
+): Promise<ResultOutcome> {
+  const { cluster } = call
+  // The lot may have changed while the buyers were added.
+  const plan = await planResult(cluster, saleId, body, row, buyer)
+  const { outcome, paddle } = plan
+  if (outcome !== 'sold' && outcome !== 'repriced') return plan
+  if (paddle === undefined || buyer.id === undefined) return refuseRow('the buyer has no paddle')
+  const auctionId = lotIdOf(saleId, row.lot)
+  const { premiumBasisPoints: basisPoints } = body
+  const start = () => ({ ...actorOf(call), requestId: newRequestId(), auctionId, reason })
+  const commands: Command[] = []
+  // The premium goes first, so that the buyer is never told another total.
+  if (basisPoints !== undefined)
+    commands.push({ type: 'set_buyer_premium', ...start(), bookId: saleId, bidderId: buyer.id, basisPoints })
+  if (outcome === 'sold')
+    commands.push({
+      type: 'enter_paper_result',
+      ...start(),
+      paddle,
+      amount: row.hammerPrice,
+      overrides: true,
+      belowReserve: true,
+    })
+  for (const command of commands) {
+    const reply = await propose(cluster, cluster.groupOf(auctionId), command)
+    if (!reply.ok) return refuseRow((reply as Explained).detail ?? problems[reply.code].title)
+  }
+  return plan
+}

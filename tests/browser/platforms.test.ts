@@ -1,0 +1,124 @@
+/** A third of a sale is won on an outside platform. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { lotIdOf } from '../../protocol/lots.ts'
+import type { ResultsImportedBody } from '../../protocol/platform-results.ts'
+import { houseHttp } from '../support/bidder.ts'
+import { hasChromium, openChromium } from '../support/browser.ts'
+import { findButton, waitForText } from '../support/journey.ts'
+import { type House, removeFolder, startHouse, temporaryFolder } from '../support/processes.ts'
+import { findingsOn, screens } from './views.ts'
+
+const dataDir = temporaryFolder()
+const ann = { name: 'Ann Lee', email: 'ann@example.org' }
+let house: House
+let http: ReturnType<typeof houseHttp>
+
+beforeAll(async () => {
+  house = await startHouse({ dataDir })
+  http = houseHttp(house.url, house.operatorToken())
+})
+afterAll(async () => {
+  await house?.stop()
+  removeFolder(dataDir)
+})
+
+/** At 100.00 each, the platform's paddle 900 has lot 1, and Ann has lots 2 and 3. Lots 4 and 5 are unsold. */
+async function holdSale() {
+  const { id } = await http.createSale({
+    title: 'Antiques',
+    mode: 'live',
+    charges: { premium: [{ from: 0, basisPoints: 2_000 }] },
+  })
+  await http.importPeople({
+    saleId: id,
+    people: [
+      { name: 'Platform', paddle: 900 },
+      { ...ann, paddle: 7 },
+    ],
+  })
+  for (const lot of ['1', '2', '3', '4', '5'])
+    await http.createLot(id, { lot, title: 'Chair', openingBid: 1_000, reserve: 5_000 })
+  for (const [lot, paddle] of Object.entries({ 1: 900, 2: 7, 3: 7 }))
+    await http.send('POST', `/auctions/${lotIdOf(id, lot)}/paper-result`, { paddle, amount: 10_000 })
+  const listPurchases = async () =>
+    (await http.purchases(id)).purchases.map(({ lot, name, premium }) => `${lot} ${name} ${premium}`)
+  return { id, listPurchases }
+}
+
+test('an import sells nothing twice, reports conflicts, and charges its premium only on its own lots', async () => {
+  const { id, listPurchases } = await holdSale()
+  const bob = { name: 'Bob Ray' }
+  const rows = [
+    { lot: '1', hammerPrice: 10_000, buyer: bob },
+    { lot: '2', hammerPrice: 11_000, buyer: bob, overrides: 'an old version' },
+    { lot: '4', hammerPrice: 20_000, buyer: ann },
+    { lot: '5', hammerPrice: 4_000, buyer: { name: 'Cy Low' } },
+    { lot: '6', hammerPrice: 4_000, buyer: bob },
+  ]
+  async function send(more = {}) {
+    const body = { results: rows, premiumBasisPoints: 2_500, platformPaddle: 900, ...more }
+    const { results } = await http.send<ResultsImportedBody>('POST', `/sales/${id}/results/import`, body)
+    return results
+      .map(({ conflict, outcome }) => (conflict ? `${outcome}:${conflict.kind}` : outcome))
+      .join(' ')
+  }
+  expect(await send({ dryRun: true })).toBe('sold conflict:sold sold conflict:reserve refused')
+  expect(await listPurchases()).toHaveLength(3)
+  await Promise.all([send(), send()])
+  expect(await send()).toBe('unchanged conflict:sold unchanged conflict:reserve refused')
+  expect(await listPurchases()).toEqual([
+    '1 Bob Ray 2500',
+    '2 Ann Lee 2000',
+    '3 Ann Lee 2000',
+    '4 Ann Lee 5000',
+  ])
+  expect((await http.sale(id)).paddles).toBe(3)
+
+  expect(await send({ premiumBasisPoints: 2_300 })).toBe(
+    'repriced conflict:sold repriced conflict:reserve refused',
+  )
+  expect(await listPurchases()).toEqual([
+    '1 Bob Ray 2300',
+    '2 Ann Lee 2000',
+    '3 Ann Lee 2000',
+    '4 Ann Lee 4600',
+  ])
+
+  const last = (await http.purchases(id)).purchases.at(-1)
+  await http.send('POST', `/purchases/${last?.id}/void`, { reason: 'She never paid' })
+  expect(await send({ results: [rows[2]] })).toBe('conflict:cancelled')
+})
+
+test.runIf(hasChromium())(
+  'the office exports the catalogue, and imports results with a conflict',
+  async ({ onTestFinished }) => {
+    const { id, listPurchases } = await holdSale()
+    const browser = await openChromium()
+    onTestFinished(() => browser.close())
+    const page = await browser.newPage({ viewport: screens.desktop, reducedMotion: 'reduce' })
+    await page.goto(`${house.url}/#/sign-in/${house.operatorToken()}`)
+    await page.locator('a[href="#/office"]').waitFor({ state: 'attached' })
+    await page.goto(`${house.url}/#/manage/${id}`)
+    const [download] = await Promise.all([
+      page.waitForEvent('download'),
+      findButton(page, 'Export for LiveAuctioneers').click(),
+    ])
+    expect(download.suggestedFilename()).toBe('Antiques LiveAuctioneers.csv')
+    await waitForText(page, 'a high estimate for these lots: 1, 2, 3, 4, 5')
+
+    await findButton(page, 'Import a platform’s results').click()
+    const buffer = Buffer.from('Lot,Realised,Buyer\n1,100,Dee Fox\n2,110,Dee Fox\n4,,\n')
+    await page.getByLabel('Results file').setInputFiles({ name: 'results.csv', mimeType: 'text/csv', buffer })
+    await page.getByLabel('Import “Realised” as').selectOption({ label: 'Hammer price' })
+    await page.getByLabel('Premium for these lots').fill('25')
+    await page.getByLabel('The platform’s paddle').fill('900')
+    await findButton(page, 'Compare with the sale').click()
+    await waitForText(page, 'Sold here to paddle 7')
+    await page.getByLabel('Use the file for lot 2').check()
+    await page.screenshot({ path: '.shots/platforms/conflict.png' })
+    expect(await findingsOn(page)).toEqual([])
+    await findButton(page, 'Import results').click()
+    await waitForText(page, 'Imported: 2.')
+    expect(await listPurchases()).toEqual(['1 Dee Fox 2500', '2 Dee Fox 2750', '3 Ann Lee 2000'])
+  },
+)
