@@ -607,6 +607,16 @@ function people(): EntryTuple[] {
   return one.entries
 }
 
+function mergedPeople(): EntryTuple[] {
+  const one = new Sale()
+  const settings = { outageExtensionMinMs: 5_000, outageThresholdMs: 2_000 }
+  one.ask({ type: 'configure_house', settings, features: [12, 23] })
+  one.enlist()
+  const stream = new PeopleStream(23)
+  for (let at = 0; at < 200; at++) one.pass(20_000).ask(stream.nextWithMerges(one.atMs))
+  return one.entries
+}
+
 /** Random commands on sales that are drafted, published, edited, bid on and removed, with a ledger. */
 function catalogue(): EntryTuple[] {
   const one = new Sale()
@@ -669,6 +679,7 @@ const recorded: Readonly<Record<string, () => EntryTuple[]>> = {
   'v1-giving': () => withFeatures(16, playGiving),
   'v1-whole-sale': () => withFeatures(22, playWholeSale),
   'v1-people': people,
+  'v1-merged-people': mergedPeople,
   'v1-catalogue': catalogue,
   'v1-resale': recordResale,
   'v1-working-lists': () => withFeatures(21, recordResale),

@@ -140,6 +140,11 @@ export const operationHints: Readonly<Partial<Record<OperationId, Hint>>> = {
   redeemSignInCode: set('body', (values) => ({ code: values.recall('signIn') })),
   sendTestMail: set('body', (values) => ({ to: drawEmail(values) })),
   finishEmailSignIn: set('body', (values) => ({ ...values.recall('mailedCode') })),
+  checkEmailCode: set('body', (values) => ({ ...values.recall('mailedCode') })),
+  chooseAccount: set('body', (values) => ({ ...values.recall('accountChoice') })),
+  previewInvitation: set('body', (values) => ({ invitation: values.recall('invitationKey') })),
+  acceptInvitation: set('body', (values) => ({ invitation: values.recall('invitationKey') })),
+  mergePeople: set('body', (values) => ({ duplicateId: values.recall('buyer'), version: undefined })),
   showUnsubscribe: set('params', (values) => ({ ...values.recall('unsubscribeLink') })),
   unsubscribe: set('params', (values) => ({ ...values.recall('unsubscribeLink') })),
   // The walk's own staff must stay signed in.
