@@ -1,6 +1,6 @@
 /**
  * An auction house's live sale: 200 lots from 20 consignors, an auctioneer who manages the house, a clerk, a cashier,
- * and bidders in the room, on the telephone and online. The steps run in order and build on each other.
+ * and bidders in the room, on the telephone and online. A second sale follows with the unsold lots. The steps run in order and build on each other.
  */
 import { spawnSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -659,5 +659,122 @@ describe.runIf(hasChromium())('saleroom', () => {
     for (const label of ['Accounts as Excel', 'Winners, donors and totals'])
       expect(await save(panel, label)).toMatch(/^PK/)
     expect(await save(findPanel(manager, 'Export a month'), 'Accounts as CSV')).toContain('BACS 4')
+  })
+
+  const nextTitle = 'Chairs at lower estimates'
+  const [dealersPrice, consignorsPrice, excess] = [100_000, 40_000, 1_250]
+
+  step('12. a transfer is recalled, and the debt shows on a paddle of the next sale', async () => {
+    await openSaleInOffice(cashier)
+    await openSaleTab(cashier, 'Checkout')
+    await cashier.getByLabel('Paddle number or name').fill(dealer.paddle)
+    await cashier.keyboard.press('Enter')
+    await findButton(cashier, /^Correct Payment/).click()
+    await cashier.getByLabel('What happened?').selectOption('It bounced')
+    await submitDialog(cashier, {}, 'Save correction')
+
+    await openOfficeTab(manager, 'Organisation')
+    await manager.getByLabel('Days until an invoice is due').fill('7')
+    await findButton(manager, 'Save').click()
+    await waitForText(manager, 'Saved.')
+    await openSaleInOffice(manager)
+    await findButton(manager, 'Copy this sale').click()
+    await manager.getByLabel('Lots to take along').selectOption('unsold')
+    await manager.getByLabel('Keep approved bidders').check()
+    await submitDialog(
+      manager,
+      { Title: nextTitle, 'Sale starts': `${nextWeek()}T15:00`, 'Lower estimates by': '20' },
+      'Create the copy',
+    )
+    await manager.getByRole('heading', { name: nextTitle }).waitFor()
+    await findButton(manager, 'Publish').click()
+    await submitDialog(manager, {}, 'Publish now')
+    const row = findRow(findPanel(manager, 'Paddles'), dealer.name)
+    await waitForText(row, `Also owes ${pounds(owedFor(3, 4, 6))}`)
+    // The paddle already waits for approval if midnight has made the invoice overdue.
+    if (await findButton(row, /^Block/).isVisible()) await findButton(row, /^Block/).click()
+    await findButton(row, /^Approve/).click()
+    await submitDialog(manager, {}, 'Approve anyway')
+    await waitForText(row, 'Approved')
+    await journey.screenshot(manager, 'debtor-with-a-paddle')
+  })
+
+  async function openNextSale(tab: string): Promise<void> {
+    await openOfficeTab(manager, 'Sales')
+    await findLink(manager, nextTitle).click()
+    await openSaleTab(manager, tab)
+  }
+
+  step('13. the debtor and a consignor buy in the second sale', async () => {
+    await openOfficeTab(manager, 'People')
+    await findButton(manager, 'Paddle Consignor 8').click()
+    await manager.getByRole('dialog').getByLabel('Sale').selectOption(nextTitle)
+    await submitDialog(manager, { 'Paddle number': '408' }, 'Approve')
+    clerk = manager
+    await openOfficeTab(clerk, 'Sales')
+    await findLink(findRow(clerk, nextTitle), 'Desk').click()
+    await findButton(clerk, 'Paper results').click()
+    await enterLot('8', dealer.paddle, String(dealersPrice / 100))
+    await waitForText(findRow(clerk, 'Dining chair 8'), '£1,000')
+    await enterLot('9', '408', String(consignorsPrice / 100))
+    await waitForText(clerk, '2 sold for a total of £1,400')
+    await openOfficeTab(manager, 'Balances')
+    await waitForText(findRow(manager, dealer.name), pounds(owedFor(3, 4, 6) + totalFor(dealersPrice)))
+    await manager.getByLabel('Find a customer').fill('consignor')
+    await findRow(manager, dealer.name).waitFor({ state: 'detached' })
+    await journey.screenshot(manager, 'debtors')
+  })
+
+  step('14. one transfer pays for both sales, with a little too much', async () => {
+    await openNextSale('Checkout')
+    await manager.getByLabel('Paddle number or name').fill(dealer.paddle)
+    await manager.keyboard.press('Enter')
+    await waitForText(manager, `Also owes ${pounds(owedFor(3, 4, 6))}`)
+    await journey.screenshot(manager, 'debt-at-checkout')
+    await findLink(manager, 'Open account').click()
+    await findButton(manager, 'Enter a payment').click()
+    await manager.getByLabel('Transfer', { exact: true }).check()
+    await manager
+      .getByLabel('Amount received')
+      .fill(((owedFor(3, 4, 6) + totalFor(dealersPrice) + excess) / 100).toFixed(2))
+    await manager.getByLabel(`Keep the extra ${pounds(excess)} as credit`).check()
+    await submitDialog(manager, { Reference: 'BACS 77' }, 'Record payment')
+    await waitForText(findRow(findPanel(manager, 'Balance in GBP'), nextTitle), pounds(excess))
+    await expect.poll(() => findRow(manager, 'BACS 77').count(), { timeout: 30_000 }).toBe(2)
+    await journey.screenshot(manager, 'account')
+    await downloadPdf(manager, 'Statement of account')
+  })
+
+  step('15. the consignor who also bought gets only the difference, from the till', async () => {
+    const owed = totalFor(consignorsPrice)
+    const difference = (dealersPrice * 88) / 100 - owed
+    const setOff = async (): Promise<void> => {
+      await findButton(manager, `Set off ${pounds(owed)}`).click()
+      await submitDialog(manager, {}, `Set off ${pounds(owed)}`)
+      await findButton(manager, /^Undo Set-off/).waitFor()
+    }
+    await openNextSale('Settlement')
+    await findButton(manager, 'Statement Consignor 8').click()
+    await waitForText(manager, `Also owes ${pounds(owed)}`)
+    await findLink(manager, 'Open account').click()
+    await setOff()
+    await findButton(manager, /^Undo Set-off/).click()
+    await submitDialog(manager, {}, 'Undo')
+    await findButton(manager, /^Undo Set-off/).waitFor({ state: 'detached' })
+    await journey.screenshot(manager, 'set-off')
+    await setOff()
+    await journey.killServer()
+    await journey.startServer()
+
+    await findLink(manager, 'Consignor’s statement').click()
+    await findButton(manager, 'Statement Consignor 8').click()
+    await manager.getByLabel('Method').selectOption('Cash')
+    await findButton(manager, 'Record payout').click()
+    await waitForText(manager, 'Nothing is left to pay.')
+    await findButton(manager.getByRole('dialog'), 'Close').click()
+    await openSaleTab(manager, 'Checkout')
+    await waitForText(manager, `Cash payouts to consignors of ${pounds(difference)}`)
+    await openOfficeTab(manager, 'Balances')
+    await waitForText(findPanel(manager, 'Debtors'), 'No customers to show.')
   })
 })
