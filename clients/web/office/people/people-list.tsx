@@ -7,6 +7,7 @@ import type { SaleBody } from '../../../../protocol/sale-answers.ts'
 import { t } from '../../base/text.ts'
 import { useApp } from '../../base/ui/app-context.ts'
 import { type Load, Loaded, useLoad } from '../../base/ui/load.tsx'
+import { AccountLink } from '../customers/debt-warning.tsx'
 import { paddleStatusWords } from '../paddle-changes.ts'
 import { Contact, Name } from '../parts.tsx'
 import { Table } from '../table.tsx'
@@ -112,7 +113,14 @@ export function PeopleList({ list, hasPaddles, isSearching, actions }: PeopleLis
             loadMore={next === undefined ? undefined : list.loadMore}
             columns={[
               hasPaddles && [t`Paddle`, ({ paddle }) => paddle],
-              [t`Name`, ({ name }) => <Name name={name} />],
+              [
+                t`Name`,
+                ({ id, name }) => (
+                  <AccountLink personId={id}>
+                    <Name name={name} />
+                  </AccountLink>
+                ),
+              ],
               [t`Contact`, ({ email, phone }) => <Contact email={email} phone={phone} />],
               people.some(describeSeat) && [t`Table and notes`, describeSeat],
               [t`Status`, describeStatus],

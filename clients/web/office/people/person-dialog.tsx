@@ -13,6 +13,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { Dialog } from '../../base/ui/dialog.tsx'
 import { Checkbox, Form, TextField } from '../../base/ui/form.tsx'
 import { useLoad } from '../../base/ui/load.tsx'
+import { AccountWarning, DebtWarning } from '../customers/debt-warning.tsx'
 import { changePaddle } from '../paddle-changes.ts'
 import { SelectField, useIsOperator } from '../parts.tsx'
 import {
@@ -103,6 +104,11 @@ export function PaddleDialog(props: PersonProps & { readonly number?: number | u
       <Form submit={current?.status === 'approved' ? t`Save` : t`Approve`} onSubmit={save}>
         <SelectField label={t`Sale`} name="saleId" value={saleId} options={saleOptions(sales)} />
         <PaddleField value={typed} hint={hint} />
+        {current ? (
+          <DebtWarning personId={person.id} debts={current.otherDebts} />
+        ) : (
+          <AccountWarning personId={person.id} />
+        )}
       </Form>
     </Dialog>
   )

@@ -14,9 +14,10 @@ import { formatBands, readBands, TierList } from '../catalogue/bands.tsx'
 import { isSame, useCreateOnce } from '../catalogue/edits.ts'
 import { Section } from '../catalogue/form-parts.tsx'
 import { formatAmountField, readAmountField } from '../catalogue/typed-values.ts'
+import { AccountLink } from '../customers/debt-warning.tsx'
 import { loadHeldSales } from '../held-sales.ts'
 import { Permitted } from '../jobs/permissions.tsx'
-import {Link,  Contact, listCurrencies, Name, PageHead, Panel, SelectField } from '../parts.tsx'
+import { Link, Contact, listCurrencies, Name, PageHead, Panel, SelectField } from '../parts.tsx'
 import { blameField, DetailFields, readDetails, useDetails } from '../people/fields.tsx'
 import { Table } from '../table.tsx'
 import { AmountField, Kept, RowButton } from './parts.tsx'
@@ -54,7 +55,9 @@ export function ConsignorsPage(): JSX.Element {
   return (
     <>
       <PageHead title={t`Consignors`}>
-        {maySell(app.identity) && <Link to={{ page: 'office', section: 'marketplace' }} label={t`Marketplace`} />}
+        {maySell(app.identity) && (
+          <Link to={{ page: 'office', section: 'marketplace' }} label={t`Marketplace`} />
+        )}
         <Permitted to="consignors.edit">
           <button
             type="button"
@@ -84,7 +87,14 @@ export function ConsignorsPage(): JSX.Element {
                 keyOf={({ id }) => id}
                 empty={consignors.length === 0 ? t`There are no consignors yet.` : t`No consignor matches.`}
                 columns={[
-                  [t`Name`, ({ name }) => <Name name={name} />],
+                  [
+                    t`Name`,
+                    ({ id, name }) => (
+                      <AccountLink personId={id}>
+                        <Name name={name} />
+                      </AccountLink>
+                    ),
+                  ],
                   [t`Code`, ({ code }) => code],
                   [t`Contact`, (one) => <Contact {...one} />],
                   [t`Commission`, ({ commission }) => describeCommission(commission, chosenCurrency.value)],
