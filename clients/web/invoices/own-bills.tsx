@@ -6,6 +6,7 @@ import { openCardCheckout } from '../../core/billing/cards.ts'
 import { checkOut, listBills } from '../../core/door.ts'
 import { InputError } from '../base/errors.ts'
 import { money } from '../base/money-text.ts'
+import { isShownHere } from '../base/rehearsal.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
@@ -21,7 +22,11 @@ export function OwnBills({ buyerId }: { readonly buyerId: string }): JSX.Element
   const load = useReloaded('account', buyerId, () => listBills(http, buyerId))
   return (
     <Loaded from={load}>
-      {({ bills }) => bills.map((bill) => <Bill key={bill.id} bill={bill} reload={load.reload} />)}
+      {({ bills }) =>
+        bills
+          .filter(({ id }) => isShownHere(id))
+          .map((bill) => <Bill key={bill.id} bill={bill} reload={load.reload} />)
+      }
     </Loaded>
   )
 }
