@@ -75,7 +75,7 @@ export async function* prepareMail(
 /** Only servers have the key for these links, so they are made here and not at delivery. */
 async function buildPayUrls({ cluster, findMailLinks }: MailContext, bookId: string, payerId: SubjectId) {
   const { invoices } = await cluster.read(reads.invoices, { bookId, payerId, after: 0, limit: 100 })
-  const open = invoices.filter(({ balance }) => balance > 0)
+  const open = invoices.filter(({ balance }) => balance > 0 && !isPractice(bookId))
   return Object.fromEntries(open.map(({ id }) => [id, findMailLinks?.()?.buildPayUrl(id)]))
 }
 

@@ -52,7 +52,8 @@ const supporter = message('supporter', {
 
 function viewSupporter(book: Book, account: Account): ValueOf<typeof supporter> {
   const { invoices, payerId } = account
-  const isOwn = (line: Line): boolean => line.type !== 'purchase_recorded' || line.payeeId === undefined
+  // The owner of a reverse auction pays a supplier, and not the organiser.
+  const isOwn = (line: Line): boolean => line.type !== 'purchase_recorded' || line.bidderId === line.payerId
   const waiting = account.waiting().filter(isOwn)
   const invoiced = invoices.flatMap((invoice) =>
     invoice.lines.flatMap((line, at) =>

@@ -85,7 +85,9 @@ export function mailAnnouncement(
 
 /** Call this at the end of a log entry. Credit that moves between invoices is no new money, so it gets no receipt. */
 export function mailReceipts(context: ApplyContext): void {
-  for (const event of context.state.books.written)
-    if (event.type === 'payment_recorded' && event.method !== 'credit' && event.partOf === undefined)
-      queueLetters(context, 'RECEIPT', event, [event.payerId])
+  for (const event of context.state.books.written) {
+    if (event.type !== 'payment_recorded' || event.partOf !== undefined) continue
+    const isMoved = event.method === 'credit' || (event.method === 'set_off' && event.kind === 'refund')
+    if (!isMoved) queueLetters(context, 'RECEIPT', event, [event.payerId])
+  }
 }
