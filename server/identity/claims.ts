@@ -4,7 +4,7 @@
  * Every record is claimed before any is merged. A claim ends the tokens of an unverified record, so whoever held one gains
  * nothing through the merge. Source: docs/reference/spec.md PERSON1, PERSON2.
  */
-import { isStandIn, orderedNameKey } from '../../protocol/same-guest.ts'
+import { orderedNameKey } from '../../protocol/same-guest.ts'
 import type { SignedInAccount } from '../../protocol/sign-in.ts'
 import { type PersonView, reads } from '../../state-cluster/index.ts'
 import { firstGroup, isRevoked, readRevoked } from '../access/revoked.ts'
@@ -33,7 +33,7 @@ export const isConfirmed = ({ emailStatus = 'unverified' }: PersonView): boolean
   emailStatus !== 'unverified'
 
 export const isSameName = (one: PersonView, other: PersonView): boolean =>
-  orderedNameKey(one.name) === orderedNameKey(other.name) && !isStandIn(one.name)
+  orderedNameKey(one.name) === orderedNameKey(other.name)
 
 export const staleProofAnswer = (): HttpAnswer =>
   problemAnswer('token_invalid', { detail: 'this no longer signs you in: request a new code by e-mail' })

@@ -30,6 +30,9 @@ const listKeys = ({ person: { email, name, phone } }: Entry): string[] => [
 
 /** A couple shares an address and often a family name, so a shared detail counts only with a like first name. */
 function compare({ person: one }: Entry, { person: other }: Entry): Pair['matches'] {
+  // A table's placeholders are all alike, but Guest is also a family name, which its bearer may register again.
+  const isRegisteredAgain = one.email === other.email && one.emailStatus !== other.emailStatus
+  if ((isStandIn(one.name) || isStandIn(other.name)) && !isRegisteredAgain) return []
   const isSameName = nameKey(one.name) === nameKey(other.name)
   const [a = '', b = ''] = [one, other].map(({ name }) =>
     foldWords(name.split(',').reverse().join(' ')).split(' ')[0]?.slice(0, 3),
@@ -48,7 +51,7 @@ export async function listDuplicates(directory: Directory): Promise<LikelyDuplic
   let after: string | undefined
   for (let pages = 0; pages === 0 || (after !== undefined && pages < pagesMax); pages++) {
     const page = await searchPeople(directory, '', after, entriesPerRead)
-    for (const entry of page.entries.filter(({ person }) => !isStandIn(person.name))) {
+    for (const entry of page.entries) {
       const keys = listKeys(entry)
       for (const other of new Set(keys.flatMap((key) => byKey.get(key) ?? []))) {
         const matches = compare(entry, other)

@@ -29,8 +29,8 @@ const accept = (body: object, token?: string) =>
   venue.must<SignedInAccount>(token, '/sign-in/invitation', body)
 
 test('PERSON1 a listed guest who registers again ends with one account, her bids and the printed paddle', async () => {
-  const id = await venue.list(sale, { ...ann, paddle: 106 })
-  const second = await venue.register({ name: 'EXAMPLE, ann', email }, sale)
+  const id = await venue.list(sale, { name: 'Ann Guest', email, paddle: 106 })
+  const second = await venue.register({ name: 'GUEST, ann', email }, sale)
   await venue.bid(second.token, sale.lots[0], 3_000)
   const laptop = await venue.enterCode<EmailSignedInBody>(email, undefined, 'finish')
   expect(laptop).toMatchObject({
