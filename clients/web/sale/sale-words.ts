@@ -35,6 +35,9 @@ export function describeSchedule(
   if (mode === 'live') return sale.opensAt === undefined ? undefined : at(sale.opensAt)
   const opensAt = sale.opensAt ?? (sale.draft ? undefined : first?.opensAt)
   if (opensAt !== undefined && opensAt > nowMs) return `${t`Opens`}: ${at(opensAt)}`
+  const closes = sale.sections?.map((section) => section.closesAt ?? 0).filter((ms) => ms > nowMs) ?? []
+  const earliest = Math.min(...closes)
+  if (earliest < (closesAt ?? Infinity)) return `${t`First lot closes`}: ${at(earliest)}`
   if (closesAt !== undefined)
     return `${closesEveryMs === undefined ? t`Bidding closes` : t`First lot closes`}: ${at(closesAt)}`
   return opensAt === undefined ? undefined : `${t`Opened`}: ${at(opensAt)}`
