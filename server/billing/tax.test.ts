@@ -190,7 +190,7 @@ test('TAX1, TAX7: three classes on one invoice stay right through discounts, cre
     levies: [80_00, 0],
   }
   expect(await sale.report()).toEqual(expected)
-  await must(`${invoice}/reissue`, { recipient: { name: 'Ann Ltd' }, reason })
+  await must(`${invoice}/reissue`, { name: 'Ann Ltd', reason })
   expect(await sale.report()).toEqual(expected)
   expect(await must(`${sale.path}/totals`)).toMatchObject({ levies: 80_00, total: 3_852_40, paid: 0 })
   expect(await (await download('/tax-report/file')).text()).toContain('Hammer prices,GBP,5,1800.00,90.00')

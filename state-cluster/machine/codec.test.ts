@@ -1,5 +1,4 @@
 import fc from 'fast-check'
-import { copyCommands } from './testing/copies.ts'
 import { Packr, Unpackr } from 'msgpackr'
 import { describe, expect, it } from 'vitest'
 import { CodecError } from '../../lib/wire/codec.ts'
@@ -19,6 +18,7 @@ import { commandCodes, rejectionCodes, replyCodec, streamCodes, streamKindOf } f
 import { accessCommands } from './testing/access.ts'
 import { cardCommands } from './testing/cards.ts'
 import { consignorCommands } from './testing/consignors.ts'
+import { copyCommands } from './testing/copies.ts'
 import { buildDraftCommand, draftCommandKinds } from './testing/drafts.ts'
 import { givingCommands } from './testing/giving.ts'
 import { guestCommands } from './testing/guests.ts'
@@ -372,6 +372,7 @@ describe('entries', () => {
       relist_auction: 277,
       merge_paddles: 278,
       set_tax_exempt: 279,
+      set_buyer_premium: 736,
       correct_value: 287,
       begin_charge: 304,
       hammer_lot: 320,

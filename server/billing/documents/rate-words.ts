@@ -63,7 +63,7 @@ export function listClassTaxes(
     return splitTax(rates, { price: price + premium + fee, premium: line.premium - premium, tax })
   })
   return [
-    paper.subtotal(paper.words.subtotal, sum(lines.flatMap(({ tax, total }) => [total, -tax]))),
+    paper.subtotal(paper.words.pricesAndCharges, sum(lines.flatMap(({ tax, total }) => [total, -tax]))),
     ...sumByRate(paper, parts),
   ]
 }

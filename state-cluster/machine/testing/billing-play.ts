@@ -18,6 +18,7 @@ import { invoicesOf } from '../domains/billing/invoices/invoice.ts'
 import { invoiceReads } from '../domains/billing/invoices/reads.ts'
 import { billingReads } from '../domains/billing/reads.ts'
 import { resaleReads } from '../domains/billing/resale/reads.ts'
+import { countShownTax } from '../domains/billing/tax/codecs.ts'
 import { encodeEvent } from '../events.ts'
 import { limits } from '../limits.ts'
 import type { Read } from '../read.ts'
@@ -91,9 +92,11 @@ function checkSums(book: Book): void {
     const { balance, expenses, payouts } = findAccount(book, id as SubjectId)
     const parts = [
       ...book.purchases.flatMap((one) =>
-        one.consignorId === id && isLive(one) ? one.price - one.commission : [],
+        one.consignorId === id && isLive(one)
+          ? one.price - one.commission - countShownTax(one.commissionTax)
+          : [],
       ),
-      ...[...expenses.values()].map(({ amount }) => -amount),
+      ...[...expenses.values()].map(({ amount, tax }) => -amount - countShownTax(tax)),
       ...payouts.map(({ amount, kind }) => (kind === 'payout' ? -amount : amount)),
     ]
     assert.equal(BigInt(balance), addUp(parts), `the statement of ${id}`)

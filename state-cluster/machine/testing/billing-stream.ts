@@ -134,6 +134,8 @@ export class BillingStream {
 
   private drawCharges(): Fields {
     const { random } = this
+    const rate = [0, 2_000, 10_000][this.serial % 3]
+    const levy = { name: 'royalty', bands: [{ from: 0, basisPoints: 400 }], threshold: 100 }
     return random.pick<object>([
       noCharges,
       {
@@ -141,6 +143,23 @@ export class BillingStream {
         taxBasisPoints: random.pick([0, 887.5, 10_000]),
         taxOn: random.pick(['premium', 'both']),
         feePerLot: random.pick([0, 0, 50, this.amount()]),
+        commissionTaxBasisPoints: rate,
+        classes: [
+          {
+            name: 'art',
+            hammerTaxBasisPoints: 500,
+            premiumTaxBasisPoints: rate,
+            commissionTaxBasisPoints: rate,
+            levy,
+          },
+          {
+            name: 'used',
+            hammerTaxBasisPoints: 0,
+            premiumTaxBasisPoints: 0,
+            commissionTaxBasisPoints: 0,
+            marginScheme: { goods: 'second_hand', taxBasisPoints: rate, addsTax: true },
+          },
+        ],
       },
     ]) as Fields
   }
@@ -188,7 +207,15 @@ export class BillingStream {
     }
     if (random.chance(0.9)) this.queued.push({ type: 'close_auction', auctionId })
     const title = random.chance(0.1) ? '語'.repeat(200) : 'A thing'
-    const drawn = { ...terms, title, openingBid, durationMs: 5_000, ...format }
+    const chargeClass = isLot && this.scene.state.sales.get(saleId)?.charges.classes?.[serial % 3]?.name
+    const drawn = {
+      ...terms,
+      title,
+      openingBid,
+      durationMs: 5_000,
+      ...(chargeClass && { chargeClass }),
+      ...format,
+    }
     return { type: 'create_auction', auctionId, terms: drawn, ...this.some(0.7, this.drawPrivate()) }
   }
 
@@ -416,6 +443,13 @@ export class BillingStream {
         ...this.some(0.3, { isMerge: true }),
       },
       { type: 'unlink_paddle', bidderId: this.person() },
+      {
+        type: 'set_buyer_premium',
+        auctionId: lot.auctionId,
+        bidderId: this.person(),
+        basisPoints: price % 10_001,
+      },
+      { type: 'correct_purchase', purchaseId, reason, chargeClass: random.pick(['', 'art', 'used']) },
       { type: 'set_tax_exempt', bidderId: this.person(), isExempt: random.chance(0.5) },
     ])
   }
@@ -437,7 +471,7 @@ export class BillingStream {
       { type: 'add_expense', consignorId, description: this.text(), amount: this.amount() },
       { type: 'remove_expense', consignorId, expenseId: this.recall(book, 'expense_added') },
       { type: 'record_payout', consignorId, kind: random.pick(['payout', 'payout', 'repayment']), ...payout },
-      { type: 'settle_statement', consignorId, salt: 'a'.repeat(32), by: 'sam' },
+      { type: 'settle_statement', consignorId, salt: 'a'.repeat(32), groupId: 0, by: 'sam' },
     ])
   }
 
