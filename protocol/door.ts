@@ -31,6 +31,7 @@ const billBody = z.strictObject({
   currency,
   lines: list(invoiceLineBody).describe('Everything that the guest has bought or pledged, invoiced or not'),
   balance: z.int().describe('What the guest owes now, without `feeCover`. Negative if a refund is due'),
+  settled: z.int().describe('What payments, deposits and credits take off the sum of the lines'),
   feeCover: amount
     .exactOptional()
     .describe('The donation that would cover the card fee. Absent if it is not offered'),

@@ -1,4 +1,5 @@
 /** HTTP handlers with which guests read their own total and have it invoiced. Source: docs/reference/spec.md GUEST6, GUEST7. */
+
 import { maxBy } from 'es-toolkit'
 import { findChargeFault } from '../../lib/stripe/amounts.ts'
 import { StripeCallError } from '../../lib/stripe/errors.ts'
@@ -13,6 +14,7 @@ import { jsonAnswer, problemAnswer, rejectionAnswer } from '../http/answers.ts'
 import { identityOf } from '../http/call-parts.ts'
 import type { Call, Handlers } from '../http/route.ts'
 import type { HttpAnswer } from '../transport/socket.ts'
+import { capSum } from './capped-sums.ts'
 import type { Cards } from './cards/cards.ts'
 import { sumAccount } from './checkout-routes.ts'
 import { onBook, proposeToBook, readBookIdsOf } from './find-book.ts'
@@ -60,6 +62,7 @@ async function readBill(
     takesCard && sale && (cardFee || asksForGifts) ? computeFeeCover(balance, findCardFee(sale.terms)) : 0
   const bill: BillBody = {
     ...{ id: id as SaleId, title, currency, lines, balance, unpaidCover, mayWinMore },
+    settled: capSum(lines.reduce((sum, { total }) => sum + BigInt(total), BigInt(-sums.balance))),
     hasUninvoiced: sums.total > 0,
     card: isPending ? 'pending' : takesCard ? 'offered' : 'off',
     ...(feeCover > 0 && { feeCover }),

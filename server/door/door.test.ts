@@ -238,7 +238,12 @@ test('GUEST6 one payment covers an invoice and a later pledge, while another bid
   expect(await staff(`GET ${sale}/totals`)).toMatchObject({ paid: 20_628, donations: 5_628, outstanding: 0 })
   expect((await staff(`GET ${sale}/payment-problems`)).problems).toEqual([])
   await close(2)
-  expect(await ann.readBill()).toMatchObject({ balance: 15_000, unpaidCover: 0, mayWinMore: false })
+  expect(await ann.readBill()).toMatchObject({
+    balance: 15_000,
+    settled: 20_628,
+    unpaidCover: 0,
+    mayWinMore: false,
+  })
 })
 
 test('GUEST6 a couple arrives apart, and has one bill that either can pay', async () => {

@@ -66,7 +66,7 @@ test.runIf(hasChromium())(
     })
     await openSaleAs(door)
     await page.getByText('Ann Example').first().waitFor()
-    expect(await listTabs('This sale')).toEqual([])
+    expect(await listTabs('This sale')).toEqual(['Check-in'])
     await go(`#/manage/${id}/settlement`)
     await page.getByText('That page is not part of your job').waitFor()
     await page.getByRole('link', { name: 'Guests and bidders' }).click()

@@ -1,4 +1,5 @@
 /** A guest's one total in each sale, with the way to pay it and the place to collect. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { BillBody } from '../../../protocol/door.ts'
@@ -15,7 +16,8 @@ import { Loaded } from '../base/ui/load.tsx'
 import { useReloaded } from '../base/ui/use-pushed.ts'
 import { findCode } from '../giving/words.ts'
 import { buildReturnAddress, goToStripe } from './card-payment.tsx'
-import { Balance, Collection, LineRow } from './invoice-parts.tsx'
+import { AmountRow, Balance, Collection, LineRow } from './invoice-parts.tsx'
+import { formatSigned } from './words.ts'
 
 export function OwnBills({ buyerId }: { readonly buyerId: string }): JSX.Element {
   const { http } = useApp()
@@ -49,6 +51,9 @@ function Bill({ bill, reload }: BillProps): JSX.Element {
         {lines.map((line) => (
           <LineRow key={line.id} line={line} currency={currency} />
         ))}
+        {bill.settled !== 0 && (
+          <AmountRow label={t`Payments and credits`} amount={formatSigned(-bill.settled, currency)} />
+        )}
       </ul>
       <Balance balance={owed} currency={currency} />
       {mayWinMore && (

@@ -2,6 +2,7 @@
 export const spanish: Readonly<Record<string, string>> = {
   'Waiting for staff': 'Pendiente del personal',
   'Where to collect': 'Dónde recoger',
+  'Payments and credits': 'Pagos y abonos',
   'Your bill': 'Tu total',
   'Your bids on open lots still stand. Anything more that you win will be added here, to pay later.':
     'Tus pujas en lotes abiertos siguen en pie. Lo que ganes se añadirá aquí, para pagarlo después.',

@@ -61,7 +61,12 @@ function Door({ sale }: { readonly sale: SaleBody }): JSX.Element {
   }
   return (
     <>
-      <section class="panel form stack" aria-label={t`Check-in`} ref={root}>
+      <section
+        class="panel form stack door-search"
+        aria-label={t`Check-in`}
+        ref={root}
+        onInput={() => root.current?.scrollIntoView()}
+      >
         <TextField
           label={t`Find a guest`}
           name="guest"

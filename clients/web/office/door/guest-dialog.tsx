@@ -1,6 +1,8 @@
 /** One guest at the door: first their details and paddle, and then their way to sign in. */
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
+import { useEffect } from 'preact/hooks'
 import type { DoorGuestBody } from '../../../../protocol/door.ts'
 import { nameLengthMax } from '../../../../protocol/limits.ts'
 import type { SaleBody } from '../../../../protocol/sale-answers.ts'
@@ -47,7 +49,7 @@ export function GuestDialog({
   }
   return (
     <Dialog title={guest.name} onClose={onClose}>
-      {step.value !== 'details' && <p class="door-paddle">{t`Paddle ${guest.paddle ?? ''}`}</p>}
+      {step.value !== 'details' && <strong class="door-paddle">{t`Paddle ${guest.paddle ?? ''}`}</strong>}
       <p>{describeSeat(guest)}</p>
       {step.value === 'details' && <DetailsForm sale={sale} guest={guest} onSaved={showSaved} />}
       {step.value === 'bid' && <StaffBidForm sale={sale} paddle={guest.paddle ?? 0} />}
@@ -104,7 +106,11 @@ function DetailsForm({
   // A placeholder's contact details are its host's.
   const details = useDetails(isUnnamed ? { ...guest, name: '', email: '', phone: '' } : guest)
   const typed = useSignal(String(guest.paddle ?? ''))
-  const approves = useSignal(!sale.requiresCard)
+  const approves = useSignal(sale.mode === 'silent' && !sale.requiresCard)
+  // In a field, the focus would bring up a phone's keyboard over the button.
+  useEffect(() => {
+    if (!isUnnamed && !again) document.querySelector<HTMLElement>('dialog[open] [type="submit"]')?.focus()
+  }, [])
   async function save(): Promise<void> {
     const { id: bidderId } = guest
     const keepsPlaceholder =
