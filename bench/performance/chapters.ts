@@ -88,7 +88,7 @@ function compare<Sample extends { readonly name: string }>(
   }
 }
 
-const lastMinute = z.object({ ms: count, cpuMs: count, bytes: count, bidP99Ms: count })
+const lastMinute = z.object({ ms: count, cpuMs: count, generatorCpuMs: count, bytes: count, bidP99Ms: count })
 
 const room = defineChapter(
   z.object({
@@ -112,7 +112,8 @@ const room = defineChapter(
       title: 'A full room',
       text: `The last minute of a silent auction with ${format(guests)} guests and ${format(lots)} lots, on one process. Each guest watches 20 lots and, every 30 s, opens one, bids and
 returns to the catalogue. These guests load no pictures. **The limits on registrations are raised.** Over the evening, ${format(failedReads)} reads failed, and the server held up to ${formatMebibytes(ownBytes)}.
-Ten times the guests took ${format(ratios.tenTimes)} times the CPU. In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.`,
+Ten times the guests took ${format(ratios.tenTimes)} times the CPU. In Chromium, with generated photos, a first visit took ${format(phone.firstVisitBytes / 1_000)} kB and a return to the catalogue ${format(phone.returnBytes / 1_000)} kB. The idle page made ${phone.idleRequests} requests.
+The load generator used ${format((100 * pages.generatorCpuMs) / pages.ms)}% of a core for the pages, and ${format((100 * bare.generatorCpuMs) / bare.ms)}% for the bare sockets.`,
       comparison: {
         heads: ['Guests', 'CPU', 'Mbit per second', 'Bid p99'],
         rows: [

@@ -35,8 +35,8 @@ const node = { auctions: 1_000, ownBytes: 2 ** 26, readyMs: 900, bidsPerSecond: 
 const figures = {
   room: {
     ...{ guests: 50, lots: 30, ownBytes: 2 ** 27, failedReads: 0 },
-    bare: { ms: 1_000, cpuMs: 100, bytes: 1_000, bidP99Ms: 2 },
-    pages: { ms: 1_000, cpuMs: 200, bytes: 2_000, bidP99Ms: 4 },
+    bare: { ms: 1_000, cpuMs: 100, generatorCpuMs: 300, bytes: 1_000, bidP99Ms: 2 },
+    pages: { ms: 1_000, cpuMs: 200, generatorCpuMs: 300, bytes: 2_000, bidP99Ms: 4 },
     ratios: { cpu: 2, bytes: 2, bidP99: 2, tenTimes: 5 },
     phone: { firstVisitBytes: 5_000, returnBytes: 500, idleRequests: 0 },
   },

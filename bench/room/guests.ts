@@ -36,7 +36,15 @@ const { RoomGuest } = (await import(
   readonly RoomGuest: new (url: string, token: string, saleId: SaleId) => Guest
 }
 const noEvents = { addEventListener: () => undefined, removeEventListener: () => undefined }
+const stored = new Map<string, string>()
+const storage = {
+  getItem: (key: string) => stored.get(key) ?? null,
+  setItem: (key: string, value: string) => stored.set(key, value),
+  removeItem: (key: string) => stored.delete(key),
+}
 Object.assign(globalThis, noEvents, {
+  localStorage: storage,
+  sessionStorage: storage,
   window: globalThis,
   document: { hidden: false },
   location: new URL(url),

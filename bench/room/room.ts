@@ -23,6 +23,8 @@ import type { Traffic } from './traffic.ts'
 
 /** The defaults admit 2,500 guests from one address. */
 const env = { MARTILLO_REGISTRATIONS_BURST: '100000', MARTILLO_REGISTRATIONS_OF_ALL_BURST: '100000' }
+/** A pause of the generator holds up all its guests, whose requests then reach the server in one burst. */
+const generatorFlags = ['--max-old-space-size=6144', '--initial-old-space-size=4096']
 const probeEveryMs = 200
 
 interface PhaseFigures extends Traffic {
@@ -97,9 +99,7 @@ export async function runEvening(size: Omit<Setting, 'url' | 'saleId'>, isWhole 
     const setting = { ...size, url: house.url, saleId: await createGala(http, size.lots) }
     const phone = isWhole && hasChromium() ? await visitInChromium(setting) : undefined
     const file = fileURLToPath(new URL('guests.ts', import.meta.url))
-    child = (
-      await Child.start(file, [JSON.stringify(setting)], [...process.execArgv, '--max-old-space-size=6144'])
-    )[0]
+    child = (await Child.start(file, [JSON.stringify(setting)], [...process.execArgv, ...generatorFlags]))[0]
     await measure('arrival')
     await measure('browsing')
     const [minute, bidP99Ms] = await Promise.all([measure('lastMinute'), probeBids(house, size.seconds)])

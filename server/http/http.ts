@@ -6,6 +6,7 @@
  * to its size limit. Source: docs/reference/protocol.md, "HTTP"; RFC 9110; docs/reference/spec.md HTTP.
  */
 
+import { groupBy } from 'es-toolkit'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type { SubjectId } from '../../protocol/ids.ts'
 import { bodyBytesMax, discardedBytesMax, pictureBytesMax } from '../../protocol/limits.ts'
@@ -65,7 +66,11 @@ const mayBeJson = /^(application\/([\w.+-]+\+)?json|text\/plain|application\/x-w
 
 export class Http {
   readonly #context: HttpContext
-  readonly #routes: readonly { readonly route: Route; readonly parts: readonly string[] }[]
+  /** By the first part of the path, which is never a parameter. */
+  readonly #routes: ReadonlyMap<
+    string,
+    readonly { readonly route: Route; readonly parts: readonly string[] }[]
+  >
   readonly #pending: Tally
   /** While the server drains, each connection is closed after its response. */
   isDraining = false
@@ -73,7 +78,8 @@ export class Http {
   constructor(context: HttpContext) {
     this.#context = context
     this.#pending = new Tally(context.clock)
-    this.#routes = context.routes.map((route) => ({ route, parts: route.operation.path.split('/').slice(1) }))
+    const split = context.routes.map((route) => ({ route, parts: route.operation.path.split('/').slice(1) }))
+    this.#routes = new Map(Object.entries(groupBy(split, ({ parts: [first = ''] }) => first)))
   }
 
   get routes(): readonly Route[] {
@@ -302,7 +308,7 @@ export class Http {
     const given = path.split('/').slice(1)
     if (given.length > 1 && given.at(-1) === '') given.pop()
     const matches: Match[] = []
-    for (const { route, parts } of this.#routes) {
+    for (const { route, parts } of this.#routes.get(given[0] ?? '') ?? []) {
       const params = paramsOf(parts, given)
       if (params !== undefined) matches.push({ route, params })
     }
@@ -451,13 +457,11 @@ function paramsOf(
 ): Readonly<Record<string, string>> | undefined {
   const hasRest = parts.at(-1) === ':rest' && given.length > parts.length
   if (parts.length !== given.length && !hasRest) return undefined
+  if (parts.some((part, index) => part !== given[index] && part[0] !== ':')) return undefined
   const params: Record<string, string> = {}
   for (const [index, part] of parts.entries()) {
+    if (part[0] !== ':') continue
     const value = part === ':rest' ? given.slice(index).join('/') : (given[index] as string)
-    if (!part.startsWith(':')) {
-      if (part !== value) return undefined
-      continue
-    }
     try {
       params[part.slice(1)] = decodeURIComponent(value)
     } catch {

@@ -16,6 +16,9 @@ import { featureNumbers } from './feature-numbers.ts'
 export type FeatureName = keyof typeof featureNumbers
 
 const table: Readonly<Record<string, number>> = featureNumbers
+const names: ReadonlyMap<number, string> = new Map(
+  Object.entries(table).map(([name, number]) => [number, name]),
+)
 
 /** In rising order. */
 export const knownFeatures: readonly number[] = Object.values(table).sort((x, y) => x - y)
@@ -27,8 +30,7 @@ export function featureNumberOf(name: FeatureName): number | undefined {
 
 /** The feature's name, or the number as text where this build does not know it. */
 export function featureNameOf(feature: number): string {
-  const found = Object.entries(table).find(([, number]) => number === feature)
-  return found === undefined ? `feature_${feature}` : found[0]
+  return names.get(feature) ?? `feature_${feature}`
 }
 
 /** Thrown for a feature of a newer release. The message tells the operator to upgrade. */
