@@ -55,3 +55,14 @@ export function incrementsForMode(mode: SaleMode, currency: string): IncrementTa
   const perUnit = 10 ** (digitsOf(currency) || 2)
   return bandsByMode[mode].map(([from, step]) => ({ from: from * perUnit, step: step * perUnit }))
 }
+
+export interface SaleCloses {
+  readonly closesAtMs?: number
+  readonly sections?: readonly { readonly closesAtMs?: number }[]
+}
+
+/** The different times at which a sale and its sections close, earliest first. */
+export function listCloses(sale: SaleCloses): number[] {
+  const times = [sale, ...(sale.sections ?? [])].flatMap(({ closesAtMs }) => closesAtMs ?? [])
+  return [...new Set(times)].sort((a, b) => a - b)
+}

@@ -110,7 +110,7 @@ export function layOutMail(draft: MailDraft, look: MailLook = {}): MailContent {
 <body style="margin:0;padding:16px;background:#f5f5f4;color:#1c1917;font:16px/1.5 system-ui,Arial,sans-serif">
 <div style="max-width:520px;margin:0 auto;padding:24px;background:#fff;border-radius:8px;overflow-wrap:anywhere${band}">
 ${formatLogo(look, draft.baseUrl)}<p style="margin:0;color:#57534e;font-size:14px">${escapeHtml(organisation)}</p>
-<h1 style="margin:4px 0 16px;font-size:22px;line-height:1.3">${escapeHtml(subject)}</h1>
+<h1 style="margin:4px 0 16px;font-size:${subject.length > 60 ? 18 : 22}px;line-height:1.3">${escapeHtml(subject)}</h1>
 ${blocks.map((block) => formatHtml(block, accent)).join('\n')}
 </div>
 ${footer}

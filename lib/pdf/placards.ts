@@ -13,7 +13,7 @@ const aside = 150
 const textWidth = width - aside - 20
 /** The common A4 sheet of 14 adhesive labels, each 99.1 by 38.1 mm. */
 const labels = { perPage: 14, left: 13, top: 43, pitch: 288, height: 108 }
-const textSizes = [11, 10, 9, 8.5]
+const textSizes = [14, 12.5, 11, 10, 9, 8.5]
 
 export class PlacardLayout {
   readonly #type: Typesetter
@@ -95,14 +95,15 @@ export class PlacardLayout {
   /** Lays out a card at the top of a page. `isWhole` is false if its text had to be cut. */
   #setCard(card: Placard, height: number): { marks: Mark[]; isWhole: boolean } {
     const { caption, credit = '', facts, issuer, title } = card
+    const isTall = height > halfPage
     const foot = height - 108
     const heading = [
       ...this.#fit(caption, { size: 18, face: 'bold', colour: ink }, textWidth, 26),
-      ...this.#fit(title, { size: 22, face: 'serif', colour: ink }, textWidth, 68),
+      ...this.#fit(title, { size: 22, face: 'serif', colour: ink }, textWidth, isTall ? 130 : 62),
       ...this.#fit(credit, { size: 10, face: 'bold', colour: grey }, textWidth, 28),
     ]
     const textTop = 48 + heightOf(heading) + 6
-    const { body, conditions, isWhole } = this.#setText(card, foot - 12 - textTop)
+    const { body, conditions, isWhole } = this.#setText(card, foot - 12 - textTop, isTall ? 14 : 11)
     const column = width / Math.max(3, facts.length)
     const logo = this.#look.logo && fitPicture(this.#look.logo, 90, 26)
     const indent = logo === undefined ? 0 : logo.width + 8
@@ -112,7 +113,7 @@ export class PlacardLayout {
       ...stack(heading, margin, 48),
       ...stack(body, margin, textTop),
       ...stack(conditions, margin, textTop + heightOf(body) + 6),
-      ...this.#setAside(card),
+      ...this.#setAside(card, isTall),
       { x: margin, y: foot, width, height: 0.5, colour: rule },
       ...facts.flatMap(([label, value], at) =>
         stack(
@@ -130,9 +131,9 @@ export class PlacardLayout {
     return { marks, isWhole }
   }
 
-  #setText({ conditions: terms = '', text }: Placard, room: number) {
+  #setText({ conditions: terms = '', text }: Placard, room: number, sizeMax: number) {
     const styleAt = (size: number, face: Style['face']): Style => ({ size, face, colour: ink })
-    for (const size of textSizes) {
+    for (const size of textSizes.filter((one) => one <= sizeMax)) {
       const body = this.#type.wrap(text, styleAt(size, 'regular'), textWidth)
       const conditions = this.#type.wrap(terms, styleAt(size - 1, 'bold'), textWidth)
       if (heightOf([...body, ...conditions]) <= room) return { body, conditions, isWhole: true }
@@ -143,10 +144,10 @@ export class PlacardLayout {
     return { body, conditions, isWhole: false }
   }
 
-  #setAside({ photo, prompt, url }: Placard): Mark[] {
+  #setAside({ photo, prompt, url }: Placard, isTall: boolean): Mark[] {
     const middle = margin + width - aside / 2
-    const shown = photo && fitPicture(photo, aside, 124)
-    const [y, side] = shown === undefined ? [72, aside] : [190, 92]
+    const shown = photo && fitPicture(photo, aside, isTall ? 240 : 124)
+    const [y, side] = shown === undefined ? [72, aside] : isTall ? [shown.height + 78, aside] : [190, 92]
     return [
       ...(shown === undefined ? [] : [{ ...shown, x: middle - shown.width / 2, y: 54 }]),
       { x: middle - side / 2, y, url, side },

@@ -73,13 +73,19 @@ export function composeReceipt(paper: Stationery, invoice: InvoiceBody): Sheet {
       ]
       return { cells, detail: simulated ? words.simulated : (reference ?? '') }
     })
+  const gifts = explainGifts(paper, invoice)
+  // If nothing was added or taken off, the table of gifts says all that the table of lines would.
+  const isListedAsGifts =
+    invoice.credited === 0 &&
+    gifts.some((block) => 'rows' in block && block.rows.length === lines.length) &&
+    lines.every((line) => line.price === line.total && (line.quantity ?? 1) === 1)
   return {
     ...composeHead(paper, invoice, words.receipt, words.receivedFrom, [
       [words.invoice, number],
       [words.date, paper.formatDate(payments.at(-1)?.at ?? issuedAt)],
     ]),
     blocks: [
-      tabulateLines(paper, lines, invoice.creditNotes),
+      ...(isListedAsGifts ? [] : [tabulateLines(paper, lines, invoice.creditNotes)]),
       tabulateEntries(paper, words.payments, rows),
       {
         totals: [
@@ -90,7 +96,7 @@ export function composeReceipt(paper: Stationery, invoice: InvoiceBody): Sheet {
           ...(balance === 0 ? [] : [describeBalance(paper, balance)]),
         ],
       },
-      ...explainGifts(paper, invoice),
+      ...gifts,
       ...(isSimulated(invoice)
         ? [{ text: words.noMoneyMoved }]
         : invoice.status === 'paid'
@@ -297,6 +303,7 @@ function listTaxes(
   if (invoiced.some(({ chargeClass }) => chargeClass)) return listClassTaxes(paper, lines, invoiced)
   const { words } = paper
   const taxed = lines.filter(({ tax, taxBasisPoints }) => tax !== 0 || taxBasisPoints !== 0)
+  if (taxed.length === 0 && paper.issuer.kind === 'charity') return []
   const rates = [...new Set(taxed.map(({ taxBasisPoints }) => taxBasisPoints))].sort((a, b) => a - b)
   const taxes = (rates.length === 0 ? [0] : rates).map((rate) => {
     const atRate = taxed.filter(({ taxBasisPoints }) => taxBasisPoints === rate)

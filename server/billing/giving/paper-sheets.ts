@@ -2,15 +2,17 @@
  * The content of the papers that are printed before a sale: those that lead guests to it, and those that keep it going
  * when the network fails. Only the auctioneer's book and consignment receipts show reserves. No paper shows a bid left online.
  */
+
 import { upperFirst } from 'es-toolkit'
 import type { Column, Picture, Placard, Row, Sheet } from '../../../lib/pdf/index.ts'
-import { type StatementBody } from '../../../protocol/billing/consignors.ts'
+import type { StatementBody } from '../../../protocol/billing/consignors.ts'
 import type { PaperKind } from '../../../protocol/billing/giving-terms.ts'
 import { findCommissionTax } from '../../../protocol/charges.ts'
 import { createAmountFormat, formatTime } from '../../../protocol/local-formats.ts'
 import { detailsOf } from '../../../protocol/lot-details.ts'
 import { readFairValue } from '../../../protocol/lot-value.ts'
 import { type Amount, amountMax, stepUp } from '../../../protocol/money.ts'
+import { listCloses } from '../../../protocol/sale-modes.ts'
 import type { AuctionView, PaddleView, SaleView, WrittenBidView } from '../../../state-cluster/index.ts'
 import { summarise } from '../../pages/link-preview.ts'
 import type { Contact } from '../../people/contacts.ts'
@@ -92,11 +94,19 @@ export class SalePapers {
   composePoster(): Printable {
     const words = this.#words
     const { issuer, language } = this.#paper
-    const { closesAtMs, mode, timeZone = issuer.timeZone ?? 'UTC', title } = this.#sale.terms
+    const { terms } = this.#sale
+    const { mode, sections = [], timeZone = issuer.timeZone ?? 'UTC', title } = terms
+    const closes = listCloses(terms)
+    const isMixed = sections.some((section) => section.mode !== mode)
     const poster: Placard = {
-      ...{ issuer: issuer.name ?? '', title, caption: mode === undefined ? '' : words[mode] },
+      ...{ issuer: issuer.name ?? '', title, caption: mode === undefined || isMixed ? '' : words[mode] },
       ...{ prompt: words.scanToBid, text: words.howToScan, url: this.#link('sale', this.#sale.id) },
-      facts: closesAtMs === undefined ? [] : [[words.closes, formatTime(closesAtMs, timeZone, language)]],
+      facts: closes
+        .slice(0, 1)
+        .map((atMs) => [
+          closes.length > 1 ? words.firstCloses : words.closes,
+          formatTime(atMs, timeZone, language),
+        ]),
     }
     return { reference: this.#name('poster'), parts: [{ size: 'poster', placards: [poster] }] }
   }
@@ -105,6 +115,7 @@ export class SalePapers {
     const { issuer, language, words } = this.#paper
     const placards = lots.map(({ donatedBy, number, photo, view }): Placard => {
       const { description = '' } = readDetails(view)
+      const section = this.#sale.terms.sections?.find(({ id }) => id === view.section)
       const text =
         typeof description === 'string'
           ? description
@@ -112,7 +123,7 @@ export class SalePapers {
       return {
         issuer: [issuer.name, this.#sale.terms.title].filter(Boolean).join(' · '),
         ...{
-          caption: `${words.lot} ${number}`,
+          caption: [`${words.lot} ${number}`, section?.title].filter(Boolean).join(' · '),
           title: view.title,
           text: toPlainText(text ?? ''),
           photo,
@@ -122,7 +133,7 @@ export class SalePapers {
         ...{
           facts: this.#listPrices(view),
           url: this.#link('auction', view.id),
-          prompt: this.#words.scanToBid,
+          prompt: section?.roomOnly ? this.#words.scanToSee : this.#words.scanToBid,
         },
       }
     })

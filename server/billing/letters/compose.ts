@@ -138,6 +138,6 @@ export function composePrintedLetter(paper: Stationery, mailing: Mailing, to: Ad
     issuer: paper.letterhead,
     recipient: { label: '', name: to.name ?? '', details: [to.postalAddress] },
     facts: [[paper.words.date, paper.formatDate(paper.nowMs)]],
-    blocks: blocks.flatMap((block) => toPrinted(paper, block)),
+    blocks: [...blocks, paper.issuer.name ?? ''].flatMap((block) => toPrinted(paper, block)),
   }
 }

@@ -7,7 +7,7 @@ import type { Logger } from '../../../lib/runtime/logger.ts'
 import type { Charges } from '../../../protocol/charges.ts'
 import type { AuctionId, SaleId, SubjectId } from '../../../protocol/ids.ts'
 import type { MailNotice } from '../../../protocol/mail.ts'
-import type { SaleMode } from '../../../protocol/sale-modes.ts'
+import type { SaleCloses, SaleMode } from '../../../protocol/sale-modes.ts'
 
 export interface Reader {
   readonly name: string
@@ -53,7 +53,7 @@ export interface OwnBid {
   }
 }
 
-export interface Sale {
+export interface Sale extends SaleCloses {
   readonly id: SaleId
   readonly title: string
   readonly place?: string
@@ -61,8 +61,6 @@ export interface Sale {
   readonly mode?: SaleMode
   readonly timeZone?: string
   readonly opensAtMs?: number
-  /** When the first lot closes. */
-  readonly closesAtMs?: number
   /** The reader's paddle number, if it is approved. */
   readonly paddle?: number
 }

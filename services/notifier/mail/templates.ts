@@ -1,10 +1,12 @@
 /** The wording of each e-mail notice, in English and Spanish. */
+
 import { isolate, layOutMail, type MailBlock, type MailContent } from '../../../lib/mail/layout.ts'
 import { formatMoney, formatTime } from '../../../protocol/local-formats.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import type { MailNotice } from '../../../protocol/mail.ts'
+import { listCloses } from '../../../protocol/sale-modes.ts'
 import type { News } from './news.ts'
-import type { Lot, Organisation, Reader } from './source.ts'
+import type { Lot, Organisation, Reader, Sale } from './source.ts'
 
 const lotsListed = 20
 
@@ -15,6 +17,7 @@ const english = {
   more: (count: number) => `And ${count} more.`,
   starts: (time: string) => `The sale starts: ${time}`,
   biddingCloses: (time: string) => `Bidding closes: ${time}`,
+  firstCloses: (time: string) => `The first lots close: ${time}`,
   place: (place: string) => `Place: ${place}`,
   paddle: (number: number) => `Your paddle number is ${number}.`,
   invited: (sale: string | undefined) => (sale ? `You are invited to ${sale}` : 'You are invited to bid'),
@@ -64,6 +67,7 @@ const spanish: typeof english = {
   more: (count) => `Y ${count} más.`,
   starts: (time) => `La venta empieza: ${time}`,
   biddingCloses: (time) => `Cierre de las pujas: ${time}`,
+  firstCloses: (time) => `Cierre de los primeros lotes: ${time}`,
   place: (place) => `Lugar: ${place}`,
   paddle: (number) => `Tu número de paleta es el ${number}.`,
   invited: (sale) => (sale ? `Te invitamos a ${sale}` : 'Te invitamos a pujar'),
@@ -116,6 +120,14 @@ function describeBidding(lot: Lot, timeZone: string, language: NonNullable<Reade
   ]
 }
 
+function describeSchedule(sale: Sale, timeZone: string, language: NonNullable<Reader['language']>): string[] {
+  const words = language === 'es' ? spanish : english
+  const [firstMs, laterMs] = listCloses(sale)
+  const sayClose = laterMs === undefined ? words.biddingCloses : words.firstCloses
+  const [atMs, say] = sale.mode === 'live' ? [sale.opensAtMs, words.starts] : [firstMs, sayClose]
+  return atMs === undefined ? [] : [say(formatTime(atMs, timeZone, language))]
+}
+
 export function writeMail(
   news: News,
   reader: Reader,
@@ -144,12 +156,10 @@ export function writeMail(
     const site = { button: words.openSite, url: `${baseUrl}/${query && `#/${query}`}` }
     if (sale === undefined) return finish(words.invited(undefined), howToSignIn, site)
     const isInvitation = news.kind === 'INVITATION'
-    const [atMs, sayTime] =
-      sale.mode === 'live' ? [sale.opensAtMs, words.starts] : [sale.closesAtMs, words.biddingCloses]
     return finish(
       (isInvitation ? words.invited : words.approved)(isolate(sale.title)),
       ...(sale.paddle === undefined ? [] : [words.paddle(sale.paddle)]),
-      ...(atMs === undefined ? [] : [sayTime(formatTime(atMs, sale.timeZone ?? timeZone, language))]),
+      ...describeSchedule(sale, sale.timeZone ?? timeZone, language),
       ...(sale.place === undefined ? [] : [words.place(isolate(sale.place))]),
       isInvitation ? howToSignIn : words.mayBid,
       { button: words.openSale, url: `${baseUrl}/#/sale/${encodeURIComponent(sale.id)}${query}` },

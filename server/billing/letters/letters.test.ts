@@ -1,0 +1,282 @@
+/** Receipts, reminders and thanks through the API, with three Raft groups, the notifier and an SMTP server. */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, it } from 'vitest'
+import { buyersIn } from '../../../cmd/wiring/buyer-source.ts'
+import { systemClock as clock } from '../../../lib/runtime/clock.ts'
+import { loadConfig } from '../../../lib/runtime/config.ts'
+import { createLogger } from '../../../lib/runtime/logger.ts'
+import { createMetrics } from '../../../lib/runtime/metrics.ts'
+import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
+import { isLetterDue } from '../../../protocol/billing/letter-terms.ts'
+import { notifierConfig, startNotifier } from '../../../services/notifier/index.ts'
+import { type Cluster, openSingleNode } from '../../../state-cluster/index.ts'
+import { startMailServer } from '../../../tests/support/mail-server.ts'
+import { removeFolder, temporaryFolder, until } from '../../../tests/support/processes.ts'
+import { folderStore } from '../../pictures/folder-store.ts'
+import { inspect } from '../../pictures/picture.ts'
+import { TestHouse } from '../../testing/test-server.ts'
+import { composeReceipt } from '../documents/invoice-sheets.ts'
+import { Stationery } from '../documents/stationery.ts'
+import { cutContactDetails } from './donor-credit.ts'
+
+const folder = temporaryFolder()
+const smtp = await startMailServer()
+let house: TestHouse<Cluster>
+let stop: () => Promise<void>
+let made = 0
+
+beforeAll(async () => {
+  const onFatal = (error: unknown) => expect.fail(String(error))
+  const cluster = await openSingleNode({ dataDir: join(folder, 'node'), clock, groupCount: 3, onFatal })
+  const settings = { smtpUrl: smtp.url, mailFrom: 'bids@auction.example' }
+  const overrides = {
+    ...settings,
+    webhookBackoffBaseMs: 20,
+    webhookBackoffMaxMs: 200,
+    webhookAttemptsMax: 100,
+  }
+  const store = {
+    pictures: join(folder, 'pictures'),
+    picturesFolderBytesMax: 2 ** 20,
+    picturesS3Endpoint: undefined,
+  }
+  const notifier = await startNotifier({
+    ...loadConfig({ config: notifierConfig }, { env: {}, overrides }),
+    ...{ dataFolder: join(folder, 'notifier'), clock, random: Math.random },
+    buyers: () => buyersIn(cluster, { config: store }),
+    logger: createLogger({ level: 'error', role: 'notifier' }),
+    metrics: createMetrics({ withProcess: false }),
+  })
+  house = await TestHouse.openOn(cluster, { settings, sink: notifier.sink, mailer: notifier.mailer })
+  stop = async () => {
+    await house.close()
+    await notifier.stop()
+    await cluster.close()
+  }
+  const png = readFileSync(new URL('../../../clients/web/public/icon-192.png', import.meta.url))
+  const logo = await inspect(png)
+  if ('fault' in logo) throw new Error(logo.fault)
+  await folderStore(store.pictures, 2 ** 20).put(logo.file, png)
+  await operate('/house', {
+    organisationName: 'Friends',
+    organisationKind: 'charity',
+    paperSize: 'letter',
+    receiptWording: 'We are exempt.',
+    colour: '#7a1f5c',
+    logo: `/pictures/uploads/${logo.file.name}`,
+  })
+})
+afterAll(async () => {
+  await stop()
+  await smtp.close()
+  removeFolder(folder)
+})
+
+const ask = (path: string, body?: object, method?: string) =>
+  house.ask(path, { token: house.operatorToken, body, ...(method && { method }) })
+
+async function operate(path: string, body?: object, method?: string) {
+  const answer = await ask(path, body, method)
+  expect(answer.status, answer.text).toBeLessThan(300)
+  return answer.body
+}
+
+async function openGala(terms: object = {}) {
+  const { id: saleId } = await operate('/sales', { title: 'Gala', ...terms })
+  const path = `/sales/${saleId}`
+  const addLot = async (more: object = {}) =>
+    String(
+      (
+        await operate(`${path}/lots`, {
+          lot: String(++made),
+          title: 'Vase',
+          openingBid: 10_000,
+          ...('section' in more ? {} : { durationMs: 600_000 }),
+          ...more,
+        })
+      )['id'],
+    )
+  async function addGuest() {
+    const email = `guest${++made}@example.org`
+    const bidderId = String((await operate('/people', { name: `Ana ${made}`, email, saleId }))['id'])
+    const token = await house.tokenFor(bidderId, 'bidder')
+    return {
+      email,
+      bidderId,
+      next: (subject: RegExp) => smtp.next(email, subject),
+      count: (subject: RegExp) =>
+        smtp.messages.filter((one) => one.to === email && subject.test(one.subject)).length,
+      invoice: async () =>
+        ((await operate(`${path}/invoices`, { bidderId, send: false }))['invoices'] as InvoiceBody[]).at(-1)
+          ?.id,
+      async win(lot?: string) {
+        const auctionId = lot ?? (await addLot())
+        expect((await house.ask('/bids', { token, body: { auctionId, amount: 10_000 } })).status).toBe(201)
+        await operate(`/auctions/${auctionId}/close`, {})
+      },
+    }
+  }
+  return { path, addLot, addGuest }
+}
+
+it('LETTER1: each payment gets one receipt in the charity’s look, which a refund or an undo corrects', async () => {
+  const ana = await (await openGala()).addGuest()
+  await ana.win()
+  expect((await ana.next(/^You won/)).text).not.toMatch(/premium|charges/)
+  const invoice = `/invoices/${await ana.invoice()}`
+  for (const _ of [1, 2])
+    await operate(`${invoice}/payments`, { amount: 2_500, method: 'cheque', reference: '17' })
+  const { html, parsed, text } = await ana.next(/^Your receipt for Gala$/)
+  expect(text).toMatch(/payment of \$25.00.*Balance due: \$75.00/s)
+  expect(html).toMatch(/#7a1f5c.*<img src="data:image\/png/s)
+  const pdf = parsed.attachments
+    .find(({ contentType }) => contentType === 'application/pdf')
+    ?.content.toString('latin1')
+  expect(pdf).toContain('/MediaBox [0 0 612 792]')
+  expect(pdf).toContain('/Subtype /Image')
+  await operate(`${invoice}/payments`, { amount: 7_500, method: 'cash' })
+  expect((await ana.next(/^Your receipt/)).text).toContain('payment of $75.00')
+  await operate(`${invoice}/refunds`, { amount: 500, method: 'cash', reason: 'Chipped' })
+  expect((await ana.next(/^Your updated receipt/)).text).toContain('Total received: $95.00')
+  const { payments } = (await operate(invoice)) as InvoiceBody
+  await operate(`${invoice}/payments/${payments[0]?.id}/undo`, { reason: 'Wrong guest' })
+  expect((await ana.next(/^Correction/)).text).toContain('recorded by mistake')
+  expect(ana.count(/^Your receipt/)).toBe(2)
+})
+
+it.each([
+  [undefined, /No goods or services were provided in return for this gift/],
+  [
+    { item: { value: '$40' } },
+    /Total gift","amount":"360.00.*estimate of their value is 40.00.*in return for the donations/,
+  ],
+  [{}, /Not stated.*Total gift","amount":"300.00.*you received the goods.*no part of the price/],
+])('a receipt for a donation and the lot %j says what was given in return', async (lot, wanted) => {
+  const { addGuest, addLot, path } = await openGala()
+  const ana = await addGuest()
+  if (lot) await ana.win(await addLot(lot))
+  await operate(`${path}/donations`, { bidderId: ana.bidderId, amount: 30_000 })
+  const invoice = (await operate(`/invoices/${await ana.invoice()}/payments`, {
+    amount: 30_000,
+    method: 'cash',
+  })) as InvoiceBody
+  const sheet = JSON.stringify(composeReceipt(new Stationery(invoice.issuer ?? {}, 'USD', 'en', 0), invoice))
+  expect(sheet).toMatch(wanted)
+  expect(sheet).toContain('We are exempt.')
+})
+
+it('LETTER2: two presses remind each unpaid guest once, unless they pay before the reminder leaves', async () => {
+  const { addGuest, path } = await openGala()
+  const [ana, ben, cleo] = [await addGuest(), await addGuest(), await addGuest()]
+  for (const guest of [ana, ben, cleo]) await guest.win()
+  await operate(`/invoices/${await ben.invoice()}/payments`, { amount: 10_000, method: 'cash' })
+  await cleo.next(/^You won/)
+  let refused = 0
+  smtp.reply = (to) => (to === cleo.email && ++refused > 0 ? 451 : 250)
+  const send = async (body = {}) => Number((await operate(`${path}/letters/reminder/send`, body))['queued'])
+  const [first, second] = await Promise.all([send(), send()])
+  expect([first + second, await send(), await send({ again: true })]).toEqual([2, 0, 0])
+  expect((await ana.next(/reminder/)).text).toMatch(/\$100.00 is still to be paid.*Invoice INV/s)
+  await operate(`/invoices/${await cleo.invoice()}/payments`, { amount: 10_000, method: 'cash' })
+  const before = refused
+  await until('an attempt began after the payment', () => refused > before + 1)
+  smtp.reply = () => 250
+  await cleo.next(/receipt/)
+  expect([ana, ben, cleo].map(({ count }) => count(/reminder/))).toEqual([1, 0, 0])
+  expect([
+    isLetterDue('reminder', 86_400_000),
+    isLetterDue('buyers', 86_400_000),
+    isLetterDue('buyers', 60_000, true),
+  ]).toEqual([true, false, true])
+})
+
+it('LETTER3: a donor gets one letter for all lots, as previewed, and markup stays text', async () => {
+  const { addGuest, addLot, path } = await openGala()
+  const ana = await addGuest()
+  await ana.win(await addLot({ private: { donor: "Joe's $& Grill", 'Donor e-mail': 'joe@example.org' } }))
+  await addLot({ title: 'Pie', private: { donor: 'joes $& grill' } })
+  const late = await addLot({ private: { donor: 'Pat' } })
+  await ana.win(late)
+  const letter = `${path}/letters/donors`
+  for (const bad of [{ text: 'Dear {first name}' }, { text: ' ' }, { subject: 'Two\nlines' }])
+    expect((await ask(letter, { subject: 'Hi', text: 'Hi', ...bad }, 'PUT')).status).toBe(400)
+  await operate(
+    letter,
+    { subject: '<b>{sale}</b>', text: 'Dear {name},\n\n<i>You</i> raised {amount}.\nSam' },
+    'PUT',
+  )
+  const preview = await operate(`${letter}/preview`)
+  expect(await operate(`${letter}/send`, {})).toEqual({ queued: 1 })
+  const { html, subject, text } = await smtp.next('joe@example.org')
+  expect({ subject, text }).toEqual(preview)
+  expect(text).toMatch(/^Dear Joe's \$& Grill,\n\n<i>You<\/i> raised \$100.00.*Vase.*Pie.*We are exempt/s)
+  expect(html).not.toMatch(/<[bi]>/)
+  expect(await operate(letter)).toMatchObject({
+    recipients: [{ status: 'queued' }, { name: 'Pat', status: 'no_address' }],
+  })
+  expect((await ask(`${letter}/pdf?only=without-email`)).text).toContain('/Count 1\n')
+  await operate(
+    `/auctions/${late}`,
+    { private: { donor: 'Pat', 'Donor e-mail': 'pat@example.org' } },
+    'PATCH',
+  )
+  expect(await operate(`${letter}/send`, {})).toEqual({ queued: 1 })
+  await smtp.next('pat@example.org')
+  await operate(letter, undefined, 'DELETE')
+  expect(await operate(letter)).toMatchObject({ standard: true })
+  expect((await operate(`${path}/letters/buyers`))['recipients']).toMatchObject([
+    { amount: 20_000, status: 'due' },
+  ])
+  expect(await operate(`${path}/letters/buyers/send`, {})).toEqual({ queued: 1 })
+  expect((await ana.next(/^Thank you/)).text).toContain('Total: $200.00')
+})
+
+it('LETTER4: a winner gets one message when the last lot of a section has ended', async () => {
+  const sections = ['Wine', 'Art'].map((title, at) => ({
+    id: title.toLowerCase(),
+    title,
+    mode: 'silent',
+    closesAt: Date.now() + (at + 1) * 3_600_000,
+  }))
+  const { addGuest, addLot, path } = await openGala({ sections })
+  const ana = await addGuest()
+  await operate(`/buyers/${ana.bidderId}/invitation`, { saleId: path.split('/')[2] })
+  expect((await ana.next(/invited/)).text).toContain('The first lots close:')
+  const lots = []
+  for (const section of ['wine', 'wine', 'wine', 'art']) lots.push(await addLot({ section }))
+  await ana.win(lots[0])
+  await ana.win(lots[1])
+  await operate(`/auctions/${lots[2]}/close`, {})
+  expect(await ana.next(/^You won/)).toMatchObject({
+    subject: 'You won 2 lots in Wine',
+    text: expect.stringContaining('Total: $200.00'),
+  })
+  await ana.win(lots[3])
+  expect((await ana.next(/^You won/)).text).toContain('Bidding in Art has ended')
+  expect(ana.count(/^You won/)).toBe(2)
+})
+
+it('LETTER5: a donor is named only while the sale shows donors, and never with contact details', async () => {
+  const { addGuest, addLot, path } = await openGala()
+  const lots = [
+    await addLot({ private: { donor: 'Pat, pat@example.org' } }),
+    await addLot({ private: { donor: 'Sam', Anonymous: 'yes' } }),
+  ]
+  await (await addGuest()).win(lots[0])
+  const read = () => Promise.all(lots.map(async (id) => (await house.ask(`/auctions/${id}/donor`)).body))
+  expect(await read()).toEqual([{}, {}])
+  await operate(path, { showsDonors: true }, 'PATCH')
+  expect(await read()).toEqual([{ name: 'Pat' }, {}])
+  await operate(path, { showsDonors: false }, 'PATCH')
+  expect(await read()).toEqual([{}, {}])
+  const draft = await (await openGala({ draft: true, showsDonors: true })).addLot({
+    private: { donor: 'Pat' },
+  })
+  expect((await house.ask(`/auctions/${draft}/donor`)).status).toBe(404)
+  expect(['Studio 54', 'Pat (555) 010-0100', 'Pat, 12 Elm St'].map(cutContactDetails)).toEqual([
+    'Studio 54',
+    'Pat',
+    'Pat',
+  ])
+})
