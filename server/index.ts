@@ -9,8 +9,8 @@
 export type { OrderDesk } from './after-sale/routes.ts'
 export { changeSecret, SecretFileError, secretFile } from './auth/secrets.ts'
 export { readLook } from './billing/documents/look.ts'
-export { writeBillingMail } from './billing/documents/mail.ts'
 export { readPurchases } from './billing/find-book.ts'
+export { writeBillingMail } from './billing/letters/mail.ts'
 export {
   areCardsOn,
   beginCharge,

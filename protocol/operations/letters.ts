@@ -66,7 +66,7 @@ export const letterOperations = {
     method: 'GET',
     path: '/auctions/:id/donor',
     summary: 'Shows who donated a lot',
-    resource: 'auction',
+    resource: 'none',
     permission: 'public',
     audit: 'none',
     status: 200,

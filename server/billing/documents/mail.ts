@@ -5,12 +5,11 @@ import type { Mail, MailAttachment } from '../../../lib/mail/mailer.ts'
 import type { Clock } from '../../../lib/runtime/clock.ts'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
 import { createAmountFormat, formatTime } from '../../../protocol/local-formats.ts'
-import { isLetterMail, type MailNotice } from '../../../protocol/mail.ts'
+import type { MailNotice } from '../../../protocol/mail.ts'
 import { bookIdOfRecord, type Cluster, reads } from '../../../state-cluster/index.ts'
 import { theServer } from '../../access/policy.ts'
 import { Prover } from '../../ledger/prover.ts'
 import { findInvoice, readIssuer } from '../invoice-reader.ts'
-import { writeLetter } from '../letters/mail.ts'
 import { buildStatementProof } from '../statement-proof.ts'
 import { readStatement } from '../statements.ts'
 import { describeLine, describeUndone, isSimulated, listMoney, sortLines } from './invoice-sheets.ts'
@@ -31,8 +30,7 @@ export type Letter = Pick<MailDraft, 'subject' | 'blocks' | 'name'> &
 const linesListed = 50
 
 /** Returns `undefined` if there is nothing to send any more, as for a withdrawn offer. Rejects with `ClusterError`. */
-export function writeBillingMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
-  if (isLetterMail(notice.kind)) return writeLetter(parts, notice)
+export function writeDocumentMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
   if (notice.kind === 'INVOICE') return writeInvoice(parts, notice)
   return notice.kind === 'OFFER' ? writeOffer(parts, notice) : writeStatement(parts, notice)
 }

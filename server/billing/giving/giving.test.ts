@@ -211,7 +211,7 @@ test.skipIf(!hasTool('pdftoppm', 'pdftoppm', ['-v']))(
         await readQrCodes(execFileSync('pdftoppm', ['-r', '90', '-png', '-singlefile'], { input }))
       ).sort()
     }
-    const lots = ['1', '2', '3'].map((lot) => `https://gala.example/bid/#/auction/${saleId}%3A${lot}`)
+    const lots = ['1', '2', '2A'].map((lot) => `https://gala.example/bid/#/auction/${saleId}%3A${lot}`)
     expect(await read('poster')).toEqual([(await must(`${sale}/papers`)).url])
     // The first lot's long text needs a whole page.
     expect(await read('table-cards')).toEqual(lots.slice(0, 1))

@@ -2,12 +2,12 @@
 import { isolate } from '../../../lib/mail/layout.ts'
 import type { InvoiceBody } from '../../../protocol/billing/invoices.ts'
 import { formatMoney } from '../../../protocol/local-formats.ts'
-import type { MailNotice } from '../../../protocol/mail.ts'
+import { isLetterMail, type MailNotice } from '../../../protocol/mail.ts'
 import { addCapped } from '../../../protocol/money.ts'
 import { type PurchaseView, reads } from '../../../state-cluster/index.ts'
 import { theServer } from '../../access/policy.ts'
 import { composeReceipt, isSimulated } from '../documents/invoice-sheets.ts'
-import type { Letter, MailParts } from '../documents/mail.ts'
+import { type Letter, type MailParts, writeDocumentMail } from '../documents/mail.ts'
 import { printSheet } from '../documents/print.ts'
 import { Stationery } from '../documents/stationery.ts'
 import { findInvoice, readIssuer } from '../invoice-reader.ts'
@@ -16,7 +16,8 @@ import { composeLetter, splitParagraphs } from './compose.ts'
 import { letterWords } from './words.ts'
 
 /** Returns `undefined` if there is nothing to send any more, as for a reminder of a bill that is paid now. */
-export async function writeLetter(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
+export async function writeBillingMail(parts: MailParts, notice: MailNotice): Promise<Letter | undefined> {
+  if (!isLetterMail(notice.kind)) return writeDocumentMail(parts, notice)
   const { clock, cluster, language } = parts
   const { about: bookId = '', baseUrl, payUrls, recipient, seq = 0 } = notice
   const { book } = await cluster.read(reads.billingBook, { bookId })

@@ -7,7 +7,7 @@ import { isLetterDue, type LetterKind, recipientsPerMailing } from '../../../pro
 import type { LetterBody } from '../../../protocol/billing/letters.ts'
 import type { HttpBodyOf } from '../../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../../protocol/http-queries.ts'
-import type { AuctionId, RequestId, ServerId, SubjectId } from '../../../protocol/ids.ts'
+import { type AuctionId, isId, type RequestId, type ServerId, type SubjectId } from '../../../protocol/ids.ts'
 import { lotOfId } from '../../../protocol/lots.ts'
 import { isPractice } from '../../../protocol/practice.ts'
 import { sha256 } from '../../../protocol/sha256.ts'
@@ -66,6 +66,9 @@ export function letterHandlers(context: Context) {
       (await findRefusal(call, book)) ?? send(context, call, book, body),
     async showLotDonor({ cluster, params }) {
       const id = params['id'] as AuctionId
+      // This read finds no drafts.
+      if (!isId(id) || (await cluster.read(reads.auction, { auctionId: id })) === undefined)
+        return problemAnswer('auction_not_found')
       const saleId = lotOfId(id)?.saleId
       const sale = saleId && (await cluster.read(reads.sale, { saleId }))
       return jsonAnswer(200, { name: await readDonorCredit(cluster, sale, id) })

@@ -126,6 +126,9 @@ it('INVOICE17: a corrected invoice or statement goes out again, but only to thos
   expect(queue.mock.calls.map(([{ auctionId, kind, recipient }]) => [kind, recipient, auctionId])).toEqual([
     ['INVOICE', 'ann', ann.id],
     ['INVOICE', 'ann', reissued],
+    ['RECEIPT', 'bob', saleId],
+    ['INVOICE', 'bob', bob.id],
+    ['RECEIPT', 'bob', saleId],
     ['INVOICE', 'bob', bob.id],
     ['STATEMENT', 'cleo', saleId],
   ])
