@@ -3,7 +3,7 @@
  *
  * Source: docs/reference/billing.md; docs/reference/spec.md HTTP30.
  */
-import { underbidsBody } from '../copies.ts'
+
 import {
   purchaseChangeBody,
   purchaseOfferBody,
@@ -11,6 +11,7 @@ import {
   relistedBody,
   secondChanceBody,
 } from '../billing/resale.ts'
+import { underbidsBody } from '../copies.ts'
 import { decided, type Operation } from './operation.ts'
 
 const staff = ['seller', 'operator'] as const

@@ -5,7 +5,6 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md HTTP30.
  */
 
-import { copyOperations } from './copies.ts'
 import { auctionView } from '../auction-view.ts'
 import { purchaseRecordsBody } from '../billing/purchases.ts'
 import { catalogueBody, staffTermsBody } from '../catalogue-answers.ts'
@@ -22,6 +21,7 @@ import {
   saleBody,
   salesBody,
 } from '../sale-answers.ts'
+import { copyOperations } from './copies.ts'
 import { decided, type Operation } from './operation.ts'
 import { wholeSaleOperations } from './whole-sale.ts'
 

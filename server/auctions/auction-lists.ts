@@ -6,15 +6,15 @@
  * Source: docs/reference/protocol.md, "HTTP"; docs/reference/spec.md AUCTION5, LIST1, LIST2, HTTP18.
  */
 
-import { isFeatureOn } from '../access/features.ts'
-import { isPractice } from '../../protocol/practice.ts'
-import { lotOfId } from '../../protocol/lots.ts'
 import type { AuctionsBody } from '../../protocol/http-answers.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { pageBytesMax } from '../../protocol/limits.ts'
 import { detailsOf, thumbnailOf } from '../../protocol/lot-details.ts'
+import { lotOfId } from '../../protocol/lots.ts'
+import { isPractice } from '../../protocol/practice.ts'
 import { hasWords, searchTextOf } from '../../protocol/search.ts'
 import { type AuctionView, reads, type Standing } from '../../state-cluster/index.ts'
+import { isFeatureOn } from '../access/features.ts'
 import { wireView } from '../frames.ts'
 import { jsonAnswer } from '../http/answers.ts'
 import { identityOf, invalid } from '../http/call-parts.ts'

@@ -5,7 +5,6 @@
  * Source: docs/reference/billing.md; docs/reference/spec.md RESALE1 to RESALE9.
  */
 
-import { readPages } from './read-pages.ts'
 import type { Clock } from '../../lib/runtime/clock.ts'
 import type {
   PurchaseChangeBody,
@@ -36,6 +35,7 @@ import type { HttpAnswer } from '../transport/socket.ts'
 import { findBook, onBook, proposeToBook, readBookIdsOf } from './find-book.ts'
 import { type Issuer, issueInvoices } from './issue-invoices.ts'
 import { joinWithBids } from './paddle-links.ts'
+import { readPages } from './read-pages.ts'
 import { proposeInSteps, readOffer, relistAuction } from './resale.ts'
 import { resaleRefusal } from './resale-causes.ts'
 

@@ -1,6 +1,5 @@
 /** Turns an outbox entry into e-mail notices for the queue. A notice has no address: the notifier looks that up at delivery. */
-import { isPractice } from '../../protocol/practice.ts'
-import { isRehearsingStaff } from './practice-mail.ts'
+
 import type { SubjectId } from '../../protocol/ids.ts'
 import {
   buildMailMessage,
@@ -10,10 +9,12 @@ import {
   mailKinds,
   mayReceiveMail,
 } from '../../protocol/mail.ts'
+import { isPractice } from '../../protocol/practice.ts'
 import { type OutboxEntry, reads } from '../../state-cluster/index.ts'
 import { listEarlierBidders } from '../corrections.ts'
 import type { MailLinks } from '../mail-links.ts'
 import type { OutboxFacts } from './outbox-facts.ts'
+import { isRehearsingStaff } from './practice-mail.ts'
 import type { OutboxContext } from './published-entries.ts'
 
 export interface MailContext extends OutboxContext {

@@ -8,7 +8,6 @@
  * Source: docs/internals/design.md, "Notifications"; docs/reference/spec.md PUBLISH.
  */
 
-import { isPractice } from '../../protocol/practice.ts'
 import { Backoff } from '../../lib/runtime/backoff.ts'
 import { type CancelTimer, sleep } from '../../lib/runtime/clock.ts'
 import type { AuctionView as WireView } from '../../protocol/auction-view.ts'
@@ -23,6 +22,7 @@ import {
   notificationMessage,
   signerOf,
 } from '../../protocol/notifications.ts'
+import { isPractice } from '../../protocol/practice.ts'
 import { type BuyerView, ClusterError, type OutboxEntry, reads } from '../../state-cluster/index.ts'
 import { wireView } from '../frames.ts'
 import type { ServerMetrics } from '../metrics.ts'

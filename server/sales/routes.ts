@@ -6,13 +6,13 @@
  * Source: docs/reference/protocol.md, "Sales"; docs/reference/spec.md SALE1 to SALE6, PADDLE1 to PADDLE10.
  */
 
-import { isPractice } from '../../protocol/practice.ts'
 import { noCharges } from '../../protocol/charges.ts'
 import { type HttpBodyOf, paddleStatuses } from '../../protocol/http-bodies.ts'
 import type { HttpQueryOf } from '../../protocol/http-queries.ts'
 import { type AuctionId, isId, type SaleId, type ServerId, type SubjectId } from '../../protocol/ids.ts'
 import { pageLimitDefault } from '../../protocol/limits.ts'
 import { lotIdOf } from '../../protocol/lots.ts'
+import { isPractice } from '../../protocol/practice.ts'
 import type { DepositsBody, PaddlesBody, SaleBody, SalesBody } from '../../protocol/sale-answers.ts'
 import {
   bySchedule,

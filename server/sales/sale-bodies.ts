@@ -1,11 +1,11 @@
 /** Converts between HTTP bodies and the state machine's sales and paddles. Names are added separately (people/contacts.ts). */
 
-import { isPractice } from '../../protocol/practice.ts'
 import { type Charges, hasFineTaxRate, noCharges } from '../../protocol/charges.ts'
 import type { HttpBodyOf } from '../../protocol/http-bodies.ts'
 import type { SaleId } from '../../protocol/ids.ts'
 import { isTimeZone } from '../../protocol/local-time.ts'
 import { timeZoneError } from '../../protocol/organisation.ts'
+import { isPractice } from '../../protocol/practice.ts'
 import type { PaddleBody, SaleBody } from '../../protocol/sale-answers.ts'
 import type { SectionBody } from '../../protocol/sections.ts'
 import type { Cluster, PaddleView, SalePatch, SaleView } from '../../state-cluster/index.ts'

@@ -111,12 +111,12 @@ export {
   toShare,
 } from './domains/billing/invoices/shares.ts'
 export type { InvoiceView, PayerAccountView, PayerView, TakingView } from './domains/billing/invoices/view.ts'
-export type { LeftLot } from './domains/copies/reads.ts'
 export type { OfferView } from './domains/billing/resale/reads.ts'
 export { countShownTax } from './domains/billing/tax/codecs.ts'
 export type { BillingBookView, PurchaseView } from './domains/billing/view.ts'
 export type { PersonView } from './domains/buyers/people.ts'
 export { type BuyerView, buyerView, buyerViewCodec, interestedBuyers } from './domains/buyers/view.ts'
+export type { LeftLot } from './domains/copies/reads.ts'
 export type { PlaceOrder } from './domains/exchange/commands.ts'
 export type {
   AccountView,

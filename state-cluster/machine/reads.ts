@@ -6,8 +6,6 @@
  * Source: docs/reference/spec.md LINK1; CONTRIBUTING.md.
  */
 
-import { customerReads } from './domains/billing/customers/reads.ts'
-import { copyReads } from './domains/copies/reads.ts'
 import {
   added,
   type Codec,
@@ -33,6 +31,7 @@ import { saleReads } from './domains/auctions/sales/reads.ts'
 import { bookEvents } from './domains/billing/book-events.ts'
 import { cardReads } from './domains/billing/cards/reads.ts'
 import { consignorReads } from './domains/billing/consignors/reads.ts'
+import { customerReads } from './domains/billing/customers/reads.ts'
 import { givingReads } from './domains/billing/giving/reads.ts'
 import { guestReads } from './domains/billing/guests/reads.ts'
 import { invoiceReads } from './domains/billing/invoices/reads.ts'
@@ -40,6 +39,7 @@ import { letterReads } from './domains/billing/letters/reads.ts'
 import { billingReads } from './domains/billing/reads.ts'
 import { resaleReads } from './domains/billing/resale/reads.ts'
 import { buyerReads } from './domains/buyers/reads.ts'
+import { copyReads } from './domains/copies/reads.ts'
 import { exchangeReads } from './domains/exchange/reads.ts'
 import { houseReads } from './domains/house/reads.ts'
 import { incidentReads } from './domains/incidents/reads.ts'

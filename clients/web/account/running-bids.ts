@@ -2,7 +2,7 @@
  * The running auctions in which the reader has bid, with their standing. They are read once per socket, and then follow
  * the session's frames. Anything unusual, such as a correction, has them read again.
  */
-import { isShownHere } from '../base/rehearsal.ts'
+
 import { signal } from '@preact/signals'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionsBody } from '../../../protocol/http-answers.ts'
@@ -12,6 +12,7 @@ import { type BidOutcome, isEnded } from '../../core/index.ts'
 import type { SessionEvents } from '../../core/session-types.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { LotApp } from '../base/app.ts'
+import { isShownHere } from '../base/rehearsal.ts'
 import { Rereading } from '../base/rereading.ts'
 import { type Share, share } from '../base/shared.ts'
 import { markOf } from '../browse/own-mark.ts'

@@ -1,9 +1,10 @@
 /** Gives a component the reader's bids: the running auctions with the reader's standing, and the results of the others. */
-import { isShownHere } from '../base/rehearsal.ts'
+
 import { useSignal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { sentenceFor } from '../base/app.ts'
+import { isShownHere } from '../base/rehearsal.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { byRelevance } from '../browse/auction-card.ts'
 import type { OwnResult } from '../browse/own-mark.ts'

@@ -1,10 +1,11 @@
 /** Pure functions that give the reader's standing in each auction of a list. */
-import { isShownHere } from '../base/rehearsal.ts'
+
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import type { AuctionId } from '../../../protocol/ids.ts'
 import type { Amount } from '../../../protocol/money.ts'
 import type { StreamEventBody } from '../../../protocol/server-frames.ts'
 import { isEnded } from '../../core/index.ts'
+import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 
 export interface OwnMark {

@@ -3,6 +3,7 @@ import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
 import { ProblemError } from '../../core/index.ts'
 import type { App } from '../base/app.ts'
+import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'
 import { Loaded, useLoad } from '../base/ui/load.tsx'
@@ -12,7 +13,7 @@ import { byRelevance } from './auction-card.ts'
 import { LotGrid } from './lot-card.tsx'
 
 async function readWatched(app: App): Promise<readonly AuctionView[]> {
-  const asked = (await readWatchList(app)).map((id) =>
+  const asked = (await readWatchList(app)).filter(isShownHere).map((id) =>
     app.http.auction(id).catch(async (error: unknown) => {
       if (!(error instanceof ProblemError && [404, 410].includes(error.problem.status))) throw error
       await changeWatchList(app, id, false)

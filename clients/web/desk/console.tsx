@@ -4,7 +4,6 @@
  *     picture, estimate, reserve   │   current bid, entry, keys   │   paddle requests, next lots
  */
 
-import { SecondOneButton } from '../office/copies/second-one.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { AuctionView } from '../../../protocol/auction-view.ts'
@@ -19,6 +18,7 @@ import { ActionButton } from '../base/ui/form.tsx'
 import { Money } from '../base/ui/money.tsx'
 import { Picture } from '../base/ui/picture.tsx'
 import { Announcements } from '../lot/announcements.tsx'
+import { SecondOneButton } from '../office/copies/second-one.tsx'
 import { viaWords } from '../office/settlement/results.ts'
 import { numberOf } from '../sale/sale-lots.ts'
 import { Video } from '../video/video.tsx'

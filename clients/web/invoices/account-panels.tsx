@@ -1,5 +1,5 @@
 /** The invoices and the open offers on a buyer's account page. Each panel is hidden while it is empty. */
-import { isShownHere } from '../base/rehearsal.ts'
+
 import type { JSX } from 'preact'
 import type { InvoiceBody, InvoicesBody } from '../../../protocol/billing/invoices.ts'
 import type { PurchaseOffer } from '../../../protocol/billing/resale.ts'
@@ -7,6 +7,7 @@ import { listBuyerInvoices } from '../../core/billing/invoices.ts'
 import { answerOffer, listBuyerOffers } from '../../core/billing/resale.ts'
 import { allPages } from '../base/all-pages.ts'
 import { money } from '../base/money-text.ts'
+import { isShownHere } from '../base/rehearsal.ts'
 import { hashOf } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { useApp } from '../base/ui/app-context.ts'

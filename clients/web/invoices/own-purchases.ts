@@ -1,6 +1,5 @@
 /** Reads the signed-in buyer's purchases, and tells them apart from the results of auctions, which corrections leave alone. */
 
-import { isShownHere } from '../base/rehearsal.ts'
 import { groupBy } from 'es-toolkit'
 import type { AuctionView, Standing } from '../../../protocol/auction-view.ts'
 import type { PurchaseRecord, PurchaseRecordsBody } from '../../../protocol/billing/purchases.ts'
@@ -9,6 +8,7 @@ import { ProblemError } from '../../core/index.ts'
 import { allPages } from '../base/all-pages.ts'
 import type { App } from '../base/app.ts'
 import { money } from '../base/money-text.ts'
+import { isShownHere } from '../base/rehearsal.ts'
 import { t } from '../base/text.ts'
 import type { OwnResult } from '../browse/own-mark.ts'
 import type { StandingLine } from '../lot/standing.ts'

@@ -1,8 +1,8 @@
 /** The back office's pages. They hide what a role cannot use; the server decides what is allowed. */
 
-import { isPractice } from '../../../protocol/practice.ts'
 import type { JSX } from 'preact'
 import type { AuctionId, SaleId } from '../../../protocol/ids.ts'
+import { isPractice } from '../../../protocol/practice.ts'
 import { usesOffice } from '../base/identity.ts'
 import { firstRunSteps, type Route } from '../base/route.ts'
 import { t } from '../base/text.ts'

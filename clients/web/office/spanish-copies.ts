@@ -1,6 +1,6 @@
 /** The Spanish texts for copied and practice sales, moved lots and second ones. */
 export const spanish: Readonly<Record<string, string>> = {
-  'Practice sale: nothing is really sold.': 'Remate de prueba: nada se vende de verdad.',
+  'Practice sale: its lots are not really sold.': 'Remate de prueba: sus lotes no se venden de verdad.',
   'A second one is available': 'Hay una segunda unidad disponible',
   'Practice draft': 'Borrador de prueba',
   Practice: 'Prueba',

@@ -1,10 +1,11 @@
 /** Fills the regions of index.html: the masthead, the page, the toasts and the footer. */
-import { followRehearsal } from '../base/rehearsal.ts'
+
 import { type ComponentChildren, type JSX, render } from 'preact'
 import { useErrorBoundary } from 'preact/hooks'
 import type { App } from '../base/app.ts'
 import { waitForNextTask } from '../base/next-task.ts'
 import { pageTitle } from '../base/organisation.ts'
+import { followRehearsal } from '../base/rehearsal.ts'
 import type { Route } from '../base/route.ts'
 import { t } from '../base/text.ts'
 import { AppContext } from '../base/ui/app-context.ts'
@@ -44,7 +45,7 @@ export function showPage(app: App, route: Route): void {
         fill(
           'main',
           <AppContext.Provider value={app}>
-            {isPractice && <p class="practice-mark">{t`Practice sale: nothing is really sold.`}</p>}
+            {isPractice && <p class="practice-mark">{t`Practice sale: its lots are not really sold.`}</p>}
             <Guarded>{page}</Guarded>
           </AppContext.Provider>,
         )

@@ -1,9 +1,10 @@
 /** The steps of the intent that copies a sale: its settings, then its guests, then its lots. Source: docs/reference/spec.md COPY1, COPY2. */
-import { isFeatureOn } from '../../access/features.ts'
-import type { SubjectId } from '../../../protocol/ids.ts'
-import { isDebt, readItems } from '../../billing/customers/positions.ts'
+
 import { letterKinds } from '../../../protocol/billing/letter-terms.ts'
+import type { SubjectId } from '../../../protocol/ids.ts'
 import { type Cluster, type Rejected, reads } from '../../../state-cluster/index.ts'
+import { isFeatureOn } from '../../access/features.ts'
+import { isDebt, readItems } from '../../billing/customers/positions.ts'
 import { type CopyWishes, copySaleTerms } from './copied-terms.ts'
 import { type Carrying, carrySomeLots, proposeStep, type StepContext } from './lot-steps.ts'
 

@@ -39,9 +39,9 @@ import { incidents } from './incidents/index.ts'
 import { intents } from './intents/index.ts'
 import { ledger } from './ledger/index.ts'
 import { links } from './links/index.ts'
+import { marketplace } from './marketplace/index.ts'
 import { owners } from './owners/index.ts'
 import { traces } from './traces/index.ts'
-import { marketplace } from './marketplace/index.ts'
 
 export const domains: readonly Domain[] = [
   house,

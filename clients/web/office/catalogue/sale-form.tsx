@@ -1,6 +1,5 @@
 /** The forms that create and edit a sale. */
 
-import { useUsualRates } from '../copies/usual-rates.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { noCharges } from '../../../../protocol/charges.ts'
@@ -22,6 +21,7 @@ import { type Bound, Checkbox, FieldError, Form, TextField } from '../../base/ui
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { VideoTest } from '../../video/video-test.tsx'
 import { useAreCardsOn } from '../cards/state.ts'
+import { useUsualRates } from '../copies/usual-rates.tsx'
 import { listCurrencies, listTimeZones, SelectField, useIsOperator } from '../parts.tsx'
 import { useIsFeatureOn } from '../upgrade-notice.tsx'
 import { TierList } from './bands.tsx'

@@ -1,6 +1,5 @@
 /** A sale's page in the office: its details, lots, import, paddles and results. */
 
-import { SaleCopyActions } from '../copies/sale-actions.tsx'
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import { useRef } from 'preact/hooks'
@@ -11,6 +10,7 @@ import { useApp } from '../../base/ui/app-context.ts'
 import { ActionButton } from '../../base/ui/form.tsx'
 import { Loaded, useLoad } from '../../base/ui/load.tsx'
 import { unsavedForms } from '../../base/unsaved.ts'
+import { SaleCopyActions } from '../copies/sale-actions.tsx'
 import { CatalogueImport } from '../import/index.tsx'
 import { Permitted } from '../jobs/permissions.tsx'
 import { PaddlesPanel } from '../paddles.tsx'

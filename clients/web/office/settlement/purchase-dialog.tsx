@@ -1,5 +1,5 @@
 /** The dialogs that change purchases: a correction, a cancellation, a winner who does not pay, and joining two paddles. */
-import { SecondOne } from '../copies/second-one.tsx'
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { SaleId } from '../../../../protocol/ids.ts'
@@ -14,6 +14,7 @@ import type { Catalogue } from '../catalogue/catalogue.ts'
 import { ClassChoice } from '../catalogue/class-fields.tsx'
 import { isEmpty, useCreateOnce } from '../catalogue/edits.ts'
 import { formatAmountField } from '../catalogue/typed-values.ts'
+import { SecondOne } from '../copies/second-one.tsx'
 import { Name, SelectField } from '../parts.tsx'
 import { RelistForm, SecondChanceForm } from './offer-forms.tsx'
 import {

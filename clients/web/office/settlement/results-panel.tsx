@@ -1,5 +1,5 @@
 /** The results of a sale: who bought each lot and whether they have paid, the unsold lots, and the offers. */
-import { SecondOneButton } from '../copies/second-one.tsx'
+
 import { useSignal } from '@preact/signals'
 import type { JSX } from 'preact'
 import type { PurchaseOffersBody } from '../../../../protocol/billing/resale.ts'
@@ -16,6 +16,7 @@ import { useLoad } from '../../base/ui/load.tsx'
 import { describeStatus } from '../../invoices/words.ts'
 import type { Catalogue } from '../catalogue/catalogue.ts'
 import { hasEnded } from '../catalogue/lot-fields.tsx'
+import { SecondOneButton } from '../copies/second-one.tsx'
 import { Contact, Name, Panel } from '../parts.tsx'
 import { Table } from '../table.tsx'
 import { useIsFeatureOn } from '../upgrade-notice.tsx'

@@ -7,11 +7,11 @@
  * Source: docs/reference/spec.md PURCHASE1 to PURCHASE4.
  */
 
-import { isPractice } from '../../../../protocol/practice.ts'
 import { chargesOn } from '../../../../protocol/charges.ts'
 import type { SubjectId } from '../../../../protocol/ids.ts'
 import { readFairValue, readLegacyFairValue } from '../../../../protocol/lot-value.ts'
 import { type Amount, addCapped } from '../../../../protocol/money.ts'
+import { isPractice } from '../../../../protocol/practice.ts'
 import { fail } from '../../assert.ts'
 import type { ApplyContext } from '../../domain.ts'
 import type { Auction } from '../auctions/auction.ts'

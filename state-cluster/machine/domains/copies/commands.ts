@@ -4,7 +4,7 @@
  * Most are steps of an intent, which the server authorised when it recorded the intent. They can all be repeated.
  * Source: docs/reference/spec/copies.md.
  */
-import { letterKind, wording } from '../billing/letters/records.ts'
+
 import {
   count,
   flag,
@@ -23,6 +23,7 @@ import { auctionTerms, privateFields } from '../auctions/commands.ts'
 import { paddleStatus, saleTerms } from '../auctions/sales/commands.ts'
 import { bookCommand } from '../billing/book-commands.ts'
 import { appealShape, itemShape, settingsShape } from '../billing/giving/events.ts'
+import { letterKind, wording } from '../billing/letters/records.ts'
 
 const saleId = id<SaleId>()
 const lotId = id<AuctionId>()

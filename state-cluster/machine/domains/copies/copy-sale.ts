@@ -4,7 +4,7 @@
  * Replies: done · terms_invalid · sale_exists · sale_not_found · limit_exceeded. Events: sale_copied, those of giving, and an
  * audit event. Source: docs/reference/spec.md COPY1, COPY2.
  */
-import { letterSet } from '../billing/letters/records.ts'
+
 import { paddleNumberMax } from '../../../../protocol/limits.ts'
 import type { ApplyContext, Reply } from '../../domain.ts'
 import { refuse } from '../../refuse.ts'
@@ -15,6 +15,7 @@ import { publishSaleAct } from '../auctions/sales/sale-acts.ts'
 import { Paddle, Sale } from '../auctions/sales/sales.ts'
 import { withAnyBook } from '../billing/book-commands.ts'
 import { appealSet, givingSet, saleItemSet } from '../billing/giving/events.ts'
+import { letterSet } from '../billing/letters/records.ts'
 import { taxExemptionSet } from '../billing/resale/offers.ts'
 import type { BeginCopy, CopyPaddles } from './commands.ts'
 import { readMoves, saleCopied } from './moves.ts'

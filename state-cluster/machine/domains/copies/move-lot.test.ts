@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
+import { Random } from '../../../../lib/runtime/random.ts'
 import type { SaleId } from '../../../../protocol/ids.ts'
 import type { Reply } from '../../domain.ts'
 import { CopyRoom } from '../../testing/copies.ts'
 import { saleId } from '../../testing/room.ts'
-import { Random } from '../../../../lib/runtime/random.ts'
 import { copyReads } from './reads.ts'
 
 it('MOVE1, MOVE2: with steps repeated in any order and across restarts, no two sales have the lot', () => {

@@ -13,7 +13,6 @@
  * Source: docs/reference/spec.md CLERK7 to CLERK9.
  */
 
-import { findRelease } from '../../copies/moves.ts'
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import { lotOfId } from '../../../../../protocol/lots.ts'
 import type { ApplyContext, Rejected, Reply } from '../../../domain.ts'
@@ -21,6 +20,7 @@ import { refuse } from '../../../refuse.ts'
 import { voidReopened } from '../../billing/follow-auctions.ts'
 import { refuseSettled, refuseState } from '../../billing/resale/admission.ts'
 import { findBookOfLot, findChangedPrice } from '../../billing/resale/outcome.ts'
+import { findRelease } from '../../copies/moves.ts'
 import { regroupReopened } from '../../links/regroup-bids.ts'
 import { type Auction, aliasOf } from '../auction.ts'
 import { standingBidders } from '../lifecycle.ts'

@@ -7,7 +7,7 @@
  * Invariant: a lot's live purchases and relisted units never exceed its units, apart from second ones.
  * Source: docs/reference/spec.md RESALE2, RESALE3, RESALE9.
  */
-import { findRelease } from '../../copies/moves.ts'
+
 import type { SubjectId } from '../../../../../protocol/ids.ts'
 import type { Amount } from '../../../../../protocol/money.ts'
 import type { DomainState, Rejected } from '../../../domain.ts'
@@ -15,6 +15,7 @@ import { refuse } from '../../../refuse.ts'
 import type { Auction } from '../../auctions/auction.ts'
 import { hasBid } from '../../auctions/last-bid.ts'
 import { exposureOf, limitOf, publicExposureOf, refuseBlocked } from '../../auctions/sales/admission.ts'
+import { findRelease } from '../../copies/moves.ts'
 import { listSharers } from '../../links/shared-bills.ts'
 import { type Book, isLive, type Purchase } from '../book.ts'
 import { isPrepaid } from '../cards/cover.ts'

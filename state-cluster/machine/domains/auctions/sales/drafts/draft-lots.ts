@@ -8,12 +8,12 @@
  * Source: docs/reference/spec.md DRAFT1, DRAFT2.
  */
 
-import { followDraft } from '../../../copies/moves.ts'
 import type { AuctionId } from '../../../../../../protocol/ids.ts'
 import { isLotNumber, lotIdOf } from '../../../../../../protocol/lots.ts'
 import { defaultIncrements } from '../../../../../../protocol/money.ts'
 import type { ApplyContext, DomainState, Rejected, Reply, RequestRules } from '../../../../domain.ts'
 import { refuse } from '../../../../refuse.ts'
+import { followDraft } from '../../../copies/moves.ts'
 import { type AuctionTerms, bySchedule, type CreateAuction } from '../../commands.ts'
 import type { EditAuction } from '../../edits/commands.ts'
 import { changedFields, patchTerms } from '../../edits/patch.ts'
